@@ -1,0 +1,79 @@
+// The constants of the format (docs/format.md, "Columnar blocks"), for reader and encoder.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "oklog/base/bytes.h"
+#include "oklog/base/result.h"
+
+namespace oklog::columns {
+
+inline constexpr std::uint32_t frame_magic = 0x184D2A52;  // zstd skips such a frame
+inline constexpr std::string_view format_tag = "OKCO";
+inline constexpr std::uint16_t format_version = 1;
+
+// Offsets in the head of the frame.
+inline constexpr std::size_t at_frame_size = 4;
+inline constexpr std::size_t at_tag = 8;
+inline constexpr std::size_t at_version = 12;
+inline constexpr std::size_t at_reserved = 14;
+inline constexpr std::size_t at_directory_size = 16;
+inline constexpr std::size_t at_small_size = 20;
+inline constexpr std::size_t at_hash = 24;
+inline constexpr std::size_t head_bytes = 32;
+
+// The streams that every block has; those of the columns follow.
+inline constexpr std::uint32_t pieces_stream = 0;
+inline constexpr std::uint32_t first_steps_stream = 1;
+inline constexpr std::uint32_t other_steps_stream = 2;
+inline constexpr std::uint32_t fixed_streams = 3;
+
+inline constexpr std::uint8_t long_step = 255;  // adds 255, and another byte follows
+
+inline constexpr std::size_t raw_bytes_max = std::size_t{8} * 1024 * 1024;
+inline constexpr std::size_t directory_bytes_max = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t pieces_max = 16'384;
+inline constexpr std::size_t columns_max = 16'384;
+inline constexpr std::size_t streams_max = 262'144;
+inline constexpr std::size_t few_entries_max = 256;
+inline constexpr std::size_t many_entries_max = 65'536;
+inline constexpr std::size_t affix_bytes_max = 255;
+inline constexpr std::size_t number_digits_max = 18;
+inline constexpr std::size_t time_decimals_max = 9;
+inline constexpr std::int64_t time_seconds_end = 9'214'646'400;  // 2262: nanoseconds still fit
+inline constexpr std::size_t hex_digits_max = 128;
+inline constexpr std::size_t uuid_size = 36;
+
+// Of all streams together.
+constexpr std::size_t unpacked_bytes_max(std::size_t raw_bytes) {
+  return 8 * raw_bytes + std::size_t{1024} * 1024;
+}
+
+inline constexpr auto powers_of_ten = [] {
+  std::array<std::int64_t, number_digits_max + 1> powers{1};
+  for (std::size_t i = 1; i < powers.size(); ++i) powers[i] = 10 * powers[i - 1];
+  return powers;
+}();
+
+inline void put_text(std::string& out, std::string_view text) {
+  put_varint(out, text.size());
+  out += text;
+}
+
+inline std::string_view take_text(bytes_reader& in) {
+  return in.take(in.take_varint());
+}
+
+inline bool has_line_feed(std::string_view text) {
+  return text.find('\n') != text.npos;
+}
+
+inline error damaged(std::string_view what) {
+  return fail(errc::corruption, "columns: " + std::string(what));
+}
+
+}  // namespace oklog::columns

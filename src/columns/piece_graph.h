@@ -1,0 +1,64 @@
+// The pieces of an open block, grouped into runs: pieces that always come one after the other. A
+// line is a short sequence of runs, and often just one.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "columns/directory.h"
+#include "oklog/base/bytes.h"
+
+namespace oklog::columns {
+
+class piece_graph {
+ public:
+  static constexpr std::uint32_t no_column = UINT32_MAX;
+
+  struct range {
+    std::uint32_t begin = 0;
+    std::uint32_t size = 0;
+  };
+  struct piece {
+    std::string_view literal;
+    std::uint32_t column = no_column;
+    range columns;  // the containers that begin in the literal, then `column`
+    range followers;
+  };
+  struct run {
+    range pieces;
+    range followers;  // none: the line ends
+  };
+
+  // Keeps views into `bytes`.
+  result<> parse(std::string_view bytes, const directory& contents);
+
+  // Run 0 is the beginning of a line. It has no text, and follows no other.
+  std::span<const run> runs() const { return runs_; }
+  std::span<const piece> pieces_of(const run& r) const { return part(ordered_, r.pieces); }
+  std::span<const std::uint32_t> followers_of(const run& r) const {
+    return part(followers_, r.followers);
+  }
+  std::span<const std::uint32_t> columns_of(const piece& p) const {
+    return part(columns_, p.columns);
+  }
+
+ private:
+  template <class T>
+  static std::span<const T> part(const std::vector<T>& all, range r) {
+    return {all.data() + r.begin, r.size};
+  }
+  bool parse_piece(bytes_reader& in, const directory& contents, piece& out);
+  void group_into_runs();
+
+  std::vector<piece> pieces_;
+  std::vector<piece> ordered_;  // by run
+  std::vector<std::uint32_t> columns_;
+  std::vector<std::uint32_t> followers_;  // pieces at first, runs in the end
+  std::vector<run> runs_;
+  std::vector<std::uint32_t> ways_in_;
+  std::vector<std::uint32_t> run_of_;
+};
+
+}  // namespace oklog::columns
