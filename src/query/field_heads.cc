@@ -1,4 +1,4 @@
-#include "query/field_heads.h"
+#include "oklog/query/field_heads.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "query/field_pairs.h"
+#include "oklog/query/field_pairs.h"
 
 #include <array>
 #include "oklog/base/text.h"
@@ -27,6 +27,7 @@ bool means_other(std::string_view text, std::size_t equals) {
 }
 
 std::string_view without_closing(std::string_view value) {
+  if (value.empty() || is_alphanumeric(value.back())) return value;
   const bool opens = value.find_first_of("([{") != value.npos;
   const std::size_t last = value.find_last_not_of(opens ? ",;" : ",;)]}");
   return value.substr(0, last == value.npos ? 0 : last + 1);

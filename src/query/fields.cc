@@ -8,19 +8,19 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/query/field_heads.h"
+#include "oklog/query/field_pairs.h"
 #include "oklog/query/field_texts.h"
 #include "oklog/query/json_object.h"
 #include "oklog/query/level.h"
+#include "oklog/query/level_members.h"
 #include "query/field_columns.h"
 #include "query/field_escapes.h"
-#include "query/field_heads.h"
 #include "query/field_list.h"
 #include "query/field_members.h"
 #include "query/field_number.h"
-#include "query/field_pairs.h"
 #include "query/field_time.h"
 #include "query/level_head.h"
-#include "query/level_members.h"
 #include "query/line_text.h"
 
 namespace oklog {

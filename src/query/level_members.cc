@@ -1,4 +1,4 @@
-#include "query/level_members.h"
+#include "oklog/query/level_members.h"
 
 #include <algorithm>
 #include <array>
@@ -82,6 +82,12 @@ line_level level_of_value(level_key key, std::string_view value) {
 }
 
 }  // namespace
+
+level_use level_use_of(std::string_view name) {
+  const level_key* const key = level_keys.find(name);
+  if (key == nullptr) return level_use::none;
+  return *key >= level_key::log ? level_use::message : level_use::key;
+}
 
 level_members level_members_of(const json_object& json) {
   constexpr auto keys = static_cast<std::size_t>(level_key::msg) + 1;
