@@ -1,13 +1,15 @@
-// Turns the text of a block into columns (docs/format.md, "Blocks with columns").
+// Turns the text of a block into columns (docs/format.md, "Columnar blocks").
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "oklog/columns/column.h"
 #include "oklog/columns/text_span.h"
 
 namespace oklog::columns {
@@ -33,8 +35,10 @@ class encoder {
   ~encoder();
 
   // Replaces `frames` by all that follows a block's header frame. They are decoded and compared
-  // with the text before this returns. REQUIRES: 1 to lines_max lines, each with its line feed.
-  outcome encode(std::string_view text, std::string& frames);
+  // with the text before this returns. REQUIRES: 1 to lines_max lines, each with its line feed;
+  // the numbers of `optional` ascend strictly.
+  outcome encode(std::string_view text, std::string& frames,
+                 std::span<const optional_stream> optional = {});
   // Where the ids are in the text that was last encoded, ascending.
   const std::vector<text_span>& ids() const;
 

@@ -1,0 +1,215 @@
+#include "columns/column_encoder.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "columns/format.h"
+#include "columns/hex_digits.h"
+#include "columns/number_parser.h"
+#include "columns/time_parser.h"
+
+namespace oklog::columns {
+namespace {
+
+constexpr int hint_blocks = 16;
+constexpr std::size_t hints_max = 8192;
+constexpr std::size_t listed_bytes_max = 1024;  // a larger dictionary gets a stream of its own
+constexpr std::size_t hex_digits_min = 6;
+
+// One stream for each byte of weight: zstd's entropy coding then suits each of them.
+template <class Int>
+void write_planes(std::span<const Int> values, std::size_t planes, encoded_column& out) {
+  for (std::size_t plane = 0; plane < planes; ++plane) {
+    char* at = out.add_stream(values.size(), stream_content::numbers);
+    for (const Int value : values) *at++ = static_cast<char>(value >> (8 * plane));
+  }
+}
+
+// Without a branch for 0, and so one too many for it.
+inline std::uint64_t rough_bits(std::uint64_t value) {
+  return static_cast<std::uint64_t>(std::bit_width(value | 1));
+}
+
+}  // namespace
+
+const encoded_column& column_encoder::encode(const std::string& name, value_kind kind,
+                                             std::span<const std::string_view> values) {
+  values_ = values;
+  if (kind == value_kind::line || kind == value_kind::level) {
+    encode_as(kind == value_kind::line ? column_type::text : column_type::few);
+    return out_;
+  }
+  if (hints_.size() == hints_max) hints_.clear();
+  hint& h = hints_[{name, kind}];
+  if (h.blocks_left > 0 && encode_as(h.type)) {
+    --h.blocks_left;
+    return out_;
+  }
+  choose_type();
+  // Few values are cheap to notice, and say little about the next block.
+  h = {out_.type(), out_.type() <= column_type::few ? 0 : hint_blocks};
+  return out_;
+}
+
+bool column_encoder::encode_as(column_type type) {
+  if (type == column_type::time) return write_times();
+  if (type == column_type::number) return write_numbers();
+  if (has_hex_digits(type)) return write_hex();
+  if (type == column_type::text) {
+    write_texts();
+    return true;
+  }
+  const std::size_t worth = std::min(values_.size() * 3 / 4, many_entries_max);
+  if (!collect_entries(type == column_type::many ? worth : few_entries_max)) return false;
+  write_dictionary();
+  return true;
+}
+
+void column_encoder::choose_type() {
+  const bool few = collect_entries(few_entries_max);
+  // In a short column even random ids are few.
+  const bool repeated = few && (entries_.size() == 1 || entries_.size() <= values_.size() / 2);
+  if (!repeated && (write_times() || write_numbers() || write_hex())) return;
+  if (few) return write_dictionary();
+  if (!encode_as(column_type::many)) return write_texts();
+  const std::size_t with_dictionary = packed_size();
+  write_texts();
+  if (with_dictionary < packed_size()) write_dictionary();
+}
+
+std::size_t column_encoder::packed_size() {
+  std::size_t size = out_.parameters().size();
+  for (const encoded_column::stream& s : out_.streams()) {
+    size += packer_.pack(out_.bytes(s), s.content).size();
+  }
+  return size;
+}
+
+bool column_encoder::collect_entries(std::size_t most) {
+  entries_.clear();
+  counts_.clear();
+  codes_.resize(values_.size());
+  for (std::size_t i = 0; i < values_.size(); ++i) {
+    const std::uint32_t code = entries_.add(values_[i]);
+    if (code == counts_.size()) {
+      if (code == most) return false;
+      counts_.push_back(0);
+    }
+    ++counts_[code];
+    codes_[i] = static_cast<std::uint16_t>(code);
+  }
+  return true;
+}
+
+void column_encoder::write_dictionary() {
+  const std::uint32_t count = entries_.size();
+  const std::size_t code_bytes = count == 1 ? 0 : count <= few_entries_max ? 1 : 2;
+  out_.begin(static_cast<column_type>(code_bytes));
+  listed_.clear();
+  for (std::uint32_t i = 0; i < count; ++i) {
+    put_text(listed_, entries_[i]);
+    put_varint(listed_, counts_[i]);
+  }
+  const bool apart = listed_.size() > listed_bytes_max;
+  put_varint(out_.parameters(), count << 1 | (apart ? 1 : 0));
+  if (apart) {
+    listed_.copy(out_.add_stream(listed_.size(), stream_content::text), listed_.size());
+  } else {
+    out_.parameters() += listed_;
+  }
+  write_planes<std::uint16_t>(codes_, code_bytes, out_);
+}
+
+bool column_encoder::write_times() {
+  const std::optional<integer_form> form = time_form_of(values_.front());
+  if (!form || form->suffix.size() > affix_bytes_max) return false;
+  time_parser parser(*form);
+  integers_.resize(values_.size());
+  for (std::size_t i = 0; i < values_.size(); ++i) {
+    if (!parser.parse(values_[i], integers_[i])) return false;
+  }
+  out_.begin(column_type::time);
+  out_.parameters() += {form->slashes ? '\1' : '\0', form->separator, form->point,
+                        static_cast<char>(form->decimals)};
+  put_text(out_.parameters(), form->suffix);
+  write_integers();
+  return true;
+}
+
+bool column_encoder::write_numbers() {
+  integer_form form;
+  if (!parse_numbers(values_, form, integers_)) return false;
+  out_.begin(column_type::number);
+  put_text(out_.parameters(), form.prefix);
+  put_text(out_.parameters(), form.suffix);
+  put_int(out_.parameters(), form.decimals);
+  put_int(out_.parameters(), form.digits);
+  write_integers();
+  return true;
+}
+
+// As distances from the lowest, or as differences where those take clearly fewer bits. No
+// difference overflows: numbers have at most 18 digits, and times are not negative.
+void column_encoder::write_integers() {
+  const std::int64_t first = integers_.front();
+  std::int64_t lowest = first;
+  std::int64_t highest = first;
+  for (const std::int64_t value : integers_) {
+    lowest = std::min(lowest, value);
+    highest = std::max(highest, value);
+  }
+  std::uint64_t distance_bits = 0;
+  std::uint64_t difference_bits = 0;
+  std::int64_t before = first;
+  for (const std::int64_t value : integers_) {
+    distance_bits += rough_bits(static_cast<std::uint64_t>(value - lowest));
+    difference_bits += rough_bits(zigzag(value - std::exchange(before, value)));
+  }
+  const bool differences = difference_bits + 2 * integers_.size() < distance_bits;
+  const std::span stored(reinterpret_cast<std::uint64_t*>(integers_.data()), integers_.size());
+  std::uint64_t all_bits = 0;
+  before = first;
+  for (std::uint64_t& slot : stored) {
+    const auto value = static_cast<std::int64_t>(slot);
+    slot = differences ? zigzag(value - std::exchange(before, value))
+                       : static_cast<std::uint64_t>(value - lowest);
+    all_bits |= slot;
+  }
+  out_.parameters() += differences ? '\1' : '\0';
+  put_varint(out_.parameters(), zigzag(lowest));
+  put_varint(out_.parameters(), static_cast<std::uint64_t>(highest - lowest));
+  if (differences) put_varint(out_.parameters(), zigzag(first));
+  const auto planes = (static_cast<std::size_t>(std::bit_width(all_bits)) + 7) / 8;
+  write_planes<std::uint64_t>(stored, planes, out_);
+}
+
+bool column_encoder::write_hex() {
+  const std::size_t size = values_.front().size();
+  const bool uuid = size == uuid_size && values_.front()[8] == '-';
+  if (size < hex_digits_min || size > hex_digits_max || size % 2 != 0) return false;
+  if (std::ranges::any_of(values_, [size](std::string_view v) { return v.size() != size; })) {
+    return false;
+  }
+  out_.begin(uuid ? column_type::uuid : column_type::hex);
+  const std::size_t bytes = stored_size(out_.type(), size);
+  char* at = out_.add_stream(bytes * values_.size(), stream_content::numbers);
+  for (const std::string_view value : values_) {
+    if (!(uuid ? read_uuid(value.data(), at) : read_hex(value.data(), bytes, at))) return false;
+    at += bytes;
+  }
+  put_varint(out_.parameters(), size);
+  return true;
+}
+
+void column_encoder::write_texts() {
+  std::size_t size = 0;
+  for (const std::string_view value : values_) size += value.size() + 1;
+  out_.begin(column_type::text);
+  char* at = out_.add_stream(size, stream_content::text);
+  for (const std::string_view value : values_) {
+    at += value.copy(at, value.size());
+    *at++ = '\n';
+  }
+}
+
+}  // namespace oklog::columns

@@ -1,0 +1,32 @@
+// The lines of a block, cut into pieces and values.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "columns/piece_table.h"
+#include "oklog/columns/text_span.h"
+
+namespace oklog::columns {
+
+struct cut_line {
+  text_span text;  // without the line feed
+  std::uint32_t first_piece = 0;
+  std::uint32_t pieces = 0;
+  std::uint32_t first_value = 0;
+};
+
+struct cut_text {
+  std::string_view text;
+  std::vector<cut_line> lines;
+  std::vector<piece_number> path;  // of all lines
+  std::vector<text_span> values;   // one for each piece in `path` that has one
+
+  std::string_view view(text_span span) const { return {text.data() + span.begin, span.size}; }
+  std::span<const piece_number> path_of(const cut_line& line) const {
+    return {path.data() + line.first_piece, line.pieces};
+  }
+};
+
+}  // namespace oklog::columns

@@ -1,0 +1,121 @@
+#include "oklog/columns/encoder.h"
+
+#include <algorithm>
+
+#include "columns/block_plan.h"
+#include "columns/column_encoder.h"
+#include "columns/format.h"
+#include "columns/frame_writer.h"
+#include "columns/level_cache.h"
+#include "columns/line_cutter.h"
+#include "oklog/base/assert.h"
+#include "oklog/columns/reader.h"
+
+namespace oklog::columns {
+namespace {
+
+// If this part of a text is mostly whole lines, the rest is not looked at. A short part says too
+// little.
+constexpr std::size_t sampled_part = 8;
+constexpr std::size_t sampled_bytes_min = std::size_t{16} * 1024;
+// With more steps, putting lines together is much slower than decompressing text.
+constexpr std::size_t bytes_per_step_min = 16;
+
+}  // namespace
+
+struct encoder::state {
+  state(line_rules& r, std::uint64_t seed)
+      : rules(r), pieces(r, seed), levels(r, seed), types(streams, seed) {}
+
+  outcome cut_lines(std::string_view text);
+  outcome refusal() const { return cutter.is_full() ? outcome::irregular : outcome::plain_text; }
+  void add_columns();
+  bool decodes_to(std::string_view frames, std::string_view text);
+
+  line_rules& rules;
+  piece_table pieces;
+  cut_text cut;
+  line_cutter cutter{rules, pieces, cut};
+  level_cache levels;
+  block_plan plan;
+  packer streams;
+  column_encoder types;
+  frame_writer writer{streams};
+  std::vector<std::string_view> values;
+  reader checker;
+  std::string decoded;
+  std::vector<text_span> ids;
+};
+
+outcome encoder::state::cut_lines(std::string_view text) {
+  cutter.begin(text);
+  std::size_t whole_bytes = 0;
+  std::size_t next_check = std::max(text.size() / sampled_part, sampled_bytes_min);
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t size = text.find('\n', at) - at;
+    if (!cutter.add(text.substr(at, size))) whole_bytes += size + 1;
+    at += size + 1;
+    if (at < next_check) continue;
+    if (whole_bytes > at / 2) return refusal();
+    next_check = SIZE_MAX;
+  }
+  if (cut.lines.size() > lines_max) return outcome::too_large;
+  if (whole_bytes > text.size() / 2) return refusal();
+  plan.make(cut, pieces);
+  const bool regular = plan.whole_bytes() <= text.size() / 2 &&
+                       plan.other_steps().size() <= text.size() / bytes_per_step_min;
+  return regular ? outcome::encoded : outcome::irregular;
+}
+
+void encoder::state::add_columns() {
+  for (const planned_column& c : plan.columns()) {
+    if (c.kind == value_kind::container) {
+      writer.add_column(c.name, c.kind, c.count, nullptr);
+      continue;
+    }
+    values.resize(c.count);
+    std::ranges::transform(plan.values(c), values.begin(),
+                           [this](text_span span) { return cut.view(span); });
+    writer.add_column(c.name, c.kind, c.count, &types.encode(c.name, c.kind, values));
+  }
+  const std::string name = "level";
+  levels.find_levels(cut, pieces, values);
+  writer.add_column(name, value_kind::level, values.size(),
+                    &types.encode(name, value_kind::level, values));
+}
+
+bool encoder::state::decodes_to(std::string_view frames, std::string_view text) {
+  return checker.open(frames) && checker.text(decoded, &ids) && decoded == text;
+}
+
+encoder::encoder(line_rules& rules, std::uint64_t seed)
+    : state_(std::make_unique<state>(rules, seed)) {}
+encoder::~encoder() = default;
+
+outcome encoder::encode(std::string_view text, std::string& frames,
+                        std::span<const optional_stream> optional) {
+  ASSERT(text.ends_with('\n'), "the text consists of whole lines");
+  state& s = *state_;
+  frames.clear();
+  s.ids.clear();
+  if (text.size() > raw_bytes_max) return outcome::too_large;
+  if (const outcome cut = s.cut_lines(text); cut != outcome::encoded) return cut;
+  s.writer.begin();
+  s.writer.add_stream(s.plan.piece_bytes(), stream_content::text);
+  s.writer.add_stream(s.plan.first_steps(), stream_content::text);
+  s.writer.add_stream(s.plan.other_steps(), stream_content::text);
+  s.add_columns();
+  for (const optional_stream& stream : optional) s.writer.add_optional(stream);
+  const block_sizes sizes{s.rules.version(), text.size(), s.cut.lines.size(), s.plan.pieces()};
+  if (!s.writer.finish(sizes, frames)) return outcome::too_large;
+  if (s.decodes_to(frames, text)) return outcome::encoded;
+  frames.clear();
+  s.ids.clear();
+  return outcome::mismatch;
+}
+
+const std::vector<text_span>& encoder::ids() const {
+  return state_->ids;
+}
+
+}  // namespace oklog::columns

@@ -1,0 +1,77 @@
+#include "columns/level_cache.h"
+
+#include "columns/format.h"
+
+namespace oklog::columns {
+namespace {
+
+constexpr std::size_t level_keys_max = 4096;
+constexpr std::size_t level_key_bytes_max = 128;
+
+}  // namespace
+
+void level_cache::find_levels(const cut_text& cut, const piece_table& pieces,
+                              std::vector<std::string_view>& out) {
+  keys_.clear();
+  levels_.clear();
+  out.clear();
+  out.reserve(cut.lines.size());
+  for (const cut_line& line : cut.lines) {
+    const piece& first = pieces[cut.path[line.first_piece]];
+    out.push_back(first.object_begin == 0 ? level_of_object(cut, pieces, line)
+                                          : rules_.level(cut.view(line.text)));
+  }
+}
+
+// What find() says, or said before for the same `key_`.
+template <class Find>
+std::string_view level_cache::remembered(Find&& find) {
+  if (key_.size() > level_key_bytes_max) return find();
+  if (levels_.size() == level_keys_max) {
+    keys_.clear();
+    levels_.clear();
+  }
+  const std::uint32_t number = keys_.add(key_);
+  if (number == levels_.size()) levels_.push_back(find());
+  return levels_[number];
+}
+
+std::string_view level_cache::level_of_object(const cut_text& cut, const piece_table& pieces,
+                                              const cut_line& line) {
+  const std::span<const piece_number> path = cut.path_of(line);
+  const text_span* const values = cut.values.data() + line.first_value;
+  bool has_message = false;
+  key_.clear();
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    const piece& p = pieces[path[i]];
+    has_message |= p.role == level_role::message;
+    if (p.role != level_role::key && !p.has_level_container) continue;
+    put_varint(key_, path[i]);
+    if (p.role == level_role::key) put_text(key_, cut.view(values[i]));
+  }
+  const std::string_view by_keys =
+      remembered([&] { return level_without_messages(cut, pieces, line); });
+  if (!by_keys.empty() || !has_message) return by_keys;
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    if (pieces[path[i]].role != level_role::message) continue;
+    put_varint(key_, pieces_max + path[i]);
+    put_text(key_, cut.view(values[i]));
+  }
+  return remembered([&] { return rules_.level(cut.view(line.text)); });
+}
+
+std::string_view level_cache::level_without_messages(const cut_text& cut, const piece_table& pieces,
+                                                     const cut_line& line) {
+  const text_span* value = cut.values.data() + line.first_value;
+  emptied_.clear();
+  for (const piece_number number : cut.path_of(line)) {
+    const piece& p = pieces[number];
+    emptied_ += p.literal;
+    if (!p.has_value) break;
+    if (p.role != level_role::message || p.kind != value_kind::quoted) emptied_ += cut.view(*value);
+    ++value;
+  }
+  return rules_.level(emptied_);
+}
+
+}  // namespace oklog::columns

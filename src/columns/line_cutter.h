@@ -1,0 +1,58 @@
+// Cuts lines into pieces and values. A line stays whole unless columns can say exactly what its
+// fields are.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "columns/cut_text.h"
+#include "columns/piece_table.h"
+#include "oklog/columns/line_rules.h"
+
+namespace oklog::columns {
+
+class line_cutter {
+ public:
+  line_cutter(line_rules& rules, piece_table& pieces, cut_text& out)
+      : rules_(rules), pieces_(pieces), out_(out) {}
+
+  // Forgets all lines and pieces.
+  void begin(std::string_view text);
+  // Adds a line of that text, given without its line feed. False if it stays whole.
+  bool add(std::string_view line);
+  // Whether no more pieces are added.
+  bool is_full() const;
+
+ private:
+  bool cut();
+  bool follow_front();
+  const char* front_value_end(const piece& p, const char* value, std::size_t next_field) const;
+  bool follow_object(piece_number current, const char* at);
+  bool take_apart();
+  void add_tokens(std::size_t end);
+  void add_piece(std::size_t value, std::size_t size);
+  bool names_are_unique();
+  void add_value(const char* begin, const char* end);
+  void undo();
+
+  line_rules& rules_;
+  piece_table& pieces_;
+  cut_text& out_;
+
+  // The current line.
+  std::string_view line_;
+  std::size_t object_ = 0;  // where its object begins; the line's size if it has none
+  std::vector<line_value> fields_;
+
+  // While it is taken apart.
+  std::size_t literal_begin_ = 0;
+  piece_key key_;
+  std::string token_name_;
+
+  std::vector<piece_number> checked_path_;  // the last one whose names were unique
+};
+
+}  // namespace oklog::columns

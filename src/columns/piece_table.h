@@ -1,0 +1,67 @@
+// The pieces of the block that is being encoded. A piece is a literal and the value after it, and
+// knows which pieces have followed it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "columns/name_table.h"
+#include "columns/text_table.h"
+#include "oklog/columns/line_rules.h"
+
+namespace oklog::columns {
+
+using piece_number = std::uint16_t;
+inline constexpr piece_number line_begin_piece = 0;
+inline constexpr piece_number whole_line_piece = 1;
+
+// All that makes a piece differ from others. It includes the exact place in the JSON object, so any
+// path along followers is valid JSON with the right names, even one that no line took before.
+struct piece_key {
+  static constexpr std::uint32_t nowhere = UINT32_MAX;
+
+  std::string_view literal;  // in the block's text
+  bool has_value = true;     // else the line ends after the literal
+  bool in_object = false;    // the literal ends after the beginning of the line's object
+  value_kind kind = value_kind::line;
+  std::uint32_t name = 0;
+  std::uint32_t object_begin = nowhere;   // in the literal
+  std::vector<std::uint32_t> containers;  // the names of those that begin in the literal
+};
+
+struct piece : piece_key {
+  level_role role = level_role::none;   // of the value
+  bool has_level_container = false;     // one of `containers` has a role
+  std::vector<piece_number> followers;  // the likely ones first
+
+  bool ends_line() const { return !has_value || kind == value_kind::line; }
+};
+
+class piece_table {
+ public:
+  piece_table(const line_rules& rules, std::uint64_t seed)
+      : rules_(rules), names_(seed), keys_(seed) {}
+
+  void clear();
+  std::size_t size() const { return pieces_.size(); }
+  piece& operator[](piece_number n) { return pieces_[n]; }
+  const piece& operator[](piece_number n) const { return pieces_[n]; }
+  name_table& names() { return names_; }
+  const name_table& names() const { return names_; }
+
+  // Finds or adds the piece, and makes it a follower of `before`.
+  piece_number add(piece_number before, const piece_key& key);
+  bool repeats_a_name(std::span<const piece_number> path);
+
+ private:
+  const line_rules& rules_;
+  name_table names_;
+  owning_text_table keys_;
+  std::string key_bytes_;
+  std::vector<piece> pieces_;
+};
+
+}  // namespace oklog::columns

@@ -1,0 +1,92 @@
+// Numbers different texts in the order in which they first come.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "columns/value_ends.h"
+#include "oklog/base/hash.h"
+
+namespace oklog::columns {
+
+// It keeps views. The seed is secret, so that nobody can write texts that collide.
+class text_table {
+ public:
+  explicit text_table(std::uint64_t seed) : seed_(seed) { clear(); }
+
+  void clear() {
+    texts_.clear();
+    slots_.assign(256, {});
+  }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(texts_.size()); }
+  std::string_view operator[](std::uint32_t number) const { return texts_[number]; }
+
+  // A new text gets the next number, and `keep(text)` is stored for it.
+  template <class Keep>
+  std::uint32_t add(std::string_view text, Keep&& keep) {
+    const auto hash = static_cast<std::uint32_t>(xxh3_64(text, seed_));
+    const std::size_t mask = slots_.size() - 1;
+    std::size_t at = hash & mask;
+    for (; slots_[at].number != unused; at = (at + 1) & mask) {
+      const slot& s = slots_[at];
+      if (s.hash == hash && same_bytes(texts_[s.number], text)) return s.number;
+    }
+    slots_[at] = {hash, size()};
+    texts_.push_back(keep(text));
+    if (4 * texts_.size() > slots_.size()) grow();
+    return size() - 1;
+  }
+  std::uint32_t add(std::string_view text) {
+    return add(text, [](std::string_view same) { return same; });
+  }
+
+ private:
+  static constexpr std::uint32_t unused = UINT32_MAX;
+  struct slot {
+    std::uint32_t hash = 0;
+    std::uint32_t number = unused;
+  };
+
+  void grow() {
+    old_slots_ = slots_;
+    slots_.assign(4 * slots_.size(), {});
+    const std::size_t mask = slots_.size() - 1;
+    for (const slot& s : old_slots_) {
+      if (s.number == unused) continue;
+      std::size_t at = s.hash & mask;
+      while (slots_[at].number != unused) at = (at + 1) & mask;
+      slots_[at] = s;
+    }
+  }
+
+  std::uint64_t seed_;
+  std::vector<std::string_view> texts_;
+  std::vector<slot> slots_;
+  std::vector<slot> old_slots_;
+};
+
+// The same with copies of the texts.
+class owning_text_table {
+ public:
+  explicit owning_text_table(std::uint64_t seed) : table_(seed) {}
+
+  void clear() {
+    table_.clear();
+    copies_.clear();
+  }
+  std::uint32_t size() const { return table_.size(); }
+  std::string_view operator[](std::uint32_t number) const { return table_[number]; }
+  std::uint32_t add(std::string_view text) {
+    return table_.add(
+        text, [this](std::string_view t) -> std::string_view { return copies_.emplace_back(t); });
+  }
+
+ private:
+  text_table table_;
+  std::deque<std::string> copies_;
+};
+
+}  // namespace oklog::columns

@@ -1,0 +1,41 @@
+// Tells the encoder of columns where the fields of a line are, by the rules of field_reader.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "oklog/columns/line_rules.h"
+#include "oklog/query/field_heads.h"
+#include "oklog/query/field_texts.h"
+#include "oklog/query/fields.h"
+#include "oklog/query/json_object.h"
+
+namespace oklog {
+
+// For one thread at a time.
+class column_rules : public columns::line_rules {
+ public:
+  std::uint32_t version() const override { return field_rules; }
+  std::optional<std::size_t> front(std::string_view line,
+                                   std::vector<columns::line_value>& out) override;
+  bool members(std::string_view line, std::size_t object,
+               std::vector<columns::line_value>& out) override;
+  std::string_view level(std::string_view line) override { return name(reader_.level(line)); }
+  columns::level_role role(std::string_view name) const override;
+
+ private:
+  bool add_heads(std::string_view text, std::vector<columns::line_value>& out);
+  bool add_members(std::size_t first, std::size_t end, std::string_view object,
+                   std::vector<columns::line_value>& out);
+  bool add_node(std::size_t node, std::string_view name, std::vector<columns::line_value>& out);
+
+  field_reader reader_;
+  json_object json_;
+  std::uint32_t object_begin_ = 0;
+  field_texts names_;
+  std::vector<head_field> heads_;
+};
+
+}  // namespace oklog
