@@ -7,6 +7,7 @@
 #include "oklog/base/find_bytes.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block_values.h"
+#include "segment/columnar_text.h"
 #include "segment/columns.h"
 #include "segment/compress.h"
 #include "segment/frames.h"
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::uint16_t block_version = 1;
 constexpr std::uint32_t flag_ascii = 1;
+constexpr std::uint32_t flag_columnar = 2;
 
 // Offsets in the header frame.
 constexpr std::size_t at_tag = 8;
@@ -67,7 +69,7 @@ result<> check_claims(const block_header& h, std::uint32_t flags) {
   if (h.text_frame_bytes == 0) return corrupt("no text");
   if (h.text_frame_bytes > text_frame_bytes_max) return corrupt("invalid size of the text");
   if (h.max < h.min) return corrupt("lowest id above the highest");
-  if ((flags & ~flag_ascii) != 0) {
+  if ((flags & ~(flag_ascii | flag_columnar)) != 0) {
     return fail(errc::invalid,
                 "block: flags that this version of oklog does not know: upgrade oklog");
   }
@@ -123,6 +125,12 @@ std::string_view columns_of(std::string_view bytes) {
   return bytes.substr(at_columns, head - at_columns);
 }
 
+result<> restore_text(const checked_block& b, text_check how, std::string& out,
+                      columnar_details* details) {
+  if (b.header.columnar) return text_of_columns(b.text_frame, b.header.raw_bytes, out, details);
+  return decompress(b.text_frame, b.header.raw_bytes, out, how == text_check::whole);
+}
+
 result<batch> assemble(const checked_block& b, std::string text) {
   TRY_LET(block_columns c, read_columns(b.columns, b.header.records));
   TRY_LET(batch out, batch::from_parts(std::move(text), std::move(c.runs), std::move(c.topics),
@@ -135,13 +143,15 @@ result<batch> assemble(const checked_block& b, std::string text) {
 }
 
 // The header frame, but for what the text frame decides.
-encoded_block begin_block(const batch& records, const stream_labels& labels) {
+encoded_block begin_block(const batch& records, const stream_labels& labels,
+                          bool columnar = false) {
   ASSERT(!records.empty() && records.bytes() <= block_bytes_max, "a block of records");
   encoded_block b;
   block_header& h = b.header;
   h.records = records.records();
   h.raw_bytes = static_cast<std::uint32_t>(records.bytes());
   h.ascii = all_ascii(records.text());
+  h.columnar = columnar;
   h.min = records.min();
   h.max = records.max();
 
@@ -155,7 +165,7 @@ encoded_block begin_block(const batch& records, const stream_labels& labels) {
   put_int(out, h.records);
   put_int(out, h.raw_bytes);
   put_int(out, std::uint32_t{0});
-  put_int(out, h.ascii ? flag_ascii : 0U);
+  put_int(out, (h.ascii ? flag_ascii : 0U) | (h.columnar ? flag_columnar : 0U));
   put_ulid(out, h.min);
   put_ulid(out, h.max);
   put_int(out, std::uint64_t{0});
@@ -229,6 +239,13 @@ encoded_block encode_block_around(std::string_view text_frame, const batch& reco
   return b;
 }
 
+encoded_block encode_columnar_block(std::string_view frames, const batch& records) {
+  encoded_block b = begin_block(records, {}, true);
+  b.bytes.append(frames);
+  finish_block(b);
+  return b;
+}
+
 void place_block(std::string& block_bytes, std::uint64_t offset, std::uint64_t synced) {
   ASSERT(block_bytes.size() >= at_columns, "an encoded block");
   set_int(block_bytes.data() + at_synced, synced);
@@ -256,6 +273,7 @@ result<block_header> read_block_header(std::string_view header_frame, std::uint6
   h.text_frame_bytes = in.take_int<std::uint32_t>();
   const auto flags = in.take_int<std::uint32_t>();
   h.ascii = (flags & flag_ascii) != 0;
+  h.columnar = (flags & flag_columnar) != 0;
   h.min.hi = in.take_int<std::uint64_t>();
   h.min.lo = in.take_int<std::uint64_t>();
   h.max.hi = in.take_int<std::uint64_t>();
@@ -265,9 +283,11 @@ result<block_header> read_block_header(std::string_view header_frame, std::uint6
   return h;
 }
 
-result<batch> decode_block(std::string_view block_bytes, text_check how, std::string memory) {
+result<batch> decode_block(std::string_view block_bytes, text_check how, std::string memory,
+                           columnar_details* details) {
   TRY_LET(const checked_block b, check_block(block_bytes));
-  TRY(decompress(b.text_frame, b.header.raw_bytes, memory, how == text_check::whole));
+  if (details != nullptr) *details = {};
+  TRY(restore_text(b, how, memory, details));
   return assemble(b, std::move(memory));
 }
 
@@ -280,7 +300,7 @@ result<batch> decode_records(std::string_view header_frame, std::string text) {
 
 result<block_header> decode_text(std::string_view block_bytes, std::string& out) {
   TRY_LET(const checked_block b, check_block(block_bytes));
-  TRY(decompress(b.text_frame, b.header.raw_bytes, out, false));
+  TRY(restore_text(b, text_check::frame, out, nullptr));
   if (!out.ends_with('\n')) return corrupt("its last record has no end");
   return b.header;
 }

@@ -1,5 +1,6 @@
 #include "oklog/segment/block_ref.h"
 
+#include "segment/columnar_text.h"
 #include "segment/compress.h"
 
 namespace oklog {
@@ -19,14 +20,17 @@ result<std::string_view> read_bytes(const block_ref& ref, std::size_t size, std:
   return std::string_view(buffer).substr(0, size);
 }
 
-result<batch> load_from_file(const block_ref& ref) {
+result<batch> load_from_file(const block_ref& ref, columnar_details* details) {
   std::string buffer;
   TRY_LET(const std::string_view bytes, read_block(ref, buffer));
   auto header = read_block_header(bytes.substr(0, ref.header_frame_bytes), ref.offset);
   if (!header) return with_context(place(ref), header.error());
   if (!header->placed)
     return fail(errc::corruption, place(ref) + ": was written for another place");
-  auto records = decode_block(bytes);
+  if (header->columnar != ref.columnar) {
+    return fail(errc::corruption, place(ref) + ": its form differs from the index");
+  }
+  auto records = decode_block(bytes, text_check::whole, {}, details);
   if (!records) return with_context(place(ref), records.error());
   return records;
 }
@@ -45,13 +49,15 @@ result<std::string> load_text_alone(const block_ref& ref) {
   std::string buffer;
   std::string text;
   TRY_LET(const std::string_view bytes, read_block(ref, buffer));
-  TRY(decompress(bytes.substr(ref.header_frame_bytes), ref.raw_bytes, text));
+  const std::string_view frames = bytes.substr(ref.header_frame_bytes);
+  TRY(ref.columnar ? text_of_columns(frames, ref.raw_bytes, text, nullptr)
+                   : decompress(frames, ref.raw_bytes, text));
   return text;
 }
 
-result<batch> load_block(const block_ref& ref) {
+result<batch> load_block(const block_ref& ref, columnar_details* details) {
   if (ref.memory != nullptr) return batch(*ref.memory);
-  auto records = load_from_file(ref);
+  auto records = load_from_file(ref, details);
   // What a disk refuses once it may give the next time: that is for whoever asks again.
   if (!records && records.error().code == errc::corruption) ref.file->doubt();
   return records;

@@ -126,6 +126,31 @@ result<segment_description> describe_ingest(env::filesystem& fs, const std::stri
   return d;
 }
 
+// The numbers of the columnar blocks, from 1: "1-30 32".
+std::string columnar_ranges(const std::vector<store_block>& blocks) {
+  std::vector<std::string> ranges;
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    if (!blocks[i].header.columnar) continue;
+    const std::size_t first = i;
+    while (i + 1 < blocks.size() && blocks[i + 1].header.columnar) ++i;
+    ranges.push_back(std::to_string(first + 1) + (i > first ? "-" + std::to_string(i + 1) : ""));
+  }
+  return listed(ranges);
+}
+
+void describe_columns(const store_footer& f, std::string& out) {
+  std::uint64_t raw_bytes = 0;
+  std::uint64_t bytes = 0;
+  for (const store_block& b : f.blocks) {
+    if (!b.header.columnar) continue;
+    raw_bytes += b.header.raw_bytes;
+    bytes += b.header.bytes();
+  }
+  if (bytes == 0) return line(out, "columns", "none: all blocks are text");
+  line(out, "columns", "blocks " + columnar_ranges(f.blocks));
+  line(out, "", std::to_string(bytes) + " bytes, " + share(bytes, raw_bytes) + " of their text");
+}
+
 // What they take and how full they are: a block that lacks a text of n bytes lets it pass with a
 // chance of about fill^(n - 4). Returns what is wrong with them.
 result<std::vector<std::string>> describe_filters(const store_segment& s, std::string& out) {
@@ -171,6 +196,7 @@ result<segment_description> describe_store(env::filesystem& fs, const std::strin
   line(d.text, "kind", "store segment, format " + std::to_string(segment_format_version));
   line(d.text, "partition", format(f.partition));
   totals(d.text, f.digest.count, f.blocks.size(), f.raw_bytes, s.file_bytes, f.min, f.max);
+  describe_columns(f, d.text);
   line(d.text, "topics", listed(f.topics));
   line(d.text, "digest", to_hex(f.digest.sum));
   TRY_LET(const auto streams, streams_of(s));

@@ -218,6 +218,10 @@ result<> data_directory::allow_labels() {
   return labels_in_force() ? result<>() : rewrite("", directory_format_labels);
 }
 
+result<> data_directory::allow_columns() {
+  return columns_in_force() ? result<>() : rewrite("", directory_format_columns);
+}
+
 result<std::string> free_in_quarantine(env::filesystem& fs, const std::string& path,
                                        const std::string& name) {
   const std::string dir = path + "/" + quarantine_name;

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "oklog/base/ascii.h"
+#include "segment/filter_ids.h"
 #include "segment/gram_hash.h"
 
 namespace oklog {
@@ -77,13 +78,55 @@ void fold(std::vector<std::uint64_t>& words) {
   words.resize(half);
 }
 
+void add_marked(std::string_view text, std::span<const columns::text_span> ids, std::uint64_t mask,
+                block_filter& filter) {
+  marked_text marked;
+  mark_ids(text, ids, marked);
+  add_text(marked.text, mask, filter.words.data());
+  for (const std::string_view id : marked.ids) {
+    for (const std::uint64_t hash : id_hashes(id)) {
+      filter.words[(hash & mask) / 64] |= std::uint64_t{1} << (hash % 64);
+    }
+  }
+  filter.ids = marked.shapes;
+}
+
+// One bit for each gram.
+unsigned ample_log2(std::string_view text) {
+  const auto enough = static_cast<unsigned>(std::bit_width(text.size()));
+  return std::clamp(enough, filter_log2_min, filter_log2_max);
+}
+
+bool is_sparse(const std::vector<std::uint64_t>& words) {
+  std::size_t set = 0;
+  for (const std::uint64_t word : words) set += static_cast<std::size_t>(std::popcount(word));
+  return set * 100 <= words.size() * 64 * fill_percent_max;
+}
+
+// A filter that is large enough to be folded. The long texts of columnar blocks have few different
+// grams, so a bitmap that stays in the first-level cache is tried first.
+block_filter unfolded_filter(std::string_view text, std::span<const columns::text_span> ids) {
+  constexpr unsigned cached_log2 = 18;
+  const unsigned ample = ample_log2(text);
+  if (ample > cached_log2 + 1) {
+    block_filter small = filter_of_size(text, cached_log2, ids);
+    if (is_sparse(small.words)) return small;
+  }
+  return filter_of_size(text, ample, ids);
+}
+
 }  // namespace
 
-block_filter filter_of_size(std::string_view text, unsigned log2_bits) {
+block_filter filter_of_size(std::string_view text, unsigned log2_bits,
+                            std::span<const columns::text_span> ids) {
   const std::size_t bits = std::size_t{1} << log2_bits;
   block_filter filter;
   filter.words.resize(bits / 64);
-  add_text(text, bits - 1, filter.words.data());
+  if (ids.empty()) {
+    add_text(text, bits - 1, filter.words.data());
+  } else {
+    add_marked(text, ids, bits - 1, filter);
+  }
   return filter;
 }
 
@@ -93,8 +136,7 @@ unsigned block_filter::log2_bits() const {
 }
 
 block_filter filter_for_now(std::string_view text) {
-  const auto enough = static_cast<unsigned>(std::bit_width(text.size()));  // a bit a gram
-  return filter_of_size(text, std::clamp(enough, filter_log2_min, filter_log2_max));
+  return filter_of_size(text, ample_log2(text));
 }
 
 bool may_hold(const block_filter& filter, std::string_view piece) {
@@ -109,8 +151,9 @@ bool may_hold(const block_filter& filter, std::string_view piece) {
   return true;
 }
 
-block_filter build_filter(std::string_view text, std::size_t block_bytes) {
-  block_filter filter = filter_for_now(text);
+block_filter build_filter(std::string_view text, std::size_t block_bytes,
+                          std::span<const columns::text_span> ids) {
+  block_filter filter = unfolded_filter(text, ids);
   while (filter.words.size() > 1) {
     const bool too_large = filter.bytes() > block_bytes / 2;
     const std::size_t half_bits = filter.words.size() / 2 * 64;

@@ -27,13 +27,15 @@ result<> filter_check::load(std::vector<std::string>& damage) {
   return {};
 }
 
-bool filter_check::has_all_grams(std::size_t block, std::string_view text) const {
+bool filter_check::has_all_grams(std::size_t block, std::string_view text,
+                                 std::span<const columns::text_span> ids) const {
   const unsigned log2 = segment_->footer.blocks[block].filter_log2;
   for (const filter_group& group : layout_.groups()) {
     if (group.log2_bits != log2) continue;
     const auto at = std::lower_bound(group.blocks.begin(), group.blocks.end(), block);
     const auto column = static_cast<std::uint64_t>(at - group.blocks.begin());
-    const block_filter wanted = filter_of_size(text, log2);
+    const block_filter wanted = filter_of_size(text, log2, ids);
+    if (wanted.ids != segment_->footer.blocks[block].ids) return false;
     for (std::size_t i = 0; i < wanted.words.size(); ++i) {
       for (std::uint64_t w = wanted.words[i]; w != 0; w &= w - 1) {
         const std::uint64_t row = i * 64 + static_cast<std::uint64_t>(std::countr_zero(w));

@@ -19,8 +19,9 @@ class filter_check {
   const filter_layout& layout() const { return layout_; }
 
   // REQUIRES, for both: load() found no damage.
-  // Whether the block's filter has every gram of `text`; true where it has no filter.
-  bool has_all_grams(std::size_t block, std::string_view text) const;
+  // Whether the block's filter has every gram and id of `text`; true where it has no filter.
+  bool has_all_grams(std::size_t block, std::string_view text,
+                     std::span<const columns::text_span> ids = {}) const;
   std::uint64_t bits_set(const filter_group& group) const;
 
  private:

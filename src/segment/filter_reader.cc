@@ -4,6 +4,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
+#include "segment/filter_ids.h"
 #include "segment/filter_layout.h"
 #include "segment/gram_hash.h"
 
@@ -44,8 +45,54 @@ bool filter_reader::has_filters() const {
 }
 
 result<> filter_reader::keep_blocks_that_may_hold(std::string_view piece, block_set& candidates) {
+  const std::vector<possible_id> ids = possible_ids(piece);
+  if (ids.empty()) return keep_blocks_with_grams_of(piece, candidates);
+  block_set as_text = candidates;
+  TRY(keep_blocks_with_grams_of(piece, as_text));
+  block_set by_ids(candidates.blocks());
+  candidates.for_each([&](std::size_t i) {
+    if (!as_text.has(i) && segment_->footer.blocks[i].ids.any()) by_ids.add(i);
+  });
+  for (const possible_id& id : ids) {
+    if (by_ids.empty()) break;
+    TRY(keep_blocks_with(id, by_ids));
+  }
+  candidates = std::move(as_text);
+  candidates |= by_ids;
+  return {};
+}
+
+// With the text around it: as ordinary text, as a whole id, or as a part of one.
+result<> filter_reader::keep_blocks_with(const possible_id& id, block_set& candidates) {
+  const auto around = [&id](std::string_view middle) {
+    return std::string(id.before).append(middle).append(id.after);
+  };
+  block_set marked = candidates;
+  TRY(keep_blocks_with_grams_of(around(id_mark), marked));
+  TRY(keep_blocks_with_grams_of(around(id.word), candidates));
+  marked.for_each([&](std::size_t i) {
+    if (id.may_be_part_of(segment_->footer.blocks[i].ids)) candidates.add(i);
+  });
+  if (!id.is_whole()) return {};
+  const auto bits = id_hashes(id.word);
+  TRY(keep_blocks_with_bits({bits.begin(), bits.end()}, marked));
+  candidates |= marked;
+  return {};
+}
+
+result<> filter_reader::keep_blocks_with_grams_of(std::string_view piece, block_set& candidates) {
+  return keep_blocks_with_bits(hashes_of(piece), candidates);
+}
+
+std::vector<std::string> filter_reader::id_parts_of(std::string_view piece) {
+  std::vector<std::string> parts;
+  for (const possible_id& id : possible_ids(piece)) parts.emplace_back(id.word);
+  return parts;
+}
+
+result<> filter_reader::keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes,
+                                              block_set& candidates) {
   ASSERT(candidates.blocks() == segment_->footer.blocks.size(), "a set of this segment's blocks");
-  const std::vector<std::uint64_t> hashes = hashes_of(piece);
   if (hashes.empty()) return {};
   for (const filter_group& group : layout_->groups()) {
     auto narrowed = narrow(group, hashes, candidates);

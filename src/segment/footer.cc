@@ -31,7 +31,8 @@ enum class section : std::uint8_t {
   topics = 0x84,
   blocks = 0x85,
   filters = 0x86,  // only where there are any
-  streams = 0x07,  // likewise; optional: who does not know it has the records all the same
+  forms = 0x87,    // only where there are columnar blocks
+  streams = 0x07,  // only where labels are known; optional: the records can be read without
 };
 
 // Stream and sequence, whole; the time goes in front as a distance.
@@ -161,6 +162,37 @@ result<> read_filters(std::string_view bytes, store_footer& f) {
   return {};
 }
 
+// Which blocks are columnar, and which ids their filters leave out.
+constexpr std::uint8_t form_columnar = 1;
+constexpr std::uint8_t form_uuids = 2;
+
+std::string forms_section(const store_footer& f) {
+  std::string out;
+  for (const store_block& b : f.blocks) {
+    out.push_back(static_cast<char>((b.header.columnar ? form_columnar : 0) |
+                                    (b.ids.uuids ? form_uuids : 0)));
+    out.push_back(static_cast<char>(b.ids.hex_bytes_max));
+  }
+  return out;
+}
+
+result<> read_forms(std::string_view bytes, store_footer& f) {
+  if (bytes.size() != 2 * f.blocks.size())
+    return corrupt_footer("forms of another number of blocks");
+  bytes_reader in(bytes);
+  for (store_block& b : f.blocks) {
+    const auto form = in.take_int<std::uint8_t>();
+    if ((form & ~(form_columnar | form_uuids)) != 0) {
+      return fail(
+          errc::invalid,
+          "footer: a form of blocks that this version of oklog does not know: upgrade oklog");
+    }
+    b.header.columnar = (form & form_columnar) != 0;
+    b.ids = {in.take_int<std::uint8_t>(), (form & form_uuids) != 0};
+  }
+  return {};
+}
+
 std::string streams_section(const stream_index& index, std::string_view table) {
   std::string out;
   put_int(out, index.labels.count);
@@ -232,7 +264,7 @@ void put_section(std::string& out, section type, std::string_view body) {
 // The sections of version 1, by type; all but the optional ones must be there.
 struct section_bytes {
   std::string_view partition, write_set, totals, topics, blocks;
-  std::optional<std::string_view> filters, streams;
+  std::optional<std::string_view> filters, forms, streams;
 };
 
 result<section_bytes> split_sections(std::string_view bytes) {
@@ -245,7 +277,7 @@ result<section_bytes> split_sections(std::string_view bytes) {
     if (!in.ok() || std::exchange(seen[type], true))
       return corrupt_footer("its sections are cut short");
     const bool known = type >= static_cast<std::uint8_t>(section::partition) &&
-                       type <= static_cast<std::uint8_t>(section::filters);
+                       type <= static_cast<std::uint8_t>(section::forms);
     if ((type & section_required) != 0 && !known) {
       return fail(errc::invalid, "footer: needs section " + std::to_string(type) +
                                      ", which this version of oklog does not know: upgrade oklog");
@@ -258,8 +290,10 @@ result<section_bytes> split_sections(std::string_view bytes) {
                       get(section::topics),
                       get(section::blocks),
                       std::nullopt,
+                      std::nullopt,
                       std::nullopt};
   if (seen[static_cast<std::uint8_t>(section::filters)]) parts.filters = get(section::filters);
+  if (seen[static_cast<std::uint8_t>(section::forms)]) parts.forms = get(section::forms);
   if (seen[static_cast<std::uint8_t>(section::streams)]) parts.streams = get(section::streams);
   return parts;
 }
@@ -283,6 +317,7 @@ std::string put_footer(const store_footer& footer, std::uint64_t offset, std::st
   put_section(out, section::topics, names);
   put_section(out, section::blocks, blocks_section(footer));
   if (footer.filters.version != 0) put_section(out, section::filters, filters_section(footer));
+  if (footer.has_columnar_blocks()) put_section(out, section::forms, forms_section(footer));
   if (!streams.empty()) {
     put_section(out, section::streams, streams_section(footer.streams, streams));
   }
@@ -336,6 +371,9 @@ result<store_footer> read_footer(std::string_view frame, std::uint64_t offset) {
   TRY_LET(f.blocks, read_blocks(parts.blocks, f));
   if (parts.filters) {
     TRY(read_filters(*parts.filters, f));
+  }
+  if (parts.forms) {
+    TRY(read_forms(*parts.forms, f));
   }
   if (parts.streams) {
     std::string_view table;

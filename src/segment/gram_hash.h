@@ -25,6 +25,7 @@ inline std::uint64_t gram_hash(const char* at) {
 }
 
 // The text's filter, of 2^log2_bits bits. REQUIRES: filter_log2_min to filter_log2_max.
-block_filter filter_of_size(std::string_view text, unsigned log2_bits);
+block_filter filter_of_size(std::string_view text, unsigned log2_bits,
+                            std::span<const columns::text_span> ids = {});
 
 }  // namespace oklog

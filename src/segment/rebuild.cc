@@ -77,7 +77,8 @@ class rebuilder {
 
   result<> copy(std::uint64_t at, const block_header& header) {
     TRY_LET(const std::string_view bytes, window_.view(at, header.bytes()));
-    TRY_LET(const batch records, decode_block(bytes));
+    columnar_details details;
+    TRY_LET(const batch records, decode_block(bytes, text_check::whole, {}, &details));
     const bool of_store = records.topics().size() == 1 && window_of(header.min) == where_.window &&
                           window_of(header.max) == where_.window;
     if (!of_store) return fail(errc::corruption, "no block of this partition");
@@ -88,7 +89,7 @@ class rebuilder {
     set_digest digest;
     records.for_each([&digest](const record_view& r) { digest.add(r); });
     TRY(to_.append({std::string(bytes), header}, topic, digest,
-                   build_filter(records.text(), bytes.size()), shares_of(records)));
+                   build_filter(records.text(), bytes.size(), details.ids), shares_of(records)));
     topic_ = topic;
     max_ = header.max;
     return {};

@@ -86,7 +86,8 @@ result<> segment_check::hash_up_to(std::uint64_t end) {
 result<> segment_check::check_block(std::size_t number) {
   const block_header& h = segment_->footer.blocks[number].header;
   const block_ref ref = segment_->block(number);
-  TRY_LET(const batch records, load_block(ref));
+  columnar_details details;
+  TRY_LET(const batch records, load_block(ref, &details));
   if (records.records() != h.records || records.bytes() != h.raw_bytes || records.min() != h.min ||
       records.max() != h.max) {
     return fail(errc::corruption, "the block differs from the footer");
@@ -97,7 +98,7 @@ result<> segment_check::check_block(std::size_t number) {
   TRY(check_order(records, digest_));
   if (shares_) shares_->add(segment_->footer.blocks[number].topic, shares_of(records));
   const bool filter_too = filters_ && number % filters_every_ == 0;
-  if (filter_too && !filters_->has_all_grams(number, records.text())) {
+  if (filter_too && !filters_->has_all_grams(number, records.text(), details.ids)) {
     return fail(errc::corruption, "its filter lacks some of its text");
   }
   return {};

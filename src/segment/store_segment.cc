@@ -37,6 +37,7 @@ block_ref ref_of(const store_segment& s, const store_block& b) {
   r.raw_bytes = b.header.raw_bytes;
   r.topic = s.footer.topics[b.topic];
   r.sorted = true;
+  r.columnar = b.header.columnar;
   r.file = s.file;
   r.offset = b.offset;
   r.header_frame_bytes = b.header.header_frame_bytes;
@@ -68,6 +69,11 @@ hash128 store_footer::piece_hash() const {
   }
   put_int(bytes, streams.labels.count);
   return xxh3_128(bytes);
+}
+
+bool store_footer::has_columnar_blocks() const {
+  return std::any_of(blocks.begin(), blocks.end(),
+                     [](const store_block& b) { return b.header.columnar; });
 }
 
 block_ref store_segment::block(std::size_t i) const {
@@ -164,7 +170,8 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
   place_block(block.bytes, size_, 0);
   if (filter_bytes_ + filter.bytes() > filter_bytes_max) filter = {};
   filter_bytes_ += filter.bytes();
-  footer_.blocks.push_back({size_, h, index, static_cast<std::uint8_t>(filter.log2_bits())});
+  footer_.blocks.push_back(
+      {size_, h, index, static_cast<std::uint8_t>(filter.log2_bits()), filter.ids});
   filters_.push_back(std::move(filter));
   shares_->add(index, shares);
   footer_.digest.add(digest);

@@ -64,13 +64,15 @@ block_fault fault_of(std::string_view bytes, const error& why) {
   return {decode_text(bytes, text) ? reason::content : reason::damaged, why.what};
 }
 
+result<block_header> header_of(std::string_view block) {
+  const std::uint64_t head = block.size() < block_probe_bytes ? 0 : header_frame_size(block);
+  return read_block_header(block.substr(0, head), 0);
+}
+
 }  // namespace
 
 std::uint64_t text_bytes(std::string_view block) {
-  if (block.size() < block_probe_bytes) return 0;
-  const std::uint64_t head = header_frame_size(block);
-  if (head == 0 || head > block.size()) return 0;
-  const auto header = read_block_header(block.substr(0, head), 0);
+  const auto header = header_of(block);
   return header ? header->raw_bytes : 0;
 }
 
@@ -78,6 +80,9 @@ std::variant<checked_block, block_fault> check_block(std::string_view bytes, dat
                                                      const text_filter* filter) {
   auto records = decode_block(bytes);
   if (!records) return fault_of(bytes, records.error());
+  if (header_of(bytes)->columnar) {
+    return block_fault{reason::not_supported, "a columnar block: sessions carry text"};
+  }
   checked_block b;
   b.records = std::move(*records);
   if (!b.records.labels().empty()) {

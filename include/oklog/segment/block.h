@@ -3,6 +3,8 @@
 // Two zstd frames' worth of bytes (docs/format.md draws them):
 //   a skippable frame: the block header and its columns (topics, ids, lengths, continuations);
 //   an ordinary zstd frame with content size and checksum: the text, each record followed by LF.
+// In a columnar block, which only stores make, the frames of the module `columns` take the place
+// of the second.
 // The header holds the length and hash of the text frame, and a hash over itself, so that no header
 // can be paired with another's text.
 //
@@ -20,6 +22,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/columns/text_span.h"
 #include "oklog/record/batch.h"
 
 namespace oklog {
@@ -31,6 +34,7 @@ struct block_header {
       0;  // the skippable frame, its 8 bytes of magic and size included
   std::uint32_t text_frame_bytes = 0;
   bool ascii = false;  // all text bytes are < 0x80
+  bool columnar = false;
   ulid min;
   ulid max;
   std::uint64_t text_hash = 0;  // XXH3-64 of the text frame
@@ -69,6 +73,9 @@ encoded_block encode_block(const batch& records, int level, const stream_labels&
 encoded_block encode_block_around(std::string_view text_frame, const batch& records,
                                   const stream_labels& labels);
 
+// `frames`: what columns::encoder made of the records' text.
+encoded_block encode_columnar_block(std::string_view frames, const batch& records);
+
 // Stamps the placement of a block that will lie at `offset` in a file synced up to `synced`.
 void place_block(std::string& block_bytes, std::uint64_t offset, std::uint64_t synced);
 
@@ -90,10 +97,16 @@ result<block_header> read_block_header(std::string_view header_frame, std::uint6
 // when it came into the store.
 enum class text_check { whole, frame };
 
+// What a columnar block knows beside its records. Empty for a block of text.
+struct columnar_details {
+  std::uint32_t rules = 0;              // by which its fields were read
+  std::vector<columns::text_span> ids;  // in its text, ascending
+};
+
 // Checks all of a block in memory and brings its records back: hashes, raw size before
 // decompressing, columns against text. Errors as above. `memory` is used for the text.
 result<batch> decode_block(std::string_view block_bytes, text_check how = text_check::whole,
-                           std::string memory = {});
+                           std::string memory = {}, columnar_details* details = nullptr);
 
 // For scans, which need ids only for hits:
 // What is known of a block's records besides their text.

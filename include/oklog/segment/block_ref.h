@@ -57,6 +57,10 @@ struct block_ref {
   std::string topic;
   // Records ascend by (ULID, text), no two equal: so in store segments.
   bool sorted = false;
+  bool columnar = false;
+  // Set where the filter says that the query can only match within ids: each matching line has an
+  // id that contains one of these texts.
+  std::shared_ptr<const std::vector<std::string>> id_parts;
 
   // Either a place in a file...
   std::shared_ptr<data_file> file;
@@ -74,11 +78,11 @@ struct block_ref {
 result<std::string_view> read_block(const block_ref& ref, std::string& buffer);
 // Its header frame alone: the columns, for who needs no text.
 result<std::string_view> read_header_frame(const block_ref& ref, std::string& buffer);
-// Its text, where the header cannot be trusted: of the size that the index names, and what zstd's
-// own checksum covers. Errors: io, corruption.
+// Its text, where the header cannot be trusted: of the size that the index names, and what the
+// checksums of zstd or of the columns cover. Errors: io, corruption.
 result<std::string> load_text_alone(const block_ref& ref);
 // Its records, all checks done. A copy where the ref is in memory. A file that fails is doubted.
-result<batch> load_block(const block_ref& ref);
+result<batch> load_block(const block_ref& ref, columnar_details* details = nullptr);
 // For readers that check a block by themselves: why it could not be read. Its file is doubted where
 // that speaks against it.
 void note_unreadable(const block_ref& ref, const error& why);

@@ -1,8 +1,8 @@
 // A data directory: who owns it, which format it has, and the lock that one process holds.
 //
 //   oklog.json     {"format": 1, "kind": "ingest"|"store", "store_id": "<ULID>"}. Format 2: labels
-//   may
-//                  lie here, which versions that know only 1 would lose (rule K30)
+//                  may lie here, which versions that know only 1 would lose. Format 3: columnar
+//                  blocks, too (rule K30)
 //   LOCK           flock
 //   starts         how often it was opened, in decimal: one that is lower than what others remember
 //                  says that the directory was restored from a copy (rule K16)
@@ -30,7 +30,8 @@ namespace oklog {
 // A new directory begins with the first, which every version opens; all up to the last are read.
 inline constexpr unsigned directory_format_first = 1;
 inline constexpr unsigned directory_format_labels = 2;
-inline constexpr unsigned directory_format_last = directory_format_labels;
+inline constexpr unsigned directory_format_columns = 3;
+inline constexpr unsigned directory_format_last = directory_format_columns;
 
 // What oklog.json says that a directory is; changes nothing. Errors: not_found (there is none),
 // invalid (damaged, or of a newer format), io.
@@ -76,6 +77,9 @@ class data_directory {
   // Blocking. Before the first file with labels is published here. Success: the format number that
   // keeps older versions out is on disk. From any thread; error busy: another one is at it.
   result<> allow_labels();
+  // The same two for columnar blocks.
+  bool columns_in_force() const { return format_ >= directory_format_columns; }
+  result<> allow_columns();
 
   result<> quarantine(const std::string& name) { return move_to_quarantine(*fs_, path_, name); }
 

@@ -20,6 +20,7 @@ namespace oklog {
 
 class filter_layout;
 struct filter_group;
+struct possible_id;
 
 class filter_reader {
  public:
@@ -36,12 +37,18 @@ class filter_reader {
   // corruption, io. `candidates` may have lost some blocks by then, all of them rightly; the others
   // are to be read.
   result<> keep_blocks_that_may_hold(std::string_view piece, block_set& candidates);
+  // The same, but ids do not count: blocks go that can only hold it within an id.
+  result<> keep_blocks_with_grams_of(std::string_view piece, block_set& candidates);
+  // The words of a piece that may lie within an id.
+  static std::vector<std::string> id_parts_of(std::string_view piece);
 
   std::uint64_t bytes_read() const { return bytes_read_; }
   std::uint64_t reads() const { return reads_; }
 
  private:
   using page = std::array<std::uint64_t, 63>;
+  result<> keep_blocks_with(const possible_id& id, block_set& candidates);
+  result<> keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes, block_set& candidates);
   result<> narrow(const filter_group& group, const std::vector<std::uint64_t>& hashes,
                   block_set& candidates);
   result<> read_row(const filter_group& group, std::uint64_t row, block_set& out);

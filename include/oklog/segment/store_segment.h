@@ -31,6 +31,7 @@ struct store_block {
   block_header header;
   std::uint32_t topic = 0;       // index into store_footer::topics
   std::uint8_t filter_log2 = 0;  // of the bits of its filter; 0: it has none
+  id_shapes ids = {};            // that have no grams in it
 };
 
 // What a footer says of the file's filters. They are read by filter_reader, not with the footer.
@@ -59,6 +60,7 @@ struct store_footer {
   // What tells this piece from others (R4): file_hash, and the digest of its labels where it has
   // any, since these stand behind what file_hash covers.
   hash128 piece_hash() const;
+  bool has_columnar_blocks() const;
 };
 
 class share_list;
