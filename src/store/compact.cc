@@ -55,10 +55,9 @@ result<> gather_labels(const std::vector<segment_ptr>& inputs, stream_labels& in
 
 // Merges the plan's inputs through both writers. Success: every output is on disk, and the inputs'
 // sets are what the outputs' and the dropped records' make together (K11).
-result<> merge_inputs(const compact_plan& plan, const stream_labels& labels, piece_writer& main,
-                      piece_writer& tail, merge_counts& counts) {
-  const merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail,
-                            &labels};
+result<> merge_inputs(const compact_plan& plan, piece_writer& main, piece_writer& tail,
+                      merge_counts& counts) {
+  const merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail};
   for (auto& [topic, blocks] : blocks_by_topic(plan.inputs)) {
     topic_merge merge(topic, std::move(blocks), target, counts);
     TRY(merge.run());
@@ -105,14 +104,14 @@ void compact_job::run() {
   const std::vector<std::string> write_set = joined_write_sets(plan.inputs);
   const auto kept = [&write_set](const partition&) { return write_set; };
   stream_labels labels;
-  piece_writer main(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels);
-  piece_writer tail(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels);
+  piece_writer main(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
+  piece_writer tail(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
   merge_counts counts;
   compacted done;
   bool merged = false;
   const auto write_all = [&]() -> result<> {
     TRY(gather_labels(plan.inputs, labels, counts));
-    TRY(merge_inputs(plan, labels, main, tail, counts));
+    TRY(merge_inputs(plan, main, tail, counts));
     merged = true;
     TRY_LET(done.outputs, open_published(*fs_, dir_, main.published()));
     TRY_LET(const auto tails, open_published(*fs_, dir_, tail.published()));
@@ -134,7 +133,7 @@ void compact_job::run() {
   done.conflicts = counts.conflicts;
   done.label_conflicts = labels.conflicts();
   done.written_bytes = main.written_bytes() + tail.written_bytes();
-  done.copied_blocks = counts.copied_blocks;
+  done.copied_blocks = main.copied_blocks() + tail.copied_blocks();
   done.encoded_blocks = main.encoded_blocks() + tail.encoded_blocks();
   done_ = std::move(done);
 }

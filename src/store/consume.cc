@@ -52,10 +52,10 @@ std::uint64_t decoded_bytes(const batch& b) {
 }
 
 // One topic, ids strictly ascending, one window: as a store segment wants its blocks.
-bool is_in_store_order(const batch& b) {
-  if (b.topics().size() != 1 || window_of(b.min()) != window_of(b.max())) return false;
+bool is_in_store_order(const block_ref& ref, const block_columns& b) {
+  if (b.topics.size() != 1 || window_of(ref.min) != window_of(ref.max)) return false;
   std::optional<ulid> last;
-  for (const id_run& run : b.runs()) {
+  for (const id_run& run : b.runs) {
     const ulid first = ulid::make(run.ms, run.stream, run.seq);
     if (last && first <= *last) return false;
     last = ulid::make(run.ms, run.stream, run.seq + run.count - 1);
@@ -81,11 +81,11 @@ struct source_block {
   bool alone = false;
 };
 
-// A block that goes into the store as it came.
+// A block that needs no merge. It is decoded when it is written.
 struct copied_block {
   encoded_block block;
   std::string topic;
-  indexed_block index;
+  std::size_t input = 0;
 
   bool before(const ulid& id, std::string_view its_topic) const {
     const auto mine = window_of(block.header.min);
@@ -97,13 +97,14 @@ struct copied_block {
 };
 
 // One run of the job. Blocks that lie alone in their range, as those of one busy connection do, are
-// checked and taken over as they are; the others are decoded, merged and encoded once.
+// checked and written whole; the others are decoded, merged and encoded once.
 class consume_run {
  public:
-  consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique)
+  consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique,
+              column_maker* maker)
       : home_(home),
         ids_(unique),
-        writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_) {}
+        writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker) {}
 
   // `input` is borrowed until finish(), which frees its bytes as soon as it can.
   result<> take(consume_input& input);
@@ -114,6 +115,8 @@ class consume_run {
  private:
   void find_lonely_blocks();
   result<> load(const source_block& from);
+  result<bool> keep_whole(const source_block& from, std::string_view bytes);
+  result<std::optional<batch>> decode(std::string_view bytes, std::size_t input);
   result<> flush();
   result<> write(const merged& m, const std::vector<const batch*>& batches);
   result<> write_copied(std::size_t& next, const ulid& id, std::string_view topic);
@@ -180,40 +183,50 @@ void consume_run::find_lonely_blocks() {
   }
 }
 
-// Decodes one block: to be copied, or to be merged.
+// Reads one block: to be copied, or to be merged.
 result<> consume_run::load(const source_block& from) {
-  consumed_segment& segment = done_.segments[from.input];
-  std::string_view bytes;
-  const auto decoded = [&]() -> result<batch> {
-    TRY_LET(bytes, read_block(from.ref, buffer_));
-    return decode_block(bytes, text_check::whole, std::move(spare_text_));
-  };
-  auto records = decoded();
-  if (!records && records.error().code != errc::corruption) return std::move(records).error();
-  if (!records) {
-    ++segment.damaged_blocks;
+  const auto bytes = read_block(from.ref, buffer_);
+  if (!bytes && bytes.error().code != errc::corruption) return bytes.error();
+  if (!bytes) {
+    ++done_.segments[from.input].damaged_blocks;
     return {};
   }
-  segment.records += records->records();
-  done_.records_in += records->records();
-  const bool full = records->bytes() >= copied_block_bytes_min;
-  if (from.alone && full && is_in_store_order(*records)) {
-    copied_block copy;
-    TRY_LET(copy.block.header,
-            read_block_header(bytes.substr(0, from.ref.header_frame_bytes), from.ref.offset));
-    buffer_.resize(bytes.size());  // it may have served a larger block
-    copy.block.bytes = std::move(buffer_);
-    copy.topic = records->topics().front();
-    copy.index = index_block(*records, copy.block.bytes.size(), labels_);
-    spare_text_ = std::move(*records).take_text();
-    decoded_bytes_ += copy.block.bytes.size() + copy.index.bytes();
-    copied_.push_back(std::move(copy));
-  } else {
+  TRY_LET(const bool whole, keep_whole(from, *bytes));
+  if (!whole) {
+    TRY_LET(std::optional<batch> records, decode(*bytes, from.input));
+    if (!records) return {};
     decoded_bytes_ += decoded_bytes(*records);
     decoded_.push_back(std::move(*records));
   }
   if (decoded_bytes_ < decoded_bytes_max) return {};
   return flush();
+}
+
+// False if the block has to be merged.
+result<bool> consume_run::keep_whole(const source_block& from, std::string_view bytes) {
+  if (!from.alone || from.ref.raw_bytes < copied_block_bytes_min) return false;
+  const auto ids = decode_columns(bytes);
+  if (!ids || !is_in_store_order(from.ref, *ids)) return false;
+  copied_block copy{{std::string(bytes), {}}, ids->topics.front(), from.input};
+  TRY_LET(copy.block.header,
+          read_block_header(bytes.substr(0, from.ref.header_frame_bytes), from.ref.offset));
+  decoded_bytes_ += bytes.size();
+  copied_.push_back(std::move(copy));
+  return true;
+}
+
+// Counts the records of a block. Nothing if it is damaged, which is counted, too.
+result<std::optional<batch>> consume_run::decode(std::string_view bytes, std::size_t input) {
+  consumed_segment& segment = done_.segments[input];
+  auto records = decode_block(bytes, text_check::whole, std::move(spare_text_));
+  if (!records && records.error().code != errc::corruption) return std::move(records).error();
+  if (!records) {
+    ++segment.damaged_blocks;
+    return std::optional<batch>();
+  }
+  segment.records += records->records();
+  done_.records_in += records->records();
+  return std::optional(std::move(*records));
 }
 
 // Merges and writes what is decoded, between what is copied, and frees both.
@@ -248,8 +261,12 @@ result<> consume_run::write_copied(std::size_t& next, const ulid& id, std::strin
   while (next < copied_.size() && copied_[next].before(id, topic)) {
     copied_block& c = copied_[next++];
     const partition where{window_of(c.block.header.min), shard_.value_or(0)};
-    done_.records_out += c.index.digest.count;
-    TRY(writer_.add_block(std::move(c.block), c.topic, std::move(c.index), where));
+    TRY_LET(std::optional<batch> records, decode(c.block.bytes, c.input));
+    if (!records) continue;
+    done_.records_out += records->records();
+    decoded_block whole{std::move(c.block), std::move(*records), {}};
+    TRY(writer_.add_block(whole, where));
+    spare_text_ = std::move(whole.records).take_text();
   }
   return {};
 }
@@ -318,7 +335,7 @@ void consume_job::run() {
   const auto holders = [this](const partition& where) {
     return write_set(where, placement_.accepting, placement_.factor);
   };
-  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_);
+  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get());
   const auto all = [&]() -> result<> {
     for (consume_input& input : inputs_) {
       TRY(run.take(input));

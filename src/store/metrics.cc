@@ -69,6 +69,11 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
   label_conflicts =
       new_counter(r, "label_conflict", "Streams that came with two sets of labels, both kept.");
   written_bytes = new_counter(r, "written_bytes", "Bytes of store segments written.");
+  columnar_bytes =
+      new_counter(r, "columnar_text_bytes", "Bytes of text that merges have encoded as columns.");
+  column_mismatches =
+      new_counter(r, "column_mismatches",
+                  "Blocks kept as text because their columns did not decode to the same bytes.");
   compacted_segments = new_counter(r, "compacted_segments", "Segments replaced by compaction.");
   compacted_bytes = new_counter(r, "compacted_bytes", "Bytes of segments replaced by compaction.");
   released_segments =

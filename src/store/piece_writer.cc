@@ -3,78 +3,123 @@
 #include <algorithm>
 
 #include "oklog/base/assert.h"
+#include "oklog/query/fields.h"
+#include "store/column_maker.h"
 
 namespace oklog {
+namespace {
 
-indexed_block index_block(const batch& records, std::size_t block_bytes,
-                          const stream_labels& labels) {
-  indexed_block index;
-  records.for_each([&index](const record_view& r) { index.digest.add(r); });
-  index.filter = build_filter(records.text(), block_bytes);
-  if (!labels.empty()) index.shares = shares_of(records);
-  return index;
+// Records of one ULID stay in one block, so that the ranges of neighbours never touch, unless a
+// reader would refuse so large a block. REQUIRES: `block` is not empty.
+bool ends_before(const batch& block, const record_view& next, bool columnar) {
+  const std::size_t size = block.bytes() + next.text.size() + 1;
+  const bool full = columnar
+                        ? size > columns::text_bytes_target || block.records() >= columns::lines_max
+                        : size > block_bytes_target;
+  return (full && next.id != block.max()) || size > block_bytes_max;
 }
+
+// Calls fn(record) for each one until it fails.
+template <class Fn>
+result<> try_each(const batch& records, Fn&& fn) {
+  result<> done;
+  records.for_each([&](const record_view& r) {
+    if (done) done = fn(r);
+  });
+  return done;
+}
+
+}  // namespace
 
 piece_writer::piece_writer(env::filesystem& fs, std::string dir, id_source& ids,
                            std::uint64_t file_bytes_max, piece_placement placement,
-                           const stream_labels& labels)
+                           const stream_labels& labels, column_maker* maker)
     : fs_(&fs),
       dir_(std::move(dir)),
       ids_(&ids),
       file_bytes_max_(file_bytes_max),
       placement_(std::move(placement)),
-      labels_(&labels) {}
+      labels_(&labels),
+      maker_(maker) {}
 
 result<> piece_writer::add(const record_view& r, const partition& where) {
-  if (!pending_.empty()) {
-    // Records of one ULID stay in one block, so that the ranges of neighbours never touch, unless
-    // a reader would refuse so large a block.
-    const std::size_t size = pending_.bytes() + r.text.size() + 1;
-    const bool full = size > block_bytes_target && r.id != last_;
-    if (full || size > block_bytes_max || r.topic != topic_ || where != where_) {
-      TRY(flush_block());
-    }
+  if (!pending_.empty() && (ends_before(pending_, r, for_columns_) ||
+                            r.topic != pending_.topics().front() || where != where_)) {
+    TRY(flush_block());
   }
   if (!writer_ || where != where_) {
     TRY(open(where));
   }
-  if (pending_.empty()) topic_.assign(r.topic);
+  if (pending_.empty()) for_columns_ = maker_ != nullptr && maker_->is_worth_trying(r.topic);
   pending_.add(r);
-  digest_.add(r);
-  last_ = r.id;
   return {};
 }
 
-result<> piece_writer::add_block(encoded_block block, const std::string& topic, indexed_block index,
-                                 const partition& where) {
+result<> piece_writer::add_block(decoded_block& block, const partition& where) {
+  if (!keeps_form(block)) {
+    return try_each(block.records, [&](const record_view& r) { return add(r, where); });
+  }
   TRY(flush_block());
   if (!writer_ || where != where_) {
     TRY(open(where));
   }
-  last_ = block.header.max;
-  return append(std::move(block), topic, std::move(index));
+  ++copied_blocks_;
+  return append(std::move(block.encoded), block.records, block.details.ids);
+}
+
+bool piece_writer::keeps_form(const decoded_block& block) {
+  if (block.encoded.header.columnar) return maker_ != nullptr && block.details.rules == field_rules;
+  return maker_ == nullptr || !maker_->wants(block.records);
 }
 
 result<> piece_writer::flush_block() {
   if (pending_.empty()) return {};
-  // The labels go to the file's index.
-  encoded_block block = encode_block(pending_, block_compression_level, {});
-  ++encoded_blocks_;
-  indexed_block index{digest_, build_filter(pending_.text(), block.bytes.size()), {}};
-  if (!labels_->empty()) index.shares = shares_of(pending_);
+  auto columnar = for_columns_ ? maker_->make(pending_) : std::nullopt;
+  if (columnar) {
+    ++encoded_blocks_;
+    TRY(append(std::move(*columnar), pending_, maker_->ids()));
+  } else {
+    TRY(for_columns_ ? write_as_text(pending_) : write_text_block(pending_));
+  }
   pending_.clear();
-  digest_ = {};
-  return append(std::move(block), topic_, std::move(index));
+  return {};
+}
+
+// In blocks of the usual size.
+result<> piece_writer::write_as_text(const batch& records) {
+  batch part;
+  TRY(try_each(records, [&](const record_view& r) -> result<> {
+    if (!part.empty() && ends_before(part, r, false)) {
+      TRY(write_text_block(part));
+      part.clear();
+    }
+    part.add(r);
+    return {};
+  }));
+  return write_text_block(part);
+}
+
+result<> piece_writer::write_text_block(const batch& records) {
+  ++encoded_blocks_;
+  // The labels go to the file's index.
+  return append(encode_block(records, block_compression_level, {}), records, {});
 }
 
 // A file is closed before the block that would make it too large.
-result<> piece_writer::append(encoded_block block, const std::string& topic, indexed_block index) {
-  const std::size_t size = block.bytes.size() + index.filter.bytes();
+result<> piece_writer::append(encoded_block block, const batch& records,
+                              std::span<const columns::text_span> ids) {
+  const std::string& topic = records.topics().front();
+  if (maker_ != nullptr && !block.header.columnar) maker_->note_text(topic, records.bytes());
+  set_digest digest;
+  records.for_each([&digest](const record_view& r) { digest.add(r); });
+  block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
+  const std::size_t size = block.bytes.size() + filter.bytes();
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
     TRY(open(where_));
   }
-  return writer_->append(std::move(block), topic, index.digest, std::move(index.filter),
-                         index.shares);
+  std::vector<stream_share> shares;
+  if (!labels_->empty()) shares = shares_of(records);
+  return writer_->append(std::move(block), topic, digest, std::move(filter), shares);
 }
 
 result<> piece_writer::open(const partition& where) {

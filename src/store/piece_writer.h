@@ -1,6 +1,6 @@
 // Writes records that come in the store's order (partition, topic, ULID, text) into as many store
-// segments as it takes: cuts blocks at 256 KiB of text and files at a size, and publishes each file
-// by rule C1. Blocking; one thread.
+// segments as it takes: cuts blocks at 256 KiB of text (columnar ones at 1 MiB) and files at a
+// size, and publishes each file by rule C1. Blocking; one thread.
 #pragma once
 
 #include <functional>
@@ -13,6 +13,8 @@
 
 namespace oklog {
 
+class column_maker;
+
 // Hands out ids for file names.
 class id_source {
  public:
@@ -23,17 +25,12 @@ class id_source {
   ulid next_;
 };
 
-// What the index of a file is to say of a block.
-struct indexed_block {
-  set_digest digest;
-  block_filter filter;
-  std::vector<stream_share> shares;
-
-  std::size_t bytes() const { return filter.bytes() + shares.size() * sizeof(stream_share); }
+// A block of another file, with what it holds.
+struct decoded_block {
+  encoded_block encoded;
+  batch records;
+  columnar_details details;
 };
-// `block_bytes`: of the encoded block. Nothing is said of streams where no labels are known.
-indexed_block index_block(const batch& records, std::size_t block_bytes,
-                          const stream_labels& labels);
 
 // Where the pieces of a partition belong.
 struct piece_placement {
@@ -45,16 +42,16 @@ struct piece_placement {
 
 class piece_writer {
  public:
-  // `labels`: of all streams that are to come, as far as they are known; outlives it.
+  // `labels`: of all streams that are to come, as far as they are known; outlives it. So does
+  // `maker`; null: all blocks are written as text.
   piece_writer(env::filesystem& fs, std::string dir, id_source& ids, std::uint64_t file_bytes_max,
-               piece_placement placement, const stream_labels& labels);
+               piece_placement placement, const stream_labels& labels, column_maker* maker);
 
   // REQUIRES: after the record before, in the store's order.
   result<> add(const record_view& r, const partition& where);
-  // A whole block of one topic, as it is. REQUIRES: as add(), for all its records; not of one ULID
-  // with the record before; `index` is of its records.
-  result<> add_block(encoded_block block, const std::string& topic, indexed_block index,
-                     const partition& where);
+  // A whole block of one topic. It is copied, and its bytes are taken, if it has the form that is
+  // wanted. REQUIRES: as add(), for all its records; not of one ULID with the record before.
+  result<> add_block(decoded_block& block, const partition& where);
   // Text that waits for its block to fill.
   std::size_t pending_bytes() const { return pending_.bytes(); }
   // Closes the block that is being filled.
@@ -64,6 +61,7 @@ class piece_writer {
   result<> finish();
   const std::vector<store_segment_writer::published>& published() const { return published_; }
   std::uint64_t encoded_blocks() const { return encoded_blocks_; }
+  std::uint64_t copied_blocks() const { return copied_blocks_; }
   std::uint64_t written_bytes() const { return written_bytes_; }
 
   // Removes what was published: for those who failed, because of `why`, before anybody was told.
@@ -72,7 +70,11 @@ class piece_writer {
 
  private:
   result<> open(const partition& where);
-  result<> append(encoded_block block, const std::string& topic, indexed_block index);
+  bool keeps_form(const decoded_block& block);
+  result<> write_as_text(const batch& records);
+  result<> write_text_block(const batch& records);
+  result<> append(encoded_block block, const batch& records,
+                  std::span<const columns::text_span> ids);
   result<> publish();
 
   env::filesystem* fs_;
@@ -81,15 +83,15 @@ class piece_writer {
   std::uint64_t file_bytes_max_;
   piece_placement placement_;
   const stream_labels* labels_;
+  column_maker* maker_;
   bool staged_ = false;  // the piece that is being written
   std::unique_ptr<store_segment_writer> writer_;
   partition where_;
   batch pending_;
-  std::string topic_;  // of pending_
-  ulid last_;
-  set_digest digest_;  // of pending_
+  bool for_columns_ = false;  // pending_ is collected for them
   std::vector<store_segment_writer::published> published_;
   std::uint64_t encoded_blocks_ = 0;
+  std::uint64_t copied_blocks_ = 0;
   std::uint64_t written_bytes_ = 0;
 };
 

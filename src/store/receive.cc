@@ -55,6 +55,9 @@ result<> receive_job::publish(const hash128& hash) {
   if (arrived.streams) {
     TRY(home_->allow_labels());
   }
+  if (f.has_columnar_blocks()) {
+    TRY(home_->allow_columns());
+  }
   const std::string name = format(store_name{where_, unique_, segment_state::flushed, 0});
   TRY(fs_->rename(dir_ + "/" + temporary_, dir_ + "/" + name));
   temporary_ = name;  // what is removed where the rest fails

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "oklog/segment/filter.h"
 #include "oklog/segment/filter_reader.h"
@@ -21,12 +22,21 @@ class filter_question {
   result<> narrow(block_set& candidates) {
     if (literals_.everything() || candidates.empty() || !reader_.has_filters()) return {};
     split_by_alphabet(candidates);
-    for (const needed_literal& literal : literals_.literals()) {
-      TRY_LET(block_set holders, holders_of(literal));
-      present_.push_back(std::move(holders));
-    }
-    keep_possible(candidates);
-    return {};
+    return keep_possible(candidates, &filter_reader::keep_blocks_that_may_hold);
+  }
+
+  // Those of `candidates` that can only match within ids.
+  result<block_set> only_within_ids(const block_set& candidates) {
+    block_set with_ids(candidates.blocks());
+    candidates.for_each([&](std::size_t i) {
+      if (segment_.footer.blocks[i].ids.any()) with_ids.add(i);
+    });
+    if (with_ids.empty()) return with_ids;
+    block_set as_text = with_ids;
+    split_by_alphabet(as_text);
+    TRY(keep_possible(as_text, &filter_reader::keep_blocks_with_grams_of));
+    as_text.for_each([&](std::size_t i) { with_ids.remove(i); });
+    return with_ids;
   }
 
   // The same for literals that must all be there.
@@ -34,7 +44,7 @@ class filter_question {
     if (all.empty() || candidates.empty() || !reader_.has_filters()) return {};
     for (const needed_literal& literal : all) {
       split_by_alphabet(candidates);
-      TRY_LET(candidates, holders_of(literal));
+      TRY_LET(candidates, holders_of(literal, &filter_reader::keep_blocks_that_may_hold));
     }
     return {};
   }
@@ -42,6 +52,8 @@ class filter_question {
   std::uint64_t bytes_read() const { return reader_.bytes_read(); }
 
  private:
+  using lookup = result<> (filter_reader::*)(std::string_view, block_set&);
+
   // A text that is all ASCII may be asked for more (rule K22).
   void split_by_alphabet(const block_set& candidates) {
     ascii_ = elsewhere_ = block_set(candidates.blocks());
@@ -50,29 +62,35 @@ class filter_question {
     });
   }
 
-  result<block_set> holders_of(const needed_literal& literal) {
+  result<block_set> holders_of(const needed_literal& literal, lookup keep) {
     block_set in_ascii = ascii_;
     for (const std::string& piece : literal.in_ascii) {
-      TRY(reader_.keep_blocks_that_may_hold(piece, in_ascii));
+      TRY((reader_.*keep)(piece, in_ascii));
     }
     block_set others = elsewhere_;
     for (const std::string& piece : literal.elsewhere) {
-      TRY(reader_.keep_blocks_that_may_hold(piece, others));
+      TRY((reader_.*keep)(piece, others));
     }
     in_ascii |= others;
     return in_ascii;
   }
 
   // Few combinations of literals occur, so each is put to the tree of the pattern once.
-  void keep_possible(block_set& candidates) {
+  result<> keep_possible(block_set& candidates, lookup keep) {
+    std::vector<block_set> present;  // of each literal: the blocks that may hold it
+    for (const needed_literal& literal : literals_.literals()) {
+      TRY_LET(block_set holders, holders_of(literal, keep));
+      present.push_back(std::move(holders));
+    }
     std::map<std::vector<bool>, bool> answers;
-    std::vector<bool> there(present_.size());
+    std::vector<bool> there(present.size());
     candidates.for_each([&](std::size_t i) {
-      for (std::size_t k = 0; k < there.size(); ++k) there[k] = present_[k].has(i);
+      for (std::size_t k = 0; k < there.size(); ++k) there[k] = present[k].has(i);
       const auto [at, fresh] = answers.try_emplace(there, false);
       if (fresh) at->second = literals_.may_match(there);
       if (!at->second) candidates.remove(i);
     });
+    return {};
   }
 
   const needed& literals_;
@@ -80,7 +98,6 @@ class filter_question {
   filter_reader reader_;
   block_set ascii_{0};
   block_set elsewhere_{0};
-  std::vector<block_set> present_;  // of each literal: the blocks that may hold it
 };
 
 // The blocks that meet the query's time and topics; counts the others.
@@ -136,8 +153,30 @@ streams_look look_at_streams(const query& q, const store_segment& segment) {
   return look;
 }
 
+using id_parts = std::shared_ptr<const std::vector<std::string>>;
+
+// The words of the literals that may lie within ids. Null if there are none, or if looking for them
+// would not pay: they are many, or so short that most ids contain one.
+id_parts id_parts_of(const needed& literals) {
+  constexpr std::size_t parts_max = 16;
+  constexpr std::size_t part_bytes_min = 3;
+  std::set<std::string> parts;
+  for (const needed_literal& literal : literals.literals()) {
+    for (const auto* pieces : {&literal.in_ascii, &literal.elsewhere}) {
+      for (const std::string& piece : *pieces) {
+        for (std::string& part : filter_reader::id_parts_of(piece)) {
+          if (part.size() < part_bytes_min) return nullptr;
+          parts.insert(std::move(part));
+        }
+      }
+    }
+  }
+  if (parts.empty() || parts.size() > parts_max) return nullptr;
+  return std::make_shared<const std::vector<std::string>>(parts.begin(), parts.end());
+}
+
 void select_from(const segment_ptr& segment, const query& q, const needed& literals,
-                 selection& out) {
+                 const id_parts& parts, selection& out) {
   const store_footer& f = segment->footer;
   if (f.max < q.from || q.to < f.min) {
     out.stats.blocks_skipped_time += f.blocks.size();
@@ -161,6 +200,9 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   if (narrowed) narrowed = filters.narrow(candidates, q.where.needed(streams.open));
   // Lines without the field may be in what is skipped by it.
   if (candidates.count() < before && streams.unknown) out.stats.unlabelled = true;
+  result<block_set> within_ids = block_set(f.blocks.size());
+  if (narrowed && parts) within_ids = filters.only_within_ids(candidates);
+  if (!within_ids) narrowed = within_ids.error();
   if (!narrowed) {
     candidates = met;
     segment->file->doubt();
@@ -171,6 +213,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   met.for_each([&](std::size_t i) {
     if (candidates.has(i)) {
       out.blocks.push_back(segment->block(i));
+      if (narrowed && within_ids->has(i)) out.blocks.back().id_parts = parts;
     } else {
       ++out.stats.blocks_skipped_filter;
       out.stats.max_data_set_bytes += f.blocks[i].header.raw_bytes;
@@ -204,7 +247,8 @@ std::uint64_t bytes_in_question(const query& q, const store_footer& footer) {
 selection select_blocks(const query& q, const needed& literals,
                         const std::vector<segment_ptr>& segments) {
   selection s;
-  for (const segment_ptr& segment : segments) select_from(segment, q, literals, s);
+  const id_parts parts = id_parts_of(literals);
+  for (const segment_ptr& segment : segments) select_from(segment, q, literals, parts, s);
   s.stats.blocks = s.stats.blocks_skipped_time + s.stats.blocks_skipped_topic +
                    s.stats.blocks_skipped_label + s.stats.blocks_skipped_filter;
   return s;

@@ -11,6 +11,7 @@
 #include "oklog/store/damage.h"
 #include "oklog/store/quarantine.h"
 #include "oklog/store/release.h"
+#include "store/column_maker.h"
 
 namespace oklog {
 
@@ -145,15 +146,45 @@ void store_log::show() {
   metrics_->retention_frozen.set(frozen_ ? 1 : 0);
 }
 
+void store_log::write_columns(bool on) {
+  ASSERT(!on || directory_->columns_in_force(), "K30: the directory's format rises first");
+  writes_columns_ = on;
+}
+
+std::shared_ptr<column_maker> store_log::lend(std::shared_ptr<column_maker>& idle) {
+  std::shared_ptr<column_maker> maker = std::move(idle);
+  if (!writes_columns_) return nullptr;
+  return maker ? maker : std::make_shared<column_maker>(run_);
+}
+
+void store_log::take_back(std::shared_ptr<column_maker> maker,
+                          std::shared_ptr<column_maker>& idle) {
+  if (!maker) return;
+  const column_counts counts = maker->take_counts();
+  metrics_->columnar_bytes.add(static_cast<double>(counts.raw_bytes));
+  if (counts.mismatches > 0) {
+    metrics_->column_mismatches.add(static_cast<double>(counts.mismatches));
+    log_->error(
+        "columns did not decode to the same text, so the lines were kept as text; nothing is lost, "
+        "but please report this",
+        {{"blocks", counts.mismatches}});
+  }
+  idle = std::move(maker);
+}
+
 consume_job store_log::begin_consume(std::vector<consume_input> inputs) {
   return begin_consume(std::move(inputs), store_placement{{store_id()}, 1});
 }
 
-consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_placement placement) {
-  return consume_job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
+consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_placement placement,
+                                     bool in_a_hurry) {
+  consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
+  if (!in_a_hurry) job.maker_ = lend(consume_maker_);
+  return job;
 }
 
 result<consumed> store_log::end_consume(consume_job job) {
+  take_back(std::move(job.maker_), consume_maker_);
   if (!job.done_) {
     metrics_->consume_failures.add();
     log_->error("cannot merge segments from ingesters", {{"err", job.done_.error().what}});
@@ -933,12 +964,14 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
     compact_job job(*fs_, config_.path, unique(), config, std::move(segments), rest,
                     rest ? state.merged : merge_numbers{});
     job.begun_ = now;
+    job.maker_ = lend(compact_maker_);
     return job;
   }
   return std::nullopt;
 }
 
 result<compacted> store_log::end_compact(compact_job job) {
+  take_back(std::move(job.maker_), compact_maker_);
   const auto found = compacting_ ? partitions_.find(*compacting_) : partitions_.end();
   compacting_.reset();
   const duration took = clock_->boot() - job.begun_;

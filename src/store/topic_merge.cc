@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/columns/encoder.h"
 #include "oklog/segment/block_values.h"
 
 namespace oklog {
@@ -10,6 +11,7 @@ namespace {
 
 // A block of at least this much text is not worth encoding again.
 constexpr std::size_t full_block_bytes = block_bytes_target * 3 / 4;
+constexpr std::size_t full_columnar_bytes = columns::text_bytes_target * 3 / 4;
 
 // Ids by order, then text (K1).
 bool before(const record_view& a, const record_view& b) {
@@ -43,23 +45,15 @@ result<> topic_merge::run() {
   return target_->tail->flush_block();
 }
 
-result<topic_merge::loaded> topic_merge::load(const topic_block& at) {
+result<decoded_block> topic_merge::load(const topic_block& at) {
   const block_header& header = at.block->header;
-  block_ref ref;
-  ref.min = header.min;
-  ref.max = header.max;
-  ref.records = header.records;
-  ref.raw_bytes = header.raw_bytes;
-  ref.topic = topic_;
-  ref.file = at.segment->file;
-  ref.offset = at.block->offset;
-  ref.header_frame_bytes = header.header_frame_bytes;
-  ref.text_frame_bytes = header.text_frame_bytes;
-  const auto checked = [&]() -> result<loaded> {
-    loaded l;
+  const block_ref ref =
+      at.segment->block(static_cast<std::size_t>(at.block - at.segment->footer.blocks.data()));
+  const auto checked = [&]() -> result<decoded_block> {
+    decoded_block l;
     TRY_LET(const std::string_view bytes, read_block(ref, l.encoded.bytes));
     // It was checked whole when it came in, and the digests of what is written are compared.
-    TRY_LET(l.records, decode_block(bytes, text_check::frame));
+    TRY_LET(l.records, decode_block(bytes, text_check::frame, {}, &l.details));
     const bool as_indexed = l.records.records() == header.records &&
                             l.records.topics().size() == 1 && l.records.topics()[0] == topic_ &&
                             l.records.min() == header.min && l.records.max() == header.max &&
@@ -79,33 +73,34 @@ result<topic_merge::loaded> topic_merge::load(const topic_block& at) {
 // Full, alone in its range, on one side of the seam, and not in the way of a block being filled.
 bool topic_merge::can_copy(const topic_block& at) const {
   const block_header& header = at.block->header;
-  const bool full = header.raw_bytes >= full_block_bytes;
+  const bool full = header.raw_bytes >= (header.columnar ? full_columnar_bytes : full_block_bytes);
   const bool alone =
       next_ + 1 == blocks_.size() || header.max < blocks_[next_ + 1].block->header.min;
   const bool one_side = header.max < target_->seam || target_->seam <= header.min;
   const bool after = !any_ || last_ < header.min;
   if (!full || !alone || !one_side || !after) return false;
+  // One short block costs less than encoding all the columnar blocks behind it again.
+  if (header.columnar) return true;
   const std::size_t pending = writer(header.min).pending_bytes();
   return pending == 0 || pending >= full_block_bytes;
 }
 
 result<> topic_merge::copy(const topic_block& at) {
-  TRY_LET(loaded l, load(at));
+  TRY_LET(decoded_block l, load(at));
   any_ = true;
   last_ = l.records.max();
   last_text_.clear();  // nothing that follows has this id
-  ++counts_->copied_blocks;
   // What somebody has asked about it goes with it.
-  if (file_texts* const texts = at.segment->file->texts.get()) {
+  file_texts* const texts = at.segment->file->texts.get();
+  if (texts != nullptr && !l.encoded.header.columnar) {
     const std::string values = texts->find_values(at.block->offset);
     if (!values.empty()) set_values(l.encoded, values);
   }
-  indexed_block index = index_block(l.records, l.encoded.bytes.size(), *target_->labels);
-  return writer(last_).add_block(std::move(l.encoded), topic_, std::move(index), target_->where);
+  return writer(last_).add_block(l, target_->where);
 }
 
 result<> topic_merge::activate(const topic_block& at) {
-  TRY_LET(loaded l, load(at));
+  TRY_LET(decoded_block l, load(at));
   active_.emplace_back(std::move(l.records));
   std::push_heap(active_.begin(), active_.end(), behind);
   return {};

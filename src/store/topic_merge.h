@@ -71,13 +71,11 @@ struct merge_target {
   ulid seam;
   piece_writer* main;
   piece_writer* tail;
-  const stream_labels* labels;  // of all inputs
 };
 
 struct merge_counts {
   set_digest dropped;  // each equal to the record just written
   std::uint64_t conflicts = 0;
-  std::uint64_t copied_blocks = 0;
   const store_segment* damaged = nullptr;  // whose block could not be read
 };
 
@@ -92,11 +90,7 @@ class topic_merge {
   result<> run();
 
  private:
-  struct loaded {
-    encoded_block encoded;
-    batch records;
-  };
-  result<loaded> load(const topic_block& at);
+  result<decoded_block> load(const topic_block& at);
   bool can_copy(const topic_block& at) const;
   result<> copy(const topic_block& at);
   result<> activate(const topic_block& at);

@@ -14,9 +14,9 @@
 //            merge the small when together they reach the target, or are too many files
 //   at rest  (otherwise): merge what overlaps whatever its size, and small neighbours
 //
-// Blocks that are full and overlap no other are copied as they are (decoded to check them, never
-// encoded again); the rest is decoded, merged, coalesced and encoded anew. Memory: the decoded
-// blocks that overlap at one point, and one output block.
+// Blocks that are full and overlap no other are copied as they are (decoded to check them), unless
+// they are to change between text and columns; the rest is decoded, merged, coalesced and encoded
+// anew. Memory: the decoded blocks that overlap at one point, and one output block.
 //
 // Inputs are removed only after rule C1 for every output (C2), and only when
 // sum(inputs) - sum(dropped) = sum(outputs), digests and counts (K11, R7). A crash in between
@@ -32,6 +32,8 @@
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
+
+class column_maker;
 
 using segment_ptr = std::shared_ptr<const store_segment>;
 
@@ -97,6 +99,7 @@ class compact_job {
   std::vector<segment_ptr> segments_;
   bool at_rest_ = false;
   merge_numbers merged_;
+  std::shared_ptr<column_maker> maker_;  // null: text
   result<compacted> done_ = fail(errc::cancelled, "compact: not run");
   std::vector<std::string> damaged_;
   compact_kind kind_ = compact_kind::none;

@@ -30,6 +30,8 @@
 
 namespace oklog {
 
+class column_maker;
+
 // A claimed segment as fetched: the bytes of its file.
 struct consume_input {
   claim what;
@@ -83,6 +85,7 @@ class consume_job {
   store_placement placement_;
   ulid unique_;  // names the pieces, counted up; never used twice
   std::vector<consume_input> inputs_;
+  std::shared_ptr<column_maker> maker_;  // null: text
   result<consumed> done_ = fail(errc::cancelled, "consume: not run");
   std::vector<std::shared_ptr<const store_segment>> opened_;
 };

@@ -34,9 +34,11 @@ struct store_metrics {
   counter trash_failures;
   counter purge_failures;
   counter equal_records_dropped;
-  counter ulid_conflicts;      // one ULID, two contents: both kept (K1)
-  counter label_conflicts;     // one stream, two sets of labels: both kept (K3)
-  counter written_bytes;       // of store segments, consume and compaction
+  counter ulid_conflicts;   // one ULID, two contents: both kept (K1)
+  counter label_conflicts;  // one stream, two sets of labels: both kept (K3)
+  counter written_bytes;    // of store segments, consume and compaction
+  counter columnar_bytes;   // of text that was encoded as columns
+  counter column_mismatches;
   counter compacted_segments;  // replaced by compaction
   counter compacted_bytes;
   counter clock_jumps;        // retention stood still because of them (R8)

@@ -89,9 +89,16 @@ class store_log {
   // All live segments, by name: by window, then shard.
   std::vector<segment_ptr> live() const;
 
+  // Whether merges that begin from now on keep structured lines as columns. If not, they turn
+  // columns back into text. REQUIRES, for true: directory().columns_in_force().
+  void write_columns(bool on);
+  bool writes_columns() const { return writes_columns_; }
+
   // Any number at once. REQUIRES: inputs of one shard. Without a placement all is ours alone.
+  // `in_a_hurry`: much is waiting, so making columns is left to compaction.
   consume_job begin_consume(std::vector<consume_input> inputs);
-  consume_job begin_consume(std::vector<consume_input> inputs, store_placement placement);
+  consume_job begin_consume(std::vector<consume_input> inputs, store_placement placement,
+                            bool in_a_hurry = false);
   // Success: the pieces that are ours are on disk and in the table; the others are staged.
   result<consumed> end_consume(consume_job job);
 
@@ -223,6 +230,8 @@ class store_log {
   void note_freeze(retention_job& job) const;
   wall_time old_by() const;  // the clock by which things are too old
   ulid unique();
+  std::shared_ptr<column_maker> lend(std::shared_ptr<column_maker>& idle);
+  void take_back(std::shared_ptr<column_maker> maker, std::shared_ptr<column_maker>& idle);
 
   env::filesystem* fs_;
   const env::clock* clock_;
@@ -271,6 +280,10 @@ class store_log {
   bool mending_ = false;       // a damage_job is under way
   bool marking_ = false;       // a mark_job is
   std::uint64_t removed_below_ = 0;
+  bool writes_columns_ = false;
+  // Between jobs, so that they remember what they learned of each topic.
+  std::shared_ptr<column_maker> consume_maker_;
+  std::shared_ptr<column_maker> compact_maker_;
 };
 
 }  // namespace oklog
