@@ -36,6 +36,9 @@ if(OKLOG_SANITIZE)
   endif()
 endif()
 
+# Optimising tests takes longer than it saves.
+set(OKLOG_TEST_OPTIONS $<$<CONFIG:Release>:-Og> $<$<CONFIG:Release>:-DXXH_NO_INLINE_HINTS=1>)
+
 set(shadow_warnings -Wshadow)
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # A local name may be that of something in another file, and unnamed namespaces are included.

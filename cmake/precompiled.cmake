@@ -18,6 +18,8 @@ if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   oklog_headers(asio ${asio_headers})
   oklog_headers(plain_tests <catch2/catch.hpp>)
   oklog_headers(asio_tests ${asio_headers} <catch2/catch.hpp>)
+  target_compile_options(oklog_headers_plain_tests PRIVATE ${OKLOG_TEST_OPTIONS})
+  target_compile_options(oklog_headers_asio_tests PRIVATE ${OKLOG_TEST_OPTIONS})
 endif()
 
 # oklog_precompiled(TARGET [_tests]), after its libraries are named. Asio's headers need the code in

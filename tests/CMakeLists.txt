@@ -1,5 +1,5 @@
-# Unit and simulation tests run in the debug tree (ASan, UBSan), those of the whole binary as
-# process/CMakeLists.txt says.
+# Unit tests run in the debug tree (ASan, UBSan). Those of whole nodes and of the programs run in the
+# release tree, and with scripts/test --all in both. For the real binary see process/CMakeLists.txt.
 # COST, here and elsewhere: seconds, of the long ones, which ctest begins first.
 if(OKLOG_UNIT_TESTS)
   oklog_test(base oklog_base)
@@ -23,10 +23,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(http oklog_http oklog_sim)
   oklog_test(output oklog_output oklog_sim)
   oklog_test(api oklog_api oklog_sim)
-  oklog_test(node PARTS 18 COST 60 oklog_node oklog_sim)
   oklog_test(sim oklog_sim)
-  oklog_test(history oklog_history)
-  oklog_test(cmd oklog_cmd oklog_sim)
   add_subdirectory(fuzz)
   add_test(NAME mutations COMMAND ${CMAKE_SOURCE_DIR}/scripts/mutation-check --dry-run)
   file(GLOB first_changes ${CMAKE_SOURCE_DIR}/docs/first-change/*.patch)
@@ -34,6 +31,12 @@ if(OKLOG_UNIT_TESTS)
   foreach(lint awaits layers links names paths rules style)
     add_test(NAME ${lint} COMMAND python3 ${CMAKE_SOURCE_DIR}/scripts/lint_${lint}.py)
   endforeach()
+endif()
+
+if(OKLOG_NODES AND (OKLOG_UNIT_TESTS OR OKLOG_NODE_TESTS))
+  oklog_test(node PARTS 18 COST 60 oklog_node oklog_sim)
+  oklog_test(history oklog_history)
+  oklog_test(cmd oklog_cmd oklog_sim)
 endif()
 
 # Linters, on what is new.
@@ -61,4 +64,6 @@ if(NOT OKLOG_UNIT_TESTS)
   set_tests_properties(page.browser.1 page.browser.2 PROPERTIES PROCESSORS 2 COST 110 ENVIRONMENT "OKLOG_BIN=$<TARGET_FILE:oklog>")
 endif()
 
-add_subdirectory(process)
+if(OKLOG_NODES)
+  add_subdirectory(process)
+endif()

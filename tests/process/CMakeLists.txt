@@ -6,15 +6,12 @@ target_link_libraries(sick_disk PRIVATE ${CMAKE_DL_LIBS})
 add_executable(session_bytes session_bytes.cc)
 target_link_libraries(session_bytes PRIVATE oklog_session)
 
-# Which tree runs what:
-#   release  what is about time or as much load as fits into minutes, and what only looks at scripts,
-#            documents, flags and output: sanitizers find nothing there and take three times as long
-#   debug    what drives code into its corners: damaged and full disks, files of strangers, lost copies
-#   both     the life and the main paths of a node, which are to hold in the binary that is shipped
+# The release tree runs all of them. The debug tree (scripts/test --all) leaves out those about time
+# or load, and those that only look at scripts, documents, flags and output: sanitizers find nothing
+# there and take three times as long.
 set(of_release access_tour agents alerts cli clients closing coming_from commands config_file counts elastic etcd fields fire_netns fleet_crowd fluent gossip_netns grep journald kafka
   kafka_kill kill_loop lines loki lost_node make_token manifests monitoring names numbered otlp outputs outputs_page outputs_web own_log package
   proxy rabbitmq rabbitmq_kill readme released rotation_loop shell_manual sources syslog tokens transfer transfer_kill where)
-set(of_debug copies crowd files maintenance sick_disk small_disk unwritable_disk)
 # What looks for rare faults, beside fire_netns and the simulated histories: scripts/test --all.
 set(long kafka_kill kill_loop rabbitmq_kill rotation_loop)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.
@@ -45,8 +42,6 @@ set(cost_transfer_kill 65)
 string(TOLOWER "${CMAKE_BUILD_TYPE}" build)
 if(OKLOG_UNIT_TESTS)
   set(others ${of_release})
-else()
-  set(others ${of_debug})
 endif()
 file(GLOB files CONFIGURE_DEPENDS *_test.py)
 foreach(file ${files})
