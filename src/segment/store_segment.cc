@@ -154,6 +154,7 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
   drop_labels(block);
   const block_header& h = block.header;
   ASSERT(!published_, "a published segment is appended to");
+  ASSERT(h.columnar || !filter.ids.any(), "only filters of columnar blocks leave out ids");
   ASSERT(digest.count == h.records, "the digest is of the block's records");
   ASSERT(
       window_of(h.min) == footer_.partition.window && window_of(h.max) == footer_.partition.window,

@@ -78,11 +78,11 @@ std::uint64_t text_bytes(std::string_view block) {
 
 std::variant<checked_block, block_fault> check_block(std::string_view bytes, date_range dates,
                                                      const text_filter* filter) {
-  auto records = decode_block(bytes);
-  if (!records) return fault_of(bytes, records.error());
-  if (header_of(bytes)->columnar) {
+  if (const auto header = header_of(bytes); header && header->columnar) {
     return block_fault{reason::not_supported, "a columnar block: sessions carry text"};
   }
+  auto records = decode_block(bytes);
+  if (!records) return fault_of(bytes, records.error());
   checked_block b;
   b.records = std::move(*records);
   if (!b.records.labels().empty()) {

@@ -73,6 +73,13 @@ TEST_CASE("K24: what breaks a rule is refused, with the reason", "[session]") {
   expect_fault(labelled, reason::content, "STREAM");
 }
 
+TEST_CASE("K30: a columnar block is refused, since ingest segments are text", "[session]") {
+  const encoded_block block = encode_columnar_block("unread", two_streams());
+  const auto checked = check_block(block.bytes, {0, ulid::ms_max}, nullptr);
+  REQUIRE(std::holds_alternative<block_fault>(checked));
+  CHECK(std::get<block_fault>(checked).why == reason::not_supported);
+}
+
 TEST_CASE("K5: a block with one date out of range is refused whole", "[session]") {
   for (const std::uint64_t ms : {range.since_ms - 1, range.latest_ms + 1}) {
     batch b = two_streams();
