@@ -1,0 +1,318 @@
+// Merges that write columnar blocks: which records become columns, and that none is changed.
+#include <fstream>
+#include <sstream>
+
+#include "oklog/base/prng.h"
+#include "oklog/segment/describe.h"
+#include "oklog/segment/rebuild.h"
+#include "oklog/store/column_saving.h"
+#include "oklog/store/select.h"
+#include "store/column_maker.h"
+#include "store/store_world.h"
+
+using namespace oklog;
+using namespace oklog::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+std::string trace_of(std::uint64_t seq) {
+  return to_hex(xxh3_128(std::to_string(seq)));
+}
+
+// About 130 bytes each, ten in a millisecond.
+plain_records requests(std::uint64_t seq, std::size_t count, const std::string& topic = "api",
+                       std::uint64_t stream = 7) {
+  plain_records all;
+  all.reserve(count);
+  prng random(seq);
+  for (const std::uint64_t end = seq + count; seq < end; ++seq) {
+    std::string text = R"({"level":")";
+    text += random.chance(1, 9) ? "error" : "info";
+    text += R"(","path":"/api/v)" + std::to_string(random.below(20));
+    text += R"(","status":)" + std::to_string(200 + random.below(5));
+    text += R"(,"ms":)" + std::to_string(random.below(1000));
+    text += R"(,"trace":")" + trace_of(seq) + R"(","msg":"request served"})";
+    all.push_back({ulid::make(first_ms + seq / 10, stream, seq), topic, std::move(text)});
+  }
+  return all;
+}
+
+plain_records prose(std::uint64_t seq, std::size_t count, const std::string& topic = "plain") {
+  plain_records all = requests(seq, count, topic, 8);
+  for (plain_record& r : all)
+    r.text = "the quick brown fox jumps over the lazy dog, and is seen by " + trace_of(r.id.lo);
+  return all;
+}
+
+plain_records joined(plain_records a, const plain_records& b) {
+  a.insert(a.end(), b.begin(), b.end());
+  return a;
+}
+
+struct own_disk {
+  sim::disk disk;
+};
+
+struct columnar_store : own_disk, store_world {
+  explicit columnar_store(bool on = true) {
+    REQUIRE(open(disk));
+    turn(on);
+  }
+  void turn(bool on) {
+    if (on) REQUIRE(log().directory().allow_columns());
+    log().write_columns(on);
+  }
+  // In blocks of 256 KiB, as a busy connection leaves them.
+  void take(const plain_records& records) { REQUIRE(consume({ingest_bytes(records, 0, 1900)})); }
+  void settle() {
+    clock.pass(3h);
+    compact_all();
+  }
+  std::vector<block_ref> blocks(const std::string& topic = "api") {
+    auto all = log().snapshot(ulid_min, ulid_max).blocks(ulid_min, ulid_max);
+    std::erase_if(all, [&](const block_ref& b) { return b.topic != topic; });
+    return all;
+  }
+  // C for each columnar block, t for each of text.
+  std::string forms(const std::string& topic = "api") {
+    std::string letters;
+    for (const block_ref& b : blocks(topic)) letters += b.columnar ? 'C' : 't';
+    return letters;
+  }
+  selection select(const parameters& asked) {
+    parameters all = asked;
+    all.insert(all.end(), {{"from", format(ulid_min)}, {"to", format(ulid_max)}});
+    const auto q = parse_query(all, clock.now());
+    REQUIRE(q);
+    return select_blocks(*q, needed::of(*q->match), log().live());
+  }
+};
+
+}  // namespace
+
+TEST_CASE("columns: the first merge makes them of structured lines, and leaves plain text",
+          "[store]") {
+  const plain_records all = joined(requests(1, 20'000), prose(30'000, 8000));
+  columnar_store with;
+  columnar_store without(false);
+  with.take(all);
+  without.take(all);
+  CHECK(with.forms() == "CCC");
+  CHECK(without.forms().find('C') == std::string::npos);
+  CHECK(with.forms("plain") == "ttt");
+  CHECK(with.blocks().front().raw_bytes > MiB - 200);
+  CHECK(with.blocks("plain").front().raw_bytes <= block_bytes_target);
+  CHECK(with.contents() == sorted(all));
+  with.verify_segments();
+  const store_segment& s = *with.log().live().front();
+  CHECK(s.footer.digest == without.log().live().front()->footer.digest);
+  CHECK(with.log().bytes() < without.log().bytes() * 85 / 100);
+  const auto described = describe_segment(with.disk, s.file->path, true);
+  REQUIRE(described);
+  CHECK_THAT(described->text, Catch::Contains("columns     blocks 1-3\n"));
+}
+
+TEST_CASE("columns: few lines, and records with line feeds, stay text", "[store]") {
+  columnar_store store;
+  plain_records traces = requests(1000, 2000, "traces");
+  traces[7].text += "\n  at main";
+  const plain_records all = joined(requests(1, 100), traces);
+  store.take(all);
+  CHECK(store.forms() == "t");
+  CHECK(store.forms("traces").find('C') == std::string::npos);
+  CHECK(store.contents() == sorted(all));
+}
+
+TEST_CASE("columns: after plain text a topic is not tried for 16 MiB", "[store]") {
+  const auto block_of = [](const plain_records& records) {
+    batch b;
+    for (const plain_record& r : records) b.add({r.id, r.topic, r.text, false});
+    return b;
+  };
+  column_maker maker(1);
+  const batch structured = block_of(requests(1, 1900));
+  CHECK_FALSE(maker.wants(block_of(prose(1, 1900, "api"))));
+  maker.note_text("api", 16 * MiB - 1);
+  CHECK_FALSE(maker.wants(structured));
+  CHECK(maker.wants(block_of(requests(1, 1900, "other"))));
+  maker.note_text("api", 1);
+  CHECK(maker.wants(structured));
+}
+
+TEST_CASE("columns: they are not written where text is smaller", "[store]") {
+  // Four fields of a line are equal: compressed text refers to the first, columns store all four.
+  plain_records all = requests(1, 3000);
+  for (plain_record& r : all) {
+    const std::string noise = trace_of(r.id.lo) + "_" + trace_of(r.id.lo + 1);
+    r.text = R"({"a":")" + noise;
+    for (const char* key : {"b", "c", "d"})
+      r.text.append(R"(",")").append(key).append(R"(":")").append(noise);
+    r.text += "\"}";
+  }
+  columnar_store store;
+  store.take(all);
+  CHECK(store.forms().find('C') == std::string::npos);
+  CHECK(store.contents() == all);
+}
+
+TEST_CASE("K11: compaction copies full columnar blocks, and merges those that overlap", "[store]") {
+  columnar_store store;
+  const plain_records first = requests(1, 18'000);
+  const plain_records second = requests(18'001, 18'000);
+  store.take(first);
+  store.take(second);
+  store.clock.pass(3h);
+  const auto done = store.compact();
+  REQUIRE(done);
+  CHECK(done->copied_blocks == 4);
+  CHECK(done->encoded_blocks == 2);
+  const plain_records late = requests(9000, 3000, "api", 5);
+  store.take(joined(late, {first.begin() + 100, first.begin() + 600}));
+  store.settle();
+  CHECK(store.log().segments() == 1);
+  CHECK(store.forms().find('t') == std::string::npos);
+  CHECK(store.contents() == sorted(joined(joined(first, second), late)));
+  store.verify_segments();
+}
+
+TEST_CASE("columns: compaction turns text into columns, and back when they are off", "[store]") {
+  columnar_store store;
+  const plain_records first = requests(1, 9000);
+  const plain_records second = requests(9001, 9000);
+  const plain_records third = requests(18'001, 9000);
+  std::vector<consume_input> inputs;
+  inputs.push_back({{"ingester", "waited"}, ingest_bytes(first, 0, 1900)});
+  consume_job job =
+      store.log().begin_consume(std::move(inputs), {{store.log().store_id()}, 1}, true);
+  job.run();
+  REQUIRE(store.log().end_consume(std::move(job)));
+  CHECK(store.forms() == "ttttt");
+  store.take(second);
+  store.settle();
+  CHECK(store.forms().find('t') == std::string::npos);
+  store.turn(false);
+  store.take(third);
+  store.settle();
+  CHECK(store.forms().find('C') == std::string::npos);
+  CHECK_FALSE(store.log().live().front()->footer.has_columnar_blocks());
+  CHECK(store.contents() == joined(joined(first, second), third));
+}
+
+TEST_CASE("columns: a search for an id selects its block, and says that only ids can match",
+          "[store]") {
+  columnar_store store;
+  store.take(requests(1, 20'000));
+  const std::string id = trace_of(12'345);
+  const selection whole = store.select({{"q", id}});
+  REQUIRE(whole.blocks.size() == 1);
+  REQUIRE(whole.blocks[0].id_parts);
+  CHECK(*whole.blocks[0].id_parts == std::vector{id});
+  const selection part = store.select({{"q", id.substr(3, 20)}});
+  REQUIRE(part.blocks.size() == 3);
+  CHECK(part.blocks[1].id_parts);
+  const selection either = store.select({{"q", id}, {"q", "request ser"}});
+  REQUIRE(either.blocks.size() == 3);
+  for (const block_ref& b : either.blocks) CHECK_FALSE(b.id_parts);
+}
+
+TEST_CASE("C12: a damaged column is noticed, and the other blocks are kept", "[store]") {
+  columnar_store store;
+  store.take(requests(1, 20'000));
+  const segment_ptr s = store.log().live().front();
+  const block_ref bad = s->block(1);
+  std::string bytes = *store.disk.contents(s->file->path);
+  bytes[bad.offset + bad.header_frame_bytes + bad.text_frame_bytes / 2] ^= 4;
+  sim::disk other;
+  other.plant_directory("/d");
+  other.plant_file("/d/" + s->name, bytes);
+  const auto damaged = open_store_segment(other, "/d", s->name);
+  REQUIRE(damaged);
+  CHECK(load_block(damaged->block(1)).error().code == errc::corruption);
+  CHECK_FALSE(load_text_alone(damaged->block(1)));
+  CHECK(*load_text_alone(damaged->block(0)) == load_block(s->block(0))->text());
+  CHECK_FALSE(verify_store_segment(*damaged));
+  const auto rebuilt = rebuild_store_segment(other, "/d", s->name, rebuild::readable_blocks,
+                                             {new_store_id}, new_store_id);
+  REQUIRE(rebuilt);
+  CHECK(rebuilt->made.footer.digest.count == 20'000 - bad.records);
+  CHECK(rebuilt->made.footer.blocks[0].ids == s->footer.blocks[0].ids);
+  CHECK(verify_store_segment(rebuilt->made));
+}
+
+TEST_CASE("K30: a store that receives columns raises its format first", "[store]") {
+  columnar_store from;
+  from.take(requests(1, 1000));
+  const segment_ptr piece = from.log().live().front();
+  columnar_store to(false);
+  REQUIRE_FALSE(to.log().directory().columns_in_force());
+  receive_job job = to.log().begin_receive(piece->footer.partition);
+  REQUIRE(job.append(*from.disk.contents(piece->file->path)));
+  REQUIRE(job.finish(piece->footer.piece_hash()));
+  to.log().end_receive(std::move(job));
+  CHECK(to.log().directory().columns_in_force());
+  CHECK(to.forms() == "C");
+}
+
+TEST_CASE("C1, C2: a crash after any operation of merges with columns loses nothing", "[store]") {
+  columnar_store store;
+  const plain_records first = requests(1, 300);
+  const plain_records second = requests(200, 300, "api", 5);
+  store.take(first);
+  std::size_t states = 0;
+  store.disk.on_operation([&] {
+    store.disk.for_each_crash_state([&](sim::disk& image, std::string_view) {
+      store_world after;
+      REQUIRE(after.open(image));
+      CHECK(after.log().quarantined() == 0);
+      const plain_records found = unique(after.contents());
+      CHECK((found == first || found == sorted(joined(first, second))));
+      ++states;
+    });
+  });
+  store.take(second);
+  store.settle();
+  CHECK(store.forms() == "C");
+  CHECK(states > 10);
+}
+
+TEST_CASE("columns: the estimate of what they would save is near the truth", "[store]") {
+  const plain_records all = joined(requests(1, 20'000), prose(30'000, 8000));
+  columnar_store text(false);
+  columnar_store columns;
+  text.take(all);
+  columns.take(all);
+  const column_saving estimate = estimate_column_saving(text.log().live(), 1);
+  CHECK(estimate.file_bytes == text.log().bytes());
+  CHECK(static_cast<double>(estimate.saved_bytes) ==
+        Approx(text.log().bytes() - columns.log().bytes()).epsilon(0.15));
+  CHECK(estimate_column_saving(columns.log().live(), 1).saved_bytes == 0);
+}
+
+// The file was written once by the hidden test below, and is read for ever.
+TEST_CASE("golden: a store segment with columns is read, and its filter finds every id",
+          "[store]") {
+  std::ostringstream bytes;
+  bytes << std::ifstream(OKLOG_SOURCE_DIR "/tests/data/golden/v1-columns.store").rdbuf();
+  sim::disk disk;
+  disk.plant_directory("/d");
+  disk.plant_file("/d/x", bytes.str());
+  const auto s = open_store_segment(disk, "/d", "x");
+  REQUIRE(s);
+  REQUIRE(s->footer.blocks.size() == 2);
+  CHECK(s->footer.blocks[0].ids == id_shapes{32, false});
+  CHECK_FALSE(s->footer.blocks[1].header.columnar);
+  CHECK(verify_store_segment(*s));
+  std::string text;
+  for (const plain_record& r : requests(1, 300)) text.append(r.text).append("\n");
+  CHECK(load_block(s->block(0))->text() == text);
+}
+
+TEST_CASE("golden: write the segment with columns", "[.golden]") {
+  columnar_store store;
+  store.take(joined(requests(1, 300), prose(400, 2)));
+  const std::string path = OKLOG_SOURCE_DIR "/tests/data/golden/v1-columns.store";
+  REQUIRE_FALSE(std::ifstream(path));
+  std::ofstream(path, std::ios::binary)
+      << *store.disk.contents(store.log().live().front()->file->path);
+}
