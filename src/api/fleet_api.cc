@@ -78,6 +78,18 @@ env::awaitable<result<>> handle_show_agent(fleet_service& service, const request
   co_return fail(errc::not_found, "no node has heard of such an agent");
 }
 
+env::awaitable<result<>> handle_reach(fleet_service& service, env::scheduler& loop,
+                                      const request& r, responder& out) {
+  if (!r.who->topics.every()) co_return co_await out.send_error(403, needs_all_topics);
+  const std::string_view body = r.method == http::method::post ? std::string_view(r.body) : "{}";
+  const auto parse = [body] { return fleet::parse_proposal(body); };
+  CO_TRY_LET(fleet::proposal change, co_await env::offload(loop, parse));
+  CO_TRY_LET(const auto reach, co_await service.reach(std::move(change), out.cancel_flag()));
+  const auto write = [&reach] { return fleet::to_json(reach); };
+  std::string text = co_await env::offload(loop, write);
+  co_return co_await send_fleet_json(out, std::move(text));
+}
+
 env::awaitable<result<>> handle_forget_agent(fleet_service& service, const request& r,
                                              responder& out) {
   CO_TRY(co_await service.forget(agent_in(r)));
@@ -130,6 +142,8 @@ void add_fleet_routes(http::router& routes, fleet_service& service, env::schedul
   add_route(routes, method::post, "/agents/*", handle_report, fleet).body_bytes_max =
       fleet::report_bytes_max;
   add_route(routes, method::del, "/agents/*", handle_forget_agent, fleet);
+  add_route(routes, method::get, "/documents/_reach", handle_reach, fleet, std::ref(loop))
+      .body_bytes_max = fleet::proposal_bytes_max;
   add_route(routes, method::get, "/agents/_own", handle_own_agents, fleet, std::ref(loop));
   add_route(routes, method::post, "/agents/_forget", handle_forget_here, fleet);
 }
@@ -159,6 +173,23 @@ env::awaitable<result<>> forget_agent(http::client by, std::string node, std::st
   if (answer.status() != 200) co_return co_await refused_by(answer);
   CO_TRY(co_await answer.read_all(orders_bytes_max));
   co_return result<>{};
+}
+
+env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::string node,
+                                                     const fleet::proposal& change) {
+  http::client_request what;
+  what.method = http::method::post;
+  what.url = node + "/documents/_reach";
+  what.headers.push_back({"Content-Type", "application/json"});
+  what.body = fleet::to_json(change);
+  what.only_asks = true;
+  CO_TRY_LET(auto answer, co_await by.send(std::move(what)));
+  if (answer.status() == 404 || answer.status() == 405) {
+    co_return fail(errc::not_found, "the node runs an older version");
+  }
+  if (answer.status() != 200) co_return co_await refused_by(answer);
+  CO_TRY_LET(const std::string body, co_await answer.read_all(fleet_bytes_max));
+  co_return fleet::parse_reach(body);
 }
 
 env::awaitable<result<agent_answer>> tell_node(http::client by, std::string node,

@@ -85,6 +85,8 @@ constexpr route_entry for_documents[] = {
      "The state of all standing queries and alerts of the cluster."},
     {post, "/standing/alert/_test", admin, stores, "",
      "Sends a sample notification of the alert in the body."},
+    {get | post, "/documents/_reach", read, every_node, "",
+     "Which agents each input reaches, or would reach after the change in the body."},
     {get, "/agents", read, every_node, "brief", "All agents that any node has heard from."},
     {get, "/agents/*", read, every_node, "", "The agent `/agents/ID`."},
     {post, "/agents/*", write, every_node, "known wait",

@@ -174,7 +174,7 @@ bool paused_for(const input_document& d, const agent_facts& agent) {
 }
 
 // FNV-1a, followed by the finalizer of MurmurHash3 so that ids that differ only at the end are
-// spread out. Kept simple because the page has the same in JavaScript (ui/src/fleet/share.ts).
+// spread out. It must never change: nodes of all versions have to agree on a share.
 unsigned first_percent(std::string_view agent_id, std::string_view name) {
   std::uint32_t h = 2'166'136'261U;
   for (const char c : std::string(agent_id) + "/" + std::string(name)) {

@@ -1,7 +1,6 @@
 #include "oklog/fleet/orders.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <set>
 #include <unordered_map>
@@ -127,18 +126,16 @@ void forget_gone(std::vector<order>& inputs) {
   });
 }
 
-constexpr std::array<std::string_view, 3> state_words{"running", "paused", "gone"};
-
 std::optional<wanted> parse_wanted(std::string_view word) {
-  const auto* const at = std::find(state_words.begin(), state_words.end(), word);
-  if (at == state_words.end()) return std::nullopt;
-  return static_cast<wanted>(at - state_words.begin());
+  const auto* const at = std::find(wanted_words.begin(), wanted_words.end(), word);
+  if (at == wanted_words.end()) return std::nullopt;
+  return static_cast<wanted>(at - wanted_words.begin());
 }
 
 ordered_json order_json(const order& o) {
   ordered_json j{{"name", o.name}, {"decided_by", format(o.decided_by)}};
   if (o.version != document::version{}) j["version"] = format(o.version);
-  j["state"] = state_words.at(static_cast<std::size_t>(o.state));
+  j["state"] = wanted_words.at(static_cast<std::size_t>(o.state));
   if (!o.input.empty()) j["input"] = parse_ordered_json(o.input);
   for (const ulid& id : o.resets) j["resets"].push_back(format(id));
   return j;

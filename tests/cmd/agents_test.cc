@@ -240,13 +240,30 @@ TEST_CASE("agents: inputs that lose their last agent to a change of tags are fou
                            input("shared", R"({"path":"/a","tags":["web","db"]})"),
                            input("unused", R"({"path":"/a","tags":["mail"]})"),
                            input("everywhere", R"({"path":"/a"})")};
-  const api::fleet_view before{
-      {agent_named("web1"), agent_named("web2"), agent_named("db1", {"db"})}, {}};
-  api::fleet_view after = before;
-  after.agents[0].tags.clear();
+  const fleet::fleet_reach before{{"nginx", {"web1", "web2"}, {}, {}},
+                                  {"shared", {"web1", "web2", "db1"}, {}, {}},
+                                  {"unused", {}, {}, {}},
+                                  {"everywhere", {"web1", "web2", "db1"}, {}, {}}};
+  fleet::fleet_reach after = before;
+  after[0].reached = {"web2"};
   CHECK(orphaned_inputs(inputs, before, after).empty());
-  after.agents[1].tags = {"www"};
+  after[0] = {"nginx", {}, {{"web2", 79}}, {}};
+  CHECK(orphaned_inputs(inputs, before, after).empty());
+  after[0].later.clear();
+  after[1].reached = {"db1"};
   const auto orphans = orphaned_inputs(inputs, before, after);
   REQUIRE(orphans.size() == 1);
   CHECK(orphans[0].name == "nginx");
+}
+
+TEST_CASE("agents: the preview names those reached, or who would be the first", "[cmd]") {
+  const api::fleet_view all{{agent_named("web1"), agent_named("web2")}, {}};
+  const std::string web1 = all.agents[0].said.id;
+  const std::string web2 = all.agents[1].said.id;
+  CHECK(reach_text({"a", {web1, "new"}, {}, {}}, all) == "reaches 2 agents: web1, new");
+  CHECK(reach_text({"a", std::vector(11, web2), {}, {}}, all).ends_with(", web2 and 3 more"));
+  CHECK(reach_text({"a", {}, {{web1, 98}, {web2, 79}}, {}}, all) ==
+        "reaches 0 agents: web2 is the first, at 79%");
+  CHECK(reach_text({}, all) == "reaches no agent that is known");
+  CHECK(reach_text({}, {}) == "reaches 0 agents");
 }

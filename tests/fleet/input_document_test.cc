@@ -112,7 +112,7 @@ TEST_CASE("input document: it names secrets and holds none") {
 
 TEST_CASE("a share has the same agents for every version, and grows") {
   const auto first = [](const char* id, const char* name) { return first_percent(id, name); };
-  // The page counts them by itself: ui/test has the same ones.
+  // Nodes of all versions must agree on these.
   CHECK(first("web1", "nginx") == 98);
   CHECK(first("web2", "nginx") == 79);
   CHECK(first("web3", "nginx") == 47);

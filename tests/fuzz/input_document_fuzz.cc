@@ -1,5 +1,5 @@
-// What somebody writes as a document of the fleet: an input, or an agent's tags. What is understood
-// says the same again.
+// What somebody writes as a document of the fleet: an input, an agent's tags, or a proposal of
+// several. What is understood says the same again.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "oklog/fleet/input_document.h"
+#include "oklog/fleet/reach.h"
 
 namespace {
 
@@ -33,6 +34,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto again = parse_agent_document(to_json(*d));
     must(again && *again == *d);
     (void)tags_in_force({"web"}, *d);
+  }
+  if (const auto p = parse_proposal(text)) {
+    const auto again = parse_proposal(to_json(*p));
+    must(again && *again == *p);
+    const std::atomic<bool> cancelled{false};
+    const auto reach = reach_of(*p, {}, {{{"web1", "web1", {"web"}}, {"web"}, {}}}, cancelled);
+    must(reach && parse_reach(to_json(*reach)).value() == *reach);
   }
   return 0;
 }

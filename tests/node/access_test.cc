@@ -70,6 +70,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/_verify", scope::admin},
     {"/documents/", scope::read},
     {"/documents/", scope::admin},
+    {"/documents/_reach", scope::read},
     {"/documents/_exchange", scope::internal},
     {"/standing", scope::read},
     {"/standing/_own", scope::internal},

@@ -376,3 +376,25 @@ TEST_CASE("fleet: who may tell of an agent, see all, and forget one") {
   CHECK(ask(method::del, "/agents/web7", admin) == 200);
   CHECK(ask(method::get, "/agents/web7", reader) == 404);
 }
+
+TEST_CASE("fleet: any node says whom a change would reach, and saves nothing") {
+  fleet_nodes c(2);
+  c.start_fleet();
+  REQUIRE(c.tell(0, agent("web1")));
+  REQUIRE(c.tell(1, agent("db1", {"db"})));
+  REQUIRE(c.write(0, "input", "nginx", nginx));
+  REQUIRE(c.seen(1).size() == 2);
+  const std::string now =
+      R"({"inputs":[{"name":"nginx","reached":["web1"],"later":[],"affected":[]}]})"
+      "\n";
+  CHECK(c.get(1, "/documents/_reach") == now);
+
+  fleet::proposal change;
+  change.agents["db1"].add = {"web"};
+  const auto reach = c.world.run(api::ask_reach(http::client(c.client_env()), c.url(1), change));
+  REQUIRE(reach);
+  const fleet::input_reach::affected_agent db1{"db1", fleet::effect::begins};
+  CHECK(*reach == fleet::fleet_reach{{"nginx", {"db1", "web1"}, {}, {db1}}});
+  CHECK(c.get(1, "/documents/_reach") == now);
+  CHECK(c.post(1, "/documents/_reach", R"({"inputs":7})") == 400);
+}

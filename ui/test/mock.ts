@@ -130,6 +130,7 @@ export class Mock {
     if (url.pathname === "/-/status") return json(res, this.status);
     if (url.pathname === "/standing") return json(res, this.documents.standing());
     if (/^\/agents(\/|$)/.test(url.pathname)) return this.agents.answer(url.pathname, url, req, res);
+    if (url.pathname === "/documents/_reach") return this.agents.reach(req, res);
     if (url.pathname.startsWith("/documents/")) return this.documents.answer(url.pathname, req, res);
     if (url.pathname === "/store/labels") {
       const label = url.searchParams.get("label");

@@ -56,7 +56,7 @@ export class Tokens {
 }
 
 function changes(path: string, req: IncomingMessage): boolean {
-  return /^.(documents|agents)./.test(path) && req.method !== "GET";
+  return /^.(documents|agents)./.test(path) && req.method !== "GET" && path !== "/documents/_reach";
 }
 
 function leave(res: ServerResponse, value: string): ServerResponse {

@@ -15,8 +15,6 @@
 namespace oklog::cmd {
 namespace {
 
-constexpr std::size_t reached_shown = 8;
-
 struct planned_input {
   std::string name;
   fleet::input_document is;
@@ -34,39 +32,29 @@ std::string changes_text(const fleet::input_document& from, const fleet::input_d
   return columns(rows);
 }
 
-std::string count_of_agents(std::size_t n) {
-  return std::to_string(n) + (n == 1 ? " agent" : " agents");
-}
-
-// "reaches 12 agents: web1, web2 and 10 more".
-std::string reach_text(const api::fleet_view& all, const planned_input& p) {
-  const auto some = reached(all, p.name, p.is);
-  std::string out = "reaches " + count_of_agents(some.size());
-  for (std::size_t i = 0; i < std::min(some.size(), reached_shown); ++i) {
-    out += (i == 0 ? ": " : ", ") + name_of(*some[i], all);
-  }
-  if (some.size() > reached_shown) {
-    out += " and " + std::to_string(some.size() - reached_shown) + " more";
-  }
-  if (!some.empty() || all.agents.empty()) return out;
-  // In a small fleet the share may be empty: say who would be first.
-  unsigned least = 101;
-  const api::seen_agent* first = nullptr;
-  for (const api::seen_agent& a : all.agents) {
-    const unsigned from = fleet::first_percent(a.said.id, p.name);
-    if (from >= least || !fleet::meant_for(p.is, facts_of(a))) continue;
-    least = from;
-    first = &a;
-  }
-  if (first == nullptr) return "reaches no agent that is known";
-  return out + ": " + name_of(*first, all) + " is the first, at " + std::to_string(least) + "%";
-}
-
-std::string plan_text(const api::fleet_view& all, const planned_input& p) {
+std::string plan_text(const planned_input& p, const fleet::fleet_reach& preview,
+                      const api::fleet_view& all) {
   if (!p.changes()) return p.name + " is unchanged\n";
-  const std::string what = p.before ? "changes version " + std::to_string(p.at.number) : "is new";
-  return p.name + " " + what + ", " + reach_text(all, p) + "\n" +
+  std::string what = p.before ? "changes version " + std::to_string(p.at.number) : "is new";
+  const auto reach = std::ranges::find(preview, p.name, &fleet::input_reach::name);
+  if (reach != preview.end()) what += ", " + reach_text(*reach, all);
+  return p.name + " " + what + "\n" +
          changes_text(p.before ? *p.before : fleet::input_document{}, p.is);
+}
+
+// Empty if the node cannot say. The change can be made all the same.
+env::awaitable<fleet::fleet_reach> preview_of(const agents_call& c,
+                                              const std::vector<planned_input>& planned) {
+  fleet::proposal change;
+  for (const planned_input& p : planned) {
+    if (p.changes()) change.inputs.emplace(p.name, p.is);
+  }
+  if (change.inputs.empty()) co_return fleet::fleet_reach{};
+  auto reach = co_await api::ask_reach(c.by, c.node, change);
+  if (reach) co_return std::move(*reach);
+  (void)say_agents("there is no preview of which agents this reaches: " + reach.error().what,
+                   exit_done);
+  co_return fleet::fleet_reach{};
 }
 
 env::awaitable<result<std::vector<planned_input>>> plan(const agents_call& c,
@@ -112,8 +100,9 @@ env::awaitable<int> apply_inputs(const agents_call& c, std::vector<typed_input> 
   if (!view) co_return co_await say_not_shown(c, view.error());
   auto planned = co_await plan(c, std::move(typed));
   if (!planned) co_return say_agents(planned.error(), "");
+  const fleet::fleet_reach preview = co_await preview_of(c, *planned);
   std::string text;
-  for (const planned_input& p : *planned) text += plan_text(*view, p);
+  for (const planned_input& p : *planned) text += plan_text(p, preview, *view);
   (void)write_out(text);
   std::erase_if(*planned, [](const planned_input& p) { return !p.changes(); });
   if (planned->empty()) co_return exit_done;

@@ -48,8 +48,7 @@ std::vector<std::string> concerned(const agents_options& o, const api::fleet_vie
   for (const api::seen_agent& a : all.agents) {
     if (!chosen(o, a)) continue;
     const bool has = report_on(a, name) != nullptr;
-    const bool gets = next != nullptr && fleet::in_share(a.said.id, name, next->percent) &&
-                      fleet::meant_for(*next, facts_of(a));
+    const bool gets = next != nullptr && fleet::reaches(*next, name, facts_of(a));
     if (has || gets) ids.push_back(a.said.id);
   }
   return ids;

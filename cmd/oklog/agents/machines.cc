@@ -76,18 +76,26 @@ env::awaitable<int> do_for_chosen(const agents_call& c, api::fleet_view& all,
   co_return failed == 0 || failed == tried ? code : exit_partial;
 }
 
+// `before` is the reach of all inputs before the tags were changed.
+env::awaitable<result<std::vector<orphaned_input>>> find_orphaned_inputs(
+    const agents_call& c, const result<fleet::fleet_reach>& before) {
+  if (!before) co_return before.error();
+  const fleet::proposal no_change;
+  CO_TRY_LET(const auto after, co_await api::ask_reach(c.by, c.node, no_change));
+  const std::string kind(fleet::input_kind);
+  CO_TRY_LET(const auto inputs, co_await api::list_documents(c.by, c.node, kind));
+  co_return orphaned_inputs(inputs, *before, after);
+}
+
 // Without this, renaming a tag would silently stop the inputs that name the old one.
-env::awaitable<void> warn_of_orphaned_inputs(const agents_call& c, const api::fleet_view& before,
-                                             const api::fleet_view& after) {
-  if (std::ranges::equal(before.agents, after.agents, {}, &api::seen_agent::tags,
-                         &api::seen_agent::tags))
-    co_return;
-  const auto inputs = co_await api::list_documents(c.by, c.node, std::string(fleet::input_kind));
-  if (!inputs) {
-    (void)say_agents("cannot check which inputs this affects: " + inputs.error().what, exit_done);
+env::awaitable<void> warn_of_orphaned_inputs(const agents_call& c,
+                                             const result<fleet::fleet_reach>& before) {
+  const auto orphans = co_await find_orphaned_inputs(c, before);
+  if (!orphans) {
+    (void)say_agents("cannot check which inputs this affects: " + orphans.error().what, exit_done);
     co_return;
   }
-  for (const orphaned_input& i : orphaned_inputs(*inputs, before, after)) {
+  for (const orphaned_input& i : *orphans) {
     (void)say_agents(
         "input " + i.name + " is for " + for_whom(i.document) + ", and now reaches no known agent",
         exit_done);
@@ -99,9 +107,13 @@ env::awaitable<void> warn_of_orphaned_inputs(const agents_call& c, const api::fl
 env::awaitable<int> tag_agents(const agents_call& c) {
   const auto before = co_await api::ask_fleet(c.by, c.node);
   if (!before) co_return co_await say_not_shown(c, before.error());
+  const fleet::proposal no_change;
+  const auto reach = co_await api::ask_reach(c.by, c.node, no_change);
   api::fleet_view after = *before;
   const int code = co_await do_for_chosen(c, after, tag_one);
-  co_await warn_of_orphaned_inputs(c, *before, after);
+  const bool same = std::ranges::equal(before->agents, after.agents, {}, &api::seen_agent::tags,
+                                       &api::seen_agent::tags);
+  if (!same) co_await warn_of_orphaned_inputs(c, reach);
   co_return code;
 }
 

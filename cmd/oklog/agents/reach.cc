@@ -8,6 +8,15 @@
 namespace oklog::cmd {
 namespace {
 
+constexpr std::size_t reached_shown = 8;
+
+// The id itself if the agent has appeared since `all` was listed.
+std::string name_by_id(const std::string& id, const api::fleet_view& all) {
+  const auto is_it = [&id](const api::seen_agent& a) { return a.said.id == id; };
+  const auto found = std::ranges::find_if(all.agents, is_it);
+  return found == all.agents.end() ? printable(id) : name_of(*found, all);
+}
+
 std::string away_text(const api::seen_agent& a) {
   const auto since = std::chrono::floor<std::chrono::seconds>(a.heard_ago).count();
   const std::string what = a.state == api::agent_state::stopped ? "stopped" : "silent";
@@ -39,30 +48,34 @@ std::string name_of(const api::seen_agent& a, const api::fleet_view& among) {
   return printable(same > 1 || a.said.host.empty() ? a.said.id : a.said.host);
 }
 
-std::vector<const api::seen_agent*> reached(const api::fleet_view& all, const std::string& name,
-                                            const fleet::input_document& d) {
-  std::vector<const api::seen_agent*> out;
-  for (const api::seen_agent& a : all.agents) {
-    const bool tried = fleet::in_share(a.said.id, name, d.percent);
-    if (tried && fleet::meant_for(d, facts_of(a))) out.push_back(&a);
+std::string reach_text(const fleet::input_reach& reach, const api::fleet_view& all) {
+  const std::size_t n = reach.reached.size();
+  std::string out = "reaches " + std::to_string(n) + (n == 1 ? " agent" : " agents");
+  for (std::size_t i = 0; i < std::min(n, reached_shown); ++i) {
+    out += i == 0 ? ": " : ", ";
+    out += name_by_id(reach.reached[i], all);
   }
-  return out;
+  if (n > reached_shown) out += " and " + std::to_string(n - reached_shown) + " more";
+  if (n > 0 || all.agents.empty()) return out;
+  if (reach.later.empty()) return "reaches no agent that is known";
+  // In a small fleet the share may be empty: say who would be first.
+  const auto first =
+      std::ranges::min_element(reach.later, {}, &fleet::input_reach::later_agent::percent);
+  return out + ": " + name_by_id(first->id, all) + " is the first, at " +
+         std::to_string(first->percent) + "%";
 }
 
 std::vector<orphaned_input> orphaned_inputs(const std::vector<api::named_edition>& inputs,
-                                            const api::fleet_view& before,
-                                            const api::fleet_view& after) {
+                                            const fleet::fleet_reach& before,
+                                            const fleet::fleet_reach& after) {
   std::vector<orphaned_input> out;
   for (const api::named_edition& input : inputs) {
+    const auto was = std::ranges::find(before, input.name, &fleet::input_reach::name);
+    const auto is = std::ranges::find(after, input.name, &fleet::input_reach::name);
+    if (was == before.end() || is == after.end()) continue;
+    if (was->selects_nobody() || !is->selects_nobody()) continue;
     auto d = fleet::parse_input_document(input.is.text);
-    if (!d) continue;
-    const auto gets_it = [&d](const api::seen_agent& a) {
-      return fleet::meant_for(*d, facts_of(a));
-    };
-    if (std::ranges::any_of(before.agents, gets_it) &&
-        std::ranges::none_of(after.agents, gets_it)) {
-      out.push_back({input.name, std::move(*d)});
-    }
+    if (d) out.push_back({input.name, std::move(*d)});
   }
   return out;
 }

@@ -1,4 +1,5 @@
-// Which agents a version of an input reaches, and which have applied it. Pure.
+// Puts a node's answer about the reach of inputs into words, and finds out which agents have
+// applied a version. Pure.
 #pragma once
 
 #include <string>
@@ -19,19 +20,18 @@ std::string name_of(const api::seen_agent& a, const api::fleet_view& among);
 // that name.
 const fleet::input_report* report_on(const api::seen_agent& a, const std::string& name);
 
-// The agents that get this version, stopped or not. Those outside its "percent" are left out.
-std::vector<const api::seen_agent*> reached(const api::fleet_view& all, const std::string& name,
-                                            const fleet::input_document& d);
+// "reaches 12 agents: web1, web2 and 10 more". `all` gives the agents their names.
+std::string reach_text(const fleet::input_reach& reach, const api::fleet_view& all);
 
 // An input that no agent is selected for any more.
 struct orphaned_input {
   std::string name;
   fleet::input_document document;
 };
-// The inputs that were for some agent of `before`, and are for none of `after`.
+// The inputs that were for some agent `before`, and are for none `after`.
 std::vector<orphaned_input> orphaned_inputs(const std::vector<api::named_edition>& inputs,
-                                            const api::fleet_view& before,
-                                            const api::fleet_view& after);
+                                            const fleet::fleet_reach& before,
+                                            const fleet::fleet_reach& after);
 
 enum class follows {
   yes,

@@ -127,12 +127,13 @@ struct input_state {
 input_state state_of(const api::named_edition& input, const fleet::input_document& d,
                      const api::fleet_view& all) {
   input_state out;
-  for (const api::seen_agent* a : reached(all, input.name, d)) {
+  for (const api::seen_agent& a : all.agents) {
+    if (!fleet::reaches(d, input.name, facts_of(a))) continue;
     ++out.wanted;
-    const follower f = follows_version(*a, input.name, input.is.at, d);
+    const follower f = follows_version(a, input.name, input.is.at, d);
     if (f.how != follows::yes) {
-      out.others.push_back(name_of(*a, all) + ": " + f.why);
-    } else if (fleet::paused_for(d, facts_of(*a))) {
+      out.others.push_back(name_of(a, all) + ": " + f.why);
+    } else if (fleet::paused_for(d, facts_of(a))) {
       ++out.stopped;
     } else {
       ++out.runs;

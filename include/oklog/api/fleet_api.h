@@ -19,6 +19,9 @@
 //        "missing":["a sentence" ...]}        nodes that did not list their agents
 //   GET /agents/ID      One of these objects; 404.
 //   DELETE /agents/ID   Forgets the agent until it reports again; 404.
+//   GET /documents/_reach    The agents that each input reaches (fleet/reach.h).
+//   POST /documents/_reach   The same after the proposal in the body, which is not saved.
+//       400 with the reason. An older version answers 404 to GET, and 405 to POST.
 //
 // Reporting needs the right to write, listing needs access to all topics, and forgetting needs the
 // admin role. What agents read, and their tags, are documents (document_api.h) of the kinds "input"
@@ -43,6 +46,7 @@
 #include "oklog/base/ulid.h"
 #include "oklog/fleet/agent_report.h"
 #include "oklog/fleet/orders.h"
+#include "oklog/fleet/reach.h"
 #include "oklog/http/client.h"
 #include "oklog/http/router.h"
 
@@ -121,6 +125,9 @@ class fleet_service {
                                                     duration wait) = 0;
   // The agents of the whole cluster.
   virtual env::awaitable<fleet_view> view() = 0;
+  // As fleet::reach_of(), with the documents in force and the agents of the whole cluster.
+  virtual env::awaitable<result<fleet::fleet_reach>> reach(fleet::proposal change,
+                                                           const std::atomic<bool>& cancelled) = 0;
   // On all nodes. Error: not_found.
   virtual env::awaitable<result<>> forget(std::string id) = 0;
   virtual heard_agents own(std::uint64_t since) const = 0;
@@ -135,6 +142,8 @@ void add_fleet_routes(http::router& routes, fleet_service& service, env::schedul
 env::awaitable<result<fleet_view>> ask_fleet(http::client by, std::string node, bool brief = true);
 env::awaitable<result<seen_agent>> ask_agent(http::client by, std::string node, std::string id);
 env::awaitable<result<>> forget_agent(http::client by, std::string node, std::string id);
+env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::string node,
+                                                     const fleet::proposal& change);
 
 // For agents. `known` is the digest of the agent's current orders, or empty. Errors: as above;
 // unavailable also if the node is not ready to answer.

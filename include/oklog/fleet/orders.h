@@ -5,6 +5,7 @@
 // is out of date. See merged().
 #pragma once
 
+#include <array>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -20,6 +21,7 @@ enum class wanted {
   paused,
   gone,  // deleted, or not meant for this agent any more
 };
+inline constexpr std::array<std::string_view, 3> wanted_words{"running", "paused", "gone"};
 
 struct order {
   std::string name;              // of the document

@@ -49,6 +49,16 @@ std::vector<api::seen_agent> as_seen(const std::vector<heard_agent>& some,
   return seen;
 }
 
+std::vector<fleet::known_agent> as_known(const std::vector<api::seen_agent>& agents) {
+  std::vector<fleet::known_agent> known;
+  known.reserve(agents.size());
+  for (const api::seen_agent& a : agents) {
+    known.push_back({{a.said.id, a.said.host, a.tags}, a.said.tags, {}});
+    for (const fleet::input_report& i : a.said.inputs) known.back().inputs.push_back(i.name);
+  }
+  return known;
+}
+
 api::heard_agents told_of(const agent_registry& all, boot_time now,
                           const std::function<bool(const heard_agent&)>& which) {
   api::heard_agents told;

@@ -15,6 +15,7 @@ api::agent_state state_of(const heard_agent& a, boot_time now);
 // pool.
 std::vector<api::seen_agent> as_seen(const std::vector<heard_agent>& some,
                                      const document::shelf& all, boot_time now);
+std::vector<fleet::known_agent> as_known(const std::vector<api::seen_agent>& agents);
 
 // The agents that `which` accepts, and all forgotten ones, for another node or the file.
 api::heard_agents told_of(const agent_registry& all, boot_time now,

@@ -235,6 +235,16 @@ env::awaitable<api::fleet_view> fleet_manager::view() {
   co_return v;
 }
 
+env::awaitable<result<fleet::fleet_reach>> fleet_manager::reach(
+    fleet::proposal change, const std::atomic<bool>& cancelled) {
+  const api::fleet_view all = co_await view();
+  const api::written_documents_ptr documents = documents_.written();
+  const auto work = [&] {
+    return fleet::reach_of(change, documents->all, as_known(all.agents), cancelled);
+  };
+  co_return co_await env::offload(env_.loop, work);
+}
+
 env::awaitable<result<>> fleet_manager::forget(std::string id) {
   co_await round_.refresh();
   if (!agents_.forget(id, env_.clock.boot())) {

@@ -42,6 +42,8 @@ class fleet_manager final : public api::fleet_service {
   env::awaitable<result<api::agent_answer>> hear(const http::request& by, fleet::agent_report how,
                                                  std::string known, duration wait) override;
   env::awaitable<api::fleet_view> view() override;
+  env::awaitable<result<fleet::fleet_reach>> reach(fleet::proposal change,
+                                                   const std::atomic<bool>& cancelled) override;
   env::awaitable<result<>> forget(std::string id) override;
   api::heard_agents own(std::uint64_t since) const override;
   void forget_here(const std::string& id) override { (void)agents_.forget(id, env_.clock.boot()); }

@@ -2,8 +2,7 @@
 // do to it. `oklog agents` does the same: tests/fleet/actions.json holds both to it.
 
 import { count, list, part } from "../node/json.ts";
-import { isEmpty, readSelection, sameSelection, selectionIn, selects, union } from "./selection.ts";
-import type { Facts, Selection, Test } from "./selection.ts";
+import { isEmpty, readSelection, sameSelection, selectionIn, union, type Selection } from "./selection.ts";
 
 export type Document = Readonly<Record<string, unknown>>;
 
@@ -20,20 +19,6 @@ export const percentOf = (d: Document): number => count(d, "percent") ?? 100;
 export const isPaused = (d: Document): boolean => part(d, "paused") === true;
 export const switchesOf = (d: Document): Switch[] =>
   list(d, "switched").map((s) => ({ paused: part(s, "paused") === true, on: readSelection(s) }));
-
-// To be asked of many agents, as the two below.
-export function meantFor(d: Document): Test {
-  const [on, except] = [readSelection(d), selects(selectionIn(d, "except"))];
-  const selected = isEmpty(on) ? () => true : selects(on);
-  return (agent) => selected(agent) && !except(agent);
-}
-
-export function pausedFor(d: Document): Test {
-  const all = switchesOf(d).reverse();
-  const tests = all.map((s) => selects(s.on));
-  const otherwise = isPaused(d);
-  return (agent) => all[tests.findIndex((test) => test(agent))]?.paused ?? otherwise;
-}
 
 // `on`: whom it is done for; empty: all.
 export function switched(d: Document, paused: boolean, on: Selection): Document {
@@ -68,15 +53,6 @@ export function tidy(d: Document): Document {
     return !(Array.isArray(v) && v.length === 0);
   };
   return Object.fromEntries(Object.entries(d).filter(means));
-}
-
-// How it is to be for an agent. `text`: the version whose text it has, where the newest is tried on
-// others first; who is left out or stopped, the newest says.
-export type Wanted = "running" | "paused" | "gone";
-export function wanted(d: Document | undefined, text = d): (agent: Facts) => Wanted {
-  if (!d || !text) return () => "gone";
-  const [meant, out, paused] = [meantFor(text), selects(selectionIn(d, "except")), pausedFor(d)];
-  return (agent) => (!meant(agent) || out(agent) ? "gone" : paused(agent) ? "paused" : "running");
 }
 
 // What is read, and how: without for whom and when.

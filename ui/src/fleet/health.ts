@@ -1,10 +1,10 @@
 // Summaries of agents and their inputs, for the lists.
 
 import type { Agent, AgentInput } from "../node/agents.ts";
+import type { InputReach } from "../node/reach.ts";
 import type { Level } from "../node/status.ts";
-import { meantFor, percentOf, type Document } from "./document.ts";
-import { older } from "./reach.ts";
-import { inShare } from "./share.ts";
+import { percentOf, type Document } from "./document.ts";
+import { older } from "./progress.ts";
 
 export const troubles = ["failed", "refused", "returned"];
 // An input that is running may still fail to read some of its files.
@@ -81,14 +81,15 @@ interface NamedInput {
   document: Document;
 }
 
-export function usesOf(agents: readonly Agent[], inputs: readonly NamedInput[]): InputUse[] {
+export function usesOf(agents: readonly Agent[], inputs: readonly NamedInput[], reach: readonly InputReach[]): InputUse[] {
   const by = new Map(inputs.map((i) => [i.name, emptyUse(i)]));
-  for (const use of by.values()) {
-    const meant = agents.filter(meantFor(use.document));
-    use.meant = meant.length;
-    const there = meant.filter((a) => a.state === "ok");
-    use.away = meant.length - there.length;
-    use.notYet = there.filter((a) => inShare(a.id, use.name, use.percent) && !knows(a, use)).length;
+  const online = new Map(agents.filter((a) => a.state === "ok").map((a) => [a.id, a]));
+  for (const { name, reached, later } of reach) {
+    const use = by.get(name);
+    if (!use) continue;
+    use.meant = reached.length + later.length;
+    use.away = [...reached, ...later].filter((id) => !online.has(id)).length;
+    use.notYet = reached.filter((id) => online.has(id) && !knows(online.get(id)!, use)).length;
   }
   for (const agent of agents) for (const input of agent.inputs) add(by.get(input.name), agent, input);
   return [...by.values()];

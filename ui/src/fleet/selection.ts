@@ -1,9 +1,8 @@
-// Which agents something is meant for, as nodes decide it (src/fleet/selection.cc): so the page can say
-// whom a change reaches before it is made.
+// The tags and hosts that something is meant for, as people type and read them. Nodes work out which agents those are.
 
 import { part, texts } from "../node/json.ts";
 
-export interface Facts {
+interface Facts {
   id: string;
   host: string;
   tags: readonly string[]; // in force
@@ -24,21 +23,6 @@ export function readSelection(j: unknown): Selection {
 }
 export const selectionIn = (j: unknown, name: string): Selection => readSelection(part(j, name));
 
-export type Test = (agent: Facts) => boolean;
-
-// To be asked of many agents. False for an empty one. Case does not matter; tags in force have none.
-export function selects({ tags, hosts }: Selection): Test {
-  const wanted = tags.map((t) => t.toLowerCase().split("+"));
-  const like = hosts.map(expression);
-  return ({ id, host, tags: own }) =>
-    wanted.some((all) => all.every((t) => own.includes(t))) || like.some((l) => l.test(host) || l.test(id));
-}
-
-function expression(pattern: string): RegExp {
-  const plain = pattern.replace(/[\\^$.+()[\]{}|]/g, "\\$&").replace(/\*+/g, ".*").replace(/\?/g, ".");
-  return new RegExp(`^${plain}$`, "is");
-}
-
 // What is in one of the two, in order, each once.
 export function union(a: Selection, b: Selection): Selection {
   return { tags: [...new Set([...a.tags, ...b.tags])], hosts: [...new Set([...a.hosts, ...b.hosts])] };
@@ -56,8 +40,8 @@ export const typedList = (text: string): string[] => [...new Set(text.split(/[\s
 // Words that somebody typed: tags where there are such, else hosts.
 export function selectionOf(typed: string, agents: readonly Facts[]): Selection {
   const words = typedList(typed);
-  const isHost = (w: string) => /[*?]/.test(w) || agents.some(selects({ tags: [], hosts: [w] }));
-  const isTag = (w: string) => agents.some(selects({ tags: [w], hosts: [] }));
+  const isHost = (w: string) => /[*?]/.test(w) || agents.some((a) => [a.host, a.id].some((name) => name.toLowerCase() === w.toLowerCase()));
+  const isTag = (w: string) => agents.some((a) => a.tags.includes(w.toLowerCase()));
   const hosts = words.filter((w) => !isTag(w) && isHost(w));
   return { tags: words.filter((w) => !hosts.includes(w)), hosts };
 }

@@ -41,16 +41,18 @@ export function untilSignedIn(stopped?: AbortSignal | null): Promise<void> {
 interface GetOptions {
   stopped?: AbortSignal;
   timeoutMs?: number;
+  post?: object; // a question that is too long for a URL, sent as JSON
   fetcher?: typeof askOnce; // the default never makes the page ask for a token
 }
 
 // `json` is set if the request succeeded. `response` is missing if the node did not answer properly in time.
 export async function getJson(url: string, options: GetOptions = {}): Promise<{ response?: Response; json?: unknown }> {
-  const { stopped, timeoutMs = 10_000, fetcher = fetch } = options;
+  const { stopped, timeoutMs = 10_000, post, fetcher = fetch } = options;
+  const how = post && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(post) };
   const request = new AbortController();
   void sleep(timeoutMs, stopped).then(() => request.abort());
   try {
-    const response = await fetcher(url, { signal: request.signal, cache: "no-store" });
+    const response = await fetcher(url, { ...how, signal: request.signal, cache: "no-store" });
     return { response, json: response.ok ? await response.json() : undefined };
   } catch {
     return {};

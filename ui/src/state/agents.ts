@@ -1,9 +1,10 @@
 // The agents and their inputs, polled only while their panel is visible.
 
-import { signal, type ReadonlySignal } from "@preact/signals";
+import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { readAgent, readFleet, type Agent, type Fleet } from "../node/agents.ts";
 import { getJson, missingAccess } from "../node/ask.ts";
 import { readDocuments } from "../node/documents.ts";
+import { askReach, type InputReach, type Proposed } from "../node/reach.ts";
 import type { DocumentVersion } from "../node/standing.ts";
 import { text } from "../words/words.ts";
 import { poll } from "./visibility.ts";
@@ -16,17 +17,31 @@ const refusedEveryMs = 15_000; // the answer is unlikely to change
 const known = signal<Fleet | undefined>(undefined);
 const written = signal<readonly InputVersion[]>([]);
 const tagged = signal<readonly DocumentVersion<"agent">[]>([]);
+const reached = signal<readonly InputReach[]>([]);
 const one = signal<Agent | undefined>(undefined);
 const trouble = signal("");
 
 export const fleet: ReadonlySignal<Fleet | undefined> = known;
 export const inputs: ReadonlySignal<readonly InputVersion[]> = written; // by name
 export const tagChanges: ReadonlySignal<readonly DocumentVersion<"agent">[]> = tagged; // by an agent's id
+export const reach: ReadonlySignal<readonly InputReach[]> = reached; // of the inputs in force
 export const openedAgent: ReadonlySignal<Agent | undefined> = one; // with its sources
 export const fleetTrouble: ReadonlySignal<string> = trouble; // why polling fails, as an untranslated text
 
 export function inputNamed(name: string): InputVersion | undefined {
   return written.value.find((i) => i.name === name);
+}
+
+const agentNames = computed(() => new Map(known.value?.agents.map((a) => [a.id, a.name])));
+export const agentName = (id: string): string => agentNames.value.get(id) ?? id;
+
+// Keeps asking whom `change` would reach; `show` gets undefined if the node does not say. Returns a function that stops it.
+export function watchReach(change: Proposed, show: (reach?: InputReach[]) => void): () => void {
+  const ask = async (stale: AbortSignal) => {
+    const answer = await askReach(change, stale);
+    if (!stale.aborted) show(answer);
+  };
+  return poll({ ask, pauseMs: () => everyMs, restartOn: () => missingAccess.value });
 }
 
 // `opened` returns the id of the machine that is shown in detail, or "". Returns a function that stops watching.
@@ -40,11 +55,12 @@ export function watchAgents(opened: () => string): () => void {
 
 // Uses plain requests: a user who may read only some topics is not asked for a token.
 export async function lookAtAgents(id = "", stopped?: AbortSignal): Promise<void> {
-  const [all, single, inputsNow, tagsNow] = await Promise.all([
+  const [all, single, inputsNow, tagsNow, reachNow] = await Promise.all([
     getJson("../agents?brief=1", { stopped }),
     id ? getJson(`../agents/${encodeURIComponent(id)}`, { stopped }) : undefined,
     readDocuments("input"),
     readDocuments("agent"),
+    askReach(undefined, stopped),
   ]);
   if (stopped?.aborted) return;
   trouble.value = all.json ? "" : whyNot(all.response);
@@ -52,6 +68,7 @@ export async function lookAtAgents(id = "", stopped?: AbortSignal): Promise<void
   one.value = readAgent(single?.json);
   if (inputsNow) written.value = inputsNow;
   if (tagsNow) tagged.value = tagsNow;
+  if (reachNow) reached.value = reachNow;
 }
 
 const refusals: Record<number, string> = {

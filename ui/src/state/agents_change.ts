@@ -3,12 +3,12 @@
 
 import { signal } from "@preact/signals";
 import { restored, sameDocument, type Document } from "../fleet/document.ts";
-import { followed, reached, type Followed, type Reached } from "../fleet/reach.ts";
-import { tagsInForce } from "../fleet/tags.ts";
+import { followed, type Followed } from "../fleet/progress.ts";
 import { forgetAgent, type Agent } from "../node/agents.ts";
 import { removeDocument, writeDocument, type SaveResult } from "../node/documents.ts";
+import { askReach, type Affected, type InputReach, type Proposed } from "../node/reach.ts";
 import type { DocumentKind, DocumentVersion } from "../node/standing.ts";
-import { fleet, inputs, lookAtAgents } from "./agents.ts";
+import { fleet, lookAtAgents, watchReach } from "./agents.ts";
 import { withAdminToken } from "./changes.ts";
 
 interface InputStep {
@@ -40,7 +40,8 @@ export class Change {
   readonly phase = signal<"asks" | "writes" | "written">("asks");
   readonly outcomes = signal<ReadonlyMap<string, Outcome>>(new Map()); // by the steps' names
   readonly steps = signal<readonly Step[]>([]);
-  private reachedThen: readonly Reached[] = [];
+  // As the node said last before the change began; "unknown" if it did not say.
+  readonly affected = signal<readonly Affected[] | "asking" | "unknown">("asking");
 
   // `title`, `verb` and `warning` are already translated.
   constructor(
@@ -52,24 +53,29 @@ export class Change {
     this.steps.value = steps;
   }
 
-  // Whom it reaches: as things are, until it begins.
-  reaches(): readonly Reached[] {
-    if (this.phase.value !== "asks") return this.reachedThen;
-    const agents = fleet.value?.agents ?? [];
-    const tagged = new Map<string, string[]>();
-    const changed = [];
-    for (const s of this.steps.value) {
-      if (s.kind === "input") changed.push({ name: s.name, before: s.seen?.document, after: s.after });
-      if (s.kind === "agent") tagged.set(s.name, tagsInForce(s.agent.ownTags, s.after));
-    }
-    const same = inputs.value.map((i) => ({ name: i.name, before: i.document, after: i.document }));
-    return reached(agents, tagged.size > 0 ? same : changed, tagged);
+  // Keeps `affected` up to date until the change begins. Returns a function that stops it.
+  preview(): () => void {
+    return watchReach(this.proposed(), (reach) => this.phase.value === "asks" && this.noteReach(reach));
   }
 
-  // How far they are with it.
-  follows(): Followed[] {
+  private proposed(): Proposed {
+    const steps = this.steps.value;
+    return {
+      inputs: Object.fromEntries(steps.flatMap((s) => (s.kind === "input" ? [[s.name, s.after ?? null] as const] : []))),
+      agents: Object.fromEntries(steps.flatMap((s) => (s.kind === "agent" ? [[s.name, s.after] as const] : []))),
+    };
+  }
+
+  private noteReach(reach?: InputReach[]): void {
+    this.affected.value = reach?.flatMap((r) => r.affected) ?? "unknown";
+  }
+
+  // How far the affected agents are with it; undefined if they are not known.
+  follows(): Followed[] | undefined {
+    const affected = this.affected.value;
+    if (typeof affected === "string") return undefined;
     const now = new Map(fleet.value?.agents.map((a) => [a.id, a]));
-    return this.reachedThen.map((r) => followed(r, now.get(r.agent.id), this.versionOf(r.input)));
+    return affected.map((a) => followed(a, now.get(a.id), this.versionOf(a.input)));
   }
 
   private versionOf(name: string): string {
@@ -83,8 +89,8 @@ export class Change {
 
   // Writes the remaining steps. The first goes alone, to find out whether a token is needed.
   async run(): Promise<void> {
-    if (this.phase.value === "asks") this.reachedThen = this.reaches();
     this.phase.value = "writes";
+    if (this.affected.value === "asking") this.noteReach(await askReach(this.proposed()));
     const [first, ...others] = this.left();
     if (first && (await this.write(first)) !== "token") {
       const next = async () => {

@@ -106,6 +106,8 @@ export const agentsZh: Record<string, string> = {
   "Forget {who}": "移除 {who}",
   "It reappears if its agent is still running.": "如果它仍在运行，会重新出现在列表中。",
   "It will be deleted on all machines.": "将从全部机器上删除。",
+  "There is no preview of which machines this affects.": "无法预览受影响的机器。",
+  "Saved. It is not known which machines are affected.": "已保存。尚不清楚哪些机器受影响。",
   "No known machine is affected.": "对目前已知的机器没有影响。",
   "begins on 1 machine": "在 1 台机器上开始采集",
   "begins on {n} machines": "在 {n} 台机器上开始采集",

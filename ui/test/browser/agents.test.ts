@@ -120,3 +120,19 @@ test("agents: who edits what another has changed sees both, and a refusal stands
   assert.equal(mock.documents.all.get("input/nginx")!.document.topic, "theirs");
   await w.close(/status of 40[0139]/);
 });
+
+test("agents: a change is saved though the node gives no preview, and the page says so", async () => {
+  fill(8);
+  mock.agents.previews = false;
+  mock.documents.put("input", "nginx", nginx);
+  const w = await Watched.open(browser, home + "#agents");
+  await w.page.getByRole("button", { name: /^Inputs/ }).click();
+  await w.text(".agents-table .all", /2 of 2/);
+  await w.page.getByText("nginx", { exact: true }).click();
+  await w.page.getByRole("button", { name: "Delete" }).click();
+  await w.text(".reach", /^There is no preview/);
+  await w.page.getByRole("button", { name: "Delete" }).click();
+  await w.text(".agents-change", /Saved. It is not known which machines are affected/);
+  assert.equal(mock.documents.all.has("input/nginx"), false);
+  await w.close(/status of 503/);
+});

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { leftOut, reset, restored, switched, tidy, wanted, type Document } from "../../src/fleet/document.ts";
+import { leftOut, reset, restored, switched, tidy, type Document } from "../../src/fleet/document.ts";
 import { tagsOf, usesOf } from "../../src/fleet/health.ts";
 import { loose, looseText } from "../../src/fleet/loose.ts";
-import { followed, older, reached, type Changed } from "../../src/fleet/reach.ts";
-import { readSelection, selectionOf, selects } from "../../src/fleet/selection.ts";
-import { firstPercent } from "../../src/fleet/share.ts";
+import { followed, older } from "../../src/fleet/progress.ts";
+import { readSelection, selectionOf } from "../../src/fleet/selection.ts";
 import { retagged, tagsInForce } from "../../src/fleet/tags.ts";
 import { documentOf, fieldOf, Mistake, typedOf } from "../../src/fleet/typed.ts";
 import { readFleet, type Agent } from "../../src/node/agents.ts";
+import { readReach } from "../../src/node/reach.ts";
 import { ordered } from "../../src/view/agents/order.ts";
 
 interface Case {
@@ -43,43 +43,23 @@ function agent(host: string, tags: string[], inputs: object[] = [], more: object
   return readFleet({ agents: [said] }).agents[0]!;
 }
 
-test("agents: those are meant whom a node means", () => {
-  const web = agent("web1", ["web", "eu"]);
-  const meant = (tags: string[], hosts: string[] = []) => selects({ tags, hosts })(web);
-  assert.deepEqual([meant(["db", "WEB"]), meant(["web+eu"]), meant(["web+us"]), meant([])], [true, true, false, false]);
-  assert.deepEqual([meant([], ["Web?"]), meant([], ["*1-x"]), meant([], ["web"]), meant([], ["we.1"])], [true, true, false, false]);
-  const all = [web, agent("db1", ["db"])];
+test("agents: typed words are tags where there are such, else hosts", () => {
+  const all = [agent("web1", ["web", "eu"]), agent("db1", ["db", "web1"])];
   assert.deepEqual(selectionOf("web, db1 new db*", all), { tags: ["web", "new"], hosts: ["db1", "db*"] });
-  // As src/fleet has them.
-  const first = { "web1/nginx": 98, "web2/nginx": 79, "web3/nginx": 47, "web7-3f2a/nginx": 82, "db1/postgres-slow": 19, "n0/a": 68 };
-  for (const [both, percent] of Object.entries(first)) assert.equal(firstPercent(...(both.split("/") as [string, string])), percent);
+  assert.deepEqual(selectionOf("WEB1 DB1-x web+eu", all), { tags: ["WEB1", "web+eu"], hosts: ["DB1-x"] });
 });
 
-test("agents: whom a change reaches, and what happens there", () => {
-  const run = [{ name: "nginx", version: "1.A", state: "running" }];
-  const all = [agent("web1", ["web"], run), agent("web2", ["web"], run), agent("db1", ["db"])];
-  const d = { path: ["/a"], tags: ["web"] };
-  const happens = (c: Changed, tagged?: Map<string, string[]>) => reached(all, [c], tagged).map((r) => `${r.agent.host} ${r.effect}`);
-  const name = "nginx";
-  assert.deepEqual(happens({ name, before: d, after: d }), []);
-  assert.deepEqual(happens({ name, after: d }), ["web1 begins", "web2 begins"]);
-  assert.deepEqual(happens({ name, before: d }), ["web1 ends", "web2 ends"]);
-  assert.deepEqual(happens({ name, before: d, after: { ...d, path: ["/b"], tags: ["db", "web"] } }), ["web1 changes", "web2 changes", "db1 begins"]);
-  const on = readSelection({ hosts: ["web1"] });
-  assert.deepEqual(happens({ name, before: d, after: switched(d, true, on) }), ["web1 pauses"]);
-  assert.deepEqual(happens({ name, before: switched(d, true, on), after: d }), ["web1 resumes"]);
-  assert.deepEqual(happens({ name, before: d, after: reset(d, on, "NEW") }), ["web1 again"]);
-  assert.deepEqual(happens({ name, before: d, after: d }, new Map([["db1-x", ["web"]], ["web1-x", []]])), ["web1 ends", "db1 begins"]);
-  // web1 is among the first 12 %, web2 among the first 59 %.
-  const shares = all.map((a) => firstPercent(a.id, name));
-  const least = Math.min(shares[0]!, shares[1]!);
-  const tried = { ...d, path: ["/b"], percent: least };
-  assert.equal(happens({ name, before: d, after: tried }).length, 1, "the other one goes on as before");
-  assert.equal(happens({ name, before: tried, after: { ...tried, percent: 100 } }).length, 1, "who has it is not concerned");
+// What the node works out is tested in tests/fleet/reach_test.cc.
+test("agents: the node's answer says whom a change reaches, and what happens there", () => {
+  const affected = [{ id: "web2", effect: "changes", state: "running" }, { id: "web3", effect: "unheard-of", state: "running" }];
+  const answer = { inputs: [{ name: "nginx", reached: ["web2"], later: [{ id: "web1", percent: 98 }], affected }] };
+  const web2 = { id: "web2", input: "nginx", effect: "changes", wanted: "running" };
+  assert.deepEqual(readReach(answer), [{ name: "nginx", reached: ["web2"], later: ["web1"], affected: [web2] }]);
+  for (const j of [undefined, null, 7, [], { inputs: "x" }]) assert.deepEqual(readReach(j), []);
 });
 
 test("agents: who has followed a change, and who has not, and why", () => {
-  const r = { agent: agent("web1", []), input: "nginx", effect: "changes", wanted: "running" } as const;
+  const r = { id: "web1-x", input: "nginx", effect: "changes", wanted: "running" } as const;
   const how = (input: object | undefined, more: object = {}) =>
     followed(r, agent("web1", [], input ? [{ name: "nginx", ...input }] : [], more), "7.B").progress;
   assert.equal(how({ state: "running", version: "7.B" }), "done");
@@ -143,10 +123,12 @@ test("agents: tags and inputs sum up their machines; nonsense says nothing", () 
   ];
   const [web] = tagsOf(all);
   assert.deepEqual([web!.name, web!.agents.length, web!.states, web!.inputs, web!.trouble, web!.rate], ["web", 3, { ok: 2, lost: 1 }, ["nginx"], 1, 10]);
-  const [use] = usesOf(all, [{ name: "nginx", version: "1.A", document: { tags: ["web"] } }]);
+  const reach = [{ name: "nginx", reached: ["web1-x", "web3-x"], later: ["web2-x"], affected: [] }];
+  const useOf = (version: string) => usesOf(all, [{ name: "nginx", version, document: { tags: ["web"] } }], reach);
+  const [use] = useOf("1.A");
+  assert.deepEqual([use!.notYet, useOf("2.A")[0]!.notYet], [0, 1]);
   assert.deepEqual([use!.meant, use!.runs, use!.fails.length, use!.away, use!.rate], [3, 1, 1, 1, 4]);
   const twins = ["a", "b"].map((id) => ({ id, host: "vm" }));
   assert.deepEqual(readFleet({ agents: [...twins, { id: "c", host: "db1" }] }).agents.map((a) => a.name), ["a", "b", "db1"]);
   for (const j of [undefined, null, 7, [], { agents: "x" }, { agents: [7, {}] }]) assert.deepEqual(readFleet(j), { agents: [], missing: [] });
-  assert.equal(wanted(undefined)(all[0]!), "gone");
 });

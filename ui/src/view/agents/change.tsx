@@ -2,10 +2,13 @@
 // progress, and each machine that has not updated.
 
 import type { JSX } from "preact";
-import type { Effect, Followed, Reached } from "../../fleet/reach.ts";
+import { useEffect } from "preact/hooks";
+import type { Followed } from "../../fleet/progress.ts";
 import type { SaveResult } from "../../node/documents.ts";
+import type { Affected, Effect } from "../../node/reach.ts";
 import { said } from "../../node/said.ts";
 import type { DocumentKind, DocumentVersion } from "../../node/standing.ts";
+import { agentName } from "../../state/agents.ts";
 import { undo } from "../../state/agents_actions.ts";
 import type { Change, Step } from "../../state/agents_change.ts";
 import { agentsPlace, type ChangePlace } from "../../state/agents_place.ts";
@@ -60,7 +63,7 @@ function Proposal({ change }: { change: Change }): JSX.Element {
       {change.warning && <p class="warns">{change.warning}</p>}
       {steps.slice(0, named).map((s) => <Planned key={s.name} step={s} alone={steps.length === 1} />)}
       {steps.length > named && <p class="quiet">{andMore(steps.length - named)}</p>}
-      {steps[0]?.kind !== "forget" && <Reach all={change.reaches()} />}
+      {steps[0]?.kind !== "forget" && <Reach change={change} />}
     </>
   );
 }
@@ -87,8 +90,12 @@ const effects: Record<Effect, [one: string, many: string]> = {
 };
 
 // By input and by what happens to it.
-function Reach({ all }: { all: readonly Reached[] }): JSX.Element {
-  const groups = new Map<string, Reached[]>();
+function Reach({ change }: { change: Change }): JSX.Element | null {
+  useEffect(() => change.preview(), [change]);
+  const all = change.affected.value;
+  if (all === "asking") return null;
+  if (all === "unknown") return <p class="reach">{t("There is no preview of which machines this affects.")}</p>;
+  const groups = new Map<string, Affected[]>();
   for (const r of all) groups.set(`${r.input} ${r.effect}`, [...(groups.get(`${r.input} ${r.effect}`) ?? []), r]);
   if (groups.size === 0) return <p class="reach">{t("No known machine is affected.")}</p>;
   return (
@@ -105,8 +112,8 @@ function Reach({ all }: { all: readonly Reached[] }): JSX.Element {
   );
 }
 
-function hosts(of: readonly Reached[]): string {
-  const some = of.slice(0, named).map((r) => r.agent.name).join(", ");
+function hosts(of: readonly Affected[]): string {
+  const some = of.slice(0, named).map((r) => agentName(r.id)).join(", ");
   return of.length > named ? `${some} … ${andMore(of.length - named)}` : some;
 }
 
@@ -155,7 +162,8 @@ function StepConflict({ change, step, other }: { change: Change; step: Step; oth
 }
 
 // "11 of 12 updated", and which machines are not.
-function Following({ all }: { all: readonly Followed[] }): JSX.Element | null {
+function Following({ all }: { all?: readonly Followed[] }): JSX.Element | null {
+  if (!all) return <p role="status">{t("Saved. It is not known which machines are affected.")}</p>;
   if (all.length === 0) return <p role="status">{t("Saved. No machine is affected at the moment.")}</p>;
   const done = all.filter((f) => f.progress === "done").length;
   const behind = all.filter((f) => f.progress !== "done").sort((a, b) => Number(b.progress === "failed") - Number(a.progress === "failed"));
@@ -167,8 +175,8 @@ function Following({ all }: { all: readonly Followed[] }): JSX.Element | null {
       </p>
       <ul>
         {behind.slice(0, named).map((f) => (
-          <li key={`${f.reached.agent.id} ${f.reached.input}`}>
-            <b>{f.reached.agent.name}</b>: <span class={f.progress === "failed" ? "error" : "quiet"}>{whyBehind(f)}</span>
+          <li key={`${f.affected.id} ${f.affected.input}`}>
+            <b>{agentName(f.affected.id)}</b>: <span class={f.progress === "failed" ? "error" : "quiet"}>{whyBehind(f)}</span>
           </li>
         ))}
       </ul>

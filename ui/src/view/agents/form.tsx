@@ -2,11 +2,11 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { meantFor, type Document } from "../../fleet/document.ts";
-import { inShare } from "../../fleet/share.ts";
+import type { Document } from "../../fleet/document.ts";
 import { documentOf, fieldOf, fieldsFor, Mistake, typedOf, type FormField, type Source, type Typed } from "../../fleet/typed.ts";
+import type { Proposed } from "../../node/reach.ts";
 import { said } from "../../node/said.ts";
-import { fleet } from "../../state/agents.ts";
+import { agentName, watchReach } from "../../state/agents.ts";
 import { saveInput } from "../../state/agents_actions.ts";
 import { agentsPlace, type InputDraft } from "../../state/agents_place.ts";
 import { LineText } from "../../text/line_view.tsx";
@@ -56,7 +56,7 @@ export function InputForm({ draft }: { draft: InputDraft }): JSX.Element {
       <label for="agents-source">{t("Read")}</label>
       <Select id="agents-source" choices={sources} value={typed.source} set={(source) => edit("source", source)} />
       {fieldsFor(typed.source).map((f) => !f.rare && <Field key={f.key} field={f} {...editing} />)}
-      <Reach document={document} name={typed.name} />
+      <Reach document={document} name={typed.name.trim()} />
       <RareFields {...editing} />
       <div class="decide">
         {made instanceof Mistake && <ErrorText>{t(made.error, { text: made.text })}</ErrorText>}
@@ -104,12 +104,26 @@ function controlFor({ key, kind, choices, required, example }: FormField, { type
   return <TextInput {...props} placeholder={placeholder} list={list} pattern={pattern} />;
 }
 
+const typingMs = 150; // the node is asked once the keys rest
+
+// The ids of the agents that the input would reach. Undefined until the node has said, or if it refuses the document.
+function useReached(name: string, document?: Document): readonly string[] | undefined {
+  const [reached, setReached] = useState<readonly string[]>();
+  const change = document && JSON.stringify({ inputs: { [name]: document } });
+  useEffect(() => {
+    if (!change) return setReached(undefined);
+    let stop = () => clearTimeout(timer);
+    const timer = setTimeout(() => (stop = watchReach(JSON.parse(change) as Proposed, (reach) => setReached(reach?.[0]?.reached))), typingMs);
+    return () => stop();
+  }, [change]);
+  return reached;
+}
+
 // As it is typed.
 function Reach({ document, name }: { document?: Document; name: string }): JSX.Element {
-  const meant = document ? (fleet.value?.agents ?? []).filter(meantFor(document)) : [];
-  const percent = Number(document?.percent ?? 100);
-  const first = meant.filter((a) => inShare(a.id, name, percent));
-  const who = first.slice(0, 8).map((a) => a.name).join(", ");
+  const first = useReached(name, document);
+  if (!first) return <p class="reach" role="status">…</p>;
+  const who = first.slice(0, 8).map(agentName).join(", ");
   return (
     <p class="reach" role="status">
       <b>{first.length === 0 ? t("No machine yet") : counted(first.length, "1 machine", "{n} machines")}</b>

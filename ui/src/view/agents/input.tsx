@@ -5,7 +5,7 @@ import { isPaused, switchesOf } from "../../fleet/document.ts";
 import { usesOf, type InputUse } from "../../fleet/health.ts";
 import type { Agent, AgentInput } from "../../node/agents.ts";
 import { said } from "../../node/said.ts";
-import { fleet, inputNamed, type InputVersion } from "../../state/agents.ts";
+import { fleet, inputNamed, reach, type InputVersion } from "../../state/agents.ts";
 import { shareInput } from "../../state/agents_actions.ts";
 import { agentsPlace } from "../../state/agents_place.ts";
 import { LineText } from "../../text/line_view.tsx";
@@ -22,7 +22,7 @@ const named = 50;
 
 export function InputDetails({ name }: { name: string }): JSX.Element {
   const seen = inputNamed(name);
-  const use = seen && usesOf(fleet.value?.agents ?? [], [seen])[0];
+  const use = seen && usesOf(fleet.value?.agents ?? [], [seen], reach.value)[0];
   return (
     <>
       <h3 tabIndex={-1}>

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { usesOf, type InputUse } from "../../fleet/health.ts";
-import { fleet, inputs } from "../../state/agents.ts";
+import { fleet, inputs, reach } from "../../state/agents.ts";
 import { agentsPlace, choose, chosen } from "../../state/agents_place.ts";
 import { bytes, rounded } from "../../words/quantities.ts";
 import { counted, number, t } from "../../words/words.ts";
@@ -21,7 +21,7 @@ const columns = (): Column<InputUse>[] => [
 ];
 
 export function Inputs(): JSX.Element {
-  const all = usesOf(fleet.value?.agents ?? [], inputs.value);
+  const all = usesOf(fleet.value?.agents ?? [], inputs.value, reach.value);
   const picked = all.filter((u) => chosen.value.inputs.has(u.name)).map((u) => u.name);
   return (
     <>
