@@ -92,3 +92,48 @@ TEST_CASE("agent report: bytes that are no text do not prevent it") {
   REQUIRE(read);
   CHECK(read->inputs[0].sources[0].name == "/var/log/\xef\xbf\xbd");
 }
+
+TEST_CASE("agent report: its bytes are those that released versions write") {
+  agent_report r = some_report();
+  r.error = std::string(501, 'e');
+  r.inputs.emplace_back().sources.push_back({std::string(1025, 'n'), 0, 0, 0, ""});
+  const std::string counts = R"("lines":0,"bytes":0,"lines_a_second":0.0,"bytes_a_second":0.0,)";
+  CHECK(to_json(r) ==
+        R"({"id":"web7-3f2a","host":"web7","version":"0.1.0","tags":["web","eu"],)"
+        R"("cluster":"01KAHX","up_s":77,"began_ms":1766000000000,"waiting_lines":1208,)"
+        R"("waiting_bytes":0,"dropped_lines":0,"lines_a_second":12.5,"bytes_a_second":0.0,)"
+        R"("leaving":true,"error":")" +
+            std::string(500, 'e') + R"(","inputs":[{"name":"nginx","version":")" +
+            r.inputs[0].version + R"(","state":"returned","refused_version":")" +
+            r.inputs[0].refused_version + R"(","error":"it did not work",)" + counts +
+            R"("behind":0,"sources":[{"name":"/var/log/a","position":7,"behind":8,"lines":9,)"
+            R"("error":"cannot be read"}],"sources_more":3},)"
+            R"({"name":"","version":"","state":"running",)" +
+            counts + R"("behind":0,"sources":[{"name":")" + std::string(1024, 'n') +
+            R"(","position":0,"behind":0,"lines":0}]}]})");
+  CHECK(to_json(agent_report{}) ==
+        R"({"id":"","host":"","version":"","tags":[],"cluster":"","up_s":0,"began_ms":0,)"
+        R"("waiting_lines":0,"waiting_bytes":0,"dropped_lines":0,"lines_a_second":0.0,)"
+        R"("bytes_a_second":0.0,"inputs":[]})");
+}
+
+TEST_CASE("agent report: the first error is given in full, and null counts as missing") {
+  const auto why = [](const std::string& more) {
+    return why_no_report(R"({"id":"a",)" + more + "}");
+  };
+  CHECK(why(R"("leaving":1,"host":7)") == "host: a text was expected");
+  CHECK(why(R"("leaving":1)") == "leaving: true or false was expected");
+  CHECK(why(R"("up_s":1.5)") == "up_s: a whole number from 0 to 3153600000 was expected");
+  CHECK(why(R"("tags":["a b"])") == "tags: \"a b\" is no tag");
+  CHECK(why(R"("inputs":{})") == "inputs: a list was expected");
+  CHECK(why(R"("inputs":[7])") == "inputs[0]: an object was expected");
+  CHECK(why(R"("inputs":[{"state":""}])") ==
+        "inputs[0].state: a word was expected, such as running");
+  CHECK(why(R"("inputs":[{"refused_version":"x"}])") ==
+        "inputs[0].refused_version: a version was expected");
+  CHECK(why(R"("inputs":[{"sources":[{},{"behind":-1}]}])") ==
+        "inputs[0].sources[1].behind: a whole number was expected");
+  const auto read = parse_agent_report(R"({"id":"a","host":null,"inputs":[{"state":null}]})");
+  REQUIRE(read);
+  CHECK(read->inputs == std::vector<input_report>(1));
+}
