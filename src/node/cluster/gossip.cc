@@ -13,6 +13,7 @@
 #include "oklog/base/json_fields.h"
 #include "oklog/cluster/member.h"
 #include "oklog/env/env.h"
+#include "oklog/env/repeat.h"
 #include "oklog/env/resolve.h"
 #include "oklog/env/secret_file.h"
 
@@ -36,6 +37,7 @@ class reach_watch {
 
 namespace {
 
+constexpr duration count_every = std::chrono::seconds(1);
 constexpr unsigned drain_max = 256;  // datagrams, before the timer has its turn again
 constexpr unsigned port_tries = 16;  // for a port that is free for TCP and UDP
 constexpr std::uint64_t keyring_bytes_max = 16 * 1024;
@@ -135,7 +137,7 @@ env::awaitable<result<>> gossip::start(cluster::member self, env::endpoint api,
   tasks.spawn(receive_loop());
   tasks.spawn(timer_loop());
   tasks.spawn(accept_loop());
-  tasks.spawn(count_loop());
+  tasks.spawn(env::every(env_.loop, count_every, [this] { return count_and_log(); }));
   tasks.spawn(move_loop());
   if (!options_.peers.empty()) tasks.spawn(seed_loop());
   co_return result<>{};
@@ -637,7 +639,6 @@ env::awaitable<void> gossip::look_at_address() {
 
 namespace {
 
-constexpr duration count_every = std::chrono::seconds(1);
 constexpr duration say_refusals_every = std::chrono::minutes(1);
 constexpr cluster::state states[] = {cluster::state::alive, cluster::state::suspect,
                                      cluster::state::dead, cluster::state::left};
@@ -794,14 +795,10 @@ void gossip::say_refusals() {
   said_refused_ = refused;
 }
 
-env::awaitable<void> gossip::count_loop() {
-  while (true) {
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped) break;
-    count();
-    say_refusals();
-    co_await env_.loop.sleep(count_every);
-  }
+env::awaitable<void> gossip::count_and_log() {
+  count();
+  say_refusals();
+  co_return;
 }
 
 // gossip: the seeds of -peer. Their names are resolved and asked again for ever, so that the first

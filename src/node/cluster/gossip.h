@@ -185,7 +185,7 @@ class gossip {
   // Reporting changes to the log, the metrics and the membership.
   void report(const cluster::event& e);
   void publish();
-  env::awaitable<void> count_loop();
+  env::awaitable<void> count_and_log();
   void say_refusals();
   void count();
 

@@ -749,13 +749,15 @@ duration balancer::next_pause() {
 }
 
 env::awaitable<void> balancer::run() {
-  while (true) {
-    co_await parts_.env.loop.sleep(next_pause());
-    const auto stopped = co_await env::is_cancelled();
-    if (stopped) co_return;
-    const bool moved = co_await try_another();
-    calm_ = moved ? 0 : calm_ + 1;
-  }
+  co_await parts_.env.loop.sleep(next_pause());
+  auto checks = env::repeat(parts_.env.loop, [this] { return check(); });
+  co_await std::move(checks);
+}
+
+env::awaitable<duration> balancer::check() {
+  const bool moved = co_await try_another();
+  calm_ = moved ? 0 : calm_ + 1;
+  co_return next_pause();
 }
 
 // The number of sessions at the current ingester, including `link`; 0 if it does not answer.

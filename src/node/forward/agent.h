@@ -32,6 +32,7 @@ class balancer {
 
  private:
   duration next_pause();
+  env::awaitable<duration> check();  // returns the pause after it
   env::awaitable<bool> try_another();
   env::awaitable<std::uint64_t> sessions_at(session_ptr link);
 

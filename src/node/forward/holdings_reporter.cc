@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/env/repeat.h"
+
 namespace oklog::node {
 namespace {
 
@@ -22,14 +24,14 @@ holdings_reporter::holdings_reporter(agent_parts& parts, std::string agent, std:
 }
 
 env::awaitable<void> holdings_reporter::run() {
+  return env::every(parts_.env.loop, tell_each, [this] { return report(); });
+}
+
+env::awaitable<void> holdings_reporter::report() {
   running_ = true;
-  while (true) {
-    look();
-    tell();
-    co_await parts_.env.loop.sleep(tell_each);
-    const auto stopped = co_await env::is_cancelled();
-    if (stopped) co_return;
-  }
+  look();
+  tell();
+  co_return;
 }
 
 void holdings_reporter::note_sample() {

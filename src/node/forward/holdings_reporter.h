@@ -31,6 +31,7 @@ class holdings_reporter {
     input::mark added;
     std::uint64_t until_ms;
   };
+  env::awaitable<void> report();
   void look();
   void note_sample();
   bool nothing_waits() const;

@@ -6,6 +6,7 @@
 
 #include "node/cluster/addresses.h"
 #include "node/ingest/shortage.h"
+#include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -225,7 +226,8 @@ result<> ingester::open_ports() {
 void ingester::start(env::task_group& tasks) {
   tasks.spawn(write_loop(*this));
   tasks.spawn(flush_loop(*this));
-  tasks.spawn(expire_loop());
+  looked_aside_at_ = env_.clock.boot();
+  tasks.spawn(env::every(env_.loop, expire_every, [this] { return tidy(); }));
   tasks.spawn(live_.screen(env_.loop));
 }
 
@@ -525,36 +527,29 @@ env::awaitable<void> ingester::look_aside() {
   log_->note_quarantine(ids, version);
 }
 
-env::awaitable<void> ingester::expire_loop() {
-  boot_time looked = env_.clock.boot();
-  bool said_topics = false;
-  while (true) {
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped) break;
-    if (auto job = log_->begin_expire(env_.clock.boot())) {
-      co_await env::offload(env_.loop, [&job] { job->run(); });
-      (void)log_->end_move(std::move(*job));  // logged and counted there
-      flushed_.notify();
-    }
-    const bool may_pack = !draining_ && !disk_.full();
-    if (auto job = may_pack ? log_->begin_pack(env_.clock.boot()) : std::nullopt) {
-      co_await env::offload(env_.loop, [&job] { job->run(); });
-      log_->end_pack(std::move(*job), env_.clock.boot());
-      flushed_.notify();
-    }
-    if (!said_topics && metrics_.surplus_topics.value() > 0) {
-      said_topics = true;
-      env_.log.warn("too many topics this hour: lines with new topics go to the default topic",
-                    {{"topics_an_hour", log_->inbox().options().topics_an_hour}});
-    }
-    if (log_->lost().unsure() || env_.clock.boot() - looked >= look_aside_every) {
-      looked = env_.clock.boot();
-      co_await look_aside();
-    }
-    co_await met_.look(members_);
-    for (connection_slots* p : watched_) p->close_evicted();
-    co_await env_.loop.sleep(expire_every);
+env::awaitable<void> ingester::tidy() {
+  if (auto job = log_->begin_expire(env_.clock.boot())) {
+    co_await env::offload(env_.loop, [&job] { job->run(); });
+    (void)log_->end_move(std::move(*job));  // logged and counted there
+    flushed_.notify();
   }
+  const bool may_pack = !draining_ && !disk_.full();
+  if (auto job = may_pack ? log_->begin_pack(env_.clock.boot()) : std::nullopt) {
+    co_await env::offload(env_.loop, [&job] { job->run(); });
+    log_->end_pack(std::move(*job), env_.clock.boot());
+    flushed_.notify();
+  }
+  if (!warned_of_topics_ && metrics_.surplus_topics.value() > 0) {
+    warned_of_topics_ = true;
+    env_.log.warn("too many topics this hour: lines with new topics go to the default topic",
+                  {{"topics_an_hour", log_->inbox().options().topics_an_hour}});
+  }
+  if (log_->lost().unsure() || env_.clock.boot() - looked_aside_at_ >= look_aside_every) {
+    looked_aside_at_ = env_.clock.boot();
+    co_await look_aside();
+  }
+  co_await met_.look(members_);
+  for (connection_slots* p : watched_) p->close_evicted();
 }
 
 namespace {

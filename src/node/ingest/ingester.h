@@ -242,7 +242,7 @@ class ingester final : public api::ingest_service {
   std::string segment_state() override;
 
  private:
-  env::awaitable<void> expire_loop();
+  env::awaitable<void> tidy();
   env::awaitable<void> look_aside();
   result<> enough_copies(const std::vector<ulid>& stores) const;
   cluster::low_water oldest() const;
@@ -280,6 +280,8 @@ class ingester final : public api::ingest_service {
   boot_time next_turn_;  // of a consumer that waits
   std::string read_buffer_;
   bool draining_ = false;
+  bool warned_of_topics_ = false;
+  boot_time looked_aside_at_;
   boot_time since_;
   boot_time arrived_at_;  // the last bytes of any sender
 };

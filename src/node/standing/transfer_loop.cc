@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/env/repeat.h"
+
 namespace oklog::node {
 namespace {
 
@@ -40,7 +42,7 @@ env::awaitable<result<>> transfer_loop::run() {
   giving.spawn(sender_.run());
   env::task_group reading(env_.loop);
   reading.spawn(read_all());
-  reading.spawn(measure());
+  reading.spawn(env::every(env_.loop, pace_every, [this] { return measure(); }));
   while (!ended_ && !stopping_) {
     co_await news_.wait();
     const bool cancelled = co_await env::is_cancelled();
@@ -72,13 +74,9 @@ env::awaitable<void> transfer_loop::read_all() {
 }
 
 env::awaitable<void> transfer_loop::measure() {
-  while (true) {
-    counts_.emplace_back(env_.clock.boot(), sender_.state().given);
-    if (counts_.size() > measures) counts_.pop_front();
-    co_await env_.loop.sleep(pace_every);
-    const bool cancelled = co_await env::is_cancelled();
-    if (cancelled) co_return;
-  }
+  counts_.emplace_back(env_.clock.boot(), sender_.state().given);
+  if (counts_.size() > measures) counts_.pop_front();
+  co_return;
 }
 
 double transfer_loop::given_a_second() const {

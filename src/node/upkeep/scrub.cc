@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/disk/check_slice.h"
+#include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -32,17 +33,15 @@ scrubber::scrubber(env::environment env, const store_options& options, store_log
 env::awaitable<void> scrubber::run() {
   if (options_.scrub_every <= duration::zero()) co_return;
   scrub_schedule schedule(options_.scrub_every, env_.clock.now());
-  const duration pause = std::clamp(options_.scrub_every / 100, look_every_min, look_every_max);
-  while (true) {
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped) break;
-    segment_ptr due = schedule.next(log_.live(), env_.clock.now());
-    if (due) {
-      co_await check(std::move(due));
-    } else {
-      co_await env_.loop.sleep(pause);
-    }
-  }
+  auto checks = env::repeat(env_.loop, [this, &schedule] { return check_next(schedule); });
+  co_await std::move(checks);
+}
+
+env::awaitable<duration> scrubber::check_next(scrub_schedule& schedule) {
+  segment_ptr due = schedule.next(log_.live(), env_.clock.now());
+  if (!due) co_return std::clamp(options_.scrub_every / 100, look_every_min, look_every_max);
+  co_await check(std::move(due));
+  co_return duration::zero();
 }
 
 // Faster where that would not come round in time.

@@ -26,6 +26,7 @@ class scrubber {
 
  private:
   void set_pace();
+  env::awaitable<duration> check_next(scrub_schedule& schedule);  // returns the pause after it
   env::awaitable<void> check(segment_ptr segment);
   void note_failure(const store_segment& segment, const error& why);
 
