@@ -260,3 +260,22 @@ TEST_CASE("a document is one JSON object, or the error says where it is not") {
   CHECK(wrong("{} {}").starts_with("line 1, column 4: "));
   CHECK(wrong("{\"a\":" + std::string(100, '[')) == "it is nested too deeply");
 }
+
+TEST_CASE("documents are stored in the bytes that released versions write") {
+  shelf s;
+  edition first = text("{\"a\":\"\\n\"}");
+  first.written_ms = 7;
+  const version one = write(s, errors, first, 1);
+  const version two = write(s, errors, deletion(one), 2);
+  const version empty = write(s, {"alert", "a"}, text(""), 3);
+  const std::string stored =
+      R"({"documents":[{"kind":"alert","name":"a","versions":[{"at":")" + format(empty) +
+      R"(","author":"ann","born":")" + format(id(3)) + R"(","text":"","written_ms":0}]},)" +
+      R"({"kind":"transfer","name":"errors","versions":[{"at":")" + format(two) +
+      R"(","author":"ann","before":")" + format(one) + R"(","born":")" + format(id(1)) +
+      R"(","deleted":true,"written_ms":0},{"at":")" + format(one) + R"(","author":"ann","born":")" +
+      format(id(1)) + R"(","text":"{\"a\":\"\\n\"}","written_ms":7}]}],"format":1})" + "\n";
+  CHECK(s.to_json() == stored);
+  CHECK(shelf::parse(stored).value() == s);
+  CHECK(shelf().to_json() == "{\"documents\":[],\"format\":1}\n");
+}
