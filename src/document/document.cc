@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "oklog/base/bytes.h"
-#include "oklog/base/json.h"
+#include "oklog/base/json_fields.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 
@@ -345,47 +345,30 @@ class object_check final : public json::json_sax_t {
   std::vector<std::set<std::string>> names_;  // of the objects and arrays that are open
 };
 
-json written(const edition& e) {
-  json j{{"at", format(e.at)},
-         {"born", format(e.born)},
-         {"author", e.author},
-         {"written_ms", e.written_ms}};
-  if (e.before != version{}) j["before"] = format(e.before);
-  if (e.deleted) {
-    j["deleted"] = true;
-  } else {
-    j["text"] = e.text;
+struct version_codec {
+  static ordered_json write(const version& v) { return format(v); }
+  static bool read(const json& from, version& to) {
+    const auto v = parse_version(from.is_string() ? from.get<std::string>() : "");
+    if (v) to = *v;
+    return v.has_value();
   }
-  return j;
-}
+};
 
-std::optional<std::string> bounded_text_in(const json& j, const char* key,
-                                           std::size_t bytes_max_here) {
-  std::string text = text_in(j, key);
-  if (!member_in(j, key).is_string() || text.size() > bytes_max_here) return std::nullopt;
-  return text;
-}
+constexpr json_struct edition_json([](auto& f, auto& e) {
+  f("at", e.at, version_codec{});
+  f("author", e.author);
+  f.optional("before", e.before, version_codec{});
+  f("born", e.born);
+  f.optional("deleted", e.deleted);
+  if (!e.deleted) f("text", e.text);
+  f("written_ms", e.written_ms);
+});
 
 std::optional<edition> read_edition(const json& j) {
   edition e;
-  const auto at = parse_version(text_in(j, "at"));
-  const auto born = parse_ulid(text_in(j, "born"));
-  const auto author = bounded_text_in(j, "author", text_bytes_max);
-  if (!at || at->number == 0 || !born || !author) return std::nullopt;
-  if (!member_in(j, "written_ms").is_number_unsigned()) return std::nullopt;
-  e.at = *at;
-  e.born = *born;
-  e.author = *author;
-  e.written_ms = count_in(j, "written_ms");
-  if (const auto before = bounded_text_in(j, "before", 64)) {
-    const auto v = parse_version(*before);
-    if (!v) return std::nullopt;
-    e.before = *v;
-  }
-  const auto text = bounded_text_in(j, "text", text_bytes_max);
-  e.deleted = flag_in(j, "deleted");
-  if (e.deleted == text.has_value()) return std::nullopt;
-  e.text = text.value_or("");
+  if (!edition_json.read(j, e) || e.at.number == 0) return std::nullopt;
+  if (e.deleted && j.contains("text")) return std::nullopt;
+  if (e.author.size() > text_bytes_max || e.text.size() > text_bytes_max) return std::nullopt;
   return e;
 }
 
@@ -402,13 +385,13 @@ bool is_paused(std::string_view text) {
 }
 
 std::string shelf::to_json() const {
-  json all = json::array();
+  ordered_json all = ordered_json::array();
   for (const auto& [t, editions] : documents_) {
-    json versions = json::array();
-    for (const edition& e : editions) versions.push_back(written(e));
+    ordered_json versions = ordered_json::array();
+    for (const edition& e : editions) versions.push_back(edition_json.write(e));
     all.push_back({{"kind", t.kind}, {"name", t.name}, {"versions", std::move(versions)}});
   }
-  const json whole{{"format", format_number}, {"documents", std::move(all)}};
+  const ordered_json whole{{"documents", std::move(all)}, {"format", format_number}};
   return json_text(whole) + "\n";
 }
 
