@@ -6,6 +6,8 @@
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json.h"
+#include "oklog/fleet/refusals.h"
+#include "oklog/http/refusals.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -144,6 +146,22 @@ errc refusal_code(errc code) {
   }
 }
 
+// The body is the sentence, unless the client also asks for its values. Those may be too long for a
+// header.
+env::awaitable<result<>> send_coded_refusal(const request& r, responder& out,
+                                            const fleet::coded_refusal& coded,
+                                            const std::string& sentence) {
+  constexpr std::string_view problem_json = "application/problem+json";
+  out.set(http::refusal_header, coded.code);
+  if (r.header("Accept").value_or("").find(problem_json) == std::string_view::npos) {
+    co_return co_await out.send_error(400, sentence);
+  }
+  const ordered_json problem{{"detail", sentence}, {"code", coded.code}, {"values", coded.values}};
+  const std::string body = json_text(problem) + "\n";
+  out.set("Content-Type", problem_json);
+  co_return co_await out.send(400, body);
+}
+
 env::awaitable<result<>> handle_write_document(document_service& service, const request& r,
                                                responder& out) {
   const auto of = title_of(service, r);
@@ -165,6 +183,9 @@ env::awaitable<result<>> handle_write_document(document_service& service, const 
   if (done.error().code == errc::conflict && now != nullptr) {
     const ordered_json answer = edition_json(of->name, *now);
     co_return co_await send_document(out, 409, answer);
+  }
+  if (const auto coded = fleet::identify_refusal(done.error())) {
+    co_return co_await send_coded_refusal(r, out, *coded, done.error().what);
   }
   co_return fail(refusal_code(done.error().code), done.error().what);
 }

@@ -4,6 +4,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/fleet/refusals.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::fleet {
@@ -66,8 +67,7 @@ result<> check_pattern(const std::string& pattern) {
     return static_cast<unsigned char>(c) > ' ' && c != ',' && c != 0x7f;
   });
   if (!pattern.empty() && pattern.size() <= pattern_bytes_max && plain) return {};
-  return fail(errc::invalid, "hosts: \"" + excerpt(pattern, 64) +
-                                 "\" is no host; expected names such as \"web1\" or \"db*\"");
+  return invalid_host.with({{"member", "hosts"}, {"host", excerpt(pattern, 64)}});
 }
 
 }  // namespace
@@ -95,10 +95,7 @@ result<> check_selection(const selection& which) {
   }
   for (const std::string& tag : which.tags) {
     if (all_parts(tag, valid_tag)) continue;
-    return fail(errc::invalid,
-                "tags: \"" + excerpt(tag, 64) +
-                    "\" is no tag; it has up to 64 letters, digits and _ . : / - and begins with a "
-                    "letter or digit; \"web+eu\" are those with both");
+    return invalid_tag.with({{"member", "tags"}, {"tag", excerpt(tag, 64)}});
   }
   for (const std::string& pattern : which.hosts) {
     TRY(check_pattern(pattern));

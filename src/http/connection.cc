@@ -5,6 +5,7 @@
 #include <list>
 
 #include "http/append_now.h"
+#include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
 
 namespace oklog::http {
@@ -145,12 +146,10 @@ std::optional<refusal> connection::refuse_match(request& req, const router::matc
   // it may have come in under a name that was made to lead here.
   const bool by_page = !is_reading(match.found->needs) && req.header("Origin");
   if (by_page && state_.keeper != nullptr && !req.header("Authorization")) {
-    return refusal{403, "changes from a web page need a token", "page_needs_token"};
+    return page_needs_token;
   }
   if (by_page && state_.keeper == nullptr && !is_sure_name(req.host, limits_)) {
-    return refusal{403,
-                   "a page may change something here only if it was opened by an IP address, as "
-                   "localhost, or under a name of -api.host"};
+    return page_needs_known_host;
   }
   spare_ = spare_ && state_.open > limits_.connections;
   if (spare_ && !match.found->has_own_place) {
@@ -356,7 +355,7 @@ env::awaitable<void> connection::refuse(refusal why, method_set allowed, respond
   }
   // Not Basic: browsers would put a window of their own before the page.
   if (why.status == 401) out.set("WWW-Authenticate", "Bearer realm=\"oklog\"");
-  if (!why.code.empty()) out.set("X-Oklog-Refusal", why.code);
+  if (!why.code.empty()) out.set(refusal_header, why.code);
   const auto sent = co_await out.send_error(why.status, why.sentence);
   if (!sent) env_.log.debug("could not send an error response", {{"error", sent.error().what}});
 }

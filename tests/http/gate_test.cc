@@ -126,6 +126,7 @@ TEST_CASE("http gate: without one a page changes something where no name leads a
     const reply r = web.ask(by_page_at(led));
     CHECK(r.status() == 403);
     CHECK(r.has("under a name of -api.host"));
+    CHECK(r.has("X-Oklog-Refusal: page_needs_known_host"));
   }
   served named;
   named.limits.hosts = {"logs.example"};

@@ -311,6 +311,29 @@ TEST_CASE("fleet: what no agent would accept is refused when it is written") {
   CHECK(c.write(0, "agent", "box", R"({"add":["a b"]})").error().code == errc::invalid);
 }
 
+TEST_CASE("fleet: a refusal has a code, and its values for a client that asks for them") {
+  fleet_nodes c(1);
+  c.start_all();
+  const auto refusal = [&c](const std::string& accept) {
+    http::client_request what;
+    what.method = http::method::put;
+    what.url = c.url(0) + "/documents/input/x";
+    what.headers = {{"If-None-Match", "*"}, {"Accept", accept}};
+    what.body = R"({"path":"/a","hosts":["a,b"]})";
+    http::client client(c.client_env());
+    auto answer = c.world.run(client.send(std::move(what)));
+    REQUIRE(answer);
+    CHECK(answer->status() == 400);
+    CHECK(answer->header("X-Oklog-Refusal") == "invalid_host");
+    return c.world.run(answer->read_all(4096)).value();
+  };
+  const std::string sentence = R"(hosts: "a,b" is no host; expected names such as "web1" or "db*")";
+  CHECK(refusal("application/json") == sentence + "\n");
+  const auto problem = nlohmann::json::parse(refusal("application/problem+json, */*"));
+  CHECK(problem.at("detail") == sentence);
+  CHECK(problem.at("values").dump() == R"({"host":"a,b","member":"hosts"})");
+}
+
 TEST_CASE("fleet: a version that does not work is tried on no more agents") {
   fleet_nodes c(2);
   c.start_fleet();
@@ -369,6 +392,10 @@ TEST_CASE("fleet: who may tell of an agent, see all, and forget one") {
   CHECK(ask(method::get, "/agents", reader) == 200);
   CHECK(ask(method::get, "/agents/web7", reader) == 200);
   CHECK(ask(method::get, "/agents/web9", reader) == 404);
+  CHECK(ask(method::get, "/documents/_reach", agents) == 403);
+  CHECK(ask(method::get, "/documents/_reach", developer) == 403);
+  CHECK(ask(method::post, "/documents/_reach", developer) == 403);
+  CHECK(ask(method::get, "/documents/_reach", reader) == 200);
   CHECK(ask(method::get, "/agents/_own", reader) == 403);
   CHECK(ask(method::post, "/agents/_forget?id=web7", agents) == 403);
   CHECK(ask(method::del, "/agents/web7", agents) == 403);

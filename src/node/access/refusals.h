@@ -7,7 +7,7 @@
 
 #include <array>
 
-#include "oklog/http/gate.h"
+#include "oklog/http/refusals.h"
 
 namespace oklog::node::denied {
 
@@ -32,17 +32,17 @@ inline constexpr http::refusal needs_admin{
     403, "your line of the access file does not allow this: it needs admin", "needs_admin"};
 inline constexpr http::refusal nodes_only{
     403, "only nodes of the cluster, and admins with a token, may do this", "nodes_only"};
-inline constexpr http::refusal page_needs_token{403, "changes from a web page need a token",
-                                                "page_needs_token"};
+using http::page_needs_known_host;
+using http::page_needs_token;
 inline constexpr http::refusal clock_skew{
     401, "the clocks of these two nodes are over 10 minutes apart: correct the one that is wrong",
     "clock_skew"};
 inline constexpr http::refusal body_not_signed{
     403, "the request body does not match the node's proof", "body_not_signed"};
 
-inline constexpr std::array all{token_missing,     token_unknown, token_malformed,  token_expired,
-                                too_many_attempts, needs_watch,   needs_read,       needs_write,
-                                needs_admin,       nodes_only,    page_needs_token, clock_skew,
-                                body_not_signed};
+inline constexpr std::array all{
+    token_missing,    token_unknown, token_malformed, token_expired,        too_many_attempts,
+    needs_watch,      needs_read,    needs_write,     needs_admin,          nodes_only,
+    page_needs_token, clock_skew,    body_not_signed, page_needs_known_host};
 
 }  // namespace oklog::node::denied

@@ -4,6 +4,7 @@
 
 #include "oklog/base/json.h"
 #include "oklog/fleet/input_document.h"
+#include "oklog/fleet/refusals.h"
 #include "oklog/input/config.h"
 #include "oklog/query/json_object.h"
 #include "oklog/query/terminal.h"
@@ -92,10 +93,7 @@ result<> check_share(const std::string& name, const document::edition& now, std:
   }
   if (count == 0) return {};
   if (count > agents_named) who += "; and " + std::to_string(count - agents_named) + " more";
-  return fail(errc::invalid,
-              "the share of agents cannot grow while version " + version +
-                  " does not work on some of those that have it (" + who +
-                  "): write a version that does, with the same share, or forget these agents");
+  return fleet::share_cannot_grow.with({{"version", version}, {"who", who}});
 }
 
 }  // namespace oklog::node

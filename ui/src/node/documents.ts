@@ -2,15 +2,16 @@
 // cannot silently undo somebody else's.
 
 import { getJson } from "./ask.ts";
-import { list, parseJson, part, text, time } from "./json.ts";
+import { asText, entries, list, parseJson, part, text, time } from "./json.ts";
 import { lackOf, whoAsks } from "./login.ts";
+import type { Notice } from "./said.ts";
 import { readDocumentVersion, type DocumentKind, type DocumentVersion, type Kind } from "./standing.ts";
 
 export type SaveResult<K extends DocumentKind = Kind> =
   | { kind: "done"; is?: DocumentVersion<K> } // the version now in force; missing if it was removed
   | { kind: "conflict"; other?: DocumentVersion<K> } // the version in force instead; missing if it was removed
   | { kind: "token"; shown: boolean } // an admin token is needed; `shown`: another token was sent
-  | { kind: "refused"; why: string }; // the node's message; empty if it cannot be reached
+  | { kind: "refused"; why?: Notice }; // missing if the node cannot be reached
 
 // One of the last versions of a document.
 export interface Past<K extends DocumentKind> {
@@ -23,6 +24,7 @@ export interface Past<K extends DocumentKind> {
 }
 
 const timeoutMs = 20_000;
+const problemJson = "application/problem+json";
 const address = (kind: DocumentKind, name = "") =>
   `../documents/${kind}${name && `/${encodeURIComponent(name)}`}`;
 
@@ -70,7 +72,7 @@ export async function sendChange<K extends DocumentKind = Kind>(
   read: (answer: unknown) => DocumentVersion<K> | undefined = () => undefined,
 ): Promise<SaveResult<K>> {
   try {
-    const headers = { ...how.headers, ...(token && { Authorization: `Bearer ${token}` }) };
+    const headers = { ...how.headers, Accept: `${problemJson}, */*`, ...(token && { Authorization: `Bearer ${token}` }) };
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await fetch(url, { ...how, headers, signal, cache: "no-store" });
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
@@ -80,8 +82,16 @@ export async function sendChange<K extends DocumentKind = Kind>(
     const said = await response.text();
     if (response.status === 409) return { kind: "conflict", other: read(parseJson(said)) };
     if (response.status === 404 && how.method === "DELETE") return { kind: "done" }; // somebody else deleted it
-    return { kind: "refused", why: said.trim().slice(0, 2000) || `HTTP ${response.status}` };
+    return { kind: "refused", why: readRefusal(response, said) };
   } catch {
-    return { kind: "refused", why: "" };
+    return { kind: "refused" };
   }
+}
+
+// Only some refusals have a code, and older nodes send none.
+export function readRefusal({ headers, status }: Response, body: string): Notice {
+  const problem = headers.get("Content-Type") === problemJson ? parseJson(body) : undefined;
+  const values = Object.fromEntries(entries(problem, "values").map(([name, value]) => [name, asText(value)]));
+  const sentence = (text(problem, "detail") || body).trim().slice(0, 2000) || `HTTP ${status}`;
+  return { text: sentence, code: headers.get("X-Oklog-Refusal") ?? undefined, values };
 }

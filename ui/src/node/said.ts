@@ -7,7 +7,7 @@ import { dateAndTime } from "../search/clock.ts";
 import { words } from "../words/words.ts";
 import { zh } from "../words/zh.ts";
 
-// A warning or a note of /-/status.
+// A warning or a note of /-/status, or the refusal of a change.
 export interface Notice {
   text: string; // in English
   code?: string; // older nodes send none
@@ -40,9 +40,9 @@ export function said(what: string | Notice): string {
 }
 
 function translatedNotice({ text, code = "", values = {}, node }: Notice): string {
-  const noticesZh = translations()?.noticesZh;
-  if (!noticesZh) return node ? `${node}: ${text}` : text;
-  const template = Object.keys(noticesZh).includes(code) ? noticesZh[code] : undefined;
+  const all = translations();
+  if (!all) return node ? `${node}: ${text}` : text;
+  const template = [all.noticesZh, all.refusalsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
   const sentence = template ? filled(template, values) : translated(text);
   return node ? `${node}：${sentence}` : sentence;
 }

@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import type { Document } from "../fleet/document.ts";
 import type { Typed } from "../fleet/typed.ts";
+import type { Notice } from "../node/said.ts";
 import type { DocumentVersion } from "../node/standing.ts";
 import type { Change } from "./agents_change.ts";
 
@@ -14,7 +15,7 @@ export interface InputDraft {
   document: Document;
   seen?: DocumentVersion<"input">; // the version that it will replace
   typed?: Typed; // kept here so that it survives leaving the form
-  refused?: string; // why the node refused it
+  refused?: Notice; // why the node refused it
 }
 
 export type AgentsPlace =

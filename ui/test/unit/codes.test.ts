@@ -4,16 +4,18 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, test } from "node:test";
+import { readRefusal } from "../../src/node/documents.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
-import { noticesZh, saidZh } from "../../src/words/said_zh.ts";
+import { noticesZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
 import { words } from "../../src/words/words.ts";
 import { zh } from "../../src/words/zh.ts";
 
 await loadTranslations();
 
 const file = join(process.env.OKLOG_UI!, "../tests/data/node_codes.json");
-const { notices, refusals } = JSON.parse(readFileSync(file, "utf8")) as Record<"notices" | "refusals", Record<string, string>>;
+type Codes = Record<"notices" | "refusals" | "document_refusals", Record<string, string>>;
+const { notices, refusals, document_refusals: ofDocuments } = JSON.parse(readFileSync(file, "utf8")) as Codes;
 const names = (text: string) => [...new Set(text.match(/(?<=\{)\w+/g) ?? [])].sort();
 
 afterEach(() => (words.value = {}));
@@ -40,4 +42,20 @@ test("codes: a notice is translated by its code, else by its English", () => {
   assert.equal(said(notice), "N1：按当前速度，N1 的接收空间还能维持 30 小时");
   assert.equal(said({ text: "new words", code: "constructor" }), "new words");
   assert.equal(said({ text: "2 members do not answer" }), "2 个节点未响应");
+});
+
+test("codes: each refusal of a document has a translation with the same values", () => {
+  for (const [code, english] of Object.entries(ofDocuments)) assert.deepEqual(names(refusalsZh[code] ?? ""), names(english), code);
+  assert.deepEqual(Object.keys(refusalsZh).filter((code) => !(code in ofDocuments || code in refusals)), []);
+});
+
+test("codes: a refused change is translated by its code, and that of an older node by its English", () => {
+  const shown = (body: string, headers: Record<string, string> = {}) => said(readRefusal(new Response("", { status: 400, headers }), body));
+  const problem = JSON.stringify({ detail: "new words", code: "invalid_host", values: { member: "hosts", host: "a,b" } });
+  const coded = { "Content-Type": "application/problem+json", "X-Oklog-Refusal": "invalid_host" };
+  assert.deepEqual([shown(problem, coded), shown("")], ["new words", "HTTP 400"]);
+  words.value = zh;
+  assert.match(shown(problem, coded), /^hosts：“a,b”不是有效的主机/);
+  assert.equal(shown("new words\n", { "X-Oklog-Refusal": "page_needs_known_host" }), refusalsZh.page_needs_known_host);
+  assert.match(shown('hosts: "a,b" is no host; expected names\n'), /不是有效的主机/);
 });

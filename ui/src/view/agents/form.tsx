@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { Document } from "../../fleet/document.ts";
 import { documentOf, fieldOf, fieldsFor, Mistake, typedOf, type FormField, type Source, type Typed } from "../../fleet/typed.ts";
 import type { Proposed } from "../../node/reach.ts";
-import { said } from "../../node/said.ts";
+import { said, type Notice } from "../../node/said.ts";
 import { agentName, watchReach } from "../../state/agents.ts";
 import { saveInput } from "../../state/agents_actions.ts";
 import { agentsPlace, type InputDraft } from "../../state/agents_place.ts";
@@ -17,7 +17,7 @@ interface Editing {
   typed: Typed;
   edit: (key: string, value: string) => void;
   wrong?: string; // the key of the field that a node refused
-  why: string;
+  why: Notice;
 }
 
 const sources: Record<Source, string> = {
@@ -38,20 +38,20 @@ export function InputForm({ draft }: { draft: InputDraft }): JSX.Element {
   const [typed, setTyped] = useState(() => draft.typed ?? typedOf(draft.name, draft.document));
   const made = documentOf(typed, draft.document);
   const edit = (key: string, value: string) => setTyped((draft.typed = { ...typed, [key]: value }));
-  const refusal = draft.refused ?? "";
-  const editing: Editing = { typed, edit, wrong: fieldOf(refusal), why: refusal };
+  const refusal = draft.refused ?? { text: "" };
+  const editing: Editing = { typed, edit, wrong: fieldOf(refusal.text), why: refusal };
   const self = useRef<HTMLFormElement>(null);
   useEffect(() => {
     const first = self.current!.querySelector<HTMLElement>("[aria-invalid=true]") ?? self.current!.querySelector<HTMLElement>("input, textarea");
     first!.focus();
   }, []);
   const document = made instanceof Mistake ? undefined : made;
-  const save = () => document && saveInput({ ...draft, refused: "" }, typed.name.trim(), document);
+  const save = () => document && saveInput({ ...draft, refused: undefined }, typed.name.trim(), document);
   const cancel = () => (agentsPlace.value = draft.seen ? { at: "input", name: draft.name } : { at: "inputs" });
   return (
     <Form class="standing-form agents-form" ref={self} submit={save}>
       <h3>{draft.seen ? <LineText text={draft.name} /> : t("New input")}</h3>
-      {refusal && !editing.wrong && <ErrorText>{said(refusal)}</ErrorText>}
+      {draft.refused && !editing.wrong && <ErrorText>{said(refusal)}</ErrorText>}
       {!draft.seen && <Field field={nameField} {...editing} />}
       <label for="agents-source">{t("Read")}</label>
       <Select id="agents-source" choices={sources} value={typed.source} set={(source) => edit("source", source)} />

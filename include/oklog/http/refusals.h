@@ -1,0 +1,20 @@
+// The refusals with a code that the server makes by itself, with or without a gate.
+#pragma once
+
+#include <string_view>
+
+#include "oklog/http/gate.h"
+
+namespace oklog::http {
+
+inline constexpr std::string_view refusal_header = "X-Oklog-Refusal";
+
+inline constexpr refusal page_needs_token{403, "changes from a web page need a token",
+                                          "page_needs_token"};
+inline constexpr refusal page_needs_known_host{
+    403,
+    "a page may change something here only if it was opened by an IP address, as localhost, or "
+    "under a name of -api.host",
+    "page_needs_known_host"};
+
+}  // namespace oklog::http
