@@ -51,6 +51,8 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog query -where host=web1 -where 'source~nginx' -H
   oklog query -top status -from 1d                    how many lines have each status
   oklog query -every 1m -by level                     lines over time, a column for each level
+  oklog query -calc 'p95(took), count' -by path       numbers from fields
+  oklog query -extract 'in (?P<ms>\d+)ms' -calc 'max(ms)' -every 5m
   oklog query -o json -from 5m | jq -r .line
   oklog query timeout app.log 'app.log.*'             search files; - is standard input
 )"},

@@ -130,6 +130,11 @@ std::string about_pattern(const std::string& pattern) {
 
 }  // namespace
 
+extraction pattern_flags::extracted() const {
+  auto made = extraction::make(extract, ignore_case);
+  return made ? std::move(*made) : extraction();
+}
+
 void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& q : patterns) p.push_back({"q", q});
   for (const std::string& word : also) p.push_back({"and", word});
@@ -139,6 +144,7 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   if (invert) p.push_back({"invert", "true"});
   for (const std::string& t : topics) p.push_back({"topic", t});
   for (const std::string& condition : where) p.push_back({"where", condition});
+  for (const std::string& pattern : extract) p.push_back({"extract", pattern});
   if (shows_origins()) p.push_back({"labels", "1"});
   if (json()) p.push_back({"format", "json"});
   p.push_back({"continuation", "mark"});
@@ -189,7 +195,10 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
   if (const auto m = matcher::make(p.patterns, p.matching()); !m) {
     return f.wrong("q", m.error().what);
   }
-  if (const auto w = where_clause::make(p.where, p.ignore_case); !w) {
+  if (const auto e = extraction::make(p.extract, p.ignore_case); !e) {
+    return f.wrong("extract", e.error().what);
+  }
+  if (const auto w = where_clause::make(p.where, p.ignore_case, p.extracted()); !w) {
     constexpr std::string_view of_http = "parsing 'where': ";
     return f.wrong("where", w.error().what.substr(of_http.size()));
   }
@@ -204,9 +213,13 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
   if (asks_fields(p.where) && !r.header("X-Oklog-Conditions"))
     unknown = "-where for fields of a line";
   if (!p.where.empty() && !r.header("X-Oklog-Where")) unknown = "-where";
-  if (unknown == nullptr) return "";
-  return std::string("the node that was asked is of an older version, which does not know ") +
-         unknown + ": ask another one (-store), or upgrade it";
+  if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
+  return unknown == nullptr ? "" : too_old_for(unknown);
+}
+
+std::string too_old_for(const std::string& flag) {
+  return "the node that was asked is of an older version, which does not know " + flag +
+         ": ask another one (-store), or upgrade it";
 }
 
 painter make_painter(const pattern_flags& p) {

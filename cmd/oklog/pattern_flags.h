@@ -10,6 +10,7 @@
 #include "cmd/oklog/painter.h"
 #include "oklog/http/client.h"
 #include "oklog/http/url.h"
+#include "oklog/query/extraction.h"
 #include "oklog/query/matcher.h"
 
 namespace oklog::cmd {
@@ -20,6 +21,7 @@ struct pattern_flags {
   std::vector<std::string> without;  // -not
   std::vector<std::string> topics;
   std::vector<std::string> where;
+  std::vector<std::string> extract;  // only `query` has this flag
   std::string output = "text";
   std::string color = "auto";
   bool regex = false;
@@ -31,6 +33,8 @@ struct pattern_flags {
   // Each line of an answer has its labels in front.
   bool shows_origins() const { return names && !json(); }
   match_options matching() const { return {regex, ignore_case, invert, also, without}; }
+  // REQUIRES: the flags passed check().
+  extraction extracted() const;
   // For the URL.
   void append_to(std::vector<http::parameter>& p) const;
 };
@@ -46,6 +50,7 @@ std::optional<int> check(const flags& f, const pattern_flags& p);
 // An error message if the node is too old to know one of the flags, and so has answered a different
 // question (rule K32). Otherwise empty.
 std::string not_understood(const pattern_flags& p, const http::client_response& r);
+std::string too_old_for(const std::string& flag);
 
 // REQUIRES: the flags passed check().
 painter make_painter(const pattern_flags& p);

@@ -46,6 +46,7 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
   part_request read;
   parameters params;
   std::vector<std::string> by;
+  std::vector<std::string> measured;
   for (const http::parameter& p : form) {
     if (p.name == "near") {
       TRY_LET(neighbour_ask ask, parse_near(p.value));
@@ -60,6 +61,8 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
       read.what.hashes = p.value == "1";
     } else if (p.name == "by") {
       by.push_back(p.value);
+    } else if (p.name == "measured") {
+      measured.push_back(p.value);
     } else if (p.name == "label") {
       read.label = p.value;
     } else if (p.name == "history") {
@@ -68,12 +71,12 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
       params.emplace_back(p.name, p.value);
     }
   }
-  if (!by.empty()) {
-    TRY_LET(grouping names, grouping::make(by));
-    read.what.by = std::make_shared<const grouping>(std::move(names));
-  }
   if (read.asks.size() > near_asks_max) return fail(errc::invalid, "too many 'near'");
   TRY_LET(read.what.q, parse_query(params, clock.now()));
+  if (!by.empty() || !measured.empty()) {
+    TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
+    read.what.by = std::make_shared<const grouping>(std::move(names));
+  }
   return read;
 }
 
@@ -121,6 +124,7 @@ std::vector<http::parameter> form_of(const part_ask& what) {
   if (what.hashes) form.push_back({"hashes", "1"});
   if (what.hashes && what.by) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
+    for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
   }
   if (!what.node.empty()) form.push_back({"node", what.node});
   if (!what.pin.empty()) form.push_back({"pin", what.pin});

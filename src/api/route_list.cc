@@ -10,19 +10,24 @@ using enum http::scope;
 using enum answered_by;
 
 constexpr std::string_view query_parameters =
-    "from to q regex i invert and not topic where order limit before after context format fields "
-    "labels count summary continuation";
+    "from to q regex i invert and not topic where extract order limit before after context format "
+    "fields labels count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from q regex i invert and not topic where labels format summary continuation window";
+    "from q regex i invert and not topic where extract labels format summary continuation window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},
     {get, "/store/histogram", read, stores,
-     "from to q regex i invert and not topic where buckets every zone by limit progress summary",
+     "from to q regex i invert and not topic where extract buckets every zone by limit progress "
+     "summary",
      "How many lines match, over time."},
     {get, "/store/fields", read, stores,
-     "from to q regex i invert and not topic where name by limit sample progress",
+     "from to q regex i invert and not topic where extract name by limit sample progress",
      "Which fields matching lines have, or how often each value of one field occurs."},
+    {get, "/store/calc", read, stores,
+     "from to q regex i invert and not topic where extract calc by every zone buckets limit "
+     "progress summary",
+     "Sums, averages, percentiles and other numbers from the fields of matching lines."},
     {get, "/store/labels", read, stores, "from to topic where label",
      "Labels and topics, with the number of lines and bytes of each."},
     {get | post, "/store/records", read, stores,

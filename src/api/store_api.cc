@@ -41,12 +41,12 @@ std::size_t values_shown(const query& q, std::size_t preset) {
   return q.limit == no_limit ? preset : std::min<std::uint64_t>(q.limit, values_shown_max);
 }
 
-result<count_ask> read_count(const request& r, const std::vector<std::string>& names) {
+result<count_ask> read_count(const request& r, const query& q,
+                             const std::vector<std::string>& names,
+                             std::optional<std::string_view> calc = std::nullopt) {
   count_ask how;
   how.progress = r.param("progress") == "1";
-  if (names.empty()) return how;
-  TRY_LET(grouping by, grouping::make(names));
-  how.by = std::make_shared<const grouping>(std::move(by));
+  TRY_LET(how.asked, count_question::make(names, q.extracted, calc));
   return how;
 }
 
@@ -81,7 +81,7 @@ env::awaitable<result<>> handle_histogram(query_service& service, const env::clo
   }
   std::vector<std::string> names;
   if (const auto by = r.param("by")) names.emplace_back(*by);
-  CO_TRY_LET(auto how, read_count(r, names));
+  CO_TRY_LET(auto how, read_count(r, q, names));
   CO_TRY_LET(const auto axis, read_axis(r, q));
   how.axis = axis;
   how.values_max = values_shown(q, how.values_max);
@@ -106,10 +106,39 @@ env::awaitable<result<>> handle_fields(query_service& service, const env::clock&
   }
   std::vector<std::string> names{std::string(name.value_or(""))};
   if (by) names.emplace_back(*by);
-  CO_TRY_LET(auto how, read_count(r, names));
+  CO_TRY_LET(auto how, read_count(r, q, names));
   how.over_time = false;
   how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
   how.values_max = values_max;
+  co_await service.answer_histogram(std::move(q), std::move(how), out);
+  co_return result<>{};
+}
+
+result<count_ask> read_calc(const request& r, const query& q) {
+  std::vector<std::string> names;
+  std::string calc;
+  for (const http::parameter& p : r.query) {
+    if (p.name == "by") names.push_back(p.value);
+    if (p.name == "calc") calc.append(calc.empty() ? "" : ",").append(p.value);
+  }
+  TRY_LET(count_ask how, read_count(r, q, names, calc));
+  how.over_time = r.param("every") || r.param("buckets");
+  how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
+  if (how.over_time) {
+    TRY_LET(how.axis, read_axis(r, q));
+  }
+  how.values_max = values_shown(q, values_shown_usually);
+  return how;
+}
+
+env::awaitable<result<>> handle_calc(query_service& service, const env::clock& clock, breadth,
+                                     const request& r, responder& out) {
+  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto how, read_calc(r, q));
+  if (r.method == method::head) {
+    out.set("Content-Type", "application/json");
+    co_return co_await out.begin(200);
+  }
   co_await service.answer_histogram(std::move(q), std::move(how), out);
   co_return result<>{};
 }
@@ -140,6 +169,7 @@ void add_store_routes(http::router& routes, query_service& service, const env::c
   add("/store/_query", handle_query, breadth::this_node);
   add("/store/histogram", handle_histogram, breadth::cluster);
   add("/store/fields", handle_fields, breadth::cluster);
+  add("/store/calc", handle_calc, breadth::cluster);
   add("/store/labels", handle_labels, breadth::cluster);
   add("/store/stream", handle_stream, breadth::cluster);
   add("/store/_stream", handle_stream, breadth::this_node);

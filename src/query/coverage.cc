@@ -172,6 +172,8 @@ std::string to_json(const answer_summary& s) {
   return render(s.covered, s.stats, sentences_bytes_max,
                 {{"where", s.where},
                  {"conditions", s.conditions},
+                 {"extracts", s.extracts},
+                 {"measured", s.measured},
                  {"field_rules", s.field_rules},
                  {"now_ms", s.now_ms}});
 }
@@ -292,6 +294,8 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.stats = stats_of(j);
   s.where = count_in(j, "where");
   s.conditions = count_in(j, "conditions");
+  s.extracts = count_in(j, "extracts");
+  s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
   s.now_ms = count_in(j, "now_ms");
   return s;

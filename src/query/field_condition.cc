@@ -85,7 +85,7 @@ bool in_order(sign s, std::partial_ordering order) {
 }  // namespace
 
 struct field_condition::parts {
-  explicit parts(std::string_view n) : name(n) {}
+  parts(std::string_view n, const extraction& extracted) : name(n, extracted) {}
 
   std::string text;
   field_name name;
@@ -114,7 +114,7 @@ struct field_condition::parts {
 
   // REQUIRES: all other members are set.
   void find_needs(bool ignore_case) {
-    if (negated || name.is_level() || !name.asks_text()) return;
+    if (negated || name.is_level() || !name.asks_text() || name.extracted() != nullptr) return;
     if (op == sign::equal) needs = needs_of_value(value, ignore_case);
     if (op == sign::match) needs = needs_of_regex(value, ignore_case);
     if (!needs.words.empty() || !name.is_written()) return;
@@ -143,7 +143,8 @@ struct field_condition::parts {
   }
 };
 
-result<field_condition> field_condition::make(std::string_view text, bool ignore_case) {
+result<field_condition> field_condition::make(std::string_view text, bool ignore_case,
+                                              const extraction& extracted) {
   constexpr const char* expected = "NAME=VALUE was expected, or one of != ~ !~ < <= > >=";
   std::string_view rest = text;
   drop_spaces(rest);
@@ -152,7 +153,7 @@ result<field_condition> field_condition::make(std::string_view text, bool ignore
   const auto name = take_condition_name(rest);
   if (!name) return wrong_condition(text, "the quote after the name is missing");
   if (name->empty()) return wrong_condition(text, expected);
-  auto p = std::make_unique<parts>(*name);
+  auto p = std::make_unique<parts>(*name, extracted);
   p->text = text;
   p->negated = missing;
   drop_spaces(rest);
@@ -199,6 +200,16 @@ const std::vector<needed_literal>& field_condition::needed() const {
 
 bool field_condition::fits(std::string_view value) const {
   return p_->fits(value);
+}
+
+truth field_condition::holds(const field_values& found) const {
+  return p_->judge(found);
+}
+bool field_condition::compares() const {
+  return p_->bound.has_value();
+}
+const std::string* field_condition::only_value() const {
+  return p_->op == sign::equal && !p_->match ? &p_->value : nullptr;
 }
 
 const std::vector<std::string>& field_condition::words() const {

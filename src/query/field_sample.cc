@@ -77,8 +77,8 @@ std::string field_sample::to_json(const coverage& c, std::uint64_t of,
   ordered_json fields = ordered_json::array();
   for (const auto* name : order) {
     ordered_json values = ordered_json::array();
-    for (const value_counts::entry* e : name->second.values.top(values_max)) {
-      values.push_back({{"value", e->first}, {"lines", e->second.total}});
+    for (const value_counts::entry& e : name->second.values.top(values_max)) {
+      values.push_back({{"value", e.value}, {"lines", e.total}});
     }
     fields.push_back({{"name", name->first},
                       {"type", type_text(name->second.type)},

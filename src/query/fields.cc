@@ -111,13 +111,15 @@ std::string_view as_level(std::string_view value) {
 
 }  // namespace
 
-field_name::field_name(std::string_view name)
-    : name_(without_scope(name)),
-      topic_(name == "topic"),
-      level_(name_ == level_field),
-      labels_(!topic_ && !name.starts_with(of_the_text)),
+field_name::field_name(std::string_view name, const extraction& extracted)
+    : extracted_(extracted.find(name)),
+      name_(without_scope(name)),
+      topic_(!extracted_ && name == "topic"),
+      level_(!extracted_ && name_ == level_field),
+      labels_(!extracted_ && !topic_ && !name.starts_with(of_the_text)),
       text_(!topic_ && !name.starts_with(of_the_labels)),
-      written_(!level_ && !is_head_field(name_) && !may_be_escaped(last_part_of(name_))),
+      written_(!extracted_ && !level_ && !is_head_field(name_) &&
+               !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
 
 // The current text, parsed only as far as needed.
@@ -130,6 +132,7 @@ struct field_reader::buffers {
   std::vector<std::string_view> values;
   field_list fields;
   std::vector<head_field> heads;
+  std::string extracted;
 
   void read(std::string_view text) {
     texts.clear();
@@ -237,6 +240,11 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
                                 std::string_view text) {
   const field_values known = find(name, origin);
   if (known.there != truth::unknown || !name.asks_text()) return known;
+  if (name.extracted() != nullptr) {
+    const auto value = name.extracted()->find(text, b_->extracted);
+    if (value) b_->values.push_back(*value);
+    return {value ? truth::yes : truth::no, b_->values};
+  }
   if (name.asks_labels() && b_->columns.read(origin.labels)) {
     b_->texts.clear();
     if (const auto value = b_->columns.find(name.name(), text, b_->texts)) {

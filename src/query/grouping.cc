@@ -29,55 +29,68 @@ std::string_view cut_value(std::string_view value) {
   return value.substr(0, end);
 }
 
-result<grouping> grouping::make(const std::vector<std::string>& names) {
-  if (names.empty() || names.size() > grouping_names_max) {
+result<grouping> grouping::make(const std::vector<std::string>& names, const extraction& extracted,
+                                const std::vector<std::string>& measured) {
+  if ((names.empty() && measured.empty()) || names.size() > grouping_names_max) {
     return fail(errc::invalid, "lines can be counted by one or two names");
   }
+  if (measured.size() > measured_names_max) return fail(errc::invalid, "too many measured fields");
   grouping by;
+  by.names_ = names;
+  by.measured_ = measured;
   for (const std::string& name : names) {
-    if (name.empty()) return fail(errc::invalid, "parsing 'by': the name of a field was expected");
-    if (name.size() > group_name_bytes_max) {
-      return fail(errc::invalid, "parsing 'by': a name is longer than " +
-                                     std::to_string(group_name_bytes_max) + " bytes");
-    }
-    by.names_.push_back(name);
-    by.asked_.emplace_back(name);
-    const field_name& asked = by.asked_.back();
-    by.of_text_.push_back(asked.asks_text() ? field_name("text." + asked.name()) : asked);
+    TRY(by.add(name, extracted));
+  }
+  for (const std::string& name : measured) {
+    TRY(by.add(name, extracted));
   }
   return by;
 }
 
-// A line counts once for each different element of an array.
-void group_reader::put(std::span<const std::string_view> found) {
-  const std::size_t at = groups_.size();
-  groups_.push_back(0);
+result<> grouping::add(const std::string& name, const extraction& extracted) {
+  if (name.empty()) return fail(errc::invalid, "parsing 'by': the name of a field was expected");
+  if (name.size() > group_name_bytes_max) {
+    return fail(errc::invalid, "parsing 'by': a name is longer than " +
+                                   std::to_string(group_name_bytes_max) + " bytes");
+  }
+  const field_name& asked = asked_.emplace_back(name, extracted);
+  const bool both = asked.asks_text() && asked.asks_labels();
+  of_text_.push_back(both ? field_name("text." + asked.name()) : asked);
+  return {};
+}
+
+void grouping::append(std::string& groups, std::size_t name,
+                      std::span<const std::string_view> found) const {
+  const std::size_t at = groups.size();
+  groups.push_back(0);
   const std::size_t most = std::min(found.size(), group_values_max);
   std::uint8_t count = 0;
   for (std::size_t i = 0; i < most; ++i) {
     const std::string_view value = cut_value(found[i]);
-    const auto before = found.first(i);
+    const auto before = found.first(name < names_.size() ? i : 0);
     const auto same = [value](std::string_view other) { return cut_value(other) == value; };
     if (std::any_of(before.begin(), before.end(), same)) continue;
-    put_int(groups_, static_cast<std::uint16_t>(value.size()));
-    groups_.append(value);
+    put_int(groups, static_cast<std::uint16_t>(value.size()));
+    groups.append(value);
     ++count;
   }
-  groups_[at] = static_cast<char>(count);
+  groups[at] = static_cast<char>(count);
 }
 
 std::string_view group_reader::read(const record_origin& origin, std::string_view text) {
   groups_.clear();
-  for (const field_name& name : by_.asked_) put(fields_.find(name, origin, text).values);
+  for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
+    by_.append(groups_, i, fields_.find(by_.asked_[i], origin, text).values);
+  }
   return groups_;
 }
 
 std::optional<std::string_view> group_reader::read_stream(const record_origin& origin) {
   groups_.clear();
-  for (const field_name& name : by_.asked_) {
-    const field_values found = fields_.find(name, origin);
+  for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
+    const field_values found = fields_.find(by_.asked_[i], origin);
     if (found.there != truth::yes) return std::nullopt;
-    put(found.values);
+    by_.append(groups_, i, found.values);
   }
   return groups_;
 }
@@ -90,7 +103,7 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
     const field_name& name = columns ? by_.asked_[i] : by_.of_text_[i];
     const record_origin from = columns ? origin : record_origin();
-    put(name.asks_text() ? fields_.find(name, from, text).values : no_values);
+    by_.append(groups_, i, name.asks_text() ? fields_.find(name, from, text).values : no_values);
   }
   return groups_;
 }
@@ -100,10 +113,10 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
   groups_.clear();
   bytes_reader parts(stand_in);
   (void)parts.take(stand_in_hash_bytes);
-  for (const field_name& name : by_.asked_) {
+  for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     take_values(parts, of_text_);
-    const field_values of_stream = fields_.find(name, origin);
-    put(of_stream.there == truth::yes ? of_stream.values : of_text_);
+    const field_values of_stream = fields_.find(by_.asked_[i], origin);
+    by_.append(groups_, i, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }
   return groups_;
 }

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "oklog/base/json.h"
+#include "oklog/query/calc_table.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/tally.h"
 
@@ -13,12 +14,12 @@ namespace oklog {
 // A tally as answers show it.
 // Over time: {"name":"level","values":{"info":[...],"error":[...]},"others":[...],"none":[...],
 // "exact":true}, the `values_max` most frequent first; `others` where there are any.
-ordered_json over_time_json(const tally& t, std::size_t values_max);
+ordered_json over_time_json(const time_histogram& h, std::size_t values_max);
 
 // In all: {"name":"status","values":[{"value":"502","lines":N},...],"none":N,"others":N,
 // "exact":true}. With a second name, each value has "by":[{"value":...,"lines":N},...], "none" and
 // "others" of it.
-ordered_json in_all_json(const tally& t, std::size_t values_max);
+ordered_json in_all_json(const time_histogram& h, std::size_t values_max);
 
 histogram_axis histogram_axis::over(const ulid& from, const ulid& to, std::uint32_t buckets) {
   histogram_axis axis;
@@ -47,30 +48,71 @@ result<histogram_axis> histogram_axis::every(std::uint64_t width_ms, std::int64_
   return axis;
 }
 
-time_histogram::time_histogram(histogram_axis axis, std::shared_ptr<const grouping> by)
-    : axis_(axis) {
-  if (by) by_.emplace(std::move(by), axis.buckets);
+result<count_question> count_question::make(const std::vector<std::string>& by,
+                                            const extraction& extracted,
+                                            std::optional<std::string_view> calc) {
+  count_question asked;
+  std::vector<std::string> measured;
+  if (calc) {
+    if (by.size() > 1) return fail(errc::invalid, "a calculation is grouped by one field at most");
+    auto parsed = calculation::parse(*calc);
+    if (!parsed) return with_context("parsing 'calc'", parsed.error());
+    measured = parsed->field_names();
+    asked.calc = std::make_shared<const calculation>(std::move(*parsed));
+  }
+  if (by.empty() && measured.empty()) return asked;
+  TRY_LET(grouping fields, grouping::make(by, extracted, measured));
+  asked.fields = std::make_shared<const grouping>(std::move(fields));
+  return asked;
 }
 
-time_histogram time_histogram::fresh() const {
-  time_histogram other(axis_);
-  if (by_) other.by_.emplace(by_->fresh());
-  return other;
+time_histogram::time_histogram(histogram_axis axis, count_question asked)
+    : axis_(axis), asked_(std::move(asked)) {
+  if (asked_.calc) calc_ = std::make_unique<calc_table>(asked_.calc);
+  if (!by_fields()) return;
+  reader_ = std::make_unique<group_reader>(*asked_.fields);
+  found_.resize(asked_.fields->asked().size());
+  if (!calc_) by_ = std::make_unique<tally>(axis.buckets);
 }
+time_histogram::~time_histogram() = default;
+time_histogram::time_histogram(time_histogram&&) noexcept = default;
+time_histogram& time_histogram::operator=(time_histogram&&) noexcept = default;
 
 void time_histogram::add(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  if (by_) by_->add(origin_of(r), r.text, bucket);
+  if (by_fields()) add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
 }
 
 void time_histogram::add_stand_in(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  by_->add_stand_in(origin_of(r), r.text, bucket);
+  add_groups(reader_->read_stand_in(origin_of(r), r.text), bucket, 1);
+}
+
+void time_histogram::add_stream(const record_origin& origin, std::uint32_t bucket,
+                                std::uint64_t lines) {
+  if (const auto groups = reader_->read_stream(origin)) add_groups(*groups, bucket, lines);
+}
+
+void time_histogram::add_groups(std::string_view groups, std::uint32_t bucket,
+                                std::uint64_t lines) {
+  (void)split_groups(groups, found_);
+  if (by_) {
+    by_->add(found_, bucket, lines);
+  } else if (asked_.fields->names().empty()) {
+    calc_->add({}, bucket, found_, lines);
+  } else {
+    calc_->add(found_.front(), bucket, std::span(found_).subspan(1), lines);
+  }
 }
 
 void time_histogram::add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
+  count(topic, bucket, matches);
+  if (calc_ && !by_fields() && matches > 0) calc_->add({}, bucket, {}, matches);
+}
+
+void time_histogram::count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
   if (matches == 0) return;
   auto at = topics_.find(topic);
   if (at == topics_.end()) {
@@ -86,9 +128,26 @@ void time_histogram::add(std::string_view topic, std::uint32_t bucket, std::uint
 
 void time_histogram::add(const time_histogram& other) {
   for (const auto& [topic, counts] : other.topics_) {
-    for (std::uint32_t i = 0; i < counts.size(); ++i) add(topic, i, counts[i]);
+    for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
   if (by_) by_->add(*other.by_);
+  if (calc_) calc_->add(*other.calc_);
+}
+
+void time_histogram::add(time_histogram&& other) {
+  if (total_ == 0) {
+    *this = std::move(other);
+  } else {
+    add(other);
+  }
+}
+
+bool time_histogram::full() const {
+  return calc_ && calc_->full();
+}
+
+std::size_t time_histogram::bytes() const {
+  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0);
 }
 
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
@@ -105,14 +164,14 @@ std::string to_json(const time_histogram& h, const coverage& c, const query_stat
   }
   j["counts"] = all;
   j["topics"] = h.by_topic();
-  if (h.by() != nullptr) j["by"] = over_time_json(*h.by(), values_max);
+  if (h.by() != nullptr) j["by"] = over_time_json(h, values_max);
   j["answer"] = parse_ordered_json(to_json(c, s));
   return json_text(j);
 }
 
 std::string values_json(const time_histogram& h, const coverage& c, const query_stats& s,
                         std::size_t values_max, std::optional<bool> done) {
-  ordered_json j = in_all_json(*h.by(), values_max);
+  ordered_json j = in_all_json(h, values_max);
   if (done) j["done"] = *done;
   j["total"] = h.total();
   j["coverage"] = parse_ordered_json(to_json(c, s));
@@ -134,10 +193,10 @@ void add_exactness(ordered_json& j, std::uint64_t short_by) {
 }
 
 // What the values that are not shown come to.
-spans others_of(const value_counts& all, const std::vector<const value_counts::entry*>& shown) {
+spans others_of(const value_counts& all, const std::vector<value_counts::entry>& shown) {
   spans others = all.all();
-  for (const value_counts::entry* e : shown) {
-    for (std::size_t i = 0; i < others.size(); ++i) others[i] -= e->second.lines[i];
+  for (const value_counts::entry& e : shown) {
+    for (std::size_t i = 0; i < others.size(); ++i) others[i] -= e.lines[i];
   }
   return others;
 }
@@ -150,19 +209,19 @@ struct second_counts {
 };
 
 std::map<std::string_view, second_counts> second_values(
-    const tally& t, const std::vector<const value_counts::entry*>& shown, std::size_t values_max) {
+    const tally& t, const std::vector<value_counts::entry>& shown, std::size_t values_max) {
   std::map<std::string_view, second_counts> by_first;
-  for (const value_counts::entry* e : shown) by_first.try_emplace(e->first);
-  for (const value_counts::entry* e : t.pairs().top(t.pairs().size())) {
-    const tally::pair p = tally::split_pair(e->first);
+  for (const value_counts::entry& e : shown) by_first.try_emplace(e.value);
+  for (const value_counts::entry& e : t.pairs().top(t.pairs().size())) {
+    const tally::pair p = tally::split_pair(e.value);
     const auto at = by_first.find(p.first);
     if (at == by_first.end()) continue;
     if (!p.has_second) {
-      at->second.none = e->second.total;
+      at->second.none = e.total;
     } else if (at->second.values.size() < values_max) {
-      at->second.values.push_back({{"value", p.second}, {"lines", e->second.total}});
+      at->second.values.push_back({{"value", p.second}, {"lines", e.total}});
     } else {
-      at->second.others += e->second.total;
+      at->second.others += e.total;
     }
   }
   return by_first;
@@ -170,12 +229,14 @@ std::map<std::string_view, second_counts> second_values(
 
 }  // namespace
 
-ordered_json over_time_json(const tally& t, std::size_t values_max) {
+ordered_json over_time_json(const time_histogram& h, std::size_t values_max) {
+  const tally& t = *h.by();
   const auto shown = t.values().top(values_max);
   ordered_json j;
-  j["name"] = t.names().front();
+  j["name"] = h.fields()->names().front();
   j["values"] = ordered_json::object();
-  for (const value_counts::entry* e : shown) j["values"][e->first] = e->second.lines;
+  for (const value_counts::entry& e : shown)
+    j["values"][std::string(e.value)] = spans(e.lines.begin(), e.lines.end());
   const spans others = others_of(t.values(), shown);
   if (sum(others) > 0) j["others"] = others;
   j["none"] = t.none();
@@ -183,19 +244,20 @@ ordered_json over_time_json(const tally& t, std::size_t values_max) {
   return j;
 }
 
-ordered_json in_all_json(const tally& t, std::size_t values_max) {
+ordered_json in_all_json(const time_histogram& h, std::size_t values_max) {
+  const tally& t = *h.by();
   const auto shown = t.values().top(values_max);
-  const bool two = t.names().size() > 1;
+  const bool two = h.fields()->names().size() > 1;
   auto seconds =
       two ? second_values(t, shown, values_max) : std::map<std::string_view, second_counts>();
   ordered_json j;
-  j["name"] = t.names().front();
-  if (two) j["by"] = t.names().back();
+  j["name"] = h.fields()->names().front();
+  if (two) j["by"] = h.fields()->names().back();
   j["values"] = ordered_json::array();
-  for (const value_counts::entry* e : shown) {
-    ordered_json one{{"value", e->first}, {"lines", e->second.total}};
+  for (const value_counts::entry& e : shown) {
+    ordered_json one{{"value", e.value}, {"lines", e.total}};
     if (two) {
-      second_counts& under = seconds[e->first];
+      second_counts& under = seconds[e.value];
       one["by"] = std::move(under.values);
       one["none"] = under.none;
       one["others"] = under.others;

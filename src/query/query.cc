@@ -102,11 +102,17 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 }
 
 // Between nodes a condition that the text may decide is a `field`: older ones take `where` for
-// labels alone, and would find nothing; this they leave out, and so does the echo (rule K32).
+// labels alone, and would find nothing; this they leave out, and so does the echo (rule K32). For
+// the same reason a condition on an extracted field is `extracted`.
+const char* parameter_for(const field_name& name) {
+  if (name.extracted() != nullptr) return "extracted";
+  return name.asks_text() ? "field" : "where";
+}
+
 std::vector<std::string> conditions_of(const parameters& params) {
   std::vector<std::string> all;
   for (const auto& [key, value] : params) {
-    if (key == "where" || key == "field") all.push_back(value);
+    if (key == "where" || key == "field" || key == "extracted") all.push_back(value);
   }
   return all;
 }
@@ -175,7 +181,10 @@ result<query> parse_query(const parameters& params, wall_time now) {
   q.count_only = flag(params, "count");
   q.labels = flag(params, "labels");
   q.without_audit = first_of(params, "audit") == "no";
-  TRY_LET(q.where, where_clause::make(conditions_of(params), q.ignore_case));
+  auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
+  if (!extracted) return with_context("parsing 'extract'", extracted.error());
+  q.extracted = std::move(*extracted);
+  TRY_LET(q.where, where_clause::make(conditions_of(params), q.ignore_case, q.extracted));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);
     if (!fields) return with_context("parsing 'fields'", fields.error());
@@ -200,8 +209,9 @@ parameters to_parameters(const query& q) {
   if (q.without_audit) params.emplace_back("audit", "no");
   const std::vector<std::string> conditions = q.where.texts();
   for (std::size_t i = 0; i < conditions.size(); ++i) {
-    params.emplace_back(q.where[i].name().asks_text() ? "field" : "where", conditions[i]);
+    params.emplace_back(parameter_for(q.where[i].name()), conditions[i]);
   }
+  for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (q.needs_labels()) params.emplace_back("labels", "1");
   for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
   for (const std::string& pattern : q.also) params.emplace_back("and", pattern);

@@ -47,15 +47,15 @@ result<std::vector<std::string>> parse_cell_names(std::string_view text) {
   return fail(errc::invalid, "more than " + std::to_string(cells_max) + " fields");
 }
 
-record_cells::record_cells(const std::vector<std::string>& names)
+record_cells::record_cells(const std::vector<std::string>& names, const extraction& extracted)
     : names_(names.empty() ? usual_names : names), cells_(names_.size()) {
-  for (const std::string& name : names_) asked_.emplace_back(name);
+  for (const std::string& name : names_) asked_.emplace_back(name, extracted);
 }
 
 const std::vector<std::string>& record_cells::of(const record_view& r) {
   const record_origin origin{r.topic, r.labels != nullptr ? r.labels->get() : nullptr};
   for (std::size_t i = 0; i < names_.size(); ++i) {
-    const std::string& name = names_[i];
+    const std::string_view name = is_extracted(i) ? std::string_view() : names_[i];
     if (name == "time") {
       cells_[i] = format_ulid_time(r.id);
     } else if (name == "ulid") {

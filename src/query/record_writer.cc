@@ -31,7 +31,7 @@ record_writer::record_writer(output_format format, bool mark_continuations, bool
 
 record_writer::record_writer(const query& q)
     : record_writer(q.format, q.mark_continuations, q.labels) {
-  if (q.format == output_format::csv) cells_.emplace(q.fields);
+  if (q.format == output_format::csv) cells_.emplace(q.fields, q.extracted);
 }
 
 std::string record_writer::head() const {

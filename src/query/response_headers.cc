@@ -22,16 +22,18 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   };
   add("X-Oklog-Where", q.where.size());
   add("X-Oklog-Conditions", q.conditions());
+  add("X-Oklog-Extract", q.extracted.patterns().size());
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
   return headers;
 }
 
 answer_summary first_word(const query& q, coverage covered) {
-  return {std::move(covered), {}, q.where.size(), q.conditions()};
+  return {std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
 }
 
 bool understands(const answer_summary& said, const query& q) {
-  return said.where >= q.where.size() && said.conditions >= q.conditions();
+  return said.where >= q.where.size() && said.conditions >= q.conditions() &&
+         said.extracts >= q.extracted.patterns().size();
 }
 
 query_stats shown_stats(const query& q, const query_stats& all) {

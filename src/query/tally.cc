@@ -10,43 +10,23 @@ constexpr char without_second = '-';
 
 }  // namespace
 
-tally::tally(std::shared_ptr<const grouping> by, std::uint32_t buckets)
-    : by_(std::move(by)),
-      reader_(std::make_unique<group_reader>(*by_)),
-      values_(buckets),
-      pairs_(1),
-      none_(buckets),
-      found_(by_->names().size()) {}
-
-void tally::add(const record_origin& origin, std::string_view text, std::uint32_t bucket) {
-  count(reader_->read(origin, text), bucket);
-}
-
-void tally::add_stand_in(const record_origin& origin, std::string_view stand_in,
-                         std::uint32_t bucket) {
-  count(reader_->read_stand_in(origin, stand_in), bucket);
-}
-
-void tally::add_stream(const record_origin& origin, std::uint32_t bucket, std::uint64_t lines) {
-  if (const auto groups = reader_->read_stream(origin)) count(*groups, bucket, lines);
-}
-
-void tally::count(std::string_view groups, std::uint32_t bucket, std::uint64_t lines) {
-  (void)split_groups(groups, found_);
-  if (found_[0].empty()) none_[bucket] += lines;
-  for (const std::string_view value : found_[0]) {
+void tally::add(std::span<const std::vector<std::string_view>> found, std::uint32_t bucket,
+                std::uint64_t lines) {
+  if (found[0].empty()) none_[bucket] += lines;
+  for (const std::string_view value : found[0]) {
     values_.add(value, bucket, lines);
-    if (found_.size() > 1) count_pairs(value, lines);
+    if (found.size() > 1) count_pairs(value, found[1], lines);
   }
 }
 
-void tally::count_pairs(std::string_view first, std::uint64_t lines) {
+void tally::count_pairs(std::string_view first, std::span<const std::string_view> seconds,
+                        std::uint64_t lines) {
   key_.clear();
   put_varint(key_, first.size());
   key_.append(first);
   const std::size_t shared = key_.size();
-  if (found_[1].empty()) pairs_.add(key_ += without_second, 0, lines);
-  for (const std::string_view second : found_[1]) {
+  if (seconds.empty()) pairs_.add(key_ += without_second, 0, lines);
+  for (const std::string_view second : seconds) {
     key_.resize(shared);
     key_.push_back(with_second);
     pairs_.add(key_.append(second), 0, lines);

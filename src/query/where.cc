@@ -23,14 +23,14 @@ void unite(wanted& all, truth one) {
 }  // namespace
 
 result<where_clause> where_clause::make(const std::vector<std::string>& conditions,
-                                        bool ignore_case) {
+                                        bool ignore_case, const extraction& extracted) {
   if (conditions.size() > conditions_max) {
     return fail(errc::invalid,
                 "parsing 'where': at most " + std::to_string(conditions_max) + " conditions");
   }
   where_clause all;
   for (const std::string& text : conditions) {
-    TRY_LET(field_condition c, field_condition::make(text, ignore_case));
+    TRY_LET(field_condition c, field_condition::make(text, ignore_case, extracted));
     all.asks_topics_ = all.asks_topics_ || c.name().is_topic();
     all.asks_labels_ = all.asks_labels_ || c.name().asks_labels();
     all.asks_text_ = all.asks_text_ || c.name().asks_text();

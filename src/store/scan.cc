@@ -221,6 +221,9 @@ const coverage& scan::covered() const {
 const time_histogram& scan::counts() const {
   return state_->counts;
 }
+time_histogram scan::take_counts() {
+  return std::exchange(state_->counts, state_->counts.fresh());
+}
 
 namespace {
 

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/tally.h"
 #include "oklog/segment/block_values.h"
 #include "store/scan_ids.h"
 
@@ -408,7 +409,7 @@ namespace {
 bool may_hold(const field_condition& condition, const block_values& values) {
   // An object is there without a value, which a summary does not tell.
   const bool name_alone = condition.text().find_first_of("=~<>") == std::string::npos;
-  if (condition.negated() || name_alone) return true;
+  if (condition.negated() || name_alone || condition.name().extracted() != nullptr) return true;
   const name_values* const found = values.find(condition.name().name());
   if (found == nullptr) return !values.every_name();
   return found->values.empty() ||
@@ -459,7 +460,7 @@ result<std::optional<scan_found>> block_searcher::count_without_text(const scan_
     if (!choice_->runs[i]) continue;
     ++wanted_runs;
     const record_origin origin = origin_of(columns_->runs[i]);
-    if (counts_.by()->decided(origin)) {
+    if (counts_.decided(origin)) {
       ++decided;
     } else if (origin.labels != nullptr && origin.labels->find(columns_label) != nullptr) {
       return std::optional<scan_found>();  // summaries know nothing of columns
@@ -487,17 +488,18 @@ bool block_searcher::count_streams() {
     const std::uint32_t bucket = counts_.axis().bucket_of(run.ms);
     const record_origin origin = origin_of(run);
     counts_.add(origin.topic, bucket, lines);
-    if (lines > 0) counts_.by()->add_stream(origin, bucket, lines);
+    if (lines > 0) counts_.add_stream(origin, bucket, lines);
     stats_.records_matched += lines;
   }
   return true;
 }
 
 bool block_searcher::count_values(const scan_block& block) {
+  if (counts_.by() == nullptr || counts_.fields()->names().size() != 1) return false;
+  const field_name& asked = counts_.fields()->asked().front();
+  if (!asked.asks_text() || asked.extracted() != nullptr) return false;
+  if (!task_.lies_in_one_span(block, wanted_)) return false;
   tally& by = *counts_.by();
-  if (!task_.lies_in_one_span(block, wanted_) || by.names().size() != 1) return false;
-  const field_name asked(by.names().front());
-  if (!asked.asks_text()) return false;
   const name_values* const found = summaries_.make(block.ref, head_, asked.name());
   if (found == nullptr || (found->lines > 0 && found->values.empty())) return false;
   const std::uint32_t bucket = counts_.axis().bucket_of(block.ref.min.ms());

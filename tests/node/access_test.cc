@@ -42,6 +42,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/query", scope::read},
     {"/store/histogram", scope::read},
     {"/store/fields", scope::read},
+    {"/store/calc", scope::read},
     {"/store/labels", scope::read},
     {"/store/stream", scope::read},
     {"/ingest/next", scope::internal},
@@ -410,8 +411,9 @@ TEST_CASE("access: who may see some topics gets nothing of others on any route",
   const std::string foreign = "/store/query?from=" + all[1].id + "&to=" + all[1].id;
   CHECK(get(foreign).body.empty());
   CHECK(get(foreign).status == 200);
-  for (const char* target : {"/store/histogram?from=1h", "/store/labels?from=1h&label=topic",
-                             "/store/fields?from=1h", "/store/fields?from=1h&name=topic"}) {
+  for (const char* target :
+       {"/store/histogram?from=1h", "/store/labels?from=1h&label=topic", "/store/fields?from=1h",
+        "/store/fields?from=1h&name=topic", "/store/calc?from=1h&calc=count&by=topic"}) {
     const answer a = get(target);
     INFO(target << ": " << a.body);
     CHECK(a.status == 200);

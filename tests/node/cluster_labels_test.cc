@@ -88,6 +88,7 @@ class older_node final : public api::part_service {
   static constexpr std::uint16_t port = 7660;
   static query as_it_knows(query q) {
     q.where = {};
+    q.extracted = {};
     q.labels = false;
     return q;
   }
@@ -160,6 +161,13 @@ TEST_CASE("K32: lines of a node that cannot count by fields are counted by the o
   const auto said = nlohmann::json::parse(c.get(0, "/store/fields" + always + "&name=status").body);
   CHECK(said["values"].dump() == R"([{"lines":2,"value":"502"},{"lines":1,"value":"200"}])");
   CHECK(said["none"] == 1);
+  const auto result = [&](const std::string& asked) {
+    const auto calc = nlohmann::json::parse(c.get(0, "/store/calc" + always + asked).body);
+    CHECK(calc["coverage"]["coverage"] == "full");
+    return calc["rows"][0]["results"][0];
+  };
+  CHECK(result("&calc=sum(status)") == 1204);
+  CHECK(result("&calc=sum(class)&extract=%3D(%3FP%3Cclass%3E.)&where=class%3E2") == 10);
 }
 
 TEST_CASE("K32: a stream leaves out what comes through a node that does not know labels",

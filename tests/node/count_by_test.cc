@@ -53,6 +53,22 @@ TEST_CASE("counts by a field: all nodes say the same, whether lines are consumed
   check();
 }
 
+TEST_CASE("K18: a calculation counts each line once, also where copies differ", "[node][cluster]") {
+  some_nodes c(3);
+  test::plain_records all = test::lines(test::first_ms, 1, 100);  // "line 1" to "line 100"
+  c.put_into_store(0, {all.begin(), all.begin() + 70});
+  c.put_into_store(1, {all.begin() + 40, all.end()});
+  const std::string asked =
+      "/store/calc" + always +
+      "&extract=line%20(%3FP%3Cn%3E.*)&calc=count,sum(n)&calc=p95(n)&by=topic";
+  for (std::size_t i = 0; i < 3; ++i) {
+    CHECK(nlohmann::json::parse(c.get(i, asked).body)["rows"].dump() ==
+          R"([{"lines":100,"results":[100,5050,95],"value":"default"}])");
+  }
+  CHECK(last_line(c.get(0, asked + "&progress=1").body)["done"] == true);
+  CHECK(c.get(0, asked + "&calc=mean(n)").status == 400);
+}
+
 TEST_CASE("counts by a field: the last of several objects says that it is", "[node][cluster]") {
   for (const std::size_t nodes : {std::size_t{1}, std::size_t{3}}) {
     some_nodes c(nodes);

@@ -152,7 +152,7 @@ class Counts(oklog.Case):
         done = self.n.query("-top", "nosuch")
         self.assertEqual((done.returncode, done.stdout), (1, b""))
         self.assertIn(b'has a field "nosuch"', done.stderr)
-        for flags, why in ((("-by", "status"), b"needs -top or -every"), (("-top", "a", "-every", "1m"), b"-by"),
+        for flags, why in ((("-by", "status"), b"needs -top, -every or -calc"), (("-top", "a", "-every", "1m"), b"-by"),
                            (("-every", "soon"), b"a duration"), (("-fields", "a,,b"), b"names of fields"),
                            (("-top", "a", "-c"), b"cannot be combined"), (("-o", "xml"), b"must be text"),
                            (("-every", "1s", "-from", "30d"), b"longer ones")):

@@ -11,15 +11,19 @@ using namespace oklog;
 
 namespace {
 
-std::shared_ptr<const grouping> by(const std::vector<std::string>& names) {
-  auto made = grouping::make(names);
+count_question by(const std::vector<std::string>& names) {
+  auto made = count_question::make(names, {});
   REQUIRE(made);
-  return std::make_shared<const grouping>(std::move(*made));
+  return *made;
+}
+
+record_view line_at(std::uint64_t ms, std::string_view text) {
+  return {ulid::lowest(ms), "web", text};
 }
 
 std::map<std::string, std::uint64_t> totals(const value_counts& c) {
   std::map<std::string, std::uint64_t> all;
-  for (const value_counts::entry* e : c.top(c.size())) all[e->first] = e->second.total;
+  for (const value_counts::entry& e : c.top(c.size())) all[std::string(e.value)] = e.total;
   return all;
 }
 
@@ -56,52 +60,55 @@ TEST_CASE("value counts: exact while there is room, the most frequent first", "[
   value_counts c(1);
   for (int i = 0; i < 1000; ++i) c.add(std::to_string(i % 50), 0, i % 50 == 7 ? 3 : 1);
   CHECK(c.exact());
-  CHECK(c.top(1).front()->first == "7");
-  CHECK(c.top(2).back()->first == "0");  // of equals the first by name
+  CHECK(c.top(1).front().value == "7");
+  CHECK(c.top(2).back().value == "0");  // of equals the first by name
   CHECK(c.top(100).size() == 50);
 }
 
 TEST_CASE("tally: a line counts once for each different element, and those without are counted",
           "[query]") {
-  tally t(by({"tag"}), 2);
-  t.add({}, R"({"tag":["a","b","a"]})", 0);
-  t.add({}, "tag=a", 1);
-  t.add({}, "nothing", 1);
+  time_histogram h({0, 1, 2}, by({"tag"}));
+  h.add(line_at(0, R"({"tag":["a","b","a"]})"));
+  h.add(line_at(1, "tag=a"));
+  h.add(line_at(1, "nothing"));
+  const tally& t = *h.by();
   CHECK(totals(t.values()) == std::map<std::string, std::uint64_t>{{"a", 2}, {"b", 1}});
   CHECK(t.none() == std::vector<std::uint64_t>{0, 1});
 }
 
 TEST_CASE("tally: what stands for a text counts as the text does, whoever knows the labels",
           "[query]") {
-  const label_set labels(std::vector<label>{{"host", "web1"}});
+  const auto labels = std::make_shared<const label_set>(std::vector<label>{{"host", "web1"}});
   for (const char* name : {"host", "text.host", "label.host", "topic", "level", "none"}) {
     INFO(name);
-    tally whole(by({name, "status"}), 1);
-    tally merged = whole.fresh();
+    time_histogram whole({}, by({name, "status"}));
+    time_histogram merged = whole.fresh();
     for (const char* text : {"host=db status=502", "level=error host=x", "{\"status\":200}", ""}) {
-      for (const label_set* known : {&labels, static_cast<const label_set*>(nullptr)}) {
-        const record_origin origin{"web", known};
-        whole.add(origin, text, 0);
+      for (const bool known : {true, false}) {
+        record_view r = line_at(0, text);
+        if (known) r.labels = &labels;
+        whole.add(r);
         const std::string stand_in(merged.stand_in(text));
-        merged.add_stand_in(origin, stand_in, 0);
+        r.text = stand_in;
+        merged.add_stand_in(r);
       }
     }
-    CHECK(totals(whole.values()) == totals(merged.values()));
-    CHECK(totals(whole.pairs()) == totals(merged.pairs()));
-    CHECK(whole.none() == merged.none());
+    CHECK(totals(whole.by()->values()) == totals(merged.by()->values()));
+    CHECK(totals(whole.by()->pairs()) == totals(merged.by()->pairs()));
+    CHECK(whole.by()->none() == merged.by()->none());
   }
 }
 
 TEST_CASE("tally: a stand-in that is none counts as a line without the name", "[query]") {
-  tally t(by({"a", "b"}), 1);
+  time_histogram h({}, by({"a", "b"}));
   prng random(3);
   for (int i = 0; i < 1000; ++i) {
     std::string bytes(random.below(40), '\0');
     for (char& c : bytes) c = static_cast<char>(random.below(256));
-    t.add_stand_in({}, bytes, 0);
+    h.add_stand_in(line_at(0, bytes));
   }
-  t.add_stand_in({}, "", 0);
-  CHECK(t.none()[0] > 0);
+  h.add_stand_in(line_at(0, ""));
+  CHECK(h.by()->none()[0] > 0);
 }
 
 TEST_CASE("histogram by a field: values, others and none, as JSON", "[query]") {

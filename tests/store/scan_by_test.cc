@@ -53,12 +53,12 @@ TEST_CASE("scan by a field: equal to counting record by record, whatever the blo
     const std::vector<row> rows = random_rows(random, 1 + random.below(300));
     const std::vector<block_ref> blocks = random_blocks(random, rows);
     for (const char* name : {"k", "level", "topic"}) {
-      const auto by = grouping::make({name});
+      const auto by = count_question::make({name}, {});
       REQUIRE(by);
       for (const parameters& params : {parameters{}, parameters{{"q", "a"}}}) {
         const query q = make_query(params);
         const histogram_axis axis = histogram_axis::over(ulid::lowest(990), ulid::highest(1060), 7);
-        const time_histogram empty(axis, std::make_shared<const grouping>(*by));
+        const time_histogram empty(axis, *by);
         time_histogram plain = empty.fresh();
         for (const row& r : matching(q, rows)) plain.add(r.view());
         scan s(q, blocks, empty, memory_of(random.chance(1, 2) ? 3000 : 1 << 20));

@@ -103,6 +103,9 @@ result<time_histogram> histogram_within(const query_options& o, const query& q, 
   };
   for (const segment_ptr& s : a.segments) meet(s->footer.min, s->footer.max);
   for (const block_ref& b : a.blocks) meet(b.min, b.max);
+  // A rate is per second of the range that was asked for.
+  if (o.table.every.empty() && o.from_given) first = q.from;
+  if (o.table.every.empty() && q.to != ulid_max) last = q.asked_to();
   return histogram_of(o, std::max(q.from, first), std::min(q.to, last), now);
 }
 
@@ -209,11 +212,11 @@ env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, 
   while (wanted && !s.done()) {
     co_await driver.advance();
     wanted = around ? send_with_context(s, *around, take) : send_plainly(s, take);
-    wanted = wanted && !output_unread();
+    wanted = wanted && !output_unread() && !s.counts().full();
   }
   if (!wanted) s.stop();
   co_await driver.finish();
-  if (counts != nullptr) counts->add(s.counts());
+  if (counts != nullptr) counts->add(s.take_counts());
   archive_answer answer{s.stats(), a.covered};
   answer.stats.add(chosen.stats);
   answer.stats.nodes_queried = 1;

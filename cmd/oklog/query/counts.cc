@@ -6,9 +6,11 @@
 
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/calc.h"
 #include "cmd/oklog/query/found_nothing.h"
 #include "cmd/oklog/query/table.h"
 #include "oklog/base/json.h"
+#include "oklog/query/calc_json.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -34,14 +36,14 @@ std::string url_of(const query_session& s) {
   if (!t.by.empty()) p.push_back({"by", t.by});
   if (s.options.first) p.push_back({"limit", std::to_string(*s.options.first)});
   p.push_back({"summary", "1"});
-  const bool over_time = t.top.empty();
-  if (over_time) {
+  if (!t.every.empty()) {
     p.push_back({"every", t.every});
     p.push_back({"zone", std::to_string(local_zone(s.env.clock.now()))});
-  } else {
-    p.push_back({"name", t.top});
   }
-  return s.base + (over_time ? "/store/histogram?" : "/store/fields?") + http::format_query(p);
+  if (!t.top.empty()) p.push_back({"name", t.top});
+  if (!t.calc.empty()) p.push_back({"calc", t.functions()});
+  const char* const route = !t.calc.empty() ? "calc" : t.top.empty() ? "histogram" : "fields";
+  return s.base + "/store/" + route + "?" + http::format_query(p);
 }
 
 std::string count_at(const ordered_json& spans, std::size_t i) {
@@ -153,7 +155,7 @@ void say_estimate(const ordered_json& counted) {
 result<time_histogram> histogram_of(const query_options& o, const ulid& from, const ulid& to,
                                     wall_time now) {
   const table_flags& t = o.table;
-  histogram_axis axis;
+  histogram_axis axis = histogram_axis::over(from, to, 1);
   if (!t.every.empty()) {
     TRY_LET(const duration width, parse_duration(t.every));
     const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(width).count();
@@ -163,18 +165,24 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
   std::vector<std::string> names;
   if (!t.top.empty()) names.push_back(t.top);
   if (!t.by.empty()) names.push_back(t.by);
-  if (names.empty()) return time_histogram(axis);
-  TRY_LET(grouping by, grouping::make(names));
-  return time_histogram(axis, std::make_shared<const grouping>(std::move(by)));
+  const std::optional<std::string> calc =
+      t.calc.empty() ? std::nullopt : std::optional(t.functions());
+  TRY_LET(count_question asked, count_question::make(names, o.pattern.extracted(), calc));
+  return time_histogram(axis, std::move(asked));
 }
 
 std::string answer_of(const query_options& o, const time_histogram& counts, const coverage& c) {
+  if (counts.calc() != nullptr) {
+    const std::uint64_t groups = o.first.value_or(values_shown_usually);
+    return calc_json(counts, c, {}, groups, !o.table.every.empty()) + "\n";
+  }
   const bool over_time = o.table.top.empty();
   const std::uint64_t most = o.first.value_or(over_time ? columns_shown : values_shown_usually);
   return (over_time ? to_json(counts, c, {}, most) : values_json(counts, c, {}, most)) + "\n";
 }
 
 std::variant<printed_counts, int> print_counted(const query_options& o, const std::string& body) {
+  if (!o.table.calc.empty()) return print_calculated(o, body);
   const bool over_time = o.table.top.empty();
   const ordered_json said = parse_ordered_json(body);
   const ordered_json& counted = over_time ? member_in(said, "by") : said;

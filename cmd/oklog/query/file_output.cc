@@ -43,7 +43,7 @@ file_output::file_output(env::environment e, const query_options& o, std::vector
   if (!o.table.rows) return;
   const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(e.clock.now()), 1));
   auto times = std::make_unique<intake::event_time>(now, machine_zones(e)->local());
-  table_.emplace(o.table, std::move(times));
+  table_.emplace(o, std::move(times));
 }
 
 void file_output::append_name(std::string& out, std::size_t file, char separator) const {

@@ -12,6 +12,7 @@
 #include "cmd/oklog/query/options.h"
 #include "cmd/oklog/query/request.h"
 #include "oklog/base/bytes.h"
+#include "oklog/query/calc_table.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/histogram.h"
 #include "oklog/query/terminal.h"
@@ -21,7 +22,6 @@ namespace oklog::cmd {
 // Counts the matches of text files by the values of a field: `oklog query -top status app.log`.
 class file_counts final : public grep_sink {
  public:
-  // `empty`: by fields.
   file_counts(const time_histogram& empty, std::vector<named_file> files);
 
   void print(std::size_t file, searched_piece& found) const override;
@@ -152,7 +152,7 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
   if (auto code = check_text(f, o, *files)) return *code;
   auto m = matcher::make(o.pattern.patterns, o.pattern.matching());
   if (!m) return f.wrong("q", m.error().what);
-  auto where = where_clause::make(o.pattern.where, o.pattern.ignore_case);
+  auto where = where_clause::make(o.pattern.where, o.pattern.ignore_case, o.pattern.extracted());
   if (!where) return f.wrong("where", where.error().what);
   if (where->asks_topics() || where->asks_labels_alone()) {
     return f.wrong("where", "text files have no topic and no labels: only fields of the lines");
@@ -176,7 +176,8 @@ file_counts::file_counts(const time_histogram& empty, std::vector<named_file> fi
 
 // Fields are read by all threads, and counted by one: it is told what stands for each line.
 void file_counts::print(std::size_t, searched_piece& found) const {
-  group_reader reader(*counts_.by()->by());
+  if (!counts_.by_fields()) return;
+  group_reader reader(*counts_.fields());
   for (const line_hit& hit : found.hits) {
     const std::string_view stand_in =
         reader.stand_in(found.text.substr(hit.begin, hit.size), {{}, found.labels.get()});
@@ -186,13 +187,14 @@ void file_counts::print(std::size_t, searched_piece& found) const {
 }
 
 bool file_counts::take(std::size_t, const searched_piece& found) {
+  if (!counts_.by_fields()) counts_.add({}, 0, found.matches);
   bytes_reader lines(found.lines);
   while (lines.ok() && !lines.at_end()) {
     record_view line;
     line.text = lines.take(lines.take_varint());
     counts_.add_stand_in(line);
   }
-  return !output_unread();
+  return !output_unread() && !counts_.full();
 }
 
 void file_counts::trouble(std::size_t file, const std::string& why) {
@@ -200,11 +202,14 @@ void file_counts::trouble(std::size_t file, const std::string& why) {
 }
 
 env::awaitable<int> count_texts(env::environment e, const query_options& o, grep_task task) {
-  if (o.table.top.empty()) {
+  if (!o.table.every.empty()) {
     co_return complain("-every does not work on text files, whose lines have no time of their own");
   }
   const auto empty = histogram_of(o, ulid_min, ulid_max, e.clock.now());
   if (!empty) co_return complain(empty.error().what);
+  if (empty->calc() != nullptr && empty->calc()->calc()->has(calc_kind::rate)) {
+    co_return complain("rate does not work on text files, whose lines have no time of their own");
+  }
   file_counts counted(*empty, task.files);
   task.wants = piece_wants::lines;
   co_await grep_files(e, task, counted);

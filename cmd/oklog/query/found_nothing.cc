@@ -180,7 +180,7 @@ env::awaitable<std::string> why_no_label(query_session& s) {
     const std::string meant = about_sign(condition);
     if (!meant.empty()) co_return excerpt(condition) + ": " + meant;
   }
-  const auto where = where_clause::make(p.where, p.ignore_case);
+  const auto where = where_clause::make(p.where, p.ignore_case, p.extracted());
   if (!where) co_return "";
   for (const std::string& name : where->label_names()) {
     pattern_flags there;
@@ -205,7 +205,7 @@ env::awaitable<int> say_why_files_have_nothing(env::environment e, query_options
   match_options matching = o.pattern.matching();
   const bool folds = std::exchange(matching.ignore_case, true);
   auto match = matcher::make(o.pattern.patterns, matching);
-  auto where = where_clause::make(o.pattern.where, true);
+  auto where = where_clause::make(o.pattern.where, true, o.pattern.extracted());
   if (files && match && where && !folds) {
     std::erase_if(*files, [](const named_file& f) { return f.is != named_file::kind::plain; });
     grep_task task{std::move(*files), std::make_shared<const matcher>(std::move(*match)),

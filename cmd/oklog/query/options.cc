@@ -7,6 +7,7 @@
 
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/query/file_set.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/terminal.h"
 
@@ -17,7 +18,10 @@ void declare_table(flags& f, table_flags& t) {
   f.add("top", t.top,
         "count the matches by the values of a field, such as status, level or host; -m N: the N "
         "most frequent");
-  f.add("by", t.by, "with -top or -every: also by the values of this field, one column per value");
+  f.add("calc", t.calc,
+        "compute numbers from fields, such as 'p95(duration_ms)' or 'avg(bytes), count': count, "
+        "rate, count(distinct NAME), sum, avg, min, max, p50 to p99.9");
+  f.add("by", t.by, "with -top, -every or -calc: also by the values of this field");
   f.add("every", t.every, "count the matches over time: one row for each 1m, 1h, 1d");
   f.add("fields", t.fields,
         "print these fields of each match as columns, such as time,host,status,path; also topic, "
@@ -38,7 +42,7 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   const table_flags& t = o.table;
   const auto wrong = [&f](const char* flag, const char* why) { return f.wrong(flag, why); };
   if (f.typed("top") && t.top.empty()) return wrong("top", "needs the name of a field");
-  if (!t.by.empty() && !t.counts()) return wrong("by", "needs -top or -every");
+  if (!t.by.empty() && !t.counts()) return wrong("by", "needs -top, -every or -calc");
   if (!t.top.empty() && !t.every.empty()) {
     return wrong("top", "cannot be combined with -every: name the field with -by");
   }
@@ -55,7 +59,7 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
     return wrong("fields", "works with -o text and -o csv");
   }
   if (!t.counts()) return std::nullopt;
-  const char* const flag = t.top.empty() ? "every" : "top";
+  const char* const flag = !t.calc.empty() ? "calc" : t.top.empty() ? "every" : "top";
   if (!t.every.empty()) {
     const auto width = parse_duration(t.every);
     if (!width || *width < std::chrono::milliseconds(1)) {
@@ -68,7 +72,46 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   if (o.count || o.follow || o.stats || o.nocopy || o.context_wanted().wanted()) {
     return wrong(flag, "cannot be combined with -c, -f, -A, -B, -C, -stats or -nocopy");
   }
-  if (o.pattern.output == "raw") return wrong("o", "must be text, json or csv with -top or -every");
+  if (o.pattern.output == "raw")
+    return wrong("o", "must be text, json or csv with -top, -every or -calc");
+  return std::nullopt;
+}
+
+std::optional<int> check_calc(const flags& f, const query_options& o) {
+  const table_flags& t = o.table;
+  // In other tools `stats` computes numbers. Here the word would be searched for.
+  for (const std::string& word : o.words) {
+    if (!o.stats || word.find('(') == word.npos || !calculation::parse(word)) continue;
+    return f.wrong("stats", "prints statistics of the search; for numbers from fields: -calc '" +
+                                excerpt(word) + "'");
+  }
+  if (t.calc.empty()) return std::nullopt;
+  if (const auto calc = calculation::parse(t.functions()); !calc) {
+    return f.wrong("calc", calc.error().what);
+  }
+  if (!t.top.empty())
+    return f.wrong("top", "cannot be combined with -calc: name the field with -by");
+  if (o.first && t.by.empty()) return f.wrong("m", "with -calc, limits the values of -by");
+  return std::nullopt;
+}
+
+// REQUIRES: all other checks have passed.
+std::optional<int> check_extract(const flags& f, const query_options& o) {
+  std::vector<std::string> used{o.table.top, o.table.by};
+  const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
+  if (const auto calc = calculation::parse(o.table.functions())) use(calc->field_names());
+  if (const auto names = parse_cell_names(o.table.fields)) use(*names);
+  const auto where = where_clause::make(o.pattern.where, false, o.pattern.extracted());
+  for (std::size_t i = 0; where && i < where->size(); ++i) {
+    if ((*where)[i].name().extracted() != nullptr) used.push_back((*where)[i].name().name());
+  }
+  for (const std::string& pattern : o.pattern.extract) {
+    const auto one = extraction::make({pattern}, o.pattern.ignore_case);
+    const auto defines = [&](const std::string& name) { return one->find(name) != nullptr; };
+    if (!one || std::any_of(used.begin(), used.end(), defines)) continue;
+    return f.wrong("extract", "nothing uses the field " + one->fields().front()->name() +
+                                  ": name it in -calc, -by, -top, -where or -fields");
+  }
   return std::nullopt;
 }
 
@@ -164,6 +207,12 @@ std::optional<int> check_files(const flags& f, const query_options& o) {
 
 }  // namespace
 
+std::string table_flags::functions() const {
+  std::string all;
+  for (const std::string& some : calc) all.append(all.empty() ? "" : ",").append(some);
+  return all;
+}
+
 context_lines query_options::context_wanted() const {
   context_lines c;
   c.before = static_cast<std::uint32_t>(before.value_or(around.value_or(0)));
@@ -179,6 +228,9 @@ void declare(flags& f, query_options& o) {
         "start of the range: 5m (ago), 14:03, yesterday, \"2026-12-19 14:03\", RFC 3339, ULID");
   f.add("to", o.to, "end of the range, in the same forms");
   declare(f, o.pattern);
+  f.add("extract", o.pattern.extract,
+        "make a field of each named group of this regular expression, for -calc, -by, -top, -where "
+        "and -fields: 'took (?P<ms>\\d+)ms' (repeatable)");
   declare_table(f, o.table);
   f.add("A", o.after, "show N lines after each match");
   f.add("B", o.before, "show N lines before each match");
@@ -226,7 +278,9 @@ std::optional<int> check(const flags& f, const query_options& o) {
   if (auto code = check(f, o.pattern)) return code;
   if (auto code = check_numbers(f, o)) return code;
   if (auto code = check_together(f, o)) return code;
+  if (auto code = check_calc(f, o)) return code;
   if (auto code = check_table(f, o)) return code;
+  if (auto code = check_extract(f, o)) return code;
   return check_files(f, o);
 }
 

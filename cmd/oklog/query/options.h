@@ -15,17 +15,20 @@ namespace oklog::cmd {
 
 inline constexpr const char* default_store = "localhost:7650";
 
-// The flags that ask for counts instead of lines, or for lines as rows of a table.
+// The flags that ask for numbers instead of lines, or for lines as rows of a table.
 struct table_flags {
-  std::string top;     // -top NAME
-  std::string by;      // -by NAME
-  std::string every;   // -every 1m
-  std::string fields;  // -fields time,host
+  std::string top;                // -top NAME
+  std::vector<std::string> calc;  // -calc FUNCTIONS
+  std::string by;                 // -by NAME
+  std::string every;              // -every 1m
+  std::string fields;             // -fields time,host
   // Derived from the flags above and -o.
   bool rows = false;  // each match is a row, with -fields or the default ones
   bool csv = false;
 
-  bool counts() const { return !top.empty() || !every.empty(); }
+  bool counts() const { return !top.empty() || !every.empty() || !calc.empty(); }
+  // Those of all -calc flags.
+  std::string functions() const;
 };
 
 struct query_options {

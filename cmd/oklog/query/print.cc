@@ -8,7 +8,7 @@ answer_printer::answer_printer(const query_options& o)
     : records_(prefix_of(o.ulid, o.time), make_painter(o.pattern), o.pattern.shows_origins()),
       json_(o.pattern.json()),
       count_(o.count) {
-  if (o.table.rows) table_.emplace(o.table);
+  if (o.table.rows) table_.emplace(o);
 }
 
 bool answer_printer::feed(std::string_view bytes) {

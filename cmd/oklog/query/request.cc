@@ -62,8 +62,24 @@ const char* unknown_pattern(const pattern_flags& p) {
   if (p.invert) return "-invert";
   if (!p.topics.empty()) return "-topic";
   if (!p.where.empty()) return "-where";
+  if (!p.extract.empty()) return "-extract";
   if (p.names) return "-H";
   return p.json() ? "-o json" : nullptr;
+}
+
+// A question that every version understands, and that costs nothing.
+http::client_request empty_question(const std::string& base) {
+  http::client_request nothing;
+  nothing.method = http::method::head;
+  nothing.url = base + "/store/query?from=1970-01-01T00%3A00%3A00Z&to=1970-01-01T00%3A00%3A00Z&q=";
+  return nothing;
+}
+
+env::awaitable<bool> answers_queries(http::client& client, std::string base) {
+  http::client_request nothing = empty_question(base);
+  const auto answer = co_await client.send(std::move(nothing));
+  const bool answers = answer && answer->status() != 404;
+  co_return answers;
 }
 
 }  // namespace
@@ -157,6 +173,13 @@ env::awaitable<std::optional<http::client_response>> ask(query_session& s,
     if (s.on_head) s.on_head(*answer);
     co_return std::move(*answer);
   }
+  if (answer->status() == 404 && !s.options.table.calc.empty()) {
+    const bool has_store = co_await answers_queries(s.client, s.base);
+    if (has_store) {
+      (void)complain(too_old_for("-calc"));
+      co_return std::nullopt;
+    }
+  }
   const std::string why = co_await refusal(s.env, *answer);
   (void)complain(where + ": " + why);
   co_return std::nullopt;
@@ -235,9 +258,7 @@ bool is_go_answer(const http::client_response& r) {
 }
 
 env::awaitable<bool> is_go_node(http::client& client, std::string base) {
-  http::client_request nothing;
-  nothing.method = http::method::head;
-  nothing.url = base + "/store/query?from=1970-01-01T00%3A00%3A00Z&to=1970-01-01T00%3A00%3A00Z&q=";
+  http::client_request nothing = empty_question(base);
   const auto answer = co_await client.send(std::move(nothing));
   co_return answer&& is_go_answer(*answer);
 }

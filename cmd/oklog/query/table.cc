@@ -95,8 +95,10 @@ std::string format_table(const std::vector<cell_row>& rows, table_look look) {
   return format_table(rows, look, widths);
 }
 
-record_table::record_table(const table_flags& t, std::unique_ptr<intake::event_time> times)
-    : cells_(names_of(t)), times_(std::move(times)), look_(look_of(t.csv)) {}
+record_table::record_table(const query_options& o, std::unique_ptr<intake::event_time> times)
+    : cells_(names_of(o.table), o.pattern.extracted()),
+      times_(std::move(times)),
+      look_(look_of(o.table.csv)) {}
 
 void record_table::add(std::string_view line, std::string& out) {
   const json record = parse_json(line);
@@ -133,6 +135,7 @@ void record_table::add_line(std::string_view text, const std::string& file,
 void record_table::add_row(const record_view& r, const std::string& time, std::string& out) {
   rows_.push_back(cells_.of(r));
   for (std::size_t i = 0; i < rows_.back().size(); ++i) {
+    if (cells_.is_extracted(i)) continue;
     const std::string& name = cells_.names()[i];
     if (name == "time") rows_.back()[i] = time;
     if (name == "ulid" && r.id == ulid()) rows_.back()[i].clear();

@@ -27,7 +27,8 @@ class record_table {
  public:
   // REQUIRES: the options passed check(). `times` reads the dates in lines of text files; it is
   // null for stored lines.
-  explicit record_table(const table_flags& t, std::unique_ptr<intake::event_time> times = nullptr);
+  explicit record_table(const query_options& o,
+                        std::unique_ptr<intake::event_time> times = nullptr);
 
   // One record as format=json has it.
   void add(std::string_view line, std::string& out);

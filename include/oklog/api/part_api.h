@@ -1,11 +1,12 @@
 // What a node asks of the others to answer a query of the whole cluster: POST /ingest/_query of the
 // unconsumed records of an ingester, POST /store/_query of what a store holds. The body is a form
-// with the parameters of the query (query/query.h), and `hashes=1` for a count; `by=NAME`,
-// repeated, where that is one by fields (query/grouping.h). An ingester is told by `node=ID` whom
-// the question is for: another one, at the address of one that is no more, gives no answer in its
-// place, but a 409. A store is told by `pin=TOKEN` through which pin (pin_api.h) it is to read, and
-// by `partitions=LIST` (partition_list.h) what of it: all, where that is left out. An unknown token
-// is a 410. The answer, in frames (part_frames.h), begins when everything is pinned (rule K17).
+// with the parameters of the query (query/query.h), and `hashes=1` for a count; `by=NAME` and
+// `measured=NAME`, repeated, where that is one by fields (query/grouping.h). An ingester is told by
+// `node=ID` whom the question is for: another one, at the address of one that is no more, gives no
+// answer in its place, but a 409. A store is told by `pin=TOKEN` through which pin (pin_api.h) it
+// is to read, and by `partitions=LIST` (partition_list.h) what of it: all, where that is left out.
+// An unknown token is a 410. The answer, in frames (part_frames.h), begins when everything is
+// pinned (rule K17).
 //
 // POST /ingest/_stream: the same parameters, and `history=1` where `from` counts; in frames,
 // without an end, the matches that the ingester takes in.

@@ -17,6 +17,11 @@
 //   name=NAME, limit=20    how many of all matches each value of that one has
 //   by=NAME                and of another one under each
 //
+// /store/calc computes numbers from the fields of the matches (query/calc_json.h).
+//   calc=avg(bytes),count  query/calculation.h
+//   by=NAME, limit=20      for each value of that field, the highest results first
+//   every, zone, buckets   over time, as above
+//
 // GET answers 200 at once with X-Oklog-* headers, then records as they are found; what the answer
 // covers stands in X-Oklog-Coverage and, once known for sure, in a trailer of the same name. HEAD
 // answers the headers alone. An answer that breaks off is a reset, never a clean end.
@@ -33,8 +38,8 @@ namespace oklog::api {
 enum class breadth { cluster, this_node };
 
 struct count_ask {
-  std::shared_ptr<const grouping> by;  // null: not by fields
-  bool over_time = true;               // else in all, of one name or two
+  count_question asked;
+  bool over_time = true;  // else in all
   histogram_axis axis;
   std::size_t values_max = 10;  // of each, in the answer
   bool progress = false;

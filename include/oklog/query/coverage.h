@@ -77,6 +77,8 @@ struct answer_summary {
   // them out (rule K32).
   std::uint64_t where = 0;       // conditions on labels and topics
   std::uint64_t conditions = 0;  // query::conditions()
+  std::uint64_t extracts = 0;    // patterns that define fields
+  std::uint64_t measured = 0;    // grouping::measured()
   // By which rules (fields.h) it has read the fields that lines are counted by; 0: it has not.
   std::uint64_t field_rules = 0;
   // By the clock that dates its lines, unix; 0: it does not say.

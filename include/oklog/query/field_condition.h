@@ -22,7 +22,8 @@ class field_condition {
  public:
   // `ignore_case` applies to the value. Error: invalid, with the condition and what is wrong with
   // it.
-  static result<field_condition> make(std::string_view text, bool ignore_case);
+  static result<field_condition> make(std::string_view text, bool ignore_case,
+                                      const extraction& extracted = {});
 
   const std::string& text() const;  // as it was given
   const field_name& name() const;
@@ -36,6 +37,12 @@ class field_condition {
 
   // Whether one value fits, ignoring negated(). If the condition is only a name, any value does.
   bool fits(std::string_view value) const;
+  // Whether it holds for a record that has this under its name.
+  truth holds(const field_values& found) const;
+  // Whether, of numbers in ascending order, those that fit come either first or last: < <= > >=.
+  bool compares() const;
+  // The only value that fits; null if there may be others.
+  const std::string* only_value() const;
 
   // Literals that a block must all contain for the condition to hold by the text of any of its
   // records. If empty, no block can be skipped.

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "oklog/base/find_bytes.h"
+#include "oklog/query/extraction.h"
 #include "oklog/query/level.h"
 #include "oklog/record/labels.h"
 #include "oklog/record/record.h"
@@ -39,8 +40,8 @@ inline record_origin origin_of(const record_view& r) {
 class field_name {
  public:
   // `host`, or `text.host` (never the label), `label.host` (the label alone). Dots lead into
-  // objects.
-  explicit field_name(std::string_view name);
+  // objects. A name that `extracted` defines means that field and nothing else.
+  explicit field_name(std::string_view name, const extraction& extracted = {});
 
   // Without `text.` or `label.`.
   const std::string& name() const { return name_; }
@@ -48,6 +49,8 @@ class field_name {
   bool is_level() const { return level_; }
   bool asks_labels() const { return labels_; }
   bool asks_text() const { return text_; }
+  // Null unless the question defines the field. Summaries and columns know nothing of those.
+  const extracted_field* extracted() const { return extracted_.get(); }
   // Whether its last part appears verbatim in every text that has the field. Some fields are
   // identified by position instead, and some names may be written with escapes.
   bool is_written() const { return written_; }
@@ -58,6 +61,7 @@ class field_name {
   }
 
  private:
+  std::shared_ptr<const extracted_field> extracted_;
   std::string name_;
   bool topic_;
   bool level_;

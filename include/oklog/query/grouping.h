@@ -1,4 +1,5 @@
-// What lines are counted by: the values of one field, or of two together, as `by=NAME` asks.
+// What lines are counted by: the values of one field, or of two together, as `by=NAME` asks. And
+// the fields that a calculation measures in them.
 //
 // The values of a line are encoded as one string, its "groups". While equal records have yet to be
 // merged, a "stand-in" replaces the text: its hash, plus the groups that come from the text alone.
@@ -17,6 +18,7 @@
 namespace oklog {
 
 inline constexpr std::size_t grouping_names_max = 2;
+inline constexpr std::size_t measured_names_max = 8;
 inline constexpr std::size_t group_name_bytes_max = 1024;
 // Limits for one line: longer values are cut, and further ones are left out.
 inline constexpr std::size_t group_value_bytes_max = 1024;
@@ -30,13 +32,25 @@ std::string_view cut_value(std::string_view value);
 class grouping {
  public:
   // Error: invalid, if a name is empty or too long, or there are too many.
-  static result<grouping> make(const std::vector<std::string>& names);
+  static result<grouping> make(const std::vector<std::string>& names,
+                               const extraction& extracted = {},
+                               const std::vector<std::string>& measured = {});
 
   const std::vector<std::string>& names() const { return names_; }
+  const std::vector<std::string>& measured() const { return measured_; }
+  // Of names(), then of measured(): the order in which their values are encoded.
+  const std::vector<field_name>& asked() const { return asked_; }
+
+  // Encodes what a line has for asked()[name]. Equal elements of an array count once, unless they
+  // are measured.
+  void append(std::string& groups, std::size_t name, std::span<const std::string_view> found) const;
 
  private:
   friend class group_reader;
+  result<> add(const std::string& name, const extraction& extracted);
+
   std::vector<std::string> names_;
+  std::vector<std::string> measured_;
   std::vector<field_name> asked_;
   std::vector<field_name> of_text_;  // the same, without labels and topic
 };
@@ -55,8 +69,6 @@ class group_reader {
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
 
  private:
-  void put(std::span<const std::string_view> found);
-
   const grouping& by_;
   field_reader fields_;
   std::string groups_;

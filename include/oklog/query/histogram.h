@@ -1,5 +1,6 @@
 // Matches counted over time: spans of equal width, per topic, and by the values of fields where
-// that is asked. A plain count has one span.
+// that is asked. A plain count has one span. With a calculation, numbers take the place of the
+// counts by value.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +13,14 @@
 
 #include "oklog/base/ulid.h"
 #include "oklog/query/coverage.h"
-#include "oklog/query/tally.h"
+#include "oklog/query/grouping.h"
 #include "oklog/record/record.h"
 
 namespace oklog {
+
+class calc_table;
+class calculation;
+class tally;
 
 inline constexpr std::uint32_t histogram_buckets_max = 10'000;
 // Memory: beyond so many counts, further topics are counted together.
@@ -43,41 +48,76 @@ struct histogram_axis {
   }
 };
 
+// What is found out about matches beside their number. Immutable and thread-safe.
+struct count_question {
+  std::shared_ptr<const grouping> fields = {};   // null: none is read
+  std::shared_ptr<const calculation> calc = {};  // null: lines are counted by value
+
+  // `by` may be empty, and `calc` is as calculation.h has it. Error: invalid.
+  static result<count_question> make(const std::vector<std::string>& by,
+                                     const extraction& extracted,
+                                     std::optional<std::string_view> calc = std::nullopt);
+};
+
 class time_histogram {
  public:
-  // `by`: null, where the values of no field are asked for.
-  time_histogram(histogram_axis axis = {}, std::shared_ptr<const grouping> by = nullptr);
+  time_histogram(histogram_axis axis = {}, count_question asked = {});
+  ~time_histogram();
+  time_histogram(time_histogram&&) noexcept;
+  time_histogram& operator=(time_histogram&&) noexcept;
   // Another one of the same question that has counted nothing yet.
-  time_histogram fresh() const;
+  time_histogram fresh() const { return {axis_, asked_}; }
 
   const histogram_axis& axis() const { return axis_; }
+  const std::shared_ptr<const grouping>& fields() const { return asked_.fields; }
   // Then each record has to be counted by itself, with its labels and its text.
-  bool by_fields() const { return by_.has_value(); }
+  bool by_fields() const { return asked_.fields != nullptr; }
 
-  // So many at once; their fields, where those are counted, are added to by().
+  // So many at once. Their fields, where those are read, have to be added separately.
   void add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
   void add(const record_view& r);
-  // What stands for a text until equal records are merged, and such a record. REQUIRES:
-  // by_fields().
-  std::string_view stand_in(std::string_view text, const record_origin& origin = {}) {
-    return by_->stand_in(text, origin);
-  }
-  void add_stand_in(const record_view& r);
   // REQUIRES: the same question.
   void add(const time_histogram& other);
+  void add(time_histogram&& other);
+
+  // The next five require by_fields().
+  // What stands for a text until equal records are merged, and such a record.
+  std::string_view stand_in(std::string_view text, const record_origin& origin = {}) {
+    return reader_->stand_in(text, origin);
+  }
+  void add_stand_in(const record_view& r);
+  // Whether topic and labels decide the fields of all lines of a stream; add_stream() adds those.
+  bool decided(const record_origin& origin) { return reader_->read_stream(origin).has_value(); }
+  void add_stream(const record_origin& origin, std::uint32_t bucket, std::uint64_t lines);
+  // Adds the fields of lines that are alike, encoded as by grouping::append().
+  void add_groups(std::string_view groups, std::uint32_t bucket, std::uint64_t lines);
+
   std::uint64_t total() const { return total_; }
   const std::map<std::string, std::vector<std::uint64_t>, std::less<>>& by_topic() const {
     return topics_;
   }
-  // Null where no field was asked for.
-  const tally* by() const { return by_ ? &*by_ : nullptr; }
-  tally* by() { return by_ ? &*by_ : nullptr; }
+  // Null unless lines are counted by value.
+  const tally* by() const { return by_.get(); }
+  tally* by() { return by_.get(); }
+  // Null without a calculation.
+  const calc_table* calc() const { return calc_.get(); }
+  calc_table* calc() { return calc_.get(); }
+  // The calculation has passed its limits, so the remaining lines need not be read.
+  bool full() const;
+  // The memory of by() or calc(), roughly.
+  std::size_t bytes() const;
 
  private:
+  void count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
+
   histogram_axis axis_;
+  count_question asked_;
   std::map<std::string, std::vector<std::uint64_t>, std::less<>> topics_;
   std::uint64_t total_ = 0;
-  std::optional<tally> by_;
+  std::unique_ptr<group_reader> reader_;
+  std::vector<std::vector<std::string_view>> found_;  // of the line that is added
+  std::unique_ptr<tally> by_;
+  std::unique_ptr<calc_table> calc_;
 };
 
 // One object, one line: {"from":..., "width_ms":..., "total":..., "counts":[...],
@@ -88,7 +128,7 @@ std::string to_json(const time_histogram& h, const coverage& c, const query_stat
                     std::size_t values_max = 10, std::optional<bool> done = std::nullopt);
 inline constexpr std::size_t values_shown_usually = 20;
 // {"name":"status", "values":[{"value":"502", "lines":N}, ...], "none":N, "others":N, "exact":true,
-// "total":N, "coverage":{...}}. REQUIRES: by_fields().
+// "total":N, "coverage":{...}}. REQUIRES: by().
 std::string values_json(const time_histogram& h, const coverage& c, const query_stats& s,
                         std::size_t values_max, std::optional<bool> done = std::nullopt);
 

@@ -52,6 +52,7 @@ struct query {
   std::vector<std::string> without;  // and none of these
   std::vector<std::string> topics;   // sorted, each once; empty: all
   where_clause where;                // and of these labels and topics
+  extraction extracted;              // fields that the question defines
   bool labels = false;               // labels=1: in text, too
   output_format format = output_format::text;
   std::vector<std::string> fields;  // the columns of csv (record_cells.h)
@@ -83,19 +84,19 @@ struct query {
 };
 
 // Decoded URL parameters, in order. Of one that is given twice the first counts, except `topic`,
-// `where`, `q`, `and` and `not`, of which all do.
+// `where`, `extract`, `q`, `and` and `not`, of which all do.
 using parameters = std::vector<std::pair<std::string, std::string>>;
 
 // from, to: ULID (compared whole), RFC 3339, duration ago ("5m", "-5m"), or "now". A missing `from`
 // is an hour ago, a missing `to` is now. Times are whole milliseconds, both ends inclusive; with
 // `to` at now come those, too, that were stamped by clocks which were up to dated_ahead_max_ms
 // ahead.
-// where: where.h. regex, i, invert, count, summary, labels: yes where present, unless false, 0 or
-// no. order: asc, desc. limit: from 1. before, after: 0 to context_lines_max; context: stream, all.
-// fields: names with commas between them. audit=no leaves out
-// audit_topic. buckets: 1 to histogram_buckets_max. Other parameters are
-// ignored. `window` that cannot be read is its default, as in Go. Errors: invalid, with the
-// parameter's name, its value (escaped and cut), and what was expected.
+// where: where.h. extract: extraction.h. regex, i, invert, count, summary, labels: yes where
+// present, unless false, 0 or no. order: asc, desc. limit: from 1. before, after: 0 to
+// context_lines_max; context: stream, all. fields: names with commas between them. audit=no leaves
+// out audit_topic. buckets: 1 to histogram_buckets_max. Other parameters are ignored. `window` that
+// cannot be read is its default, as in Go. Errors: invalid, with the parameter's name, its value
+// (escaped and cut), and what was expected.
 result<query> parse_query(const parameters& params, wall_time now);
 // What another node must be told to find the same records: all but how they are shown, counted and
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node
@@ -105,7 +106,7 @@ result<ulid> parse_from(std::string_view text, wall_time now);
 result<ulid> parse_to(std::string_view text, wall_time now);
 
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
-// X-Oklog-Where and X-Oklog-Conditions, how many were given, and X-Oklog-Labels.
+// X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, and X-Oklog-Labels.
 std::vector<std::pair<std::string, std::string>> echo_headers(const query& q);
 // What whoever asks may know of what it has cost.
 query_stats shown_stats(const query& q, const query_stats& all);

@@ -22,9 +22,10 @@ result<std::vector<std::string>> parse_cell_names(std::string_view text);
 class record_cells {
  public:
   // Without names: time, topic, host, source and line.
-  explicit record_cells(const std::vector<std::string>& names);
+  explicit record_cells(const std::vector<std::string>& names, const extraction& extracted = {});
 
   const std::vector<std::string>& names() const { return names_; }
+  bool is_extracted(std::size_t cell) const { return asked_[cell].extracted() != nullptr; }
   // Valid until the next call. A missing field gives an empty cell.
   const std::vector<std::string>& of(const record_view& r);
 

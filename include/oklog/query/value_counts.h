@@ -7,10 +7,11 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
+#include <span>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
+
+#include "oklog/query/value_dictionary.h"
 
 namespace oklog {
 
@@ -19,12 +20,11 @@ inline constexpr std::size_t value_counts_bytes_max = std::size_t{16} * 1024 * 1
 
 class value_counts {
  public:
-  struct counted {
-    std::vector<std::uint64_t> lines;  // of each span
-    std::uint64_t total = 0;
-    std::uint64_t weight = 0;  // the lowest are dropped first
+  struct entry {
+    std::string_view value;
+    std::span<const std::uint64_t> lines;  // of each span
+    std::uint64_t total;
   };
-  using entry = std::pair<const std::string, counted>;
 
   // `values_max` is for tests.
   explicit value_counts(std::uint32_t buckets, std::size_t values_max = values_counted_max);
@@ -34,26 +34,29 @@ class value_counts {
   void add(const value_counts& other);
 
   // The most frequent first, ties by name. Valid until the next add().
-  std::vector<const entry*> top(std::size_t n) const;
+  std::vector<entry> top(std::size_t n) const;
   std::size_t size() const { return values_.size(); }
+  std::size_t bytes() const;  // of memory, roughly
   // The total of each span, including dropped values.
   const std::vector<std::uint64_t>& all() const { return all_; }
   bool exact() const { return short_by_ == 0; }
   std::uint64_t short_by() const { return short_by_; }
 
  private:
-  struct hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
+  struct counted {
+    std::uint64_t total;
+    std::uint64_t weight;  // the lowest are dropped first
   };
 
-  counted& find(std::string_view value);
+  std::uint32_t find(std::string_view value);
+  std::span<const std::uint64_t> lines_of(std::uint32_t value) const;
   void drop_rarest();
 
   std::size_t values_max_;
-  std::unordered_map<std::string, counted, hash, std::equal_to<>> values_;
+  value_dictionary values_;
+  std::vector<counted> counted_;      // of each value
+  std::vector<std::uint64_t> lines_;  // of each value, of each span
   std::vector<std::uint64_t> all_;
-  std::size_t bytes_ = 0;    // of the values' texts
   std::uint64_t spent_ = 0;  // weights up to here are gone
   std::uint64_t short_by_ = 0;
 };

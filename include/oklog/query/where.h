@@ -33,7 +33,8 @@ class where_clause {
 
   where_clause() = default;  // everything is wanted
   // `ignore_case` applies to the values. Error: invalid, with the condition and what is wrong.
-  static result<where_clause> make(const std::vector<std::string>& conditions, bool ignore_case);
+  static result<where_clause> make(const std::vector<std::string>& conditions, bool ignore_case,
+                                   const extraction& extracted = {});
 
   bool empty() const { return conditions_.empty(); }
   std::size_t size() const { return conditions_.size(); }

@@ -113,6 +113,7 @@ class scan {
   const coverage& covered() const;
   // REQUIRES: counting; complete once done().
   const time_histogram& counts() const;
+  time_histogram take_counts();
 
  private:
   struct state;

@@ -8,6 +8,7 @@
 #include "node/query/given_records.h"
 #include "node/query/live_followers.h"
 #include "node/query/live_match.h"
+#include "oklog/query/calc_json.h"
 #include "oklog/query/field_sample.h"
 #include "oklog/query/record_writer.h"
 
@@ -106,6 +107,11 @@ namespace {
 constexpr duration count_progress_every = std::chrono::milliseconds(200);
 constexpr std::string_view lines_of_json = "application/x-ndjson; charset=utf-8";
 
+bool is_full(const time_histogram& counts, const match_source& matches) {
+  const time_histogram* const pending = matches.pending_counts();
+  return counts.full() || (pending != nullptr && pending->full());
+}
+
 // `counts` plus what `matches` has not added to it yet, as one line.
 env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
                                           const api::count_ask& how, const time_histogram& counts,
@@ -115,6 +121,9 @@ env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
   const time_histogram* const pending = matches.pending_counts();
   const std::optional<bool> state = how.progress ? std::optional(done) : std::nullopt;
   const auto line_of = [&](const time_histogram& all) {
+    if (all.calc() != nullptr) {
+      return calc_json(all, covered, stats, how.values_max, how.over_time, state) + "\n";
+    }
     return (how.over_time ? to_json(all, covered, stats, how.values_max, state)
                           : values_json(all, covered, stats, how.values_max, state)) +
            "\n";
@@ -135,7 +144,7 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
                                                       http::responder& out) {
   q.count_only = false;
   q.context = {};
-  if (how.by) q.labels = true;
+  if (how.asked.fields) q.labels = true;
   const auto pass = co_await slots_.admit_query(out);
   if (!pass) co_return;
   out.set("Content-Type", how.progress ? lines_of_json : "application/json");
@@ -147,7 +156,7 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
     const result<> begun = co_await out.begin(200);
     if (!begun) co_return;
   }
-  time_histogram counts(how.axis, how.by);
+  time_histogram counts(how.axis, how.asked);
   match_form form;
   form.counts = &counts;
   const auto matches = read(q, std::move(form), pass->bytes(), api::breadth::cluster);
@@ -155,7 +164,7 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   co_await matches->open();
   const match_source::taker take = [&] { return matches->take_output(); };
   result<> sent;
-  while (sent && !matches->done()) {
+  while (sent && !matches->done() && !is_full(counts, *matches)) {
     sent = co_await send_next(*matches, take, out);
     if (!sent || !how.progress || env_.clock.boot() - reported < count_progress_every) continue;
     const std::string line = co_await render_counts(env_.loop, q, how, counts, *matches, false);
@@ -170,7 +179,8 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   const std::string body = co_await render_counts(env_.loop, q, how, counts, *matches, true);
   if (!out.begun()) {
     out.set("X-Oklog-Coverage", name(matches->covered().state));
-    (void)co_await out.send(200, body);
+    const unsigned status = counts.full() ? 400 : 200;
+    (void)co_await out.send(status, body);
     co_return;
   }
   sent = co_await out.write(body);

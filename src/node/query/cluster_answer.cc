@@ -92,7 +92,7 @@ api::part_ask cluster_answer::request(query q) const {
   api::part_ask ask;
   ask.q = std::move(q);
   ask.hashes = form_.counts != nullptr;
-  if (ask.hashes && form_.counts->by_fields()) ask.by = form_.counts->by()->by();
+  if (ask.hashes) ask.by = form_.counts->fields();
   return ask;
 }
 
@@ -776,7 +776,8 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
 env::awaitable<result<>> cluster_answer::connect(answer_source& s,
                                                  std::optional<api::part_answer>& answer) {
   CO_TRY(co_await read_first_frame(s, answer));
-  const bool other_fields = s.ask.by && s.summary.field_rules != field_rules;
+  const bool other_fields = s.ask.by && (s.summary.field_rules != field_rules ||
+                                         s.summary.measured != s.ask.by->measured().size());
   if (understands(s.summary, s.ask.q) && !other_fields) co_return result<>{};
   s.outdated = true;
   s.recheck = true;

@@ -446,7 +446,7 @@ class local_data::reader final : public match_source {
   env::awaitable<void> end_part() {
     co_await driver_->finish();
     driver_.reset();
-    if (form_.counts != nullptr) form_.counts->add(search_->current()->counts());
+    if (form_.counts != nullptr) form_.counts->add(search_->current()->take_counts());
     search_->end_part();
   }
 

@@ -197,7 +197,10 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   const pinned_data& held = asked->held;
   part_writer to(env_, out, api::part_alive_every);
   answer_summary first = first_word(what.q, held.covered);
-  if (what.by) first.field_rules = field_rules;
+  if (what.by) {
+    first.field_rules = field_rules;
+    first.measured = what.by->measured().size();
+  }
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   first.stats = co_await local_.estimate(what.q, held);
   const auto begun = co_await to.begin(first);

@@ -1,0 +1,114 @@
+#include "cmd/oklog/query/calc.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/query/table.h"
+#include "oklog/base/json.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+// People get four significant digits, or all before the point, and the unit. Programs get all the
+// digits that are certain.
+std::string result_cell(const ordered_json& result, const std::string& unit, table_look look) {
+  if (!result.is_number()) return "";
+  const bool for_people = look == table_look::columns;
+  std::string text = result.dump();
+  if (result.is_number_float()) {
+    const auto number = result.get<double>();
+    const int whole_digits = static_cast<int>(std::log10(std::max(std::abs(number), 1.0))) + 1;
+    const int digits = for_people ? std::clamp(whole_digits + 1, 4, 15) : 15;
+    std::array<char, 32> buffer{};
+    const auto printed =
+        std::to_chars(buffer.begin(), buffer.end(), number, std::chars_format::general, digits);
+    text.assign(buffer.begin(), printed.ptr);
+  }
+  if (!for_people || unit.empty()) return text;
+  return text + (unit == "seconds" ? "s" : "B");
+}
+
+std::string group_cell(const ordered_json& row) {
+  if (flag_in(row, "others")) return "(others)";
+  return flag_in(row, "none") ? "(none)" : text_in(row, "value");
+}
+
+// In a pipe, a table of up to two columns needs no header.
+std::string calc_table_text(const ordered_json& said, table_look look) {
+  const bool over_time = said.contains("width_ms");
+  const bool grouped = said.contains("by");
+  const ordered_json& functions = list_in(said, "functions");
+  std::vector<cell_row> rows(1);
+  if (over_time) rows.front().emplace_back("time");
+  if (grouped) rows.front().push_back(text_in(said, "by"));
+  for (const ordered_json& f : functions) rows.front().push_back(text_in(f, "name"));
+  for (const ordered_json& row : list_in(said, "rows")) {
+    cell_row& cells = rows.emplace_back();
+    if (over_time) cells.push_back(format_local(count_in(row, "from_ms")));
+    if (grouped) cells.push_back(group_cell(row));
+    const ordered_json& results = list_in(row, "results");
+    for (std::size_t i = 0; i < std::min(results.size(), functions.size()); ++i) {
+      cells.push_back(result_cell(results[i], text_in(functions[i], "unit"), look));
+    }
+  }
+  if (look == table_look::tabs && rows.front().size() <= 2) rows.erase(rows.begin());
+  return format_table(rows, look);
+}
+
+// Says which values were left out. Returns whether any was used.
+bool explain_field(const ordered_json& field, std::uint64_t matches) {
+  const std::string name = "\"" + excerpt(text_in(field, "name")) + "\"";
+  const std::uint64_t values = count_in(field, "values");
+  if (values == 0) {
+    (void)complain("none of the " + std::to_string(matches) + " matches has a field " + name);
+  }
+  const auto left_out = [&](const char* key, const char* why) {
+    const std::uint64_t count = count_in(field, key);
+    if (count == 0) return;
+    (void)complain("left out " + std::to_string(count) + " of " + std::to_string(values) +
+                   " values of " + name + ": " + why);
+  };
+  left_out("not_numbers", "not a number, size or duration");
+  left_out("other_units", "durations do not mix with plain numbers and sizes");
+  return values > count_in(field, "not_numbers");
+}
+
+// Percentiles are always within 1 %, which the manual says; a count is expected to be exact.
+void explain_estimates(const ordered_json& said) {
+  for (const ordered_json& f : list_in(said, "functions")) {
+    const std::string name = text_in(f, "name");
+    if (flag_in(f, "exact") || !name.starts_with("count")) continue;
+    (void)complain(excerpt(name) + " is an estimate, usually within 2 %: there are too many " +
+                   "different values to count them exactly");
+  }
+}
+
+}  // namespace
+
+std::variant<printed_counts, int> print_calculated(const query_options& o,
+                                                   const std::string& body) {
+  const ordered_json said = parse_ordered_json(body);
+  if (said.contains("error")) return complain("-calc: " + printable(text_in(said, "error")));
+  const ordered_json& end = member_in(said, "coverage");
+  auto summary = parse_summary(end.is_object() ? end.dump() : "");
+  if (!summary) return complain("the answer does not say whether it is complete");
+  const std::uint64_t total = count_in(said, "total");
+  if (total > 0 || o.pattern.json()) {
+    if (!write_out(o.pattern.json() ? body : calc_table_text(said, look_of(o.table.csv)))) {
+      return exit_done;
+    }
+  }
+  const ordered_json& fields = list_in(said, "fields");
+  bool found = total > 0 && fields.empty();
+  for (const ordered_json& field : fields) {
+    if (total > 0 && explain_field(field, total)) found = true;
+  }
+  explain_estimates(said);
+  return printed_counts{std::move(summary->covered), total, found};
+}
+
+}  // namespace oklog::cmd

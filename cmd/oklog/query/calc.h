@@ -1,0 +1,15 @@
+// Prints the answer to `oklog query -calc`.
+#pragma once
+
+#include <string>
+#include <variant>
+
+#include "cmd/oklog/query/counts.h"
+#include "cmd/oklog/query/options.h"
+
+namespace oklog::cmd {
+
+// `body` is what /store/calc answers. Returns an exit code if there is nothing more to do.
+std::variant<printed_counts, int> print_calculated(const query_options& o, const std::string& body);
+
+}  // namespace oklog::cmd

@@ -1,0 +1,73 @@
+// The state of a calculation over lines: one cell for each span of time and each value of the field
+// that they are grouped by. Tables of the same question can be merged, with the same result in any
+// order.
+//
+// A table that needs more than its limits is full(): it forgets everything, and has no result. That
+// too depends only on the lines.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/query/calculation.h"
+#include "oklog/query/field_measure.h"
+#include "oklog/query/value_dictionary.h"
+
+namespace oklog {
+
+inline constexpr std::size_t calc_cells_max = 250'000;
+inline constexpr std::size_t calc_bytes_max = std::size_t{64} * 1024 * 1024;
+
+class calc_table {
+ public:
+  // Nothing stands for the lines without the field, and for all lines if they are not grouped.
+  using group = std::optional<std::string_view>;
+
+  explicit calc_table(std::shared_ptr<const calculation> calc);
+  const std::shared_ptr<const calculation>& calc() const { return calc_; }
+
+  // Adds lines that are alike: to the cell of each of `groups`, or to that of the lines without
+  // one. `values` has those of each field of the calculation.
+  void add(std::span<const std::string_view> groups, std::uint32_t bucket,
+           std::span<const std::vector<std::string_view>> values, std::uint64_t lines);
+  // REQUIRES: the same question.
+  void add(const calc_table& other);
+
+  // The same in steps, for many lines at once. REQUIRES: not full(); call check_limits() after
+  // some thousand lines.
+  std::uint32_t cell_of(group value, std::uint32_t bucket);
+  void add_lines(std::uint32_t cell, std::uint64_t lines) { lines_[cell] += lines; }
+  field_measure& field(std::size_t number) { return fields_[number]; }
+  void check_limits();
+
+  bool full() const { return full_; }
+  std::size_t bytes() const;  // of memory, roughly
+
+  std::uint32_t cells() const { return keys_.size(); }
+  group group_of(std::uint32_t cell) const;
+  std::uint32_t bucket_of(std::uint32_t cell) const;
+  std::uint64_t lines_in(std::span<const std::uint32_t> cells) const;
+  const field_measure& field(std::size_t number) const { return fields_[number]; }
+  // Over these cells together, which cover `seconds`.
+  calc_value result_of(const calc_function& f, std::span<const std::uint32_t> cells,
+                       double seconds) const;
+
+ private:
+  std::uint32_t cell_with_key(std::string_view key);
+  std::size_t limited_bytes() const;
+  void give_up();
+
+  std::shared_ptr<const calculation> calc_;
+  value_dictionary keys_;  // of each cell: its bucket, whether it has a value, the value
+  std::vector<std::uint64_t> lines_;
+  std::vector<field_measure> fields_;
+  std::string key_;
+  bool full_ = false;
+};
+
+}  // namespace oklog

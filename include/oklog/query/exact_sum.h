@@ -1,0 +1,48 @@
+// A sum of floating-point numbers that is rounded only once, when it is read. So it does not depend
+// on the order in which they were added.
+#pragma once
+
+#include <bit>
+#include <cstdint>
+#include <vector>
+
+namespace oklog {
+
+class exact_sum {
+ public:
+  // REQUIRES: finite.
+  void add(double number) {
+    const auto bits = std::bit_cast<std::uint64_t>(number);
+    const auto exponent = static_cast<std::uint32_t>(bits >> fraction_bits) & 0x7ff;
+    std::uint64_t digits = bits & ((std::uint64_t{1} << fraction_bits) - 1);
+    if (exponent > 0) digits |= std::uint64_t{1} << fraction_bits;
+    if (digits == 0) return;
+    const std::uint32_t shift = exponent > 0 ? exponent - 1 : 0;
+    const limb value = limb{digits} << (shift % limb_step);
+    limb_at(shift / limb_step) += number < 0 ? -value : value;
+  }
+  void add(const exact_sum& other);
+
+  // The nearest double; infinite if the sum is beyond their range.
+  double value() const;
+  std::size_t bytes() const { return limbs_.size() * sizeof(limb); }
+
+ private:
+  // Limb n counts units of 2^(32 n - 1074). One number takes up to 84 of its bits, which leaves
+  // room for 2^43 of them without a carry.
+  using limb = __int128;
+  static constexpr std::uint32_t limb_step = 32;
+  static constexpr std::uint32_t fraction_bits = 52;
+
+  limb& limb_at(std::uint32_t n) {
+    if (n - first_ >= limbs_.size()) extend_to(n);
+    return limbs_[n - first_];
+  }
+  void extend_to(std::uint32_t n);
+  std::vector<std::uint32_t> digits(int sign) const;
+
+  std::vector<limb> limbs_;  // from limb `first_` on
+  std::uint32_t first_ = 0;
+};
+
+}  // namespace oklog

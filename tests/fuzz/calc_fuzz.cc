@@ -1,0 +1,30 @@
+// A calculation as a stranger sends it: the functions, a pattern to extract by, then lines. No
+// input may crash, and the answer must be the same however the lines are divided.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "oklog/base/text.h"
+#include "oklog/query/calc_json.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace oklog;
+  std::string_view input(reinterpret_cast<const char*>(data), size);
+  const std::string_view functions = take_until(input, '\n');
+  const auto extracted = extraction::make({std::string(take_until(input, '\n'))}, false);
+  const auto asked = count_question::make({"g"}, extracted ? *extracted : extraction(), functions);
+  if (!asked) return 0;
+  time_histogram whole({}, *asked);
+  time_histogram even = whole.fresh();
+  time_histogram odd = whole.fresh();
+  for (std::size_t n = 0; !input.empty(); ++n) {
+    const record_view line{{}, "web", take_until(input, '\n')};
+    whole.add(line);
+    (n % 2 == 0 ? even : odd).add(line);
+  }
+  odd.add(even);
+  if (calc_json(whole, {}, {}, 3, false) != calc_json(odd, {}, {}, 3, false)) std::abort();
+  return 0;
+}
