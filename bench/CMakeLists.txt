@@ -2,6 +2,10 @@ add_executable(make_lines make_lines.cc)
 target_include_directories(make_lines PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(make_lines PRIVATE oklog_base)
 
+add_executable(make_structured make_structured.cc)
+target_include_directories(make_structured PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(make_structured PRIVATE oklog_base)
+
 add_executable(fields_speed fields.cc)
 target_link_libraries(fields_speed PRIVATE oklog_query)
 
@@ -12,6 +16,9 @@ if(NOT OKLOG_UNIT_TESTS)
             --runs 1 --samples 5 ingest query)
   add_test(NAME bench.smoke.cluster
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000 --quick cluster)
+  add_test(NAME bench.smoke.asked
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000 --quick
+            --runs 1 --best-of 1 asked)
   set_tests_properties(bench.smoke PROPERTIES COST 35)
   set_tests_properties(bench.smoke.cluster PROPERTIES RESOURCE_LOCK cluster_under_fire COST 25)
 endif()

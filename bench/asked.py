@@ -1,101 +1,95 @@
-"""What people ask of JSON lines: by field, over time, and again. Beside it ripgrep on the raw file."""
+"""What structured lines cost, to take in and to ask about: with columns, without them, and with an older binary."""
 # mypy: allow-untyped-calls
 import argparse
+import contextlib
+import math
 import pathlib
-import random
-import subprocess
-import time
-from collections.abc import Iterator
 
+import asked_page
+import asked_rows
 import report
-from api import Api, target
-from measure import Measure
+from asked_data import data_file
+from asked_rows import Question
+from asked_sides import BEFORE, NOW, OFF, Side, ask, checksum, sides_of, take_in
+from lines_file import LinesFile
 from node_under_test import Node
 
-RARE = 12  # lines with status 502
-WORD = "payment"  # of every third line
-REGEX = r"(declined|refused) by \w+ issuer"
+# Disk, processor time, memory.
+INGEST_AIMS = {"json": ("<= 25", "<= 10 s", "<= 150 MB"), "mixed": ("", "<= 14 s", "<= 150 MB"), "plain": ("1x", "1x", "1x")}
 
 
-def lines(count: int) -> Iterator[str]:
-    """Of some 190 bytes. Those with a rare status are strewn evenly, and keep it."""
-    r = random.Random(7)
-    for n in range(count):
-        rare = n % (count // RARE) == count // RARE // 2
-        status = 502 if rare else r.choice((200, 200, 200, 201, 304, 404))
-        level = "error" if rare else r.choice(("info", "info", "info", "warn", "debug"))
-        message = ("payment accepted", "cache refreshed", "session opened")[n % 3]
-        if n % 97 == 0:
-            message = "payment declined by card issuer"
-        yield (f'{{"level":"{level}","msg":"{message}","status":{status},"path":"/api/v1/orders/{r.randrange(10**6)}",'
-               f'"duration_ms":{r.randrange(900)},"host":"web{n % 7}","trace_id":"{r.getrandbits(128):032x}"}}\n')
+def print_row(kind: str, title: str, values: dict[str, float], unit: str, aim: str) -> None:
+    """The ratio is to the older binary, or else to this one without columns."""
+    base = values.get(BEFORE) or values.get(OFF)
+    ratio = f"{values[NOW] / base:.3f}x" if base and NOW in values else ""
+    before, now, off = (f"{values[side]:,.2f}" if side in values else "" for side in (BEFORE, NOW, OFF))
+    print_cells(f"{title}, {unit}", before, now, off, ratio, aim)
+    for side, value in values.items():
+        report.keep(f"asked, {kind}: {title} ({side})", value, unit, aim)
 
 
-def make(path: pathlib.Path, size: int) -> int:
-    count = size // 190
-    with open(path, "w", encoding="ascii") as out:
-        out.writelines(lines(count))
-    return count
+def print_cells(title: str, before: str, now: str, off: str, ratio: str, aim: str) -> None:
+    report.say(f"  {title:<44} {before:>10} {now:>10} {off:>12} {ratio:>8}  {aim}".rstrip())
 
 
-class Asker:
-    def __init__(self, node: Node, runs: int) -> None:
-        self.api, self.runs = Api(node.address("api")), runs
-
-    def row(self, what: str, goal_ms: float, path: str) -> bytes:
-        """The first time, and the median of those behind it."""
-        walls, body = Measure(), b""
-        first = 0.0
-        for n in range(self.runs + 1):
-            self.api.wake()
-            begun = time.monotonic()
-            answer = self.api.get(path)
-            took = answer.ended - begun
-            if n == 0:
-                first, body = took, answer.body
-            else:
-                walls.add(took)
-        report.figure(what, walls.wall * 1000, "ms", f"goal <= {goal_ms:g} ms; first time {first * 1000:.1f} ms")
-        return bytes(body)
+def fill(kind: str, nodes: dict[str, Node], file: LinesFile, quiet: float) -> None:
+    """Once, and one node after the other."""
+    costs = {}
+    for side, node in nodes.items():
+        report.progress(f"{side}: taking in {file.path.name}")
+        costs[side] = take_in(node, file.path, quiet)
+        report.check(node.count() == file.lines, f"asked, {kind}: the number of lines ({side})")
+    disk, cpu, memory = INGEST_AIMS[kind]
+    print_row(kind, "disk", {side: n.store_bytes() / file.lines for side, n in nodes.items()}, "bytes a line", disk)
+    print_row(kind, "... filters", {side: n.filter_bytes() / file.lines for side, n in nodes.items()}, "bytes a line", "")
+    print_row(kind, "... columnar blocks", {side: n.column_bytes() / file.lines for side, n in nodes.items()}, "bytes a line", "")
+    print_row(kind, "taking in, with merges", {side: cost[0] for side, cost in costs.items()}, "s", cpu)
+    print_row(kind, "... peak memory", {side: cost[1] / 1e6 for side, cost in costs.items()}, "MB", memory)
 
 
-def ripgrep(pattern: str, path: pathlib.Path, runs: int) -> None:
-    walls = Measure()
-    for _ in range(runs):
-        begun = time.monotonic()
-        subprocess.run(["rg", "--no-config", "--no-unicode", "-a", "-c", pattern, path], stdout=subprocess.DEVNULL, check=True)
-        walls.add(time.monotonic() - begun)
-    report.figure(f"  rg -c '{pattern}' on the raw file", walls.wall * 1000, "ms")
+def measure(kind: str, question: Question, nodes: dict[str, Node], path: pathlib.Path, runs: int) -> None:
+    """Only a restart makes a node forget all that it has decoded and counted."""
+    first = dict.fromkeys(nodes, math.inf)
+    again = dict(first)
+    answers = {}
+    for run in range(runs):
+        for side, node in nodes.items():
+            report.progress(f"{question.title}: {side}, run {run + 1}")
+            node.restart()
+            first[side] = min(first[side], 1000 * ask(node, question.flags, None)[0])
+            seconds, answer = ask(node, question.flags, None if run else question.digest)
+            again[side] = min(again[side], 1000 * seconds)
+            if run == 0:
+                answers[side] = answer
+    if not question.flags:
+        with open(path, "rb") as lines:
+            answers["the file"] = checksum(lines)
+    report.check(len({str(answer) for answer in answers.values()}) <= 1, f"asked, {kind}: {question.title}: {answers}")
+    print_row(kind, f"{question.title}: first", first, "ms", question.aim)
+    print_row(kind, f"{question.title}: again", again, "ms", "")
+
+
+def run_kind(args: argparse.Namespace, kind: str, sides: list[Side], wanted: set[str]) -> None:
+    file = LinesFile(data_file(args, kind))
+    report.say(f"\n  {kind}: {file.bytes:,} bytes, {file.lines:,} lines")
+    print_cells("", BEFORE, NOW, OFF, "ratio", "aim for 1 GB")
+    with contextlib.ExitStack() as stack:
+        nodes = {side.name: stack.enter_context(Node(side.oklog, *side.flags)) for side in sides}
+        fill(kind, nodes, file, 0.5 if args.quick else 3)
+        for question in asked_rows.of_json(file.path) if kind == "json" else asked_rows.of_text(kind):
+            able = {side.name: nodes[side.name] for side in sides if not question.needs or side.has_flag("query", question.needs)}
+            if question.name in wanted and able:
+                measure(kind, question, able, file.path, args.best_of)
+        if kind == "json" and "page" in wanted:
+            asked_page.run(nodes[NOW], file.path, args.runs)
 
 
 def run(args: argparse.Namespace, _file: object) -> None:
-    report.say("asked: JSON lines by field, over time, and again; -store.cache 2GB")
-    path = args.work / "asked.jsonl"
-    count = make(path, args.bytes)
-    with Node(args.oklog, "-store.cache", "2GB") as node:
-        node.forward(path)
-        node.rest()
-        node.restart()
-        ask = Asker(node, args.runs)
-        everything = ask.row("first screen of everything", 150, first_screen(""))
-        report.figure("  its bytes", len(everything) / 1000, "kB", "goal <= 100 kB")
-        ask.row("first screen of a common word", 150, first_screen(WORD))
-        trace = subprocess.run(["sed", "-n", f"{count // 2}p", path], stdout=subprocess.PIPE, text=True, check=True)
-        trace_id = trace.stdout.split('"trace_id":"')[1][:32]
-        found = ask.row("where trace_id=...", 20, target("/store/query", where=f"trace_id={trace_id}"))
-        report.check(found.count(b"\n") == 1, "asked: one line has the trace_id")
-        found = ask.row(f"where status=502, {RARE} lines", 50, target("/store/query", where="status=502"))
-        report.check(found.count(b"\n") == RARE, "asked: lines with the rare status")
-        ask.row("-top status, from the summaries", 50, target("/store/fields", name="status"))
-        ask.row("-top status, with a common word", 1200, target("/store/fields", name="status", q=WORD))
-        ask.row("bars by level, a common word", 1200, target("/store/histogram", q=WORD, by="level", buckets=60))
-        ask.row("a common word, counted", 100, target("/store/query", q=WORD, count=1))
-        ripgrep(WORD, path, args.runs)
-        ask.row("a regex with literals, counted", 150, target("/store/query", q=REGEX, regex=1, count=1))
-        ripgrep(REGEX, path, args.runs)
-    path.unlink()
-
-
-def first_screen(q: str) -> str:
-    """As the page asks for it."""
-    return str(target("/store/query", q=q, format="json", summary="true", order="desc", limit=150))
+    report.say(f"asked: the node's processor time, best of {args.best_of}; first: after a restart, with a warm page cache")
+    wanted = set(args.rows or asked_rows.NAMES)
+    sides = sides_of(args)
+    if wanted - {"mixed", "plain"}:
+        run_kind(args, "json", sides, wanted)
+    for kind in ("mixed", "plain"):
+        if kind in wanted:
+            run_kind(args, kind, sides, wanted)

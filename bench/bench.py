@@ -11,6 +11,7 @@ import sys
 import tempfile
 
 import asked
+import asked_rows
 import cluster
 import fleet
 import forward
@@ -49,9 +50,14 @@ def arguments():
     parser.add_argument("--samples", type=int, default=300, help="lines sent to measure latency beside scans")
     parser.add_argument("--cold", action="store_true", help="queries once more with the page cache dropped")
     parser.add_argument("--quick", action="store_true", help="simulations: few seeds, short ones, no 10,000 nodes")
+    parser.add_argument("--before", type=pathlib.Path, help="asked: an older binary, measured in turn with this one")
+    parser.add_argument("--rows", nargs="+", choices=asked_rows.NAMES, help="asked: only these rows")
+    parser.add_argument("--best-of", type=int, default=7, help="asked: runs of each question")
+    parser.add_argument("--data", type=pathlib.Path, help="asked: where its lines are kept between runs (BUILD/bench/data)")
     parser.add_argument("--json")
     args = parser.parse_args()
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"
+    args.data = args.data or args.build / "bench/data"
     args.way = "keep" if args.keep_digits else "vary"
     return args
 

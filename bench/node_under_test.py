@@ -139,5 +139,8 @@ class Node:
     def filter_bytes(self):
         return self.part_bytes(r"^  filters +(\d+) bytes")
 
+    def column_bytes(self):
+        return self.part_bytes(r"^ +(\d+) bytes, .* of their text$")
+
     def label_bytes(self):
         return self.part_bytes(r"^ +(\d+) bytes, .* of the file$")

@@ -11,8 +11,12 @@ wrong = []          # answers of oklog
 disagreements = []  # of the others
 
 
-def figure(workload, value, unit, note=""):
+def keep(workload, value, unit, note=""):
     figures.append({"workload": workload, "figure": round(value, 4), "unit": unit, "note": note})
+
+
+def figure(workload, value, unit, note=""):
+    keep(workload, value, unit, note)
     progress("")
     print(f"  {workload:<52} {value:>10.3f} {unit:<12} {note}", flush=True)
 

@@ -1,0 +1,63 @@
+"""The questions of `asked`, each with what it is meant to reach on 1 GB."""
+import collections
+import dataclasses
+import pathlib
+from typing import IO
+
+from asked_data import trace_ids
+from asked_sides import Digest, checksum
+
+WORD = "payment"  # in every third line of the JSON
+SAME = "<= 1.1x"
+PER_BLOCK = "<= 0.3 ms a block"
+
+
+@dataclasses.dataclass
+class Question:
+    name: str  # for --rows
+    title: str
+    flags: list[str]
+    aim: str
+    digest: Digest = checksum
+    needs: str = ""  # a flag of `oklog query` that older binaries lack
+
+
+def column_sums(answer: IO[bytes]) -> object:
+    """Lines are dated when they arrive, so each node has them in other minutes."""
+    head, *rows = [line.split("\t") for line in answer.read().decode().splitlines()]
+    sums: collections.Counter[str] = collections.Counter()
+    for row in rows:
+        sums.update({name: int(count) for name, count in zip(head[1:], row[1:])})
+    return sorted(sums.items())
+
+
+def of_json(path: pathlib.Path) -> list[Question]:
+    ids = trace_ids(path, 20)
+    one = ids[len(ids) // 2]
+    return [
+        Question("status", "status=502, counted", ["-c", "-where", "status=502"], "<= 30 ms"),
+        Question("paths", "top 10 of 64 paths", ["-top", "path", "-m", "10"], "<= 50 ms"),
+        Question("users", "top 10 of 50,000 users", ["-top", "user", "-m", "10"], "<= 50 ms"),
+        Question("minutes", "a minute by level", ["-every", "1m", "-by", "level"], "<= 50 ms", column_sums),
+        Question("p95", "p95 by service", ["-calc", "p95(duration_ms)", "-by", "service"], "<= 50 ms", needs="-calc"),
+        Question("word", "a common word, counted", ["-c", "-q", WORD], SAME),
+        Question("word", "a word in 1 % of the lines", ["-q", "declined"], SAME),
+        Question("everything", "everything back", [], SAME),
+        Question("id", "one id", ["-q", one], PER_BLOCK),
+        Question("id", f"{len(ids)} ids", [flag for each in ids for flag in ("-q", each)], PER_BLOCK),
+        Question("part", "a part of an id", ["-q", one[10:22]], ""),
+        Question("last", "-n 10", ["-n", "10"], PER_BLOCK),
+        Question("context", "-C 3 around one id", ["-C", "3", "-q", one], PER_BLOCK),
+    ]
+
+
+def of_text(kind: str) -> list[Question]:
+    """mixed or plain"""
+    return [
+        Question(kind, "a common word, counted", ["-c", "-q", "INFO"], SAME),
+        Question(kind, "everything back", [], SAME),
+    ]
+
+
+# "ingest" is the rows about taking in the JSON, and "page" what the page asks, by the clock on the wall.
+NAMES = "ingest status paths users minutes p95 word everything id part last context page mixed plain".split()

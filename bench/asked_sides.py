@@ -1,0 +1,77 @@
+"""Nodes that get the same lines and questions in turn: an older binary, this one, and this one without columns."""
+# mypy: allow-untyped-calls
+import argparse
+import dataclasses
+import pathlib
+import subprocess
+import time
+import zlib
+from collections.abc import Callable
+from typing import IO
+
+from node_under_test import Node
+
+BEFORE, NOW, OFF = "before", "now", "columns off"
+Digest = Callable[[IO[bytes]], object]  # of an answer: equal for answers that mean the same
+
+
+def checksum(answer: IO[bytes]) -> object:
+    crc, size = 0, 0
+    while piece := answer.read(1 << 20):
+        crc, size = zlib.crc32(piece, crc), size + len(piece)
+    return f"{size} bytes, CRC {crc:08x}"
+
+
+@dataclasses.dataclass
+class Side:
+    name: str
+    oklog: pathlib.Path
+    flags: tuple[str, ...] = ()
+
+    def has_flag(self, command: str, flag: str) -> bool:
+        text = subprocess.run([self.oklog, "help", command], stdout=subprocess.PIPE, text=True, check=True).stdout
+        return any(line.startswith(f"  {flag} ") for line in text.splitlines())
+
+
+def sides_of(args: argparse.Namespace) -> list[Side]:
+    """The older binary runs with its defaults."""
+    sides = [Side(BEFORE, args.before)] if args.before else []
+    now = Side(NOW, args.oklog)
+    if not now.has_flag("ingeststore", "-store.columns"):
+        return [*sides, now]
+    return [*sides, Side(NOW, args.oklog, ("-store.columns", "on")), Side(OFF, args.oklog, ("-store.columns", "off"))]
+
+
+def wait_until_idle(node: Node, seconds: float) -> None:
+    """Until it has used under 2 % of a core for that long."""
+    limit = time.monotonic() + 600
+    while time.monotonic() < limit:
+        before = node.cpu_clock()
+        time.sleep(seconds)
+        if node.cpu_clock() - before < 0.02 * seconds:
+            return
+    raise SystemExit("the node does not come to rest")
+
+
+def take_in(node: Node, path: pathlib.Path, quiet: float) -> tuple[float, int]:
+    """The node's processor seconds and peak memory, up to the end of its last merge."""
+    before = node.cpu_clock()
+    node.forward(path)
+    files = None
+    while files != sorted(node.segments()):  # a long merge changes no names while it runs
+        node.rest(quiet)
+        files = sorted(node.segments())
+        wait_until_idle(node, quiet / 10)
+    return node.cpu_clock() - before, node.memory("VmHWM")
+
+
+def ask(node: Node, flags: list[str], digest: Digest | None) -> tuple[float, object]:
+    """The node's processor seconds for `oklog query FLAGS`, and the digest of its answer if one is wanted."""
+    wait_until_idle(node, 0.01)
+    before = node.cpu_clock()
+    with subprocess.Popen(node.query_command(*flags), stdout=subprocess.PIPE if digest else subprocess.DEVNULL) as query:
+        answer = digest(query.stdout) if digest and query.stdout else None
+    if query.returncode != 0:
+        raise SystemExit(f"oklog query {' '.join(flags)}: exit code {query.returncode}")
+    wait_until_idle(node, 0.002)  # the kernel adds a running thread's time only now and then
+    return node.cpu_clock() - before, answer
