@@ -111,9 +111,12 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
     {"forget",
      "  oklog forget n3             a name that `oklog members` shows\n"
      "  oklog forget 01KAHX3V5Q     or the beginning of an id\n"},
-    {"segment",
-     R"(  oklog segment -verify data/store/*.flushed
-  zstdcat data/store/*.flushed | grep error   readable without oklog
+    {"segment", "  oklog segment -verify data/store/*.flushed\n"},
+    {"cat",
+     R"(  oklog cat data | grep error                  everything in a data directory
+  oklog cat data/store/quarantine/*            what is left of damaged files
+  ssh n1 'cat /backup/*.flushed' | oklog cat -
+  oklog cat -text data/store > lines.zst       for zstdcat lines.zst
 )"},
     {"tls", "  oklog tls certs n1,10.0.0.1 n2,10.0.0.2\n"},
     {"token",

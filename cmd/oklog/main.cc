@@ -54,6 +54,7 @@ constexpr verb verbs[] = {
     {"verify", "read everything that is stored, and compare the copies", run_verify},
     {"tls", "create certificates for the nodes of a cluster", run_tls},
     {"segment", "show and check data files", run_segment},
+    {"cat", "print the lines in data files, without a node", run_cat},
     {"token", "create an access token", run_token},
 };
 

@@ -144,6 +144,15 @@ std::string format_local(std::uint64_t unix_ms) {
   return s;
 }
 
+std::string printable_lines(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    append_printable(out, take_until(text, '\n'));
+    out += '\n';
+  }
+  return out;
+}
+
 bool write_out(std::string_view bytes) {
   end_progress();
   while (!bytes.empty()) {

@@ -113,6 +113,9 @@ class record_printer {
 // "2026-11-20T21:46:46+01:00": the second in this machine's zone.
 std::string format_local(std::uint64_t unix_ms);
 
+// Each line made safe for a terminal.
+std::string printable_lines(std::string_view text);
+
 // Writes all of it to standard output. False where nobody reads any more.
 bool write_out(std::string_view bytes);
 // Whether nobody reads standard output any more, as behind `| head -1`: what comes next would be

@@ -3,25 +3,10 @@
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/verbs.h"
-#include "oklog/base/text.h"
 #include "oklog/env/real.h"
-#include "oklog/query/terminal.h"
 #include "oklog/segment/describe.h"
 
 namespace oklog::cmd {
-namespace {
-
-// Labels may hold what would drive a terminal.
-std::string safe_lines(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    append_printable(out, take_until(text, '\n'));
-    out += '\n';
-  }
-  return out;
-}
-
-}  // namespace
 
 int run_segment(const std::vector<std::string>& args) {
   std::vector<std::string> files;
@@ -44,7 +29,8 @@ int run_segment(const std::vector<std::string>& args) {
       continue;
     }
     if (!described->sound) code = exit_failed;
-    if (!write_out(safe_lines(described->text))) return exit_done;
+    // Labels may hold what would drive a terminal.
+    if (!write_out(printable_lines(described->text))) return exit_done;
   }
   return code;
 }

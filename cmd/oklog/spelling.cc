@@ -29,7 +29,7 @@ constexpr std::string_view anywhere;  // except in grep, whose flags mean other 
 constexpr std::string_view searches = "q where";
 
 constexpr synonym synonyms[] = {
-    {as_command, "search find get show cat print", "query"},
+    {as_command, "search find get show print", "query"},
     {as_command, "log", "logs"},
     {as_command, "follow watch listen streams", "stream"},
     {as_command, "send push ship load", "forward"},
@@ -41,6 +41,7 @@ constexpr synonym synonyms[] = {
     {as_command, "decommission", "drain"},
     {as_command, "fsck", "verify"},
     {as_command, "inspect dump", "segment"},
+    {as_command, "zcat zstdcat", "cat"},
     {as_command, "label hosts sources du", "labels"},
     {as_command, "agent fleet inputs apply", "agents"},
 
