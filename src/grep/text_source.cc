@@ -4,8 +4,8 @@
 #include <cstring>
 #include <optional>
 
-#include "oklog/grep/decoders.h"
 #include "grep/packings.h"
+#include "oklog/grep/decoders.h"
 
 namespace oklog::grep {
 namespace {
@@ -97,7 +97,8 @@ std::unique_ptr<byte_input> make_file_input(std::shared_ptr<env::file> file) {
   return std::make_unique<file_input>(std::move(file));
 }
 
-result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed) {
+result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed,
+                                           columnar_blocks columnar) {
   constexpr int layers_max = 4;
   for (int layer = 0; layer < layers_max; ++layer) {
     auto whole = std::make_unique<peeked_input>(std::move(packed));
@@ -111,7 +112,7 @@ result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed) {
         packed = make_gzip_decoder(std::move(whole));
         break;
       case packing::zstd:
-        packed = make_zstd_decoder(std::move(whole));
+        packed = make_zstd_decoder(std::move(whole), columnar);
         break;
       case packing::other:
         return refuse(*unread_packing_of(first), layer > 0);

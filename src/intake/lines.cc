@@ -18,7 +18,7 @@ namespace {
 
 // Converts text that is not plain UTF-8. For an unsupported compression the error names its tool.
 result<std::string> decode_text(std::string_view body) {
-  auto text = grep::unpack(std::make_unique<memory_input>(body));
+  auto text = grep::unpack(std::make_unique<memory_input>(body), grep::columnar_blocks::refuse);
   if (!text) return fail(errc::not_found, "the body is not text: " + text.error().what);
   return read_whole(**text, 2 * body.size() + 1);
 }

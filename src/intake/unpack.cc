@@ -26,7 +26,9 @@ constexpr std::uint64_t any_ratio_bytes = 8ULL * 1024 * 1024;
 std::unique_ptr<grep::byte_input> open_packed(std::string_view packing, std::string_view packed) {
   auto from = std::make_unique<memory_input>(packed);
   if (packing == "gzip" || packing == "x-gzip") return grep::make_gzip_decoder(std::move(from));
-  if (packing == "zstd") return grep::make_zstd_decoder(std::move(from));
+  if (packing == "zstd") {
+    return grep::make_zstd_decoder(std::move(from), grep::columnar_blocks::refuse);
+  }
   if (packing == "deflate" || packing == "zlib") return grep::make_deflate_decoder(std::move(from));
   if (packing == "lz4") return make_lz4_decoder(packed);
   // Many write "snappy" and send frames.

@@ -31,10 +31,15 @@ class byte_input {
 // A file's bytes as they are.
 std::unique_ptr<byte_input> make_file_input(std::shared_ptr<env::file> file);
 
+// Columnar blocks of our own segments are decoded in files. A node refuses them in what is sent to
+// it: a few hundred bytes could cost it megabytes of work, however little text they hold.
+enum class columnar_blocks { decode, refuse };
+
 // What the input holds, unpacked, also where it was packed twice. Error: invalid, where the packing
 // is one that is not read, with what reads it. It takes about 40 KiB for gzip; for zstd what the
 // file asks for, at most 128 MiB (a file that was written with --long=28 or more is refused:
-// corruption).
-result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed);
+// corruption), and some MiB for a columnar block.
+result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed,
+                                           columnar_blocks columnar = columnar_blocks::decode);
 
 }  // namespace oklog::grep
