@@ -52,7 +52,8 @@ class Package(unittest.TestCase):
     def test_it_holds_the_binary_the_unit_the_settings_and_the_documents(self):
         self.assertEqual(self.files["/usr/bin/oklog"][0], "-rwxr-xr-x")
         for path in ("/lib/systemd/system/oklog.service", "/etc/default/oklog", "/usr/share/doc/oklog/README.md",
-                     "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright"):
+                     "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright",
+                     "/usr/share/doc/oklog/oklog-cat.c"):
             self.assertEqual(self.files[path][0], "-rw-r--r--", path)
         self.assertEqual({owner for _, owner, _ in self.files.values()}, {"root/root"})
 
