@@ -399,15 +399,13 @@ static void read_pieces(block* b) {
   bytes in = b->streams[PIECES_STREAM];
   require(b->piece_count >= 2, "there are too few pieces");
   b->pieces = allocate(b->piece_count, sizeof(piece));
-  size_t followers_left = b->values + b->lines;
   for (piece* p = b->pieces; p < b->pieces + b->piece_count; ++p) {
     p->literal = take_text(&in);
     for (u64 containers = take_varint(&in); containers > 0; --containers) take_varint(&in);
     const size_t value = take_at_most(&in, b->column_count);
     if (value > 0) p->value = &b->columns[value - 1];
     require(value == 0 || p->value->kind <= KIND_LINE, "a piece has a column without text");
-    p->follower_count = take_at_most(&in, followers_left);
-    followers_left -= p->follower_count;
+    p->follower_count = take_at_most(&in, in.size);
     /* So each step prints a value or ends its line, and no path can go on for ever. */
     require(p == b->pieces || value > 0 || p->follower_count == 0, "a piece lacks its value");
     p->followers = allocate(p->follower_count, sizeof(size_t));

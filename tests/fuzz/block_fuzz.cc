@@ -9,6 +9,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/segment/block_stream.h"
 #include "oklog/segment/block_values.h"
 
 namespace {
@@ -19,13 +20,32 @@ void must(bool holds) {
   if (!holds) std::abort();
 }
 
+// Each call but the last two takes at least a byte, so the stream ends.
+std::string last_streamed_text(std::string_view bytes) {
+  const std::size_t calls_max = bytes.size() + 2;
+  block_stream blocks([&bytes](char* out, std::size_t size) -> result<std::size_t> {
+    const std::size_t n = bytes.copy(out, size);
+    bytes.remove_prefix(n);
+    return n;
+  });
+  std::string text;
+  for (std::size_t calls = 1;; ++calls) {
+    must(calls <= calls_max);
+    const auto block = blocks.next();
+    if (block && !*block) return text;
+    if (block) text = (*block)->records.text();
+  }
+}
+
 void read_all(const std::string& bytes) {
   auto records = decode_block(bytes);
   std::string text;
   const bool has_text = decode_text(bytes, text).has_value();
   const auto columns = decode_columns(bytes);
   if (columns) (void)decode_values(bytes);
+  const std::string streamed = last_streamed_text(bytes);
   if (!records) return;
+  must(streamed == records->text());
   must(columns && columns->runs == records->runs() && columns->topics == records->topics());
   must(records_are_lines(bytes) == records->lengths().empty());
   must(has_text && text == records->text());
