@@ -125,7 +125,10 @@ result<> assembler::compile(std::uint16_t run) {
     if (c.type == column_type::same) {
       literals_ += c.dictionary->text;
     } else {
+      const integer_form& form = block_.contents().layouts[piece.column].form;
+      literals_ += form.prefix;
       add_action(&c);
+      literals_ += form.suffix;
     }
     if (constant_bytes_ + literals_.size() > raw_bytes) return wrong_text_size();
   }
@@ -153,8 +156,10 @@ result<> assembler::load(std::uint32_t column) {
   } else if (has_integers(c.type)) {
     TRY_LET(const auto integers, decoder_.integers(column));
     c.integers = integers.data();
-    c.formatter = integer_formatter(layout.form);
-    c.longest = layout.form.longest();
+    integer_form bare = layout.form;  // prefix and suffix become part of the literals
+    bare.prefix = bare.suffix = {};
+    c.formatter = integer_formatter(bare);
+    c.longest = bare.longest();
   } else if (has_hex_digits(c.type)) {
     TRY_LET(const std::string_view bytes, decoder_.hex_bytes(column));
     c.hex_bytes = bytes.data();

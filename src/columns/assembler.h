@@ -36,7 +36,7 @@ class assembler {
     const char* hex_bytes = nullptr;
     integer_formatter formatter;
   };
-  // Constant text, which includes values of type `same` and the line feed, then a value if any.
+  // Constant text, with all that every value has and the line feed, then a value if any.
   struct action {
     std::string_view literal;
     cursor* value = nullptr;

@@ -53,11 +53,7 @@ inline char* put_digits(char* out, std::uint64_t number, std::size_t least) {
 }
 
 inline char* put_affix(char* out, std::string_view affix) {
-  if (affix.size() > 2) return std::copy(affix.begin(), affix.end(), out);
-  if (affix.empty()) return out;
-  out[0] = affix.front();
-  out[affix.size() - 1] = affix.back();
-  return out + affix.size();
+  return affix.empty() ? out : std::copy(affix.begin(), affix.end(), out);
 }
 
 void put_two_digits(char* out, unsigned number) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <deque>
 #include <string>
 #include <string_view>
@@ -27,7 +28,7 @@ class text_table {
   // A new text gets the next number, and `keep(text)` is stored for it.
   template <class Keep>
   std::uint32_t add(std::string_view text, Keep&& keep) {
-    const auto hash = static_cast<std::uint32_t>(xxh3_64(text, seed_));
+    const auto hash = static_cast<std::uint32_t>(hash_of(text));
     const std::size_t mask = slots_.size() - 1;
     std::size_t at = hash & mask;
     for (; slots_[at].number != unused; at = (at + 1) & mask) {
@@ -49,6 +50,26 @@ class text_table {
     std::uint32_t hash = 0;
     std::uint32_t number = unused;
   };
+
+  // Most values are short, and two multiplications are much quicker than a call.
+  std::uint64_t hash_of(std::string_view text) const {
+    const std::size_t size = text.size();
+    if (size == 0 || size > 16) return xxh3_64(text, seed_);
+    const auto load = [text](std::size_t at, std::size_t bytes) {
+      std::uint64_t word = 0;
+      std::memcpy(&word, text.data() + at, bytes);
+      return word;
+    };
+    const auto mix = [](std::uint64_t word) {
+      word = (word ^ word >> 32) * 0x9e3779b97f4a7c15;
+      return word ^ word >> 32;
+    };
+    const std::uint64_t front = size >= 8 ? load(0, 8) : size >= 4 ? load(0, 4) : load(0, 1);
+    const std::uint64_t back = size >= 8   ? load(size - 8, 8)
+                               : size >= 4 ? load(size - 4, 4)
+                                           : load(size / 2, 1) << 8 ^ load(size - 1, 1);
+    return mix(mix(front ^ seed_) + back) + size;
+  }
 
   void grow() {
     old_slots_ = slots_;

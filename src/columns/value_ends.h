@@ -14,7 +14,7 @@
 namespace oklog::columns {
 
 // As ==, but quicker for short texts.
-inline bool same_bytes(std::string_view a, std::string_view b) {
+[[gnu::always_inline]] inline bool same_bytes(std::string_view a, std::string_view b) {
   const std::size_t size = a.size();
   if (size != b.size()) return false;
   const auto same = [&](std::size_t at, std::size_t bytes) {

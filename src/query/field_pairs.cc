@@ -38,17 +38,23 @@ std::string_view without_closing(std::string_view value) {
 // The start of the key whose = is at `equals`; npos if there is none at or after `from`.
 std::size_t field_pairs::key_before(std::size_t equals, std::size_t from) const {
   std::size_t begin = equals;
-  while (begin > from && is_key_byte(text_[begin - 1])) --begin;
+  bool has_colon = false;
+  while (begin > from && is_key_byte(text_[begin - 1])) has_colon |= text_[--begin] == ':';
   if (begin == equals || means_other(text_, equals)) return text_.npos;
-  if (begin > 0 && key_follows.find(text_[begin - 1]) == key_follows.npos) return text_.npos;
+  const char before = begin > 0 ? text_[begin - 1] : ' ';
+  if (before != ' ' && key_follows.find(before) == key_follows.npos) return text_.npos;
   const std::string_view key = text_.substr(begin, equals - begin);
-  const bool address = key.front() == '/' || key.find("://") != key.npos;
+  const bool address = key.front() == '/' || (has_colon && key.find("://") != key.npos);
   return address ? text_.npos : begin;
 }
 
 std::size_t field_pairs::value_end(std::size_t begin) const {
   std::size_t end = begin;
-  while (end < text_.size() && text_[end] != ' ' && text_[end] != '\t') ++end;
+  bool has_equals = false;
+  for (; end < text_.size() && text_[end] != ' ' && text_[end] != '\t'; ++end) {
+    has_equals |= text_[end] == '=';
+  }
+  if (!has_equals) return end;
   const std::string_view value = text_.substr(0, end);
   for (std::size_t equals = value.find('=', begin); equals != value.npos;
        equals = value.find('=', equals + 1)) {

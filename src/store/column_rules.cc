@@ -109,7 +109,7 @@ bool column_rules::add_heads(std::string_view text, std::vector<line_value>& out
   list_head_fields(text, names_, heads_);
   for (const head_field& f : heads_) {
     // Structured data of RFC 5424 is decoded by other rules, and a dash would count as missing.
-    if (!is_head_field(f.name) || f.value == "-") return false;
+    if (std::ranges::count(f.name, '.') > 0 || f.value == "-") return false;
     out.push_back(value_in(text, f.name, f.value, value_kind::head));
   }
   if (!out.empty()) add_dashes(text, out);
