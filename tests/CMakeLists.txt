@@ -7,7 +7,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(access oklog_access)
   oklog_test(query oklog_query)
   oklog_test(env oklog_env oklog_sim)
-  oklog_test(columns oklog_columns)
+  oklog_test(columns oklog_store)  # for its rules of fields
   oklog_test(segment oklog_segment oklog_sim)
   oklog_test(ingest COST 30 oklog_ingest oklog_sim)
   oklog_test(store PARTS 2 COST 35 oklog_store oklog_sim)

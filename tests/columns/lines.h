@@ -37,13 +37,20 @@ inline std::vector<std::string> hostile_names() {
           "bytes", "a.",   "k1",  "id.a", "status", "agent", "referer",   "message", "nosuch"};
 }
 
+// The text after enough regular lines that the encoder takes it, however many of its own stay
+// whole.
+inline std::string with_ballast(std::string_view text) {
+  std::string out;
+  for (int i = 0; i < 4; ++i) out.append(R"({"ballast":")").append(text.size() / 3, 'x') += "\"}\n";
+  return out.append(text);
+}
+
 class line_maker {
  public:
   explicit line_maker(std::uint64_t seed) : random_(seed) {}
 
   // Without a line feed.
   std::string line(line_style style) {
-    micros_ += random_.below(2000);
     switch (style) {
       case line_style::json:
         return fill(R"({"time":"%T","level":"%l","service":"%s","path":"%p","status":%c,)"
@@ -86,8 +93,9 @@ class line_maker {
     return out;
   }
 
-  // Replaces each % and the letter after it by a value; see value_for().
+  // Replaces each % and the letter after it by a value; see value_for(). Time passes.
   std::string fill(std::string_view form) {
+    micros_ += random_.below(1000);
     std::string out;
     for (std::size_t i = 0; i < form.size(); ++i) {
       if (form[i] == '%' && i + 1 < form.size()) {

@@ -1,0 +1,141 @@
+// Columns say of each field exactly what the field reader says of the text.
+#include "store/column_field.h"
+
+#include "columns/encoded.h"
+#include "columns/field_comparison.h"
+#include "columns/frames.h"
+#include "columns/lines.h"
+
+using namespace oklog;
+using namespace oklog::test;
+
+namespace {
+
+// Compares four copies of each line, so that none is rare. Returns how many of them stay whole.
+std::uint32_t whole_after_comparing(std::initializer_list<std::string_view> lines) {
+  std::string text;
+  for (const std::string_view line : lines) {
+    for (int i = 0; i < 4; ++i) text.append(line) += '\n';
+  }
+  text = with_ballast(text);
+  encoded e(text);
+  CHECK(field_comparison().difference(e.block, text, hostile_names()) == "");
+  return e.whole_lines() / 4;
+}
+
+}  // namespace
+
+TEST_CASE("Columns and the field reader agree on usual lines") {
+  std::vector<std::string> names = hostile_names();
+  names.insert(names.end(), {"time", "took", "trace_id", "req", "req.id", "req.headers.user-agent",
+                             "tags", "items", "items.id", "err.stack", "extra", "context_b"});
+  for (const line_style style : structured_styles) {
+    const std::string text = line_maker(1).text(style, 50'000);
+    encoded e(text);
+    CHECK(field_comparison().difference(e.block, text, names) == "");
+  }
+}
+
+TEST_CASE("Columns and the field reader agree on hostile lines") {
+  column_rules rules;
+  columns::encoder encoder(rules, 1);
+  columns::reader block;
+  field_comparison comparison;
+  std::string frames;
+  for (std::uint64_t seed = 1; seed <= 120; ++seed) {
+    INFO("seed " << seed);
+    const std::string text = with_ballast(line_maker(seed).text(line_style::hostile, 8000));
+    REQUIRE(encoder.encode(text, frames) == columns::outcome::encoded);
+    REQUIRE(block.open(frames));
+    REQUIRE(comparison.difference(block, text, hostile_names()) == "");
+  }
+}
+
+TEST_CASE("Lines are cut where columns can say what their fields are") {
+  CHECK(whole_after_comparing({
+            R"({"a":null,"b":"","c":"\u0041\n"})",
+            R"({"a":{},"b":[],"c":[null]})",
+            R"({"a":[1,"x",[2],{"b":3},{"b":[4,5]}]})",
+            R"({"a.b":1,"a":{"c":NaN}})",
+            "10:00:00 INFO c=2 {\"a\" : 1 }\r",
+            R"(a= b="x\x41 c=1" k1=f(x),c=3)",
+            R"(1.2.3.4 - - [22/Dec/2026:10:00:00 +0000] "GET /a b HTTP/1.1" 200 - "" "x\"y")",
+            R"(1.2.3.4 - ann [22/Dec/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 5 status=7)",
+            R"(Dec 22 10:00:00 web1 app[3]: {"host":"other","pid":null,"app":{}})",
+            "<14>1 2026-12-22T10:00:00Z web1 app - - - started",
+        }) == 0);
+}
+
+TEST_CASE("Lines stay whole where columns cannot say what their fields are") {
+  for (const char* const line : {
+           R"({"a":1,"a":2})",
+           R"({"a":{"b":1},"a":{"c":2}})",
+           R"({"a.b":1,"a":{"b":2}})",
+           R"({"a":[{"b":1,"b":2}]})",
+           R"({"\u0061":1})",
+           R"({"a[]":1})",
+           R"({"":{"a":1}})",
+           R"({"a":01})",
+           R"({"a":"\q"})",
+           R"([{"a":1},{"a":2}])",
+           R"({"a":1},)",
+           R"(a=1 {"a":2})",
+           "a=1 a=2",
+           "a=\x1b[31m1",
+           "\xef\xbb\xbf{\"a\":1}",
+           "Dec 22 10:00:00 - app: started",
+           R"(<14>1 - web1 app - - [id a="1"] started)",
+           R"x(1.2.3.4 - - [22/Dec/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 5 "-" "x (a=1)")x",
+       }) {
+    INFO(line);
+    CHECK(whole_after_comparing({R"({"a":1})", R"({"a":"x"})", "a=1", line}) == 1);
+  }
+}
+
+TEST_CASE("Known pieces in a new order do not make a line valid") {
+  // The beginning of the first line with the end of the second closes one object too many.
+  CHECK(whole_after_comparing({R"({"a.b":{"k1":1,"c":2}})", R"({"a":{"b":{"a":1,"c":2}}})",
+                               R"({"a.b":{"k1":1,"c":2}}})"}) == 1);
+  CHECK(whole_after_comparing({R"({"c":0,"a":1,"b":2})", R"({"c":0,"b":1,"a":2})",
+                               R"({"c":0,"a":1,"b":2,"a":3})"}) == 1);
+}
+
+TEST_CASE("The level comes from keys, then from the message, then from a key of its name") {
+  CHECK(whole_after_comparing({
+            R"({"level":"WARNING","msg":"ERROR: x"})",
+            R"({"level":"audit","msg":"ERROR: x"})",
+            R"({"level":"audit","msg":"nothing"})",
+            R"({"level":"audit","msg":"level=debug"})",
+            R"({"s":"W","c":{}})",
+            R"({"s":"W"})",
+            R"({"log":{"level":"error"}})",
+            R"({"log":{"level":"info"}})",
+            R"({"level":["a","b"]})",
+            "level=audit",
+            "10:00:00 ERROR without fields",
+            "level=x level=y",
+        }) == 2);
+}
+
+TEST_CASE("Counts and ranges of a field come from the directory alone") {
+  const std::string text = line_maker(1).text(line_style::json, std::size_t{256} * 1024);
+  encoded e(text);
+  counting_source source(e.frames);
+  REQUIRE(e.block.open(source));
+  source.broken = true;
+  column_field field;
+  for (const char* const name : {"status", "level"}) {
+    REQUIRE(field.read(e.block, field_name(name)));
+    REQUIRE(field.parts().size() == 1);
+    CHECK(field.parts()[0].every_line);
+    CHECK(field.entries(field.parts()[0]).value().size() >= 4);
+  }
+  REQUIRE(field.read(e.block, field_name("duration_ms")));
+  REQUIRE(field.parts()[0].shape == field_shape::integers);
+  CHECK(field.parts()[0].form->is_plain_number());
+  CHECK(field.parts()[0].form->highest > 990);
+  CHECK(field.parts()[0].form->highest < 1000);
+  REQUIRE(field.read(e.block, field_name("nosuch")));
+  CHECK(field.parts().empty());
+  CHECK(field.read(e.block, field_name("trace_id")).error().code == errc::io);
+}
