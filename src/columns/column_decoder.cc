@@ -1,7 +1,6 @@
 #include "columns/column_decoder.h"
 
 #include <algorithm>
-#include <array>
 
 #include "columns/format.h"
 #include "columns/hex_digits.h"
@@ -10,7 +9,7 @@ namespace oklog::columns {
 namespace {
 
 // Loops over so many elements at a time become vector instructions, even at -O2.
-constexpr std::size_t lanes = 16;
+constexpr std::size_t lanes = 64;
 
 template <class Int>
 void add_plane(const std::uint8_t* __restrict plane, unsigned shift, Int* __restrict out,
@@ -23,14 +22,14 @@ void add_plane(const std::uint8_t* __restrict plane, unsigned shift, Int* __rest
   for (; at < count; ++at) out[at] |= shifted(at);
 }
 
-std::uint16_t highest_code(std::span<const std::uint16_t> codes) {
-  std::array<std::uint16_t, lanes> most{};
+bool any_above(std::span<const std::uint16_t> codes, std::uint16_t last) {
+  unsigned above = 0;
   std::size_t at = 0;
   for (; at + lanes <= codes.size(); at += lanes) {
-    for (std::size_t i = 0; i < lanes; ++i) most[i] = std::max(most[i], codes[at + i]);
+    for (std::size_t i = 0; i < lanes; ++i) above |= codes[at + i] > last ? 1U : 0U;
   }
-  for (; at < codes.size(); ++at) most[0] = std::max(most[0], codes[at]);
-  return *std::max_element(most.begin(), most.end());
+  for (; at < codes.size(); ++at) above |= codes[at] > last ? 1U : 0U;
+  return above != 0;
 }
 
 // Turns what was stored into the integers; `out` may be the same memory. False if one lies outside
@@ -97,7 +96,9 @@ result<std::span<const std::uint16_t>> column_decoder::codes(std::uint32_t colum
   const std::uint32_t skipped = l.entries_apart ? 1 : 0;
   const auto out = block_.memory().take<std::uint16_t>(info(column).values);
   TRY(join_planes(l.first_stream + skipped, l.streams - skipped, out));
-  if (highest_code(out) >= l.entries) return damaged("a code is not in its dictionary");
+  if (any_above(out, static_cast<std::uint16_t>(l.entries - 1))) {
+    return damaged("a code is not in its dictionary");
+  }
   return decoded_[column].codes = out;
 }
 

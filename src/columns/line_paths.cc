@@ -1,5 +1,6 @@
 #include "columns/line_paths.h"
 
+#include <algorithm>
 #include <numeric>
 
 #include "columns/format.h"
@@ -39,32 +40,52 @@ bool line_paths::walk(std::string_view first_steps, std::string_view other_steps
   run_uses_.assign(all.size(), 0);
   line_begins_.resize(std::size_t{lines} + 1);
   if (all.size() == 2 && all[0].followers.size == 1 && all[1].followers.size == 0) {
-    path_.assign(lines, 1);  // all lines are alike
+    path_.resize(std::max<std::size_t>(path_.size(), lines));
+    std::fill_n(path_.begin(), lines, 1);  // all lines are alike
     std::iota(line_begins_.begin(), line_begins_.end(), 0U);
     run_uses_[1] = lines;
     return first_steps.empty() && other_steps.empty();
   }
-  // Every run has a value or ends a line, so this also stops a path that goes round in circles.
-  const std::size_t most = block_.contents().values + lines;
-  path_.clear();
-  const auto advance = [&](std::span<const std::uint32_t>& followers, std::string_view& steps) {
-    const std::size_t step = followers.size() > 1 ? take_step(steps) : 0;
-    if (step >= followers.size() || path_.size() == most) return false;
-    const std::uint32_t next = followers[step];
-    path_.push_back(static_cast<std::uint16_t>(next));
-    ++run_uses_[next];
-    followers = graph_.followers_of(all[next]);
-    return true;
-  };
-  for (std::uint32_t line = 0; line < lines; ++line) {
-    line_begins_[line] = static_cast<std::uint32_t>(path_.size());
-    std::span<const std::uint32_t> followers = graph_.followers_of(all[0]);
-    if (!advance(followers, first_steps)) return false;
-    while (!followers.empty()) {
-      if (!advance(followers, other_steps)) return false;
+  link_runs();
+  if (!follow_steps(first_steps, other_steps)) return false;
+  for (const std::uint16_t run : runs(0, lines)) ++run_uses_[run];
+  return true;
+}
+
+void line_paths::link_runs() {
+  const std::span<const piece_graph::run> all = graph_.runs();
+  links_.resize(graph_.follower_count());
+  for (const piece_graph::run& run : all) {
+    link* out = links_.data() + run.followers.begin;
+    for (const std::uint32_t next : graph_.followers_of(run)) {
+      *out++ = {static_cast<std::uint16_t>(next),
+                static_cast<std::uint16_t>(all[next].followers.size), all[next].followers.begin};
     }
   }
-  line_begins_[lines] = static_cast<std::uint32_t>(path_.size());
+}
+
+bool line_paths::follow_steps(std::string_view first_steps, std::string_view other_steps) {
+  const std::uint32_t lines = block_.contents().lines;
+  // Every run has a value or ends a line, so this also stops a path that goes round in circles.
+  const std::size_t most = block_.contents().values + lines;
+  if (path_.size() < most) path_.resize(most);
+  std::uint16_t* const path = path_.data();
+  const link* const links = links_.data();
+  const piece_graph::range first = graph_.runs().front().followers;
+  std::uint32_t size = 0;
+  for (std::uint32_t line = 0; line < lines; ++line) {
+    line_begins_[line] = size;
+    std::size_t step = first.size > 1 ? take_step(first_steps) : 0;
+    if (step >= first.size) return false;
+    for (link at = links[first.begin + step];; at = links[at.first_follower + step]) {
+      if (size == most) return false;
+      path[size++] = at.run;
+      if (at.followers == 0) break;
+      step = at.followers > 1 ? take_step(other_steps) : 0;
+      if (step >= at.followers) return false;
+    }
+  }
+  line_begins_[lines] = size;
   return first_steps.empty() && other_steps.empty();
 }
 

@@ -27,13 +27,23 @@ class line_paths {
   void occurrences(std::span<const std::uint32_t> wanted, std::vector<occurrence>& out);
 
  private:
+  // A follower, with all that the next step needs.
+  struct link {
+    std::uint16_t run = 0;
+    std::uint16_t followers = 0;
+    std::uint32_t first_follower = 0;
+  };
+
   bool walk(std::string_view first_steps, std::string_view other_steps);
+  void link_runs();
+  bool follow_steps(std::string_view first_steps, std::string_view other_steps);
   bool uses_all_values();
 
   open_block& block_;
   bool loaded_ = false;
   piece_graph graph_;
-  std::vector<std::uint16_t> path_;
+  std::vector<link> links_;
+  std::vector<std::uint16_t> path_;         // may be longer than needed
   std::vector<std::uint32_t> line_begins_;  // in `path_`; one more than there are lines
   std::vector<std::uint32_t> run_uses_;
   std::vector<std::uint64_t> column_uses_;

@@ -40,6 +40,8 @@ class piece_graph {
   std::span<const std::uint32_t> followers_of(const run& r) const {
     return part(followers_, r.followers);
   }
+  // All ranges of followers lie below it.
+  std::size_t follower_count() const { return followers_.size(); }
   std::span<const std::uint32_t> columns_of(const piece& p) const {
     return part(columns_, p.columns);
   }
