@@ -66,6 +66,14 @@ void add_dashes(std::string_view text, std::vector<line_value>& heads) {
   }
 }
 
+// A line with no other fields is plain text to its readers, and stays so: its columns would take
+// five times as long to make as those of JSON, and zstdcat could not print it.
+bool is_syslog_head(const std::vector<line_value>& heads) {
+  return !heads.empty() && std::ranges::all_of(heads, [](const line_value& v) {
+    return v.name == "host" || v.name == "app" || v.name == "pid";
+  });
+}
+
 // Escapes give one name two spellings, and the others are marks in the names of columns.
 bool is_plain_key(std::string_view key) {
   return !key.empty() && std::ranges::none_of(key, [](char c) {
@@ -84,14 +92,15 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
   std::string_view text = line.substr(0, *object);
   if (*object == line.npos && text.ends_with('\r')) text.remove_suffix(1);
   if (!add_heads(text, out)) return std::nullopt;
-  const bool has_heads = !out.empty();
+  const std::size_t heads = out.size();
   field_pairs pairs(text);
   while (const auto pair = pairs.next()) {
     if (pair->name.size() > column_name_bytes_max) return std::nullopt;
     const value_kind kind = pair->quoted ? value_kind::quoted : value_kind::word;
     out.push_back(value_in(line, pair->name, pair->value, kind));
   }
-  if (has_heads) {
+  if (out.size() == heads && *object == line.npos && is_syslog_head(out)) return std::nullopt;
+  if (heads > 0) {
     if (!std::ranges::is_sorted(out, {}, &line_value::begin)) {
       std::ranges::stable_sort(out, {}, &line_value::begin);
     }

@@ -124,6 +124,18 @@ TEST_CASE("columns: few lines, and records with line feeds, stay text", "[store]
   CHECK(store.contents() == sorted(all));
 }
 
+TEST_CASE("columns: syslog stays text unless its messages have fields", "[store]") {
+  plain_records system = prose(1, 2000, "system");
+  plain_records service = requests(3000, 2000, "service");
+  for (plain_records* records : {&system, &service}) {
+    for (plain_record& r : *records) r.text.insert(0, "Dec 20 10:00:00 web1 sshd[31]: ");
+  }
+  columnar_store store;
+  store.take(joined(service, system));
+  CHECK(store.forms("system").find('C') == std::string::npos);
+  CHECK(store.forms("service") == "C");
+}
+
 TEST_CASE("columns: after plain text a topic is not tried for 16 MiB", "[store]") {
   const auto block_of = [](const plain_records& records) {
     batch b;
