@@ -12,6 +12,9 @@ constexpr std::size_t open_blocks_max = 256;
 constexpr std::size_t open_text_max = 8 * 1024 * 1024;
 // In the order of all records as many blocks may lie side by side as there are topics.
 constexpr std::size_t all_blocks_max = 4096;
+// Costs in single lines of a columnar block: to open it, and to assemble its whole text.
+constexpr unsigned opening_cost = 16;
+constexpr unsigned whole_text_cost = 48;
 
 std::uint64_t below(std::uint64_t ms, std::uint64_t reach) {
   return ms > reach ? ms - reach : 0;
@@ -195,30 +198,47 @@ neighbours::open_block* neighbours::open(std::size_t block) {
   return &open_.front().second;
 }
 
-std::optional<record_view> neighbours::view(const neighbourhood&, const record_place& at) {
-  open_block* b = open(at.block);
-  if (b == nullptr) return std::nullopt;
-  if (b->text.empty()) {
-    const auto loaded = load_text(blocks_[at.block], *b);
-    if (!loaded) {
-      note_failure(at.block, loaded.error());
-      return std::nullopt;
-    }
+result<std::string_view> neighbours::single_line(const block_ref& ref, std::uint32_t record) {
+  if (!columnar_) columnar_ = std::make_unique<columnar_block>();
+  if (!columnar_->uses(ref)) columnar_->use(ref);
+  TRY_LET(columns::reader* const reader, columnar_->open());
+  if (record >= reader->lines()) return fail(errc::corruption, "the block differs from the index");
+  TRY(reader->some_lines({&record, 1}, line_));
+  return std::string_view(line_).substr(0, line_.find('\n'));
+}
+
+result<std::string_view> neighbours::text_of(const record_place& at, open_block& b) {
+  const block_ref& ref = blocks_[at.block];
+  if (b.text.empty() && ref.columnar && b.line_costs < whole_text_cost) {
+    b.line_costs += columnar_ && columnar_->uses(ref) ? 1 : opening_cost;
+    return single_line(ref, at.record);
+  }
+  if (b.text.empty()) {
+    TRY(load_text(ref, b));
     // The texts that were not used for longest go; their columns stay.
-    for (auto i = open_.rbegin(); text_bytes_ > open_text_max && &i->second != b; ++i) {
+    for (auto i = open_.rbegin(); text_bytes_ > open_text_max && &i->second != &b; ++i) {
       text_bytes_ -= i->second.text.size();
       i->second.text = {};
       i->second.begins = {};
     }
   }
-  const std::size_t begin = b->begins[at.record];
-  const std::size_t end =
-      at.record + 1 < b->begins.size() ? b->begins[at.record + 1] : b->text.size();
+  const std::size_t begin = b.begins[at.record];
+  const std::size_t end = at.record + 1 < b.begins.size() ? b.begins[at.record + 1] : b.text.size();
+  return std::string_view(b.text).substr(begin, end - begin - 1);
+}
+
+std::optional<record_view> neighbours::view(const neighbourhood&, const record_place& at) {
+  open_block* b = open(at.block);
+  if (b == nullptr) return std::nullopt;
+  const auto text = text_of(at, *b);
+  if (!text) {
+    note_failure(at.block, text.error());
+    return std::nullopt;
+  }
   std::uint32_t first = 0;
   for (const id_run& run : b->columns.runs) {
     if (at.record < first + run.count) {
-      return record_view{at.id, b->columns.topics[run.topic],
-                         std::string_view(b->text).substr(begin, end - begin - 1),
+      return record_view{at.id, b->columns.topics[run.topic], *text,
                          continues(b->columns, at.record),
                          b->labels ? b->labels->find(run.stream) : nullptr};
     }

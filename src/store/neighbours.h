@@ -1,9 +1,11 @@
 // Finds the record before or behind an id among blocks: of one topic and stream, or of all. Reads
-// columns first, and a block's text only for a record that is shown. Blocking; one thread.
+// columns first, and a block's text only for a record that is shown; of a columnar block, the first
+// few lines one by one. Blocking; one thread.
 #pragma once
 
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -12,6 +14,7 @@
 #include "oklog/query/query.h"
 #include "oklog/segment/block_reader.h"
 #include "oklog/store/neighbour_finder.h"
+#include "store/columnar_block.h"
 #include "store/scan_labels.h"
 
 namespace oklog {
@@ -41,12 +44,15 @@ class neighbours final : public neighbour_finder {
     labels_table labels;                // null: none are known, or asked for
     std::string text;                   // empty: not decoded
     std::vector<std::uint32_t> begins;  // of its records
+    unsigned line_costs = 0;            // of the single lines that were assembled
   };
   void add_row(const std::string& topic, std::vector<std::size_t> blocks);
   const row& row_of(const neighbourhood& of) const;
   open_block* open(std::size_t block);
   result<> load_columns(const block_ref& ref, open_block& b);
   result<> load_text(const block_ref& ref, open_block& b);
+  result<std::string_view> text_of(const record_place& at, open_block& b);
+  result<std::string_view> single_line(const block_ref& ref, std::uint32_t record);
   bool may_hold(const neighbourhood& of, std::size_t block) const;
   void note_failure(std::size_t block, const error& why);
   template <class Better>
@@ -62,6 +68,8 @@ class neighbours final : public neighbour_finder {
   std::vector<bool> failed_;
   std::vector<std::string> failures_;
   block_reader texts_;
+  std::unique_ptr<columnar_block> columnar_;  // the last one of which a line was assembled
+  std::string line_;
   std::string buffer_;
 };
 

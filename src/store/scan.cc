@@ -9,6 +9,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/query/record_packer.h"
+#include "store/counter_pool.h"
 #include "store/scan_pending.h"
 #include "store/scan_search.h"
 #include "store/scan_sinks.h"
@@ -25,7 +26,7 @@ struct scan_work::state {
   key_range wanted;
   std::vector<scan_block> blocks;
   std::vector<outcome> outcomes;
-  time_histogram counts;
+  counter_pool::lease counter;
   query_stats stats;
 };
 
@@ -46,6 +47,7 @@ struct scan::state {
   scan_pending pending;
   std::unique_ptr<record_packer> packer;
   time_histogram counts;
+  counter_pool counters{counts};
   query_stats stats;
   coverage covered;
   std::vector<unread_block> unread;
@@ -97,11 +99,10 @@ scan_work::scan_work(scan_work&&) noexcept = default;
 scan_work& scan_work::operator=(scan_work&&) noexcept = default;
 
 void scan_work::run() {
-  block_searcher searcher(*state_->task, state_->wanted);
+  block_searcher searcher(*state_->task, state_->wanted, *state_->counter.counter);
   for (const scan_block& block : state_->blocks) {
     state_->outcomes.push_back({block.number, searcher.search(block)});
   }
-  state_->counts = std::move(searcher).counts();
   state_->stats = searcher.stats();
 }
 
@@ -131,6 +132,7 @@ std::vector<scan_work> scan::next_work(unsigned pieces) {
     auto work = s.make_work();
     if (work->blocks.empty()) break;
     s.under_way.insert(work->blocks.front().first);
+    work->counter = s.counters.borrow();
     works.push_back(scan_work(std::move(work)));
   }
   return works;
@@ -144,7 +146,7 @@ void scan::absorb(std::vector<scan_work> works) {
     s.under_way.erase(s.under_way.find(work.blocks.front().first));
     for (auto& outcome : work.outcomes) s.absorb(std::move(outcome));
     s.stats.add(work.stats);
-    if (s.task->counting) s.counts.add(work.counts);
+    s.counters.give_back(std::move(work.counter));
   }
   s.skip_blocks();
   if (s.task->counting) s.count_ready();
@@ -153,6 +155,7 @@ void scan::absorb(std::vector<scan_work> works) {
     if (cut) s.cut = *cut;
   }
   s.settle();
+  if (!s.has_blocks() && s.under_way.empty()) s.counters.flush();
 }
 
 bool scan::has_output() const {
@@ -331,11 +334,10 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   std::size_t bytes = 0;
   const std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
   for (skip_blocks(); has_blocks(); skip_blocks()) {
-    const block_ref& ref = blocks[next].ref;
-    const bool full =
-        bytes + ref.raw_bytes > scan_work_bytes_target || work->blocks.size() >= blocks_max;
+    const std::size_t more = task->work_bytes(blocks[next]);
+    const bool full = bytes + more > scan_work_bytes_target || work->blocks.size() >= blocks_max;
     if (full && !work->blocks.empty()) break;
-    bytes += ref.raw_bytes;
+    bytes += more;
     work->blocks.push_back(blocks[next++]);
   }
   work_blocks = std::min(work_blocks * 2, work_blocks_max);

@@ -30,6 +30,11 @@ block_columns columns_of(const batch& records) {
           records.labels()};
 }
 
+// Whether no record of the block can be there twice, in it or elsewhere.
+bool can_count_here(const scan_block& block, const block_columns& columns) {
+  return block.alone_in_topic && (block.ref.sorted || strictly_ascending(columns));
+}
+
 }  // namespace
 
 result<scan_found> block_searcher::search(const scan_block& block) {
@@ -39,8 +44,14 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   hits_.clear();
   columns_.reset();
   choice_.reset();
+  verdicts_ = {};
   find_ = q_.match.get();
   if (block.ref.memory) return search_memory(block);
+  if (task_.may_use_columns(block, wanted_)) {
+    TRY_LET(auto found, search_columnar(block));
+    if (found) return std::move(*found);
+    return search_file(block);
+  }
   const bool ids_only =
       task_.counting && !task_.counts.by_fields() && q_.match->everything() && block.alone_in_topic;
   if (ids_only) return count_columns(block);
@@ -169,6 +180,70 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
   TRY(choose(block.ref));
   TRY(check_lines(*columns_, block_.text()));
   return collect(block, block_.text(), *columns_);
+}
+
+// Nothing if the whole text is needed.
+result<std::optional<scan_found>> block_searcher::search_columnar(const scan_block& block) {
+  TRY(read_columns(block.ref));
+  TRY_LET(const block_header h, read_block_header(head_, block.ref.offset));
+  TRY(check_ids(block.ref, h.min, h.max));
+  if (h.records != block.ref.records || !h.columnar || !columns_->lengths.empty()) {
+    return fail(errc::corruption, "the block differs from the index");
+  }
+  TRY_LET(const bool some, choose(block.ref));
+  if (!some && q_.where.asks_records()) return std::optional(not_wanted());
+  column_search& search = column_search::of_this_thread();
+  auto found = search_selected(block, search);
+  stats_.bytes_read += search.block().take_bytes_read();
+  return found;
+}
+
+result<std::optional<scan_found>> block_searcher::search_selected(const scan_block& block,
+                                                                  column_search& search) {
+  line_selection selected;
+  {
+    const scan_timer timed(task_.clock, stats_.search_time);
+    const ulid first = task_.order.id(wanted_.first);
+    const ulid last = task_.order.id(wanted_.last);
+    const key_range ids{std::min(first, last), std::max(first, last)};
+    TRY_LET(selected, search.select(block.ref, *columns_, *choice_, q_.where, ids));
+  }
+  if (selected.exact) verdicts_ = selected.verdicts;
+  bool done = false;
+  if (selected.exact && q_.match->everything()) {  // these are the matches
+    choice_->unlabelled = choice_->unlabelled || !selected.unknown.empty();
+    selected.unknown = {};
+    if (task_.counting && can_count_here(block, *columns_) && !selected.lines.empty()) {
+      const scan_timer timed(task_.clock, stats_.merge_time);
+      TRY_LET(done, counter_.count(search.block(), *columns_, choice_->labels.get(), selected));
+      if (done) stats_.records_matched += selected.lines.size();
+    }
+    if (!task_.counting && selected.lines.size() > q_.limit && strictly_ascending(*columns_)) {
+      const bool down = task_.order.descending();
+      selected.lines = down ? selected.lines.last(q_.limit) : selected.lines.first(q_.limit);
+    }
+  }
+  const std::size_t lines = selected.lines.size() + selected.unknown.size();
+  if (done || lines == 0) return std::optional(scan_found{{}, true, choice_->unlabelled});
+  // The whole text takes little longer than half of it, and can be cached.
+  if (lines > block.ref.records / 2) return std::optional<scan_found>();
+  TRY_LET(scan_found found, search_some_lines(block, search, selected));
+  return std::optional(std::move(found));
+}
+
+result<scan_found> block_searcher::search_some_lines(const scan_block& block, column_search& search,
+                                                     const line_selection& selected) {
+  std::string_view text;
+  {
+    const scan_timer timed(task_.clock, stats_.decode_time);
+    TRY_LET(text, search.assemble(selected.lines, selected.unknown));
+  }
+  TRY(find_lines(text));
+  if (lines_.empty()) return scan_found{{}, false, choice_->unlabelled};
+  const scan_timer timed(task_.clock, stats_.merge_time);
+  add_numbers(text, lines_, hits_);
+  search.renumber(hits_);
+  return collect(block, text, *columns_);
 }
 
 // All records of a block, from its header frame alone where no text need be compared.
@@ -307,6 +382,20 @@ bool scan_task::only_number_matters(const scan_block& block, const key_range& wa
   return !counts.by_fields() && lies_in_one_span(block, wanted);
 }
 
+bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted) const {
+  if (!block.ref.columnar) return false;
+  if (q.where.asks_text() || block.ref.id_parts) return true;
+  const bool cut = !wanted.holds(block.first) || !wanted.holds(block.last);
+  return q.match->everything() && (counting || cut || q.limit < block.ref.records);
+}
+
+std::size_t scan_task::work_bytes(const scan_block& block) const {
+  constexpr std::size_t columns_faster_by = 16;
+  const bool by_columns = counting && block.ref.columnar && block.alone_in_topic &&
+                          q.match->everything() && q.extracted.patterns().empty();
+  return block.ref.raw_bytes / (by_columns ? columns_faster_by : 1);
+}
+
 scan_found block_searcher::count_number(const scan_block& block, std::uint64_t matches) {
   counts_.add(block.ref.topic, counts_.axis().bucket_of(block.ref.min.ms()), matches);
   stats_.records_matched += matches;
@@ -314,8 +403,12 @@ scan_found block_searcher::count_number(const scan_block& block, std::uint64_t m
 }
 
 // Whether a record of that run is wanted by its text, too.
-bool block_searcher::wants_text(std::size_t run, std::string_view text) {
+bool block_searcher::wants_text(std::size_t run, std::uint32_t record, std::string_view text) {
   if (task_.stop) return false;
+  if (!verdicts_.empty()) {
+    choice_->unlabelled = choice_->unlabelled || verdicts_[record] == line_verdict::unknown;
+    return verdicts_[record] == line_verdict::yes;
+  }
   const wanted is = q_.where.decide(choice_->asked[run], text);
   choice_->unlabelled = choice_->unlabelled || is == wanted::unknown;
   return is == wanted::yes;
@@ -328,9 +421,11 @@ void block_searcher::for_wanted(std::string_view text, const block_columns& colu
   const auto pass = [&](const id_run& run, const ulid& id, const text_hit& hit) {
     const auto number = static_cast<std::size_t>(&run - columns.runs.data());
     if (!choice_->runs[number] || !wanted_.holds(task_.order.key(id))) return;
-    if (!ask || wants_text(number, text.substr(hit.begin, hit.size))) fn(id, run.topic, hit);
+    if (!ask || wants_text(number, hit.record, text.substr(hit.begin, hit.size))) {
+      fn(id, run.topic, hit);
+    }
   };
-  if (find_->everything()) {
+  if (takes_all()) {
     for_all(columns, text, pass);
   } else {
     for_hits(columns, hits_, pass);
@@ -356,7 +451,7 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
     run.finish(no_limit);
     return run;
   }
-  const bool take_text = find_->everything() && text.data() == block_.text().data();
+  const bool take_text = takes_all() && text.data() == block_.text().data();
   for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
     const bool continuation = continues(columns, hit.record);
     if (take_text) {
@@ -376,7 +471,7 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
 // False where records of equal ids are there, which have to be compared.
 bool block_searcher::count_records(const scan_block& block, std::string_view text,
                                    const block_columns& columns) {
-  if (!block.alone_in_topic || !(block.ref.sorted || strictly_ascending(columns))) return false;
+  if (!can_count_here(block, columns)) return false;
   std::uint64_t matches = 0;
   for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
     record_view r{id, columns.topics[topic], text.substr(hit.begin, hit.size)};
@@ -437,7 +532,7 @@ bool block_searcher::summary_allows() const {
 // Where no word is searched for, those are that a condition needs: its field is read only in lines
 // that hold them.
 void block_searcher::choose_finder() {
-  if (!q_.match->everything() || choice_->by_text == 0) return;
+  if (!q_.match->everything() || choice_->by_text == 0 || !verdicts_.empty()) return;
   if (choice_->by_text != words_of_) {
     words_of_ = choice_->by_text;
     words_ = q_.where.finder(words_of_);

@@ -12,6 +12,8 @@
 #include "oklog/query/histogram.h"
 #include "oklog/segment/block_reader.h"
 #include "oklog/segment/block_ref.h"
+#include "store/column_counter.h"
+#include "store/column_search.h"
 #include "store/scan_labels.h"
 #include "store/scan_run.h"
 #include "store/scan_sinks.h"
@@ -69,6 +71,10 @@ struct scan_task {
   bool lies_in_one_span(const scan_block& block, const key_range& wanted) const;
   // Then their number is all that has to be known, but where they are counted by fields.
   bool only_number_matters(const scan_block& block, const key_range& wanted) const;
+  // Whether the block's columns may spare us its whole text.
+  bool may_use_columns(const scan_block& block, const key_range& wanted) const;
+  // How much work the block is, in bytes of text that are searched in the same time.
+  std::size_t work_bytes(const scan_block& block) const;
 };
 
 struct scan_found {
@@ -80,11 +86,13 @@ struct scan_found {
 // Searches blocks one after the other; keeps its buffers.
 class block_searcher {
  public:
-  block_searcher(const scan_task& task, const key_range& wanted)
+  // `counter` outlives it, and gets what is counted.
+  block_searcher(const scan_task& task, const key_range& wanted, column_counter& counter)
       : task_(task),
         q_(task.q),
         wanted_(wanted),
-        counts_(task.counts.fresh()),
+        counter_(counter),
+        counts_(counter.counts()),
         packer_(make_packer(task.packer, task.q)),
         chooser_(task.q, task.q.shows_labels()) {}
 
@@ -92,12 +100,15 @@ class block_searcher {
   // cancelled (the task was stopped).
   result<scan_found> search(const scan_block& block);
 
-  time_histogram counts() && { return std::move(counts_); }
   const query_stats& stats() const { return stats_; }
 
  private:
   result<scan_found> search_memory(const scan_block& block);
   result<scan_found> search_file(const scan_block& block);
+  result<std::optional<scan_found>> search_columnar(const scan_block& block);
+  result<std::optional<scan_found>> search_selected(const scan_block& block, column_search& search);
+  result<scan_found> search_some_lines(const scan_block& block, column_search& search,
+                                       const line_selection& selected);
   result<scan_found> count_columns(const scan_block& block);
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
   record_origin origin_of(const id_run& run) const;
@@ -125,12 +136,14 @@ class block_searcher {
   scan_run make_run(std::string_view text, const block_columns& columns);
   template <class Fn>
   void for_wanted(std::string_view text, const block_columns& columns, Fn&& fn);
-  bool wants_text(std::size_t run, std::string_view text);
+  bool wants_text(std::size_t run, std::uint32_t record, std::string_view text);
+  bool takes_all() const { return find_->everything() && hits_.empty(); }
 
   const scan_task& task_;
   const query& q_;
   const key_range wanted_;
-  time_histogram counts_;
+  column_counter& counter_;
+  time_histogram& counts_;
   std::unique_ptr<record_packer> packer_;
   stream_chooser chooser_;
   query_stats stats_;
@@ -140,6 +153,7 @@ class block_searcher {
   std::string_view head_;                      // that frame
   std::optional<block_columns> columns_;       // of the block, where they were decoded
   std::optional<block_choice> choice_;         // of them
+  std::span<const line_verdict> verdicts_;     // on its records, if columns have decided `where`
   const matcher* find_ = nullptr;              // what its records are searched for
   std::optional<matcher> words_;               // what conditions need in a line,
   where_clause::condition_bits words_of_ = 0;  // these

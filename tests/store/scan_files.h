@@ -1,6 +1,8 @@
 // Blocks of a scan_world in a file.
 #pragma once
 
+#include <functional>
+
 #include "store/scan_world.h"
 
 namespace oklog::scan_world {
@@ -33,7 +35,12 @@ struct filed {
   std::vector<block_ref> blocks;
 };
 
-inline filed to_file(const std::vector<block_ref>& memory) {
+inline encoded_block as_text(const batch& records) {
+  return encode_block(records, block_compression_level);
+}
+
+inline filed to_file(const std::vector<block_ref>& memory,
+                     const std::function<encoded_block(const batch&)>& encode = as_text) {
   auto owner = std::make_unique<bytes_file>();
   filed out;
   out.file = owner.get();
@@ -41,7 +48,8 @@ inline filed to_file(const std::vector<block_ref>& memory) {
   data->path = "/somewhere/data/x.flushed";
   data->file = std::move(owner);
   for (block_ref ref : memory) {
-    encoded_block block = encode_block(*ref.memory, block_compression_level);
+    encoded_block block = encode(*ref.memory);
+    ref.columnar = block.header.columnar;
     ref.memory = nullptr;
     ref.file = data;
     ref.offset = out.file->bytes_.size();

@@ -1,0 +1,39 @@
+// Remembers a number for a pair of integers, as long as no other pair needs its slot. Consecutive
+// values with the same tag never share one.
+#pragma once
+
+#include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <vector>
+
+namespace oklog {
+
+class integer_cache {
+ public:
+  // Makes room for so many, up to a limit. REQUIRES: called before get().
+  void reserve(std::uint64_t count) {
+    constexpr std::uint64_t slots_max = std::uint64_t{1} << 17;
+    const std::size_t size = std::bit_ceil(std::clamp<std::uint64_t>(count, 1, slots_max));
+    if (size > slots_.size()) slots_.assign(size, {});
+  }
+
+  // What make() returns for them. REQUIRES: tag is not the highest of its type.
+  template <class Make>
+  std::uint32_t get(std::uint32_t tag, std::int64_t value, Make&& make) {
+    constexpr std::uint64_t spread = 0x9e3779b1;
+    slot& s = slots_[(static_cast<std::uint64_t>(value) + tag * spread) & (slots_.size() - 1)];
+    if (s.tag != tag || s.value != value) s = {value, tag, make()};
+    return s.number;
+  }
+
+ private:
+  struct slot {
+    std::int64_t value = 0;
+    std::uint32_t tag = ~0U;
+    std::uint32_t number = 0;
+  };
+  std::vector<slot> slots_;
+};
+
+}  // namespace oklog

@@ -1,0 +1,151 @@
+#include "store/line_selector.h"
+
+#include <algorithm>
+#include <cstring>
+#include <numeric>
+
+#include "oklog/query/csv_columns.h"
+
+namespace oklog {
+namespace {
+
+line_verdict verdict_from(truth holds) {
+  if (holds == truth::unknown) return line_verdict::unknown;
+  return holds == truth::yes ? line_verdict::yes : line_verdict::no;
+}
+
+}  // namespace
+
+result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
+                                             const std::vector<id_run>& runs,
+                                             const block_choice& choice, const where_clause& where,
+                                             const key_range& ids) {
+  verdicts_.assign(ref.records, line_verdict::yes);
+  choose_runs(runs, choice);
+  if (!ids.holds(ref.min) || !ids.holds(ref.max)) keep_range(runs, ids);
+  if (ref.id_parts) {
+    TRY(keep_id_parts(block, *ref.id_parts));
+  }
+  line_selection found;
+  for (std::size_t i = 0; i < where.size() && !open_.empty(); ++i) {
+    if (!has(line_verdict::yes) && !has(line_verdict::unknown)) break;
+    TRY_LET(const bool tested, keep_meeting(block, where, i));
+    found.exact = found.exact && tested;
+  }
+  found.verdicts = verdicts_;
+  found.lines = lines_with(line_verdict::yes, lines_);
+  found.unknown = lines_with(line_verdict::unknown, unknown_);
+  return found;
+}
+
+void line_selector::choose_runs(const std::vector<id_run>& runs, const block_choice& choice) {
+  open_.clear();
+  std::uint32_t end = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const std::uint32_t begin = std::exchange(end, end + runs[i].count);
+    const auto set_all = [&](line_verdict v) { std::fill_n(&verdicts_[begin], end - begin, v); };
+    if (!choice.runs[i]) set_all(line_verdict::no);
+    if (!choice.runs[i] || choice.asked.empty()) continue;
+    const where_clause::choice& of = choice.asked[i];
+    if (of.is == wanted::unknown) set_all(line_verdict::unknown);
+    // Lines in between are not wanted, and no condition changes that.
+    if (!open_.empty() && open_.back().open == of.open && open_.back().labels == of.by) {
+      open_.back().end = end;
+    } else {
+      open_.push_back({begin, end, of.open, of.by});
+    }
+  }
+}
+
+void line_selector::keep_range(const std::vector<id_run>& runs, const key_range& ids) {
+  std::uint32_t line = 0;
+  for (const id_run& run : runs) {
+    for (std::uint32_t i = 0; i < run.count; ++i, ++line) {
+      if (!ids.holds(ulid::make(run.ms, run.stream, run.seq + i))) {
+        verdicts_[line] = line_verdict::no;
+      }
+    }
+  }
+}
+
+result<> line_selector::keep_id_parts(columnar_block& block,
+                                      const std::vector<std::string>& parts) {
+  TRY_LET(columns::reader* const reader, block.open());
+  std::vector<line_verdict> kept(verdicts_.size(), line_verdict::no);
+  for (const std::string& part : parts) {
+    TRY(reader->lines_with_id_part(part, lines_));
+    for (const std::uint32_t line : lines_) kept[line] = verdicts_[line];
+  }
+  verdicts_.swap(kept);
+  return {};
+}
+
+// The verdict for each field_fit, in a stream with these labels.
+std::array<line_verdict, 3> line_selector::verdicts_for(const field_condition& condition,
+                                                        const label_set* labels) {
+  const record_origin origin{{}, labels};
+  const line_verdict by_labels = verdict_from(condition.holds(reader_, origin));
+  if (by_labels != line_verdict::unknown) return {by_labels, by_labels, by_labels};
+  const bool negated = condition.negated();
+  return {verdict_from(condition.holds(reader_, origin, "")),
+          negated ? line_verdict::yes : line_verdict::no,
+          negated ? line_verdict::no : line_verdict::yes};
+}
+
+// Returns false if some lines can only be tested on their text.
+result<bool> line_selector::keep_meeting(columnar_block& block, const where_clause& where,
+                                         std::size_t number) {
+  const field_condition& condition = where[number];
+  bool all_tested = true;
+  bool any = false;
+  bool absence_matters = false;
+  for (open_lines& some : open_) {
+    some.by_fit.fill(line_verdict::yes);
+    if ((some.open >> number & 1) == 0) continue;
+    const bool csv = some.labels != nullptr && some.labels->find(columns_label) != nullptr;
+    if (condition.name().extracted() != nullptr || (csv && condition.name().asks_labels())) {
+      all_tested = false;
+      continue;
+    }
+    some.by_fit = verdicts_for(condition, some.labels);
+    any = true;
+    absence_matters = absence_matters || some.by_fit[0] != some.by_fit[1];
+  }
+  if (!any) return all_tested;
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader == nullptr) return false;
+  TRY_LET(const auto fits, conditions_.test(*reader, condition, absence_matters));
+  line_verdict* const verdicts = verdicts_.data();
+  for (const open_lines some : open_) {  // a copy, which the bytes written below cannot alias
+    for (std::uint32_t line = some.begin; line < some.end; ++line) {
+      verdicts[line] = std::min(verdicts[line], some.by_fit[static_cast<std::size_t>(fits[line])]);
+    }
+  }
+  return all_tested;
+}
+
+bool line_selector::has(line_verdict verdict) const {
+  return std::memchr(verdicts_.data(), static_cast<int>(verdict), verdicts_.size()) != nullptr;
+}
+
+std::span<const std::uint32_t> line_selector::lines_with(line_verdict verdict,
+                                                         std::vector<std::uint32_t>& out) {
+  if (!has(verdict)) return {};
+  const std::span<const line_verdict> all = verdicts_;
+  if (verdict == line_verdict::yes && !has(line_verdict::no) && !has(line_verdict::unknown)) {
+    if (all_lines_.size() < all.size()) {
+      all_lines_.resize(all.size());
+      std::iota(all_lines_.begin(), all_lines_.end(), 0U);
+    }
+    return std::span(all_lines_).first(all.size());
+  }
+  out.resize(std::max(out.size(), all.size()));
+  std::size_t count = 0;
+  for (std::uint32_t line = 0; line < all.size(); ++line) {
+    out[count] = line;
+    count += all[line] == verdict ? 1 : 0;
+  }
+  return std::span(out).first(count);
+}
+
+}  // namespace oklog

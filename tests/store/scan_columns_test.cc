@@ -1,0 +1,377 @@
+// Questions from columns: the same records, stored with and without them, give the same answers.
+#include <catch2/catch.hpp>
+
+#include "columns/lines.h"
+#include "oklog/base/text.h"
+#include "oklog/columns/encoder.h"
+#include "oklog/query/calc_json.h"
+#include "oklog/query/csv_columns.h"
+#include "oklog/store/context.h"
+#include "store/column_rules.h"
+#include "store/scan_files.h"
+
+using namespace oklog;
+using namespace oklog::scan_world;
+using test::line_style;
+
+namespace {
+
+class fixed_labels final : public file_labels {
+ public:
+  explicit fixed_labels(stream_labels all)
+      : all_(std::make_shared<stream_labels>(std::move(all))) {}
+  result<std::shared_ptr<const stream_labels>> get() const override { return all_; }
+
+ private:
+  std::shared_ptr<const stream_labels> all_;
+};
+
+// As another version might have them: its levels are not ours.
+class other_column_rules final : public column_rules {
+ public:
+  std::uint32_t version() const override { return field_rules + 1; }
+  std::string_view level(std::string_view) override { return "fatal"; }
+};
+
+// The same blocks twice.
+struct twin_files {
+  std::vector<row> rows;
+  filed text;
+  filed columns;
+  std::size_t columnar = 0;  // blocks that the encoder accepted
+};
+
+twin_files store_twice(const std::vector<std::vector<row>>& blocks, const stream_labels& labels,
+                       column_rules& rules) {
+  twin_files twins;
+  std::vector<block_ref> refs;
+  refs.reserve(blocks.size());
+  for (const std::vector<row>& rows : blocks) {
+    twins.rows.insert(twins.rows.end(), rows.begin(), rows.end());
+    refs.push_back(memory_block(rows));
+    refs.back().labels = std::make_shared<fixed_labels>(labels);
+  }
+  twins.text = to_file(refs);
+  columns::encoder encoder(rules, 1);
+  twins.columns = to_file(refs, [&](const batch& records) {
+    std::string frames;
+    if (encoder.encode(records.text(), frames) != columns::outcome::encoded)
+      return as_text(records);
+    ++twins.columnar;
+    return encode_columnar_block(frames, records);
+  });
+  return twins;
+}
+
+// One stream, one line a millisecond, and so many bytes in each block.
+twin_files json_blocks(std::size_t count, std::size_t bytes) {
+  test::line_maker maker(1);
+  std::vector<std::vector<row>> blocks(count);
+  std::uint64_t n = 0;
+  for (std::vector<row>& rows : blocks) {
+    const std::string text = maker.text(line_style::json, bytes);
+    for (std::string_view rest = text; !rest.empty(); ++n) {
+      rows.push_back({ulid::make(1000 + n, 1, n), "web", std::string(take_until(rest, '\n'))});
+    }
+  }
+  stream_labels labels;
+  labels.add(1, std::make_shared<const label_set>(std::vector<label>{{"env", "prod"}}));
+  column_rules rules;
+  twin_files twins = store_twice(blocks, labels, rules);
+  REQUIRE(twins.columnar == count);
+  return twins;
+}
+
+struct question_for_twins {
+  parameters params;
+  std::vector<std::string> by = {};
+  std::optional<std::string> calc = {};
+  std::uint32_t buckets = 0;  // 0: lines are wanted
+  std::size_t memory = scan_pending_bytes_max;
+};
+
+answered answer_with_context(const query& q, const std::vector<block_ref>& blocks) {
+  scan_options options;
+  options.as_records = true;
+  scan s(q, blocks, options);
+  context_writer writer(q, blocks);
+  answered a;
+  while (!s.done()) {
+    auto work = s.next_work(2);
+    for (scan_work& piece : work) piece.run();
+    s.absorb(std::move(work));
+    for (bool more = true; more || s.has_output();) more = writer.take_from(s, a.text);
+  }
+  a.stats = s.stats();
+  for (std::string& why : writer.take_failures()) a.covered.add_missing(std::move(why));
+  return a;
+}
+
+answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref>& blocks) {
+  query q = make_query(asked.params);
+  if (q.context.wanted()) return answer_with_context(q, blocks);
+  if (asked.buckets == 0) return answer(scan(q, blocks, memory_of(asked.memory)));
+  q.labels = true;
+  const auto question = count_question::make(asked.by, q.extracted, asked.calc);
+  REQUIRE(question);
+  const auto axis = histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.buckets);
+  scan s(q, blocks, time_histogram(axis, *question), memory_of(asked.memory));
+  while (!s.done()) {
+    auto work = s.next_work(2);
+    for (scan_work& piece : work) piece.run();
+    s.absorb(std::move(work));
+  }
+  constexpr std::size_t all = 1'000'000;
+  const std::string text = asked.calc            ? calc_json(s.counts(), {}, {}, all, true)
+                           : asked.by.size() < 2 ? to_json(s.counts(), {}, {}, all)
+                                                 : values_json(s.counts(), {}, {}, all);
+  return {text, s.stats(), s.covered()};
+}
+
+// Streams may have no labels, two sets, some that hide fields, or CSV columns.
+stream_labels labels_for_twins(prng& random) {
+  const std::vector<label> choices{{"host", "web-1"},    {"status", "502"},
+                                   {"level", "WARNING"}, {"severity", "err"},
+                                   {"a", "7"},           {std::string(columns_label), "a,status"}};
+  stream_labels all;
+  const bool plain = random.chance(1, 2);
+  for (std::uint64_t stream = 0; stream < 3; ++stream) {
+    for (std::uint64_t sets = plain ? 1 : random.below(3); sets > 0; --sets) {
+      std::vector<label> set{{"env", "e" + std::to_string(random.below(2))}};
+      if (!plain && random.chance(2, 3)) set.push_back(choices[random.below(choices.size())]);
+      all.add(stream, std::make_shared<const label_set>(std::move(set)));
+    }
+  }
+  return all;
+}
+
+// Blocks as stores have them; now and then one repeats a part of another.
+twin_files random_twins(prng& random, line_style style) {
+  test::line_maker maker(random.below(1'000'000));
+  std::vector<std::vector<row>> blocks;
+  std::uint64_t ms = 1000;
+  std::uint64_t seq = 0;
+  std::uint64_t stream = 0;
+  for (std::uint64_t n = 1 + random.below(3); n > 0; --n) {
+    const std::string text = maker.text(style, style == line_style::hostile ? 16'000 : 70'000);
+    const std::string topic = random.chance(1, 4) ? "api" : "web";
+    std::vector<row> rows;
+    for (std::string_view rest = text; !rest.empty(); ++seq) {
+      if (random.chance(1, 4)) ++ms;
+      if (random.chance(1, 9)) stream = random.below(3);
+      rows.push_back({ulid::make(ms, stream, seq), topic, std::string(take_until(rest, '\n'))});
+    }
+    if (random.chance(1, 9)) rows.back().id = rows[rows.size() - 2].id;
+    blocks.push_back(matching(make_query({}), rows));
+    ++ms;
+    if (!random.chance(1, 6)) continue;
+    rows = blocks.back();
+    blocks.emplace_back(rows.begin() + std::ssize(rows) / 3, rows.end());
+  }
+  column_rules ours;
+  other_column_rules others;
+  return store_twice(blocks, labels_for_twins(random), random.chance(1, 9) ? others : ours);
+}
+
+class question_maker {
+ public:
+  question_maker(prng& random, const std::vector<row>& rows) : random_(random), rows_(rows) {}
+
+  question_for_twins make() {
+    question_for_twins asked;
+    parameters& p = asked.params;
+    p.emplace_back("extract", R"((?P<digits>\d\d+))");
+    for (std::uint64_t n = random_.below(3); n > 0; --n) p.emplace_back("where", condition());
+    if (random_.chance(1, 6)) p.emplace_back("q", pick({"a", "502", "error", "\"", "x"}));
+    if (random_.chance(1, 9)) p.emplace_back("i", "1");
+    if (random_.chance(1, 9)) p.emplace_back("topic", "web");
+    const auto [from, to] = std::minmax(any_row().id, any_row().id);
+    if (random_.chance(1, 5)) p.emplace_back("from", format(from));
+    if (random_.chance(1, 5)) p.emplace_back("to", format(to));
+    if (random_.chance(1, 9)) asked.memory = 8000;
+    if (random_.chance(1, 3)) {
+      ask_for_lines(p);
+      return asked;
+    }
+    asked.buckets = random_.chance(1, 2) ? 1 : 20;
+    if (random_.chance(1, 2)) asked.calc = function() + "," + function() + ",count";
+    for (std::uint64_t n = random_.below(asked.calc ? 2 : 3); n > 0; --n) {
+      asked.by.push_back(field().first);
+    }
+    return asked;
+  }
+
+ private:
+  std::string pick(const std::vector<std::string>& from) {
+    return from[random_.below(from.size())];
+  }
+  const row& any_row() { return rows_[random_.below(rows_.size())]; }
+
+  // Usually a name and value that some line has.
+  std::pair<std::string, std::string> field() {
+    const auto fields = reader_.all(any_row().text);
+    std::pair<std::string, std::string> found{pick(test::hostile_names()), "502"};
+    if (random_.chance(1, 9)) {
+      found.first = pick({"env", "topic", "label.host", "digits", "level", "status", "a"});
+    } else if (!fields.empty() && random_.chance(7, 8)) {
+      const text_field& f = fields[random_.below(fields.size())];
+      found = {std::string(f.name), std::string(f.value)};
+    }
+    if (found.first.empty() || found.first.find('"') != std::string::npos) found.first = "a";
+    if (random_.chance(1, 9)) found.first.insert(0, "text.");
+    return found;
+  }
+
+  std::string condition() {
+    const auto [name, value] = field();
+    const std::string named = '"' + name + '"';
+    const std::string text =
+        pick({named, "!" + named, named + pick({"~", "!~"}) + pick({"0$", "^.?$", "e"}),
+              named + pick({"<", ">="}) + pick({"300", "-1.5", "warn", "300ms", "1KiB"}),
+              named + pick({"=", "=", "!="}) + value, named + "=" + value,
+              named + pick({"<", "<=", ">", ">="}) + value});
+    return where_clause::make({text}, true) ? text : named;
+  }
+
+  std::string function() {
+    return pick({"sum(", "min(", "max(", "p90(", "count(", "count(distinct "}) + '"' +
+           field().first + "\")";
+  }
+
+  void ask_for_lines(parameters& p) {
+    if (random_.chance(1, 2)) p.emplace_back("limit", std::to_string(1 + random_.below(12)));
+    if (random_.chance(1, 4)) p.emplace_back("labels", "1");
+    if (random_.chance(1, 4)) {
+      p.emplace_back("before", "2");
+      p.emplace_back("after", "3");
+    } else if (random_.chance(1, 2)) {
+      p.emplace_back("order", "desc");
+    }
+  }
+
+  prng& random_;
+  const std::vector<row>& rows_;
+  field_reader reader_;
+};
+
+std::string describe(const question_for_twins& asked) {
+  std::string text = asked.calc.value_or("") + " buckets=" + std::to_string(asked.buckets);
+  for (const auto& [name, value] : asked.params) text.append(" ").append(name + "=").append(value);
+  for (const std::string& name : asked.by) text.append(" by=").append(name);
+  return text;
+}
+
+std::uint64_t stored_bytes(const filed& in) {
+  return in.file->bytes_.size();
+}
+
+}  // namespace
+
+TEST_CASE("columns: random questions get the answers that the text gives", "[store]") {
+  prng random(39);
+  std::size_t questions = 0;
+  std::size_t with_matches = 0;
+  std::size_t spared_text = 0;
+  for (std::size_t round = 0; round < 200 && questions < 2400; ++round) {
+    const line_style style =
+        round % 4 == 0 ? test::structured_styles[round / 4 % 8] : line_style::hostile;
+    const twin_files twins = random_twins(random, style);
+    question_maker maker(random, twins.rows);
+    for (int i = 0; i < 40 && twins.columnar > 0; ++i, ++questions) {
+      const question_for_twins asked = maker.make();
+      INFO("round " << round << ": " << describe(asked));
+      const answered by_text = ask_blocks(asked, twins.text.blocks);
+      const answered by_columns = ask_blocks(asked, twins.columns.blocks);
+      REQUIRE(by_columns.text == by_text.text);
+      REQUIRE(by_columns.covered.missing.empty());
+      REQUIRE(by_columns.stats.records_matched == by_text.stats.records_matched);
+      // With a limit it depends on how far a search has run ahead.
+      if (make_query(asked.params).limit == no_limit) {
+        REQUIRE(by_columns.stats.unlabelled == by_text.stats.unlabelled);
+      }
+      with_matches += by_text.stats.records_matched > 0 ? 1 : 0;
+      spared_text += by_columns.stats.bytes_read < stored_bytes(twins.columns) ? 1 : 0;
+    }
+  }
+  CHECK(questions == 2400);
+  CHECK(with_matches > questions / 2);
+  CHECK(spared_text > questions / 4);
+}
+
+TEST_CASE("columns: counts read a small part of the blocks", "[store]") {
+  const twin_files twins = json_blocks(3, 600'000);
+  const std::vector<question_for_twins> questions{
+      {{{"where", "status=502"}, {"count", "1"}}},
+      {{{"where", "duration_ms>900"}, {"where", "service=pay"}, {"count", "1"}}},
+      {{}, {"path"}, {}, 1},
+      {{}, {"user"}, {}, 1},
+      {{}, {"path", "status"}, {}, 1},
+      {{{"to", format(ulid::highest(4000))}}, {"level"}, {}, 60},
+      {{}, {"service"}, "p95(duration_ms), sum(duration_ms)", 5}};
+  for (const question_for_twins& asked : questions) {
+    INFO(describe(asked));
+    const answered a = ask_blocks(asked, twins.columns.blocks);
+    CHECK(a.text == ask_blocks(asked, twins.text.blocks).text);
+    CHECK(a.stats.records_matched > 0);
+    CHECK(a.stats.bytes_read < stored_bytes(twins.columns) / 3);
+  }
+}
+
+TEST_CASE("columns: only the lines that are shown are assembled", "[store]") {
+  twin_files twins = json_blocks(2, 300'000);
+  const row& wanted = twins.rows[700];
+  const std::string part = wanted.text.substr(wanted.text.find("trace_id") + 16, 13);
+  const auto assembled = [&](const parameters& params) {
+    const answered a = ask_blocks({params}, twins.columns.blocks);
+    CHECK(a.text == ask_blocks({params}, twins.text.blocks).text);
+    CHECK_FALSE(a.text.empty());
+    return a.stats.text_bytes;
+  };
+  const auto within = [](std::uint64_t bytes, std::uint64_t most) {
+    return bytes > 0 && bytes <= most;
+  };
+  CHECK(within(assembled({{"where", "duration_ms>990"}}), 12'000));
+  CHECK(within(assembled({{"order", "desc"}, {"limit", "10"}}), 5000));
+  CHECK(within(assembled({{"from", format(wanted.id)}, {"to", format(wanted.id)}}), 250));
+  CHECK(assembled({{"q", part}}) >= 600'000);
+  for (block_ref& ref : twins.columns.blocks) {
+    ref.id_parts = std::make_shared<const std::vector<std::string>>(1, part);
+  }
+  CHECK(within(assembled({{"q", part}, {"before", "3"}, {"after", "3"}}), 250));
+  CHECK(ask_blocks({{{"q", part}, {"not", "time"}}}, twins.columns.blocks).text.empty());
+}
+
+TEST_CASE("columns: counts go on correctly when a counter is handed in", "[store]") {
+  const twin_files twins = json_blocks(3, 20'000);
+  std::vector<block_ref> blocks;
+  for (const row& r : twins.rows) blocks.push_back(memory_block({r}));
+  for (block_ref& ref : blocks) ref.raw_bytes = scan_work_bytes_target;  // a piece of work each
+  REQUIRE(blocks.size() > 200);
+  const question_for_twins asked{{}, {"path"}, "sum(duration_ms)", 3};
+  CHECK(ask_blocks(asked, blocks).text == ask_blocks(asked, twins.columns.blocks).text);
+}
+
+TEST_CASE("K20: a damaged column is reported, and never changes an answer", "[store]") {
+  const twin_files twins = json_blocks(2, 200'000);
+  const block_ref& second = twins.columns.blocks[1];
+  const std::vector<block_ref> first{twins.text.blocks[0]};
+  for (const question_for_twins& asked : std::vector<question_for_twins>{
+           {{{"where", "status=502"}}, {"service"}, "sum(duration_ms)", 1},
+           {{{"where", "duration_ms>990"}}}}) {
+    const std::string whole = ask_blocks(asked, twins.text.blocks).text;
+    const std::string without = ask_blocks(asked, first).text;
+    std::size_t noticed = 0;
+    for (std::uint64_t at = second.offset + 40; at < stored_bytes(twins.columns); at += 211) {
+      char& byte = twins.columns.file->bytes_[at];
+      byte = static_cast<char>(~byte);
+      const answered a = ask_blocks(asked, twins.columns.blocks);
+      byte = static_cast<char>(~byte);
+      const bool partial = a.covered.state == coverage_state::partial;
+      REQUIRE(a.text == (partial ? without : whole));
+      REQUIRE(second.file->take_doubt() == partial);
+      if (partial) CHECK(a.covered.missing.front().starts_with("block at "));
+      noticed += partial ? 1 : 0;
+    }
+    CHECK(noticed > 10);
+  }
+}
