@@ -70,6 +70,7 @@ struct serve_flags {
   std::uint64_t buffer_size = 1024 * 1024;
   std::uint64_t replication_factor = 2;
   std::string cache;
+  std::string columns;
   text_rules masks;
   bool ui_local = false;
   bool debug = false;
@@ -155,6 +156,9 @@ void declare_store(serve_flags& s) {
   s.f.add("store.cache", s.cache,
           "memory for decoded blocks, so that searching them again is quick: 2GB, 512MiB, or 0 for "
           "none (default: a tenth of the machine's memory)");
+  s.f.add("store.columns", s.columns,
+          "on: store structured lines as columns; off: store everything as text. It is remembered, "
+          "the other stores follow, and off wins (default: as the cluster does)");
   s.f.add("store.segment-consumers", s.consumers, "kept for compatibility: has no effect");
   s.f.add_bytes("store.segment-target-size", log.compact.target_bytes,
                 "merge segments up to about this many bytes");
@@ -207,6 +211,12 @@ std::optional<int> check_values(serve_flags& s) {
     const auto bytes = parse_bytes(s.cache);
     if (!bytes) return s.f.wrong("store.cache", bytes.error().what);
     s.config.st.cache_bytes = *bytes;
+  }
+  if (s.config.store && s.f.given("store.columns")) {
+    if (s.columns != "on" && s.columns != "off") {
+      return s.f.wrong("store.columns", "\"" + s.columns + "\" is not valid: use on or off");
+    }
+    s.config.st.columns = s.columns == "on";
   }
   if (!s.config.ingest) return std::nullopt;
   ingest::receiver_options& lines = s.config.in.log.receive;

@@ -55,6 +55,7 @@ env::awaitable<result<>> handle_waiting(ingest_service& service, const request& 
   const cluster::low_water low = service.low_water(store, heard);
   out.set("X-Oklog-Low-Water", to_text(low) + "." + format(service.member()));
   if (!any) co_return no_such_segment();
+  out.set("X-Oklog-Waiting", std::to_string(service.unclaimed_segments()));
   co_return co_await out.send_text(200, "OK\n");
 }
 

@@ -70,6 +70,8 @@ env::awaitable<result<ingest_client::wait_answer>> ingest_client::waiting(
   if (!some && answer.status() != 404) co_return status_error(answer.status());
   wait_answer said;
   said.some = some;
+  const std::string_view segments = answer.header("X-Oklog-Waiting").value_or("");
+  said.segments = parse_number<std::uint32_t>(segments).value_or(0);
   read_low_water(answer.header("X-Oklog-Low-Water").value_or(""), said);
   co_return said;
 }

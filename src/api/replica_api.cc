@@ -5,6 +5,7 @@
 #include "api/params.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
+#include "oklog/cluster/abilities.h"
 
 namespace oklog::api {
 namespace {
@@ -79,6 +80,11 @@ env::awaitable<result<>> send_bytes(replica_service& service, segment_copy& piec
 env::awaitable<result<>> handle_piece(replica_service& service, const request& r, responder& out) {
   const auto piece = service.find_piece(std::string(r.param("name").value_or("")));
   if (!piece) co_return fail(errc::not_found, "no such piece");
+  const auto reads = number_param<cluster::formats>(r, "reads", 0);
+  if (!reads) co_return bad_request("parsing 'reads': a whole number was expected");
+  if (piece->footer.has_columnar_blocks() && !cluster::keeps_up(*reads, cluster::columns_format)) {
+    co_return fail(errc::conflict, "the piece has columns, which only newer versions can read");
+  }
   out.set("Content-Type", "application/octet-stream");
   out.set("X-Oklog-Hash", to_hex(piece->footer.piece_hash()));
   out.set("X-Oklog-Bytes", std::to_string(piece->file_bytes));
@@ -134,7 +140,8 @@ env::awaitable<result<>> replica_client::offer(std::string api, std::string stor
 }
 
 env::awaitable<result<>> replica_client::fetch(std::string api, std::string name, byte_sink& to) {
-  std::string url = http::url_of(api, "/store/_piece?name=") + http::percent_encode(name);
+  std::string url = http::url_of(api, "/store/_piece?name=") + http::percent_encode(name) +
+                    "&reads=" + std::to_string(cluster::all_formats);
   CO_TRY_LET(auto answer, co_await client_.get(std::move(url)));
   if (answer.status() != 200) co_return status_error(answer.status(), "");
   while (true) {

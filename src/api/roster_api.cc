@@ -40,6 +40,14 @@ struct damaged_starts_codec {
   }
 };
 
+struct column_choice_codec {
+  static ordered_json write(cluster::column_choice choice) { return name(choice); }
+  static bool read(const json& from, cluster::column_choice& to) {
+    if (from.is_string()) to = cluster::parse_column_choice(from.get_ref<const std::string&>());
+    return from.is_string();
+  }
+};
+
 constexpr json_struct queue_json([](auto& f, auto& e) {
   f("id", e.queue);
   f("starts", e.queue_starts);
@@ -65,6 +73,7 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   if (f.reading || e.queue != ulid{}) f.added("queue", e, queue_json);
   f.optional("reads", e.reads);
   f.optional("retain_ms", e.retain_ms);
+  f.optional("columns", e.columns, column_choice_codec{});
 });
 
 bool read_store(const json& j, cluster::roster& to) {

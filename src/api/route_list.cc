@@ -166,7 +166,7 @@ constexpr route_entry between_nodes[] = {
      "Keeps segments from being deleted while a query reads them."},
     {post, "/store/replicate", internal, stores, "piece window shard hash from holders",
      "Tells this store to fetch a segment from another one."},
-    {get, "/store/_piece", internal, stores, "name", "The bytes of a segment."},
+    {get, "/store/_piece", internal, stores, "name reads", "The bytes of a segment."},
     {get, "/store/_catalogue", internal, stores, "from to unless",
      "Which segments this store has."},
     {post, "/store/_confirm", internal, stores, "window shard count sum labelled labels",

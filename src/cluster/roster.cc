@@ -320,7 +320,8 @@ bool roster::put(store_entry e) {
   // A store of an older version passes entries on without what it does not know.
   if (age(e) == age(at->second)) {
     const bool reads = raise(at->second.reads, e.reads);
-    return raise(at->second.retain_ms, e.retain_ms) || reads;
+    const bool columns = raise(at->second.columns, e.columns);
+    return raise(at->second.retain_ms, e.retain_ms) || reads || columns;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);

@@ -90,6 +90,7 @@ env::awaitable<result<>> process::impl::open() {
                                            new_formats::directories{queue, kept});
   formats_->on_begin([this](cluster::formats all) { gossip_.set_in_force(all); });
   if (ingester_) ingester_->on_no_sessions([this] { return formats_->not_yet(); });
+  co_await open_columns();
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
   co_await disk_.look();
@@ -102,6 +103,20 @@ env::awaitable<result<>> process::impl::open() {
   fleet_ = std::make_unique<fleet_manager>(env_, members_, *documents_, authorizer_, registry_);
   co_await fleet_->open(home);
   co_return co_await authorizer_.open();
+}
+
+env::awaitable<void> process::impl::open_columns() {
+  if (!storer_ || !cluster::keeps_up(config_.reads, cluster::columns_format)) co_return;
+  columns_ = std::make_unique<column_switch>(env_, members_, *storer_, *formats_, registry_);
+  forecast_ = std::make_unique<column_forecast>(env_, members_, *storer_);
+  storer_->on_merge([this] { return columns_->before_merge(); });
+  co_await columns_->open();
+}
+
+std::vector<api::notice> process::impl::column_notes() const {
+  std::vector<api::notice> notes = columns_->notes();
+  if (auto saving = forecast_->note()) notes.push_back(std::move(*saving));
+  return notes;
 }
 
 result<> process::impl::listen() {
@@ -230,6 +245,7 @@ env::awaitable<result<>> process::impl::start() {
   }
   if (storer_) co_await storer_->roster().begin();
   co_await formats_->look();  // a node that is alone has them from its first line on
+  if (columns_) co_await columns_->look();
   add_kinds();
   make_upkeep();
   add_routes();
@@ -241,6 +257,10 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(disk_.run());
   loops_.spawn(tls_.files().run());
   loops_.spawn(formats_->run());
+  if (columns_) {
+    loops_.spawn(columns_->run());
+    loops_.spawn(forecast_->run());
+  }
   loops_.spawn(env::every(env_.loop, free_space_every, [this] { return publish_free_space(); }));
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
   loops_.spawn(status_->run());
@@ -412,6 +432,7 @@ void process::impl::make_upkeep() {
   parts.open_to_others = open_to_others(config_);
   parts.standing = [this] { return job_scheduler_->attention(); };
   parts.fleet = [this] { return fleet_->attention(); };
+  if (columns_) parts.columns = [this] { return column_notes(); };
   parts.local = agent_.get();
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);
@@ -527,7 +548,7 @@ cluster::member process::impl::self() const {
   m.data.replication_factor = config_.st.replication_factor;
   set_takes_tls(m.data, tls_.has_certificate());
   m.data.met_stores = ingester_ && ingester_->met_stores();
-  set_abilities(m.data, {cluster::all_formats, formats_->in_force()});
+  set_abilities(m.data, {config_.reads, formats_->in_force()});
   set_line_ports(m.data, line_ports_of(addresses_));
   set_documents_known(m.data, cluster::documents_known);
   m.data.starts = storer_ ? storer_->log().starts() : ingester_->log().directory().starts();

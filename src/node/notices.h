@@ -72,6 +72,17 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drained",
      "the store is drained: it holds nothing, and can be stopped; `oklog drain -cancel {id}` puts "
      "it back into service"},
+    // Columns
+    {"columns_would_save",
+     "storing structured lines as columns would save about {percent} % of the disk space: start "
+     "one store with -store.columns on (older versions can then no longer open the data), or with "
+     "-store.columns off to keep text"},
+    {"columns_turned_off",
+     "all stores write text, because {id} at {api} was started with -store.columns off; for "
+     "columns, start it with -store.columns on"},
+    {"columns_wait_for_store",
+     "all stores write text until {id} at {api} has heard that columns are wanted: start it again, "
+     "or, if it is not coming back, run `oklog forget {id}`"},
     // Members
     {"members_suspect", "{n} {n|member does|members do} not answer"},
     {"member_dead",

@@ -23,6 +23,8 @@
 #include "node/standing/journal_service.h"
 #include "node/standing/standing_round.h"
 #include "node/status.h"
+#include "node/store/column_forecast.h"
+#include "node/store/column_switch.h"
 #include "node/store/replicas.h"
 #include "node/store/storer.h"
 #include "node/upkeep/upkeep.h"
@@ -86,6 +88,8 @@ class process::impl {
 
  private:
   env::awaitable<result<>> open();
+  env::awaitable<void> open_columns();
+  std::vector<api::notice> column_notes() const;
   result<> listen();
   env::awaitable<result<>> start();
   env::awaitable<void> publish_free_space();
@@ -137,6 +141,8 @@ class process::impl {
   std::unique_ptr<storer> storer_;
   std::unique_ptr<store_clocks> clock_;  // where there is no store
   std::unique_ptr<new_formats> formats_;
+  std::unique_ptr<column_switch> columns_;     // where there is a store
+  std::unique_ptr<column_forecast> forecast_;  // likewise
   std::unique_ptr<document_keeper> documents_;
   std::unique_ptr<fleet_manager> fleet_;
   std::unique_ptr<journal_service> notes_;  // where there is a store

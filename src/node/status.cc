@@ -214,6 +214,7 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
     add_notices(s.attention, "old_node_excluded", of_.formats->shut_out());
     add_notices(s.notes, "upgrade_incomplete", of_.formats->holds_up());
   }
+  if (of_.columns) add_notices(s.notes, of_.columns());
   if (of_.auth != nullptr) {
     s.access = access_now(*of_.auth, env_.clock.boot());
     add_notices(s.attention, access_attention(*s.access));

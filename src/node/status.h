@@ -69,6 +69,7 @@ class status_reporter final : public api::status_service {
     std::function<std::string()> not_ready;
     std::function<std::vector<std::string>()> standing;  // standing queries that are stuck
     std::function<std::vector<std::string>()> fleet;     // agents that are lost
+    std::function<std::vector<api::notice>()> columns;   // null without a store
     const own_agent* local = nullptr;                    // the built-in agent
   };
   status_reporter(env::environment env, parts of, metrics_registry& registry);

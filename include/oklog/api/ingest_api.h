@@ -12,7 +12,8 @@
 //                                           none within the wait. Both with
 //                                           X-Oklog-Low-Water: STARTS.UPTIME_MS.UNIX_MS.MEMBER;
 //                                           nothing older is unconsumed there (cluster/roster.h).
-//                                           heard: the last one that this store has taken down
+//                                           heard: the last one that this store has taken down.
+//                                           200 with X-Oklog-Waiting: the unclaimed segments
 //   POST renew?id=ID                        200 "Renewed OK": the lease begins anew; 404
 //   GET  read?id=ID                         200 its bytes, with X-Oklog-Hash, -Shard, -Bytes; 404
 //   POST commit?id=ID&hash=HEX&stores=ID,ID[&damaged=1]
@@ -44,6 +45,7 @@ class ingest_service {
                                                      duration wait) = 0;
   // True as soon as a segment can be claimed and it is the caller's turn; false after `wait`.
   virtual env::awaitable<bool> waiting(duration wait) = 0;
+  virtual std::uint64_t unclaimed_segments() const = 0;
   // What `store` is told: nothing that is not consumed is older (rule K19). It has taken down
   // `heard` (rule K27); 0 and nothing where it does not say so, as older versions.
   virtual cluster::low_water low_water(const ulid& store, const cluster::low_water& heard) = 0;

@@ -21,6 +21,7 @@ class ingest_client {
 
   struct wait_answer {
     bool some = false;             // a segment can be claimed
+    std::uint64_t segments = 0;    // how many can; 0 where it did not say
     cluster::low_water low_water;  // all 0 where it did not say
     ulid member;                   // who answered; 0 where it did not say
   };

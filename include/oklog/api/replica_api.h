@@ -7,7 +7,9 @@
 //        X-Oklog-Store; 400; 404 STORE is no member that it knows, or has no such piece; 409 what
 //        came is not that piece, or the store that is asked holds one of the holders for gone
 //        (rule K15); 429 it copies as many already; 503 it cannot be fetched; 507 no room
-//   GET  /store/_piece?name=NAME    200 the file's bytes, with X-Oklog-Hash and X-Oklog-Bytes; 404
+//   GET  /store/_piece?name=NAME&reads=N
+//        200 the file's bytes, with X-Oklog-Hash and X-Oklog-Bytes; 404; 409 it has columnar
+//        blocks, and `reads` (cluster/abilities.h) does not include them (rule K32)
 //
 // The bytes are pulled, so that both sides stream them in bounded memory, and so that repair, which
 // knows what it lacks, asks in the same way.

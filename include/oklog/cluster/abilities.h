@@ -15,7 +15,9 @@ using formats = std::uint32_t;
 // Labels of streams, and the records of sessions, which may contain line feeds and are dated by
 // their source.
 inline constexpr formats labels_format = 1;
-inline constexpr formats all_formats = labels_format;  // that this version reads
+// Columnar blocks in the segments of stores.
+inline constexpr formats columns_format = 2;
+inline constexpr formats all_formats = labels_format | columns_format;  // that this version reads
 
 struct abilities {
   formats reads = 0;     // 0: an older version

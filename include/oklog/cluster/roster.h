@@ -23,6 +23,7 @@
 #include "oklog/base/ulid.h"
 #include "oklog/base/window.h"
 #include "oklog/cluster/abilities.h"
+#include "oklog/cluster/column_choice.h"
 
 namespace oklog::cluster {
 
@@ -72,6 +73,7 @@ struct store_entry {
   std::uint64_t queue_starts = 0;  // of that directory: one with fewer is an older copy
   formats reads = 0;               // at rest, since its last start (K30)
   std::uint64_t retain_ms = 0;     // it removes what is older; 0: it does not say
+  column_choice columns = column_choice::none;
 
   store_life life() const { return {id, epoch}; }
   bool holds_for_gone(const store_life& s) const;

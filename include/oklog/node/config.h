@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "oklog/base/time.h"
+#include "oklog/cluster/abilities.h"
 #include "oklog/cluster/packet_guard.h"
 #include "oklog/cluster/rules.h"
 #include "oklog/env/address.h"
@@ -63,6 +64,7 @@ struct store_options {
   // Of decoded blocks that are kept for the next search. Nothing: a tenth of the memory; 0: none.
   std::optional<std::uint64_t> cache_bytes;
   std::size_t search_blocks_max = 100'000;  // of a query, listed at once: some 50 MB
+  std::optional<bool> columns;              // nothing: as at the last start, or as the cluster does
 };
 
 struct gossip_options {
@@ -86,6 +88,7 @@ struct config {
   std::string addr_file;               // where the addresses in use are written; empty: nowhere
   duration drain_timeout = std::chrono::seconds(10);
   std::uint64_t disk_reserve = 0;  // bytes kept free; 0: min(5 % of the disk, 1 GiB)
+  cluster::formats reads = cluster::all_formats;  // tests act as an older version with fewer
   gossip_options gossip;
   access_options access;
   tls_options tls;

@@ -9,7 +9,16 @@ namespace {
 
 constexpr duration formats_look_every = std::chrono::seconds(1);
 
+bool has_in_force(const cluster::member& m, cluster::formats what) {
+  return cluster::keeps_up(abilities_of(m.data).in_force, what);
+}
+
 }  // namespace
+
+cluster::formats formats_in_force(const data_directory& directory) {
+  return (directory.labels_in_force() ? cluster::labels_format : 0) |
+         (directory.columns_in_force() ? cluster::columns_format : 0);
+}
 
 new_formats::new_formats(env::environment env, const membership& members,
                          const roster_keeper* keeper, directories all)
@@ -19,64 +28,100 @@ new_formats::new_formats(env::environment env, const membership& members,
 
 // One directory is enough: the others are raised at the next look.
 cluster::formats new_formats::in_force() const {
-  const auto has = [](const data_directory* d) { return d->labels_in_force(); };
-  const bool any = std::any_of(directories_.begin(), directories_.end(), has);
-  return any ? cluster::labels_format : 0;
+  cluster::formats all = 0;
+  for (const data_directory* d : directories_) all |= formats_in_force(*d);
+  return all;
 }
 
-bool new_formats::may_begin() const {
+bool new_formats::knows_all() const {
+  return keeper_ != nullptr && keeper_->self().admitted && keeper_->roster().introduced() &&
+         members_.doubt().empty();
+}
+
+bool new_formats::may_begin_labels() const {
   if (in_force() != 0) return true;
-  const auto& all = members_.all();
   const auto has_begun = [](const cluster::member& m) {
-    return in_service(m) && (abilities_of(m.data).in_force & cluster::labels_format) != 0;
+    return in_service(m) && has_in_force(m, cluster::labels_format);
   };
-  if (std::any_of(all.begin(), all.end(), has_begun)) return true;
-  if (keeper_ == nullptr) return false;
-  const bool knows_all =
-      keeper_->self().admitted && keeper_->roster().introduced() && members_.doubt().empty();
-  return knows_all && outdated().empty();
+  if (std::ranges::any_of(members_.all(), has_begun)) return true;
+  return knows_all() && outdated(cluster::labels_format).empty();
 }
 
-// Includes live members that are not in the roster yet.
-std::vector<ulid> new_formats::outdated() const {
+bool new_formats::may_begin_columns() const {
+  if (cluster::keeps_up(in_force(), cluster::columns_format)) return true;
+  if (!keeps_up(members_.self(), cluster::columns_format)) return false;
+  if (keeper_ == nullptr) return other_stores_have_columns();
+  if (keeper_->self().columns == cluster::column_choice::undecided) return false;
+  if (other_stores_have_columns() && !has_outdated_store()) return true;
+  return knows_all() && all_want_columns(keeper_->roster()) &&
+         outdated(cluster::columns_format).empty();
+}
+
+// One is not enough, as it is for labels: it may have taken itself for a new cluster.
+bool new_formats::other_stores_have_columns() const {
+  const auto stores = members_.others([](const cluster::member& m) {
+    return in_service(m) && has_store(m.data.role) && keeps_up(m, cluster::columns_format);
+  });
+  const auto has_begun = [](const cluster::member& m) {
+    return has_in_force(m, cluster::columns_format);
+  };
+  return !stores.empty() && std::ranges::all_of(stores, has_begun);
+}
+
+bool new_formats::has_outdated_store() const {
+  const cluster::roster& known = keeper_->roster();
+  return std::ranges::any_of(known.cannot_read(cluster::columns_format),
+                             [&known](const ulid& id) { return known.counts(id); });
+}
+
+std::vector<ulid> new_formats::outdated(cluster::formats what) const {
   std::vector<ulid> all;
-  if (keeper_ != nullptr) all = keeper_->roster().cannot_read(cluster::labels_format);
+  if (keeper_ != nullptr) all = keeper_->roster().cannot_read(what);
   for (const cluster::member& m : members_.all()) {
     const auto known = std::find(all.begin(), all.end(), m.id);
-    const bool outdated = in_service(m) && !keeps_up(m, cluster::labels_format);
+    const bool outdated = in_service(m) && !keeps_up(m, what);
     if (outdated && known == all.end()) all.push_back(m.id);
   }
   return all;
 }
 
 env::awaitable<void> new_formats::look() {
-  const auto done = [](const data_directory* d) { return d->labels_in_force(); };
-  if (std::all_of(directories_.begin(), directories_.end(), done)) {
-    // A merge or a copy that brought labels may have raised the format already.
-    if (begun_) begun_(in_force());
-    co_return;
+  const auto lacks = [this](cluster::formats what) {
+    return std::ranges::any_of(directories_, [what](const data_directory* d) {
+      return !cluster::keeps_up(formats_in_force(*d), what);
+    });
+  };
+  if (lacks(cluster::labels_format) && may_begin_labels()) co_await begin(cluster::labels_format);
+  if (lacks(cluster::columns_format) && may_begin_columns()) {
+    co_await begin(cluster::columns_format);
   }
-  if (!may_begin()) co_return;
-  const bool before = in_force() != 0;
-  const auto raise = [this]() -> result<> {
+  // A merge or a copy may have raised the format, too.
+  if (begun_ && !lacks(cluster::labels_format)) begun_(in_force());
+}
+
+env::awaitable<void> new_formats::begin(cluster::formats what) {
+  const bool labels = what == cluster::labels_format;
+  const bool before = cluster::keeps_up(in_force(), what);
+  const auto raise = [this, labels]() -> result<> {
     for (data_directory* d : directories_) {
-      TRY(d->allow_labels());
+      TRY(labels ? d->allow_labels() : d->allow_columns());
     }
     return {};
   };
   const auto raised = co_await env::offload(env_.loop, raise);
-  if (!raised && !std::exchange(failing_, true)) {
-    env_.log.error("cannot enable labels in the data directory: they are not kept yet",
+  if (!raised) {
+    // Busy: a merge, a copy or another look is raising it.
+    if (raised.error().code == errc::busy || std::exchange(failing_, true)) co_return;
+    env_.log.error(labels ? "cannot enable labels in the data directory: they are not kept yet"
+                          : "cannot enable columns in the data directory: lines stay text",
                    {{"err", raised.error().what}});
+    co_return;
   }
-  if (!raised) co_return;
   failing_ = false;
-  if (!before) {
-    env_.log.info(
-        "labels are kept from here on, and sessions are accepted: older versions can no longer "
-        "open this node's data");
-  }
-  if (begun_) begun_(in_force());
+  if (before) co_return;
+  env_.log.info(labels ? "labels are kept from here on, and sessions are accepted: older versions "
+                         "can no longer open this node's data"
+                       : "columns are enabled: older versions can no longer open this node's data");
 }
 
 env::awaitable<void> new_formats::run() {
@@ -102,11 +147,24 @@ std::string new_formats::name_of(const ulid& id) const {
 }
 
 std::vector<std::string> new_formats::holds_up() const {
+  if (in_force() == 0) {
+    return waits_for(
+        outdated(cluster::labels_format),
+        "labels are not kept, and sessions not taken, before all nodes can read them: ");
+  }
+  if (keeper_ == nullptr || !wants_columns(keeper_->self().columns)) return {};
+  std::vector<ulid> nodes = outdated(cluster::columns_format);
+  if (cluster::keeps_up(in_force(), cluster::columns_format)) {
+    std::erase_if(nodes, [this](const ulid& id) { return !keeper_->roster().counts(id); });
+  }
+  return waits_for(nodes, "columns are not written before all nodes can read them: ");
+}
+
+std::vector<std::string> new_formats::waits_for(const std::vector<ulid>& nodes,
+                                                const std::string& what) const {
   std::vector<std::string> all;
-  if (in_force() != 0) return all;
-  const std::string what =
-      "labels are not kept, and sessions not taken, before all nodes can read them: ";
-  for (const ulid& id : outdated()) {
+  all.reserve(nodes.size());
+  for (const ulid& id : nodes) {
     const cluster::member* m = members_.find(id);
     const bool runs = m != nullptr && in_service(*m);
     all.push_back(
@@ -120,7 +178,7 @@ std::vector<std::string> new_formats::holds_up() const {
 }
 
 std::string new_formats::not_yet() const {
-  if (in_force() != 0 || !outdated().empty()) return "";
+  if (in_force() != 0 || !outdated(cluster::labels_format).empty()) return "";
   std::string peers;
   for (const std::string& p : members_.unmet_peers()) peers += (peers.empty() ? "" : ", ") + p;
   if (!peers.empty()) {
@@ -130,29 +188,35 @@ std::string new_formats::not_yet() const {
   return keeper_ == nullptr ? "" : "this node has just started";
 }
 
+// An ingester never sees a columnar block.
+bool new_formats::is_shut_out(const cluster::member& m) const {
+  const cluster::formats needed =
+      has_store(m.data.role) ? in_force() : in_force() & cluster::labels_format;
+  return in_service(m) && !keeps_up(m, needed);
+}
+
 std::vector<std::string> new_formats::shut_out() const {
   std::vector<std::string> all;
-  if (in_force() == 0) return all;
-  for (const ulid& id : outdated()) {
-    const cluster::member* m = members_.find(id);
-    if (m == nullptr || !in_service(*m)) continue;
-    all.push_back(name_of(id) +
-                  " runs an older version, which would lose the labels that are kept here, so it "
-                  "gets no records; upgrade it");
+  for (const cluster::member& m : members_.others()) {
+    if (!is_shut_out(m)) continue;
+    const char* why =
+        keeps_up(m, cluster::labels_format) ? "cannot read the columns" : "would lose the labels";
+    all.push_back(name_of(m.id) + " runs an older version, which " + why +
+                  " that are kept here, so it gets no records; upgrade it");
   }
   return all;
 }
 
 // Warns once per node.
 void new_formats::warn_of_outdated() {
-  for (const ulid& id : outdated()) {
-    const cluster::member* m = members_.find(id);
-    if (m == nullptr || !in_service(*m) || !warned_.insert(id).second) continue;
+  for (const cluster::member& m : members_.others()) {
+    const bool lacks_labels = in_service(m) && !keeps_up(m, cluster::labels_format);
+    if (!(lacks_labels || is_shut_out(m)) || !warned_.insert(m.id).second) continue;
     env_.log.warn(
         in_force() != 0
             ? "a node runs an older version, which gets no records here: upgrade it"
             : "a node runs an older version: labels and sessions are disabled until it is upgraded",
-        {{"node", format(id)}, {"api", format(m->data.api())}});
+        {{"node", format(m.id)}, {"api", format(m.data.api())}});
   }
 }
 

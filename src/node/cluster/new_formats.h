@@ -1,7 +1,8 @@
-// Decides when this node may write what older versions cannot read (rule K30): labels, and the
-// records of sessions. A node with an admitted store enables these formats once all nodes that
-// count can read them, and the others follow when gossip tells them. The format number of the data
-// directories is raised before anything new is written. This is never undone.
+// Decides when this node may write what older versions cannot read (rule K30): labels with the
+// records of sessions, and columns. A node with an admitted store enables a format once all nodes
+// that count can read it, and the others follow when gossip tells them. Columns also wait until all
+// stores want them. The format number of the data directories is raised before anything new is
+// written. This is never undone.
 //
 // Loop thread only.
 #pragma once
@@ -17,6 +18,8 @@
 #include "oklog/segment/directory.h"
 
 namespace oklog::node {
+
+cluster::formats formats_in_force(const data_directory& directory);
 
 class new_formats {
  public:
@@ -38,15 +41,25 @@ class new_formats {
   // upgrade. shut_out(): nodes that are too old for the formats in force.
   std::vector<std::string> holds_up() const;
   std::vector<std::string> shut_out() const;
-  // Why the formats are not enabled although no outdated node is known. Empty if they are enabled,
+  // Why labels are not enabled although no outdated node is known. Empty if they are enabled,
   // if an outdated node must be upgraded first, or if this is an ingester that knows no store,
   // since senders should not wait for that.
   std::string not_yet() const;
 
+  // Whether this node has a store, and its roster names all that count.
+  bool knows_all() const;
+  // The nodes that cannot read `what`, including live members that are not in the roster yet.
+  std::vector<ulid> outdated(cluster::formats what) const;
+
  private:
   env::awaitable<void> look_and_warn();
-  bool may_begin() const;
-  std::vector<ulid> outdated() const;
+  bool may_begin_labels() const;
+  bool may_begin_columns() const;
+  bool other_stores_have_columns() const;
+  bool has_outdated_store() const;
+  env::awaitable<void> begin(cluster::formats what);
+  std::vector<std::string> waits_for(const std::vector<ulid>& nodes, const std::string& what) const;
+  bool is_shut_out(const cluster::member& m) const;
   std::string name_of(const ulid& id) const;
   void warn_of_outdated();
 

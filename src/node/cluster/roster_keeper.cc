@@ -120,6 +120,10 @@ bool roster_keeper::settled() const {
     if (!in_service(m) || !takes_part(m) || m.id == options_.own) continue;
     const cluster::store_entry* e = kept_.store(m.id);
     if (e == nullptr || !e->admitted || !file_.confirmed().contains(m.id)) return false;
+    if (wants_columns(columns_) && e->columns == cluster::column_choice::none &&
+        keeps_up(m, cluster::columns_format)) {
+      return false;  // a new store, which is about to follow
+    }
   }
   return true;
 }
@@ -291,6 +295,11 @@ env::awaitable<result<>> roster_keeper::set_full(bool on) {
   co_return co_await change_self([&](cluster::store_entry& e) { e.full = on; });
 }
 
+env::awaitable<void> roster_keeper::set_columns(cluster::column_choice choice) {
+  columns_ = choice;
+  if (!restored_) co_await keep([this](cluster::roster& r) { return take_news(r); });
+}
+
 env::awaitable<result<>> roster_keeper::raise_floor(std::uint64_t window) {
   co_return co_await change_self(
       [&](cluster::store_entry& e) { e.floor = std::max(e.floor, window); });
@@ -442,6 +451,7 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   e.queue = queue_empty_ ? ulid{} : queue_;
   e.queue_starts = queue_empty_ ? 0 : queue_starts_;
   e.reads = abilities_of(m.data).reads;
+  e.columns = columns_;
   const auto retain = std::chrono::floor<std::chrono::milliseconds>(options_.retain);
   e.retain_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(retain.count(), 0));
   const bool all_met = members_.unmet_peers().empty() && nobody_listens() && knows_all(r);

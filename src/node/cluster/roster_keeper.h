@@ -108,6 +108,10 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   env::awaitable<result<>> set_draining(bool on);
   // Whether its disk has no room for what it does not hold. Success: on disk.
   env::awaitable<result<>> set_full(bool on);
+  // Whether this store wants columns. The first is called before begin(), and writes nothing. If
+  // the second cannot write, that is logged, and run() tries again.
+  void open_columns(cluster::column_choice choice) { columns_ = choice; }
+  env::awaitable<void> set_columns(cluster::column_choice choice);
   // What is older than that window may be gone for good.
   env::awaitable<result<>> raise_floor(std::uint64_t window);
   // By hand: that store will not come back, and is not waited for before its copies are made anew.
@@ -207,6 +211,7 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   // What others remember of us, where it is newer than what we do.
   std::uint64_t remembered_epoch_ = 0;
   std::uint64_t remembered_revision_ = 0;
+  cluster::column_choice columns_ = cluster::column_choice::none;
   peer_clocks clocks_;
   bool restored_ = false;
   bool queue_restored_ = false;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "node/cluster/addresses.h"
+#include "node/cluster/new_formats.h"
 #include "node/ingest/shortage.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
@@ -465,8 +466,13 @@ cluster::low_water ingester::low_water(const ulid& store, const cluster::low_wat
   return is;
 }
 
+std::uint64_t ingester::unclaimed_segments() const {
+  const auto queue = log_->queue();
+  return queue.segments - queue.pending;
+}
+
 result<> ingester::may_claim(cluster::formats reads) const {
-  const cluster::formats needed = log_->directory().labels_in_force() ? cluster::labels_format : 0;
+  const cluster::formats needed = formats_in_force(log_->directory());
   if (cluster::keeps_up(reads, needed)) return {};
   for (const cluster::member& m : members_.all()) {
     if (!in_service(m) || !has_store(m.data.role) || keeps_up(m, needed)) continue;

@@ -235,6 +235,7 @@ class ingester final : public api::ingest_service {
   env::awaitable<result<ingest::decision>> commit(std::string id, hash128 hash,
                                                   std::vector<ulid> stores, bool damaged) override;
   cluster::low_water low_water(const ulid& store, const cluster::low_water& heard) override;
+  std::uint64_t unclaimed_segments() const override;
   result<> may_claim(cluster::formats reads) const override;
   bool renew(const std::string& id) override;
   ulid member() const override;

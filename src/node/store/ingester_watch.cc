@@ -110,6 +110,7 @@ env::awaitable<bool> ingester_watch::ask(std::string address, ingester& at) {
   if (!any->some) note_well(address, at);
   // What was claimed since the question went out may have been the last.
   at.has_some = any->some && at.has_some == had_some;
+  at.waiting = any->segments;
   if (at.has_some) news_.notify();
   if (any->member != ulid{}) {
     co_await noted_(any->member, any->low_water, asked);
@@ -128,6 +129,12 @@ std::optional<std::string> ingester_watch::next() {
   }
   last_ = found->first;
   return last_;
+}
+
+std::uint64_t ingester_watch::waiting_segments() const {
+  std::uint64_t all = 0;
+  for (const auto& [address, at] : watched_) all += at->has_some ? at->waiting : 0;
+  return all;
 }
 
 void ingester_watch::had_nothing(const std::string& address) {

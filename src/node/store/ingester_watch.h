@@ -40,6 +40,8 @@ class ingester_watch {
   const std::string& own() const { return own_; }
   // The address of the next one that has something, each in turn.
   std::optional<std::string> next();
+  // Unclaimed segments at all ingesters, as they last said.
+  std::uint64_t waiting_segments() const;
   // What came of asking it.
   void had_nothing(const std::string& address);
   void gave(const std::string& address);
@@ -51,6 +53,7 @@ class ingester_watch {
     explicit ingester(env::environment env) : client(env), asked(env.loop), tasks(env.loop) {}
     api::ingest_client client;
     bool has_some = false;
+    std::uint64_t waiting = 0;  // segments; counts only while has_some
     cluster::low_water heard;  // the last that was taken down
     env::event asked;          // has_some was taken back
     unsigned failures = 0;     // in a row

@@ -133,6 +133,8 @@ namespace {
 constexpr duration next_wait = std::chrono::seconds(1);
 // After a merge that did not have to wait for more.
 constexpr duration busy_lasts = std::chrono::seconds(3);
+// If more wait at the ingesters, merges copy text, and leave making columns to compaction.
+constexpr std::uint64_t unhurried_segments_max = 64;
 // Of one segment, whose lease is renewed while it comes; an ingester that falls silent is given up
 // within seconds. Those of segments that are in hand already are not: beside them it has less time.
 constexpr duration fetch_wait = std::chrono::minutes(2);
@@ -280,6 +282,7 @@ env::awaitable<void> storer::fetch(claim what) {
 }
 
 env::awaitable<void> storer::merge(std::vector<claim> claims) {
+  if (on_merge_) co_await on_merge_();
   silent_.clear();
   const bool full = std::exchange(fetched_raw_, 0) >= options_.consume.target_raw_bytes;
   if (full) busy_until_ = env_.clock.boot() + busy_lasts;
@@ -302,7 +305,8 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     feed(consumer::in::merge_failed{});
     co_return;
   }
-  consume_job job = log_->begin_consume(std::move(inputs), *placement);
+  const bool in_a_hurry = watch_->waiting_segments() > unhurried_segments_max;
+  consume_job job = log_->begin_consume(std::move(inputs), *placement, in_a_hurry);
   co_await env::offload(env_.loop, [&job] { job.run(); });
   auto done = log_->end_consume(std::move(job));
   if (!done) {

@@ -3,6 +3,7 @@
 // Loop thread only.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -34,6 +35,9 @@ class storer {
   // Finishes what is in hand and takes everything that its own ingester has, at once; returns when
   // nothing is left or at `until`.
   env::awaitable<void> drain(boot_time until);
+
+  // Awaited before each merge of what ingesters had.
+  void on_merge(std::function<env::awaitable<void>()> prepare) { on_merge_ = std::move(prepare); }
 
   store_log& log() { return *log_; }
   const store_metrics& metrics() const { return metrics_; }
@@ -79,6 +83,7 @@ class storer {
   std::unique_ptr<holders> holders_;       // once open
   std::unique_ptr<ingester_watch> watch_;  // once started
   env::task_group* tasks_ = nullptr;
+  std::function<env::awaitable<void>()> on_merge_;
 
   consumer consumer_;
   // By address; those that are not known any more are dropped while nothing is claimed.

@@ -1,0 +1,192 @@
+// When a cluster writes columns (rule K33), with whole nodes.
+#include "node/column_cluster.h"
+
+namespace oklog::node_test {
+
+using namespace std::chrono_literals;
+
+TEST_CASE("K33: an upgraded cluster writes text, also after a store was replaced by an empty one") {
+  column_cluster c(3);
+  c.start_older();
+  c.upgrade_all();
+  // The first one has no -peer, and is alone until the others find it.
+  const std::size_t replaced = GENERATE(0U, 2U);
+  const std::string lost = c.id(replaced);
+  c.lose(replaced);
+  c.world.run_for(20s);
+  c.start_with(replaced);
+  REQUIRE(c.post(1, "/-/forget?name=" + lost) == 200);
+  c.send_json(replaced);
+  c.world.run_for(1min);
+  CHECK(c.writing() == "000");
+  CHECK(c.formats() == "222");
+  for (std::size_t i = 0; i < 3; ++i) {
+    CHECK_FALSE(c.holds_columns(i));
+    CHECK_FALSE(c.host(i).disk().contents(c.choice_file(i)));
+    CHECK(c.found(i) == 2000);
+  }
+}
+
+TEST_CASE("K33: the status has one line with the saving until the owner has chosen") {
+  column_cluster c(3);
+  c.start_older();
+  c.upgrade_all();
+  const std::string line = c.said("notes");
+  CHECK(lines_in(line) == 1);
+  CHECK_THAT(line, Catch::Matches(".*would save about [1-9][0-9] %.*\n"));
+  CHECK(c.said("attention").empty());
+  const bool on = GENERATE(false, true);
+  c.start_with(1, on);
+  CHECK(c.said("notes").empty());
+  CHECK(c.writing() == (on ? "111" : "000"));
+  CHECK(c.formats() == (on ? "333" : "222"));
+  c.send_json(0);
+  for (std::size_t i = 0; i < 3; ++i) {
+    CHECK(c.holds_columns(i) == on);
+    CHECK(c.found(i) == 2000);
+  }
+}
+
+TEST_CASE("K30: columns wait until every store and ingester can read them") {
+  column_cluster c(3);
+  const bool last_has_store = GENERATE(false, true);
+  c.config[2].store = last_has_store;
+  for (node::config& one : c.config) one.st.replication_factor = 2;
+  c.start_older();
+  c.start_with(0, true);
+  c.start_with(1);
+  c.send_json(0);
+  CHECK(c.formats() == "222");
+  CHECK_FALSE(c.holds_columns(0));
+  CHECK(has(c.said("notes"), c.id(2)));
+  c.start_with(2);
+  CHECK(c.formats() == "333");
+  CHECK(c.writing() == (last_has_store ? "111" : "11-"));
+  CHECK(c.said("notes").empty());
+}
+
+TEST_CASE("K33: off wins over on, is named, and is remembered without the flag") {
+  column_cluster c(3);
+  c.config[0].st.columns = true;
+  c.start_all();
+  c.world.run_for(20s);
+  CHECK(c.writing() == "111");
+  c.start_with(1, false);
+  CHECK(c.writing() == "000");
+  CHECK(has(c.said("notes"), c.id(1) + " at "));
+  CHECK(c.logged(0, "-store.columns on has no effect"));
+  c.upgrade_all();
+  c.send_json(2);
+  CHECK(c.writing() == "000");
+  CHECK_FALSE(c.holds_columns(2));
+  c.start_with(1, true);
+  CHECK(c.writing() == "111");
+  CHECK(c.said("notes").empty());
+}
+
+TEST_CASE("K33: the choice outlives the store that was told") {
+  column_cluster c(3);
+  for (node::config& one : c.config) one.st.replication_factor = 2;
+  c.start_older();
+  c.upgrade_all();
+  const bool on = GENERATE(false, true);
+  c.start_with(2, on);
+  const std::string lost = c.id(2);
+  c.lose(2);
+  c.world.run_for(20s);
+  REQUIRE(c.post(0, "/-/forget?accept-loss&name=" + lost) == 200);
+  c.start_with(2);
+  CHECK(c.writing() == (on ? "111" : "000"));
+  CHECK(c.said("notes").empty());
+}
+
+TEST_CASE("K33: a store that is away or cut off holds columns up, and is named") {
+  column_cluster c(3);
+  c.start_older();
+  c.upgrade_all();
+  const std::string away = c.id(2);
+  c.cut({2}, {0, 1});
+  c.world.run_for(20s);
+  c.start_with(0, true);
+  CHECK(c.writing() == "000");
+  CHECK(c.formats() == "222");
+  CHECK(has(c.said("notes"), "until " + away));
+  c.world.net().heal();
+  c.world.run_for(1min);
+  CHECK(c.writing() == "111");
+}
+
+TEST_CASE("K33: a new store writes no columns before it has met its peers") {
+  column_cluster c(2);
+  c.config[1].st.columns = true;
+  REQUIRE(c.start(1));
+  c.world.run_for(1min);
+  c.send_json(1);
+  CHECK(c.metric(1, "oklog_store_segments") == "1");
+  CHECK_FALSE(c.holds_columns(1));
+  c.start_with(0);
+  CHECK(c.writing() == "11");
+}
+
+TEST_CASE("K30: an older store that joins later gets nothing, and follows once it is upgraded") {
+  column_cluster c(3);
+  for (node::config& one : c.config) one.st.replication_factor = 2;
+  c.start_with(0, true);
+  c.start_with(1);
+  c.config[2].reads = cluster::labels_format;
+  REQUIRE(c.start(2));
+  c.world.run_for(20s);
+  c.send_json(2);
+  c.world.run_for(30s);
+  CHECK(c.writing() == "11-");
+  CHECK(c.formats() == "332");
+  CHECK(c.holds_columns(0));
+  CHECK(c.metric(2, "oklog_store_segments") == "0");
+  CHECK(has(c.said("attention"), c.id(2)));
+  c.start_with(2);
+  CHECK(c.writing() == "111");
+  CHECK(c.said("attention").empty());
+}
+
+TEST_CASE("K33: a damaged file of the choice is reported, and written again from the roster") {
+  column_cluster c(1);
+  c.start_with(0, true);
+  REQUIRE(c.stop(0) == 0);
+  c.host(0).stored().plant_file(c.choice_file(0), "{\"cho");
+  c.start_with(0);
+  CHECK(c.logged(0, "cannot read whether this store wants columns"));
+  CHECK(c.host(0).disk().contents(c.choice_file(0)) == "{\"choice\":\"on\"}\n");
+  CHECK(c.writing() == "1");
+}
+
+TEST_CASE("K33: the choice survives an older version, which drops it from the roster") {
+  column_cluster c(1);
+  c.start_with(0, false);
+  REQUIRE(c.stop(0) == 0);
+  c.start_older();
+  c.start_with(0);
+  CHECK(c.said("notes").empty());
+  CHECK(c.host(0).disk().contents(c.choice_file(0)) == "{\"choice\":\"off\"}\n");
+}
+
+TEST_CASE("K30: columnar segments from a backup raise the format of their new directory") {
+  column_cluster c(1);
+  c.start_with(0, true);
+  c.send_json(0);
+  REQUIRE(c.stop(0) == 0);
+  std::map<std::string, std::string> backup;
+  for (const std::string& file : c.host(0).stored().files()) {
+    if (file.ends_with(".flushed")) backup[file] = c.host(0).stored().contents(file).value();
+  }
+  c.host(0).kill();
+  c.host(0).lose_disk();
+  c.start_with(0, false);
+  REQUIRE(c.stop(0) == 0);
+  CHECK(c.formats() == "2");
+  for (const auto& [file, bytes] : backup) c.host(0).stored().plant_file(file, bytes);
+  c.start_with(0);
+  CHECK(c.formats() == "3");
+  CHECK(c.found(0) == 1000);
+}
+
+}  // namespace oklog::node_test
