@@ -32,6 +32,11 @@ else()
   add_test(NAME cluster.fleet
            COMMAND simulate cluster --no-progress --jobs 2 --seed 5000013 --count 12 --nodes 3 --seconds 30 --minutes 1)
   set_tests_properties(cluster.fleet PROPERTIES PROCESSORS 4 COST 25)
+  # From this one on stores switch between text and columns.
+  add_test(NAME cluster.columns
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 6000001 --count 12 --nodes 3 --seconds 60 --minutes 1)
+  set_tests_properties(cluster.columns PROPERTIES PROCESSORS 4 COST 20
+                       FAIL_REGULAR_EXPRESSION "columnar blocks on the disks: 0")
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")

@@ -17,7 +17,8 @@ constexpr std::uint64_t outcome::*counters[] = {
     &outcome::degraded,       &outcome::partial,         &outcome::none,
     &outcome::streams,        &outcome::refusals,        &outcome::given,
     &outcome::given_again,    &outcome::given_elsewhere, &outcome::claims,
-    &outcome::orders_written, &outcome::orders_followed};
+    &outcome::orders_written, &outcome::orders_followed, &outcome::column_histories,
+    &outcome::columnar_blocks};
 
 }  // namespace
 
@@ -100,6 +101,9 @@ void totals::print(double real) const {
     std::printf("  documents about agents: %" PRIu64 " versions, of which agents followed %" PRIu64
                 "\n",
                 s.orders_written, s.orders_followed);
+  }
+  if (s.column_histories > 0) {
+    std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
   }
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  refused by disks, and told: %" PRIu64 "\n  faults:",

@@ -20,6 +20,7 @@ struct question {
   std::uint64_t limit = ~0ULL;
   std::string topic;   // empty: any
   std::string needle;  // empty: everything
+  std::string field;   // not empty: the needle is asked for as the value of this field
   bool wants(const sent_line& line) const;
 };
 

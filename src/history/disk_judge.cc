@@ -5,6 +5,8 @@
 #include "history/segment_files.h"
 #include "oklog/api/roster_api.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/json.h"
+#include "oklog/segment/directory.h"
 #include "oklog/segment/names.h"
 
 namespace oklog::history {
@@ -44,6 +46,20 @@ void disk_judge::drop_file(holdings& h, const std::string& name) {
   h.files.erase(at);
 }
 
+// A store that has lost its disk and reaches nobody may take itself for a new cluster.
+void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_t blocks) {
+  columnar_blocks_ += blocks;
+  const auto wipes = [](const fault_event& e) { return e.what == fault::wipe; };
+  const bool may_be_new = plan_.older.empty() || std::ranges::any_of(plan_.events, wipes);
+  if (!may_be_new && !nodes_.columns_asked_for()) {
+    wrong_("K33: " + name + " of " + text_of(i) + " has columns that nobody asked for");
+  }
+  const auto manifest = nodes_.host(i).stored().synced_contents(store_dir + "/oklog.json");
+  if (manifest && count_in(parse_json(*manifest), "format") < directory_format_columns) {
+    wrong_("K30: " + name + " of " + text_of(i) + " has columns, and older versions may open it");
+  }
+}
+
 disk_judge::holdings& disk_judge::refresh(std::size_t i) {
   holdings& h = holdings_[i];
   sim::disk& d = nodes_.host(i).stored();
@@ -60,6 +76,7 @@ disk_judge::holdings& disk_judge::refresh(std::size_t i) {
     if (!parsed || parsed->state != segment_state::flushed) continue;
     const auto content = read_store_file(name, *d.synced_contents(store_dir + "/" + name));
     if (!content) continue;
+    if (content->columnar_blocks > 0) note_columns(i, name, content->columnar_blocks);
     stored_file& file = h.files[name];
     file.where = content->where;
     for (const file_record& r : content->records) {

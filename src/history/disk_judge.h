@@ -97,6 +97,7 @@ class disk_judge {
     return newest_clock_;
   }
   std::uint64_t commits() const { return commits_; }
+  std::uint64_t columnar_blocks() const { return columnar_blocks_; }
   // Files in which a bit had flipped, that the store's present process has put aside.
   std::size_t replaced(std::size_t i) const {
     const auto at = replaced_.find({i, nodes_.starts(i)});
@@ -116,6 +117,7 @@ class disk_judge {
     std::map<std::string, duration> published;  // when files got their names
   };
   void drop_file(holdings& h, const std::string& name);
+  void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
   holdings& refresh(std::size_t i);
   void on_name(std::size_t i, const std::string& from, const std::string& to);
   void on_ingest_commit(std::size_t i, const std::string& name, bool removed);
@@ -170,6 +172,7 @@ class disk_judge {
   std::map<std::size_t, std::set<std::uint64_t>> lost_with_;  // by ingesters: with earlier disks
   wall_time newest_clock_;
   std::uint64_t commits_ = 0;
+  std::uint64_t columnar_blocks_ = 0;
   std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
 };
 

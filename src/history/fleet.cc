@@ -50,12 +50,26 @@ unsigned fleet::factor(std::size_t i) const {
   return 1 + static_cast<unsigned>(random.below(plan_.factor));
 }
 
+// One store that is off stops all, so that is rare.
+std::optional<bool> fleet::columns_flag(std::size_t i) const {
+  prng random(plan_.seed * 1013 + i * 103 + machines_[i].starts);
+  if (machines_[i].starts > 1 && random.chance(1, 8)) return false;
+  if (random.chance(1, machines_[i].starts > 1 ? 2 : 4)) return true;
+  return std::nullopt;
+}
+
 node::config fleet::config_of(std::size_t i) {
   const machine& m = machines_[i];
   node::config c = plan_.settings;
   c.st.replication_factor = static_cast<std::uint8_t>(factor(i));
   c.ingest = cluster::has_ingest(m.role);
   c.store = cluster::has_store(m.role);
+  if (older(i)) {
+    c.reads = cluster::labels_format;
+  } else if (plan_.columns && c.store) {
+    c.st.columns = columns_flag(i);
+    columns_asked_for_ |= c.st.columns.value_or(false);
+  }
   const std::size_t peers = plan_.one_peer ? 1 : plan_.roles.size();
   for (std::size_t peer = 0; peer < peers; ++peer) {
     c.gossip.peers.push_back({"n" + std::to_string(peer), 7659, env::lookup_kind::system});

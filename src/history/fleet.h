@@ -64,6 +64,10 @@ class fleet {
   cluster::role role(std::size_t i) const { return machines_[i].role; }
   // The copies that its next or present process is set to.
   unsigned factor(std::size_t i) const;
+  // Its last process was of a version that cannot read columns.
+  bool older(std::size_t i) const { return plan_.older.contains(i) && machines_[i].starts <= 1; }
+  // Whether any store has been started with -store.columns on.
+  bool columns_asked_for() const { return columns_asked_for_; }
   // Its process runs and is ready.
   bool serves(std::size_t i) const;
   bool gone(std::size_t i) const { return machines_[i].gone; }
@@ -118,6 +122,7 @@ class fleet {
   };
   static env::awaitable<void> live(std::shared_ptr<life> l);
   node::config config_of(std::size_t i);
+  std::optional<bool> columns_flag(std::size_t i) const;
   void end_life(machine& m);
 
   sim::world& world_;
@@ -125,6 +130,7 @@ class fleet {
   sim::host* client_;
   std::vector<machine> machines_;
   std::optional<admission> admission_;  // where the cluster is closed
+  bool columns_asked_for_ = false;
   env::task_group living_;
 };
 

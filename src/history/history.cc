@@ -318,6 +318,8 @@ outcome history::summary() {
   out_.claims = claims_.made();
   out_.orders_written = managers_.figures().written;
   out_.orders_followed = managers_.figures().followed;
+  out_.column_histories = plan_.columns ? 1 : 0;
+  out_.columnar_blocks = disks_.columnar_blocks();
   out_.faults = trouble_.happened();
   return out_;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "oklog/base/text.h"
+
 namespace oklog::history {
 namespace {
 
@@ -15,10 +17,15 @@ std::string shown(std::string_view text) {
 }  // namespace
 
 std::uint64_t ledger::add(std::uint64_t batch, const std::string& topic, std::string_view words) {
+  return add(batch, topic, "", " " + std::string(words));
+}
+
+std::uint64_t ledger::add(std::uint64_t batch, const std::string& topic, std::string_view before,
+                          std::string_view after) {
   char number[line_digits + 1];
   std::snprintf(number, sizeof number, "%07zu", lines_.size() % 10'000'000);
   sent_line line;
-  line.text = std::string(number) + " " + std::string(words);
+  line.text = std::string(before) + number + std::string(after);
   line.topic = topic;
   line.batch = batch;
   lines_.push_back(std::move(line));
@@ -94,10 +101,8 @@ void ledger::release_lost() {
 }
 
 result<std::uint64_t> ledger::identify(std::string_view text) const {
-  std::uint64_t number = 0;
-  for (std::size_t i = 0; i < line_digits && i < text.size(); ++i) {
-    number = number * 10 + static_cast<std::uint64_t>(text[i] - '0');
-  }
+  const std::size_t digits = std::min(text.find_first_of("0123456789"), text.size());
+  const auto number = parse_number<std::uint64_t>(text.substr(digits, line_digits)).value_or(0);
   if (number >= lines_.size() || lines_[number].text != text || lines_[number].times_sent == 0) {
     return fail(errc::corruption, shown(text) + " is a record, and was never sent");
   }

@@ -1,5 +1,5 @@
 // What was sent in a history, what was promised of it, and what has been seen of it since: what the
-// judges compare answers and disks with. A line goes by its number, which begins its text. It may
+// judges compare answers and disks with. A line goes by its number, the first in its text. It may
 // be sent several times; each time that arrives it becomes a record with an id of its own. Pure.
 #pragma once
 
@@ -49,6 +49,9 @@ class ledger {
  public:
   // A new line of that batch; its number.
   std::uint64_t add(std::uint64_t batch, const std::string& topic, std::string_view words);
+  // The same with any text around the number. REQUIRES: no digit before it.
+  std::uint64_t add(std::uint64_t batch, const std::string& topic, std::string_view before,
+                    std::string_view after);
   void sent(std::uint64_t number, std::size_t ingester, std::int64_t not_before_ms);
   // `heard`: all stores knew then that its ingester was there.
   void kept(std::uint64_t number, promise how, duration now, bool heard = true);

@@ -13,6 +13,18 @@ const std::string words[] = {"alpha", "bravo", "charlie", "delta", "echo",   "fo
 // Wall clocks may jump by so much while a line is on its way.
 constexpr duration clocks_jump_by = 10min;
 
+// Enough for a columnar block, even if nothing else is merged with them.
+constexpr std::size_t burst_lines = 250;
+
+// Never with a run of digits that a search would take for the number of a line.
+std::string trace_id(prng& random) {
+  std::string id;
+  for (int i = 0; i < 32; ++i) {
+    id += i % 6 == 0 ? "abcdef"[random.below(6)] : "0123456789abcdef"[random.below(16)];
+  }
+  return id;
+}
+
 env::awaitable<result<>> until_closed(env::stream& s) {
   char said[64];
   while (true) {
@@ -34,11 +46,33 @@ load::load(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, le
   if (jumps) clocks_jump_by_ = clocks_jump_by;
 }
 
+// Mostly JSON, and some batches of logfmt.
+std::uint64_t load::add_structured(std::uint64_t batch, const std::string& topic, prng& random) {
+  const bool logfmt = batch % 5 == 0;
+  std::string rest = logfmt ? "" : "\"";
+  const auto add = [&](const std::string& name, const std::string& value, bool quoted) {
+    const std::string text = quoted ? '"' + value + '"' : value;
+    rest += logfmt ? " " + name + "=" + text : ",\"" + name + "\":" + text;
+  };
+  add("level", random.chance(1, 10) ? "error" : "info", !logfmt);
+  add("user", "u-" + word(random.next()), !logfmt);
+  add("status", random.chance(1, 10) ? "502" : "200", false);
+  add("duration_ms", std::to_string(random.below(2000)), false);
+  add("trace", trace_id(random), !logfmt);
+  add("msg", "the request for " + word(random.next()) + " has been answered", true);
+  if (logfmt) return book_.add(batch, topic, "line=n", rest);
+  return book_.add(batch, topic, "{\"line\":\"", rest + "}");
+}
+
 std::vector<std::uint64_t> load::new_batch(std::size_t lines, prng& random) {
   const std::uint64_t batch = ++batches_;
   const std::string topic = plan_.topics ? "t" + std::to_string(batch % 3) : "default";
   std::vector<std::uint64_t> numbers;
   for (std::size_t i = 0; i < lines; ++i) {
+    if (plan_.columns && !random.chance(1, 50)) {
+      numbers.push_back(add_structured(batch, topic, random));
+      continue;
+    }
     std::string text;
     const std::uint64_t most = random.chance(1, 500) ? 4000 : 12;
     for (std::uint64_t w = 1 + random.below(most); w > 0; --w) text += word(random.next()) + " ";
@@ -115,7 +149,8 @@ env::awaitable<void> load::send_for_ever(std::uint64_t number) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped || stopping_) break;
     const promise wanted = random.chance(2, 3) ? promise::on_disk : promise::in_page_cache;
-    const std::vector<std::uint64_t> batch = new_batch(lines, random);
+    const bool burst = plan_.columns && random.chance(1, 25);
+    const std::vector<std::uint64_t> batch = new_batch(burst ? burst_lines : lines, random);
     for (int tries = 0; tries < 3 && !stopping_; ++tries) {
       const auto ingester = some_ingester(random);
       if (ingester) {

@@ -28,6 +28,7 @@ class load {
  private:
   env::awaitable<result<>> send_lines(std::size_t ingester, std::vector<std::uint64_t> lines,
                                       promise wanted, prng& random);
+  std::uint64_t add_structured(std::uint64_t batch, const std::string& topic, prng& random);
   std::optional<std::size_t> some_ingester(prng& random) const;
   std::string wire(std::uint64_t line) const;
 

@@ -159,6 +159,9 @@ constexpr std::uint64_t first_standing = 4'000'000;
 // From this one on agents are managed by documents, in place of standing queries.
 constexpr std::uint64_t first_managed = 5'000'000;
 
+// From this one on stores switch between text and columns, in place of that.
+constexpr std::uint64_t first_columns = 6'000'000;
+
 // Nobody dies or is taken for dead of these.
 constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
                               fault::forwarder_kill, fault::factors, fault::forwarder_crash,
@@ -175,6 +178,29 @@ void draw_standing(plan& p) {
   std::erase_if(p.faults, [](fault f) {
     return std::find(std::begin(harmless), std::end(harmless), f) == std::end(harmless);
   });
+}
+
+// Versions and flags change at a start, so nodes are restarted: the older ones early. The first
+// node is among these, since all others meet it before they take the cluster for a new one.
+void draw_columns(plan& p) {
+  p.columns = p.seed >= first_columns;
+  if (!p.columns) {
+    p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
+    return;
+  }
+  prng random = prng_for(p.seed, 11);
+  const auto restart = [&](std::size_t node, duration latest) {
+    fault_event e{fault::stop, between(random, 1s, latest), between(random, 100ms, 3s)};
+    e.where = node;
+    if (p.faults.contains(fault::stop)) p.events.push_back(e);
+  };
+  const bool upgraded = random.chance(1, 2);
+  for (std::size_t i = 0; upgraded && i < p.roles.size(); ++i) {
+    if (i > 0 && random.chance(1, 2)) continue;
+    p.older.insert(i);
+    restart(i, p.trouble / 3);
+  }
+  for (int i = 0; i < 3; ++i) restart(random.below(p.roles.size()), p.trouble);
 }
 
 void draw_events(plan& p) {
@@ -219,12 +245,13 @@ plan draw_plan(const plan_options& o) {
   prng agents = prng_for(o.seed, 8);
   p.agents = static_cast<unsigned>(one_of(agents, {0, 0, 0, 1, 1, 2}));
   p.late = agents.chance(1, 3);
-  p.managed = p.seed >= first_managed;
+  p.managed = p.seed >= first_managed && p.seed < first_columns;
   if (p.managed) p.agents = static_cast<unsigned>(2 + agents.below(3));
   draw_weather(p);
   draw_factors(p);
   draw_peers(p);
   draw_access(p);
+  draw_columns(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {
@@ -250,6 +277,12 @@ std::string describe(const plan& p) {
   add_line(out, "senders", std::to_string(p.senders));
   add_line(out, "forwarders that follow files", std::to_string(p.agents));
   if (p.managed) add_line(out, "what they follow", "stands in documents");
+  if (p.columns) {
+    std::string older;
+    for (const std::size_t i : p.older) older += " n" + std::to_string(i);
+    add_line(out, "columns",
+             older.empty() ? "all nodes read them" : "not read at first by" + older);
+  }
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));
   add_line(out, "flush after", format_duration(p.settings.in.log.flush_age));

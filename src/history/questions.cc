@@ -22,6 +22,7 @@ std::string parameters(const question& q, std::string_view to = {}) {
   if (q.descending) p += "&order=desc";
   if (q.limit != ~0ULL) p += "&limit=" + std::to_string(q.limit);
   if (!q.topic.empty()) p += "&topic=" + q.topic;
+  if (!q.field.empty()) return p + "&where=" + q.field + "%3D" + q.needle;
   if (!q.needle.empty()) p += "&q=" + q.needle;
   return p;
 }
@@ -77,6 +78,10 @@ question questions::draw_question() {
   if (random_.chance(1, 4)) q.limit = 1 + random_.below(40);
   if (plan_.topics && random_.chance(1, 4)) q.topic = "t" + std::to_string(random_.below(3));
   if (random_.chance(1, 4)) q.needle = load::word(random_.next());
+  if (plan_.columns && random_.chance(1, 3)) {
+    q.field = "user";
+    q.needle = "u-" + load::word(random_.next());
+  }
   return q;
 }
 

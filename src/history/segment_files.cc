@@ -15,6 +15,7 @@ void add_records(const std::vector<block_ref>& blocks, file_content& out) {
       out.damaged = true;
       continue;
     }
+    out.columnar_blocks += b.columnar ? 1 : 0;
     loaded->for_each([&out](const record_view& r) {
       if (r.topic != audit_topic) out.records.push_back({r.id, std::string(r.text)});
     });

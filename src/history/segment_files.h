@@ -20,6 +20,7 @@ struct file_content {
   partition where;  // of a store's
   std::vector<file_record> records;  // that somebody sent: without the audit
   bool damaged = false;
+  std::size_t columnar_blocks = 0;
 };
 std::optional<file_content> read_store_file(const std::string& name, std::string bytes);
 std::optional<file_content> read_ingest_file(const std::string& name, std::string bytes);

@@ -428,7 +428,8 @@ void trouble::heal() {
     if (h.alive()) h.disk().on_operation(nullptr);
     if (nodes_.has_crashed(i)) disks_.check_after_death(i, true);
     // A file that could not be read once is passed over until the next start.
-    if (failing_.contains(i) && !nodes_.gone(i)) nodes_.kill(i);
+    // An older version may be shut out until it is upgraded.
+    if ((failing_.contains(i) || nodes_.older(i)) && !nodes_.gone(i)) nodes_.kill(i);
   }
   nodes_.start_all();
 }

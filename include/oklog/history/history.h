@@ -36,6 +36,8 @@ struct outcome {
   std::uint64_t claims = 0;           // of answers, that all of a machine's lines are there
   std::uint64_t orders_written = 0;   // versions of documents about agents
   std::uint64_t orders_followed = 0;  // of these, by some agent
+  std::uint64_t column_histories = 0;  // 1 if the plan has columns
+  std::uint64_t columnar_blocks = 0;   // that the judge has read on the stores' disks
   std::map<fault, std::uint64_t> faults;
 };
 

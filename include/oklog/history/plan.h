@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct plan {
   std::uint64_t duplication = 0;
   std::uint64_t reordering = 0;
   std::vector<duration> skews;  // by node, in turn
+  // Senders write JSON and logfmt, and stores are started with -store.columns on, off, or neither.
+  bool columns = false;
+  std::set<std::size_t> older;  // nodes that cannot read columns until their second start
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
