@@ -105,7 +105,8 @@ TEST_CASE("C12: a damaged columnar block is read elsewhere, reported and replace
     c.host(0).disk().bit_flip(s->file->path,
                               b.offset + b.header.bytes() - b.header.text_frame_bytes / 2, 3);
   }
-  if (GENERATE(false, true)) CHECK(c.same("") == lines);  // else only the scrub finds it
+  const bool asked = GENERATE(false, true);  // else only the scrub finds it
+  if (asked) CHECK(c.get(0, query_target("")).body == lines);
   for (std::size_t i = 0; i < 2; ++i) {
     c.repair_at(i);
     c.scrub_at(i, 1min);
@@ -135,7 +136,8 @@ TEST_CASE("columns: while over 64 segments wait, merges write text, and compacti
   REQUIRE(c.world.run_until([&] { return c[store].storer->log().segments() > 0; }, 1min));
   CHECK(records_in_columns(c, store) == (waiting > 64 ? 0 : 400));
   REQUIRE(c.consume_everything());
-  c.world.run_for(1min);
+  c.host(store).step_wall_clock(59min);  // the hour ends
+  c.world.run_for(4min);
   CHECK(records_in_columns(c, store) == waiting * 400);
 }
 

@@ -133,11 +133,13 @@ TEST_CASE("K30: an older store that joins later gets nothing, and follows once i
   for (node::config& one : c.config) one.st.replication_factor = 2;
   c.start_with(0, true);
   c.start_with(1);
+  c.send_json(0);
   c.config[2].reads = cluster::labels_format;
   REQUIRE(c.start(2));
   c.world.run_for(20s);
   c.send_json(2);
   c.world.run_for(30s);
+  CHECK(c.found(0) == 2000);
   CHECK(c.writing() == "11-");
   CHECK(c.formats() == "332");
   CHECK(c.holds_columns(0));

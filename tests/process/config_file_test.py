@@ -47,7 +47,7 @@ class ConfigFile(oklog.Case):
                 "ingest.gelf": "[udp://127.0.0.1:0]", "ingest.syslog": "[tcp://127.0.0.1:0, udp://127.0.0.1:0]",
                 "ingest.topic": "tea", "mask": r"['secret=(\S+)']", "proxy": "[10.1.0.0/16, 10.2.0.0/16]", "store.cache": "64MiB",
                 "tls.ca": certificates + "/ca.crt", "tls.cert": certificates + "/localhost.crt",
-                "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650"}
+                "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off"}
 
     def test_every_flag_may_stand_in_it(self) -> None:
         known, values = flags_of_a_node(), self.values()

@@ -54,7 +54,7 @@ class Case(oklog.Case):
         nodes = []
         for i, verb in enumerate(verbs):
             where = os.path.join(self.where, f"n{i}")
-            os.mkdir(where)
+            os.makedirs(where, exist_ok=True)
             half = {"ingest": oklog.QUICK[:2], "store": oklog.QUICK[2:]}.get(verb, oklog.QUICK)
             nodes.append(self.member(where, i, len(verbs), verb, (*half, *flags)))
             self.addCleanup(nodes[-1].kill)

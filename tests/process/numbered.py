@@ -18,6 +18,13 @@ MARGIN = 2.0  # seconds between our clock's word and a record's place in a windo
 SHOWN = 5     # wrong lines that are printed
 
 
+def structured(name: str, count: int) -> list[bytes]:
+    """Numbered lines of JSON. A thousand are enough for a block of columns."""
+    draw = random.Random(name)
+    line = '{"from":"%s","n":%d,"status":%d,"duration_ms":%d,"msg":"the request was answered"}'
+    return [(line % (name, n, draw.choice((200, 200, 404, 502)), draw.randrange(2000))).encode() for n in range(count)]
+
+
 class Batch:
     """Lines that were sent together; `begun` and `ended` are wall times, `ended` of the last try."""
 

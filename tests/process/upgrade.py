@@ -6,7 +6,9 @@ Forwarders of both versions send to nodes of both. What was acknowledged is ther
 
 If the older version knows no labels, they come into force once the last node is upgraded, and not before; from then on the older
 binary is refused its former directory, and gets nothing where it joins with an empty one. A version that knows them keeps them,
-and the cluster's alerts, through every mixture of versions, and can be put back.
+and the cluster's alerts, through every mixture of versions, and can be put back, also after -store.columns off.
+
+At the end one node is started with -store.columns on. Columns come into force on all, and the older binary is kept out.
 """
 import argparse
 import collections
@@ -14,6 +16,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 
@@ -25,7 +28,9 @@ NODES = 3
 MIXED = 8.0    # seconds that each mixture of versions runs
 IN_VAIN = 5.0  # that an older store waits to be admitted
 LABELS = 2     # the format of a directory that may hold labels
+COLUMNS = 3    # and of one that may hold columns
 FORWARDED = 500
+STRUCTURED = 3000
 
 
 class Upgrade(member.Case):
@@ -74,6 +79,9 @@ class Upgrade(member.Case):
         self.assertGreater(seen["full"] + seen["degraded"], seen["partial"], "most answers are to be complete")
         if self.labels:
             self.keeps_the_rest(nodes, newer)
+            self.choose_columns(nodes[0], "off")
+            self.send_structured(nodes, account, "off")
+            self.assertEqual(self.formats(nodes), {LABELS})
             self.replace(nodes[0], self.released)
             print("the older binary goes on with what the newer one has written", flush=True)
             self.settle(nodes, account)
@@ -81,6 +89,7 @@ class Upgrade(member.Case):
             self.keeps_the_rest(nodes, newer)
         else:
             self.refuse_released(nodes[0])
+        self.begin_columns(nodes, account)
         self.settle(nodes, account)
         print(f"nothing is lost, doubled or altered: {account.acknowledged_lines()} lines at the end")
 
@@ -89,6 +98,33 @@ class Upgrade(member.Case):
         node.binary = newer
         node.start()
         oklog.until(lambda: numbered.ask(node, "-from", "1s", "-c").coverage == "full", f"a full answer of {node.api}")
+
+    def choose_columns(self, node: member.Member, choice: str) -> None:
+        """With the flag for one start."""
+        node.flags += ["-store.columns", choice]
+        self.replace(node, node.binary)
+        del node.flags[-2:]
+
+    def send_structured(self, nodes: list, account: numbered.Account, name: str) -> None:
+        batch = account.open(numbered.structured(name, STRUCTURED))
+        account.sending(batch)
+        oklog.send(nodes[1].durable, b"".join(line + b"\n" for line in batch.lines))
+        account.acknowledged(batch, nodes[1].api)
+        self.drained(nodes)
+
+    def begin_columns(self, nodes: list, account: numbered.Account) -> None:
+        def encoded() -> float:
+            return sum(node.metric("oklog_store_columnar_text_bytes_total") for node in nodes)
+
+        self.assertEqual(encoded(), 0)
+        self.choose_columns(nodes[0], "on")
+        oklog.until(lambda: all(node.metric("oklog_store_writes_columns") for node in nodes), "all stores to write columns")
+        oklog.until(lambda: self.formats(nodes) == {COLUMNS}, "columns to come into force")
+        self.send_structured(nodes, account, "on")
+        oklog.until(encoded, "columnar blocks")
+        print("columns are in force on all nodes", flush=True)
+        self.refuse_released(nodes[1])
+        self.join_in_vain(nodes)
 
     def forward(self, nodes: list, newer: str, account: numbered.Account, step: int) -> None:
         """A forwarder of each version sends to a node of each."""
@@ -146,9 +182,8 @@ class Upgrade(member.Case):
         return "\n".join(json.loads(node.get("/-/status")[2])[part])
 
     def join_in_vain(self, nodes: list) -> None:
-        """An older store with an empty directory would merge the labels away."""
-        where = os.path.join(self.where, "older")
-        os.mkdir(where)
+        """An older store with an empty directory would merge the labels away, or could not read the columns."""
+        where = tempfile.mkdtemp(prefix="older.", dir=self.where)
         older = member.Member(where, NODES, NODES + 1, "store", oklog.QUICK[2:])
         older.binary = self.released
         self.addCleanup(older.kill)

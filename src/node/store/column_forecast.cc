@@ -31,7 +31,7 @@ bool column_forecast::is_our_turn() const {
 }
 
 bool column_forecast::is_stale() const {
-  if (!saving_) return true;
+  if (!saving_) return store_.log().segments() > 0;
   const duration age = env_.clock.boot() - estimated_;
   const bool doubled = store_.log().bytes() > 2 * saving_->file_bytes;
   return age >= (doubled ? forecast_pause_min : forecast_lasts);

@@ -1,0 +1,113 @@
+"""-store.columns, and what released versions were promised: their clusters keep text, and their clients get text.
+
+    OKLOG_RELEASED=/path/to/an/older/oklog column_switch_test.py       also with the client of that version
+"""
+import glob
+import json
+import os
+import shutil
+import struct
+import subprocess
+import unittest
+import urllib.request
+
+import member
+import numbered
+import oklog
+import released
+
+LINES = numbered.structured("web", 3000)
+TEXT = b"".join(line + b"\n" for line in LINES)
+WRITES = "oklog_store_writes_columns"
+ENCODED = "oklog_store_columnar_text_bytes_total"
+BLOCK = 2  # the kind of frame
+
+
+def store_format(node):
+    with open(os.path.join(node.where, "store", "oklog.json"), encoding="utf-8") as f:
+        return json.load(f)["format"]
+
+
+def zstdcat(node):
+    """The lines of its store; none if a merge removed a file meanwhile."""
+    files = glob.glob(os.path.join(node.where, "store", "*.flushed"))
+    done = subprocess.run(["zstdcat", *files], stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    return set(done.stdout.splitlines()) if done.returncode == 0 else set()
+
+
+class Flag(oklog.Case):
+    def test_other_values_are_refused_and_so_is_an_ingester(self):
+        for args, why in ((("store", "-store.columns", "beside"), b"use on or off"), (("store", "-store.columns", ""), b"on or off"),
+                          (("ingest", "-store.columns", "on"), b"store.columns")):
+            done = oklog.run(*args)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(why, done.stderr)
+
+    def test_it_is_read_from_a_file_and_the_environment_and_remembered(self):
+        node = self.node("-config", self.private_file("oklog.yaml", "store.columns: on\n")).start()
+        self.assertEqual(node.metric(WRITES), 1)
+        node.flags = []
+        for env, writes in ((None, 1), ({"OKLOG_STORE_COLUMNS": "off"}, 0), (None, 0)):
+            self.assertEqual(node.stop(), 0)
+            node.env = env
+            self.assertEqual(node.start().metric(WRITES), writes)
+
+
+class Clients(oklog.Case):
+    def setUp(self):
+        super().setUp()
+        self.n = self.node(*oklog.QUICK, "-store.columns", "on").start()
+        oklog.send(self.n.durable, TEXT)
+        oklog.until(lambda: self.n.queue_is_empty() and self.n.metric(ENCODED), "columnar blocks")
+
+    def test_the_blocks_of_records_are_ordinary_zstd(self):
+        """Read as docs/protocol.md says. Frames of kind 4 and 6 follow what is stored."""
+        for route in ("records", "records/follow"):
+            blocks, kind = b"", 0
+            with urllib.request.urlopen(f"http://{self.n.api}/store/{route}?from=1h", timeout=oklog.PATIENCE) as answer:
+                while kind not in (4, 6):
+                    kind, size = struct.unpack("<BI", answer.read(5))
+                    content = answer.read(size)
+                    blocks += content if kind == BLOCK else b""
+            self.assertEqual(subprocess.run(["zstdcat"], input=blocks, capture_output=True, check=True).stdout, TEXT, route)
+
+    def test_a_released_client_transfers_them(self):
+        older = os.environ.get("OKLOG_RELEASED")
+        if not older or subprocess.run([older, "transfer", "-h"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("OKLOG_RELEASED does not name a version with `oklog transfer`")
+        copy = os.path.join(self.where, "copy.log")
+        subprocess.run([older, "transfer", "-store", self.n.api, "-state", os.path.join(self.where, "state"), "-to", "now",
+                        "file:" + copy], capture_output=True, check=True, timeout=oklog.PATIENCE, env=oklog.environment())
+        with open(copy, "rb") as f:
+            self.assertEqual(f.read(), TEXT)
+
+
+class ReleasedData(member.Case):
+    def test_three_stores_keep_text_when_one_is_replaced_by_an_empty_one(self):
+        data = os.path.join(self.where, "n0", "store")
+        without = shutil.ignore_patterns("cluster.json", "documents.json", "standing")  # other nodes, and its transfers
+        shutil.copytree(released.RELEASED / "d87743d" / "store", data, ignore=without)
+        shutil.copytree(released.RELEASED / "d87743d" / "ingest", os.path.join(self.where, "n0", "ingest"))
+        nodes = self.group(*["ingeststore"] * 3, flags=("-store.segment-replication-factor", "3", *released.KEEP))
+        old = zstdcat(nodes[0])
+        self.assertGreater(len(old), 1000)
+        oklog.until(lambda: all(old <= zstdcat(node) for node in nodes), "three copies")
+
+        lost = nodes[0].name()
+        self.drained(nodes)
+        self.assertEqual(nodes[0].stop(), 0)
+        for half in ("ingest", "store"):
+            shutil.rmtree(os.path.join(nodes[0].where, half))
+        self.assertEqual(oklog.run("forget", "-store", nodes[1].api, "-accept-loss", lost).returncode, 0)
+        oklog.send(nodes[0].start().durable, TEXT)
+        oklog.until(lambda: all(old | set(LINES) <= zstdcat(node) for node in nodes), "every line on every store")
+        self.assertEqual([(store_format(node), node.metric(ENCODED)) for node in nodes], [(2, 0)] * 3)
+
+        def is_well_with_one_line():
+            done = oklog.run("status", "-store", nodes[0].api)
+            return done.returncode == 0 and done.stdout.count(b"columns would save") == 1
+        oklog.until(is_well_with_one_line, "a status with one line about columns")
+
+
+if __name__ == "__main__":
+    unittest.main()
