@@ -80,6 +80,7 @@ TEST_CASE("documents: what one node was told every node has, also one that was a
   REQUIRE(second);
   const auto other = c.write(1, "others", 3);
   REQUIRE(other);
+  REQUIRE(c.until([&] { return c.at(4, "others") == other->is.at; }, 6s));
   REQUIRE(c.remove(4, "others", other->is.at));
   CHECK(c.write(4, "errors", 3, first->is.at).error().code == errc::conflict);
   REQUIRE(c.start(2));

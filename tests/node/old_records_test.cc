@@ -231,7 +231,7 @@ TEST_CASE("K30: three new nodes have labels in force within seconds, and keep th
     for (std::size_t i = 0; i < 3; ++i) {
       for (const std::string& dir : {c.config[i].in.path, c.config[i].st.log.path}) {
         const auto text = c.host(i).disk().contents(dir + "/oklog.json");
-        if (!text || !has(*text, "\"format\":2")) return false;
+        if (!text || has(*text, "\"format\":1")) return false;
       }
     }
     return true;

@@ -77,7 +77,8 @@ cluster::column_choice column_switch::next_choice() const {
   if (followed != choice::none || !formats_.knows_all()) return followed;
   if (members_.others().empty() && !merges_) return choice::none;
   // Nobody has a choice, so the cluster is new.
-  return choice::undecided;
+  const bool all_read = formats_.outdated(cluster::columns_format).empty();
+  return all_read ? choice::default_on : choice::undecided;
 }
 
 env::awaitable<void> column_switch::look() {

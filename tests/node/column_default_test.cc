@@ -1,0 +1,56 @@
+// A cluster that begins with this version begins with columns (rule K33).
+#include "node/column_cluster.h"
+
+namespace oklog::node_test {
+
+using namespace std::chrono_literals;
+
+TEST_CASE("K33: a new node that is alone writes columns from its first merge on") {
+  column_cluster c(1);
+  REQUIRE(c.start(0));
+  c.send_json(0);
+  CHECK(c.holds_columns(0));
+  CHECK(c.formats() == "3");
+  CHECK(c.said("notes").empty());
+  c.start_with(0);
+  CHECK(c.writing() == "1");
+}
+
+TEST_CASE("K33: a new cluster has columns within seconds, and so has a store that joins") {
+  column_cluster c(4);
+  for (node::config& one : c.config) one.st.replication_factor = 2;
+  c.config[2].store = false;
+  for (std::size_t i = 0; i < 3; ++i) REQUIRE(c.start(i));
+  c.world.run_for(5s);
+  CHECK(c.writing() == "11--");
+  c.start_with(3);
+  CHECK(c.writing() == "11-1");
+  CHECK(c.formats() == "3333");
+}
+
+TEST_CASE("K33: a new store without -peer does not shut out the older cluster that finds it") {
+  column_cluster c(3);
+  c.start_older();
+  c.lose(0);
+  c.world.run_for(20s);
+  c.start_with(0);
+  c.world.run_for(1min);
+  CHECK(c.formats() == "222");
+  CHECK(c.found(0) == 1000);
+  CHECK(c.said("attention").empty());
+}
+
+TEST_CASE("K33: a new store behind older ingesters waits for its owner") {
+  column_cluster c(2);
+  c.config[0].store = false;
+  for (node::config& one : c.config) one.st.replication_factor = 1;
+  c.config[0].reads = cluster::labels_format;
+  REQUIRE(c.start(0));
+  c.start_with(1);
+  c.start_with(0);
+  c.send_json(0);
+  CHECK(c.writing() == "-0");
+  CHECK(has(c.said("notes"), "would save"));
+}
+
+}  // namespace oklog::node_test
