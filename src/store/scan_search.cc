@@ -113,7 +113,7 @@ scan_found block_searcher::unread() {
 
 // Whether all of a block may be wanted as it lies in its file.
 bool block_searcher::may_pass_whole(const scan_block& block) const {
-  if (block.ref.columnar && !packer_->takes_columnar_blocks()) return false;
+  if (block.ref.columnar) return false;  // answers are text (K32)
   return packer_->takes_blocks() && !task_.as_records && !task_.counting && block.alone &&
          q_.limit == no_limit && q_.match->everything() && !q_.where.asks_records() &&
          wanted_.holds(block.first) && wanted_.holds(block.last);

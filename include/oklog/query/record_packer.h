@@ -24,8 +24,6 @@ class record_packer {
 
   // Whether it takes encoded blocks as they are (segment/block.h), with their labels.
   virtual bool takes_blocks() const { return false; }
-  // Whether it takes columnar ones, too (rule K32).
-  virtual bool takes_columnar_blocks() const { return false; }
   // REQUIRES: takes_blocks(), and nothing is buffered.
   virtual void pack_block(std::string&, std::string_view) {}
 };
