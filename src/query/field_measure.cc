@@ -35,17 +35,20 @@ void field_measure::summary::add(const summary& other) {
   quantiles.add(other.quantiles);
 }
 
-inline void field_measure::add_number(summary& to, double number) {
+[[gnu::always_inline]] inline void field_measure::add_number(summary& to, double number) {
   number += 0.0;  // turns -0 into 0
   ++to.count;
-  to.min = std::min(to.min, number);
-  to.max = std::max(to.max, number);
+  if (number < to.min) [[unlikely]]
+    to.min = number;
+  if (number > to.max) [[unlikely]]
+    to.max = number;
   if (wanted_.sum) {
     const std::size_t before = to.sum.bytes();
     to.sum.add(number);
-    if (to.sum.bytes() != before) bytes_ += to.sum.bytes() - before;
+    if (to.sum.bytes() != before) [[unlikely]]
+      bytes_ += to.sum.bytes() - before;
   }
-  if (wanted_.quantiles && !to.quantiles.add_quickly(number)) {
+  if (wanted_.quantiles && !to.quantiles.add_quickly(number)) [[unlikely]] {
     bytes_ -= to.quantiles.bytes();
     to.quantiles.add(number);
     to.quantiles.limit(numbers_kept_);
@@ -83,12 +86,17 @@ void field_measure::add(std::uint32_t cell, const parsed& value) {
 void field_measure::add_numbers(std::span<const std::uint32_t> cells,
                                 std::span<const double> numbers) {
   values_ += cells.size();
-  for (const std::uint32_t cell : cells) ++values_of_[cell];
-  if (!wanted_.numbers) return;
+  if (!wanted_.numbers) {
+    for (const std::uint32_t cell : cells) ++values_of_[cell];
+    return;
+  }
   amounts_.cells.resize(values_of_.size());
   amounts_.count += cells.size();
   limit_numbers();
-  for (std::size_t i = 0; i < cells.size(); ++i) add_number(amounts_.cells[cells[i]], numbers[i]);
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    ++values_of_[cells[i]];
+    add_number(amounts_.cells[cells[i]], numbers[i]);
+  }
 }
 
 void field_measure::add(const field_measure& other, std::span<const std::uint32_t> cells) {

@@ -6,6 +6,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/record/topic.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
 #include "segment/columnar_text.h"
 #include "segment/columns.h"
@@ -313,6 +314,18 @@ result<block_columns> decode_columns(std::string_view bytes) {
   TRY_LET(const block_header h, read_block_header(frame, 0));
   TRY_LET(block_columns c, read_columns(frame.substr(at_columns), h.records));
   TRY(check_columns(c, h));
+  return c;
+}
+
+result<block_columns> decode_streams(std::string_view header_frame) {
+  TRY_LET(const block_header h, read_block_header(header_frame, 0));
+  TRY_LET(block_columns c,
+          read_columns(header_frame.substr(at_columns), h.records, id_detail::streams));
+  if (c.runs.empty()) return corrupt("no ids");
+  for (id_run& run : c.runs) {
+    if (run.topic >= c.topics.size()) return corrupt("a run has an unknown topic");
+    run.ms = h.min.ms();
+  }
   return c;
 }
 

@@ -89,14 +89,14 @@ result<std::vector<std::uint32_t>> read_continuations(std::string_view bytes,
 }
 
 result<> read_column(block_columns& out, std::uint8_t type, std::string_view bytes,
-                     std::uint32_t records) {
+                     std::uint32_t records, id_detail detail) {
   switch (static_cast<column_type>(type)) {
     case column_type::topics: {
       TRY_LET(out.topics, read_topics(bytes, records));
       return {};
     }
     case column_type::ids: {
-      TRY_LET(out.runs, read_ids(bytes, records));
+      TRY_LET(out.runs, read_ids(bytes, records, detail));
       return {};
     }
     case column_type::lengths: {
@@ -151,7 +151,8 @@ void put_column(std::string& out, column_type type, std::string_view bytes) {
   end_column(out, begin);
 }
 
-result<block_columns> read_columns(std::string_view bytes, std::uint32_t records) {
+result<block_columns> read_columns(std::string_view bytes, std::uint32_t records,
+                                   id_detail detail) {
   block_columns out;
   bool seen[256] = {};
   bytes_reader in(bytes);
@@ -160,7 +161,7 @@ result<block_columns> read_columns(std::string_view bytes, std::uint32_t records
     const std::string_view body = in.take(in.take_int<std::uint32_t>());
     if (!in.ok()) return fail(errc::corruption, "columns: cut short");
     if (std::exchange(seen[type], true)) return fail(errc::corruption, "columns: one occurs twice");
-    TRY(read_column(out, type, body, records));
+    TRY(read_column(out, type, body, records, detail));
   }
   return out;
 }
@@ -432,11 +433,17 @@ void put_ids(std::string& out, const batch& records) {
   put_times(out, records.runs());
 }
 
-result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records) {
+result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records,
+                                     id_detail detail) {
   bytes_reader in(bytes);
   TRY_LET(std::vector<stream_state> streams, read_streams(in, records));
-  TRY_LET(const std::vector<merged_run> merged, read_runs(in, streams, records));
   std::vector<id_run> runs;
+  if (detail == id_detail::streams) {
+    runs.reserve(streams.size());
+    for (const stream_state& s : streams) runs.push_back({0, s.id, s.next, s.topic, 1});
+    return runs;
+  }
+  TRY_LET(const std::vector<merged_run> merged, read_runs(in, streams, records));
   runs.reserve(merged.size());
   time_reader times(in);
   for (const merged_run& r : merged) {

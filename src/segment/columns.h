@@ -31,10 +31,14 @@ void put_columns(std::string& out, const batch& records, const stream_labels& la
 // Any other one.
 void put_column(std::string& out, column_type type, std::string_view bytes);
 
+// `streams`: only the first record of each stream, without its time.
+enum class id_detail : std::uint8_t { records, streams };
+
 // Bounded by `records` and by the bytes themselves: no claim allocates more than they could hold.
 // Whether the parts agree with the text is batch::from_parts' to say.
 // Errors: corruption; invalid for a required column that this build does not know.
-result<block_columns> read_columns(std::string_view bytes, std::uint32_t records);
+result<block_columns> read_columns(std::string_view bytes, std::uint32_t records,
+                                   id_detail detail = id_detail::records);
 
 // What stands in the column of this type, behind its head; nothing where it is not there.
 inline constexpr std::size_t column_head_bytes = 5;  // type, length
@@ -42,7 +46,8 @@ std::optional<std::string_view> find_column(std::string_view bytes, column_type 
 
 // The column "ids" alone.
 void put_ids(std::string& out, const batch& records);
-result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records);
+result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records,
+                                     id_detail detail = id_detail::records);
 
 // Larger tables are refused before anything is allocated for them.
 inline constexpr std::size_t label_table_bytes_max = std::size_t{64} * 1024 * 1024;  // uncompressed

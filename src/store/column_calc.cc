@@ -21,7 +21,15 @@ void column_calc::add(std::span<const column_values> fields, std::span<const std
     cells_.assign(lines.size(), cell);
     to.add_lines(cell, lines.size());
   }
-  for (std::size_t i = 0; i < fields.size(); ++i) add_field(fields[i], parsed_[i], to.field(i));
+  const bool consecutive =
+      cells_.size() == lines.size() && lines.back() - lines.front() + 1 == lines.size();
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if (consecutive && fields[i].only_amounts()) {
+      to.field(i).add_numbers(cells_, fields[i].amounts().subspan(lines.front(), lines.size()));
+    } else {
+      add_field(fields[i], parsed_[i], to.field(i));
+    }
+  }
   to.check_limits();
 }
 

@@ -15,7 +15,7 @@ namespace oklog {
 class column_calc {
  public:
   // `fields`: the one that lines are grouped by, if any, then those of the calculation. All calls
-  // have the same `fields` and `to`.
+  // have the same `fields` and `to`. REQUIRES: some lines, ascending.
   void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
            std::uint32_t bucket, calc_table& to);
 

@@ -72,7 +72,8 @@ result<std::span<const field_fit>> column_condition::test(columns::reader& block
                                                           bool absence_matters) {
   absence_matters_ = absence_matters;
   TRY(field_.read(block, condition.name()));
-  lines_.assign(block.lines(), field_fit::absent);
+  lines_.clear();
+  lines_.resize(block.lines());  // absent
   for (const field_part& part : field_.parts()) {
     items_.resize(part.size);
     TRY_LET(const std::optional<field_fit> of_all, test_part(part, condition));

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "oklog/query/csv_columns.h"
-
 namespace oklog {
 
 column_counter::column_counter(const time_histogram& empty) : counts_(empty.fresh()) {
@@ -43,12 +41,18 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
 void column_counter::divide(const block_columns& ids, const stream_labels* labels) {
   streams_.clear();
   spans_.clear();
+  const histogram_axis& axis = counts_.axis();
+  std::uint32_t bucket = 0;
+  std::uint64_t bucket_begin = axis.begin_ms;
   const id_run* before = nullptr;
   std::uint32_t end = 0;
   for (const id_run& run : ids.runs) {
     const std::uint32_t begin = std::exchange(end, end + run.count);
     const bool new_topic = before == nullptr || before->topic != run.topic;
-    const std::uint32_t bucket = counts_.axis().bucket_of(run.ms);
+    if (run.ms - bucket_begin >= axis.width_ms) {  // spares a division for each run
+      bucket = axis.bucket_of(run.ms);
+      bucket_begin = axis.begin_ms + bucket * axis.width_ms;
+    }
     if (new_topic || spans_.back().bucket != bucket) spans_.push_back({end, run.topic, bucket});
     spans_.back().end = end;
     if (new_topic || (!fields_.empty() && before->stream != run.stream)) {
@@ -73,10 +77,9 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
   };
   std::size_t decided = 0;
   for (const stream_lines& some : streams_) {
-    const label_set* const labels = some.origin.labels;
     if (is_decided(reader_.find(asked, some.origin))) {
       ++decided;
-    } else if (asked.asks_labels() && labels != nullptr && labels->find(columns_label) != nullptr) {
+    } else if (asked.asks_labels() && has_csv_columns(some.origin.labels)) {
       return false;
     }
   }

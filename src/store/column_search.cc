@@ -14,7 +14,6 @@ column_search& column_search::of_this_thread() {
 result<line_selection> column_search::select(const block_ref& ref, const block_columns& ids,
                                              const block_choice& choice, const where_clause& where,
                                              const key_range& wanted) {
-  block_.use(ref);
   return selector_.select(block_, ref, ids.runs, choice, where, wanted);
 }
 

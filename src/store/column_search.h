@@ -19,7 +19,7 @@ class column_search {
   // Its buffers are too large to make them for each piece of work.
   static column_search& of_this_thread();
 
-  // Begins with a block; see line_selector. `ref` must stay valid meanwhile.
+  // See line_selector. REQUIRES: block() uses `ref`.
   result<line_selection> select(const block_ref& ref, const block_columns& ids,
                                 const block_choice& choice, const where_clause& where,
                                 const key_range& wanted);

@@ -31,7 +31,10 @@ std::uint32_t column_values::number_of(std::span<const std::string_view> values)
 }
 
 void column_values::clear(std::uint32_t lines) {
-  numbers_.assign(lines, none);
+  static_assert(none == 0);
+  numbers_.clear();
+  numbers_.resize(lines);
+  only_amounts_ = false;
   if (all_lines_.size() >= lines) return;
   all_lines_.resize(lines);
   std::iota(all_lines_.begin(), all_lines_.end(), 0U);
@@ -40,6 +43,7 @@ void column_values::clear(std::uint32_t lines) {
 
 void column_values::set(std::uint32_t begin, std::uint32_t end, std::uint32_t number) {
   std::fill(numbers_.begin() + begin, numbers_.begin() + end, number);
+  only_amounts_ = false;
 }
 
 result<> column_values::read(columns::reader& block, const line_selection& selected,
@@ -103,25 +107,46 @@ result<> column_values::read_integers(column_field& field, const field_part& par
   TRY_LET(const std::span<const std::int64_t> integers, field.integers(part));
   const columns::integer_form& form = *part.form;
   if (with_amounts_ && divides_exactly(form)) {
-    double unit = 1;
-    for (unsigned i = 0; i < form.decimals; ++i) unit *= 10;
+    set_amounts(integers, form.decimals, lines);
+    return {};
+  }
+  columns::integer_formatter formatter(form);
+  const auto look_up = [&](std::int64_t value) {
+    const std::string_view text = formatter.format(value);
+    return number_of({&text, 1});
+  };
+  constexpr std::int64_t small_max = std::int64_t{1} << 18;
+  const std::uint32_t tag = tag_of(form);
+  if (small_integers_.empty()) small_tag_ = tag;
+  if (tag == small_tag_ && form.lowest >= 0 && form.highest < small_max) {
+    small_integers_.resize(
+        std::max(small_integers_.size(), static_cast<std::size_t>(form.highest) + 1));
     for (std::size_t i = 0; i < integers.size(); ++i) {
-      numbers_[lines[i]] = amount;
-      amounts_[lines[i]] = static_cast<double>(integers[i]) / unit;
+      std::uint32_t& number = small_integers_[static_cast<std::size_t>(integers[i])];
+      if (number == none) number = look_up(integers[i]);
+      numbers_[lines[i]] = number;
     }
     return {};
   }
-  const std::uint32_t tag = tag_of(form);
   integers_.reserve(static_cast<std::uint64_t>(form.highest) -
                     static_cast<std::uint64_t>(form.lowest) + 1);
-  columns::integer_formatter formatter(form);
   for (std::size_t i = 0; i < integers.size(); ++i) {
-    numbers_[lines[i]] = integers_.get(tag, integers[i], [&] {
-      const std::string_view text = formatter.format(integers[i]);
-      return number_of({&text, 1});
-    });
+    numbers_[lines[i]] = integers_.get(tag, integers[i], [&] { return look_up(integers[i]); });
   }
   return {};
+}
+
+void column_values::set_amounts(std::span<const std::int64_t> integers, unsigned decimals,
+                                line_list lines) {
+  for (std::size_t i = 0; i < integers.size(); ++i) {
+    numbers_[lines[i]] = amount;
+    amounts_[lines[i]] = static_cast<double>(integers[i]);
+  }
+  only_amounts_ = lines.size() == numbers_.size();
+  if (decimals == 0) return;
+  double unit = 1;
+  for (unsigned i = 0; i < decimals; ++i) unit *= 10;
+  for (const std::uint32_t line : lines) amounts_[line] /= unit;
 }
 
 // Forms have the same tag if they write each integer alike.

@@ -40,6 +40,8 @@ class column_values {
   // For each line of the block.
   std::span<const std::uint32_t> numbers() const { return numbers_; }
   std::span<const double> amounts() const { return amounts_; }
+  // Whether every line has an amount.
+  bool only_amounts() const { return only_amounts_; }
 
  private:
   using line_list = std::span<const std::uint32_t>;  // of each item of a part
@@ -49,6 +51,7 @@ class column_values {
   result<> read_integers(column_field& field, const field_part& part, line_list lines);
   void read_texts(std::span<const std::string_view> texts, line_list lines,
                   const line_selection& selected);
+  void set_amounts(std::span<const std::int64_t> integers, unsigned decimals, line_list lines);
   std::uint32_t tag_of(const columns::integer_form& form);
 
   const grouping* by_;
@@ -57,6 +60,10 @@ class column_values {
   value_dictionary encoded_;
   value_dictionary forms_;
   integer_cache integers_;  // by form and integer
+  // Faster, for the small integers of one form: the number of each, or `none`.
+  std::vector<std::uint32_t> small_integers_;
+  std::uint32_t small_tag_ = 0;
+  bool only_amounts_ = false;
   std::vector<std::uint32_t> numbers_;
   std::vector<double> amounts_;
   std::vector<std::uint32_t> of_entries_;

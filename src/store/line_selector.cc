@@ -4,8 +4,6 @@
 #include <cstring>
 #include <numeric>
 
-#include "oklog/query/csv_columns.h"
-
 namespace oklog {
 namespace {
 
@@ -14,13 +12,37 @@ line_verdict verdict_from(truth holds) {
   return holds == truth::yes ? line_verdict::yes : line_verdict::no;
 }
 
+// verdicts[i] = min(verdicts[i], by_fit[fits[i]]), 16 lines at a time.
+void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
+                const std::array<line_verdict, 3> by_fit) {
+  using bytes = std::uint8_t __attribute__((vector_size(16)));
+  const auto spread = [&](std::size_t fit) {
+    return bytes{} + static_cast<std::uint8_t>(by_fit[fit]);
+  };
+  const std::array<bytes, 3> allowed{spread(0), spread(1), spread(2)};
+  std::size_t i = 0;
+  for (; i + sizeof(bytes) <= verdicts.size(); i += sizeof(bytes)) {
+    bytes fit;
+    bytes before;
+    std::memcpy(&fit, &fits[i], sizeof fit);
+    std::memcpy(&before, &verdicts[i], sizeof before);
+    const bytes most = fit == 0 ? allowed[0] : fit == 1 ? allowed[1] : allowed[2];
+    const bytes after = most < before ? most : before;
+    std::memcpy(&verdicts[i], &after, sizeof after);
+  }
+  for (; i < verdicts.size(); ++i) {
+    verdicts[i] = std::min(verdicts[i], by_fit[static_cast<std::size_t>(fits[i])]);
+  }
+}
+
 }  // namespace
 
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
                                              const std::vector<id_run>& runs,
                                              const block_choice& choice, const where_clause& where,
                                              const key_range& ids) {
-  verdicts_.assign(ref.records, line_verdict::yes);
+  verdicts_.resize(ref.records);
+  std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
   choose_runs(runs, choice);
   if (!ids.holds(ref.min) || !ids.holds(ref.max)) keep_range(runs, ids);
   if (ref.id_parts) {
@@ -102,7 +124,7 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
   for (open_lines& some : open_) {
     some.by_fit.fill(line_verdict::yes);
     if ((some.open >> number & 1) == 0) continue;
-    const bool csv = some.labels != nullptr && some.labels->find(columns_label) != nullptr;
+    const bool csv = has_csv_columns(some.labels);
     if (condition.name().extracted() != nullptr || (csv && condition.name().asks_labels())) {
       all_tested = false;
       continue;
@@ -115,11 +137,9 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
   TRY_LET(columns::reader* const reader, block.open_fields());
   if (reader == nullptr) return false;
   TRY_LET(const auto fits, conditions_.test(*reader, condition, absence_matters));
-  line_verdict* const verdicts = verdicts_.data();
-  for (const open_lines some : open_) {  // a copy, which the bytes written below cannot alias
-    for (std::uint32_t line = some.begin; line < some.end; ++line) {
-      verdicts[line] = std::min(verdicts[line], some.by_fit[static_cast<std::size_t>(fits[line])]);
-    }
+  for (const open_lines& some : open_) {
+    apply_fits(std::span(verdicts_).subspan(some.begin, some.end - some.begin), &fits[some.begin],
+               some.by_fit);
   }
   return all_tested;
 }
@@ -141,6 +161,7 @@ std::span<const std::uint32_t> line_selector::lines_with(line_verdict verdict,
   }
   out.resize(std::max(out.size(), all.size()));
   std::size_t count = 0;
+#pragma GCC unroll 4
   for (std::uint32_t line = 0; line < all.size(); ++line) {
     out[count] = line;
     count += all[line] == verdict ? 1 : 0;

@@ -1,5 +1,7 @@
 #include "store/scan_labels.h"
 
+#include "oklog/query/csv_columns.h"
+
 namespace oklog {
 namespace {
 
@@ -23,6 +25,10 @@ bool meets(const query& q, const id_run& run) {
 
 }  // namespace
 
+bool has_csv_columns(const label_set* labels) {
+  return labels != nullptr && labels->find(columns_label) != nullptr;
+}
+
 const where_clause::choice& stream_chooser::decide(std::uint64_t stream, const stream_labels* own) {
   const auto [at, fresh] = known_.try_emplace(stream);
   if (fresh) at->second = q_.where.decide(stream, file_.get(), own);
@@ -40,6 +46,7 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   }
   block_choice choice;
   choice.runs.reserve(columns.runs.size());
+  if (asked) choice.asked.reserve(columns.runs.size());
   std::vector<bool> topics;
   for (const std::string& topic : columns.topics) topics.push_back(q_.wants_topic(topic));
   bool open = false;

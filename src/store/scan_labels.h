@@ -26,6 +26,9 @@ struct block_choice {
   labels_table labels;
 };
 
+// Whether a stream's fields may come from CSV columns. `labels` may be null.
+bool has_csv_columns(const label_set* labels);
+
 // For one thread. Caches its decisions across consecutive blocks of one file.
 class stream_chooser {
  public:

@@ -4,9 +4,10 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "oklog/query/csv_columns.h"
 #include "oklog/query/tally.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
+#include "store/alike_streams.h"
 #include "store/scan_ids.h"
 
 namespace oklog {
@@ -184,39 +185,89 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
 
 // Nothing if the whole text is needed.
 result<std::optional<scan_found>> block_searcher::search_columnar(const scan_block& block) {
-  TRY(read_columns(block.ref));
-  TRY_LET(const block_header h, read_block_header(head_, block.ref.offset));
-  TRY(check_ids(block.ref, h.min, h.max));
-  if (h.records != block.ref.records || !h.columnar || !columns_->lengths.empty()) {
-    return fail(errc::corruption, "the block differs from the index");
-  }
-  TRY_LET(const bool some, choose(block.ref));
-  if (!some && q_.where.asks_records()) return std::optional(not_wanted());
+  TRY(read_columnar_head(block.ref));
   column_search& search = column_search::of_this_thread();
-  auto found = search_selected(block, search);
+  search.block().use(block.ref);
+  auto found = search_without_ids(block, search);
+  if (found && !*found) found = search_selected(block, search);
   stats_.bytes_read += search.block().take_bytes_read();
   return found;
 }
 
+result<> block_searcher::read_columnar_head(const block_ref& ref) {
+  const scan_timer timed(task_.clock, stats_.read_time);
+  TRY_LET(head_, read_header_frame(ref, buffer_));
+  stats_.bytes_read += head_.size();
+  TRY_LET(const block_header h, read_block_header(head_, ref.offset));
+  if (h.records != ref.records || !h.columnar || !records_are_lines(head_)) {
+    return fail(errc::corruption, "the block differs from the index");
+  }
+  return check_ids(ref, h.min, h.max);
+}
+
+// If neither time nor stream tells the block's lines apart, one run can stand for all of them. That
+// is enough to count them, or to find that none matches.
+result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_block& block,
+                                                                     column_search& search) {
+  const block_ref& ref = block.ref;
+  const histogram_axis& axis = counts_.axis();
+  const bool counts = task_.counting && q_.match->everything() && block.alone_in_topic &&
+                      ref.sorted && axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
+  const bool many_runs = ref.header_frame_bytes > ref.records / 8;
+  const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
+  if (!whole || !(counts || (many_runs && q_.where.asks_text())))
+    return std::optional<scan_found>();
+  TRY_LET(columns_, decode_streams(head_));
+  TRY_LET(const bool some, choose(ref));
+  if (!some || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
+    return std::optional<scan_found>();
+  }
+  columns_->runs.resize(1);
+  columns_->runs.front().count = ref.records;
+  TRY_LET(const line_selection selected, select_lines(ref, search));
+  bool done = selected.lines.empty() && selected.unknown.empty();
+  if (!done && counts && selected.exact) {
+    TRY_LET(done, count_selected(search, selected));
+  }
+  if (!done) return std::optional<scan_found>();
+  return std::optional(scan_found{{}, true, choice_->unlabelled || !selected.unknown.empty()});
+}
+
+result<line_selection> block_searcher::select_lines(const block_ref& ref, column_search& search) {
+  const scan_timer timed(task_.clock, stats_.search_time);
+  const ulid first = task_.order.id(wanted_.first);
+  const ulid last = task_.order.id(wanted_.last);
+  const key_range ids{std::min(first, last), std::max(first, last)};
+  return search.select(ref, *columns_, *choice_, q_.where, ids);
+}
+
+// False if their text is needed.
+result<bool> block_searcher::count_selected(column_search& search, const line_selection& selected) {
+  if (selected.lines.empty()) return true;
+  const scan_timer timed(task_.clock, stats_.merge_time);
+  TRY_LET(const bool counted,
+          counter_.count(search.block(), *columns_, choice_->labels.get(), selected));
+  if (counted) stats_.records_matched += selected.lines.size();
+  return counted;
+}
+
 result<std::optional<scan_found>> block_searcher::search_selected(const scan_block& block,
                                                                   column_search& search) {
-  line_selection selected;
   {
-    const scan_timer timed(task_.clock, stats_.search_time);
-    const ulid first = task_.order.id(wanted_.first);
-    const ulid last = task_.order.id(wanted_.last);
-    const key_range ids{std::min(first, last), std::max(first, last)};
-    TRY_LET(selected, search.select(block.ref, *columns_, *choice_, q_.where, ids));
+    const scan_timer timed(task_.clock, stats_.merge_time);
+    TRY_LET(columns_, decode_columns(head_));
   }
+  choice_.reset();
+  TRY_LET(const bool some, choose(block.ref));
+  if (!some && q_.where.asks_records()) return std::optional(not_wanted());
+  TRY_LET(line_selection selected, select_lines(block.ref, search));
   if (selected.exact) verdicts_ = selected.verdicts;
   bool done = false;
   if (selected.exact && q_.match->everything()) {  // these are the matches
     choice_->unlabelled = choice_->unlabelled || !selected.unknown.empty();
     selected.unknown = {};
-    if (task_.counting && can_count_here(block, *columns_) && !selected.lines.empty()) {
-      const scan_timer timed(task_.clock, stats_.merge_time);
-      TRY_LET(done, counter_.count(search.block(), *columns_, choice_->labels.get(), selected));
-      if (done) stats_.records_matched += selected.lines.size();
+    if (task_.counting && can_count_here(block, *columns_)) {
+      TRY_LET(done, count_selected(search, selected));
     }
     if (!task_.counting && selected.lines.size() > q_.limit && strictly_ascending(*columns_)) {
       const bool down = task_.order.descending();
@@ -557,7 +608,7 @@ result<std::optional<scan_found>> block_searcher::count_without_text(const scan_
     const record_origin origin = origin_of(columns_->runs[i]);
     if (counts_.decided(origin)) {
       ++decided;
-    } else if (origin.labels != nullptr && origin.labels->find(columns_label) != nullptr) {
+    } else if (has_csv_columns(origin.labels)) {
       return std::optional<scan_found>();  // summaries know nothing of columns
     }
   }

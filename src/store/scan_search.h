@@ -106,6 +106,11 @@ class block_searcher {
   result<scan_found> search_memory(const scan_block& block);
   result<scan_found> search_file(const scan_block& block);
   result<std::optional<scan_found>> search_columnar(const scan_block& block);
+  result<std::optional<scan_found>> search_without_ids(const scan_block& block,
+                                                       column_search& search);
+  result<> read_columnar_head(const block_ref& ref);
+  result<line_selection> select_lines(const block_ref& ref, column_search& search);
+  result<bool> count_selected(column_search& search, const line_selection& selected);
   result<std::optional<scan_found>> search_selected(const scan_block& block, column_search& search);
   result<scan_found> search_some_lines(const scan_block& block, column_search& search,
                                        const line_selection& selected);
