@@ -11,12 +11,14 @@ std::uint32_t value_dictionary::add(std::string_view value) {
   if (2 * ends_.size() >= slots_.size()) grow();
   const auto hash = static_cast<std::uint32_t>(xxh3_64(value));
   slot& s = slots_[slot_of(value, hash)];
-  if (s.number == unused) {
-    s = {hash, size()};
-    texts_.append(value);
-    ends_.push_back(static_cast<std::uint32_t>(texts_.size()));
-  }
+  if (s.number == unused) s = {hash, append(value)};
   return s.number;
+}
+
+std::uint32_t value_dictionary::append(std::string_view value) {
+  texts_.append(value);
+  ends_.push_back(static_cast<std::uint32_t>(texts_.size()));
+  return size() - 1;
 }
 
 std::optional<std::uint32_t> value_dictionary::find(std::string_view value) const {

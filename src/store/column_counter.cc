@@ -71,7 +71,6 @@ void column_counter::divide(const block_columns& ids, const stream_labels* label
 result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
                                         const line_selection& selected) {
   const field_name& asked = counts_.fields()->asked()[name];
-  if (asked.extracted() != nullptr) return false;
   const auto is_decided = [&](const field_values& found) {
     return found.there != truth::unknown || !asked.asks_text();
   };
@@ -79,7 +78,7 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
   for (const stream_lines& some : streams_) {
     if (is_decided(reader_.find(asked, some.origin))) {
       ++decided;
-    } else if (asked.asks_labels() && has_csv_columns(some.origin.labels)) {
+    } else if (needs_text(asked, some.origin.labels)) {
       return false;
     }
   }
@@ -100,9 +99,9 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
   return true;
 }
 
-time_histogram column_counter::take() && {
-  tally_.flush(fields_, counts_);
-  return std::move(counts_);
+void column_counter::add_to(time_histogram& total) && {
+  total.add(std::move(counts_));
+  tally_.flush(fields_, total);
 }
 
 std::size_t column_counter::bytes() const {

@@ -24,10 +24,10 @@ class column_counter {
   result<bool> count(columnar_block& block, const block_columns& ids, const stream_labels* labels,
                      const line_selection& selected);
 
-  // For lines that are counted in other ways. It is not complete before take().
+  // For lines that are counted in other ways. It is not complete: see add_to().
   time_histogram& counts() { return counts_; }
-  // All that was counted; the counter is of no further use.
-  time_histogram take() &&;
+  // Hands over all that was counted; the counter is of no further use.
+  void add_to(time_histogram& total) &&;
   std::size_t bytes() const;  // of memory, roughly
 
  private:

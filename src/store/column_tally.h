@@ -14,7 +14,7 @@ namespace oklog {
 
 class column_tally {
  public:
-  // `fields` has one name or two. All calls have the same `fields` and `to`.
+  // `fields` has one name or two. All calls have the same `fields`.
   void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
            std::uint32_t bucket, time_histogram& to);
   // Hands over what is still held back.

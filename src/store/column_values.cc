@@ -24,10 +24,14 @@ column_values::column_values(const grouping& by, std::size_t name, bool with_amo
   number_of({});
 }
 
-std::uint32_t column_values::number_of(std::span<const std::string_view> values) {
+std::string_view column_values::encode(std::span<const std::string_view> values) {
   buffer_.clear();
   by_->append(buffer_, name_, values);
-  return encoded_.add(buffer_);
+  return buffer_;
+}
+
+std::uint32_t column_values::number_of(std::span<const std::string_view> values) {
+  return encoded_.add(encode(values));
 }
 
 void column_values::clear(std::uint32_t lines) {
@@ -111,9 +115,9 @@ result<> column_values::read_integers(column_field& field, const field_part& par
     return {};
   }
   columns::integer_formatter formatter(form);
-  const auto look_up = [&](std::int64_t value) {
+  const auto encoded = [&](std::int64_t value) {
     const std::string_view text = formatter.format(value);
-    return number_of({&text, 1});
+    return encode({&text, 1});
   };
   constexpr std::int64_t small_max = std::int64_t{1} << 18;
   const std::uint32_t tag = tag_of(form);
@@ -123,7 +127,7 @@ result<> column_values::read_integers(column_field& field, const field_part& par
         std::max(small_integers_.size(), static_cast<std::size_t>(form.highest) + 1));
     for (std::size_t i = 0; i < integers.size(); ++i) {
       std::uint32_t& number = small_integers_[static_cast<std::size_t>(integers[i])];
-      if (number == none) number = look_up(integers[i]);
+      if (number == none) number = encoded_.append(encoded(integers[i]));
       numbers_[lines[i]] = number;
     }
     return {};
@@ -131,7 +135,8 @@ result<> column_values::read_integers(column_field& field, const field_part& par
   integers_.reserve(static_cast<std::uint64_t>(form.highest) -
                     static_cast<std::uint64_t>(form.lowest) + 1);
   for (std::size_t i = 0; i < integers.size(); ++i) {
-    numbers_[lines[i]] = integers_.get(tag, integers[i], [&] { return look_up(integers[i]); });
+    numbers_[lines[i]] =
+        integers_.get(tag, integers[i], [&] { return encoded_.add(encoded(integers[i])); });
   }
   return {};
 }

@@ -1,5 +1,5 @@
-// What each line of a columnar block has under one name of a grouping, as a number. Equal values
-// get the same number in all blocks, so that lines can be counted in arrays.
+// What each line of a columnar block has under one name of a grouping, as a number. A number
+// means the same in all blocks, so that lines can be counted in arrays.
 #pragma once
 
 #include <cstdint>
@@ -51,6 +51,7 @@ class column_values {
   result<> read_integers(column_field& field, const field_part& part, line_list lines);
   void read_texts(std::span<const std::string_view> texts, line_list lines,
                   const line_selection& selected);
+  std::string_view encode(std::span<const std::string_view> values);
   void set_amounts(std::span<const std::int64_t> integers, unsigned decimals, line_list lines);
   std::uint32_t tag_of(const columns::integer_form& form);
 

@@ -18,12 +18,12 @@ void counter_pool::give_back(lease used) {
   if (++used.pieces < pieces_max && counter.bytes() < bytes_max && !counter.counts().full()) {
     idle_.push_back(std::move(used));
   } else {
-    total_.add(std::move(counter).take());
+    std::move(counter).add_to(total_);
   }
 }
 
 void counter_pool::flush() {
-  for (lease& one : std::exchange(idle_, {})) total_.add(std::move(*one.counter).take());
+  for (lease& one : std::exchange(idle_, {})) std::move(*one.counter).add_to(total_);
 }
 
 }  // namespace oklog

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <numeric>
+#include <unordered_map>
 
 namespace oklog {
 namespace {
@@ -36,6 +37,10 @@ void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
 }
 
 }  // namespace
+
+bool needs_text(const field_name& name, const label_set* labels) {
+  return name.extracted() != nullptr || (name.asks_labels() && has_csv_columns(labels));
+}
 
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
                                              const std::vector<id_run>& runs,
@@ -121,17 +126,19 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
   bool all_tested = true;
   bool any = false;
   bool absence_matters = false;
+  std::unordered_map<const label_set*, std::array<line_verdict, 3>> known;
   for (open_lines& some : open_) {
     some.by_fit.fill(line_verdict::yes);
     if ((some.open >> number & 1) == 0) continue;
-    const bool csv = has_csv_columns(some.labels);
-    if (condition.name().extracted() != nullptr || (csv && condition.name().asks_labels())) {
+    const auto [at, fresh] = known.try_emplace(some.labels, some.by_fit);
+    if (fresh && needs_text(condition.name(), some.labels)) {
       all_tested = false;
-      continue;
+    } else if (fresh) {
+      at->second = verdicts_for(condition, some.labels);
+      any = true;
+      absence_matters = absence_matters || at->second[0] != at->second[1];
     }
-    some.by_fit = verdicts_for(condition, some.labels);
-    any = true;
-    absence_matters = absence_matters || some.by_fit[0] != some.by_fit[1];
+    some.by_fit = at->second;
   }
   if (!any) return all_tested;
   TRY_LET(columns::reader* const reader, block.open_fields());

@@ -26,6 +26,9 @@ struct line_selection {
   bool exact = true;                       // false: some conditions need the text
 };
 
+// Whether no column can tell what this field is in a stream with these labels, which may be null.
+bool needs_text(const field_name& name, const label_set* labels);
+
 // For one thread at a time; keeps its buffers.
 class line_selector {
  public:

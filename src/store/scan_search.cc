@@ -45,6 +45,7 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   hits_.clear();
   columns_.reset();
   choice_.reset();
+  selected_.reset();
   verdicts_ = {};
   find_ = q_.match.get();
   if (block.ref.memory) return search_memory(block);
@@ -224,7 +225,8 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
   }
   columns_->runs.resize(1);
   columns_->runs.front().count = ref.records;
-  TRY_LET(const line_selection selected, select_lines(ref, search));
+  TRY_LET(selected_, select_lines(ref, search));
+  const line_selection& selected = *selected_;
   bool done = selected.lines.empty() && selected.unknown.empty();
   if (!done && counts && selected.exact) {
     TRY_LET(done, count_selected(search, selected));
@@ -260,7 +262,10 @@ result<std::optional<scan_found>> block_searcher::search_selected(const scan_blo
   choice_.reset();
   TRY_LET(const bool some, choose(block.ref));
   if (!some && q_.where.asks_records()) return std::optional(not_wanted());
-  TRY_LET(line_selection selected, select_lines(block.ref, search));
+  if (!selected_) {
+    TRY_LET(selected_, select_lines(block.ref, search));
+  }
+  line_selection& selected = *selected_;
   if (selected.exact) verdicts_ = selected.verdicts;
   bool done = false;
   if (selected.exact && q_.match->everything()) {  // these are the matches

@@ -158,6 +158,7 @@ class block_searcher {
   std::string_view head_;                      // that frame
   std::optional<block_columns> columns_;       // of the block, where they were decoded
   std::optional<block_choice> choice_;         // of them
+  std::optional<line_selection> selected_;     // of a columnar block
   std::span<const line_verdict> verdicts_;     // on its records, if columns have decided `where`
   const matcher* find_ = nullptr;              // what its records are searched for
   std::optional<matcher> words_;               // what conditions need in a line,

@@ -14,6 +14,9 @@ class value_dictionary {
  public:
   // The number of `value`, which is added if it is new. REQUIRES: under 4 GiB of text in all.
   std::uint32_t add(std::string_view value);
+  // Gives it a new number without a lookup, and later lookups do not find it. Faster, for callers
+  // that remember the number, and do not mind if a text has two.
+  std::uint32_t append(std::string_view value);
   std::optional<std::uint32_t> find(std::string_view value) const;
 
   // Valid until the next add().
