@@ -1,6 +1,7 @@
 #include "store/column_counter.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace oklog {
 

@@ -1,4 +1,4 @@
-"""`oklog query -calc` and `-extract`, against jq and awk over the same lines: from a node, a cluster, its directory, and files."""
+"""`oklog query -calc` and `-extract`, against jq and awk over the same lines: from nodes, directories and files."""
 import csv
 import http.server
 import io
@@ -15,7 +15,8 @@ from cluster import ClusterCase
 FUNCTIONS = "count, sum(bytes), avg(ms), min(ms), max(ms), p50(ms), p99.9(ms), count(distinct user)"
 JQ = """def rank(p): sort | .[(length * p / 1000 | ceil) - 1];
 group_by(.path)[] | [.[].ms | numbers] as $ms
-| [.[0].path, length, ([.[].bytes] | add), ($ms | add / length, min, max, rank(500), rank(999)), ([.[].user] | unique | length)]"""
+| [.[0].path, length, ([.[].bytes] | add),
+   ($ms | add / length, min, max, rank(500), rank(999)), ([.[].user] | unique | length)]"""
 EXTRACT = r"job (?P<job>\w+) took (?P<ms>\d+)ms"
 AWK = '$3 == "took" && $4 + 0 > 100 { n[$2]++; s[$2] += $4 } END { for (j in n) print j "\t" s[j] "\t" n[j] }'
 
@@ -97,7 +98,8 @@ class Calc(ClusterCase):
         with open(path, "wb") as f:
             f.write(self.json + self.text)
         self.compare("-files", path)
-        done = oklog.run("query", "-extract", EXTRACT, "-where", "ms=5", "-fields", "job,ms", "-", stdin=b"job a took 5ms\nms=5\n")
+        done = oklog.run("query", "-extract", EXTRACT, "-where", "ms=5", "-fields", "job,ms", "-",
+                         stdin=b"job a took 5ms\nms=5\n")
         self.assertEqual(done.stdout, b"a\t5\n")
 
     def test_what_has_no_answer_says_why(self):
