@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 
 #include "columns/buffer_pool.h"
 #include "columns/hex_digits.h"
@@ -28,16 +29,26 @@ bool id_search::may_be_in(column_type type, std::size_t size) const {
 std::vector<std::uint32_t> id_search::find(std::string_view bytes, column_type type,
                                            std::size_t size) const {
   const std::size_t stride = stored_size(type, size);
-  std::array<char, hex_digits_max + padding> text{};
+  const auto contains_part = [&](std::size_t index) {
+    std::array<char, hex_digits_max + padding> text{};
+    write_hex_value(text.data(), &bytes[index * stride], type, size);
+    return std::string_view(text.data(), size).find(part_) != std::string_view::npos;
+  };
   std::vector<std::uint32_t> found;
+  if (const std::string& whole = finders_.front().needle(); whole.size() == stride) {
+    // An id has at least eight bytes, and those rule out nearly all others.
+    for (std::uint32_t index = 0; (index + 1) * stride <= bytes.size(); ++index) {
+      if (std::memcmp(&bytes[index * stride], whole.data(), id_bytes_min / 2) == 0 &&
+          contains_part(index))
+        found.push_back(index);
+    }
+    return found;
+  }
   for (const byte_finder& finder : finders_) {
     // A hit is only a candidate: it ignores half bytes, dashes, and where values end.
     for (std::size_t at = finder.find(bytes); at < bytes.size(); at = finder.find(bytes, at)) {
       const std::size_t index = at / stride;
-      write_hex_value(text.data(), &bytes[index * stride], type, size);
-      if (std::string_view(text.data(), size).find(part_) != std::string_view::npos) {
-        found.push_back(static_cast<std::uint32_t>(index));
-      }
+      if (contains_part(index)) found.push_back(static_cast<std::uint32_t>(index));
       at = (index + 1) * stride;
     }
   }

@@ -158,7 +158,8 @@ using id_parts = std::shared_ptr<const std::vector<std::string>>;
 // The words of the literals that may lie within ids. Null if there are none, or if looking for them
 // would not pay: they are many, or so short that most ids contain one.
 id_parts id_parts_of(const needed& literals) {
-  constexpr std::size_t parts_max = 16;
+  constexpr std::size_t short_parts_max = 16;
+  constexpr std::size_t long_part_bytes = 32;  // usually a whole id, which is found quickly
   constexpr std::size_t part_bytes_min = 3;
   std::set<std::string> parts;
   for (const needed_literal& literal : literals.literals()) {
@@ -171,7 +172,9 @@ id_parts id_parts_of(const needed& literals) {
       }
     }
   }
-  if (parts.empty() || parts.size() > parts_max) return nullptr;
+  const auto is_short = [](const std::string& part) { return part.size() < long_part_bytes; };
+  const auto short_parts = static_cast<std::size_t>(std::ranges::count_if(parts, is_short));
+  if (parts.empty() || short_parts > short_parts_max) return nullptr;
   return std::make_shared<const std::vector<std::string>>(parts.begin(), parts.end());
 }
 
