@@ -6,6 +6,7 @@
 #include "api/params.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
+#include "oklog/query/calculation.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
 
@@ -41,12 +42,56 @@ error bad_near() {
   return fail(errc::invalid, "parsing 'near': TOPIC,STREAM,ULID,BEFORE,AFTER was expected");
 }
 
+result<sums_ask> parse_sums(std::string_view text, const std::optional<std::string>& calc,
+                            const part_ask& what) {
+  const auto next = [&text] {
+    return parse_number<std::uint64_t>(take_until(text, ',')).value_or(~0ULL);
+  };
+  sums_ask sums;
+  sums.before_ms = next();
+  sums.axis.begin_ms = next();
+  sums.axis.width_ms = next();
+  const std::uint64_t spans = next();
+  if (!text.empty() || sums.before_ms > ulid::ms_max || sums.before_ms <= what.q.from.ms() ||
+      sums.axis.begin_ms > what.q.from.ms() || sums.axis.width_ms - 1 > ulid::ms_max ||
+      spans - 1 >= histogram_buckets_max) {
+    return fail(errc::invalid, "parsing 'sums': BEFORE_MS,BEGIN_MS,WIDTH_MS,SPANS was expected");
+  }
+  sums.axis.buckets = static_cast<std::uint32_t>(spans);
+  if (calc) {
+    TRY_LET(calculation parsed, calculation::parse(*calc));
+    sums.calc = std::make_shared<const calculation>(std::move(parsed));
+  }
+  const std::vector<std::string> none;
+  const bool fits =
+      (calc ? sums.calc->field_names() : none) == (what.by ? what.by->measured() : none) &&
+      !(calc && what.by && what.by->names().size() > 1);
+  if (!fits) return fail(errc::invalid, "'sums_calc' does not fit 'by' and 'measured'");
+  return sums;
+}
+
+void add_sums(const sums_ask& sums, std::vector<http::parameter>& form) {
+  std::string numbers = std::to_string(sums.before_ms);
+  for (const std::uint64_t n :
+       {sums.axis.begin_ms, sums.axis.width_ms, std::uint64_t{sums.axis.buckets}}) {
+    numbers.append(",").append(std::to_string(n));
+  }
+  form.push_back({"sums", numbers});
+  if (!sums.calc) return;
+  std::string functions;
+  for (const calc_function& f : sums.calc->functions())
+    functions.append(functions.empty() ? "" : ",").append(f.text);
+  form.push_back({"sums_calc", functions});
+}
+
 result<part_request> read_request(const request& r, const env::clock& clock) {
   TRY_LET(const auto form, http::parse_query(r.body));
   part_request read;
   parameters params;
   std::vector<std::string> by;
   std::vector<std::string> measured;
+  std::optional<std::string> sums;
+  std::optional<std::string> calc;
   for (const http::parameter& p : form) {
     if (p.name == "near") {
       TRY_LET(neighbour_ask ask, parse_near(p.value));
@@ -63,6 +108,10 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
       by.push_back(p.value);
     } else if (p.name == "measured") {
       measured.push_back(p.value);
+    } else if (p.name == "sums") {
+      sums = p.value;
+    } else if (p.name == "sums_calc") {
+      calc = p.value;
     } else if (p.name == "label") {
       read.label = p.value;
     } else if (p.name == "history") {
@@ -76,6 +125,9 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
   if (!by.empty() || !measured.empty()) {
     TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
     read.what.by = std::make_shared<const grouping>(std::move(names));
+  }
+  if (sums) {
+    TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
   return read;
 }
@@ -126,6 +178,7 @@ std::vector<http::parameter> form_of(const part_ask& what) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
     for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
   }
+  if (what.hashes && what.sums) add_sums(*what.sums, form);
   if (!what.node.empty()) form.push_back({"node", what.node});
   if (!what.pin.empty()) form.push_back({"pin", what.pin});
   if (!what.partitions.empty()) {

@@ -77,7 +77,7 @@ result<std::optional<part_frame>> part_reader::next() {
     return fail(errc::corruption, "its answer is not valid: data after the end");
   if (rest.empty()) return std::optional<part_frame>{};
   const auto kind = get_int<std::uint8_t>(rest.data());
-  const bool known = kind >= 1 && kind <= 6;
+  const bool known = kind >= 1 && kind <= static_cast<std::uint8_t>(part_kind::sums);
   const bool in_order = (kind == static_cast<std::uint8_t>(part_kind::begun)) == !begun_;
   if (!known || !in_order)
     return fail(errc::corruption, "its answer is not valid: parts are out of order");

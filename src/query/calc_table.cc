@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "query/packed_counts.h"
 
 namespace oklog {
 
@@ -97,6 +98,29 @@ calc_value calc_table::result_of(const calc_function& f, std::span<const std::ui
   if (f.kind == calc_kind::lines) return {static_cast<double>(lines_in(cells))};
   if (f.kind == calc_kind::rate) return {static_cast<double>(lines_in(cells)) / seconds};
   return fields_[f.field].result_of(f, cells);
+}
+
+void calc_table::pack(std::string& out) const {
+  put_varint(out, full_ ? 1 : 0);
+  put_varint(out, cells());
+  for (std::uint32_t cell = 0; cell < cells(); ++cell) pack_text(out, keys_[cell]);
+  pack_counts(out, lines_);
+  for (const field_measure& f : fields_) f.pack(out);
+}
+
+bool calc_table::unpack(bytes_reader& in, std::uint32_t buckets) {
+  full_ = in.take_varint() != 0;
+  const std::uint64_t count = in.take_varint();
+  if (count > calc_cells_max) return false;
+  for (std::uint32_t cell = 0; cell < count; ++cell) {
+    const std::string_view key = unpack_text(in);
+    if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
+    if (bucket_of(cell) >= buckets || limited_bytes() > calc_bytes_max) return false;
+  }
+  if (!unpack_counts(in, lines_)) return false;
+  return std::ranges::all_of(fields_, [&](field_measure& f) {
+    return f.unpack(in, calc_bytes_max - limited_bytes() + f.bytes());
+  });
 }
 
 }  // namespace oklog

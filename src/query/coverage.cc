@@ -175,7 +175,8 @@ std::string to_json(const answer_summary& s) {
                  {"extracts", s.extracts},
                  {"measured", s.measured},
                  {"field_rules", s.field_rules},
-                 {"now_ms", s.now_ms}});
+                 {"now_ms", s.now_ms},
+                 {"holds_from_ms", s.holds_from_ms}});
 }
 
 // Quotes and the like take more room in JSON than in the sentences.
@@ -298,6 +299,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
   s.now_ms = count_in(j, "now_ms");
+  s.holds_from_ms = count_in(j, "holds_from_ms");
   return s;
 }
 

@@ -6,6 +6,8 @@
 #include <numbers>
 #include <utility>
 
+#include "query/packed_counts.h"
+
 namespace oklog {
 namespace {
 
@@ -82,6 +84,26 @@ std::uint64_t distinct_sketch::estimate() const {
   for (std::size_t rank = register_max; rank > 0; --rank) sum = (sum + with_rank[rank]) / 2;
   sum += all * sigma(with_rank[0] / all);
   return static_cast<std::uint64_t>(std::round(all * all / (2 * std::numbers::ln2 * sum)));
+}
+
+void distinct_sketch::pack(std::string& out) const {
+  put_varint(out, exact() ? size_ + 1 : 0);
+  for (const std::uint64_t hash : slots_) {
+    if (hash != 0) put_int(out, hash);
+  }
+  out.append(registers_.begin(), registers_.end());
+}
+
+bool distinct_sketch::unpack(bytes_reader& in) {
+  if (const std::uint64_t head = in.take_varint(); head > 0) {
+    for (std::uint64_t i = 1; i < head && in.ok(); ++i) add(in.take_int<std::uint64_t>());
+    return in.ok();
+  }
+  const std::string_view ranks = in.take(register_count);
+  registers_.assign(ranks.begin(), ranks.end());
+  if (!in.ok()) return false;
+  const std::uint8_t highest = std::ranges::max(registers_);
+  return highest > 0 && highest <= register_max && std::ranges::min(registers_) < register_max / 2;
 }
 
 }  // namespace oklog

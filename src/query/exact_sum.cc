@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "query/packed_counts.h"
+
 namespace oklog {
 
 void exact_sum::extend_to(std::uint32_t n) {
@@ -49,6 +51,31 @@ double exact_sum::value() const {
     return sign * std::ldexp(static_cast<double>(top), exponent);
   }
   return 0;
+}
+
+void exact_sum::pack(std::string& out) const {
+  put_varint(out, first_);
+  put_varint(out, limbs_.size());
+  for (const limb l : limbs_) {
+    put_varint(out, zigzag(static_cast<std::int64_t>(l >> 64)));
+    put_int(out, static_cast<std::uint64_t>(l));
+  }
+}
+
+bool exact_sum::unpack(bytes_reader& in) {
+  constexpr std::uint64_t limbs_max = 2048 / limb_step;  // for all exponents
+  constexpr std::uint64_t high_half_max = packed_count_max << (84 - 64 + 1);
+  const std::uint64_t first = in.take_varint();
+  const std::uint64_t count = in.take_varint();
+  if (first > limbs_max || count > limbs_max - first) return false;
+  first_ = static_cast<std::uint32_t>(first);
+  limbs_.resize(count);
+  for (limb& l : limbs_) {
+    const std::uint64_t high = in.take_varint();
+    if (high > high_half_max) return false;
+    l = limb{unzigzag(high)} << 64 | in.take_int<std::uint64_t>();
+  }
+  return in.ok();
 }
 
 }  // namespace oklog

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "oklog/base/hash.h"
+#include "query/packed_counts.h"
 #include "query/quantity.h"
 
 namespace oklog {
@@ -197,6 +199,55 @@ calc_value field_measure::result_of(const calc_function& f,
   const double sum = all.sum.value();
   if (!std::isfinite(sum)) return {};
   return {f.kind == calc_kind::sum ? sum : sum / static_cast<double>(all.count)};
+}
+
+void field_measure::pack(std::string& out) const {
+  put_varint(out, (any_size_ ? 1 : 0) | (crowded_ ? 2 : 0));
+  pack_counts(out, values_of_);
+  pack_summaries(amounts_, out);
+  pack_summaries(durations_, out);
+  for (const distinct_sketch& s : distinct_) s.pack(out);
+}
+
+void field_measure::pack_summaries(const summaries& kind, std::string& out) const {
+  put_varint(out, kind.cells.size());
+  for (const summary& s : kind.cells) {
+    put_varint(out, s.count);
+    if (s.count == 0) continue;
+    pack_double(out, s.min);
+    pack_double(out, s.max);
+    if (wanted_.sum) s.sum.pack(out);
+    if (wanted_.quantiles) s.quantiles.pack(out);
+  }
+}
+
+bool field_measure::unpack(bytes_reader& in, std::size_t bytes_max) {
+  const std::uint64_t flags = in.take_varint();
+  any_size_ = (flags & 1) != 0;
+  crowded_ = (flags & 2) != 0;
+  if (!unpack_counts(in, values_of_)) return false;
+  values_ = std::accumulate(values_of_.begin(), values_of_.end(), std::uint64_t{0});
+  return unpack_summaries(in, amounts_, bytes_max) && unpack_summaries(in, durations_, bytes_max) &&
+         std::ranges::all_of(distinct_, [&in](distinct_sketch& s) { return s.unpack(in); });
+}
+
+bool field_measure::unpack_summaries(bytes_reader& in, summaries& kind, std::size_t bytes_max) {
+  const std::uint64_t cells = in.take_varint();
+  if (cells > (wanted_.numbers ? values_of_.size() : 0)) return false;
+  kind.cells.resize(cells);
+  for (summary& s : kind.cells) {
+    if (!unpack_counts(in, {&s.count, 1})) return false;
+    if (s.count == 0) continue;
+    s.min = unpack_double(in);
+    s.max = unpack_double(in);
+    if (!std::isfinite(s.min) || !std::isfinite(s.max) || s.min > s.max) return false;
+    if (wanted_.sum && !s.sum.unpack(in)) return false;
+    if (wanted_.quantiles && !s.quantiles.unpack(in, s.count)) return false;
+    kind.count += s.count;
+    bytes_ += s.bytes();
+    if (bytes_ > bytes_max) return false;
+  }
+  return in.ok();
 }
 
 }  // namespace oklog

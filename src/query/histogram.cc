@@ -8,6 +8,8 @@
 #include "oklog/query/calc_table.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/tally.h"
+#include "oklog/record/topic.h"
+#include "query/packed_counts.h"
 
 namespace oklog {
 
@@ -140,6 +142,37 @@ void time_histogram::add(time_histogram&& other) {
   } else {
     add(other);
   }
+}
+
+std::string time_histogram::pack() const {
+  std::string out;
+  put_varint(out, topics_.size());
+  for (const auto& [topic, counts] : topics_) {
+    pack_text(out, topic);
+    pack_counts(out, counts);
+  }
+  if (by_) by_->pack(out);
+  if (calc_) calc_->pack(out);
+  return out;
+}
+
+result<> time_histogram::add_packed(std::string_view bytes) {
+  bytes_reader in(bytes);
+  time_histogram other = fresh();
+  if (!other.unpack(in) || !in.ok() || !in.at_end())
+    return fail(errc::corruption, "its sums are not valid");
+  add(other);
+  return {};
+}
+
+bool time_histogram::unpack(bytes_reader& in) {
+  std::vector<std::uint64_t> counts(axis_.buckets);
+  for (std::uint64_t left = in.take_varint(); left > 0; --left) {
+    const std::string_view topic = unpack_text(in);
+    if (!unpack_counts(in, counts) || (topic != other_topics && !valid_topic(topic))) return false;
+    for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
+  }
+  return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets));
 }
 
 bool time_histogram::full() const {

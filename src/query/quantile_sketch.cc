@@ -6,6 +6,8 @@
 #include <cmath>
 #include <utility>
 
+#include "query/packed_counts.h"
+
 namespace oklog {
 
 // The range grows by whole powers of two.
@@ -115,6 +117,43 @@ double quantile_sketch::interpolated(percentile p) const {
   if (place % percentile::whole == 0) return below;
   const double share = static_cast<double>(place % percentile::whole) / percentile::whole;
   return std::lerp(below, at_rank(place / percentile::whole + 1), share);
+}
+
+void quantile_sketch::pack(std::string& out) const {
+  put_varint(out, exact() ? 0 : 1);
+  for (const double number : numbers_) pack_double(out, number);
+  if (exact()) return;
+  put_varint(out, buckets_->zeros);
+  for (const bucket_range* range : {&buckets_->positive, &buckets_->negative}) {
+    for (std::uint32_t at = 0; at < range->low.size(); ++at) {
+      const std::uint64_t count = range->count_at(at);
+      if (count == 0) continue;
+      put_varint(out, range->first + at);
+      put_varint(out, count);
+    }
+  }
+}
+
+bool quantile_sketch::unpack(bytes_reader& in, std::uint64_t count) {
+  if (in.take_varint() == 0) {
+    if (count > in.left() / sizeof(double)) return false;
+    numbers_.resize(count);
+    for (double& number : numbers_) number = unpack_double(in) + 0.0;
+    return std::ranges::all_of(numbers_, [](double number) { return std::isfinite(number); });
+  }
+  use_buckets();
+  std::uint64_t seen = buckets_->zeros = in.take_varint();
+  while (seen < count) {
+    const std::uint64_t bucket = in.take_varint();
+    const std::uint64_t numbers = in.take_varint();
+    if (numbers == 0 || numbers > count - seen || bucket >> (64 - ignored_bits) != 0) return false;
+    const auto edge = std::bit_cast<double>(bucket << ignored_bits);
+    if (!std::isfinite(edge)) return false;
+    bucket_range& range = std::signbit(edge) ? buckets_->negative : buckets_->positive;
+    range.add(static_cast<std::uint32_t>(bucket), numbers);
+    seen += numbers;
+  }
+  return seen == count;
 }
 
 }  // namespace oklog

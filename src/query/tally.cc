@@ -1,6 +1,7 @@
 #include "oklog/query/tally.h"
 
 #include "oklog/base/bytes.h"
+#include "query/packed_counts.h"
 
 namespace oklog {
 namespace {
@@ -46,6 +47,16 @@ tally::pair tally::split_pair(std::string_view key) {
   p.has_second = parts.take(1) == std::string_view(&with_second, 1);
   p.second = parts.take(parts.left());
   return p;
+}
+
+void tally::pack(std::string& out) const {
+  pack_counts(out, none_);
+  values_.pack(out);
+  pairs_.pack(out);
+}
+
+bool tally::unpack(bytes_reader& in) {
+  return unpack_counts(in, none_) && values_.unpack(in) && pairs_.unpack(in);
 }
 
 }  // namespace oklog

@@ -1,9 +1,11 @@
 #include "oklog/query/value_counts.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "oklog/query/histogram.h"
+#include "query/packed_counts.h"
 
 namespace oklog {
 namespace {
@@ -98,6 +100,32 @@ std::vector<value_counts::entry> value_counts::top(std::size_t n) const {
   });
   all.erase(kept, all.end());
   return all;
+}
+
+void value_counts::pack(std::string& out) const {
+  put_varint(out, short_by_);
+  pack_counts(out, all_);
+  put_varint(out, size());
+  for (std::uint32_t i = 0; i < values_.size(); ++i) {
+    pack_text(out, values_[i]);
+    put_varint(out, counted_[i].weight - spent_);
+    pack_counts(out, lines_of(i));
+  }
+}
+
+bool value_counts::unpack(bytes_reader& in) {
+  if (!unpack_counts(in, {&short_by_, 1}) || !unpack_counts(in, all_)) return false;
+  const std::uint64_t count = in.take_varint();
+  if (count > values_max_) return false;
+  for (std::uint32_t i = 0; i < count; ++i) {
+    if (values_.add(unpack_text(in)) != i) return false;
+    lines_.resize(lines_.size() + all_.size());
+    const std::span<std::uint64_t> lines = std::span(lines_).last(all_.size());
+    std::uint64_t weight = 0;
+    if (!unpack_counts(in, {&weight, 1}) || !unpack_counts(in, lines)) return false;
+    counted_.push_back({std::accumulate(lines.begin(), lines.end(), std::uint64_t{0}), weight});
+  }
+  return in.ok();
 }
 
 }  // namespace oklog

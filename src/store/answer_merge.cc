@@ -42,6 +42,7 @@ struct answer_merge::state {
   scan_order order;
   bool counting;
   time_histogram counts;
+  std::vector<time_histogram> counted;  // by sources; not in `counts` yet
   std::unique_ptr<record_packer> packer;
   query_stats stats;
   std::vector<source> sources;
@@ -218,6 +219,10 @@ void answer_merge::add(std::size_t source, const ulid& reached) {
   if (!s.ended) s.blocks.emplace_back(reached);
 }
 
+void answer_merge::add_counted(time_histogram counts) {
+  state_->counted.push_back(std::move(counts));
+}
+
 void answer_merge::end(std::size_t source) {
   state_->sources[source].ended = true;
 }
@@ -227,11 +232,16 @@ std::size_t answer_merge::waiting_bytes(std::size_t source) const {
 }
 
 bool answer_merge::done() const {
-  return state_->full || (!state_->frontier() && state_->pending.empty());
+  return state_->full ||
+         (!state_->frontier() && state_->pending.empty() && state_->counted.empty());
 }
 
 std::string answer_merge::take_output() {
   state& s = *state_;
+  for (time_histogram& counts : std::exchange(s.counted, {})) {
+    s.stats.records_matched += counts.total();
+    s.counts.add(std::move(counts));
+  }
   std::string out;
   bool more = true;
   while (more && out.size() < scan_output_bytes_target) {

@@ -1,5 +1,6 @@
 // A calculation as a stranger sends it: the functions, a pattern to extract by, then lines. No
-// input may crash, and the answer must be the same however the lines are divided.
+// input may crash, and the answer must be the same however the lines are divided. The
+// lines are also read as the packed sums of another node.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -17,6 +18,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto asked = count_question::make({"g"}, extracted ? *extracted : extraction(), functions);
   if (!asked) return 0;
   time_histogram whole({}, *asked);
+  time_histogram foreign = whole.fresh();
+  if (foreign.add_packed(input)) (void)calc_json(foreign, {}, {}, 3, false);
   time_histogram even = whole.fresh();
   time_histogram odd = whole.fresh();
   for (std::size_t n = 0; !input.empty(); ++n) {
@@ -24,7 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     whole.add(line);
     (n % 2 == 0 ? even : odd).add(line);
   }
-  odd.add(even);
+  if (!odd.add_packed(even.pack())) std::abort();
   if (calc_json(whole, {}, {}, 3, false) != calc_json(odd, {}, {}, 3, false)) std::abort();
   return 0;
 }

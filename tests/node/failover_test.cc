@@ -7,6 +7,7 @@
 
 #include "node/some_nodes.h"
 #include "oklog/api/pin_api.h"
+#include "oklog/base/text.h"
 
 using namespace oklog;
 using namespace oklog::node_test;
@@ -385,6 +386,67 @@ TEST_CASE("K20: a block that cannot be read fails its partition there, and is re
       const answer a = c.query(i, question);
       CHECK(a.body == one.query(0, question).body);
     }
+  }
+}
+
+TEST_CASE("K20: a store that cannot sum a block sends what it can read, and is helped out",
+          "[node][cluster]") {
+  const auto records = hours_of(4, 500);
+  const std::string target =
+      "/store/calc" + always + "&extract=line%20(%3FP%3Cn%3E.*)&calc=count,sum(n)";
+  some_nodes c(store_roles(2));
+  put_copies(c, records, 2);
+  for (std::uint64_t h = 0; h < 4; ++h)
+    flip_bits(c, h % 2, {window_of(records.front().id) + h, 0}, 0);
+  for (std::size_t i = 0; i < 2; ++i) {
+    CHECK(nlohmann::json::parse(c.get(i, target).body)["rows"][0]["results"].dump() ==
+          "[2000,2001000]");
+  }
+}
+
+TEST_CASE("R10: sums count once, whenever their store dies or falls silent", "[node][cluster]") {
+  const std::string target =
+      "/store/calc" + always + "&extract=line%20(%3FP%3Cn%3E.*)&calc=count,sum(n),p50(n)";
+  const auto run = [&](std::optional<duration> after, failing how) {
+    some_nodes c({role::store, role::store, role::store, role::ingest});
+    // The ingester still holds the newer half, so hashes follow the sums.
+    c.send(3, numbered(1001, 2001));
+    test::plain_records records = old_lines(c, 1, 1000);
+    const std::string held = c.query(0, "").body;
+    for (std::string_view rest = held; !rest.empty();) {
+      const ulid id = parse_ulid(take_until(rest, ' ')).value();
+      records.push_back({id, "default", std::string(take_until(rest, '\n'))});
+    }
+    for (std::size_t i = 1; i < 3; ++i) c.put_into_store(i, records);
+    slow_down(c);
+    const timed t = after ? ask_and_fail(c, target, *after, 1, how) : ask(c, 0, target);
+    CHECK(nlohmann::json::parse(t.got.body)["rows"][0]["results"].dump() == "[2000,2001000,1000]");
+    return t.took;
+  };
+  const duration took = run(std::nullopt, failing::killed);
+  for (const failing how : {failing::killed, failing::silent}) {
+    for (int point = 0; point < 10; ++point) run(took * (2 * point + 1) / 20, how);
+  }
+}
+
+TEST_CASE("K18: an hour is summed by one store, though its shards have records in common",
+          "[node][cluster]") {
+  const auto records = hours_of(2, 1000);
+  const std::string target = "/store/histogram" + always + "&buckets=3";
+  const auto counted = [&](some_nodes& c) { return nlohmann::json::parse(c.get(0, target).body); };
+  some_nodes equal(store_roles(3));
+  put_copies(equal, records, 3);
+  // The indexes are enough for that: no text is read to make hashes of it.
+  CHECK(counted(equal)["total"] == 2000);
+  CHECK(counted(equal)["answer"]["bytes"]["blocks_read"] < blocks_bytes(equal.query(0, "")) / 4);
+
+  for (const std::size_t holders : {1U, 3U}) {
+    some_nodes c(store_roles(3));
+    for (std::size_t i = 0; i < holders; ++i) {
+      c.put_into_store(i, records);
+      c.put_into_store(2 - i, {records.begin() + 500, records.begin() + 1500}, {}, 1);
+    }
+    CHECK(counted(c)["total"] == 2000);
   }
 }
 

@@ -90,7 +90,7 @@ class some_nodes {
   void send(std::size_t to, std::string lines);
   // Straight into a store, or into an ingester's open batch as the ids say.
   void put_into_store(std::size_t i, const test::plain_records& records,
-                      const stream_labels& known = {});
+                      const stream_labels& known = {}, std::uint32_t shard = 0);
 
   answer get(std::size_t from, const std::string& target);
   // Asks and does not wait, in `group` or among the client's tasks.

@@ -213,7 +213,7 @@ void some_nodes::send(std::size_t to, std::string lines) {
 }
 
 void some_nodes::put_into_store(std::size_t i, const test::plain_records& records,
-                                const stream_labels& known) {
+                                const stream_labels& known, std::uint32_t shard) {
   if (records.empty()) return;
   store_log& log = parts_[i]->storer->log();
   std::vector<consume_input> inputs;
@@ -221,7 +221,7 @@ void some_nodes::put_into_store(std::size_t i, const test::plain_records& record
   std::size_t bytes = 0;
   const auto end_block = [&] {
     if (block.empty()) return;
-    inputs.emplace_back().bytes = test::ingest_bytes(block, 0, 100, known);
+    inputs.emplace_back().bytes = test::ingest_bytes(block, shard, 100, known);
     block.clear();
     bytes = 0;
   };

@@ -57,6 +57,48 @@ TEST_CASE("calc: every function, on a few lines", "[query]") {
         "[5,1]");
 }
 
+TEST_CASE("sums: counts that travel packed give the same answer, and no changed byte does harm",
+          "[query]") {
+  const auto calc = GENERATE(as<std::optional<std::string>>(), std::nullopt, "count",
+                             "sum(x), min(x), p50(x), p99(t), avg(t), count(distinct u), count(u)");
+  const std::size_t lines = GENERATE(0U, 40U, 150'000U);
+  const auto asked =
+      calc ? count_question::make({"g"}, {}, *calc) : count_question::make({"u", "g"}, {});
+  REQUIRE(asked);
+  time_histogram whole({0, 1000, 3}, *asked);
+  std::vector<time_histogram> parts;
+  parts.push_back(whole.fresh());
+  parts.push_back(whole.fresh());
+  prng random(lines);
+  for (std::size_t i = 0; i < lines; ++i) {
+    std::string line = "x=" + std::to_string(static_cast<int>(random.below(2000)) - 500);
+    line.append(".25 t=")
+        .append(std::to_string(random.below(90)))
+        .append(i % 50 == 0 ? "kB" : "ms");
+    line.append(" u=u").append(std::to_string(calc ? i : random.below(300)));
+    if (i % 20 == 0) line.append(" g=").append(std::to_string(random.below(3)));
+    const std::uint64_t ms = i % 10 == 0 ? random.below(3000) : 0;
+    add_line(whole, line, ms);
+    add_line(parts[i % 100 == 0 ? 0 : 1], line, ms);
+  }
+  const auto shown = [&calc](const time_histogram& h) {
+    return calc ? calculated(h).dump() : values_json(h, {}, {}, 20) + to_json(h, {}, {});
+  };
+  time_histogram received = whole.fresh();
+  for (const time_histogram& part : parts) REQUIRE(received.add_packed(part.pack()));
+  CHECK(received.total() == lines);
+  CHECK(shown(received) == shown(whole));
+  const std::string packed = parts[1].pack();
+  for (int round = 0; round < (lines > 40 ? 30 : 500); ++round) {
+    time_histogram other = whole.fresh();
+    CHECK_FALSE(other.add_packed(packed.substr(0, random.below(packed.size()))));
+    CHECK(other.total() == 0);
+    std::string changed = packed;
+    changed[random.below(changed.size())] = static_cast<char>(random.below(256));
+    if (other.add_packed(changed)) CHECK_FALSE(shown(other).empty());
+  }
+}
+
 TEST_CASE("calc: what is no function is refused, and named", "[query]") {
   for (const char* text : {"", "count,", "mean(x)", "sum", "sum()", "sum(x", "sum(x,y)", "sum(a b)",
                            "p0(x)", "p101(x)", "p9.(x)", "p99.9999(x)", "p(x)", "rate(x)", "sum(*)",

@@ -8,6 +8,9 @@
 // An unknown token is a 410. The answer, in frames (part_frames.h), begins when everything is
 // pinned (rule K17).
 //
+// `sums=BEFORE_MS,BEGIN_MS,WIDTH_MS,SPANS`, with `sums_calc=FUNCTIONS` for a calculation, allows a
+// store to count the matches before that time by itself. It may send their hashes all the same.
+//
 // POST /ingest/_stream: the same parameters, and `history=1` where `from` counts; in frames,
 // without an end, the matches that the ingester takes in.
 //
@@ -55,12 +58,20 @@ inline constexpr std::string_view near_cut = "context: more than fits one answer
 result<neighbour_ask> parse_near(std::string_view text);
 std::string format_near(const neighbour_ask& ask);
 
+// No other source has any of a store's matches before that time.
+struct sums_ask {
+  std::uint64_t before_ms = 0;
+  histogram_axis axis;
+  std::shared_ptr<const calculation> calc;  // may be null
+};
+
 // What one half is asked for. Pin and partitions are a store's.
 struct part_ask {
   query q;
   std::string node;  // whose answer is wanted; empty: that of whoever is there
   bool hashes = false;
   std::shared_ptr<const grouping> by;  // beside the hashes; may be null
+  std::optional<sums_ask> sums;        // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all
 };

@@ -17,6 +17,9 @@
 //            counts
 //   6 covers what the answer lacks by now: a summary. Only of /store/records and its stream
 //            (records_api.h)
+//   7 sums   only if asked for, and before any block: the counts of all matches before the time
+//   that
+//            was named (time_histogram::pack). Blocks then begin at that time
 //
 // `begun` comes first, as soon as everything is pinned (rule K17). A body without `end` broke off.
 //
@@ -57,6 +60,7 @@ enum class part_kind : std::uint8_t {
   end = 4,
   unread = 5,
   covers = 6,
+  sums = 7,
 };
 
 struct part_frame {

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/field_measure.h"
 #include "oklog/query/value_dictionary.h"
@@ -37,6 +38,9 @@ class calc_table {
            std::span<const std::vector<std::string_view>> values, std::uint64_t lines);
   // REQUIRES: the same question.
   void add(const calc_table& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in, std::uint32_t buckets);
 
   // The same in steps, for many lines at once. REQUIRES: not full(); call check_limits() after
   // some thousand lines.

@@ -83,6 +83,8 @@ struct answer_summary {
   std::uint64_t field_rules = 0;
   // By the clock that dates its lines, unix; 0: it does not say.
   std::uint64_t now_ms = 0;
+  // Of an ingester: it has pinned no record from before this time; 0: it does not say.
+  std::uint64_t holds_from_ms = 0;
 };
 std::string to_json(const answer_summary& s);
 result<answer_summary> parse_summary(std::string_view json);

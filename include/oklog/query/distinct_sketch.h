@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "oklog/base/bytes.h"
+
 namespace oklog {
 
 // Up to so many hashes take no more memory than an estimate would.
@@ -16,6 +18,9 @@ class distinct_sketch {
  public:
   void add(std::uint64_t hash);
   void add(const distinct_sketch& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
   // Changes to an estimate if it has more than `most` hashes.
   void limit(std::size_t most) {
     if (size_ > most) use_registers();

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "oklog/base/bytes.h"
+
 namespace oklog {
 
 class exact_sum {
@@ -22,6 +24,9 @@ class exact_sum {
     limb_at(shift / limb_step) += number < 0 ? -value : value;
   }
   void add(const exact_sum& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
 
   // The nearest double; infinite if the sum is beyond their range.
   double value() const;

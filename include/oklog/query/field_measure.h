@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/distinct_sketch.h"
 #include "oklog/query/exact_sum.h"
@@ -53,6 +54,10 @@ class field_measure {
   void add_numbers(std::span<const std::uint32_t> cells, std::span<const double> numbers);
   // `cells`: our number for each cell of the other.
   void add(const field_measure& other, std::span<const std::uint32_t> cells);
+  // For another node. unpack() REQUIRES the same number of cells, all empty. It returns false if
+  // the bytes are invalid, or if bytes() would pass `bytes_max`. The result is only fit for add().
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in, std::size_t bytes_max);
 
   // Over these cells together. REQUIRES: a function of this field.
   calc_value result_of(const calc_function& f, std::span<const std::uint32_t> cells) const;
@@ -87,6 +92,8 @@ class field_measure {
   void merge(summaries& to, const summaries& from, std::span<const std::uint32_t> cells);
   template <class Value>
   void add_distinct(std::uint32_t cell, const Value& value);
+  void pack_summaries(const summaries& kind, std::string& out) const;
+  bool unpack_summaries(bytes_reader& in, summaries& kind, std::size_t bytes_max);
   void limit_numbers();
   void limit_hashes();
   calc_value distinct_in(std::span<const std::uint32_t> cells) const;

@@ -18,6 +18,7 @@
 
 namespace oklog {
 
+class bytes_reader;
 class calc_table;
 class calculation;
 class tally;
@@ -69,6 +70,7 @@ class time_histogram {
   time_histogram fresh() const { return {axis_, asked_}; }
 
   const histogram_axis& axis() const { return axis_; }
+  const count_question& question() const { return asked_; }
   const std::shared_ptr<const grouping>& fields() const { return asked_.fields; }
   // Then each record has to be counted by itself, with its labels and its text.
   bool by_fields() const { return asked_.fields != nullptr; }
@@ -79,6 +81,10 @@ class time_histogram {
   // REQUIRES: the same question.
   void add(const time_histogram& other);
   void add(time_histogram&& other);
+  // All that it has counted, for a node that asks the same question (docs/protocol.md, "Sums").
+  std::string pack() const;
+  // Adds what another one has packed. Error: corruption; then nothing was added.
+  result<> add_packed(std::string_view bytes);
 
   // The next five require by_fields().
   // What stands for a text until equal records are merged, and such a record.
@@ -108,6 +114,7 @@ class time_histogram {
   std::size_t bytes() const;
 
  private:
+  bool unpack(bytes_reader& in);
   void count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
 
   histogram_axis axis_;

@@ -10,6 +10,8 @@
 #include <memory>
 #include <vector>
 
+#include "oklog/base/bytes.h"
+
 namespace oklog {
 
 // Up to so many numbers take less memory than buckets would.
@@ -30,6 +32,10 @@ class quantile_sketch {
     return buckets_ && number > 0 && buckets_->positive.count_once(bucket_of(number));
   }
   void add(const quantile_sketch& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid,
+  // or do not hold `count` numbers.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in, std::uint64_t count);
   // Changes to buckets if it has more than `most` numbers.
   void limit(std::size_t most) {
     if (numbers_.size() > most) use_buckets();

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/value_counts.h"
 
 namespace oklog {
@@ -25,6 +26,9 @@ class tally {
   void add_none(std::uint32_t bucket, std::uint64_t lines) { none_[bucket] += lines; }
   // REQUIRES: the same names and spans.
   void add(const tally& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
 
   std::size_t bytes() const { return values_.bytes() + pairs_.bytes(); }
   // The counts for the first name.

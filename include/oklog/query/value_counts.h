@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/value_dictionary.h"
 
 namespace oklog {
@@ -32,6 +33,9 @@ class value_counts {
   void add(std::string_view value, std::uint32_t bucket, std::uint64_t lines);
   // REQUIRES: the same number of spans.
   void add(const value_counts& other);
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
 
   // The most frequent first, ties by name. Valid until the next add().
   std::vector<entry> top(std::size_t n) const;

@@ -61,6 +61,8 @@ class answer_merge {
   void add(std::size_t source, batch records);
   // Or how far it is: it gives nothing more before that id, in the query's order.
   void add(std::size_t source, const ulid& reached);
+  // Matches that a source has counted by itself, and that no other one gives. REQUIRES: counting.
+  void add_counted(time_histogram counts);
   // Nothing more will come from it.
   void end(std::size_t source);
   // Bytes of its blocks that are not decoded yet.

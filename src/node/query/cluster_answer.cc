@@ -76,7 +76,12 @@ env::awaitable<void> cluster_answer::ask_stores() {
   const std::size_t most = ingesters < members_asked_max ? members_asked_max - ingesters : 0;
   co_await round_.ask(from, to, own_, memory_ / 2, most, roll_, silent_);
   for (const store_round::store& s : round_.stores()) answered_.insert(s.member);
-  start_shares(round_.plan().reading(), first_id());
+  const auto sums = sums_to_ask();
+  // A search for words is better spread over all stores, and few of its lines travel.
+  if (sums && q_.match->everything()) round_.plan().keep_hours_together();
+  query_plan::shares shares = round_.plan().reading();
+  if (sums) start_sums(shares, *sums);
+  start_shares(shares, first_id());
   co_await until_begun();
 }
 
@@ -123,7 +128,7 @@ void cluster_answer::begin_merge() {
 }
 
 bool cluster_answer::done() const {
-  return merge_->done() && !context_busy_ && !context_waits();
+  return merge_->done() && sums_.empty() && !context_busy_ && !context_waits();
 }
 
 env::awaitable<result<std::string>> cluster_answer::step(const taker& take, env::lane on) {
@@ -156,6 +161,7 @@ env::awaitable<void> cluster_answer::feed_merge(bool wait) {
   }
   fresh_ = false;
   tend();
+  for (time_histogram& counts : std::exchange(sums_, {})) merge_->add_counted(std::move(counts));
   for (std::size_t n = 0; n < sources_.size(); ++n) {
     answer_source& s = *sources_[n];
     if (s.recheck) merge_->check(n);
@@ -272,7 +278,9 @@ void cluster_answer::tend() {
 }
 
 ulid cluster_answer::reached(std::size_t number) const {
-  return merge_ ? merge_->reached(number) : sources_[number]->start;
+  const answer_source& s = *sources_[number];
+  const ulid merged = merge_ ? merge_->reached(number) : s.start;
+  return s.summed ? std::max(merged, *s.summed) : merged;
 }
 
 void cluster_answer::drop(std::size_t number) {
@@ -300,6 +308,7 @@ std::vector<std::size_t> cluster_answer::needed(const std::vector<std::size_t>& 
                                                 const ulid& from) const {
   const query q = narrowed(from);
   std::vector<std::size_t> some;
+  if (q.to < q.from) return some;
   for (const std::size_t n : copies) {
     const std::uint64_t window = round_.plan().copies()[n].where.window;
     if (window_of(q.from) <= window && window <= window_of(q.to)) some.push_back(n);
@@ -336,6 +345,9 @@ void cluster_answer::tend_lost(std::size_t number) {
 void cluster_answer::tend_silent(std::size_t number) {
   const source_ptr s = sources_[number];
   s->silent = false;
+  // Sums that are still to come would include what others take over: they take all, or nothing.
+  const auto replaceable = [&](std::size_t n) { return round_.plan().replaceable(s->store, {n}); };
+  if (s->ask.sums && !s->summed && !std::ranges::all_of(s->copies, replaceable)) return;
   const bool all = hand_over(number, trouble::slow);
   if (all) roll_.store_failed(format(s->member), "it did not respond for half a second");
 }
@@ -415,7 +427,7 @@ void cluster_answer::start_shares(const query_plan::shares& shares, const ulid& 
 }
 
 void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> copies,
-                                 const ulid& start_at) {
+                                 const ulid& start_at, std::optional<api::sums_ask> sums) {
   const store_round::store& from = round_.stores()[store];
   const auto under_way = std::count_if(sources_.begin(), sources_.end(),
                                        [](const source_ptr& s) { return !s->settled; });
@@ -432,6 +444,7 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
   s->own = from.own;
   s->half = api::half::store;
   s->ask = request(narrowed(start_at));
+  s->ask.sums = std::move(sums);
   const bool undecided = !copies.empty() && round_.plan().copies()[copies.front()].undecided;
   // A hash has no fields, so for a count by text each store has to decide with the labels it knows.
   if (undecided && !(s->ask.hashes && q_.where.asks_text())) {
@@ -449,6 +462,51 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
   s->store = store;
   s->copies = std::move(copies);
   start(std::move(s));
+}
+
+// --- counting where the records are
+
+// Nothing if records are wanted, or if an ingester may hold records of any time.
+std::optional<api::sums_ask> cluster_answer::sums_to_ask() const {
+  if (form_.counts == nullptr) return std::nullopt;
+  api::sums_ask sums{ulid::ms_max, form_.counts->axis(), form_.counts->question().calc};
+  for (const source_ptr& ingester : sources_) {
+    if (ingester->begun) sums.before_ms = std::min(sums.before_ms, ingester->holds_from_ms);
+  }
+  if (sums.before_ms <= q_.from.ms()) return std::nullopt;
+  return sums;
+}
+
+// Takes the hours that it asks for out of `shares`.
+void cluster_answer::start_sums(query_plan::shares& shares, const api::sums_ask& sums) {
+  for (auto& [store, share] : shares) {
+    std::vector<std::size_t> copies;
+    for (const std::vector<std::size_t>& hour : round_.plan().take_whole_hours(share)) {
+      if (!copies.empty() && copies.size() + hour.size() > api::partitions_max) {
+        start_share(store, std::exchange(copies, {}), first_id(), sums);
+      }
+      std::vector<std::size_t>& into = hour.size() > api::partitions_max ? share : copies;
+      into.insert(into.end(), hour.begin(), hour.end());
+    }
+    if (!copies.empty()) start_share(store, std::move(copies), first_id(), sums);
+  }
+}
+
+// From here on they count, whatever becomes of the source: a replacement begins behind them.
+env::awaitable<result<>> cluster_answer::take_sums(answer_source& s, std::string packed) {
+  if (!s.ask.hashes || !s.ask.sums || s.summed || s.gave || s.unread_parts + s.unread.size() > 0) {
+    co_return fail(errc::corruption,
+                   "its answer is not valid: it has sums that were not asked for");
+  }
+  time_histogram counts = form_.counts->fresh();
+  const auto unpack = [&] { return counts.add_packed(packed); };
+  CO_TRY(co_await env::offload(env_.loop, unpack));
+  if (s.settled || s.lost) co_return fail(errc::cancelled, "it was replaced");
+  sums_.push_back(std::move(counts));
+  s.summed = ulid::lowest(s.ask.sums->before_ms);
+  s.blocks.emplace_back(*s.summed);
+  note_news();
+  co_return result<>{};
 }
 
 // --- the lines around matches
@@ -686,6 +744,9 @@ class cluster_answer::own_sink final : public batch_sink {
     to_.note_news();
     co_return result<>{};
   }
+  env::awaitable<result<>> put_sums(std::string packed) override {
+    return to_.take_sums(s_, std::move(packed));
+  }
   void note_progress() override {}
   // As often as another node would say it.
   void note_reached(const ulid& id) override {
@@ -731,6 +792,7 @@ env::awaitable<result<>> cluster_answer::read_own(answer_source& s) {
   s.summary.stats = co_await s.own->estimate(s.ask);
   // Report it now, since a limit may end the answer before this source ends.
   if (s.half == api::half::ingest) say(roll_, s, s.own->covered());
+  s.holds_from_ms = s.own->holds_from_ms();
   s.begun = true;
   note_news();
   own_sink to(*this, s);
@@ -746,6 +808,7 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
       co_await env::with_timeout(env_.loop, part_open_wait, "its answer", std::move(opening));
   s.owes = false;
   if (!opened) co_return opened.error();
+  s.holds_from_ms = s.summary.holds_from_ms;
   s.begun = true;
   answered_.insert(s.member);
   note_news();
@@ -759,6 +822,8 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
       CO_TRY_LET(auto part, api::parse_unread(frame->bytes));
       s.unread.push_back(std::move(part));
       note_news();
+    } else if (frame->kind == api::part_kind::sums) {
+      CO_TRY(co_await take_sums(s, std::move(frame->bytes)));
     } else if (frame->kind == api::part_kind::block) {
       s.gave = true;
       s.bytes += frame->bytes.size();

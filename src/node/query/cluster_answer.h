@@ -8,6 +8,9 @@
 // then counts as missing. Nothing here fails as a whole: the roll call records who answered in
 // full, and why the others did not.
 //
+// For a count, a store that reads all copies of an hour counts it by itself, up to the oldest
+// record that any ingester still holds: nobody else gives any of those records.
+//
 // Each source may have only its share of the memory waiting here, but at least one block. The rest
 // waits at the source.
 #pragma once
@@ -60,6 +63,8 @@ struct answer_source {
   bool ended = false;
   std::optional<error> lost;                                  // it failed before its end
   std::deque<std::variant<std::string, batch, ulid>> blocks;  // a ulid says how far it is
+  std::uint64_t holds_from_ms = 0;  // of an ingester, as its first summary says
+  std::optional<ulid> summed;       // the answer has the sums of all its matches before this id
   std::vector<api::unread_part> unread;
   std::size_t unread_parts = 0;  // so far
   std::size_t bytes = 0;         // in `blocks`
@@ -133,7 +138,11 @@ class cluster_answer final : public match_source {
   void note_news();
 
   void start_shares(const query_plan::shares& shares, const ulid& start);
-  void start_share(std::size_t store, std::vector<std::size_t> copies, const ulid& start);
+  void start_share(std::size_t store, std::vector<std::size_t> copies, const ulid& start,
+                   std::optional<api::sums_ask> sums = {});
+  std::optional<api::sums_ask> sums_to_ask() const;
+  void start_sums(query_plan::shares& shares, const api::sums_ask& sums);
+  env::awaitable<result<>> take_sums(answer_source& s, std::string packed);
   env::awaitable<void> watch();
   void look_at(std::size_t number);
   void tend();
@@ -172,7 +181,8 @@ class cluster_answer final : public match_source {
   store_round round_;
   std::vector<source_ptr> sources_;  // numbers as in the merge
   std::optional<answer_merge> merge_;
-  bool idle_ = false;  // the last step took nothing, so the next one waits for news
+  std::vector<time_histogram> sums_;  // on their way into the merge
+  bool idle_ = false;                 // the last step took nothing, so the next one waits for news
   bool finished_ = false;
   fetched_neighbours near_;
   std::optional<context_writer> context_;

@@ -121,6 +121,12 @@ pinned_data pinned_data::only(const std::vector<partition>& which) const {
   return {unconsumed, which.empty() ? stored : stored.only(which), covered};
 }
 
+std::uint64_t pinned_data::unconsumed_from_ms() const {
+  std::uint64_t lowest = ulid::ms_max;
+  for (const block_ref& ref : unconsumed) lowest = std::min(lowest, ref.min.ms());
+  return lowest;
+}
+
 coverage local_data::expected_coverage_from(std::optional<ulid> from) const {
   if (!from || st_ == nullptr) {
     coverage c;
@@ -288,7 +294,8 @@ class local_data::search {
     const time_part& part = parts_[next_];
     // The merge has to know how far we are, even if the filters rule out every part.
     const bool down = q_.order == output_order::descending;
-    if (sink_ != nullptr && next_ > 0) sink_->note_reached(down ? part.to : part.from);
+    if (sink_ != nullptr && counts_ == nullptr && next_ > 0)
+      sink_->note_reached(down ? part.to : part.from);
     ++next_;
     query some = q_;
     some.from = part.from;
@@ -561,6 +568,21 @@ env::awaitable<result<>> send_batches(env::environment env, scan& from,
   co_return given;
 }
 
+// Runs a scan that counts until it is done, or until going on is of no use. Error: cancelled.
+env::awaitable<result<>> count_matches(env::environment env, scan& from, batch_sink& to) {
+  scan_driver driver(env.loop, from);
+  bool stopped = false;
+  while (!from.done() && !stopped && from.covered().missing.empty()) {
+    co_await driver.advance();
+    to.note_progress();
+    stopped = co_await env::is_cancelled();
+  }
+  if (!from.done()) from.stop();
+  co_await driver.finish();
+  if (stopped) co_return fail(errc::cancelled, "the client has disconnected");
+  co_return result<>{};
+}
+
 // The pinned data of the ingester or the store, as a source of a cluster_answer.
 class pinned_role final : public own_part {
  public:
@@ -569,6 +591,7 @@ class pinned_role final : public own_part {
       : data_(data), half_(h), p_(std::move(p)), held_(std::move(held)), memory_(memory) {}
 
   const coverage& covered() const override { return p_.covered; }
+  std::uint64_t holds_from_ms() const override { return p_.unconsumed_from_ms(); }
   const store_catalogue& held() const override { return held_; }
   env::awaitable<query_stats> estimate(api::part_ask what) const override {
     const pinned_data some = p_.only(what.partitions);
@@ -610,6 +633,35 @@ std::shared_ptr<own_part> local_data::pin(api::half h, ulid from, ulid to, std::
   return std::make_shared<pinned_role>(*this, h, std::move(p), std::move(held), memory);
 }
 
+// Nothing if the matches have to be sent one by one after all: the sums do not fit into a frame, or
+// a block cannot be read, so that another store has to help out.
+env::awaitable<result<std::optional<query_stats>>> local_data::send_sums(const api::part_ask& what,
+                                                                         const pinned_data& p,
+                                                                         std::size_t memory,
+                                                                         batch_sink& to) {
+  query q = what.q;
+  q.context = {};
+  q.to = std::min(q.to, ulid::highest(what.sums->before_ms - 1));
+  time_histogram counts(what.sums->axis, {what.by, what.sums->calc});
+  scan_options options = scan_options_for(memory);
+  options.on_unread = {};
+  search parts(*this, q, p, std::move(options), &counts, &to);
+  while (!parts.done()) {
+    CO_TRY(co_await parts.begin_part());
+    scan& part = *parts.current();
+    CO_TRY(co_await count_matches(env_, part, to));
+    if (!part.covered().missing.empty()) co_return std::nullopt;
+    const auto add = [&] { counts.add(part.take_counts()); };
+    co_await env::offload(env_.loop, add);
+    parts.end_part();
+  }
+  const auto pack = [&counts] { return counts.pack(); };
+  std::string packed = co_await env::offload(env_.loop, pack);
+  if (packed.size() > api::part_frame_bytes_max) co_return std::nullopt;
+  CO_TRY(co_await to.put_sums(std::move(packed)));
+  co_return parts.summary().stats;
+}
+
 env::awaitable<result<answer_summary>> local_data::send_matches(const api::part_ask& what,
                                                                 api::half h, const pinned_data& p,
                                                                 std::size_t memory,
@@ -617,6 +669,12 @@ env::awaitable<result<answer_summary>> local_data::send_matches(const api::part_
   query q = what.q;
   q.context = {};
   const store_snapshot* const stored = h == api::half::store ? &p.stored : nullptr;
+  std::optional<query_stats> summed;
+  if (stored != nullptr && what.hashes && what.sums) {
+    CO_TRY_LET(summed, co_await send_sums(what, p, memory, to));
+  }
+  if (summed) q.from = ulid::lowest(what.sums->before_ms);
+  if (summed && q.to < q.from) co_return answer_summary{{}, *summed};
   scan_options options = scan_options_for(memory);
   options.as_records = true;
   options.unread_apart = stored != nullptr;
@@ -627,6 +685,7 @@ env::awaitable<result<answer_summary>> local_data::send_matches(const api::part_
     parts.end_part();
   }
   answer_summary all = parts.summary();
+  if (summed) all.stats.add(*summed);
   // A store has already reported its gaps, when it was pinned.
   if (stored == nullptr) {
     for (const std::string& why : p.covered.missing) all.covered.add_missing(why);

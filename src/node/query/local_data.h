@@ -26,6 +26,8 @@ struct pinned_data {
 
   // With only these partitions of the store; with all if the list is empty.
   pinned_data only(const std::vector<partition>& which) const;
+  // No unconsumed record is older; ulid::ms_max if there is none.
+  std::uint64_t unconsumed_from_ms() const;
 };
 
 class local_data final : public own_parts {
@@ -76,6 +78,9 @@ class local_data final : public own_parts {
 
   void add_ingester(ulid from, ulid to, pinned_data& p) const;
   void add_store(ulid from, ulid to, pinned_data& p) const;
+  env::awaitable<result<std::optional<query_stats>>> send_sums(const api::part_ask& what,
+                                                               const pinned_data& p,
+                                                               std::size_t memory, batch_sink& to);
   void add_doubt(coverage& covered) const;
   std::size_t blocks_at_once() const;
   scan_options scan_options_for(std::size_t memory);

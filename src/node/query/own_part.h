@@ -22,6 +22,8 @@ class batch_sink {
   // A block of that partition cannot be read; nothing after it has been put yet. An ingester has no
   // partitions, and gives only the reason.
   virtual env::awaitable<result<>> unread(api::unread_part part) = 0;
+  // In place of all matches before part_ask::sums->before_ms; comes first.
+  virtual env::awaitable<result<>> put_sums(std::string packed) = 0;
   virtual void note_progress() = 0;
   // All matches before that id, in the query's order, have been put.
   virtual void note_reached(const ulid& id) = 0;
@@ -35,6 +37,8 @@ class own_part {
   virtual const coverage& covered() const = 0;
   // How much would be read, according to the indexes.
   virtual env::awaitable<query_stats> estimate(api::part_ask what) const = 0;
+  // Of an ingester: as answer_summary has it.
+  virtual std::uint64_t holds_from_ms() const = 0;
   // Of a store: the hours that were pinned.
   virtual const store_catalogue& held() const = 0;
   // Sends all matches. Error: that of the sink, or cancelled.

@@ -24,6 +24,9 @@ class part_writer final : public batch_sink {
   env::awaitable<result<>> begin(const answer_summary& pinned);
   env::awaitable<result<>> put(batch records) override;
   env::awaitable<result<>> unread(api::unread_part part) override;
+  env::awaitable<result<>> put_sums(std::string packed) override {
+    return write(api::part_kind::sums, std::move(packed));
+  }
   void note_progress() override { progress_ = env_.clock.boot(); }
   void note_reached(const ulid& id) override { given_ = api::pack_reached(id); }
   // For a stream: all older lines have been sent. The next keep-alive, or say_given(), reports it.
@@ -202,6 +205,7 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
     first.measured = what.by->measured().size();
   }
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
+  if (h == api::half::ingest) first.holds_from_ms = held.unconsumed_from_ms();
   first.stats = co_await local_.estimate(what.q, held);
   const auto begun = co_await to.begin(first);
   auto all = result<answer_summary>(first);

@@ -1,6 +1,8 @@
 #include "node/query/query_plan.h"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <tuple>
 
 #include "oklog/store/placement.h"
@@ -81,6 +83,46 @@ plan_copy::holder* query_plan::choose(plan_copy& copy, std::size_t but) {
     if (best == nullptr || better(h, *best)) best = &h;
   }
   return best;
+}
+
+std::map<std::uint64_t, std::vector<std::size_t>> query_plan::copies_by_hour() const {
+  std::map<std::uint64_t, std::vector<std::size_t>> hours;
+  for (std::size_t n = 0; n < copies_.size(); ++n) hours[copies_[n].where.window].push_back(n);
+  return hours;
+}
+
+void query_plan::keep_hours_together() {
+  std::fill(load_.begin(), load_.end(), 0);
+  for (const auto& [window, copies] : copies_by_hour()) {
+    plan_copy hour = copies_[copies.front()];
+    hour.bytes = 0;
+    for (const std::size_t n : copies) {
+      hour.bytes += copies_[n].bytes;
+      std::erase_if(hour.holders, [&](const plan_copy::holder& h) {
+        const std::size_t* const held = find(h.store, copies_[n].where);
+        return held == nullptr || *held != n;
+      });
+    }
+    const plan_copy::holder* const chosen = choose(hour, ids_.size());
+    for (const std::size_t n : copies) {
+      if (chosen != nullptr) copies_[n].reader = chosen->store;
+      load_[copies_[n].reader] += copies_[n].bytes;
+    }
+  }
+}
+
+std::vector<std::vector<std::size_t>> query_plan::take_whole_hours(
+    std::vector<std::size_t>& share) const {
+  std::set<std::size_t> left(share.begin(), share.end());
+  const auto is_left = [&left](std::size_t n) { return left.contains(n); };
+  std::vector<std::vector<std::size_t>> whole;
+  for (auto& [window, copies] : copies_by_hour()) {
+    if (!std::ranges::all_of(copies, is_left)) continue;
+    for (const std::size_t n : copies) left.erase(n);
+    whole.push_back(std::move(copies));
+  }
+  std::erase_if(share, std::not_fn(is_left));
+  return whole;
 }
 
 query_plan::shares query_plan::reading() const {

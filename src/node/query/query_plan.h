@@ -56,8 +56,14 @@ class query_plan {
   explicit query_plan(const std::vector<listed_store>& stores, bool labels = false);
 
   const std::vector<plan_copy>& copies() const { return copies_; }
+  // Gives each hour to one store, if there is one that holds all of its copies. Call it before any
+  // is replaced.
+  void keep_hours_together();
   // Who reads what now.
   shares reading() const;
+  // Takes the hours that it has all copies of out of a share, ascending. No other share has any of
+  // their records.
+  std::vector<std::vector<std::size_t>> take_whole_hours(std::vector<std::size_t>& share) const;
   // Whether another store would take any of these copies over from that one.
   bool replaceable(std::size_t store, const std::vector<std::size_t>& copies) const;
   // `store` does not give these copies: who reads them instead. `left` gets those that nobody else
@@ -69,6 +75,7 @@ class query_plan {
 
  private:
   void mark_undecided();
+  std::map<std::uint64_t, std::vector<std::size_t>> copies_by_hour() const;
   plan_copy::holder* choose(plan_copy& copy, std::size_t but);
   double cost(std::size_t store, std::uint64_t bytes) const;
 

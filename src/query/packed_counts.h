@@ -1,0 +1,47 @@
+// The parts of which the state of a count is made when it travels between nodes
+// (docs/protocol.md, "Sums").
+#pragma once
+
+#include <bit>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "oklog/base/bytes.h"
+
+namespace oklog {
+
+// No store counts more lines, and sums of many such counts cannot overflow.
+inline constexpr std::uint64_t packed_count_max = std::uint64_t{1} << 36;
+
+inline void pack_counts(std::string& out, std::span<const std::uint64_t> counts) {
+  for (const std::uint64_t count : counts) put_varint(out, count);
+}
+
+inline bool unpack_counts(bytes_reader& in, std::span<std::uint64_t> counts) {
+  for (std::uint64_t& count : counts) {
+    count = in.take_varint();
+    if (count > packed_count_max) return false;
+  }
+  return in.ok();
+}
+
+inline void pack_text(std::string& out, std::string_view text) {
+  put_varint(out, text.size());
+  out.append(text);
+}
+
+inline std::string_view unpack_text(bytes_reader& in) {
+  return in.take(in.take_varint());
+}
+
+inline void pack_double(std::string& out, double number) {
+  put_int(out, std::bit_cast<std::uint64_t>(number));
+}
+
+inline double unpack_double(bytes_reader& in) {
+  return std::bit_cast<double>(in.take_int<std::uint64_t>());
+}
+
+}  // namespace oklog
