@@ -1,6 +1,7 @@
 #include "store/column_condition.h"
 
 #include <algorithm>
+#include <cstring>
 #include <numeric>
 #include <string>
 
@@ -72,8 +73,8 @@ result<std::span<const field_fit>> column_condition::test(columns::reader& block
                                                           bool absence_matters) {
   absence_matters_ = absence_matters;
   TRY(field_.read(block, condition.name()));
-  lines_.clear();
-  lines_.resize(block.lines());  // absent
+  lines_.resize(block.lines());
+  std::memset(lines_.data(), static_cast<int>(field_fit::absent), lines_.size());
   for (const field_part& part : field_.parts()) {
     items_.resize(part.size);
     TRY_LET(const std::optional<field_fit> of_all, test_part(part, condition));

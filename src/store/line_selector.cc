@@ -169,10 +169,17 @@ std::span<const std::uint32_t> line_selector::lines_with(line_verdict verdict,
   }
   out.resize(std::max(out.size(), all.size()));
   std::size_t count = 0;
-#pragma GCC unroll 4
-  for (std::uint32_t line = 0; line < all.size(); ++line) {
-    out[count] = line;
-    count += all[line] == verdict ? 1 : 0;
+  // Usually most lines are not wanted, and are passed eight at a time.
+  static_assert(static_cast<int>(line_verdict::no) == 0);
+  for (std::uint32_t line = 0; line < all.size();) {
+    const std::size_t end = std::min(all.size(), std::size_t{line} + 8);
+    std::uint64_t eight = 1;
+    if (end - line == sizeof eight) std::memcpy(&eight, &all[line], sizeof eight);
+    if (eight == 0) line += sizeof eight;
+    for (; line < end; ++line) {
+      out[count] = line;
+      count += all[line] == verdict ? 1 : 0;
+    }
   }
   return std::span(out).first(count);
 }
