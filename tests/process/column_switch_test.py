@@ -37,7 +37,8 @@ def zstdcat(node):
 
 class Flag(oklog.Case):
     def test_other_values_are_refused_and_so_is_an_ingester(self):
-        for args, why in ((("store", "-store.columns", "beside"), b"use on or off"), (("store", "-store.columns", ""), b"on or off"),
+        for args, why in ((("store", "-store.columns", "beside"), b"use on or off"),
+                          (("store", "-store.columns", ""), b"on or off"),
                           (("ingest", "-store.columns", "on"), b"store.columns")):
             done = oklog.run(*args)
             self.assertEqual(done.returncode, 2)
