@@ -24,7 +24,7 @@ std::string small_varied_text() {
 
 TEST_CASE("Any choice of lines is put together as in the whole text") {
   prng random(1);
-  for (std::uint8_t style = 0; style <= static_cast<int>(line_style::hostile); ++style) {
+  for (std::uint8_t style = 0; style <= static_cast<std::uint8_t>(line_style::hostile); ++style) {
     const std::string text = with_ballast(line_maker(style).text(line_style{style}, 30'000));
     const std::vector<std::string_view> lines = split(text, '\n');
     encoded e(text);
