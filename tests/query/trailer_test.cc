@@ -9,7 +9,7 @@ TEST_CASE("coverage: a trailer is never over what curl and Go's client read", "[
   const std::vector<std::string> sentences{"a segment is damaged", "\"\\\"\\\"\\\"\\",
                                            std::string(5000, '"'), std::string(3000, '\x01')};
   for (const std::string& sentence : sentences) {
-    for (const std::size_t n : {1, 3000}) {
+    for (const std::size_t n : {1U, 3000U}) {
       coverage c;
       c.since = from_unix_ms(1000);
       for (std::size_t i = 0; i < n; ++i) {

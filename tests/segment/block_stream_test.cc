@@ -47,7 +47,8 @@ struct three_blocks {
       texts.emplace_back(records.text());
       encoded_block block = encode_block(records, 1);
       block_filter filter = build_filter(records.text(), block.bytes.size());
-      REQUIRE((*writer)->append(std::move(block), "default", digest_of(records), filter));
+      const auto added = (*writer)->append(std::move(block), "default", digest_of(records), filter);
+      REQUIRE(added);
     }
     const auto done = (*writer)->publish();
     REQUIRE(done);

@@ -107,7 +107,7 @@ bool holds(const std::string& text, const std::string& folded_piece) {
 TEST_CASE("filter: every piece of a block is found, whatever bytes", "[segment]") {
   prng random(71);
   std::size_t removed = 0;
-  for (const std::size_t blocks : {1, 2, 63, 64, 65, 130}) {
+  for (const std::size_t blocks : {1U, 2U, 63U, 64U, 65U, 130U}) {
     const segment_file f = write_texts(random_texts(random, blocks));
     const store_segment s = open(f);
     filter_reader reader(s);
