@@ -13,7 +13,7 @@ using namespace oklog::scan_world;
 
 namespace {
 
-std::string encoded(const std::vector<row>& rows) {
+std::string block_bytes_of(const std::vector<row>& rows) {
   return encode_block(batch_of(rows), block_compression_level).bytes;
 }
 
@@ -80,7 +80,7 @@ TEST_CASE("answer merge: random sources come out in order, equal records once, u
         m.end(s);
         open.erase(s);
       } else if (random.chance(1, 2)) {
-        m.add(s, encoded(blocks[s].front()));
+        m.add(s, block_bytes_of(blocks[s].front()));
         blocks[s].erase(blocks[s].begin());
       } else {
         m.add(s, batch_of(blocks[s].front()));
@@ -102,7 +102,7 @@ TEST_CASE("answer merge: who says how far it is holds up nobody with its next ma
     answer_merge m(make_query({{"order", down ? "desc" : "asc"}, {"limit", "3"}}), 2);
     std::vector<row> some = rows(1, 10);
     if (down) std::reverse(some.begin(), some.end());
-    m.add(0, encoded(some));
+    m.add(0, block_bytes_of(some));
     m.add(1, down ? ulid::highest(8) : ulid::lowest(3));
     CHECK(m.take_output().size() > 0);
     CHECK_FALSE(m.done());
@@ -116,9 +116,9 @@ TEST_CASE("answer merge: who says how far it is holds up nobody with its next ma
 TEST_CASE("answer merge: nothing is given out before every source has said what it begins with",
           "[store]") {
   answer_merge m(make_query({}), 2);
-  m.add(0, encoded(rows(1, 10)));
+  m.add(0, block_bytes_of(rows(1, 10)));
   CHECK(m.take_output().empty());
-  m.add(1, encoded(rows(5, 5, 2)));
+  m.add(1, block_bytes_of(rows(5, 5, 2)));
   const std::string some = m.take_output();
   CHECK(std::count(some.begin(), some.end(), '\n') == 5);  // (5, stream 2) may still come again
   CHECK(!m.done());
@@ -133,7 +133,7 @@ TEST_CASE("answer merge: nothing is given out before every source has said what 
 
 TEST_CASE("answer merge: a source runs ahead undecoded", "[store]") {
   answer_merge m(make_query({}), 2);
-  for (std::uint64_t i = 0; i < 10; ++i) m.add(0, encoded(rows(100 * i + 1, 100 * i + 100)));
+  for (std::uint64_t i = 0; i < 10; ++i) m.add(0, block_bytes_of(rows(100 * i + 1, 100 * i + 100)));
   const std::size_t before = m.waiting_bytes(0);
   CHECK(m.take_output().empty());
   CHECK(m.waiting_bytes(0) > before * 8 / 10);  // one block was decoded
@@ -145,10 +145,10 @@ TEST_CASE("answer merge: a source that is damaged, out of order or beside the qu
   q.to = ulid::highest(1000);
   answer_merge m(q, 4);
   m.add(0, "not a block");
-  m.add(1, encoded(rows(10, 20)));
-  m.add(1, encoded(rows(15, 30)));
-  m.add(2, encoded(rows(999, 1001)));
-  m.add(3, encoded(rows(1, 5)));
+  m.add(1, block_bytes_of(rows(10, 20)));
+  m.add(1, block_bytes_of(rows(15, 30)));
+  m.add(2, block_bytes_of(rows(999, 1001)));
+  m.add(3, block_bytes_of(rows(1, 5)));
   m.end(3);
   m.end(1);
   std::string out;
@@ -164,9 +164,9 @@ TEST_CASE("answer merge: a source that is damaged, out of order or beside the qu
 TEST_CASE("answer merge: nothing overtakes what comes in the place of a damaged source",
           "[store]") {
   answer_merge m(make_query({}), 2);
-  m.add(0, encoded(rows(1, 10)));
+  m.add(0, block_bytes_of(rows(1, 10)));
   m.add(0, "not a block");
-  for (std::uint64_t i = 0; i < 5; ++i) m.add(1, encoded(rows(20 * i + 11, 20 * i + 20)));
+  for (std::uint64_t i = 0; i < 5; ++i) m.add(1, block_bytes_of(rows(20 * i + 11, 20 * i + 20)));
   m.end(1);
   std::string out;
   std::vector<std::pair<std::size_t, error>> failed;
@@ -175,7 +175,7 @@ TEST_CASE("answer merge: nothing overtakes what comes in the place of a damaged 
     failed = m.take_failed();
   }
   const std::size_t other = m.add_source(m.drop(0));
-  m.add(other, encoded(rows(10, 100, 1)));
+  m.add(other, block_bytes_of(rows(10, 100, 1)));
   m.end(other);
   out += all_output(m);
   std::vector<row> all = rows(1, 100);
@@ -200,14 +200,14 @@ TEST_CASE("answer merge: a source that is dropped anywhere is replaced from the 
 
     answer_merge m(q, 2);
     std::string out;
-    if (!theirs.empty()) m.add(1, encoded(theirs));
+    if (!theirs.empty()) m.add(1, block_bytes_of(theirs));
     m.end(1);
     std::size_t source = 0;
     std::size_t given = 0;
     while (given < mine.size()) {
       const std::size_t n = std::min<std::size_t>(mine.size() - given, 1 + random.below(15));
       const auto at = mine.begin() + static_cast<std::ptrdiff_t>(given);
-      m.add(source, encoded({at, at + static_cast<std::ptrdiff_t>(n)}));
+      m.add(source, block_bytes_of({at, at + static_cast<std::ptrdiff_t>(n)}));
       given += n;
       if (random.chance(1, 2)) out += m.take_output();
       if (!random.chance(1, 3)) continue;
