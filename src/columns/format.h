@@ -59,15 +59,6 @@ inline constexpr auto powers_of_ten = [] {
   return powers;
 }();
 
-inline void put_text(std::string& out, std::string_view text) {
-  put_varint(out, text.size());
-  out += text;
-}
-
-inline std::string_view take_text(bytes_reader& in) {
-  return in.take(in.take_varint());
-}
-
 inline bool has_line_feed(std::string_view text) {
   return text.find('\n') != text.npos;
 }

@@ -22,11 +22,6 @@ std::size_t bytes_of(const edition& e) {
   return edition_overhead + e.author.size() + e.text.size();
 }
 
-void put_text(std::string& out, std::string_view text) {
-  put_varint(out, text.size());
-  out += text;
-}
-
 void put_version(std::string& out, const version& v) {
   put_int(out, v.number);
   put_int(out, v.id.hi);

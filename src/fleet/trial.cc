@@ -260,7 +260,7 @@ std::vector<ulid> ids_in(const json& of, const char* key) {
   return ids;
 }
 
-void put_text(ordered_json& to, const char* key, const trials::text_of_input& text) {
+void put_input_text(ordered_json& to, const char* key, const trials::text_of_input& text) {
   if (text.text.empty()) return;
   to[key] = {{"version", format(text.version)}, {"input", text.text}};
 }
@@ -281,13 +281,13 @@ std::string trials::to_json() const {
     ordered_json one;
     one["name"] = name;
     if (e.state == wanted::paused) one["paused"] = true;
-    put_text(one, "good", e.good);
+    put_input_text(one, "good", e.good);
     one["worked"] = e.worked;
-    put_text(one, "next", e.next);
+    put_input_text(one, "next", e.next);
     if (e.trial == phase::trying) one["tried"] = true;
     if (e.crashes > 0) one["crashes"] = e.crashes;
     if (e.alone) one["alone"] = true;
-    put_text(one, "refused", e.refused);
+    put_input_text(one, "refused", e.refused);
     if (!e.refused.text.empty()) {
       if (e.refused_for == refusal::not_allowed) one["not_allowed"] = true;
       one["why"] = e.why;

@@ -14,15 +14,6 @@ constexpr std::size_t at_entry_hash = 32;
 constexpr std::uint64_t meta_bytes_max = std::uint64_t{256} * 1024 * 1024;
 constexpr std::uint64_t blocks_bytes_max = std::uint64_t{1024} * 1024 * 1024;
 
-void put_text(std::string& out, std::string_view text) {
-  put_varint(out, text.size());
-  out += text;
-}
-
-std::string_view take_text(bytes_reader& in) {
-  return in.take(in.take_varint());
-}
-
 std::uint64_t entry_hash(std::string_view bytes, std::uint64_t offset) {
   const std::uint64_t head = xxh3_64(bytes.substr(0, at_entry_hash), offset);
   return xxh3_64(bytes.substr(entry_head_bytes), head);

@@ -103,7 +103,7 @@ calc_value calc_table::result_of(const calc_function& f, std::span<const std::ui
 void calc_table::pack(std::string& out) const {
   put_varint(out, full_ ? 1 : 0);
   put_varint(out, cells());
-  for (std::uint32_t cell = 0; cell < cells(); ++cell) pack_text(out, keys_[cell]);
+  for (std::uint32_t cell = 0; cell < cells(); ++cell) put_text(out, keys_[cell]);
   pack_counts(out, lines_);
   for (const field_measure& f : fields_) f.pack(out);
 }
@@ -113,7 +113,7 @@ bool calc_table::unpack(bytes_reader& in, std::uint32_t buckets) {
   const std::uint64_t count = in.take_varint();
   if (count > calc_cells_max) return false;
   for (std::uint32_t cell = 0; cell < count; ++cell) {
-    const std::string_view key = unpack_text(in);
+    const std::string_view key = take_text(in);
     if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
     if (bucket_of(cell) >= buckets || limited_bytes() > calc_bytes_max) return false;
   }

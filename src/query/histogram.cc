@@ -148,7 +148,7 @@ std::string time_histogram::pack() const {
   std::string out;
   put_varint(out, topics_.size());
   for (const auto& [topic, counts] : topics_) {
-    pack_text(out, topic);
+    put_text(out, topic);
     pack_counts(out, counts);
   }
   if (by_) by_->pack(out);
@@ -168,7 +168,7 @@ result<> time_histogram::add_packed(std::string_view bytes) {
 bool time_histogram::unpack(bytes_reader& in) {
   std::vector<std::uint64_t> counts(axis_.buckets);
   for (std::uint64_t left = in.take_varint(); left > 0; --left) {
-    const std::string_view topic = unpack_text(in);
+    const std::string_view topic = take_text(in);
     if (!unpack_counts(in, counts) || (topic != other_topics && !valid_topic(topic))) return false;
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }

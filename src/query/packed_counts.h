@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "oklog/base/bytes.h"
 
@@ -25,15 +24,6 @@ inline bool unpack_counts(bytes_reader& in, std::span<std::uint64_t> counts) {
     if (count > packed_count_max) return false;
   }
   return in.ok();
-}
-
-inline void pack_text(std::string& out, std::string_view text) {
-  put_varint(out, text.size());
-  out.append(text);
-}
-
-inline std::string_view unpack_text(bytes_reader& in) {
-  return in.take(in.take_varint());
 }
 
 inline void pack_double(std::string& out, double number) {

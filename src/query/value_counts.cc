@@ -107,7 +107,7 @@ void value_counts::pack(std::string& out) const {
   pack_counts(out, all_);
   put_varint(out, size());
   for (std::uint32_t i = 0; i < values_.size(); ++i) {
-    pack_text(out, values_[i]);
+    put_text(out, values_[i]);
     put_varint(out, counted_[i].weight - spent_);
     pack_counts(out, lines_of(i));
   }
@@ -118,7 +118,7 @@ bool value_counts::unpack(bytes_reader& in) {
   const std::uint64_t count = in.take_varint();
   if (count > values_max_) return false;
   for (std::uint32_t i = 0; i < count; ++i) {
-    if (values_.add(unpack_text(in)) != i) return false;
+    if (values_.add(take_text(in)) != i) return false;
     lines_.resize(lines_.size() + all_.size());
     const std::span<std::uint64_t> lines = std::span(lines_).last(all_.size());
     std::uint64_t weight = 0;

@@ -19,7 +19,7 @@ hash128 times(const hash128& h, std::uint64_t n) {
   return {h.hi * n + carried, h.lo * n};
 }
 
-void put_text(std::string& out, std::string_view text) {
+void put_hashed_text(std::string& out, std::string_view text) {
   put_int(out, static_cast<std::uint32_t>(text.size()));
   out.append(text);
 }
@@ -29,8 +29,8 @@ void put_text(std::string& out, std::string_view text) {
 hash128 hash_of_labels(const label_set& labels) {
   std::string bytes;
   for (const label& l : labels.all()) {
-    put_text(bytes, l.name);
-    put_text(bytes, l.value);
+    put_hashed_text(bytes, l.name);
+    put_hashed_text(bytes, l.value);
   }
   return xxh3_128(bytes, label_seed);
 }

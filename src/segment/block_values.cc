@@ -16,13 +16,12 @@ error corrupt_values(const char* what) {
   return fail(errc::corruption, std::string("values of a block: ") + what);
 }
 
-void put_text(std::string& out, std::string_view text) {
+void put_value(std::string& out, std::string_view text) {
   ASSERT(text.size() <= block_value_bytes_max, "a name or value within its limit");
-  put_varint(out, text.size());
-  out.append(text);
+  put_text(out, text);
 }
 
-std::string_view take_text(bytes_reader& in) {
+std::string_view take_value(bytes_reader& in) {
   return in.take(std::min<std::uint64_t>(in.take_varint(), block_value_bytes_max + 1));
 }
 
@@ -30,7 +29,7 @@ std::string_view take_text(bytes_reader& in) {
 template <class Wanted>
 std::optional<name_values> read_name(bytes_reader& in, const Wanted& wanted) {
   name_values n;
-  n.name = take_text(in);
+  n.name = take_value(in);
   n.lines = static_cast<std::uint32_t>(in.take_varint());
   const std::uint64_t count = in.take_varint();
   if (!in.ok() || count > block_values_max || n.name.size() > block_value_bytes_max) return {};
@@ -38,7 +37,7 @@ std::optional<name_values> read_name(bytes_reader& in, const Wanted& wanted) {
   if (keep) n.values.reserve(count);
   std::string_view last;
   for (std::uint64_t i = 0; i < count; ++i) {
-    const std::string_view value = take_text(in);
+    const std::string_view value = take_value(in);
     const std::uint64_t lines = in.take_varint();
     const bool after = i == 0 || last < value;
     if (!in.ok() || !after || lines == 0 || lines > n.lines) return {};
@@ -101,11 +100,11 @@ std::string put_block_values(std::uint32_t rules, bool every_name,
   put_varint(table, names.size() * 2 + (every_name ? 1 : 0));
   for (const name_values& n : names) {
     ASSERT(n.values.size() <= block_values_max, "values within their limit");
-    put_text(table, n.name);
+    put_value(table, n.name);
     put_varint(table, n.lines);
     put_varint(table, n.values.size());
     for (const value_lines& v : n.values) {
-      put_text(table, v.value);
+      put_value(table, v.value);
       put_varint(table, v.lines);
     }
   }

@@ -14,8 +14,8 @@ result<labels_ptr> read_set(bytes_reader& in) {
   if (!in.ok() || count > labels_max) return corrupt_labels("wrong number in a set");
   std::vector<label> labels;
   for (std::uint64_t i = 0; i < count; ++i) {
-    const std::string_view name = in.take(in.take_varint());
-    const std::string_view value = in.take(in.take_varint());
+    const std::string_view name = take_text(in);
+    const std::string_view value = take_text(in);
     labels.push_back({std::string(name), std::string(value)});
   }
   if (!in.ok()) return corrupt_labels("a set is cut short");

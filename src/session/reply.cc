@@ -16,7 +16,7 @@ bool is(reason why, unsigned code) {
 
 // Free text ends the line. The words before it depend only on the code, so text is never mistaken
 // for a word.
-void put_text(std::string& out, std::string_view text) {
+void put_reason(std::string& out, std::string_view text) {
   const std::size_t begin = out.size() + 1;
   out += ' ';
   out += text.substr(0, text_bytes_max);
@@ -33,7 +33,7 @@ std::string line_of(const nak& n) {
     put_word(out, "since", n.since_ms);
     put_word(out, "time", n.time_ms);
   }
-  put_text(out, n.text);
+  put_reason(out, n.text);
   return out;
 }
 std::string line_of(const busy& b) {
@@ -46,7 +46,7 @@ std::string line_of(const bye&) {
 std::string line_of(const refusal& r) {
   std::string out = "ERR " + std::to_string(r.code);
   if (is(reason::damaged, r.code)) put_word(out, "block", r.block);
-  put_text(out, r.text);
+  put_reason(out, r.text);
   return out;
 }
 

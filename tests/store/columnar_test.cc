@@ -228,6 +228,20 @@ TEST_CASE("columns: a search for an id selects its block, and says that only ids
   for (const block_ref& b : either.blocks) CHECK_FALSE(b.id_parts);
 }
 
+TEST_CASE("columns: a list of whole ids is looked for in the ids, too", "[store]") {
+  columnar_store store;
+  store.take(requests(1, 20'000));
+  parameters list;
+  list.reserve(40);
+  for (std::uint64_t n = 1; n <= 40; ++n) list.emplace_back("q", trace_of(n * 450));
+  const selection found = store.select(list);
+  REQUIRE(found.blocks.size() == 3);
+  for (const block_ref& b : found.blocks) {
+    REQUIRE(b.id_parts);
+    CHECK(b.id_parts->size() == list.size());
+  }
+}
+
 TEST_CASE("C12: a damaged column is noticed, and the other blocks are kept", "[store]") {
   columnar_store store;
   store.take(requests(1, 20'000));

@@ -44,6 +44,12 @@ inline void put_varint(std::string& out, std::uint64_t value) {
   out.push_back(static_cast<char>(value));
 }
 
+// With its length in front.
+inline void put_text(std::string& out, std::string_view text) {
+  put_varint(out, text.size());
+  out += text;
+}
+
 constexpr std::uint64_t zigzag(std::int64_t v) {
   return (static_cast<std::uint64_t>(v) << 1) ^ static_cast<std::uint64_t>(v >> 63);
 }
@@ -89,5 +95,9 @@ class bytes_reader {
   std::string_view rest_;
   bool ok_ = true;
 };
+
+inline std::string_view take_text(bytes_reader& in) {
+  return in.take(in.take_varint());
+}
 
 }  // namespace oklog

@@ -226,7 +226,7 @@ std::unique_ptr<journal_piece> piece_reader::next() {
     auto piece = std::make_unique<journal_piece>();
     piece->id.hi = in.take_int<std::uint64_t>();
     piece->id.lo = in.take_int<std::uint64_t>();
-    piece->holds = in.take(in.take_varint());
+    piece->holds = take_text(in);
     piece->bytes = in.take(in.left());
     if (!in.ok() || xxh3_64(body) != hash) {
       torn_ += whole;
