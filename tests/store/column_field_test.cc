@@ -62,7 +62,7 @@ TEST_CASE("Lines are cut where columns can say what their fields are") {
             R"(1.2.3.4 - - [22/Dec/2026:10:00:00 +0000] "GET /a b HTTP/1.1" 200 - "" "x\"y")",
             R"(1.2.3.4 - ann [22/Dec/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 5 status=7)",
             R"(Dec 22 10:00:00 web1 app[3]: {"host":"other","pid":null,"app":{}})",
-            "<14>1 2026-12-22T10:00:00Z web1 app - - - started",
+            "<14>1 2026-12-22T10:00:00Z web1 app - - - started a=1",
         }) == 0);
 }
 
@@ -83,7 +83,8 @@ TEST_CASE("Lines stay whole where columns cannot say what their fields are") {
            "a=1 a=2",
            "a=\x1b[31m1",
            "\xef\xbb\xbf{\"a\":1}",
-           "Dec 22 10:00:00 - app: started",
+           "Dec 22 10:00:00 - app: started a=1",
+           "<14>1 2026-12-22T10:00:00Z web1 app - - - started",
            R"(<14>1 - web1 app - - [id a="1"] started)",
            R"x(1.2.3.4 - - [22/Dec/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 5 "-" "x (a=1)")x",
        }) {
