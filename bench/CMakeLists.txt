@@ -9,6 +9,9 @@ target_link_libraries(make_structured PRIVATE oklog_base)
 add_executable(fields_speed fields.cc)
 target_link_libraries(fields_speed PRIVATE oklog_query)
 
+add_executable(shapes_accuracy shapes.cc)
+target_link_libraries(shapes_accuracy PRIVATE oklog_query)
+
 # The whole benchmark on a little data, so that it cannot rot. What it measures then means nothing.
 if(NOT OKLOG_UNIT_TESTS)
   add_test(NAME bench.smoke

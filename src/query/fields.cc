@@ -16,35 +16,16 @@
 #include "oklog/query/level_members.h"
 #include "query/field_columns.h"
 #include "query/field_escapes.h"
+#include "query/field_line.h"
 #include "query/field_list.h"
 #include "query/field_members.h"
 #include "query/field_number.h"
 #include "query/field_time.h"
 #include "query/level_head.h"
+#include "query/line_shaper.h"
 #include "query/line_text.h"
 
 namespace oklog {
-
-// A line, split into the JSON object (or array of objects) that it may end with, and the text
-// before.
-class field_line {
- public:
-  // Ignores colour sequences, a byte order mark and a CR. `text` and `texts` must outlive the
-  // results.
-  void read(std::string_view text, field_texts& texts);
-
-  // The text before the JSON; the whole line if it has none.
-  std::string_view front() const { return front_; }
-  bool has_json() const { return has_json_; }
-  const json_object& json() const { return json_; }
-
- private:
-  void take_json(std::string_view front);
-
-  std::string_view front_;
-  bool has_json_ = false;
-  json_object json_;
-};
 
 void field_line::read(std::string_view text, field_texts& texts) {
   if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
@@ -116,9 +97,10 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       name_(without_scope(name)),
       topic_(!extracted_ && name == "topic"),
       level_(!extracted_ && name_ == level_field),
-      labels_(!extracted_ && !topic_ && !name.starts_with(of_the_text)),
+      pattern_(!extracted_ && name == pattern_field),
+      labels_(!extracted_ && !topic_ && !pattern_ && !name.starts_with(of_the_text)),
       text_(!topic_ && !name.starts_with(of_the_labels)),
-      written_(!extracted_ && !level_ && !is_head_field(name_) &&
+      written_(!is_computed() && !level_ && !is_head_field(name_) &&
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
 
@@ -133,6 +115,18 @@ struct field_reader::buffers {
   field_list fields;
   std::vector<head_field> heads;
   std::string extracted;
+  line_shaper shaper;
+  std::string shaped_text;  // several conditions may ask for the shape of one line
+  std::string shape;
+
+  std::string_view shape_of(std::string_view text) {
+    if (text != shaped_text) {
+      read(text);
+      shape = shaper.shape(text, line);
+      shaped_text = text;
+    }
+    return shape;
+  }
 
   void read(std::string_view text) {
     texts.clear();
@@ -240,6 +234,10 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
                                 std::string_view text) {
   const field_values known = find(name, origin);
   if (known.there != truth::unknown || !name.asks_text()) return known;
+  if (name.is_pattern()) {
+    b_->values.push_back(b_->shape_of(text));
+    return {truth::yes, b_->values};
+  }
   if (name.extracted() != nullptr) {
     const auto value = name.extracted()->find(text, b_->extracted);
     if (value) b_->values.push_back(*value);
@@ -266,6 +264,11 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
   b_->list();
   if (b_->columns.read(labels)) b_->columns.list(text, b_->texts, b_->fields);
   return b_->fields.all();
+}
+
+line_shape field_reader::shape(std::string_view text) {
+  b_->read(text);
+  return {b_->shaper.shape(text, b_->line), b_->levels.of(b_->line)};
 }
 
 line_level field_reader::level(std::string_view text) {

@@ -22,9 +22,9 @@ void take_values(bytes_reader& parts, std::vector<std::string_view>& into) {
 
 }  // namespace
 
-std::string_view cut_value(std::string_view value) {
-  if (value.size() <= group_value_bytes_max) return value;
-  std::size_t end = group_value_bytes_max;
+std::string_view cut_value(std::string_view value, std::size_t bytes_max) {
+  if (value.size() <= bytes_max) return value;
+  std::size_t end = bytes_max;
   while (end > 0 && (static_cast<unsigned char>(value[end]) & 0xc0) == 0x80) --end;
   return value.substr(0, end);
 }

@@ -7,6 +7,7 @@
 #include "oklog/base/json.h"
 #include "oklog/query/calc_table.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/shape_table.h"
 #include "oklog/query/tally.h"
 #include "oklog/record/topic.h"
 #include "query/packed_counts.h"

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/ulid.h"
 
 namespace oklog {
 
@@ -24,6 +25,16 @@ inline bool unpack_counts(bytes_reader& in, std::span<std::uint64_t> counts) {
     if (count > packed_count_max) return false;
   }
   return in.ok();
+}
+
+inline void pack_id(std::string& out, const ulid& id) {
+  put_int(out, id.hi);
+  put_int(out, id.lo);
+}
+
+inline ulid unpack_id(bytes_reader& in) {
+  const auto hi = in.take_int<std::uint64_t>();
+  return {hi, in.take_int<std::uint64_t>()};
 }
 
 inline void pack_double(std::string& out, double number) {

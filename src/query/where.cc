@@ -53,6 +53,11 @@ std::size_t where_clause::asking_text() const {
                     [](const condition& c) { return c->name().asks_text(); }));
 }
 
+bool where_clause::asks_patterns() const {
+  return std::ranges::any_of(conditions_,
+                             [](const condition& c) { return c->name().is_pattern(); });
+}
+
 std::vector<std::string> where_clause::label_names() const {
   std::set<std::string> names;
   for (const condition& c : conditions_) {

@@ -22,6 +22,10 @@
 //   by=NAME, limit=20      for each value of that field, the highest results first
 //   every, zone, buckets   over time, as above
 //
+// /store/patterns groups the matches by their shapes (query/pattern_report.h).
+//   sort=rare, limit=100   or frequent, or growth
+//   new_since=1d           only new ones; also a time, a condition, or a value of `version`
+//
 // GET answers 200 at once with X-Oklog-* headers, then records as they are found; what the answer
 // covers stands in X-Oklog-Coverage and, once known for sure, in a trailer of the same name. HEAD
 // answers the headers alone. An answer that breaks off is a reset, never a clean end.
@@ -31,6 +35,7 @@
 #include "oklog/http/router.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/histogram.h"
+#include "oklog/query/pattern_question.h"
 #include "oklog/query/query.h"
 
 namespace oklog::api {
@@ -43,6 +48,7 @@ struct count_ask {
   histogram_axis axis;
   std::size_t values_max = 10;  // of each, in the answer
   bool progress = false;
+  pattern_question patterns;  // if lines are counted by their shapes
 };
 
 // What the routes need of a node. Called on the loop; each answers through `out`.

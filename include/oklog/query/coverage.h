@@ -85,6 +85,8 @@ struct answer_summary {
   std::uint64_t now_ms = 0;
   // Of an ingester: it has pinned no record from before this time; 0: it does not say.
   std::uint64_t holds_from_ms = 0;
+  // By which rules (shape.h) it has made the shapes that were asked about; 0: it has not.
+  std::uint64_t shape_rules = 0;
 };
 std::string to_json(const answer_summary& s);
 result<answer_summary> parse_summary(std::string_view json);

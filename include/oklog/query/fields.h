@@ -24,6 +24,9 @@ inline constexpr std::size_t fields_max = 10'000;         // listed for one text
 // one version. Raise it whenever a text may get other fields or another level than before.
 inline constexpr std::uint32_t field_rules = 2;
 
+// A field that every line has: its shape (shape.h). Conditions on it name patterns by their ids.
+inline constexpr std::string_view pattern_field = "_pattern";
+
 // A stream's labels may be unknown, which is not the same as having none.
 enum class truth : std::uint8_t { no, yes, unknown };
 
@@ -47,9 +50,12 @@ class field_name {
   const std::string& name() const { return name_; }
   bool is_topic() const { return topic_; }
   bool is_level() const { return level_; }
+  bool is_pattern() const { return pattern_; }
+  // Whether only the whole text of a line can tell. Summaries and columns know nothing of it.
+  bool is_computed() const { return pattern_ || extracted_ != nullptr; }
   bool asks_labels() const { return labels_; }
   bool asks_text() const { return text_; }
-  // Null unless the question defines the field. Summaries and columns know nothing of those.
+  // Null unless the question defines the field.
   const extracted_field* extracted() const { return extracted_.get(); }
   // Whether its last part appears verbatim in every text that has the field. Some fields are
   // identified by position instead, and some names may be written with escapes.
@@ -65,6 +71,7 @@ class field_name {
   std::string name_;
   bool topic_;
   bool level_;
+  bool pattern_;
   bool labels_ = true;
   bool text_ = true;
   bool written_;
@@ -84,6 +91,11 @@ struct text_field {
   std::string_view name;   // members of objects with dots: `user.id`
   std::string_view value;  // decoded
   field_type type;
+};
+
+struct line_shape {
+  std::string_view text;
+  line_level level = line_level::none;
 };
 
 // Reads the fields of records, given without their line feed. It reuses its buffers, so each thread
@@ -107,6 +119,7 @@ class field_reader {
 
   // Of the text alone.
   line_level level(std::string_view text);
+  line_shape shape(std::string_view text);
 
  private:
   struct buffers;

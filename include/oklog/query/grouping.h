@@ -25,8 +25,8 @@ inline constexpr std::size_t group_value_bytes_max = 1024;
 inline constexpr std::size_t group_values_max = 64;  // elements of an array
 inline constexpr std::size_t stand_in_hash_bytes = 8;
 
-// Cuts to group_value_bytes_max, never inside a character.
-std::string_view cut_value(std::string_view value);
+// Never cuts inside a character.
+std::string_view cut_value(std::string_view value, std::size_t bytes_max = group_value_bytes_max);
 
 // Immutable and thread-safe.
 class grouping {
@@ -36,6 +36,12 @@ class grouping {
                                const extraction& extracted = {},
                                const std::vector<std::string>& measured = {});
 
+  // For patterns: the groups of a line are its shape, its level, and its beginning as an example.
+  static grouping by_shapes();
+
+  bool is_by_shapes() const { return by_shapes_; }
+  // Whether it depends on the rules of shapes.
+  bool asks_patterns() const;
   const std::vector<std::string>& names() const { return names_; }
   const std::vector<std::string>& measured() const { return measured_; }
   // Of names(), then of measured(): the order in which their values are encoded.
@@ -53,6 +59,7 @@ class grouping {
   std::vector<std::string> measured_;
   std::vector<field_name> asked_;
   std::vector<field_name> of_text_;  // the same, without labels and topic
+  bool by_shapes_ = false;
 };
 
 // One for each thread. What it returns is valid until its next call.
@@ -67,6 +74,10 @@ class group_reader {
   std::string_view stand_in(std::string_view text, const record_origin& origin = {});
   // The groups of a record whose text was replaced by a stand-in.
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
+  // The shape of a record, and its level, which labels may decide. REQUIRES: is_by_shapes().
+  line_shape read_shape(const record_origin& origin, std::string_view text);
+  // The level that a stream's labels give all its lines, if they do. REQUIRES: is_by_shapes().
+  std::optional<line_level> level_of_stream(const record_origin& origin);
 
  private:
   const grouping& by_;

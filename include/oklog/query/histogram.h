@@ -1,6 +1,6 @@
 // Matches counted over time: spans of equal width, per topic, and by the values of fields where
 // that is asked. A plain count has one span. With a calculation, numbers take the place of the
-// counts by value.
+// counts by value; for patterns, a table of shapes does.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ namespace oklog {
 class bytes_reader;
 class calc_table;
 class calculation;
+class shape_table;
 class tally;
 
 inline constexpr std::uint32_t histogram_buckets_max = 10'000;
@@ -108,9 +109,16 @@ class time_histogram {
   // Null without a calculation.
   const calc_table* calc() const { return calc_.get(); }
   calc_table* calc() { return calc_.get(); }
+  // Null unless lines are counted by their shapes.
+  const shape_table* shapes() const { return shapes_.get(); }
+  shape_table* shapes() { return shapes_.get(); }
+  // The level that a stream's labels give all its lines, if they do. REQUIRES: shapes().
+  std::optional<line_level> level_of_stream(const record_origin& origin) {
+    return reader_->level_of_stream(origin);
+  }
   // The calculation has passed its limits, so the remaining lines need not be read.
   bool full() const;
-  // The memory of by() or calc(), roughly.
+  // The memory of by(), calc() or shapes(), roughly.
   std::size_t bytes() const;
 
  private:
@@ -125,6 +133,7 @@ class time_histogram {
   std::vector<std::vector<std::string_view>> found_;  // of the line that is added
   std::unique_ptr<tally> by_;
   std::unique_ptr<calc_table> calc_;
+  std::unique_ptr<shape_table> shapes_;
 };
 
 // One object, one line: {"from":..., "width_ms":..., "total":..., "counts":[...],

@@ -16,6 +16,8 @@
 
 namespace oklog {
 
+class sought_shapes;
+
 enum class output_format { text, json, raw, csv };
 enum class output_order { ascending, descending };  // by ULID
 
@@ -53,7 +55,9 @@ struct query {
   std::vector<std::string> topics;   // sorted, each once; empty: all
   where_clause where;                // and of these labels and topics
   extraction extracted;              // fields that the question defines
-  bool labels = false;               // labels=1: in text, too
+  // A hint: lines that tell nothing about these shapes may be left out. Usually null.
+  std::shared_ptr<const sought_shapes> sought;
+  bool labels = false;  // labels=1: in text, too
   output_format format = output_format::text;
   std::vector<std::string> fields;  // the columns of csv (record_cells.h)
   bool for_spreadsheet = false;     // summary=false with csv: begins with a byte order mark

@@ -44,6 +44,7 @@ class where_clause {
   // The label names that the conditions use, each once.
   std::vector<std::string> label_names() const;
 
+  bool asks_patterns() const;  // some condition is on pattern_field
   bool asks_topics() const { return asks_topics_; }
   bool asks_labels() const { return asks_labels_; }
   bool asks_text() const { return asks_text_; }  // for streams where no label decides

@@ -44,6 +44,14 @@ struct filter_index {
   bool readable() const;
 };
 
+// Where the optional table of a file's shapes lies. A higher layer makes it, and knows its content.
+struct shape_index {
+  std::uint32_t rules = 0;  // by which the shapes were made; 0: the file has no table
+  std::uint32_t bytes = 0;
+  std::uint64_t offset = 0;  // in the file
+  std::uint64_t hash = 0;    // XXH3-64 of the bytes
+};
+
 struct store_footer {
   oklog::partition partition;
   std::vector<std::string> write_set;  // store ids (K7); one while the replication factor is 1
@@ -55,6 +63,7 @@ struct store_footer {
   std::vector<store_block> blocks;  // in file order
   filter_index filters;
   stream_index streams;
+  shape_index shapes;
   hash128 file_hash;  // XXH3-128 of every byte before the footer's frame
 
   // What tells this piece from others (R4): file_hash, and the digest of its labels where it has
@@ -84,6 +93,8 @@ class store_segment_writer {
   // What is known of streams, these and others; looked at when the segment is complete, and
   // outlives that. Their labels stand in the footer, and nowhere else in the file.
   void label(const stream_labels& known) { known_ = &known; }
+  // The shapes of all its lines. They are left out if they would take too much room.
+  void keep_shapes(std::uint32_t rules, std::string_view table);
   // Success: on disk under its final name, which is returned with the footer.
   struct published {
     std::string name;
@@ -119,6 +130,7 @@ class store_segment_writer {
   std::uint64_t filter_bytes_ = 0;
   std::unique_ptr<share_list> shares_;
   const stream_labels* known_ = nullptr;
+  std::string shapes_;  // packed
   bool published_ = false;
   bool failed_ = false;
 };
@@ -134,6 +146,8 @@ struct store_segment {
   block_ref block(std::size_t i) const;
   // Blocks that meet [min, max], as refs.
   std::vector<block_ref> blocks(const ulid& min, const ulid& max) const;
+  // What keep_shapes() was given. REQUIRES: the footer has it. Errors: io, corruption.
+  result<std::string> read_shapes() const;
 };
 
 // Reads and checks the footer; corruption where it is torn, lies about offsets or sizes, or is not

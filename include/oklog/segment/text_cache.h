@@ -70,6 +70,9 @@ class file_texts {
   // Empty if it is not cached.
   std::string find_values(std::uint64_t offset);
   void keep_values(std::uint64_t offset, std::string column);
+  // The same for the shapes of a block's lines, in `text`. Null if they are not cached.
+  std::shared_ptr<const block_text> find_shapes(std::uint64_t offset);
+  void keep_shapes(std::uint64_t offset, std::string shapes);
   // For a damaged or removed file: drops its entries, and caches nothing until trust().
   void distrust();
   void trust() { trusted_ = true; }

@@ -47,6 +47,7 @@ struct compact_config {
   duration seam = std::chrono::seconds(10);  // of ULID time that stays out of a full segment
   duration quiet = std::chrono::minutes(2);  // without a new segment: at rest
   std::uint64_t room_bytes = ~0ULL;          // on disk: a merge that needs more waits
+  bool keep_shapes = false;                  // in the footers of the outputs
 };
 
 enum class compact_kind { none, sequential, overlapping };

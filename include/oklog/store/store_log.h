@@ -93,6 +93,8 @@ class store_log {
   // columns back into text. REQUIRES, for true: directory().columns_in_force().
   void write_columns(bool on);
   bool writes_columns() const { return writes_columns_; }
+  // Somebody asks for patterns here, so merges keep the shapes of their lines from now on.
+  void keep_shapes() { config_.compact.keep_shapes = true; }
 
   // Any number at once. REQUIRES: inputs of one shard. Without a placement all is ours alone.
   // `in_a_hurry`: much is waiting, so making columns is left to compaction.

@@ -1,0 +1,82 @@
+// Counts lines by their shapes over the spans of an axis, in bounded memory.
+//
+// When the table is full, its large families are merged to make room. If that does not help, lines
+// of further shapes are only counted as ungrouped.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "oklog/base/bytes.h"
+#include "oklog/base/ulid.h"
+#include "oklog/query/fields.h"
+#include "oklog/query/shape.h"
+
+namespace oklog {
+
+inline constexpr std::size_t shapes_counted_max = 20'000;
+inline constexpr std::size_t example_bytes_max = 512;
+
+// One shape, or a merged family.
+struct shape_row {
+  pattern_id id;
+  std::string text;
+  std::uint64_t shapes = 1;  // of a family that was merged early: at least so many
+  std::uint64_t lines = 0;
+  std::vector<std::uint64_t> counts = {};  // of each span
+  line_level level = line_level::none;     // the most severe
+  ulid first = ulid_max;
+  ulid last = ulid_min;
+  std::string example = {};  // the beginning of the last line
+
+  // Lines with these ids, of which `last_line` is the last. The caller adds them to the counts.
+  void note(const ulid& first_id, const ulid& last_id, line_level of, std::string_view last_line);
+  void count(std::uint32_t bucket, std::uint64_t more) {
+    counts[bucket] += more;
+    lines += more;
+  }
+};
+
+class shape_table {
+ public:
+  explicit shape_table(std::uint32_t buckets, std::size_t rows_max = shapes_counted_max);
+
+  void add(const line_shape& shape, const ulid& id, std::uint32_t bucket, std::string_view line);
+  // For many lines at once. Valid until the next call. Null if there is no room: add_ungrouped().
+  shape_row* row_for(std::string_view shape);
+  void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
+  // REQUIRES: the same number of spans.
+  void add(const shape_table& other);
+  // Turns the rows into patterns.
+  void merge_families();
+
+  // For another node, or a footer. unpack() adds, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
+
+  const std::vector<shape_row>& rows() const { return rows_; }
+  std::uint64_t ungrouped() const { return ungrouped_; }
+  std::size_t bytes() const;  // of memory, roughly
+
+ private:
+  shape_row* find_or_add(const pattern_id& id, std::string_view text);
+  std::optional<std::size_t> find(const pattern_id& id, std::string_view text) const;
+  std::optional<std::size_t> find_family(std::string_view shape) const;
+  shape_row& append(const pattern_id& id, std::string_view text);
+  void add_row(const shape_row& row);
+  void reindex();
+
+  std::uint32_t buckets_;
+  std::size_t rows_max_;
+  std::vector<shape_row> rows_;
+  std::unordered_map<pattern_id, std::size_t, pattern_id_hash> index_;
+  std::size_t families_ = 0;
+  bool crowded_ = false;  // merging has made too little room to try it again
+  std::uint64_t ungrouped_ = 0;
+};
+
+}  // namespace oklog

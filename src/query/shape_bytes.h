@@ -1,0 +1,56 @@
+// Which bytes form the words of a shape, and which stand between them.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace oklog {
+
+namespace shape_byte {
+// Bytes of words. Those of one word are combined with |.
+inline constexpr std::uint8_t plain = 0;
+inline constexpr std::uint8_t digit = 1;
+inline constexpr std::uint8_t slash = 2;  // or a backslash
+inline constexpr std::uint8_t dot = 4;
+inline constexpr std::uint8_t colon = 8;
+// Bytes between words.
+inline constexpr std::uint8_t blank = 16;  // spaces and control characters
+inline constexpr std::uint8_t mark = 32;
+// The first byte of a character from U+0800 on. Most such scripts put no spaces between words, so a
+// number or a Latin name in their text has to be a word of its own.
+inline constexpr std::uint8_t wide = 64;
+}  // namespace shape_byte
+
+inline constexpr std::array<std::uint8_t, 256> shape_kinds = [] {
+  std::array<std::uint8_t, 256> kinds{};
+  for (std::size_t c = 0; c <= ' '; ++c) kinds[c] = shape_byte::blank;
+  for (std::size_t c = '0'; c <= '9'; ++c) kinds[c] = shape_byte::digit;
+  for (std::size_t c = 0xe0; c < kinds.size(); ++c) kinds[c] = shape_byte::wide;
+  for (const char c : std::string_view("=,;()[]{}\"'`|")) {
+    kinds[static_cast<unsigned char>(c)] = shape_byte::mark;
+  }
+  kinds[0x7f] = shape_byte::blank;
+  kinds['/'] = kinds['\\'] = shape_byte::slash;
+  kinds['.'] = shape_byte::dot;
+  kinds[':'] = shape_byte::colon;
+  return kinds;
+}();
+
+constexpr std::uint8_t shape_kind(char c) {
+  return shape_kinds[static_cast<unsigned char>(c)];
+}
+
+constexpr bool in_word(char c) {
+  return shape_kind(c) < shape_byte::blank;
+}
+
+// The size of the character that begins `text` and is no part of a word. REQUIRES: not empty.
+constexpr std::size_t separator_size(std::string_view text) {
+  if (shape_kind(text[0]) != shape_byte::wide) return 1;
+  std::size_t size = 1;
+  while (size < text.size() && size < 4 && (text[size] & 0xc0) == 0x80) ++size;
+  return size;
+}
+
+}  // namespace oklog
