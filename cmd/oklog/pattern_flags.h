@@ -12,6 +12,7 @@
 #include "oklog/http/url.h"
 #include "oklog/query/extraction.h"
 #include "oklog/query/matcher.h"
+#include "oklog/query/where.h"
 
 namespace oklog::cmd {
 
@@ -21,18 +22,25 @@ struct pattern_flags {
   std::vector<std::string> without;  // -not
   std::vector<std::string> topics;
   std::vector<std::string> where;
+  std::vector<std::string> search;   // after apply_search(): what the others cannot say
   std::vector<std::string> extract;  // only `query` has this flag
   std::string output = "text";
   std::string color = "auto";
   bool regex = false;
   bool ignore_case = false;
+  bool fold_case = false;  // i=fold; set by apply_search()
+  bool searched = false;   // -search was given
   bool invert = false;
   bool names = false;  // -H
 
   bool json() const { return output == "json"; }
   // Each line of an answer has its labels in front.
   bool shows_origins() const { return names && !json(); }
-  match_options matching() const { return {regex, ignore_case, invert, also, without}; }
+  match_options matching() const {
+    return {regex, ignore_case || fold_case, invert, also, without, !ignore_case};
+  }
+  // The conditions with the search. Error: invalid.
+  result<where_clause> conditions() const;
   // REQUIRES: the flags passed check().
   extraction extracted() const;
   // For the URL.
@@ -44,6 +52,9 @@ void declare(flags& f, pattern_flags& p);
 void declare_question(flags& f, pattern_flags& p);
 // As for grep, each line of a pattern is a pattern of its own: no record holds a line feed.
 void split_patterns(pattern_flags& p);
+// Moves as much of -search as possible into the other flags, which nodes of all versions know.
+// Call it when those are complete. A search that is not valid stays, for check() to refuse.
+void apply_search(pattern_flags& p);
 // On error, prints it and returns the exit code.
 std::optional<int> check(const flags& f, const pattern_flags& p);
 

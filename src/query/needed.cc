@@ -54,14 +54,14 @@ void needed::add(const std::vector<std::string>& patterns, const match_options& 
   if (options.regex) {
     add_regexes(patterns, options.ignore_case);
   } else {
-    add_literals(patterns, options.ignore_case);
+    add_literals(patterns, options);
   }
 }
 
-void needed::add_literals(const std::vector<std::string>& patterns, bool ignore_case) {
+void needed::add_literals(const std::vector<std::string>& patterns, const match_options& options) {
   std::vector<needed_literal> all;
   for (const std::string& literal : patterns) {
-    const bool unicode = ignore_case && valid_utf8(literal);
+    const bool unicode = options.ignore_case && valid_utf8(literal);
     all.push_back(unicode ? folded_by_unicode(literal) : as_it_is(literal));
     // One that is never missing makes the others useless.
     if (all.back() == needed_literal()) return;

@@ -16,6 +16,8 @@
 
 namespace oklog {
 
+struct search_node;
+
 // In this order, "and" is the minimum.
 enum class line_verdict : std::uint8_t { no, unknown, yes };
 
@@ -45,6 +47,8 @@ class line_selector {
     std::uint32_t end;
     where_clause::condition_bits open;
     const label_set* labels;
+    search_state tests = {};
+    bool searched = false;                    // the search is still open
     std::array<line_verdict, 3> by_fit = {};  // for the current condition
   };
 
@@ -52,6 +56,11 @@ class line_selector {
   void keep_range(const std::vector<id_run>& runs, const key_range& ids);
   result<> keep_id_parts(columnar_block& block, const std::vector<std::string>& parts);
   result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
+  result<bool> keep_searched(columnar_block& block, const search_filter& search);
+  result<> judge(columns::reader& block, const search_filter& search, const search_node& node,
+                 std::vector<line_verdict>& out);
+  result<> judge_test(columns::reader& block, const search_filter& search, std::size_t test,
+                      std::vector<line_verdict>& out);
   std::array<line_verdict, 3> verdicts_for(const field_condition& condition,
                                            const label_set* labels);
   std::span<const std::uint32_t> lines_with(line_verdict verdict, std::vector<std::uint32_t>& out);

@@ -20,6 +20,7 @@ struct block_choice {
   // Conditions that this block's records can meet only through their text; none if the labels of
   // some records are unknown.
   where_clause::condition_bits by_text = 0;
+  search_state tests;       // of the search: what holds for all wanted runs
   bool any = false;         // some run is wanted
   bool unlabelled = false;  // some were skipped because their labels are unknown
   // If labels are to be shown: for each wanted stream, the set that matched.

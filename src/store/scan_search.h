@@ -126,6 +126,7 @@ class block_searcher {
   result<> read_columns(const block_ref& ref);
   result<bool> choose(const block_ref& ref);
   bool summary_allows() const;
+  bool summary_allows_search() const;
   void choose_finder();
   result<> find_lines(std::string_view text);
   result<> find_records(const batch& records);
@@ -164,6 +165,8 @@ class block_searcher {
   const matcher* find_ = nullptr;              // what its records are searched for
   std::optional<matcher> words_;               // what conditions need in a line,
   where_clause::condition_bits words_of_ = 0;  // these
+  std::optional<matcher> search_words_;        // what the search needs in a line,
+  std::optional<search_state> search_known_;   // if this is known of its tests
   std::vector<line_hit> lines_;                // matches of a text whose records are lines
   std::vector<text_hit> hits_;                 // the same with record numbers, or of other texts
 };

@@ -17,7 +17,10 @@ using formats = std::uint32_t;
 inline constexpr formats labels_format = 1;
 // Columnar blocks in the segments of stores.
 inline constexpr formats columns_format = 2;
-inline constexpr formats all_formats = labels_format | columns_format;  // that this version reads
+// search= in the questions of alerts and transfers. It is never in force.
+inline constexpr formats search_format = 4;
+// Those that this version reads.
+inline constexpr formats all_formats = labels_format | columns_format | search_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

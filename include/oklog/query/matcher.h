@@ -39,6 +39,8 @@ struct match_options {
   // Beside the patterns, not inverted with them: an empty one asks nothing.
   std::vector<std::string> also = {};     // each of these matches
   std::vector<std::string> without = {};  // and none of these
+  // With ignore_case, for literals: k and s match only ASCII letters, so that filters always help.
+  bool simple_case = false;
 };
 
 // One record that matches: where its text lies, without its line feed.

@@ -8,7 +8,8 @@
 // Everything is said of text folded by fold_ascii(). A literal that is searched for as it is asks
 // for the whole of itself. A regex, or a literal in either case, asks for pieces: folding by
 // Unicode reaches beyond ASCII, so they are cut at bytes >= 0x80, and for blocks that are not all
-// ASCII also at k and s, which U+212A and U+017F match.
+// ASCII also at k and s, which U+212A and U+017F match. With simple_case a literal is cut only at
+// other characters that have a case.
 #pragma once
 
 #include <memory>
@@ -57,7 +58,7 @@ class needed {
   needed();
   void add(const std::vector<std::string>& patterns, const match_options& options);
   void add_regexes(const std::vector<std::string>& patterns, bool ignore_case);
-  void add_literals(const std::vector<std::string>& patterns, bool ignore_case);
+  void add_literals(const std::vector<std::string>& patterns, const match_options& options);
   void add_group(std::vector<needed_literal> all, std::unique_ptr<const tree> of);
   static bool may_match(const group& g, const std::vector<bool>& present);
 

@@ -49,6 +49,8 @@ struct query {
   std::vector<std::string> patterns;  // any of them; none: everything
   bool regex = false;
   bool ignore_case = false;
+  bool fold_case = false;            // i=fold: any case for the patterns, but for nothing else
+  bool has_search = false;           // search= was given; it is now in the patterns and in `where`
   bool invert = false;               // the records that no pattern matches
   std::vector<std::string> also;     // and each of these does
   std::vector<std::string> without;  // and none of these
@@ -88,13 +90,14 @@ struct query {
 };
 
 // Decoded URL parameters, in order. Of one that is given twice the first counts, except `topic`,
-// `where`, `extract`, `q`, `and` and `not`, of which all do.
+// `where`, `extract`, `search`, `q`, `and` and `not`, of which all do.
 using parameters = std::vector<std::pair<std::string, std::string>>;
 
 // from, to: ULID (compared whole), RFC 3339, duration ago ("5m", "-5m"), or "now". A missing `from`
 // is an hour ago, a missing `to` is now. Times are whole milliseconds, both ends inclusive; with
 // `to` at now come those, too, that were stamped by clocks which were up to dated_ahead_max_ms
 // ahead.
+// search: search.h; case: any, exact. i=fold: query::fold_case.
 // where: where.h. extract: extraction.h. regex, i, invert, count, summary, labels: yes where
 // present, unless false, 0 or no. order: asc, desc. limit: from 1. before, after: 0 to
 // context_lines_max; context: stream, all. fields: names with commas between them. audit=no leaves
@@ -106,11 +109,19 @@ result<query> parse_query(const parameters& params, wall_time now);
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node
 // does not know it names no limit: that one would count lines that are not wanted (K32).
 parameters to_parameters(const query& q);
+// The same for a node whose answer is checked with understands(). Conditions that an older node
+// would get wrong are hidden from it.
+parameters to_peer_parameters(const query& q);
+// An older node takes i=fold for i=1, which also applies to conditions. Whether it might then leave
+// out records that meet this one.
+bool hidden_from_older_nodes(const query& q, const field_condition& condition);
 result<ulid> parse_from(std::string_view text, wall_time now);
 result<ulid> parse_to(std::string_view text, wall_time now);
 
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
-// X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, and X-Oklog-Labels.
+// X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels, and
+// X-Oklog-Search.
+inline constexpr std::string_view search_header = "X-Oklog-Search";
 std::vector<std::pair<std::string, std::string>> echo_headers(const query& q);
 // What whoever asks may know of what it has cost.
 query_stats shown_stats(const query& q, const query_stats& all);

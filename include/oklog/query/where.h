@@ -5,7 +5,8 @@
 // decide, and a name that it lacks is unknown (rule K28).
 //
 // A stream with several sets of labels is wanted if one set meets all positive conditions, and no
-// set violates a negated one. Immutable and thread-safe.
+// set violates a negated one. What only search= can say (search_filter.h) counts as one more
+// condition. Immutable and thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,7 @@
 
 #include "oklog/base/result.h"
 #include "oklog/query/field_condition.h"
+#include "oklog/query/search_state.h"
 #include "oklog/record/record.h"
 #include "oklog/record/stream_labels.h"
 
@@ -25,6 +27,8 @@ namespace oklog {
 inline constexpr std::size_t conditions_max = 32;
 
 enum class wanted { no, yes, unknown };
+
+class search_filter;
 
 class where_clause {
  public:
@@ -36,9 +40,13 @@ class where_clause {
   static result<where_clause> make(const std::vector<std::string>& conditions, bool ignore_case,
                                    const extraction& extracted = {});
 
-  bool empty() const { return conditions_.empty(); }
-  std::size_t size() const { return conditions_.size(); }
-  std::vector<std::string> texts() const;  // as they were given
+  // Error: invalid, if there are conditions_max conditions already.
+  result<> set_search(std::shared_ptr<const search_filter> search);
+  const search_filter* search() const { return search_.get(); }  // may be null
+
+  bool empty() const { return conditions_.empty() && !search_; }
+  std::size_t size() const { return conditions_.size(); }  // without the search
+  std::vector<std::string> texts() const;                  // as they were given
   const field_condition& operator[](std::size_t number) const { return *conditions_[number]; }
   std::size_t asking_text() const;  // how many conditions may look at the text
   // The label names that the conditions use, each once.
@@ -61,6 +69,7 @@ class where_clause {
     condition_bits open = 0;        // left for the text to decide; none if `is` is no
     const label_set* by = nullptr;  // the set that meets the rest, or the first; null: unknown
     condition_bits columns = 0;     // those of `open` that are on CSV columns
+    search_state tests = {};        // of the search
     // The open conditions whose words() must appear in the text.
     condition_bits by_words() const { return open & ~columns; }
   };
@@ -68,6 +77,12 @@ class where_clause {
   choice decide(std::uint64_t stream, const stream_labels* some, const stream_labels* others) const;
   // The same for one set of labels; null if unknown.
   choice decide(const label_set* labels) const;
+  // Adds what the search makes of the topic, and of tests that the text is known to fail. Every
+  // choice must go through this before it decides on records.
+  choice narrow(const choice& of_stream, std::string_view topic, test_bits absent = 0) const {
+    return leaves_search_open(of_stream) ? narrow_search(of_stream, topic, absent) : of_stream;
+  }
+  bool leaves_search_open(const choice& c) const { return search_ && (c.open & search_bit()) != 0; }
   // Decides without a text: names that the labels leave open count as missing.
   wanted without_text(const choice& of_stream) const;
 
@@ -83,8 +98,12 @@ class where_clause {
  private:
   using condition = std::shared_ptr<const field_condition>;
   choice ask(const label_set* labels, bool negated) const;
+  condition_bits search_bit() const { return condition_bits{1} << conditions_.size(); }
+  choice with_tests(choice c, const search_state& tests) const;
+  choice narrow_search(const choice& of_stream, std::string_view topic, test_bits absent) const;
 
   std::vector<condition> conditions_;
+  std::shared_ptr<const search_filter> search_;
   bool asks_topics_ = false;
   bool asks_labels_ = false;
   bool asks_labels_alone_ = false;

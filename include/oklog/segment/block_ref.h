@@ -61,6 +61,8 @@ struct block_ref {
   // Set where the filter says that the query can only match within ids: each matching line has an
   // id that contains one of these texts.
   std::shared_ptr<const std::vector<std::string>> id_parts;
+  // One bit for each test of the query's search whose words the filter says are not in the text.
+  std::uint32_t absent_tests = 0;
 
   // Either a place in a file...
   std::shared_ptr<data_file> file;
