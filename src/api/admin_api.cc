@@ -4,6 +4,7 @@
 #include "api/params.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json.h"
+#include "oklog/http/negotiation.h"
 #include "oklog/ui/assets.h"
 
 namespace oklog::api {
@@ -62,17 +63,42 @@ env::awaitable<result<>> redirect_to_page(const request&, responder& out) {
   return out.send(301, "");
 }
 
+struct encoded_asset {
+  std::string_view coding;  // empty: not compressed
+  std::string_view bytes;
+};
+
+encoded_asset smallest_accepted(const ui::asset& file, std::string_view accept_encoding) {
+  encoded_asset best{"", file.bytes};
+  for (const encoded_asset& other : {encoded_asset{"gzip", file.gzip}, {"br", file.brotli}}) {
+    const bool smaller = other.bytes.size() < best.bytes.size();
+    if (smaller && http::accepts_encoding(accept_encoding, other.coding)) best = other;
+  }
+  return best;
+}
+
+env::awaitable<result<>> send_asset(const ui::asset& file, const request& r, responder& out) {
+  const encoded_asset body = smallest_accepted(file, r.header("Accept-Encoding").value_or(""));
+  // Each encoding has a tag of its own, or a cache could mix them up.
+  std::string etag = "\"" + std::string(file.hash);
+  if (!body.coding.empty()) etag.append("-").append(body.coding);
+  etag += '"';
+  out.set("ETag", etag);
+  out.set("Vary", "Accept-Encoding");
+  out.set("Content-Security-Policy", page_policy);
+  // Assets carry their hash in their name; the page itself must be asked for again.
+  out.set("Cache-Control", file.immutable ? "max-age=31536000, immutable" : "no-cache");
+  if (http::matches_etag(r.header("If-None-Match").value_or(""), etag)) return out.send(304, "");
+  out.set("Content-Type", file.content_type);
+  if (!body.coding.empty()) out.set("Content-Encoding", body.coding);
+  return out.send(200, body.bytes);
+}
+
 env::awaitable<result<>> handle_page(const request& r, responder& out) {
   std::string_view path = std::string_view(r.path).substr(std::string_view("/ui/").size());
   if (path.empty()) path = "index.html";
   for (const ui::asset& a : ui::assets()) {
-    if (a.path != path) continue;
-    out.set("Content-Type", a.content_type);
-    out.set("Content-Security-Policy", page_policy);
-    // Assets carry their hash in their name; the page itself must be asked for again.
-    const bool named_by_hash = path.starts_with("assets/");
-    out.set("Cache-Control", named_by_hash ? "max-age=31536000, immutable" : "no-cache");
-    co_return co_await out.send(200, a.bytes);
+    if (a.path == path) co_return co_await send_asset(a, r, out);
   }
   co_return fail(errc::not_found, "no such page");
 }

@@ -1,5 +1,6 @@
 """The HTTP side as clients see it: raw bytes in, what Go's client needs out, and what monitoring reads."""
 import email.utils
+import gzip
 import http.client
 import json
 import re
@@ -465,6 +466,23 @@ class Monitoring(OneNode):
                 status, headers, body = self.n.get(target)
                 self.assertEqual((status, len(body) > 0), (200, True), target)
                 self.assertIn("default-src 'none'", headers["Content-Security-Policy"])
+
+    def test_the_page_travels_compressed_to_clients_that_accept_it(self):
+        script = "/ui/" + re.search(r'src="\./([^"]+\.js)"', self.n.get("/ui/")[2].decode()).group(1)
+        for target in ("/ui/", script):
+            bodies, tags = {}, {}
+            for accepted, coding in (("identity", None), ("gzip;q=0", None), ("gzip, deflate", "gzip"), ("gzip, br", "br")):
+                status, headers, bodies[coding] = self.n.get(target, {"Accept-Encoding": accepted})
+                self.assertEqual((status, headers.get("Content-Encoding"), headers["Vary"]), (200, coding, "Accept-Encoding"))
+                tags[coding] = headers["ETag"]
+                status, again, body = self.n.get(target, {"Accept-Encoding": accepted, "If-None-Match": headers["ETag"]})
+                self.assertEqual((status, body), (304, b""))
+                for name in ("ETag", "Vary", "Cache-Control"):
+                    self.assertEqual(again[name], headers[name])
+            self.assertEqual(gzip.decompress(bodies["gzip"]), bodies[None])
+            self.assertLess(len(bodies["br"]), len(bodies["gzip"]))
+            self.assertEqual(len(set(tags.values())), 3)
+            self.assertEqual(self.n.get(target, {"If-None-Match": tags["gzip"]})[2], bodies[None])
 
 
 if __name__ == "__main__":

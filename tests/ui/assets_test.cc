@@ -35,7 +35,12 @@ const oklog::ui::asset* find(std::string_view path) {
 TEST_CASE("ui: the binary holds exactly the files that Vite built, byte by byte", "[ui]") {
   const files expected = built();
   files embedded;
-  for (const auto& a : oklog::ui::assets()) embedded[std::string(a.path)] = std::string(a.bytes);
+  for (const auto& a : oklog::ui::assets()) {
+    const std::string path(a.path);
+    embedded[path] = a.bytes;
+    embedded[path + ".gz"] = a.gzip;
+    embedded[path + ".br"] = a.brotli;
+  }
   REQUIRE(expected.contains("index.html"));
   REQUIRE(embedded == expected);
 }
@@ -62,19 +67,25 @@ TEST_CASE("ui: the page holds nothing inline, so that a strict policy can serve 
   CHECK(page.find("https://") == std::string_view::npos);
 }
 
-TEST_CASE("ui: every file that the page names is there, and they are small", "[ui]") {
-  constexpr std::size_t bytes_max = 240'000;  // what few people open is loaded when they do
+TEST_CASE("ui: all files of the page together are under 150 kB, compressed with Brotli", "[ui]") {
+  std::size_t bytes = 0;
+  for (const auto& a : oklog::ui::assets()) bytes += a.brotli.size();
+  CHECK(bytes < 150'000);
+}
+
+TEST_CASE("ui: the files of the first load are there, and under 100 kB even with gzip", "[ui]") {
+  constexpr std::size_t bytes_max = 100'000;  // what few people open is loaded when they do
   REQUIRE(find("index.html") != nullptr);
   const std::string_view page = find("index.html")->bytes;
   std::size_t named = 0;
-  std::size_t bytes = 0;
+  std::size_t bytes = find("index.html")->gzip.size();
   for (std::size_t at = page.find("\"./"); at != std::string_view::npos;
        at = page.find("\"./", at)) {
     at += 3;
     const std::string_view path = page.substr(at, page.find('"', at) - at);
     CAPTURE(path);
     REQUIRE(find(path) != nullptr);
-    bytes += find(path)->bytes.size();
+    bytes += find(path)->gzip.size();
     ++named;
   }
   CHECK(named >= 3);

@@ -80,26 +80,39 @@ function(content_type out name)
   set(${out} ${type} PARENT_SCOPE)
 endfunction()
 
+# Appends to the caller's `declared` what includes the file. `out`: the expression for its bytes.
+function(embed out symbol name)
+  file(SHA256 ${OUT}/dist/${name} hash) # so that this text changes with the bytes
+  string(APPEND declared
+    "// ${hash}\n"
+    "asm(\".section .rodata\\n${symbol}:\\n.incbin \\\"${OUT}/dist/${name}\\\"\\n\"\n"
+    "    \"${symbol}_end:\\n.byte 0\\n.previous\\n\");\n"
+    "extern \"C\" const char ${symbol}[], ${symbol}_end[];\n")
+  set(declared "${declared}" PARENT_SCOPE)
+  set(${out} "bytes(${symbol}, ${symbol}_end)" PARENT_SCOPE)
+endfunction()
+
 function(write_assets)
   file(GLOB_RECURSE files RELATIVE ${OUT}/dist ${OUT}/dist/*)
+  list(FILTER files EXCLUDE REGEX "\\.(gz|br)$")
   list(SORT files)
   set(declared "")
   set(table "")
   set(n 0)
   foreach(f ${files})
     content_type(type ${f})
-    file(SHA256 ${OUT}/dist/${f} hash) # so that this text changes with the bytes
     set(s oklog_ui_asset_${n})
-    string(APPEND declared
-      "// ${hash}\n"
-      "asm(\".section .rodata\\n${s}:\\n.incbin \\\"${OUT}/dist/${f}\\\"\\n\"\n"
-      "    \"${s}_end:\\n.byte 0\\n.previous\\n\");\n"
-      "extern \"C\" const char ${s}[], ${s}_end[];\n")
+    embed(plain ${s} ${f})
+    embed(gzip ${s}_gzip ${f}.gz)
+    embed(brotli ${s}_brotli ${f}.br)
+    file(SHA256 ${OUT}/dist/${f} hash)
+    string(SUBSTRING ${hash} 0 16 hash)
     set(immutable false)
     if(f MATCHES "^assets/")
       set(immutable true)
     endif()
-    string(APPEND table "      {\"${f}\", \"${type}\", bytes(${s}, ${s}_end), ${immutable}},\n")
+    string(APPEND table
+      "      {\"${f}\", \"${type}\", ${plain}, ${gzip}, ${brotli}, \"${hash}\", ${immutable}},\n")
     math(EXPR n "${n} + 1")
   endforeach()
   file(WRITE ${OUT}/assets.cc

@@ -1,0 +1,27 @@
+#include "oklog/http/negotiation.h"
+
+#include <catch2/catch.hpp>
+
+TEST_CASE("negotiation: an encoding is accepted by name or by a star, unless its weight is zero") {
+  for (const char* header : {"gzip", "GZip", "deflate, gzip, br", " gzip ;q=0.5", "gzip;q=1.0", "*",
+                             "br;q=0, *", "*;q=0,gzip", "gzip;q=0.001"}) {
+    INFO(header);
+    CHECK(oklog::http::accepts_encoding(header, "gzip"));
+  }
+  for (const char* header : {"", "identity", "br", "gzipped", "gzip;q=0", "gzip ; Q=0.000", "*;q=0",
+                             "*, gzip;q=0", "gzip;q=0, *", ",;,;="}) {
+    INFO(header);
+    CHECK_FALSE(oklog::http::accepts_encoding(header, "gzip"));
+  }
+}
+
+TEST_CASE("negotiation: If-None-Match names a tag alone, in a list, weakened, or by a star") {
+  for (const char* header : {R"("a")", R"("b", "a")", R"(W/"a")", "*"}) {
+    INFO(header);
+    CHECK(oklog::http::matches_etag(header, R"("a")"));
+  }
+  for (const char* header : {"", "a", R"("a-gzip")", R"("A")", "W/"}) {
+    INFO(header);
+    CHECK_FALSE(oklog::http::matches_etag(header, R"("a")"));
+  }
+}
