@@ -27,7 +27,7 @@ std::string_view name(proof_kind k) {
 bool principal::may(scope s) const {
   // An address is not enough for the routes between nodes: a foreign page could send the request.
   if (s == scope::internal && by == proof_kind::address) return false;
-  if (read_only && s != scope::open && s != scope::watch && s != scope::read) return false;
+  if (read_only && !access::may(access::role::read, s)) return false;
   return access::may(role, s);
 }
 

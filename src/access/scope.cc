@@ -16,6 +16,8 @@ std::string_view name(scope s) {
       return "internal";
     case scope::admin:
       return "admin";
+    case scope::save:
+      return "save";
   }
   return "?";
 }
@@ -42,7 +44,7 @@ bool may(role r, scope s) {
     case role::watch:
       return s == scope::watch;
     case role::read:
-      return s == scope::watch || s == scope::read;
+      return s == scope::watch || s == scope::read || s == scope::save;
     case role::write:
       return s == scope::write;
     case role::node:

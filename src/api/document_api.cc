@@ -5,6 +5,7 @@
 #include "api/guest_query.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
+#include "oklog/api/saved_documents.h"
 #include "oklog/base/json.h"
 #include "oklog/fleet/refusals.h"
 #include "oklog/http/refusals.h"
@@ -71,11 +72,28 @@ env::awaitable<result<>> send_document(responder& out, unsigned status, const or
   return out.send_json(status, json_text(j) + "\n", http::json_headers::utf8_no_store);
 }
 
-ordered_json history_of(const document::shelf& all, const title& of) {
+// Other kinds than saved searches and boards are shown only to clients that have all topics. A
+// deletion is as visible as the version that it deleted.
+bool is_shown(const request& r, const document::shelf& all, const title& of, const edition& e) {
+  if (r.who->topics.every()) return true;
+  if (!e.deleted) return may_see_saved(r.who->topics, e.text);
+  return std::ranges::any_of(all.history(of), [&](const edition& old) {
+    return old.at == e.before && may_see_saved(r.who->topics, old.text);
+  });
+}
+
+ordered_json current_json(const request& r, const std::string& name, const edition& e) {
+  ordered_json j = edition_json(name, e);
+  if (!e.deleted && !may_change_saved(r.who->topics, e.text)) j["read_only"] = true;
+  return j;
+}
+
+ordered_json history_of(const request& r, const document::shelf& all, const title& of) {
   const std::vector<edition> history = all.history(of);
   const std::vector<version> overruled = document::overruled(history);
   ordered_json versions = ordered_json::array();
   for (const edition& e : history) {
+    if (!is_shown(r, all, of, e)) continue;
     ordered_json one = edition_json(of.name, e);
     one.erase("name");
     const bool lost = std::find(overruled.begin(), overruled.end(), e.at) != overruled.end();
@@ -85,28 +103,38 @@ ordered_json history_of(const document::shelf& all, const title& of) {
   return {{"name", of.name}, {"versions", std::move(versions)}};
 }
 
+ordered_json documents_of_kind(const request& r, const document::shelf& all, const title& of) {
+  ordered_json list = ordered_json::array();
+  for (const auto& [name, is] : all.all(of.kind)) {
+    if (is_shown(r, all, {of.kind, name}, *is)) list.push_back(current_json(r, name, *is));
+  }
+  return {{"documents", std::move(list)}};
+}
+
+// The newest version, which may be a deletion. Null if there is none, or if it is hidden.
+const edition* newest_shown(const request& r, const document::shelf& all, const title& of) {
+  const edition* const is = all.newest(of);
+  return is != nullptr && is_shown(r, all, of, *is) ? is : nullptr;
+}
+
 env::awaitable<result<>> handle_read_document(const document_service& service, const request& r,
                                               responder& out) {
-  if (!r.who->topics.every()) {
+  const auto of = title_of(service, r);
+  if (!r.who->topics.every() && !(of && document::is_saved_kind(of->kind))) {
     co_return co_await out.send_error(403, needs_all_topics);
   }
-  const auto of = title_of(service, r);
   if (of && of->name.empty()) {
-    ordered_json all = ordered_json::array();
-    for (const auto& [name, is] : service.shelf().all(of->kind))
-      all.push_back(edition_json(name, *is));
-    const ordered_json answer{{"documents", std::move(all)}};
+    const ordered_json answer = documents_of_kind(r, service.shelf(), *of);
     co_return co_await send_document(out, 200, answer);
   }
-  const bool past = r.param("history").value_or("") == "1";
-  if (of && past && service.shelf().newest(*of) != nullptr) {
-    const ordered_json answer = history_of(service.shelf(), *of);
+  const edition* const is = of ? newest_shown(r, service.shelf(), *of) : nullptr;
+  if (is != nullptr && r.param("history").value_or("") == "1") {
+    const ordered_json answer = history_of(r, service.shelf(), *of);
     co_return co_await send_document(out, 200, answer);
   }
-  const edition* const is = of ? service.shelf().find(*of) : nullptr;
-  if (is == nullptr) co_return fail(errc::not_found, "there is no such document");
+  if (is == nullptr || is->deleted) co_return fail(errc::not_found, "there is no such document");
   out.set("ETag", "\"" + format(is->at) + "\"");
-  const ordered_json answer = edition_json(of->name, *is);
+  const ordered_json answer = current_json(r, of->name, *is);
   co_return co_await send_document(out, 200, answer);
 }
 
@@ -154,12 +182,12 @@ env::awaitable<result<>> send_coded_refusal(const request& r, responder& out,
   constexpr std::string_view problem_json = "application/problem+json";
   out.set(http::refusal_header, coded.code);
   if (r.header("Accept").value_or("").find(problem_json) == std::string_view::npos) {
-    co_return co_await out.send_error(400, sentence);
+    co_return co_await out.send_error(coded.status, sentence);
   }
   const ordered_json problem{{"detail", sentence}, {"code", coded.code}, {"values", coded.values}};
   const std::string body = json_text(problem) + "\n";
   out.set("Content-Type", problem_json);
-  co_return co_await out.send(400, body);
+  co_return co_await out.send(coded.status, body);
 }
 
 env::awaitable<result<>> handle_write_document(document_service& service, const request& r,
@@ -179,9 +207,9 @@ env::awaitable<result<>> handle_write_document(document_service& service, const 
     const ordered_json answer = edition_json(of->name, *done);
     co_return co_await send_document(out, 200, answer);
   }
-  const edition* const now = service.shelf().newest(*of);
+  const edition* const now = newest_shown(r, service.shelf(), *of);
   if (done.error().code == errc::conflict && now != nullptr) {
-    const ordered_json answer = edition_json(of->name, *now);
+    const ordered_json answer = current_json(r, of->name, *now);
     co_return co_await send_document(out, 409, answer);
   }
   if (const auto coded = fleet::identify_refusal(done.error())) {
@@ -269,10 +297,12 @@ result<named_edition> read_one(const std::string& body, const std::string& name)
 
 void add_document_routes(http::router& routes, document_service& service) {
   using http::method;
-  add_route(routes, method::get, "/documents/*", handle_read_document, std::ref(service));
-  // Above the limit, so that a document that is too long gets the precise reason.
-  add_route(routes, method::put, "/documents/*", handle_write_document, std::ref(service))
-      .body_bytes_max = 2 * document::text_bytes_max;
+  for (const char* path : {"/documents/*", "/documents/search/*", "/documents/board/*"}) {
+    add_route(routes, method::get, path, handle_read_document, std::ref(service));
+    // Above the limit, so that a document that is too long gets the precise reason.
+    add_route(routes, method::put, path, handle_write_document, std::ref(service)).body_bytes_max =
+        2 * document::text_bytes_max;
+  }
 }
 
 env::awaitable<result<std::vector<named_edition>>> list_documents(http::client by, std::string node,

@@ -18,6 +18,20 @@ constexpr std::size_t name_bytes_max = 64;
 constexpr std::size_t author_bytes_max = 256;
 constexpr std::size_t edition_overhead = 256;  // approximate bytes besides text and author
 
+struct quota {
+  std::size_t documents;
+  std::size_t names;
+  std::size_t bytes;
+  std::size_t past_bytes;
+};
+constexpr quota general_quota{documents_max, names_max, bytes_max, past_bytes_max};
+constexpr quota saved_quota{saved_documents_max, saved_names_max, saved_bytes_max,
+                            saved_past_bytes_max};
+
+const quota& quota_of(const title& t) {
+  return is_saved_kind(t.kind) ? saved_quota : general_quota;
+}
+
 std::size_t bytes_of(const edition& e) {
   return edition_overhead + e.author.size() + e.text.size();
 }
@@ -128,26 +142,42 @@ std::vector<edition> shelf::history(const title& of) const {
 }
 
 result<> shelf::has_room(const title& of, const edition& next) const {
+  const quota& most = quota_of(of);
+  std::size_t names = 0;
   std::size_t in_force = 0;
   std::size_t bytes = bytes_of(next);
   for (const auto& [t, editions] : documents_) {
+    if (&quota_of(t) != &most) continue;
+    ++names;
     if (t == of || editions.front().deleted) continue;
     ++in_force;
     bytes += bytes_of(editions.front());
   }
-  if (in_force >= documents_max) {
+  if (in_force >= most.documents) {
     return fail(errc::no_space, "there are " + std::to_string(in_force) +
                                     " documents, which is the limit; delete one first");
   }
-  if (!documents_.contains(of) && documents_.size() >= names_max) {
+  if (!documents_.contains(of) && names >= most.names) {
     return fail(errc::no_space,
                 "too many names have been used; reuse the name of a deleted document");
   }
-  if (bytes > bytes_max) {
+  if (bytes > most.bytes) {
     return fail(errc::no_space, "all documents together may have " +
-                                    std::to_string(bytes_max >> 20) + " MiB; delete one first");
+                                    std::to_string(most.bytes >> 20) + " MiB; delete one first");
   }
   return {};
+}
+
+bool shelf::past_is_full() const {
+  std::size_t all = 0;
+  std::size_t saved = 0;
+  for (const auto& [t, editions] : documents_) {
+    for (std::size_t i = 1; i < editions.size(); ++i) {
+      all += bytes_of(editions[i]);
+      if (is_saved_kind(t.kind)) saved += bytes_of(editions[i]);
+    }
+  }
+  return all >= past_bytes_max || saved >= saved_past_bytes_max;
 }
 
 result<edition> shelf::write(const title& of, edition next, const ulid& fresh) {
@@ -211,9 +241,11 @@ void shelf::forget_past() {
   });
   std::map<const title*, std::size_t> kept;
   std::set<std::pair<const title*, ulid>> gone;
-  std::size_t bytes = 0;
+  std::map<const quota*, std::size_t> used;
   for (const past& p : all) {
-    if (bytes >= past_bytes_max || kept[p.of] + 1 >= versions_kept) {
+    const quota& most = quota_of(*p.of);
+    std::size_t& bytes = used[&most];
+    if (bytes >= most.past_bytes || kept[p.of] + 1 >= versions_kept) {
       gone.emplace(p.of, p.id);
     } else {
       ++kept[p.of];

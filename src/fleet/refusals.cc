@@ -40,7 +40,7 @@ std::optional<coded_refusal> identify_refusal(const error& e) {
   if (e.code != errc::invalid) return std::nullopt;
   for (const refusal_template& known : refusal_templates) {
     auto values = values_in(e.what, known.text);
-    if (values) return coded_refusal{known.code, std::move(*values)};
+    if (values) return coded_refusal{known.code, std::move(*values), known.status};
   }
   return std::nullopt;
 }

@@ -145,7 +145,8 @@ std::optional<refusal> connection::refuse_match(request& req, const router::matc
   // What a page changes it proves by a token that somebody has just typed. Where none are needed,
   // it may have come in under a name that was made to lead here.
   const bool by_page = !is_reading(match.found->needs) && req.header("Origin");
-  if (by_page && state_.keeper != nullptr && !req.header("Authorization")) {
+  const bool saves = match.found->needs == scope::save;  // for this its session is enough
+  if (by_page && !saves && state_.keeper != nullptr && !req.header("Authorization")) {
     return page_needs_token;
   }
   if (by_page && state_.keeper == nullptr && !is_sure_name(req.host, limits_)) {
@@ -155,7 +156,13 @@ std::optional<refusal> connection::refuse_match(request& req, const router::matc
   if (spare_ && !match.found->has_own_place) {
     return refusal{503, "too many connections are open; try again later"};
   }
-  return state_.keeper != nullptr ? state_.keeper->admit(req, *match.found) : std::nullopt;
+  if (state_.keeper == nullptr) return std::nullopt;
+  if (const auto denied = state_.keeper->admit(req, *match.found)) return denied;
+  const bool anonymous = req.who->by == access::proof_kind::open_line;
+  if (by_page && saves && anonymous && !is_sure_name(req.host, limits_)) {
+    return page_needs_known_host;
+  }
+  return std::nullopt;
 }
 
 env::awaitable<bool> connection::serve_one() {

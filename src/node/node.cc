@@ -465,6 +465,8 @@ void process::impl::add_kinds() {
   standing_ = std::make_unique<standing_round>(env_, members_, *documents_, *job_scheduler_);
   documents_->add_kind("transfer", check_transfer);
   documents_->add_kind("alert", check_alert);
+  documents_->add_saved_kinds(
+      [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
   fleet_->add_kinds();
   if (!storer_) return;
   const auto gone = [this](const api::notes_of& which) {

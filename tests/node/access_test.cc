@@ -71,6 +71,10 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/_verify", scope::admin},
     {"/documents/", scope::read},
     {"/documents/", scope::admin},
+    {"/documents/search/", scope::read},
+    {"/documents/search/", scope::save},
+    {"/documents/board/", scope::read},
+    {"/documents/board/", scope::save},
     {"/documents/_reach", scope::read},
     {"/documents/_exchange", scope::internal},
     {"/standing", scope::read},
@@ -140,7 +144,7 @@ TEST_CASE("access: every route lets in whom its scope names, by each kind of pro
     const scope s = to.needs;
     const bool open = s == scope::open;
     const bool watching = open || s == scope::watch;
-    const bool reading = watching || s == scope::read;
+    const bool reading = watching || s == scope::read || s == scope::save;
     const unsigned refused = open ? 0 : 401;
     CHECK(d.status(to) == refused);
     // Too many of them are told to wait.

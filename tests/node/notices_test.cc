@@ -16,8 +16,8 @@ TEST_CASE("codes: tests/data/node_codes.json has every code, with its English", 
   for (const auto& [code, text] : node::notice_templates) ours["notices"][std::string(code)] = text;
   for (const http::refusal& r : node::denied::all)
     ours["refusals"][std::string(r.code)] = r.sentence;
-  for (const auto& [code, text] : fleet::refusal_templates)
-    ours["document_refusals"][std::string(code)] = text;
+  for (const fleet::refusal_template& r : fleet::refusal_templates)
+    ours["document_refusals"][std::string(r.code)] = r.text;
   CHECK(json::diff(json::parse(file), ours).dump(2) == "[]");
   CHECK(ours["notices"].size() == node::notice_templates.size());
   CHECK(ours["refusals"].size() == node::denied::all.size());

@@ -50,7 +50,7 @@ std::string routes_markdown() {
       "* `*` in a path stands for anything. `HEAD` works wherever `GET` does, except between "
       "nodes.\n"
       "* **Needs**: what the [access file](../access.md) must allow, where there is one. `admin` "
-      "may do everything, `read` includes `watch`.\n"
+      "may do everything, `read` includes `watch` and `save`.\n"
       "* **Nodes**: `oklog ingest` answers those with `ingest`, `oklog store` those with `store`, "
       "`oklog ingeststore` all.\n"
       "* An agent with `-api` answers `/-/healthy`, `/-/ready`, `/metrics` and `/-/status`.\n";

@@ -52,7 +52,7 @@ struct principal {
   // A hash of the name, role, topics and credential of its line in the access file. 0: it has no
   // line.
   std::uint64_t line = 0;
-  // Page sessions may only read, whatever the role.
+  // Page sessions may only do what the role `read` may, whatever their own role.
   bool read_only = false;
 
   bool may(scope s) const;

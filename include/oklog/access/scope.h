@@ -14,10 +14,12 @@ enum class scope : std::uint8_t {
   write,     // write records
   internal,  // requests between nodes
   admin,     // operate the cluster
+  save,      // write saved searches and boards
 };
 std::string_view name(scope s);
 
-// The role in a line of the access file. admin includes everything, and read includes watch.
+// The role in a line of the access file. admin includes everything, and read includes watch and
+// save.
 enum class role : std::uint8_t { watch, read, write, admin, node };
 std::string_view name(role r);
 bool may(role r, scope s);

@@ -15,8 +15,10 @@
 //   DELETE /documents/KIND/NAME
 //       Needs If-Match: VERSION. 200 the version that deletes it; 404, 409, 504.
 //
-// Reading needs access to all topics; changing needs the admin role. For the exchange between nodes
-// see document_exchange_api.h.
+// Reading needs access to all topics; changing needs the admin role. Saved searches and boards are
+// the exception (saved_documents.h): hidden ones are left out or answer 404, and one that the
+// client may not change has "read_only":true. For the exchange between nodes see
+// document_exchange_api.h.
 #pragma once
 
 #include <string>

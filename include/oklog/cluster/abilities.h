@@ -19,8 +19,12 @@ inline constexpr formats labels_format = 1;
 inline constexpr formats columns_format = 2;
 // search= in the questions of alerts and transfers. It is never in force.
 inline constexpr formats search_format = 4;
+// Alerts on new shapes, and separate limits for saved searches and boards. Never in force: nodes
+// only check that all members have it.
+inline constexpr formats documents_v2_format = 8;
 // Those that this version reads.
-inline constexpr formats all_formats = labels_format | columns_format | search_format;
+inline constexpr formats all_formats =
+    labels_format | columns_format | search_format | documents_v2_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

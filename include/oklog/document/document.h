@@ -25,6 +25,18 @@ inline constexpr std::size_t bytes_max = std::size_t{16} * 1024 * 1024;  // of t
 inline constexpr std::size_t versions_kept = 20;  // per document; a final deletion is kept forever
 inline constexpr std::size_t past_bytes_max = std::size_t{8} * 1024 * 1024;  // of all old versions
 
+// Every reader may write saved searches and boards. They do not count towards the limits above and
+// have these instead, so that they cannot crowd out the other kinds or their history.
+inline constexpr std::string_view search_kind = "search";
+inline constexpr std::string_view board_kind = "board";
+inline bool is_saved_kind(std::string_view kind) {
+  return kind == search_kind || kind == board_kind;
+}
+inline constexpr std::size_t saved_documents_max = 1000;
+inline constexpr std::size_t saved_names_max = 10'000;
+inline constexpr std::size_t saved_bytes_max = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t saved_past_bytes_max = std::size_t{2} * 1024 * 1024;
+
 // If two are written during a network split, the higher one wins everywhere.
 struct version {
   std::uint64_t number = 0;  // one more than the highest that its writer saw; 0: no version
@@ -89,6 +101,10 @@ class shelf {
   result<edition> write(const title& of, edition next, const ulid& fresh);
   // True if this shelf has changed.
   bool merge(const shelf& other);
+
+  // Whether old versions take so much room that some may have been dropped, here or on a node of
+  // d87743d, which has one limit for all kinds. Such nodes would then keep different ones.
+  bool past_is_full() const;
 
   // Equal if the contents are equal.
   slice_digests digests() const;

@@ -17,6 +17,7 @@ using refusal_values = std::map<std::string, std::string, std::less<>>;
 struct refusal_template {
   std::string_view code;
   std::string_view text;  // {name} stands for a value; it ends with words
+  unsigned status = 400;
 
   // An error of errc::invalid. REQUIRES: a value for each name.
   error with(const refusal_values& values) const;
@@ -33,11 +34,40 @@ inline constexpr refusal_template share_cannot_grow{
     "the share of agents cannot grow while version {version} does not work on some of those that "
     "have it ({who}): write a version that does, with the same share, or forget these agents"};
 
-inline constexpr std::array refusal_templates{invalid_tag, invalid_host, share_cannot_grow};
+// Of saved searches and boards.
+inline constexpr refusal_template invalid_title{
+    "invalid_title", "a title has 1 to {max} characters, and no control characters"};
+inline constexpr refusal_template query_too_long{
+    "query_too_long", "the search is too long to be saved: the limit is {max} bytes"};
+inline constexpr refusal_template too_many_panels{"too_many_panels",
+                                                  "a board has at most {max} panels"};
+inline constexpr refusal_template topic_not_allowed{
+    "topic_not_allowed", "it names the topic {topic}, which you may not read", 403};
+inline constexpr refusal_template saved_read_only{
+    "saved_read_only", "it searches all topics, and you may read only some: save a copy instead",
+    403};
+inline constexpr refusal_template name_taken{
+    "name_taken", "this name belongs to a document that you may not see: choose another one", 403};
+inline constexpr refusal_template saved_limit{
+    "saved_limit",
+    "saved searches and boards are limited to 1,000, 4 MiB together, and 10,000 names including "
+    "deleted ones: delete one, and reuse its name if that is not enough",
+    507};
+inline constexpr refusal_template saved_needs_upgrade{
+    "saved_needs_upgrade",
+    "the history of documents is full: searches and boards can be changed again once all nodes are "
+    "upgraded",
+    503};
+
+inline constexpr std::array refusal_templates{
+    invalid_tag,       invalid_host,    share_cannot_grow, invalid_title,
+    query_too_long,    too_many_panels, topic_not_allowed, saved_read_only,
+    name_taken,        saved_limit,     saved_needs_upgrade};
 
 struct coded_refusal {
   std::string_view code;
   refusal_values values;
+  unsigned status = 400;
 };
 // The inverse of with(), since an error carries only its sentence. Empty for all other errors.
 std::optional<coded_refusal> identify_refusal(const error& e);

@@ -32,6 +32,7 @@ refusal refusal_for(scope needed) {
     case scope::watch:
       return denied::needs_watch;
     case scope::read:
+    case scope::save:
       return denied::needs_read;
     case scope::write:
       return denied::needs_write;
@@ -55,8 +56,14 @@ refusal refusal_for(access::rules::denial why) {
   }
 }
 
+// What a page may do only with a token.
 bool changes(scope s) {
   return s == scope::write || s == scope::internal || s == scope::admin;
+}
+
+// Browsers send Origin with every write, and the server has refused those of other sites by now.
+bool cookie_counts(const http::request& r, scope needed) {
+  return needed == scope::save ? r.header("Origin").has_value() : !changes(needed);
 }
 
 std::uint64_t seed_of(const access::bytes32& key) {
@@ -248,7 +255,7 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
     skewed = !node && node.error().code == errc::timeout;
   }
   const auto authorization = r.header("Authorization");
-  if (!authorization && !changes(to.needs)) {
+  if (!authorization && cookie_counts(r, to.needs)) {
     const principal_ptr reader = resume_page(r);
     if (reader && reader->may(to.needs)) {
       r.who = reader;

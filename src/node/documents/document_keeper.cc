@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "node/documents/machine_reach.h"
+#include "oklog/api/saved_documents.h"
 #include "oklog/env/task_group.h"
+#include "oklog/fleet/refusals.h"
 
 namespace oklog::node {
 
@@ -30,6 +32,14 @@ document_keeper::document_keeper(env::environment env, membership& members, auth
       in_force_(registry.make_gauge(
           "oklog_documents",
           "Documents that this node keeps for the cluster, deletions included.")) {}
+
+void document_keeper::add_saved_kinds(std::function<bool()> upgraded) {
+  upgraded_ = std::move(upgraded);
+  for (const std::string_view kind : {document::search_kind, document::board_kind}) {
+    const auto fit = [kind](std::string_view text) { return api::check_saved(kind, text); };
+    kinds_[std::string(kind)] = {fit, nullptr, false};
+  }
+}
 
 env::awaitable<result<>> document_keeper::open(std::string dir, ulid own) {
   file_.set_directory(std::move(dir));
@@ -203,8 +213,13 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   next.written_ms = ms;
   next.author = by.who->name.empty() ? authorizer_.ip_of(by) : by.who->name;
   document::edition done;
+  const bool saved = document::is_saved_kind(of.kind);
+  const bool mixed = saved && !upgraded_();
   const auto put = [&](document::shelf& all) -> result<bool> {
-    TRY_LET(done, all.write(of, next, fresh));
+    TRY_LET(done, saved ? api::write_saved(all, of, next, fresh, by.who->topics)
+                        : all.write(of, next, fresh));
+    // Older nodes would make room for it by dropping old versions of alerts and inputs (rule K30).
+    if (mixed && all.past_is_full()) return fleet::saved_needs_upgrade.with({});
     return true;
   };
   CO_TRY(co_await change(put));

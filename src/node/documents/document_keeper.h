@@ -45,6 +45,8 @@ class document_keeper final : public api::document_service,
   void add_agents_kind(std::string kind, check fit, judge decide) {
     kinds_[std::move(kind)] = {std::move(fit), std::move(decide), false};
   }
+  // Saved searches and boards. `upgraded` says whether all nodes know these kinds.
+  void add_saved_kinds(std::function<bool()> upgraded);
   // `dir`: the data directory of this node, whose id is `own`. A damaged file is renamed, since the
   // other nodes have copies. After an error the node must not start.
   env::awaitable<result<>> open(std::string dir, ulid own);
@@ -100,6 +102,7 @@ class document_keeper final : public api::document_service,
   authorizer& authorizer_;
   api::document_peer_client client_;
   std::map<std::string, kind_rules> kinds_;
+  std::function<bool()> upgraded_;
   ulid own_;
   api::written_documents_ptr kept_;
   exchanged_file file_;  // a peer is confirmed if it had the same contents since our last change

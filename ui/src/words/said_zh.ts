@@ -62,6 +62,14 @@ export const refusalsZh: Record<string, string> = {
   invalid_tag: "{member}：“{tag}”不是有效的标签：最多 64 个字母、数字和 _ . : / -，以字母或数字开头",
   invalid_host: "{member}：“{host}”不是有效的主机，应为 web1 或 db* 之类的名称",
   share_cannot_grow: "版本 {version} 在部分机器上无法运行（{who}），不能扩大范围：请先保存可运行的版本，或移除这些机器",
+  invalid_title: "标题应为 1 至 {max} 个字符，且不含控制字符",
+  query_too_long: "搜索过长，无法保存：上限为 {max} 字节",
+  too_many_panels: "一个看板最多有 {max} 个面板",
+  topic_not_allowed: "其中包含您无权读取的主题 {topic}",
+  saved_read_only: "它搜索所有主题，而您只能读取部分主题：请另存一份副本",
+  name_taken: "该名称已被您无权查看的内容占用，请换一个",
+  saved_limit: "保存的搜索和看板最多 1,000 个、共 4 MiB，名称（含已删除的）最多 10,000 个：请先删除一个，必要时沿用其名称",
+  saved_needs_upgrade: "历史版本已满：所有节点升级后才能再修改搜索和看板",
 };
 
 // By their English: sentences that come without a code, and all that older nodes send, so none of these

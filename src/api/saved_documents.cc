@@ -1,0 +1,230 @@
+#include "oklog/api/saved_documents.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <vector>
+
+#include "oklog/base/json.h"
+#include "oklog/base/text.h"
+#include "oklog/fleet/refusals.h"
+#include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
+#include "oklog/standing/question.h"
+
+namespace oklog::api {
+namespace {
+
+constexpr std::array<std::string_view, 4> panel_kinds{"bars", "numbers", "list", "patterns"};
+
+bool has_control_bytes(std::string_view text) {
+  return std::ranges::any_of(text,
+                             [](char c) { return static_cast<unsigned char>(c) < 32 || c == 127; });
+}
+
+result<> check_saved_members(const json& object, std::initializer_list<std::string_view> known) {
+  if (!object.is_object()) return fail(errc::invalid, "expected an object");
+  for (const auto& member : object.items()) {
+    if (std::ranges::find(known, member.key()) != known.end()) continue;
+    return fail(errc::invalid, "unknown member \"" + excerpt(member.key(), 60) + "\"");
+  }
+  return {};
+}
+
+result<> check_saved_title(const json& owner, bool required) {
+  const json& given = member_in(owner, "title");
+  const std::string title = text_in(owner, "title");
+  const auto begins_character = [](char c) { return (static_cast<unsigned char>(c) >> 6) != 2; };
+  const auto characters = static_cast<std::size_t>(std::ranges::count_if(title, begins_character));
+  const bool valid = (given.is_string() || given.is_null()) && !has_control_bytes(title) &&
+                     characters <= saved_title_characters_max && !(required && trim(title).empty());
+  if (valid) return {};
+  return fleet::invalid_title.with({{"max", std::to_string(saved_title_characters_max)}});
+}
+
+// REQUIRES: it begins with "?".
+result<parameters> saved_parameters(std::string_view query_string) {
+  return standing::read_question(query_string.substr(1));
+}
+
+result<> check_saved_query(const json& owner) {
+  const std::string text = text_in(owner, "query");
+  if (text.size() > saved_query_bytes_max) {
+    return fleet::query_too_long.with({{"max", std::to_string(saved_query_bytes_max)}});
+  }
+  if (text.starts_with('?') && !has_control_bytes(text) && saved_parameters(text)) return {};
+  return fail(errc::invalid, "query: expected the query string of the page, such as ?q=error");
+}
+
+result<> check_board_panel(const json& panel) {
+  TRY(check_saved_members(panel, {"title", "kind", "query"}));
+  TRY(check_saved_title(panel, false));
+  if (std::ranges::find(panel_kinds, text_in(panel, "kind")) == panel_kinds.end()) {
+    return fail(errc::invalid, "kind: expected bars, numbers, list or patterns");
+  }
+  return check_saved_query(panel);
+}
+
+result<> check_board_panels(const json& board) {
+  const json& panels = member_in(board, "panels");
+  if (!panels.is_array()) return fail(errc::invalid, "panels: expected a list");
+  if (panels.size() > board_panels_max) {
+    return fleet::too_many_panels.with({{"max", std::to_string(board_panels_max)}});
+  }
+  for (std::size_t i = 0; i < panels.size(); ++i) {
+    const auto valid = check_board_panel(panels[i]);
+    if (valid) continue;
+    const bool coded = fleet::identify_refusal(valid.error()).has_value();
+    return coded ? valid.error() : with_context("panel " + std::to_string(i + 1), valid.error());
+  }
+  return {};
+}
+
+// What the queries of one document say about topics.
+struct topic_use {
+  std::set<std::string> named;
+  bool unlimited = false;  // one of them is not limited to named topics
+  bool indirect = false;   // one of them has another condition on topics, such as topic!=web
+};
+
+// Whether the word at `at` is only the end of a longer name, such as kafka_topic.
+bool ends_longer_name(std::string_view text, std::size_t at) {
+  const std::string_view before = trim_right(text.substr(0, at), "-_.");
+  return !before.empty() && is_alphanumeric(before.back());
+}
+
+// `rest`: what follows the word "topic". True for =web, ="web" and =web,db, whose names are noted.
+// Any other condition counts as indirect, which errs on the side of hiding a document.
+bool add_topic_condition(std::string_view rest, topic_use& use) {
+  rest = trim_left(rest, "\" ");
+  const bool is_condition = rest.find_first_of("=!~:<>") == 0 || rest.starts_with("：");
+  if (!is_condition) return false;
+  const std::string_view value = trim_left(rest.substr(1));
+  const auto names = split(trim(value.substr(0, value.find_first_of(" )")), "\""), ',');
+  const bool plain = rest.front() == '=' && std::ranges::all_of(names, valid_topic);
+  for (std::size_t i = 0; plain && i < names.size(); ++i) use.named.emplace(names[i]);
+  use.indirect = use.indirect || !plain;
+  return plain;
+}
+
+// Notes the conditions on topics in one parameter. True if one of them holds for every line that
+// the parameter selects.
+bool add_topic_conditions(std::string_view text, topic_use& use) {
+  constexpr std::string_view word = "topic";
+  bool limits = false;
+  for (std::size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
+    if (ends_longer_name(text, at)) continue;
+    const bool plain = add_topic_condition(text.substr(at + word.size()), use);
+    limits = limits || (plain && (at == 0 || text[at - 1] == ' '));
+  }
+  const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };
+  return limits && !has("OR") && !has("NOT") && !has("(");
+}
+
+// Parameters that only the page knows may hold conditions too, such as those that are switched off.
+void add_topic_use(const json& owner, topic_use& use) {
+  const std::string text = text_in(owner, "query");
+  if (!text.starts_with('?')) return;
+  const auto all = saved_parameters(text);
+  if (!all) return;
+  bool limited = false;
+  for (const auto& [name, value] : *all) {
+    if (name == "q" || name == "and" || name == "not" || value.empty()) continue;
+    const bool limits = add_topic_conditions(name == "topic" ? "topic=" + value : value, use);
+    limited = limited || (limits && (name == "topic" || name == "where" || name == "search"));
+  }
+  use.unlimited = use.unlimited || !limited;
+}
+
+topic_use topic_use_of(const json& saved) {
+  topic_use use;
+  add_topic_use(saved, use);
+  for (const json& panel : list_in(saved, "panels")) add_topic_use(panel, use);
+  return use;
+}
+
+// Anything but a list of names counts as all topics.
+access::topic_limit topics_needed_by(const json& saved) {
+  const json& given = member_in(saved, "topics");
+  if (!given.is_array()) return access::topic_limit::all();
+  std::vector<std::string> names;
+  names.reserve(given.size());
+  for (const json& name : given) {
+    if (!name.is_string()) return access::topic_limit::all();
+    names.push_back(name.get<std::string>());
+  }
+  return access::topic_limit(std::move(names));
+}
+
+// The topics for which a query stands if it does not name them. They stay the same when somebody
+// with more topics edits the document, which would otherwise show it to others, or hide it.
+access::topic_limit implied_topics(const document::edition* replaced,
+                                   const access::topic_limit& author) {
+  if (replaced == nullptr) return author;
+  const json before = parse_json(replaced->text);
+  const topic_use use = topic_use_of(before);
+  const bool inherited = (use.unlimited || use.indirect) && !flag_in(before, "all_topics");
+  const access::topic_limit needed = topics_needed_by(before);
+  return inherited && !needed.every() ? needed : author;
+}
+
+result<std::string> with_topics(std::string_view text, const document::edition* replaced,
+                                const access::topic_limit& author) {
+  topic_use use = topic_use_of(parse_json(text));
+  for (const std::string& topic : use.named) {
+    if (!author.allows(topic)) return fleet::topic_not_allowed.with({{"topic", topic}});
+  }
+  const access::topic_limit implied = implied_topics(replaced, author);
+  if (use.unlimited || use.indirect) {
+    use.named.insert(implied.names().begin(), implied.names().end());
+  }
+  ordered_json saved = parse_ordered_json(text);
+  saved["topics"] = use.indirect && implied.every() ? ordered_json("*") : ordered_json(use.named);
+  saved.erase("all_topics");
+  if (use.unlimited && implied.every()) saved["all_topics"] = true;
+  return json_text(saved);
+}
+
+}  // namespace
+
+result<> check_saved(std::string_view kind, std::string_view text) {
+  const json saved = parse_json(text);
+  const bool board = kind == document::board_kind;
+  TRY(check_saved_members(saved, {"title", board ? "panels" : "query", "topics", "all_topics"}));
+  TRY(check_saved_title(saved, true));
+  return board ? check_board_panels(saved) : check_saved_query(saved);
+}
+
+bool may_see_saved(const access::topic_limit& topics, std::string_view text) {
+  if (topics.every()) return true;
+  const access::topic_limit needed = topics_needed_by(parse_json(text));
+  const auto allowed = [&topics](const std::string& name) { return topics.allows(name); };
+  return !needed.every() && std::ranges::all_of(needed.names(), allowed);
+}
+
+bool may_change_saved(const access::topic_limit& topics, std::string_view text) {
+  if (topics.every()) return true;
+  return may_see_saved(topics, text) && !flag_in(parse_json(text), "all_topics");
+}
+
+result<document::edition> write_saved(document::shelf& all, const document::title& of,
+                                      document::edition next, const ulid& fresh,
+                                      const access::topic_limit& topics) {
+  const document::edition* const now = all.find(of);
+  if (now != nullptr && !may_see_saved(topics, now->text)) {
+    if (next.deleted) return fail(errc::not_found, "there is no such document");
+    return fleet::name_taken.with({});
+  }
+  // A new document whose name is in use is a conflict, and not an attempt to change the other one.
+  if (now != nullptr && next.before.number > 0 && !may_change_saved(topics, now->text)) {
+    return fleet::saved_read_only.with({});
+  }
+  if (!next.deleted) {
+    TRY_LET(next.text, with_topics(next.text, now, topics));
+  }
+  auto written = all.write(of, std::move(next), fresh);
+  if (!written && written.error().code == errc::no_space) return fleet::saved_limit.with({});
+  return written;
+}
+
+}  // namespace oklog::api
