@@ -40,6 +40,7 @@ struct alert_options {
   std::string over = "5m";
   std::optional<std::uint64_t> more_than;
   std::optional<std::uint64_t> fewer_than;
+  std::string new_within;
   std::string by;
   std::string lasting = "0s";
   std::string delay = "15s";
@@ -111,23 +112,18 @@ std::string whom_of(const standing::alert_rule& rule) {
   return "notifies " + all;
 }
 
-// Builds the rule from the flags. On a mistake, prints it and returns the exit code.
-std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o,
-                                                env::filesystem& fs) {
-  if (auto code = check(f, o.asked)) return *code;
-  if (!o.more_than && !o.fewer_than) {
+// Sets what makes the rule fire. On a mistake, prints it and returns the exit code.
+std::optional<int> read_condition(const flags& f, const alert_options& o,
+                                  standing::alert_rule& rule) {
+  if (!o.more_than && !o.fewer_than && o.new_within.empty()) {
     return f.wrong("more-than",
                    "say how many lines are too many (-more-than 0: any one), or too few "
-                   "(-fewer-than 1: silence)");
+                   "(-fewer-than 1: silence), or ask for new patterns (-new 7d)");
   }
-  standing::alert_rule rule;
-  rule.question = standing::format_question(question_of(o.asked));
   rule.more_than = o.more_than;
   rule.fewer_than = o.fewer_than;
   rule.by = o.by;
   rule.expect = o.expect;
-  rule.notify = o.notify;
-  rule.settings = settings_of(o.asked);
   for (const auto& [name, text, into] :
        {std::tuple("over", &o.over, &rule.over), std::tuple("for", &o.lasting, &rule.lasting),
         std::tuple("delay", &o.delay, &rule.delay)}) {
@@ -135,6 +131,26 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
     if (!read) return f.wrong(name, read.error().what);
     *into = *read;
   }
+  if (o.new_within.empty()) return std::nullopt;
+  for (const char* name : {"over", "more-than", "fewer-than", "by", "for", "delay", "expect"}) {
+    if (f.given(name)) return f.wrong(name, "it has no effect with -new, which counts no lines");
+  }
+  const auto within = parse_duration(o.new_within);
+  if (!within) return f.wrong("new", within.error().what);
+  if (*within <= duration::zero()) return f.wrong("new", "expected a time such as 7d");
+  rule.new_within = *within;
+  return std::nullopt;
+}
+
+// Builds the rule from the flags. On a mistake, prints it and returns the exit code.
+std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o,
+                                                env::filesystem& fs) {
+  if (auto code = check(f, o.asked)) return *code;
+  standing::alert_rule rule;
+  if (auto code = read_condition(f, o, rule)) return *code;
+  rule.question = standing::format_question(question_of(o.asked));
+  rule.notify = o.notify;
+  rule.settings = settings_of(o.asked);
   if (!o.body_template.empty()) {
     auto text = env::read_given_file(fs, o.body_template, template_file_max);
     if (!text) return f.wrong("template", text.error().what);
@@ -174,6 +190,10 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   }
   const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
   (void)write_out(name + ": " + rule.condition() + by_field + "; " + whom_of(rule) + "\n");
+  if (rule.of_shapes()) {
+    co_return say_alert(
+        "it first learns the stored patterns, and begins once there is a day of lines", exit_done);
+  }
   const std::string now = co_await what_is_true(by, node, rule);
   if (!now.empty()) {
     (void)say_alert("the condition is already true (" + now + "), so it fires at once", exit_done);
@@ -248,13 +268,31 @@ std::string shown_rule(const standing::alert_rule& rule) {
   if (rule.lasting > duration::zero()) {
     rows.push_back({"for", standing::short_duration(rule.lasting)});
   }
-  rows.push_back({"delay", standing::short_duration(rule.delay)});
+  if (!rule.of_shapes()) rows.push_back({"delay", standing::short_duration(rule.delay)});
   for (const std::string& value : rule.expect) rows.push_back({"expects", printable(value)});
   for (const std::string& to : rule.notify) rows.push_back({"notifies", output::shown(to)});
   return columns(rows);
 }
 
+// What a rule for new patterns knows, and what it has reported lately.
+std::string shown_patterns(const api::standing_status& s, wall_time now) {
+  std::string text = "knows      " + std::to_string(s.shapes_known.value_or(0)) + " patterns\n";
+  if (s.state == "learning") {
+    const std::string when = !s.begins         ? "a day after the first line"
+                             : *s.begins > now ? format_rfc3339(*s.begins)
+                                               : "once it has read the stored lines";
+    text += "begins     " + when + "\n";
+  }
+  for (const api::alert_status& a : s.alerts) {
+    const auto since = std::chrono::round<std::chrono::seconds>(now - a.since).count();
+    text += "new        " + std::to_string(a.count) + " in the last " + age_text(since) + "\n";
+    for (const std::string& shape : a.shapes) text.append(11, ' ').append(printable(shape)) += '\n';
+  }
+  return text;
+}
+
 std::string shown_alerts(const api::standing_status& s, wall_time now) {
+  if (s.shapes_known) return shown_patterns(s, now);
   std::vector<std::vector<std::string>> rows;
   for (const api::alert_status& a : s.alerts) {
     const auto since = std::chrono::round<std::chrono::seconds>(now - a.since).count();
@@ -319,7 +357,9 @@ env::awaitable<int> remove_alert(http::client by, std::string node, std::string 
   const bool fires = s != nullptr && state_text(*s).starts_with("firing");
   const auto gone = co_await api::delete_document(by, node, title, is->is.at);
   if (!gone) co_return say_why(gone.error());
-  if (fires) (void)say_alert("it was firing: no resolved notification will be sent", exit_done);
+  if (fires && !s->shapes_known) {
+    (void)say_alert("it was firing: no resolved notification will be sent", exit_done);
+  }
   co_return exit_done;
 }
 
@@ -338,6 +378,8 @@ void declare(flags& f, alert_options& o) {
   f.add("more-than", o.more_than, "fire if the window has more lines than this");
   f.add("fewer-than", o.fewer_than,
         "fire if the window has fewer lines than this; 1: if it has none");
+  f.add("new", o.new_within,
+        "instead of counting, report patterns of lines that were not seen for this long: 7d");
   f.add("by", o.by, "count by this field, such as host: each value gets its own alert");
   f.add("for", o.lasting, "fire only after the condition has been true for this long");
   f.add("delay", o.delay, "grace period for late lines, before silence is judged");
@@ -378,10 +420,9 @@ int run_alert(const std::vector<std::string>& args) {
   alert_options o;
   flags f(
       "alert",
-      "Notifies you when there are too many matching lines, or too few. Rules are stored in the\n"
-      "cluster, and one node evaluates each. Exit code: 0 done, 1 refused, 2 error, 3 some nodes "
-      "did\n"
-      "not answer.",
+      "Notifies you when there are too many matching lines, too few, or new kinds of them. Rules "
+      "are\nstored in the cluster, and one node evaluates each. Exit code: 0 done, 1 refused, 2 "
+      "error, 3\nsome nodes did not answer.",
       "add|list|show|test|pause|resume|remove [NAME] [flags]");
   declare(f, o);
   if (auto code = f.parse(args)) return *code;

@@ -24,6 +24,7 @@ constexpr json_struct alert_status_json([](auto& f, auto& a) {
   f("since", a.since);
   f("count", a.count);
   f("error", a.error);
+  f.optional("shapes", a.shapes);
 });
 
 constexpr json_struct standing_status_json([](auto& f, auto& s) {
@@ -41,6 +42,8 @@ constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f("error", s.error);
   f("error_s", s.error_ago, in_whole_seconds);
   if (s.kind == "alert") f("alerts", s.alerts, alert_status_json);
+  f.optional("shapes_known", s.shapes_known);
+  f.optional("begins", s.begins);
 });
 
 constexpr json_struct standing_report_json([](auto& f, auto& r) {

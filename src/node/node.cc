@@ -464,9 +464,12 @@ void process::impl::add_kinds() {
   job_scheduler_ = std::make_unique<job_scheduler>(env_, members_, *documents_, registry_);
   standing_ = std::make_unique<standing_round>(env_, members_, *documents_, *job_scheduler_);
   documents_->add_kind("transfer", check_transfer);
-  documents_->add_kind("alert", check_alert);
-  documents_->add_saved_kinds(
-      [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
+  const auto outdated = [this] { return formats_->outdated(cluster::documents_v2_format); };
+  documents_->add_kind("alert", [outdated](std::string_view text) -> result<> {
+    TRY(check_alert(text));
+    return check_nodes_know(text, outdated());
+  });
+  documents_->add_saved_kinds([outdated] { return outdated().empty(); });
   fleet_->add_kinds();
   if (!storer_) return;
   const auto gone = [this](const api::notes_of& which) {

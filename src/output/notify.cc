@@ -170,6 +170,7 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   }
   if (!n.field.empty() && n.problem.empty()) labels[label_name(n.field)] = n.value;
   if (!n.problem.empty()) labels["problem"] = n.problem;
+  if (n.of_shapes) labels["message"] = n.id;  // or it would take them all for one alert
   labels["alertname"] = n.rule;
   std::string lines;
   for (const std::string& line : n.lines) lines += (lines.empty() ? "" : "\n") + printable(line);

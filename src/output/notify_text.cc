@@ -32,6 +32,12 @@ std::string why_firing(const notice& n) {
     return "too many alerts are firing, or too many values are being watched. Further ones are not "
            "reported";
   }
+  if (n.of_shapes) {
+    const std::string counted =
+        std::to_string(n.count) + (n.count == 1 ? " new pattern" : " new patterns");
+    const bool cut = n.count > n.lines.size();
+    return counted + (cut ? ", of which " + std::to_string(n.lines.size()) + " are shown" : "");
+  }
   if (n.count == 0) return n.condition;
   return std::to_string(n.count) + (n.count == 1 ? " line, " : " lines, ") + n.condition;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "oklog/base/hash.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/grouping.h"
 
@@ -46,9 +45,7 @@ alert_evaluator::alert_evaluator(alert_rule rule, std::int64_t now)
       evaluated_to_(begun_),
       complete_to_(now - delay_),
       last_pass_(now) {
-  for (const std::string& address : rule_.notify) {
-    targets_.push_back(std::to_string(xxh3_64(address)));
-  }
+  for (const std::string& address : rule_.notify) targets_.push_back(target_key(address));
   if (!rule_.of_silence()) return;
   if (rule_.by.empty()) find_value("");
   for (const std::string& value : rule_.expect) find_value(value);

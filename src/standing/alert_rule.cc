@@ -17,6 +17,7 @@ constexpr duration over_min = std::chrono::seconds(1);
 constexpr duration over_max = std::chrono::hours(24 * 30);
 constexpr duration delay_max = std::chrono::hours(1);
 constexpr duration lasting_max = std::chrono::hours(24 * 7);
+constexpr duration new_min = std::chrono::hours(1);
 constexpr std::size_t template_bytes_max = std::size_t{16} * 1024;
 
 result<> check_threshold(const alert_rule& rule) {
@@ -39,8 +40,21 @@ result<> check_threshold(const alert_rule& rule) {
   return {};
 }
 
+result<> check_counts_nothing(const ordered_json& from) {
+  for (const char* name : {"over", "more_than", "fewer_than", "by", "for", "delay", "expect"}) {
+    if (member_in(from, name).is_null()) continue;
+    return wrong_part(name, "it has no effect in a rule for new patterns, which counts no lines");
+  }
+  return {};
+}
+
+// "7d", where short_duration() writes "168h".
+std::string in_days_if_whole(duration d) {
+  constexpr duration day = std::chrono::hours(24);
+  return d % day == duration::zero() ? std::to_string(d / day) + "d" : short_duration(d);
+}
+
 result<> check_rule(const alert_rule& rule) {
-  TRY(check_threshold(rule));
   TRY(parse_question(rule.question));
   if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "this name is too long");
   if (!rule.expect.empty() && (rule.by.empty() || !rule.of_silence())) {
@@ -67,6 +81,7 @@ std::string short_duration(duration d) {
 }
 
 std::string alert_rule::condition() const {
+  if (of_shapes()) return "patterns not seen in " + in_days_if_whole(new_within);
   const std::string within = " in " + short_duration(over);
   if (fewer_than == 1) return "none" + within;
   if (fewer_than) return "fewer than " + std::to_string(*fewer_than) + within;
@@ -82,6 +97,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.time("over", rule.over, over_min, over_max);
   read.number("more_than", rule.more_than, 0);
   read.number("fewer_than", rule.fewer_than, 1);
+  read.time("new", rule.new_within, new_min, over_max);
   read.text("by", rule.by);
   read.time("for", rule.lasting, duration(), lasting_max);
   read.time("delay", rule.delay, duration(), delay_max);
@@ -91,6 +107,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.text("template", rule.body_template);
   read.yes_or_no("paused", rule.paused);
   if (read.wrong()) return *read.wrong();
+  TRY(rule.of_shapes() ? check_counts_nothing(from) : check_threshold(rule));
   TRY(check_rule(rule));
   return rule;
 }
@@ -98,13 +115,17 @@ result<alert_rule> parse_alert(std::string_view text) {
 std::string to_json(const alert_rule& rule) {
   ordered_json j;
   j["question"] = rule.question;
-  j["over"] = short_duration(rule.over);
-  j["more_than"] = rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
-  j["fewer_than"] = rule.fewer_than ? ordered_json(*rule.fewer_than) : ordered_json();
-  j["by"] = rule.by;
-  j["for"] = short_duration(rule.lasting);
-  j["delay"] = short_duration(rule.delay);
-  j["expect"] = rule.expect;
+  if (rule.of_shapes()) {
+    j["new"] = in_days_if_whole(rule.new_within);
+  } else {
+    j["over"] = short_duration(rule.over);
+    j["more_than"] = rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
+    j["fewer_than"] = rule.fewer_than ? ordered_json(*rule.fewer_than) : ordered_json();
+    j["by"] = rule.by;
+    j["for"] = short_duration(rule.lasting);
+    j["delay"] = short_duration(rule.delay);
+    j["expect"] = rule.expect;
+  }
   j["notify"] = rule.notify;
   j["settings"] = rule.settings;
   j["template"] = rule.body_template;

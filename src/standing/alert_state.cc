@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "oklog/base/hash.h"
 #include "oklog/base/json_fields.h"
 
 namespace oklog::standing {
@@ -42,9 +43,24 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f.optional("told", r.told);
   f("turn", r.turn);
 });
+constexpr json_struct seen_shape_json([](auto& f, auto& s) {
+  f.optional("text", s.text);
+  f("last", s.last);
+  f.optional("new_at", s.new_at);
+  f.optional("found", s.found);
+});
+constexpr json_struct shape_memory_json([](auto& f, auto& m) {
+  f("learns_to", m.learns_to);
+  f("first_line", m.first_line);
+  f("read_to", m.read_to);
+  f("reported", m.reported);
+  f.optional("seen", m.seen, seen_shape_json);
+});
 constexpr json_struct alert_state_json([](auto& f, auto& s) {
   f.optional("alerts", s.alerts, alert_record_json);
   f.optional("seen", s.seen, span_codec());
+  f.optional("shape_messages", s.shape_messages, alert_record_json);
+  f.optional("shapes", s.shapes, shape_memory_json);
 });
 
 }  // namespace
@@ -71,6 +87,10 @@ void alert_record::merge(const alert_record& other) {
   held.add(other.held);
 }
 
+std::string target_key(const std::string& address) {
+  return std::to_string(xxh3_64(address));
+}
+
 void alert_state::merge(const alert_state& other) {
   for (const auto& [about, record] : other.alerts) {
     const auto [at, fresh] = alerts.emplace(about, record);
@@ -81,6 +101,11 @@ void alert_state::merge(const alert_state& other) {
     if (fresh) continue;
     at->second.begin = std::min(at->second.begin, when.begin);
     at->second.end = std::max(at->second.end, when.end);
+  }
+  for (const auto& [about, message] : other.shape_messages) shape_messages[about].merge(message);
+  for (const auto& [basis, memory] : other.shapes) {
+    shapes[basis].merge(memory);
+    shapes[basis].trim();
   }
 }
 

@@ -15,6 +15,10 @@
 //         "since":RFC 3339,"count":N,"error":""} ...]} ...],   only of kind "alert"
 //    "missing":["a sentence" ...]}     nodes that did not answer
 //
+// A rule for new shapes has "shapes_known":N. It is in the state "learning" until it can report
+// any, with "begins":RFC 3339 once there is a first line. What it has reported in the last hour is
+// one entry of "alerts": "count" is the number of shapes, and "shapes" has the latest 20.
+//
 // It needs access to all topics. Between nodes:
 //
 //   GET /standing/_own               the same, only for what the receiver runs
@@ -41,6 +45,7 @@ struct alert_status {
   wall_time since;
   std::uint64_t count = 0;  // matches in the window at the last evaluation
   std::string error;        // why the notification failed
+  std::vector<std::string> shapes = {};
 };
 
 struct standing_status {
@@ -58,6 +63,8 @@ struct standing_status {
   std::string error;
   std::optional<duration> error_ago;
   std::vector<alert_status> alerts;
+  std::optional<std::uint64_t> shapes_known;
+  std::optional<wall_time> begins;
 };
 
 struct standing_report {

@@ -34,6 +34,11 @@ inline constexpr refusal_template share_cannot_grow{
     "the share of agents cannot grow while version {version} does not work on some of those that "
     "have it ({who}): write a version that does, with the same share, or forget these agents"};
 
+inline constexpr refusal_template new_needs_upgrade{
+    "new_needs_upgrade",
+    "node {node} runs an older version, which cannot look for new patterns: upgrade all nodes "
+    "first"};
+
 // Of saved searches and boards.
 inline constexpr refusal_template invalid_title{
     "invalid_title", "a title has 1 to {max} characters, and no control characters"};
@@ -60,9 +65,9 @@ inline constexpr refusal_template saved_needs_upgrade{
     503};
 
 inline constexpr std::array refusal_templates{
-    invalid_tag,       invalid_host,    share_cannot_grow, invalid_title,
-    query_too_long,    too_many_panels, topic_not_allowed, saved_read_only,
-    name_taken,        saved_limit,     saved_needs_upgrade};
+    invalid_tag,    invalid_host,    share_cannot_grow,   invalid_title,
+    query_too_long, too_many_panels, topic_not_allowed,   saved_read_only,
+    name_taken,     saved_limit,     saved_needs_upgrade, new_needs_upgrade};
 
 struct coded_refusal {
   std::string_view code;

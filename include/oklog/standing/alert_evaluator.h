@@ -16,8 +16,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "oklog/standing/alert_rule.h"
-#include "oklog/standing/alert_state.h"
+#include "oklog/standing/alert_source.h"
 #include "oklog/standing/alert_window.h"
 
 namespace oklog::standing {
@@ -35,21 +34,11 @@ struct alert_match {
   std::string_view text;
 };
 
-// A notification that one target has not received yet. Those of one alert are sent in order.
-struct pending_notice {
-  alert_key about;
-  std::size_t target = 0;  // index in alert_rule::notify
-  std::uint64_t turn = 0;
-  bool fires = false;
-};
-
-// Times are unix milliseconds, by the evaluating node's clock.
-class alert_evaluator {
+class alert_evaluator final : public alert_source {
  public:
   alert_evaluator(alert_rule rule, std::int64_t now);
 
-  // Loads the state that this or another node saved. Call it before anything else.
-  void load_state(const alert_state& before);
+  void load_state(const alert_state& before) override;
   // It needs all matches from this time on, to continue as if it had never stopped.
   std::int64_t wants_from(std::int64_t now) const;
   // Records that a value was seen during `when`. Only for silence by a field.
@@ -70,21 +59,20 @@ class alert_evaluator {
   // here.
   bool confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now);
 
-  std::vector<pending_notice> pending_notices() const;
-  void mark_notified(const pending_notice& news);
+  std::vector<pending_notice> pending_notices() const override;
+  void mark_notified(const pending_notice& news) override;
   // Updates the count and the sample lines of a firing "more than" alert, before it is sent.
-  void count_again(const alert_key& about, std::int64_t now);
+  void count_again(const alert_key& about, std::int64_t now) override;
   // REQUIRES: a key from pending_notices(), firing() or lately().
-  const alert_record& record(const alert_key& about) const { return alerts_.at(about).is; }
-  std::vector<alert_key> firing() const;
+  const alert_record& record(const alert_key& about) const override { return alerts_.at(about).is; }
+  std::vector<alert_key> firing() const override;
   // Firing alerts, and those resolved in the last few minutes.
   std::vector<alert_key> lately() const;
 
-  // What has changed since the last call, and must be saved.
-  alert_state take_changes();
-  alert_state everything() const;
+  alert_state take_changes() override;
+  alert_state everything() const override;
 
-  const alert_rule& rule() const { return rule_; }
+  const alert_rule& rule() const override { return rule_; }
   std::uint64_t count(std::string_view value, std::int64_t now) const;
   std::uint64_t late() const { return late_; }  // matches that came too late to count
 

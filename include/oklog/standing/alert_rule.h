@@ -5,7 +5,9 @@
 //    "settings":{}, "template":"", "paused":false}
 //
 // Only "question" and one of "more_than" and "fewer_than" are needed. Where "notify" is empty, the
-// alert shows only on the page and in the metrics.
+// alert shows only on the page and in the metrics. A rule with "new":"7d" reports shapes of lines
+// that were not seen for that long. It counts nothing, and has none of the members from "over" to
+// "expect".
 #pragma once
 
 #include <chrono>
@@ -30,8 +32,9 @@ inline constexpr std::uint64_t alert_ids_max = 2'000'000;
 struct alert_rule {
   std::string question;
   duration over = std::chrono::minutes(5);
-  std::optional<std::uint64_t> more_than;   // exactly one of the two is set
+  std::optional<std::uint64_t> more_than;   // exactly one of these three is set
   std::optional<std::uint64_t> fewer_than;  // 1: none at all
+  duration new_within{};                    // "new"
   std::string by;                           // a field; each of its values is counted separately
   duration lasting{};                       // "for": how long it must hold before it fires
   duration delay = std::chrono::seconds(15);
@@ -42,9 +45,10 @@ struct alert_rule {
   bool paused = false;
 
   bool of_silence() const { return fewer_than.has_value(); }
+  bool of_shapes() const { return new_within > duration::zero(); }
   // The count within `over` that decides: the smallest one that is too many, or that is enough.
   std::uint64_t decisive() const { return of_silence() ? *fewer_than : *more_than + 1; }
-  // "more than 3 in 5m", "none in 1h", for people.
+  // "more than 3 in 5m", "none in 1h", "patterns not seen in 7d", for people.
   std::string condition() const;
 };
 

@@ -12,6 +12,7 @@
 
 #include "oklog/base/result.h"
 #include "oklog/standing/alert_window.h"
+#include "oklog/standing/shape_memory.h"
 
 namespace oklog::standing {
 
@@ -39,10 +40,17 @@ struct alert_record {
   friend bool operator==(const alert_record&, const alert_record&) = default;
 };
 
+// Names the target with this address in alert_record::told.
+std::string target_key(const std::string& address);
+
 struct alert_state {
   std::map<alert_key, alert_record, std::less<>> alerts;
   // When each value was first and last seen, in ms. Only for silence by a field.
   std::map<std::string, time_span, std::less<>> seen;
+  // Only for new shapes. The memory is keyed by a hash of all that it depends on, so that a changed
+  // rule starts afresh. A message has its shapes in `lines`, and their number in `count`.
+  std::map<std::string, shape_memory, std::less<>> shapes;
+  std::map<alert_key, alert_record, std::less<>> shape_messages;
 
   void merge(const alert_state& other);
   std::string encode() const;

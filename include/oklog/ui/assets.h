@@ -14,7 +14,7 @@ struct asset {
   std::string_view gzip;  // the same bytes, compressed when the page was built
   std::string_view brotli;
   std::string_view hash;  // of `bytes`, in hexadecimal
-  bool immutable;  // the name holds a hash of the bytes: may be cached for ever
+  bool immutable;         // the name holds a hash of the bytes: may be cached for ever
 };
 
 // In order of path; "index.html" is the page itself.

@@ -188,7 +188,9 @@ alert_feed::alert_feed(env::environment env, std::string node, standing::alert_e
       delay_(ms_of(evaluator.rule().delay)),
       follow_from_(evaluator.wants_from(unix_ms(env.clock.now()))) {}
 
-env::awaitable<void> alert_feed::learn_values() {
+env::awaitable<void> alert_feed::prepare() {
+  const bool expects_values = evaluator_.rule().of_silence() && by_field_;
+  if (!expects_values || !evaluator_.everything().seen.empty()) co_return;
   const std::int64_t until = now();
   const std::int64_t from = until - ms_of(standing::values_last);
   const auto counted = co_await count_window(client_, node_, evaluator_.rule(), from, until);
@@ -200,6 +202,36 @@ env::awaitable<void> alert_feed::learn_values() {
   }
   // The exact times are unknown, so each value is expected for another day.
   for (const auto& [value, lines] : counted->lines) evaluator_.note_value(value, {from, until});
+}
+
+api::alert_status alert_feed::status_of(const standing::alert_key& about) const {
+  const standing::alert_record& r = evaluator_.record(about);
+  api::alert_status s;
+  s.state = r.fires() ? "firing" : "resolved";
+  s.since = from_unix_ms(r.since);
+  if (about == standing::key_unjudged) {
+    if (r.fires()) s.state = "unjudged";
+    for (const std::string& who : r.missing) s.error += (s.error.empty() ? "" : "; ") + who;
+  } else if (about == standing::key_excess) {
+    s.error = "too many alerts are firing, or too many values are being watched";
+  } else {
+    s.by = about.substr(1);
+    s.count = evaluator_.count(s.by, now());
+  }
+  return s;
+}
+
+std::string alert_feed::trouble() const {
+  if (!trouble_.empty() || matches_ == 0 || matches_ != without_field_) return trouble_;
+  return "none of its " + std::to_string(matches_) + " lines has a field " + evaluator_.rule().by;
+}
+
+void alert_feed::describe(api::standing_status& status) const {
+  status.behind = behind();
+  if (status.error.empty()) status.error = trouble();
+  for (const standing::alert_key& about : evaluator_.lately()) {
+    status.alerts.push_back(status_of(about));
+  }
 }
 
 duration alert_feed::behind() const {

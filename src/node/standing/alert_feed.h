@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/standing/alert_input.h"
 #include "oklog/api/records_api.h"
 #include "oklog/env/event.h"
 #include "oklog/query/grouping.h"
@@ -13,27 +14,23 @@
 
 namespace oklog::node {
 
-class alert_feed {
+class alert_feed final : public alert_input {
  public:
   // `evaluator` and `changed` outlive it; `changed` is notified whenever the evaluator may have
   // changed. `node`: the URL of a node's API.
   alert_feed(env::environment env, std::string node, standing::alert_evaluator& evaluator,
              env::event& changed);
 
-  // Looks up the field's values of the last day, for a new rule. Best effort.
-  env::awaitable<void> learn_values();
-  // Both run until their task is stopped.
-  env::awaitable<void> follow();
-  env::awaitable<void> run_evaluation();
-
-  // Why lines cannot be followed, or which node is missing; empty if all is well.
-  const std::string& trouble() const { return trouble_; }
-  std::uint64_t matches() const { return matches_; }
-  std::uint64_t without_field() const { return without_field_; }
-  // How far the evaluation lags behind.
-  duration behind() const;
+  // Looks up the field's values of the last day, for a new rule about silence. Best effort.
+  env::awaitable<void> prepare() override;
+  env::awaitable<void> follow() override;
+  env::awaitable<void> run_evaluation() override;
+  void describe(api::standing_status& status) const override;
 
  private:
+  std::string trouble() const;
+  duration behind() const;
+  api::alert_status status_of(const standing::alert_key& about) const;
   env::awaitable<result<>> follow_once();
   env::awaitable<void> take(const batch& records);
   void note_coverage(const coverage& covered);

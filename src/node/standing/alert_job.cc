@@ -5,7 +5,9 @@
 
 #include "node/standing/alert_feed.h"
 #include "node/standing/alert_sender.h"
+#include "node/standing/shape_feed.h"
 #include "oklog/env/task_group.h"
+#include "oklog/fleet/refusals.h"
 
 namespace oklog::node {
 namespace {
@@ -32,7 +34,7 @@ class alert_job final : public standing_job {
         own_api_(how.own_api),
         journal_(journal),
         gauges_(gauges),
-        evaluator_(std::move(rule), unix_ms(env.clock.now())),
+        evaluator_(make_evaluator(std::move(rule))),
         changed_(env.loop) {}
   ~alert_job() override { clear_gauges(); }
 
@@ -45,6 +47,8 @@ class alert_job final : public standing_job {
   api::standing_status status() const override;
 
  private:
+  standing::alert_source& make_evaluator(standing::alert_rule rule);
+  std::unique_ptr<alert_input> make_feed();
   env::awaitable<bool> load_state();
   void open_senders();
   env::awaitable<void> save_state();
@@ -52,16 +56,17 @@ class alert_job final : public standing_job {
   env::awaitable<void> write_whole();
   void show();
   void clear_gauges();
-  api::alert_status status_of(const standing::alert_key& about) const;
 
   env::environment env_;
   const alert_identity who_;
   const std::string own_api_;
   state_journal& journal_;
   alert_gauges gauges_;
-  standing::alert_evaluator evaluator_;
+  std::optional<standing::alert_evaluator> counts_;
+  std::optional<standing::shape_evaluator> shapes_;
+  standing::alert_source& evaluator_;  // one of these two
   env::event changed_;
-  std::unique_ptr<alert_feed> feed_;
+  std::unique_ptr<alert_input> feed_;
   std::vector<std::unique_ptr<alert_sender>> senders_;
   standing::alert_state unwritten_;
   std::size_t whole_bytes_ = 0;
@@ -72,14 +77,22 @@ class alert_job final : public standing_job {
   bool senders_done_ = false;
 };
 
+standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
+  const std::int64_t now = unix_ms(env_.clock.now());
+  if (rule.of_shapes()) return shapes_.emplace(std::move(rule), now);
+  return counts_.emplace(std::move(rule), now);
+}
+
+std::unique_ptr<alert_input> alert_job::make_feed() {
+  if (shapes_) return std::make_unique<shape_feed>(env_, own_api_, *shapes_, changed_);
+  return std::make_unique<alert_feed>(env_, own_api_, counts_.value(), changed_);
+}
+
 env::awaitable<void> alert_job::run() {
   const bool remembered = co_await load_state();
   if (!remembered) co_return;
-  feed_ = std::make_unique<alert_feed>(env_, own_api_, evaluator_, changed_);
-  const standing::alert_rule& rule = evaluator_.rule();
-  if (rule.of_silence() && !rule.by.empty() && evaluator_.everything().seen.empty()) {
-    co_await feed_->learn_values();
-  }
+  feed_ = make_feed();
+  co_await feed_->prepare();
   open_senders();
   env::task_group feeding(env_.loop);
   env::task_group sending(env_.loop);
@@ -204,23 +217,6 @@ void alert_job::clear_gauges() {
   gauges_.untold.set(0);
 }
 
-api::alert_status alert_job::status_of(const standing::alert_key& about) const {
-  const standing::alert_record& r = evaluator_.record(about);
-  api::alert_status s;
-  s.state = r.fires() ? "firing" : "resolved";
-  s.since = from_unix_ms(r.since);
-  if (about == standing::key_unjudged) {
-    if (r.fires()) s.state = "unjudged";
-    for (const std::string& who : r.missing) s.error += (s.error.empty() ? "" : "; ") + who;
-  } else if (about == standing::key_excess) {
-    s.error = "too many alerts are firing, or too many values are being watched";
-  } else {
-    s.by = about.substr(1);
-    s.count = evaluator_.count(s.by, unix_ms(env_.clock.now()));
-  }
-  return s;
-}
-
 api::standing_status alert_job::status() const {
   api::standing_status s;
   s.state = "running";
@@ -239,16 +235,8 @@ api::standing_status alert_job::status() const {
   for (const std::string& address : evaluator_.rule().notify) {
     s.to += (s.to.empty() ? "" : ", ") + output::shown(address);
   }
-  if (feed_) {
-    note(feed_->trouble(), env_.clock.boot());
-    s.behind = feed_->behind();
-    if (feed_->matches() > 0 && feed_->matches() == feed_->without_field()) {
-      note("none of its " + std::to_string(feed_->matches()) + " lines has a field " +
-               evaluator_.rule().by,
-           env_.clock.boot());
-    }
-  }
-  for (const standing::alert_key& about : evaluator_.lately()) s.alerts.push_back(status_of(about));
+  if (feed_) feed_->describe(s);
+  if (!s.error.empty() && !s.error_ago) s.error_ago = duration();
   return s;
 }
 
@@ -332,6 +320,12 @@ job_factory alert_maker(env::environment env, alert_setup how, metrics_registry&
     return std::make_unique<alert_job>(env, how, name, std::move(*rule), journal,
                                        make_gauges(metrics, name));
   };
+}
+
+result<> check_nodes_know(std::string_view text, const std::vector<ulid>& outdated) {
+  TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
+  if (!rule.of_shapes() || rule.paused || outdated.empty()) return {};
+  return fleet::new_needs_upgrade.with({{"node", format(outdated.front())}});
 }
 
 result<> check_alert(std::string_view text) {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "node/standing/standing_job.h"
 #include "oklog/api/alert_api.h"
@@ -23,6 +24,10 @@ job_factory alert_maker(env::environment env, alert_setup how, metrics_registry&
 
 // Validates a document of the kind "alert". Error: invalid, with a sentence for its author.
 result<> check_alert(std::string_view text);
+
+// Refuses a rule for new shapes, unless it is paused, while there are `outdated` nodes: any of them
+// might have to run it (rule K30). Error: invalid.
+result<> check_nodes_know(std::string_view text, const std::vector<ulid>& outdated);
 
 // Sends a test notification to every target of a document's alert (api/alert_api.h).
 api::test_alert alert_tester(env::environment env, alert_setup how);

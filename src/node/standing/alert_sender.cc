@@ -5,6 +5,7 @@
 #include "oklog/base/hash.h"
 #include "oklog/env/task_group.h"
 #include "oklog/standing/alert_rule.h"
+#include "oklog/standing/shape_evaluator.h"
 
 namespace oklog::node {
 namespace {
@@ -27,7 +28,8 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   if (about == standing::key_unjudged) n.problem = "unjudged";
   if (about == standing::key_excess) n.problem = "excess";
   n.condition = rule.condition();
-  if (n.problem.empty()) {
+  n.of_shapes = rule.of_shapes();
+  if (n.problem.empty() && !n.of_shapes) {
     n.field = rule.by;
     n.value = about.substr(1);
   }
@@ -38,8 +40,10 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   n.until = from_unix_ms(record.resolved);
   const auto over = std::chrono::duration_cast<std::chrono::milliseconds>(rule.over).count();
   if (n.problem.empty()) {
-    n.link =
-        standing::page_link(who.page(), rule, n.value, record.since - over, record.since + over);
+    const bool dated = n.of_shapes && !record.held.empty();
+    const standing::time_span shown =
+        dated ? record.held.last() : standing::time_span{record.since - over, record.since + over};
+    n.link = standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
   }
   // Stays the same when it is sent again after a crash, and when the alert is resolved.
   n.id = to_hex(xxh3_128(who.name + '\n' + about + '\n' + std::to_string(record.since)));
@@ -50,7 +54,7 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
                              wall_time now) {
   standing::alert_record r;
   r.since = r.resolved = unix_ms(now);
-  r.count = rule.of_silence() ? 0 : rule.decisive();
+  r.count = rule.of_shapes() ? 1 : rule.of_silence() ? 0 : rule.decisive();
   r.lines = {"This is a test: nothing has happened."};
   output::notice n = notice_of(who, rule, rule.by.empty() ? "=" : "=test", r, true);
   n.rule += " (test)";
@@ -58,7 +62,7 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
 }
 
 alert_sender::alert_sender(env::environment env, const alert_identity& who,
-                           standing::alert_evaluator& evaluator, std::size_t target,
+                           standing::alert_source& evaluator, std::size_t target,
                            std::unique_ptr<output::notifier> to, env::event& changed)
     : env_(env),
       who_(who),
@@ -77,8 +81,8 @@ env::awaitable<void> alert_sender::run() {
       news = next();
     }
     if (!news.empty()) {
-      const bool told = co_await send(std::move(news));
-      if (!told && pause_ > duration::zero()) {
+      co_await send(std::move(news));
+      if (pause_ > duration::zero()) {
         const boot_time until = env_.clock.boot() + pause_;
         while (!stopping_ && env_.clock.boot() < until) {
           (void)co_await changed_.wait_for(until - env_.clock.boot());
@@ -103,12 +107,13 @@ std::vector<standing::pending_notice> alert_sender::next() const {
     const auto off = postponed_.find(n.about);
     if (off != postponed_.end() && env_.clock.boot() < off->second) continue;
     mine.push_back(std::move(n));
-    if (mine.size() == (one_by_one_ > 0 ? 1 : to_->at_once())) break;
+    const bool singly = one_by_one_ > 0 || evaluator_.rule().of_shapes();
+    if (mine.size() == (singly ? 1 : to_->at_once())) break;
   }
   return mine;
 }
 
-env::awaitable<bool> alert_sender::send(std::vector<standing::pending_notice> news) {
+env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> news) {
   std::vector<output::notice> notices;
   notices.reserve(news.size());
   for (const standing::pending_notice& n : news) {
@@ -120,7 +125,7 @@ env::awaitable<bool> alert_sender::send(std::vector<standing::pending_notice> ne
   const auto outcome = co_await to_->send(std::move(notices));
   if (!outcome) {
     note_failure(outcome.error(), news);
-    co_return false;
+    co_return;
   }
   refusals_ = 0;
   for (const standing::pending_notice& n : news) {
@@ -128,11 +133,11 @@ env::awaitable<bool> alert_sender::send(std::vector<standing::pending_notice> ne
     postponed_.erase(n.about);
   }
   told_ += news.size();
-  pause_ = {};
+  // Messages about new shapes keep their distance even if they have piled up.
+  pause_ = evaluator_.rule().of_shapes() ? standing::shape_message_interval : duration::zero();
   retry_.reset();
   if (postponed_.empty()) trouble_.clear();
   changed_.notify();
-  co_return true;
 }
 
 // An alert that is refused because of its content must not hold up the others.

@@ -10,9 +10,7 @@
 #include "oklog/base/backoff.h"
 #include "oklog/env/event.h"
 #include "oklog/output/notify.h"
-#include "oklog/standing/alert_evaluator.h"
-#include "oklog/standing/alert_rule.h"
-#include "oklog/standing/alert_state.h"
+#include "oklog/standing/alert_source.h"
 
 namespace oklog::node {
 
@@ -32,9 +30,8 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
 class alert_sender {
  public:
   // `evaluator` and `changed` outlive it. `changed` wakes it, and is notified after each delivery.
-  alert_sender(env::environment env, const alert_identity& who,
-               standing::alert_evaluator& evaluator, std::size_t target,
-               std::unique_ptr<output::notifier> to, env::event& changed);
+  alert_sender(env::environment env, const alert_identity& who, standing::alert_source& evaluator,
+               std::size_t target, std::unique_ptr<output::notifier> to, env::event& changed);
 
   // Runs until stop(), and finishes a request in flight.
   env::awaitable<void> run();
@@ -46,14 +43,14 @@ class alert_sender {
 
  private:
   std::vector<standing::pending_notice> next() const;
-  env::awaitable<bool> send(std::vector<standing::pending_notice> news);
+  env::awaitable<void> send(std::vector<standing::pending_notice> news);
   std::vector<standing::pending_notice> to_repeat() const;
   env::awaitable<void> repeat();
   void note_failure(const error& e, const std::vector<standing::pending_notice>& news);
 
   env::environment env_;
   const alert_identity& who_;
-  standing::alert_evaluator& evaluator_;
+  standing::alert_source& evaluator_;
   const std::size_t target_;
   std::unique_ptr<output::notifier> to_;
   env::event& changed_;

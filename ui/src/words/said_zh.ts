@@ -62,6 +62,7 @@ export const refusalsZh: Record<string, string> = {
   invalid_tag: "{member}：“{tag}”不是有效的标签：最多 64 个字母、数字和 _ . : / -，以字母或数字开头",
   invalid_host: "{member}：“{host}”不是有效的主机，应为 web1 或 db* 之类的名称",
   share_cannot_grow: "版本 {version} 在部分机器上无法运行（{who}），不能扩大范围：请先保存可运行的版本，或移除这些机器",
+  new_needs_upgrade: "节点 {node} 的版本较旧，无法发现新模式：请先升级所有节点",
   invalid_title: "标题应为 1 至 {max} 个字符，且不含控制字符",
   query_too_long: "搜索过长，无法保存：上限为 {max} 字节",
   too_many_panels: "一个看板最多有 {max} 个面板",

@@ -1,0 +1,43 @@
+// Feeds an alert on new shapes: first with the stored matches of the rule's time, then with live
+// ones. Loop thread only.
+#pragma once
+
+#include <string>
+
+#include "node/standing/alert_input.h"
+#include "oklog/api/records_api.h"
+#include "oklog/env/event.h"
+#include "oklog/standing/shape_evaluator.h"
+
+namespace oklog::node {
+
+class shape_feed final : public alert_input {
+ public:
+  // `evaluator` and `changed` outlive it; `changed` is notified whenever the evaluator may have
+  // changed. `node`: the URL of a node's API.
+  shape_feed(env::environment env, std::string node, standing::shape_evaluator& evaluator,
+             env::event& changed);
+
+  env::awaitable<void> prepare() override { co_return; }
+  env::awaitable<void> follow() override;
+  env::awaitable<void> run_evaluation() override;
+  void describe(api::standing_status& status) const override;
+
+ private:
+  env::awaitable<result<>> find_first_line();
+  env::awaitable<result<>> follow_once();
+  env::awaitable<void> take(const batch& records);
+  env::awaitable<void> evaluate();
+  std::string trouble() const;
+  std::int64_t now() const { return unix_ms(env_.clock.now()); }
+
+  env::environment env_;
+  const std::string node_;
+  http::client client_;
+  standing::shape_evaluator& evaluator_;
+  env::event& changed_;
+  bool live_ = false;  // the stream has caught up
+  std::string trouble_;
+};
+
+}  // namespace oklog::node
