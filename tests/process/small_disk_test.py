@@ -61,7 +61,7 @@ class SmallDisk(oklog.Case):
         os.remove(self.ballast)
         self.assertEqual(oklog.read_all(held), b"")
         self.assertEqual(sender.wait(oklog.PATIENCE), 0, sender.stderr.read())
-        self.assertEqual(n.get("/-/ready")[0], 200)
+        oklog.until(lambda: n.get("/-/ready")[0] == 200, "the node is ready")  # it measures its disk once a second
         self.assertRegex(n.log(), "there is room on the disk again")
         got = n.lines().splitlines()
         self.assertEqual(got[:kept.count(b"\n")], kept.splitlines())
