@@ -19,7 +19,7 @@ std::uint32_t whole_after_comparing(std::initializer_list<std::string_view> line
   }
   text = with_ballast(text);
   encoded e(text);
-  CHECK(field_comparison().difference(e.block, text, hostile_names()) == "");
+  CHECK_THAT(field_comparison().difference(e.block, text, hostile_names()), Catch::Equals(""));
   return e.whole_lines() / 4;
 }
 
@@ -32,7 +32,7 @@ TEST_CASE("Columns and the field reader agree on usual lines") {
   for (const line_style style : structured_styles) {
     const std::string text = line_maker(1).text(style, 50'000);
     encoded e(text);
-    CHECK(field_comparison().difference(e.block, text, names) == "");
+    CHECK_THAT(field_comparison().difference(e.block, text, names), Catch::Equals(""));
   }
 }
 
@@ -47,7 +47,7 @@ TEST_CASE("Columns and the field reader agree on hostile lines") {
     const std::string text = with_ballast(line_maker(seed).text(line_style::hostile, 8000));
     REQUIRE(encoder.encode(text, frames) == columns::outcome::encoded);
     REQUIRE(block.open(frames));
-    REQUIRE(comparison.difference(block, text, hostile_names()) == "");
+    REQUIRE_THAT(comparison.difference(block, text, hostile_names()), Catch::Equals(""));
   }
 }
 

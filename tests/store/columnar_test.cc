@@ -198,7 +198,8 @@ TEST_CASE("columns: compaction turns text into columns, and back when they are o
   consume_job job =
       store.log().begin_consume(std::move(inputs), {{store.log().store_id()}, 1}, true);
   job.run();
-  REQUIRE(store.log().end_consume(std::move(job)));
+  const auto consumed = store.log().end_consume(std::move(job));
+  REQUIRE(consumed);
   CHECK(store.forms() == "ttttt");
   store.take(second);
   store.settle();
