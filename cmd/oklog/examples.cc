@@ -20,6 +20,7 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
     {"alert",
      R"(  oklog alert add oom -q OutOfMemory -over 5m -more-than 3 -notify https://hook/...
   oklog alert add quiet -by host -over 10m -fewer-than 1 -notify alertmanager://am:9093
+  oklog alert add unusual -where level=error -new 7d -notify https://hook/...
   oklog alert list
   oklog alert test oom                     send a test notification
 )"},

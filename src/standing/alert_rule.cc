@@ -181,6 +181,7 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
   if (!asked) return "";
   parameters p = for_page(std::move(*asked));
   if (!rule.by.empty() && !value.empty()) p.emplace_back("where", value_condition(rule.by, value));
+  if (rule.of_shapes()) p.emplace_back("tab", "patterns");
   p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
   p.emplace_back("to", format_rfc3339(from_unix_ms(to)));
   std::string link = page + (page.ends_with('/') ? "ui/?" : "/ui/?");

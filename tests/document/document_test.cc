@@ -43,6 +43,39 @@ version in_force(const shelf& s, const title& of) {
 
 }  // namespace
 
+TEST_CASE("saved searches and boards have their own limits, and leave the others' room alone") {
+  shelf s;
+  for (std::uint64_t n = 1; n <= saved_documents_max; ++n) {
+    write(s, {n % 2 == 0 ? "search" : "board", std::to_string(n)}, text("{}"), n);
+  }
+  CHECK(refused(s, text("{}"), {"search", "more"}) == errc::no_space);
+  write(s, errors, text("{}"), 2000);
+  write(s, {"search", "2"}, deletion(in_force(s, {"search", "2"})), 2001);
+  write(s, {"search", "more"}, text("{}"), 2002);
+
+  shelf large;
+  const std::string body(text_bytes_max, 'x');
+  for (std::uint64_t n = 1; n <= 63; ++n) write(large, {"board", std::to_string(n)}, text(body), n);
+  CHECK(refused(large, text(body), {"search", "more"}) == errc::no_space);
+  for (std::uint64_t n = 1; n <= 250; ++n) {
+    write(large, {"alert", std::to_string(n)}, text(body), 100 + n);
+  }
+}
+
+TEST_CASE("editing boards never pushes out the history of other documents") {
+  shelf s;
+  write(s, errors, text("{}", write(s, errors, text("{}"), 1)), 2);
+  const std::string body(text_bytes_max, 'x');
+  for (std::uint64_t n = 0; n < 200; ++n) {
+    if (n == 30) CHECK_FALSE(s.past_is_full());
+    const title board{"board", std::to_string(n % 10)};
+    write(s, board, text(body, in_force(s, board)), 10 + n);
+  }
+  CHECK(s.history(errors).size() == 2);
+  CHECK(s.history({"board", "0"}).size() == 4);
+  CHECK(s.past_is_full());
+}
+
 TEST_CASE("a document is written, changed, deleted, and written anew") {
   shelf s;
   const version first = write(s, errors, text("{}"), 1);

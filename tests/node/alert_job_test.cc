@@ -86,8 +86,8 @@ class hook_host {
 class alert_runner {
  public:
   alert_runner(one_node& n, const std::string& parts) : n_(n) {
-    document_.text =
-        R"({"question":"q=bad","notify":["http://hook/"],"over":"10s","delay":"2s",)" + parts + "}";
+    const std::string times = parts.starts_with(R"("new")") ? "" : R"("over":"10s","delay":"2s",)";
+    document_.text = R"({"question":"q=bad","notify":["http://hook/"],)" + times + parts + "}";
     const auto fit = node::check_alert(document_.text);
     INFO(fit);
     REQUIRE(fit);
@@ -120,6 +120,15 @@ class alert_runner {
   document::edition document_;
   std::optional<env::task_group> tasks_;
 };
+
+// A line in the store, dated so long ago.
+void send_dated_line(one_node& n, duration ago, const std::string& text) {
+  http::client_request what;
+  what.method = http::method::post;
+  what.url = "/ingest/lines?time=line";
+  what.body = format_rfc3339(n.client.env().clock.now() - ago) + " " + text + "\n";
+  REQUIRE(n.world.run(n.asking(std::move(what))).status == 200);
+}
 
 using state_list = std::vector<std::string>;
 
@@ -222,4 +231,79 @@ TEST_CASE("alert job: silence, and a cluster that cannot say whether there is an
   CHECK(std::count_if(hook.calls.begin() + 3, hook.calls.end(), [](const hook_call& c) {
           return c.body["state"] == "resolved" && c.body["problem"] == "unjudged";
         }) == 1);
+}
+
+TEST_CASE("alert job: new patterns are told once, a minute apart, also across a crash", "[node]") {
+  one_node n(9);
+  REQUIRE(n.start());
+  hook_host hook(n.world);
+  send_dated_line(n, 30h, "all is well");
+  REQUIRE(n.send(n.fast(), "bad disk 1 is full\n"));
+  n.world.run_for(10s);
+  alert_runner alert(n, R"("new":"7d")");
+  alert.begin();
+  CHECK(alert.job->status().state == "running");
+  REQUIRE(n.send(n.fast(), "bad disk 2 is full\nbad fan 3 has stopped\ngood news at last\n"));
+  n.world.run_for(3s);
+  REQUIRE(hook.calls.size() == 1);
+  CHECK(hook.calls[0].body["lines"] == json{"bad fan <*> has stopped"});
+  CHECK(hook.calls[0].body["condition"] == "patterns not seen in 7d");
+  CHECK(hook.calls[0].body["link"].get<std::string>().find("&tab=patterns&") != std::string::npos);
+
+  REQUIRE(n.send(n.fast(), "bad password for root\nbad fan 4 has stopped\n"));
+  n.world.run_for(5s);
+  alert.die();
+  REQUIRE(n.send(n.fast(), "bad gateway\n"));
+  alert.begin();
+  n.world.run_for(3min);
+  REQUIRE(hook.calls.size() == 2);
+  CHECK(hook.calls[1].at - hook.calls[0].at > 59s);
+  CHECK(hook.calls[1].body["lines"] == json{"bad password for root", "bad gateway"});
+  CHECK(hook.calls[1].body["id"] != hook.calls[0].body["id"]);
+  const api::standing_status now = alert.job->status();
+  CHECK(now.shapes_known == 4);
+  REQUIRE(now.alerts.size() == 1);
+  CHECK(now.alerts[0].count == 3);
+}
+
+TEST_CASE("alert job: messages about new patterns that piled up still come a minute apart",
+          "[node]") {
+  one_node n(10);
+  REQUIRE(n.start());
+  hook_host hook(n.world);
+  hook.status = 500;
+  send_dated_line(n, 30h, "all is well");
+  alert_runner alert(n, R"("new":"7d")");
+  alert.begin();
+  for (const char* line : {"bad gateway\n", "bad password for root\n"}) {
+    REQUIRE(n.send(n.fast(), line));
+    n.world.run_for(65s);
+  }
+  CHECK(alert.job->status().state == "retrying");
+  hook.status = 200;
+  n.world.run_for(3min);
+  REQUIRE(hook.calls.size() == 2);
+  CHECK(hook.calls[0].body["lines"] == json{"bad gateway"});
+  CHECK(hook.calls[1].at - hook.calls[0].at >= 1min);
+}
+
+TEST_CASE("alert job: new patterns are only learned until there is a day of lines", "[node]") {
+  one_node n(11);
+  REQUIRE(n.start());
+  hook_host hook(n.world);
+  alert_runner alert(n, R"("new":"7d")");
+  alert.begin();
+  CHECK(alert.job->status().state == "learning");
+  CHECK_FALSE(alert.job->status().begins);
+  send_dated_line(n, 24h - 1min, "all is well");
+  n.world.run_for(20s);
+  REQUIRE(n.send(n.fast(), "bad gateway\n"));
+  n.world.run_for(10s);
+  CHECK(alert.job->status().state == "learning");
+  CHECK(alert.job->status().begins);
+  n.world.run_for(40s);
+  REQUIRE(n.send(n.fast(), "bad gateway\nbad password for root\n"));
+  n.world.run_for(5s);
+  REQUIRE(hook.calls.size() == 1);
+  CHECK(hook.calls[0].body["lines"] == json{"bad password for root"});
 }

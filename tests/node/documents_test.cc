@@ -333,3 +333,144 @@ TEST_CASE("documents: of an open node nobody reaches the files from elsewhere") 
   CHECK(tried.status == 400);
   CHECK(tried.body.find("docs/access.md") != std::string::npos);
 }
+
+namespace {
+
+// A node with an access file, and requests for its documents.
+struct saving_node : one_node {
+  static constexpr std::uint8_t admin = 1, reader = 2, developer = 3, sender = 4;
+  explicit saving_node(const std::string& more_lines = "") {
+    host.disk().plant_file("access", by_token("ops admin *", admin) +
+                                         by_token("ann read *", reader) +
+                                         by_token("dev read web", developer) +
+                                         by_token("agents write *", sender) + more_lines);
+    config.access.file = "access";
+    config.access.own_key.fill(1);
+    REQUIRE(start());
+  }
+  // An empty `body` deletes it. `version`: empty for a new document.
+  answer save(const std::string& target, http::header_list headers, const std::string& body,
+              const std::string& version = "") {
+    http::client_request what;
+    what.method = body.empty() ? http::method::del : http::method::put;
+    what.url = target;
+    what.headers = std::move(headers);
+    what.headers.push_back(version.empty() ? http::header{"If-None-Match", "*"}
+                                           : http::header{"If-Match", version});
+    what.body = body;
+    return world.run(asking(std::move(what)));
+  }
+  http::header cookie_of(std::uint8_t who) {
+    const std::string set = ask(http::method::post, "/-/login", bearer(who)).header("Set-Cookie");
+    return {"Cookie", set.substr(0, set.find(';'))};
+  }
+};
+
+std::string saved_search(const std::string& query_string) {
+  return R"({"title":"Errors","query":")" + query_string + "\"}";
+}
+
+}  // namespace
+
+TEST_CASE(
+    "documents: a page's cookie writes searches and boards from its own origin, and no more") {
+  saving_node n;
+  const std::string search = saved_search("?q=error");
+  const http::header cookie = n.cookie_of(saving_node::admin);
+  const http::header own{"Origin", n.api()};
+  CHECK(n.save("/documents/search/a", {own}, search).status == 401);
+  CHECK(n.save("/documents/search/a", {cookie}, search).status == 401);
+  CHECK(n.save("/documents/search/a", {cookie, {"Origin", "http://other"}}, search).status == 403);
+  CHECK(n.save("/documents/search/a", {cookie, {"Origin", "null"}}, search).status == 403);
+  CHECK(n.save("/documents/search/a", bearer(saving_node::sender), search).status == 403);
+  CHECK(n.save("/documents/transfer/a", {cookie, own}, paused_transfer(1)).status == 403);
+  CHECK(n.save("/documents/search/a", {cookie, own}, paused_transfer(1)).status == 400);
+  CHECK(n.save("/documents/search/a/b", {cookie, own}, search).status == 404);
+  const answer written = n.save("/documents/search/a", {cookie, own}, search);
+  REQUIRE(written.status == 200);
+  CHECK(nlohmann::json::parse(written.body)["author"] == "ops");
+  CHECK(n.save("/documents/search/a", {cookie, own}, "", written.header("ETag")).status == 200);
+  const std::string board = R"({"title":"Wall","panels":[{"kind":"list","query":"?q="}]})";
+  CHECK(n.save("/documents/board/a", {n.cookie_of(saving_node::reader), own}, board).status == 200);
+  CHECK(n.save("/documents/board/b", bearer(saving_node::reader), board).status == 200);
+}
+
+TEST_CASE("documents: by the open line a page saves only under a host name that is known") {
+  saving_node n(open_line);
+  const std::string search = saved_search("?q=error");
+  CHECK(n.save("/documents/search/a", {{"Origin", n.api()}}, search).status == 200);
+  const std::string named = "http://" + n.host.name() + ":7650";
+  http::client_request what;
+  what.method = http::method::put;
+  what.url = named + "/documents/search/b";
+  what.headers = {{"Origin", named}, {"If-None-Match", "*"}};
+  what.body = search;
+  const answer refused = n.world.run(sent_by(n.client.env(), std::move(what)));
+  CHECK(refused.header("X-Oklog-Refusal") == "page_needs_known_host");
+}
+
+TEST_CASE("documents: no answer shows a saved search of other topics, or its past") {
+  saving_node n;
+  const http::header_list all = bearer(saving_node::reader);
+  const http::header_list some = bearer(saving_node::developer);
+  const auto get = [&](const std::string& target) {
+    return n.ask(http::method::get, target, some);
+  };
+  const std::string path = "/documents/search/a";
+  const std::string hidden = n.save(path, all, saved_search("?topic=billing")).header("ETag");
+  REQUIRE(n.save("/documents/search/b", all, saved_search("?q=error")).status == 200);
+  const auto list = nlohmann::json::parse(get("/documents/search").body)["documents"];
+  REQUIRE(list.size() == 1);
+  CHECK(list[0]["read_only"] == true);
+  CHECK(get(path).status == 404);
+  CHECK(get(path + "?history=1").status == 404);
+  CHECK(n.save(path, some, "", hidden).status == 404);
+  const answer taken = n.save(path, some, saved_search("?q="));
+  CHECK(taken.status == 403);
+  CHECK(taken.header("X-Oklog-Refusal") == "name_taken");
+  CHECK(n.save("/documents/search/b", some, saved_search("?q=")).status == 409);
+
+  const std::string deleted = n.save(path, all, "", hidden).header("ETag");
+  CHECK(get(path + "?history=1").status == 404);
+  CHECK(n.save(path, some, saved_search("?q="), deleted).status == 404);
+  REQUIRE(n.save(path, some, saved_search("?q=")).status == 200);
+  CHECK(nlohmann::json::parse(get(path + "?history=1").body)["versions"].size() == 1);
+  CHECK(n.ask(http::method::get, path + "?history=1", all).body.find("billing") !=
+        std::string::npos);
+}
+
+TEST_CASE("K30: with an older member, -new is refused, and boards do not fill the shared history") {
+  cluster_of_writers c(2);
+  c.config[1].reads = cluster::labels_format;
+  c.start_all();
+  REQUIRE(c.all_see(2));
+  const auto write = [&c](const document::title& of, const std::string& text,
+                          const document::version& before) {
+    return c.world.run(
+        api::write_document(http::client(c.client_env()), c.url(0), of, text, before));
+  };
+  const std::string rule = R"({"question":"q=x","new":"7d"})";
+  CHECK(write({"alert", "odd"}, rule, {}).error().what.find("older version") != std::string::npos);
+
+  const nlohmann::json panel{{"kind", "bars"}, {"query", "?" + std::string(8000, 'x')}};
+  const std::string board =
+      nlohmann::json{{"title", "x"}, {"panels", std::vector<nlohmann::json>(8, panel)}}.dump();
+  std::map<std::string, document::version> versions;
+  std::string name;
+  for (int n = 0; n < 40; ++n) {
+    name = std::to_string(n % 2);
+    const auto done = write({"board", name}, board, versions[name]);
+    if (!done) {
+      CHECK(done.error().what.find("all nodes are upgraded") != std::string::npos);
+      break;
+    }
+    versions[name] = done->is.at;
+  }
+  CHECK(versions["0"].number + versions["1"].number == 34);
+
+  c.config[1].reads = cluster::all_formats;
+  REQUIRE(c.stop(1) == 0);
+  REQUIRE(c.start(1));
+  CHECK(c.until([&] { return write({"alert", "odd"}, rule, {}).has_value(); }, 30s));
+  CHECK(write({"board", name}, board, versions[name]));
+}

@@ -185,6 +185,33 @@ class Alerts(AlertCase):
         self.assertEqual(hook.states("heart")[:2], ["firing", "resolved"])  # a busy machine may be silent again
 
 
+class NewPatterns(AlertCase):
+    def test_another_node_takes_over_what_was_seen(self):
+        nodes, hook = self.three("ingeststore", "ingeststore", "ingeststore"), self.hook()
+        self.see(nodes, "alive", "alive", "alive")
+        old = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 30 * 3600)) + " started\n"
+        urllib.request.urlopen(f"http://{nodes[0].api}/ingest/lines?time=line", old.encode()).close()
+        nodes[0].forward(b"disk 1 is full\n")
+        self.assertIn("-by: it has no effect with -new", self.alert(nodes[0], "add", "x", "-new", "7d", "-by", "host", code=2)[1])
+        said, note = self.alert(nodes[0], "add", "odd", "-new", "7d", "-notify", hook.url)
+        self.assertIn("odd: patterns not seen in 7d; notifies", said)
+        self.assertIn("a day of lines", note)
+        runner = self.judged(nodes[0], "odd")["node"]
+        nodes[1].forward(b"disk 2 is full\nfan 3 has stopped\n")
+        oklog.until(lambda: hook.calls, "the new pattern")
+        self.assertIn("Firing: odd: 1 new pattern\n```\nfan <*> has stopped\n```", hook.calls[0][1]["text"])
+        first = next(n for n in nodes if n.name() == runner)
+        other = next(n for n in nodes if n is not first)
+        first.stop()
+        oklog.until(lambda: self.judged(other, "odd")["node"] != runner, "the takeover")
+        self.assertRegex(self.alert(other, "list")[0], r"^odd +firing +patterns not seen in 7d +everything")
+        self.assertRegex(self.alert(other, "show", "odd")[0], r"knows +3 patterns\nnew +1 in the last \w+\n +fan <\*> has stopped\n")
+        self.assertEqual(len(hook.calls), 1)
+        self.assertIn("accepted it", self.alert(other, "test", "odd")[0])
+        self.alert(other, "pause", "odd")
+        self.assertRegex(self.alert(other, "list")[0], r"^odd +paused +patterns not seen in 7d")
+
+
 class Alertmanager(AlertCase):
     def setUp(self):
         super().setUp()

@@ -106,3 +106,18 @@ TEST_CASE("alert rule: its document has the bytes that released versions write",
       R"("paused":false})";
   CHECK(to_json(parse_alert(bytes).value()) == bytes);
 }
+
+TEST_CASE("alert rule: a rule for new patterns has none of the members for counting",
+          "[standing]") {
+  const auto rule = parse_alert(with_part(R"("new":"168h")"));
+  REQUIRE(rule);
+  CHECK(rule->condition() == "patterns not seen in 7d");
+  CHECK(parse_alert(to_json(*rule)).value().new_within == rule->new_within);
+  for (const std::string part : {R"("over":"5m")", R"("more_than":1)", R"("fewer_than":1)",
+                                 R"("by":"host")", R"("for":"1m")", R"("delay":"1s")"}) {
+    CHECK(says(why_refused(with_part(R"("new":"7d",)" + part)), "has no effect"));
+  }
+  for (const char* part : {R"("new":"59m")", R"("new":"31d")", R"("new":7)", R"("new":"soon")"}) {
+    CHECK(why_refused(with_part(part)).starts_with("new: "));
+  }
+}

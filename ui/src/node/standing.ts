@@ -10,7 +10,8 @@ export interface Fired {
   by: string; // the field's value; empty: the rule has no field
   state: string; // firing, unjudged, resolved
   since: number; // ms
-  lines: number; // in the window, when it was last judged
+  lines: number; // in the window, when it was last judged; or the number of new patterns
+  shapes: string[]; // the latest new patterns; empty for a rule that counts lines
   error: string; // why the notification failed
 }
 
@@ -18,7 +19,7 @@ export interface Standing {
   kind: Kind;
   name: string;
   version: string; // of its document
-  state: string; // running, paused, waiting, retrying
+  state: string; // running, paused, waiting, retrying, learning
   node: string;
   to: string;
   behindS?: number;
@@ -29,6 +30,8 @@ export interface Standing {
   error: string;
   errorS?: number; // ago
   alerts: Fired[];
+  shapesKnown?: number; // only of a rule for new patterns
+  begins?: number; // ms, from when on it reports them
 }
 
 export interface AllStanding {
@@ -49,12 +52,16 @@ function readOne(j: unknown): Standing[] {
     behindS: count(j, "behind_s"), given: n("given"), rate: n("given_a_second"),
     refused: n("refused"), refusedIn: text(j, "refused_in"),
     error: text(j, "error"), errorS: count(j, "error_s"), alerts: list(j, "alerts").map(readFired),
+    shapesKnown: count(j, "shapes_known"), begins: text(j, "begins") ? time(j, "begins") : undefined,
   };
   return [standing];
 }
 
 function readFired(j: unknown): Fired {
-  return { by: text(j, "by"), state: text(j, "state"), since: time(j, "since"), lines: count(j, "count") ?? 0, error: text(j, "error") };
+  return {
+    by: text(j, "by"), state: text(j, "state"), since: time(j, "since"),
+    lines: count(j, "count") ?? 0, shapes: texts(j, "shapes"), error: text(j, "error"),
+  };
 }
 
 // Firing ones before unknown ones, each the latest first.

@@ -8,7 +8,8 @@ import type { Kind } from "../node/standing.ts";
 
 export interface Typed {
   name: string;
-  than: "more" | "fewer"; // lines
+  than: "more" | "fewer" | "new"; // lines, or new patterns
+  unseenFor: string; // how long a pattern must have been absent to be new
   lines: string;
   over: string;
   by: string;
@@ -22,7 +23,8 @@ export function typedOf(name: string, d: Document): Typed {
   const fewer = count(d, "fewer_than");
   const settings = Object.entries((d.settings ?? {}) as Record<string, string>);
   return {
-    name, than: fewer === undefined ? "more" : "fewer", lines: String(fewer ?? count(d, "more_than") ?? 0),
+    name, than: text(d, "new") ? "new" : fewer === undefined ? "more" : "fewer",
+    unseenFor: text(d, "new") || "7d", lines: String(fewer ?? count(d, "more_than") ?? 0),
     over: text(d, "over") || "5m", by: text(d, "by"), notify: texts(d, "notify").join("\n"),
     to: text(d, "to"), from: "now",
     settings: settings.flatMap(([key, value]) => value.split("\n").map((v) => `${key}=${v}`)).join("\n"),
@@ -32,13 +34,22 @@ export function typedOf(name: string, d: Document): Typed {
 export function documentOf(kind: Kind, typed: Typed, before: Document, begin: string): Document {
   const common = { ...before, settings: settingsOf(typed.settings), paused: before.paused === true };
   if (kind === "transfer") return { ...common, from: text(before, "from") || begin, to: typed.to.trim() };
+  const notify = typedLines(typed.notify);
+  if (typed.than === "new") return { ...without(common, countingKeys), new: typed.unseenFor, notify };
   const lines = Number(typed.lines);
   return {
-    ...common,
-    over: typed.over, by: typed.by.trim(), notify: typedLines(typed.notify),
+    ...without(common, ["new"]),
+    over: typed.over, by: typed.by.trim(), notify,
     more_than: typed.than === "more" ? lines : null,
     fewer_than: typed.than === "fewer" ? lines : null,
   };
+}
+
+// Nodes refuse them in a rule for new patterns.
+const countingKeys = ["over", "more_than", "fewer_than", "by", "for", "delay", "expect"];
+
+function without(d: Document, keys: readonly string[]): Document {
+  return Object.fromEntries(Object.entries(d).filter(([key]) => !keys.includes(key)));
 }
 
 // A setting that is repeated, as headers may be, has its values on separate lines.

@@ -44,6 +44,20 @@ export const standingZh: Record<string, string> = {
   "Show these lines in a search": "在搜索中查看这些日志",
   "Written by {who}, {time}": "由 {who} 于 {time} 保存",
 
+  // Alerts on new patterns.
+  "learning the usual patterns": "正在学习常见模式",
+  "patterns not seen in {time}": "{time}内未出现过的模式",
+  "patterns not seen in": "出现新模式，此前未见于",
+  "one week": "一周",
+  "one month": "一个月",
+  "1 new pattern": "1 个新模式",
+  "{n} new patterns": "{n} 个新模式",
+  "knows 1 pattern": "已知 1 个模式",
+  "knows {n} patterns": "已知 {n} 个模式",
+  "begins a day after the first line": "首行日志出现一天后开始",
+  "begins at {time}": "将于 {time} 开始",
+  "begins once it has read the stored lines": "读完已存储的日志后开始",
+
   // Actions.
   "Resume": "恢复",
   "Edit": "编辑",

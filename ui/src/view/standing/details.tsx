@@ -21,6 +21,7 @@ import { AlertLines } from "./alert_lines.tsx";
 import { Asked } from "./asked.tsx";
 import { writtenBy } from "./conflict.tsx";
 import { LastError } from "./list.tsx";
+import { NewPatterns } from "./new_patterns.tsx";
 import { ruleText } from "./rule_text.ts";
 import { levelOf, stateText } from "./state.ts";
 import { Refusal } from "./token.tsx";
@@ -34,6 +35,7 @@ interface StandingDetailsProps {
 export function StandingDetails({ kind, name, by }: StandingDetailsProps): JSX.Element {
   const is = standing.value?.all.find((s) => s.kind === kind && s.name === name);
   const { seen, isGone } = useStandingDocument(kind, name, is?.version);
+  const ofPatterns = text(seen?.document, "new") !== "";
   return (
     <>
       <h3 class={is ? levelOf(is) : ""} tabIndex={-1}>
@@ -46,10 +48,11 @@ export function StandingDetails({ kind, name, by }: StandingDetailsProps): JSX.E
           <p>
             <Asked question={text(seen.document, "question")} />{" "}
             {kind === "alert" && <small>{ruleText(seen.document)}</small>}
-            {kind === "transfer" && <Button onClick={() => show(seen)}>{t("Show its lines")}</Button>}
+            {(kind === "transfer" || ofPatterns) && <Button onClick={() => show(seen)}>{t("Show its lines")}</Button>}
           </p>
           <StandingActions key={seen.version} seen={seen} />
-          {kind === "alert" && <AlertLines all={is ? unresolved(is) : []} document={seen.document} by={by} />}
+          {ofPatterns && is && <NewPatterns of={is} />}
+          {kind === "alert" && !ofPatterns && <AlertLines all={is ? unresolved(is) : []} document={seen.document} by={by} />}
           <p class="quiet">
             {t("Written by {who}, {time}", writtenBy(seen))}
           </p>

@@ -21,6 +21,9 @@ const windows: Record<string, string> = {
   "24h": text("1 day"),
 };
 
+const conditions = { more: text("more than"), fewer: text("fewer than"), new: text("patterns not seen in") };
+const absences = { "1d": text("1 day"), "7d": text("one week"), "30d": text("one month") };
+
 export function NameField({ bind }: Fields): JSX.Element {
   return (
     <>
@@ -31,19 +34,15 @@ export function NameField({ bind }: Fields): JSX.Element {
 }
 
 export function Threshold({ bind }: Fields): JSX.Element {
-  const least = bind("than").value === "more" ? 0 : 1;
+  const counts = bind("than").value !== "new";
   return (
     <>
-      <label for="standing-lines">{t("When there are")}</label>
+      <label for={counts ? "standing-lines" : "standing-unseen"}>{t("When there are")}</label>
       <div class="sentence">
-        <Select aria-label={t("More or fewer")} choices={{ more: text("more than"), fewer: text("fewer than") }} {...bind("than")} />
-        <TextInput id="standing-lines" type="number" required min={least} max={100_000} step={1} {...bind("lines")} />
-        <span>{t("lines in")}</span>
-        <Select aria-label={t("Window")} choices={windows} {...bind("over")} />
+        <Select aria-label={t("More or fewer")} choices={conditions} {...bind("than")} />
+        {counts ? <Amount bind={bind} /> : <Select id="standing-unseen" choices={absences} {...bind("unseenFor")} />}
       </div>
-      <label for="standing-by">{t("For each")}</label>
-      <TextInput id="standing-by" list="standing-fields" placeholder={t("all lines together, or a field such as host")} {...bind("by")} />
-      <datalist id="standing-fields">{fieldsOfLines.value.map((f) => <option value={f.name} />)}</datalist>
+      {counts && <ForEach bind={bind} />}
       <label for="standing-notify">{t("Notify")}</label>
       <TextArea
         id="standing-notify"
@@ -51,6 +50,27 @@ export function Threshold({ bind }: Fields): JSX.Element {
         {...bind("notify")}
       />
       <OtherSettings bind={bind} />
+    </>
+  );
+}
+
+function Amount({ bind }: Pick<Fields, "bind">): JSX.Element {
+  const least = bind("than").value === "more" ? 0 : 1;
+  return (
+    <>
+      <TextInput id="standing-lines" type="number" required min={least} max={100_000} step={1} {...bind("lines")} />
+      <span>{t("lines in")}</span>
+      <Select aria-label={t("Window")} choices={windows} {...bind("over")} />
+    </>
+  );
+}
+
+function ForEach({ bind }: Pick<Fields, "bind">): JSX.Element {
+  return (
+    <>
+      <label for="standing-by">{t("For each")}</label>
+      <TextInput id="standing-by" list="standing-fields" placeholder={t("all lines together, or a field such as host")} {...bind("by")} />
+      <datalist id="standing-fields">{fieldsOfLines.value.map((f) => <option value={f.name} />)}</datalist>
     </>
   );
 }

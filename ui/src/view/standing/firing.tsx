@@ -44,7 +44,12 @@ function placeOf({ rule, fired }: Firing) {
 export function howItIs(fired: Fired): string {
   const time = moment(fired.since);
   if (fired.state === "unjudged") return t("unknown since {time}", { time });
-  return `${t("firing since {time}", { time })} · ${t("{n} lines", { n: rounded(fired.lines) })}`;
+  const amount = fired.shapes.length > 0 ? newPatterns(fired) : t("{n} lines", { n: rounded(fired.lines) });
+  return `${t("firing since {time}", { time })} · ${amount}`;
+}
+
+export function newPatterns({ lines }: Fired): string {
+  return counted(lines, "1 new pattern", "{n} new patterns");
 }
 
 export function Bell(): JSX.Element | null {

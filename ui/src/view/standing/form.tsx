@@ -47,7 +47,7 @@ export function StandingForm({ draft }: { draft: Draft }): JSX.Element {
       <Asked question={text(draft.document, "question")} />
       {!seen && <NameField {...fields} />}
       {kind === "alert" ? <Threshold {...fields} /> : <Destination {...fields} />}
-      {kind === "alert" && <Preview document={document} shown={shown} />}
+      {kind === "alert" && typed.than !== "new" && <Preview document={document} shown={shown} />}
       <div class="decide">
         <Refusal written={written} />
         {written?.kind === "conflict" && (

@@ -12,6 +12,7 @@ import { LineText } from "../../text/line_view.tsx";
 import { lasting, rounded } from "../../words/quantities.ts";
 import { andMore, t } from "../../words/words.ts";
 import { Button, Cell, Table } from "../controls.tsx";
+import { newPatterns } from "./firing.tsx";
 import { levelOf, levelOfFired, stateText } from "./state.ts";
 
 const shownMax = 50;
@@ -88,7 +89,7 @@ function AlertRow({ rule, fired }: { rule: Standing; fired?: Fired }): JSX.Eleme
         {fired || rule.state !== "running" ? t(stateText(fired ?? rule)) : t("quiet")}
         {fired && <small>{t("since {time}", { time: moment(fired.since) })}</small>}
       </Cell>
-      <Cell name={t("Lines")}>{fired ? rounded(fired.lines) : "–"}</Cell>
+      <Cell name={t("Lines")}>{!fired ? "–" : fired.shapes.length > 0 ? newPatterns(fired) : rounded(fired.lines)}</Cell>
     </tr>
   );
 }

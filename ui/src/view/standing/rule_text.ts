@@ -1,5 +1,5 @@
 import { text, texts } from "../../node/json.ts";
-import { ruleOf } from "../../standing/rule.ts";
+import { durationMs, ruleOf } from "../../standing/rule.ts";
 import { lasting } from "../../words/quantities.ts";
 import { joined, number, t } from "../../words/words.ts";
 
@@ -9,7 +9,9 @@ export function ruleText(document: unknown): string {
   const time = lasting(overMs / 1000);
   const field = text(document, "by");
   const who = texts(document, "notify").map(hostOf).join(", ");
+  const unseenMs = durationMs(text(document, "new"));
   return joined(
+    unseenMs > 0 && t("patterns not seen in {time}", { time: lasting(unseenMs / 1000) }),
     more !== undefined && t("more than {n} lines in {time}", { n: number(more), time }),
     fewer === 1 && t("no line in {time}", { time }),
     fewer !== undefined && fewer > 1 && t("fewer than {n} lines in {time}", { n: number(fewer), time }),

@@ -9,6 +9,7 @@ const states: Record<string, string> = {
   paused: text("paused"),
   waiting: text("waiting for an available node"),
   retrying: text("retrying"),
+  learning: text("learning the usual patterns"),
   firing: text("firing"),
   unjudged: text("unknown"),
   resolved: text("resolved"),
