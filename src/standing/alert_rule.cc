@@ -97,7 +97,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.time("over", rule.over, over_min, over_max);
   read.number("more_than", rule.more_than, 0);
   read.number("fewer_than", rule.fewer_than, 1);
-  read.time("new", rule.new_within, new_min, over_max);
+  read.time("new", rule.new_within, new_min, over_max, "7d");
   read.text("by", rule.by);
   read.time("for", rule.lasting, duration(), lasting_max);
   read.time("delay", rule.delay, duration(), delay_max);

@@ -27,14 +27,15 @@ class rule_reader {
       into = value->get<std::string>();
     }
   }
-  void time(const char* name, duration& into, duration least, duration most) {
+  void time(const char* name, duration& into, duration least, duration most,
+            const char* example = "5m or 1h30m") {
     std::string written;
     text(name, written);
     if (written.empty() || wrong_) return;
     const auto read = parse_duration(written);
     if (!read || *read < least || *read > most) {
       return refuse(name, excerpt(written) + ": a time from " + short_duration(least) + " to " +
-                              short_duration(most) + " was expected, such as 5m or 1h30m");
+                              short_duration(most) + " was expected, such as " + example);
     }
     into = *read;
   }

@@ -13,6 +13,8 @@ namespace {
 // Between two sweeps the memory may exceed its limits by this many shapes.
 constexpr std::size_t shapes_between_sweeps = 1000;
 constexpr std::int64_t undelivered_kept_ms = 86'400'000;
+// A message links to its lines, and to this much time around them.
+constexpr std::int64_t linked_margin_ms = 60'000;
 constexpr std::size_t reported_shape_bytes_max = 200;
 
 std::int64_t as_ms(duration d) {
@@ -125,6 +127,7 @@ void shape_evaluator::count_in_families(std::string_view shape) {
 }
 
 void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now) {
+  if (shape.empty()) return;
   if (!valid_utf8(shape)) return add(with_replacements(shape), at, now);  // it is saved as JSON
   if (needs_sweep_) sweep();
   at = std::min(at, now);
@@ -186,7 +189,8 @@ void shape_evaluator::report(std::int64_t now) {
   for (std::size_t i = 0; i < std::min(patterns.size(), shapes_in_message_max); ++i) {
     message.lines.push_back(excerpt(patterns[i], reported_shape_bytes_max));
   }
-  message.held.add({found.front()->new_at, found.back()->new_at + 1});
+  message.held.add(
+      {found.front()->new_at - linked_margin_ms, found.back()->new_at + linked_margin_ms});
   for (const std::string& target : targets_) message.told.emplace(target, 0);
   for (const seen_shape* shape : found) memory_.reported = std::max(memory_.reported, shape->found);
   changed_messages_.insert(about);

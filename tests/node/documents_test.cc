@@ -471,6 +471,7 @@ TEST_CASE("K30: with an older member, -new is refused, and boards do not fill th
   c.config[1].reads = cluster::all_formats;
   REQUIRE(c.stop(1) == 0);
   REQUIRE(c.start(1));
-  CHECK(c.until([&] { return write({"alert", "odd"}, rule, {}).has_value(); }, 30s));
+  c.world.run_for(10s);
+  CHECK(write({"alert", "odd"}, rule, {}));
   CHECK(write({"board", name}, board, versions[name]));
 }

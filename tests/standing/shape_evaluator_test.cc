@@ -68,6 +68,7 @@ TEST_CASE("new shapes: stored lines, and those of the first day, are only learne
   old.evaluator->add("disk is full", old.now - 1, old.now);
   old.see("disk is full");
   old.see("no route");
+  old.see("");  // of a blank line
   CHECK(old.after(1) == shape_list{"no route"});
 
   shape_rig young(0);

@@ -219,7 +219,7 @@ void alert_job::clear_gauges() {
 
 api::standing_status alert_job::status() const {
   api::standing_status s;
-  s.state = "running";
+  s.state = shapes_ && !feed_ ? "learning" : "running";
   const auto note = [&](const std::string& trouble, boot_time since) {
     if (trouble.empty() || !s.error.empty()) return;
     s.error = trouble;

@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ok } from "../mock.ts";
 import { Watched } from "./chromium.ts";
-import { browser, home, mock, sample } from "./page.ts";
+import { browser, home, mock } from "./page.ts";
 
 const rule = { question: "where=level%3Derror", new: "36h", notify: ["https://hook.example/x"], settings: {}, template: "{{title}}", paused: false };
 
@@ -35,7 +36,11 @@ test("new patterns: the alert shows what it has found, and saving it changes not
 });
 
 test("new patterns: a search becomes such an alert, which has no members for counting", async () => {
-  mock.holds(...sample);
+  mock.query = (_p, res) => {
+    res.setHeader("X-Oklog-From", new Date(Date.now() - 3_600_000).toISOString());
+    res.setHeader("X-Oklog-To", new Date().toISOString());
+    ok(res).end();
+  };
   const w = await Watched.open(browser, home + "?q=declined");
   await w.page.getByRole("button", { name: "Alert me" }).click();
   await w.page.getByLabel("More or fewer").selectOption("new");

@@ -47,8 +47,8 @@ export function StandingDetails({ kind, name, by }: StandingDetailsProps): JSX.E
         <>
           <p>
             <Asked question={text(seen.document, "question")} />{" "}
-            {kind === "alert" && <small>{ruleText(seen.document)}</small>}
             {(kind === "transfer" || ofPatterns) && <Button onClick={() => show(seen)}>{t("Show its lines")}</Button>}
+            {kind === "alert" && <small>{ruleText(seen.document)}</small>}
           </p>
           <StandingActions key={seen.version} seen={seen} />
           {ofPatterns && is && <NewPatterns of={is} />}
