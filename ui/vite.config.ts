@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
-import { defineConfig, type Plugin } from "vite";
+import { defineConfig, type Plugin, type Rollup } from "vite";
 
 // Writes NAME.gz and NAME.br beside each file, so that nodes never have to compress. Browsers accept Brotli
 // only over TLS and from localhost.
@@ -19,6 +19,16 @@ const precompress: Plugin = {
   },
 };
 
+// Many small files compress worse than a few large ones. So what is not needed at once is in three: the chart library,
+// the translations of the nodes' sentences, and everything that opens on request.
+function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModuleInfo }): string {
+  const users = new Set([id]); // and all that import it, directly or not
+  for (const user of users) for (const next of getModuleInfo(user)!.importers) users.add(next);
+  if ([...users].some((user) => getModuleInfo(user)!.isEntry)) return "index";
+  if ([...users].some((user) => user.endsWith("/view/bars/plot.tsx"))) return "plot";
+  return id.endsWith("/said_zh.ts") ? "said_zh" : "panels";
+}
+
 export default defineConfig({
   base: "./",
   plugins: [precompress],
@@ -29,6 +39,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
+    rollupOptions: { output: { manualChunks: chunkOf } },
   },
   worker: { format: "es" },
 });

@@ -205,7 +205,8 @@ class NewPatterns(AlertCase):
         first.stop()
         oklog.until(lambda: self.judged(other, "odd")["node"] != runner, "the takeover")
         self.assertRegex(self.alert(other, "list")[0], r"^odd +firing +patterns not seen in 7d +everything")
-        self.assertRegex(self.alert(other, "show", "odd")[0], r"knows +3 patterns\nnew +1 in the last \w+\n +fan <\*> has stopped\n")
+        self.assertRegex(self.alert(other, "show", "odd")[0],
+                         r"knows +3 patterns\nnew +1 in the last \w+\n +fan <\*> has stopped\n")
         self.assertEqual(len(hook.calls), 1)
         self.assertIn("accepted it", self.alert(other, "test", "odd")[0])
         self.alert(other, "pause", "odd")

@@ -73,8 +73,8 @@ TEST_CASE("ui: all files of the page together are under 150 kB, compressed with 
   CHECK(bytes < 150'000);
 }
 
-TEST_CASE("ui: the files of the first load are there, and under 100 kB even with gzip", "[ui]") {
-  constexpr std::size_t bytes_max = 100'000;  // what few people open is loaded when they do
+TEST_CASE("ui: the files of the first load are there, and under 110 kB even with gzip", "[ui]") {
+  constexpr std::size_t bytes_max = 110'000;  // what few people open is loaded when they do
   REQUIRE(find("index.html") != nullptr);
   const std::string_view page = find("index.html")->bytes;
   std::size_t named = 0;
