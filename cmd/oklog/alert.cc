@@ -178,8 +178,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
       co_return say_alert(old.error().what, exit_error);
     }
   }
-  const auto written =
-      co_await api::write_document(by, node, title, standing::to_json(rule), before);
+  const auto written = co_await write_rule(by, node, title, standing::to_json(rule), before);
   if (!written && written.error().code == errc::conflict && !replace) {
     co_return say_alert("an alert named " + name + " already exists: use -replace to change it",
                         exit_failed);
@@ -343,8 +342,7 @@ env::awaitable<int> pause_alert(http::client by, std::string node, std::string n
   if (!rule) co_return say_alert(rule.error().what, exit_error);
   if (rule->paused == paused) co_return exit_done;
   rule->paused = paused;
-  const auto written =
-      co_await api::write_document(by, node, title, standing::to_json(*rule), is->is.at);
+  const auto written = co_await write_rule(by, node, title, standing::to_json(*rule), is->is.at);
   co_return written ? exit_done : say_why(written.error());
 }
 

@@ -8,6 +8,7 @@
 #include "oklog/base/json_fields.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
+#include "oklog/query/query.h"
 
 namespace oklog::cmd {
 namespace {
@@ -52,7 +53,7 @@ env::awaitable<result<json_answer>> get_json(env::environment env, std::string u
     std::string why = co_await why_not_200(env, answer.status(), body);
     co_return fail(errc::unavailable, std::move(why));
   }
-  json_answer read{parse_ordered_json(body)};
+  json_answer read{parse_ordered_json(body), answer.header(search_header).has_value()};
   if (!read.json.is_object()) co_return fail(errc::corruption, "the answer is not valid JSON");
   co_return std::move(read);
 }

@@ -34,6 +34,7 @@ struct seen_member {
 // What a URL answers with status 200. Errors: unavailable, timeout, closed, corruption (no JSON).
 struct json_answer {  // a result<> of JSON itself is ambiguous: JSON can be made of anything
   ordered_json json;
+  bool knows_search = false;  // it has X-Oklog-Search
 };
 env::awaitable<result<json_answer>> get_json(env::environment env, std::string url);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/pattern_flags.h"
 #include "oklog/base/json.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/terminal.h"
@@ -25,6 +26,10 @@ env::awaitable<result<cost_table>> ask_costs(env::environment env, std::string b
   if (!label.empty()) asked.push_back({"label", label});
   CO_TRY_LET(const json_answer said,
              co_await get_json(env, base + "/store/labels?" + http::format_query(asked)));
+  const auto is_search = [](const http::parameter& p) { return p.name == "search"; };
+  if (!said.knows_search && std::ranges::any_of(asked, is_search)) {
+    co_return fail(errc::invalid, too_old_for("-search with brackets, colons or OR"));
+  }
   const char* const list = label.empty() ? "labels" : "values";
   const char* const name = label.empty() ? "name" : "value";
   const ordered_json& rows = member_in(said.json, list);

@@ -11,6 +11,7 @@
 #include "oklog/base/window.h"
 #include "oklog/env/real.h"
 #include "oklog/query/query.h"
+#include "oklog/query/search.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -22,6 +23,7 @@ struct labels_options {
   std::string to = "now";
   std::vector<std::string> topics;
   std::vector<std::string> where;
+  std::vector<std::string> search;
   std::vector<std::string> names;
   credentials who;
 
@@ -82,6 +84,24 @@ void say_hours(const std::string& from, const std::string& to, wall_time now) {
             exit_done);
 }
 
+bool searches_for_words(const search_term& term) {
+  if (term.is_group()) return std::ranges::any_of(term.children, searches_for_words);
+  return term.conditions.empty();
+}
+
+result<> add_label_search(const labels_options& o, std::vector<http::parameter>& asked) {
+  TRY_LET(const search_term search, parse_searches(o.search));
+  if (searches_for_words(search)) {
+    return fail(errc::invalid,
+                "no lines are read, so only conditions on labels work; to count lines with words: "
+                "oklog query -search ... -top NAME");
+  }
+  const lowered_search lowered = lower_search(search, {.conditions = o.where.size()});
+  for (const std::string& condition : lowered.where) asked.push_back({"where", condition});
+  if (!lowered.rest.children.empty()) asked.push_back({"search", search_text(lowered.rest)});
+  return {};
+}
+
 }  // namespace
 
 int run_labels(const std::vector<std::string>& args) {
@@ -97,6 +117,7 @@ int run_labels(const std::vector<std::string>& args) {
   f.add("to", o.to, "end of the range");
   f.add("topic", o.topics, "only lines of this topic (repeatable)");
   f.add("where", o.where, "only lines with this label, as for query (repeatable)");
+  f.add("search", o.search, "the same as a search, without words: 'host=web* OR env=test'");
   f.add_positional(o.names);
   if (auto code = f.parse(args)) return *code;
   if (o.names.size() > 1) {
@@ -113,6 +134,9 @@ int run_labels(const std::vector<std::string>& args) {
   std::vector<http::parameter> asked{{"from", begin}, {"to", end}};
   for (const std::string& topic : o.topics) asked.push_back({"topic", topic});
   for (const std::string& condition : o.where) asked.push_back({"where", condition});
+  if (const auto added = add_label_search(o, asked); !added) {
+    return f.wrong("search", added.error().what);
+  }
   parameters params;
   for (const http::parameter& p : asked) params.emplace_back(p.name, p.value);
   if (const auto q = parse_query(params, now); !q) {

@@ -8,6 +8,8 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/query/pattern_list.h"
+#include "oklog/query/query.h"
+#include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 #include "oklog/query/where.h"
 #include "oklog/record/topic.h"
@@ -128,7 +130,38 @@ std::string about_pattern(const std::string& pattern) {
          joined(quoted, " -and ");
 }
 
+search_setting setting_of_flags(const pattern_flags& p) {
+  const bool patterns = p.invert || !p.patterns.empty() || !p.also.empty() || !p.without.empty();
+  return {false, p.ignore_case, patterns, p.where.size()};
+}
+
+bool has_stray_regex_flag(const pattern_flags& p) {
+  return p.regex && !p.search.empty() && !setting_of_flags(p).has_patterns;
+}
+
+// What -search has left over is colored like patterns, as far as one marker can do both.
+result<match_marker> marker_of_flags(const pattern_flags& p) {
+  match_options options = p.matching();
+  if (const auto search = parse_searches(p.search); search && !p.search.empty()) {
+    const search_marks marks = marks_of(*search);
+    if (!setting_of_flags(p).has_patterns) options = {.ignore_case = true};
+    if (!options.regex && options.ignore_case) {
+      options.also.insert(options.also.end(), marks.texts.begin(), marks.texts.end());
+    }
+  }
+  return match_marker::make(p.patterns, options);
+}
+
 }  // namespace
+
+result<where_clause> pattern_flags::conditions() const {
+  TRY_LET(where_clause all, where_clause::make(where, ignore_case, extracted()));
+  TRY_LET(const search_term rest, parse_searches(search));
+  if (rest.children.empty()) return all;
+  TRY_LET(auto filter, search_filter::make(rest, setting_of_flags(*this), extracted()));
+  TRY(all.set_search(std::move(filter)));
+  return all;
+}
 
 extraction pattern_flags::extracted() const {
   auto made = extraction::make(extract, ignore_case);
@@ -141,6 +174,8 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& word : without) p.push_back({"not", word});
   if (regex) p.push_back({"regex", "true"});
   if (ignore_case) p.push_back({"i", "true"});
+  if (fold_case && !ignore_case) p.push_back({"i", "fold"});
+  for (const std::string& text : search) p.push_back({"search", text});
   if (invert) p.push_back({"invert", "true"});
   for (const std::string& t : topics) p.push_back({"topic", t});
   for (const std::string& condition : where) p.push_back({"where", condition});
@@ -151,6 +186,9 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
 }
 
 void declare_question(flags& f, pattern_flags& p) {
+  f.add("search", p.search,
+        "search as in the page's box: words in any order and case, \"a phrase\", -without, a OR b, "
+        "(brackets), host=web1, level:error, status>=500, /regex/, any*thing");
   f.add("q", p.patterns, "pattern to look for; repeat it for lines that match any of them");
   f.add("and", p.also, "only lines that match this, too (repeatable)");
   f.add("not", p.without, "leave out lines that match this (repeatable)");
@@ -183,6 +221,23 @@ void split_patterns(pattern_flags& p) {
   }
 }
 
+void apply_search(pattern_flags& p) {
+  const auto search = parse_searches(p.search);
+  if (!search || p.search.empty() || has_stray_regex_flag(p)) return;
+  lowered_search lowered = lower_search(*search, setting_of_flags(p));
+  p.searched = true;
+  if (lowered.has_patterns()) {
+    p.patterns = std::move(lowered.patterns);
+    p.also = std::move(lowered.also);
+    p.without = std::move(lowered.without);
+    p.regex = lowered.regex;
+    p.fold_case = lowered.fold_case;
+  }
+  p.where.insert(p.where.end(), lowered.where.begin(), lowered.where.end());
+  p.search.clear();
+  if (!lowered.rest.children.empty()) p.search = {search_text(lowered.rest)};
+}
+
 std::optional<int> check(const flags& f, const pattern_flags& p) {
   if (p.output != "text" && p.output != "json" && p.output != "raw") {
     return f.wrong("o",
@@ -193,7 +248,7 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
     if (!valid_topic(t)) return f.wrong("topic", "invalid topic name \"" + t + "\"");
   }
   if (const auto m = matcher::make(p.patterns, p.matching()); !m) {
-    return f.wrong("q", m.error().what);
+    return f.wrong(p.searched && !f.typed("q") ? "search" : "q", m.error().what);
   }
   if (const auto e = extraction::make(p.extract, p.ignore_case); !e) {
     return f.wrong("extract", e.error().what);
@@ -201,6 +256,10 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
   if (const auto w = where_clause::make(p.where, p.ignore_case, p.extracted()); !w) {
     constexpr std::string_view of_http = "parsing 'where': ";
     return f.wrong("where", w.error().what.substr(of_http.size()));
+  }
+  if (const auto all = p.conditions(); !all) return f.wrong("search", all.error().what);
+  if (has_stray_regex_flag(p)) {
+    return f.wrong("regex", "does not apply to -search; write a regular expression as /time.?out/");
   }
   return std::nullopt;
 }
@@ -214,6 +273,8 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
     unknown = "-where for fields of a line";
   if (!p.where.empty() && !r.header("X-Oklog-Where")) unknown = "-where";
   if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
+  if (!p.search.empty() && !r.header(search_header))
+    unknown = "-search with brackets, colons or OR";
   return unknown == nullptr ? "" : too_old_for(unknown);
 }
 
@@ -230,7 +291,7 @@ painter make_painter(const pattern_flags& p) {
   look.mark_context = p.invert;
   if (look.color) {
     // If the marker cannot be built, matches are not colored.
-    if (auto marker = match_marker::make(p.patterns, p.matching())) {
+    if (auto marker = marker_of_flags(p)) {
       look.marker = std::make_shared<const match_marker>(std::move(*marker));
     }
   }

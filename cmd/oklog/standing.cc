@@ -79,8 +79,7 @@ env::awaitable<int> add_transfer(http::client by, std::string node, std::string 
       if (old) rule.from = std::min(rule.from, old->from);
     }
   }
-  const auto written =
-      co_await api::write_document(by, node, title, standing::to_json(rule), before);
+  const auto written = co_await write_rule(by, node, title, standing::to_json(rule), before);
   if (!written && written.error().code == errc::conflict && !replace) {
     co_return say_standing("a transfer with that name already exists: use -replace to change it",
                            exit_failed);
@@ -188,8 +187,7 @@ env::awaitable<int> pause_transfer(http::client by, std::string node, std::strin
   if (!rule) co_return say_standing(rule.error().what, exit_error);
   if (rule->paused == paused) co_return exit_done;
   rule->paused = paused;
-  const auto written =
-      co_await api::write_document(by, node, title, standing::to_json(*rule), is->is.at);
+  const auto written = co_await write_rule(by, node, title, standing::to_json(*rule), is->is.at);
   co_return written ? exit_done : say_failed(written.error());
 }
 

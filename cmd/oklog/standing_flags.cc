@@ -1,6 +1,9 @@
 #include "cmd/oklog/standing_flags.h"
 
+#include "oklog/api/search_api.h"
+#include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
+#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::cmd {
@@ -31,6 +34,7 @@ void declare_settings(flags& f, std::vector<std::string>& set) {
 
 std::optional<int> check(const flags& f, standing_flags& s) {
   split_patterns(s.pattern);
+  apply_search(s.pattern);
   if (auto code = check(f, s.pattern)) return code;
   if (const auto code = check_settings(f, s.set)) return code;
   if (const auto q = read_question_of(s); !q) return f.wrong("q", q.error().what);
@@ -49,6 +53,21 @@ std::optional<int> check_settings(const flags& f, const std::vector<std::string>
 
 query question_of(const standing_flags& s) {
   return standing::without_own_audit(read_question_of(s).value());
+}
+
+env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
+                                                      document::title of, std::string text,
+                                                      document::version before) {
+  const auto q = standing::parse_question(text_in(parse_json(text), "question"));
+  if (q && q->has_search && !document::is_paused(text)) {
+    CO_TRY_LET(const bool known, co_await api::knows_search(by, node));
+    if (!known) {
+      co_return fail(errc::invalid,
+                     "the node that was asked runs an older version, which would take this search "
+                     "for every line: upgrade all nodes first");
+    }
+  }
+  co_return co_await api::write_document(by, node, of, text, before);
 }
 
 output::settings settings_of(const standing_flags& s) {

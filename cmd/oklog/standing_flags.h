@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cmd/oklog/pattern_flags.h"
+#include "oklog/api/document_api.h"
 #include "oklog/output/output.h"
 #include "oklog/query/query.h"
 
@@ -30,5 +31,11 @@ void declare_settings(flags& f, std::vector<std::string>& set);
 std::optional<int> check_settings(const flags& f, const std::vector<std::string>& set);
 // REQUIRES: check_settings() passed.
 output::settings read_settings(const std::vector<std::string>& set);
+
+// api::write_document() for an alert or a transfer. An older node would accept search= and ignore
+// it, so that is refused here (rule K30).
+env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
+                                                      document::title of, std::string text,
+                                                      document::version before);
 
 }  // namespace oklog::cmd

@@ -113,6 +113,7 @@ int run_stream(const std::vector<std::string>& args) {
   if (auto code = f.parse(args)) return *code;
   if (auto code = take_stream_words(f, words, o.pattern)) return *code;
   split_patterns(o.pattern);
+  apply_search(o.pattern);
   if (auto code = check(f, o.pattern)) return *code;
   if (o.first == 0) return f.wrong("m", "must be at least 1");
   auto base = store_url(o.store);

@@ -167,7 +167,7 @@ env::awaitable<result<>> handle_live(part_service& service, const env::clock& cl
 
 std::vector<http::parameter> form_of(const query& q) {
   std::vector<http::parameter> form;
-  for (auto& [name, value] : to_parameters(q)) form.push_back({name, value});
+  for (auto& [name, value] : to_peer_parameters(q)) form.push_back({name, value});
   return form;
 }
 
@@ -289,6 +289,9 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
     co_return fail(errc::not_found, "it is older than labels, and does not know what they cost");
   }
   if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
+  if (what.q.where.search() != nullptr && !answer.header(search_header)) {
+    co_return fail(errc::not_found, "it runs an older version, which does not know search=");
+  }
   CO_TRY_LET(const std::string body, co_await answer.read_all(costs_bytes_max));
   const auto parse = [&] { return parse_costs(body, name); };
   co_return co_await env::offload(by.environment().loop, parse);

@@ -112,6 +112,12 @@ env::awaitable<result<records_answer>> ask_for_records(http::client by, std::str
   auto asking = client.send(question(std::move(url), http::format_query(form)));
   CO_TRY_LET(auto answer, co_await std::move(asking));
   if (answer.status() != 200) co_return co_await refusal_of_records(answer);
+  const auto is_search = [](const http::parameter& p) { return p.name == "search"; };
+  if (std::ranges::any_of(form, is_search) && !answer.header(search_header)) {
+    co_return fail(
+        errc::invalid,
+        "it runs an older version, which does not know search=: ask another node, or upgrade it");
+  }
   co_return records_answer(by.environment().loop, std::move(answer));
 }
 

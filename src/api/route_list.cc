@@ -10,31 +10,38 @@ using enum http::scope;
 using enum answered_by;
 
 constexpr std::string_view query_parameters =
-    "from to q regex i invert and not topic where extract order limit before after context format "
+    "from to search case q regex i invert and not topic where extract order limit before after "
+    "context format "
     "fields labels count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from q regex i invert and not topic where extract labels format summary continuation window";
+    "from search case q regex i invert and not topic where extract labels format summary "
+    "continuation window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},
     {get, "/store/histogram", read, stores,
-     "from to q regex i invert and not topic where extract buckets every zone by limit progress "
+     "from to search case q regex i invert and not topic where extract buckets every zone by limit "
+     "progress "
      "summary",
      "How many lines match, over time."},
     {get, "/store/fields", read, stores,
-     "from to q regex i invert and not topic where extract name by limit sample progress",
+     "from to search case q regex i invert and not topic where extract name by limit sample "
+     "progress",
      "Which fields matching lines have, or how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
-     "from to q regex i invert and not topic where extract calc by every zone buckets limit "
+     "from to search case q regex i invert and not topic where extract calc by every zone buckets "
+     "limit "
      "progress summary",
      "Sums, averages, percentiles and other numbers from the fields of matching lines."},
-    {get, "/store/labels", read, stores, "from to topic where label",
+    {get, "/store/labels", read, stores, "from to search topic where label",
      "Labels and topics, with the number of lines and bytes of each."},
     {get | post, "/store/records", read, stores,
-     "from to q regex i invert and not topic where limit",
+     "from to search case q regex i invert and not topic where limit",
      "Matches in binary form, with ids, topics and labels, for programs."},
-    {get | post, "/store/records/follow", read, stores, "from q regex i invert and not topic where",
-     "The same, as records come in."},
+    {get | post, "/store/records/follow", read, stores,
+     "from search case q regex i invert and not topic where", "The same, as records come in."},
+    {get, "/store/search", read, every_node, "search case",
+     "How a search is understood: its terms, and the parameters that say it."},
     {get, "/store/hours", read, stores, "from to",
      "A digest of each hour: programs read again only the hours that have changed."},
     {get, "/store/", read, stores, "", "Redirects to `/store/query`."},
@@ -137,9 +144,9 @@ constexpr route_entry for_page[] = {
 };
 
 constexpr std::string_view ingest_part_parameters =
-    "from to q regex i invert and not topic where hashes by labels node";
+    "from to search case q regex i invert and not topic where hashes by labels node";
 constexpr std::string_view store_part_parameters =
-    "from to q regex i invert and not topic where hashes by labels node pin partitions";
+    "from to search case q regex i invert and not topic where hashes by labels node pin partitions";
 constexpr route_entry between_nodes[] = {
     {get, "/ingest/next", internal, ingesters, "shard wait reads", "Leases a segment to a store."},
     {get, "/ingest/waiting", internal, ingesters, "wait store heard",
@@ -156,10 +163,10 @@ constexpr route_entry between_nodes[] = {
      "Which agents still hold lines that they have not sent."},
     {post, "/ingest/_query", internal, ingesters, ingest_part_parameters, "Matches in the queue."},
     {post, "/ingest/_context", internal, ingesters, "near node", "Lines around matches."},
-    {post, "/ingest/_labels", internal, ingesters, "from to topic where label node",
+    {post, "/ingest/_labels", internal, ingesters, "from to search topic where label node",
      "Lines and bytes of each label."},
     {post, "/ingest/_stream", internal, ingesters,
-     "from q regex i invert and not topic where history", "Matches as they come in."},
+     "from search case q regex i invert and not topic where history", "Matches as they come in."},
     {post, "/store/_query", internal, stores, store_part_parameters,
      "Matches in this store, as records."},
     {get | head, "/store/_query", internal, stores, query_parameters,
@@ -168,8 +175,8 @@ constexpr route_entry between_nodes[] = {
      "`/store/stream` on this node alone."},
     {post, "/store/_context", internal, stores, "near node pin partitions",
      "Lines around matches."},
-    {post, "/store/_labels", internal, stores, "from to topic where label node pin partitions",
-     "Lines and bytes of each label."},
+    {post, "/store/_labels", internal, stores,
+     "from to search topic where label node pin partitions", "Lines and bytes of each label."},
     {post, "/store/_pin", internal, stores, "from to roster beside",
      "Keeps segments from being deleted while a query reads them."},
     {post, "/store/replicate", internal, stores, "piece window shard hash from holders",

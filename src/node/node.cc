@@ -10,6 +10,7 @@
 #include "node/memory_limits.h"
 #include "node/process_impl.h"
 #include "node/standing/alert_job.h"
+#include "node/standing/search_check.h"
 #include "node/standing/transfer_job.h"
 #include "node/store/storer.h"
 #include "oklog/access/token.h"
@@ -20,6 +21,7 @@
 #include "oklog/api/holdings_api.h"
 #include "oklog/api/intake_service.h"
 #include "oklog/api/roster_api.h"
+#include "oklog/api/search_api.h"
 #include "oklog/api/status_api.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/memory.h"
@@ -463,12 +465,13 @@ std::string process::impl::page_address() const {
 void process::impl::add_kinds() {
   job_scheduler_ = std::make_unique<job_scheduler>(env_, members_, *documents_, registry_);
   standing_ = std::make_unique<standing_round>(env_, members_, *documents_, *job_scheduler_);
-  documents_->add_kind("transfer", check_transfer);
+  documents_->add_kind("transfer", with_search_check(check_transfer, *formats_));
   const auto outdated = [this] { return formats_->outdated(cluster::documents_v2_format); };
-  documents_->add_kind("alert", [outdated](std::string_view text) -> result<> {
+  const auto check_any_alert = [outdated](std::string_view text) -> result<> {
     TRY(check_alert(text));
     return check_nodes_know(text, outdated());
-  });
+  };
+  documents_->add_kind("alert", with_search_check(check_any_alert, *formats_));
   documents_->add_saved_kinds([outdated] { return outdated().empty(); });
   fleet_->add_kinds();
   if (!storer_) return;
@@ -498,6 +501,7 @@ void process::impl::add_routes() {
     return forget_member(storer_.get(), members_, gossip_, id, loss);
   });
   add_login_routes(routes_, authorizer_);
+  api::add_search_route(routes_);
   api::add_status_route(routes_, *status_);
   api::add_members_route(
       routes_, [this] { return members_now(); }, env_.clock);

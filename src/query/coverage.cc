@@ -173,6 +173,7 @@ std::string to_json(const answer_summary& s) {
                 {{"where", s.where},
                  {"conditions", s.conditions},
                  {"extracts", s.extracts},
+                 {"search", s.search},
                  {"measured", s.measured},
                  {"field_rules", s.field_rules},
                  {"now_ms", s.now_ms},
@@ -296,6 +297,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.where = count_in(j, "where");
   s.conditions = count_in(j, "conditions");
   s.extracts = count_in(j, "extracts");
+  s.search = count_in(j, "search");
   s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
   s.now_ms = count_in(j, "now_ms");

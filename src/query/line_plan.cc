@@ -7,15 +7,13 @@
 #include "oklog/base/utf8.h"
 #include "query/atoms.h"
 #include "query/regexes.h"
+#include "query/simple_case.h"
 
 namespace oklog {
 namespace {
 
 // With more literals one search with RE2 is faster than one for each.
 constexpr std::size_t finders_max = 24;
-
-constexpr std::string_view long_s = "\xc5\xbf";
-constexpr std::string_view kelvin_sign = "\xe2\x84\xaa";
 
 bool holds_letter(std::string_view text, char lower) {
   return std::any_of(text.begin(), text.end(), [&](char c) { return fold_ascii(c) == lower; });
@@ -124,6 +122,15 @@ void plan_folded(const std::string& literal, line_plan& plan, std::vector<std::s
   asked.push_back(literal);
 }
 
+// Usually a plain search is enough: only letters beyond ASCII that have a case need RE2.
+void plan_simply_folded(const std::string& literal, line_plan& plan,
+                        std::vector<std::string>& asked) {
+  const bool plain = !valid_utf8(literal) ||
+                     runs_of_one_spelling(literal) == std::vector<std::string_view>{literal};
+  if (!plain) return plan_folded(literal, plan, asked);
+  plan.finders.emplace_back(line_finder::kind::exact, literal, true);
+}
+
 result<line_plan> plan_literals(const std::vector<std::string>& patterns,
                                 const regex_rules& rules) {
   line_plan plan;
@@ -139,7 +146,9 @@ result<line_plan> plan_literals(const std::vector<std::string>& patterns,
   }
   std::vector<std::string> asked;
   for (const std::string& literal : literals) {
-    if (rules.ignore_case) {
+    if (rules.simple_case) {
+      plan_simply_folded(literal, plan, asked);
+    } else if (rules.ignore_case) {
       plan_folded(literal, plan, asked);
     } else {
       plan.finders.emplace_back(line_finder::kind::exact, literal, false);
@@ -207,7 +216,8 @@ bool any_record(const std::vector<std::string>& patterns) {
 
 result<line_plan> line_planner::plan(const std::vector<std::string>& patterns) {
   if (patterns.empty()) return line_plan();
-  const regex_rules rules{options_.ignore_case, !options_.regex, memory_};
+  const bool simple_case = options_.simple_case && options_.ignore_case && !options_.regex;
+  const regex_rules rules{options_.ignore_case, !options_.regex, memory_, simple_case};
   TRY_LET(line_plan made,
           options_.regex ? plan_regexes(patterns, rules) : plan_literals(patterns, rules));
   program_ += made.ask.program_size();

@@ -7,6 +7,7 @@
 #include "oklog/base/utf8.h"
 #include "query/atoms.h"
 #include "query/line_plan.h"
+#include "query/simple_case.h"
 
 namespace oklog {
 namespace {
@@ -28,6 +29,11 @@ needed_literal as_it_is(std::string_view literal) {
 
 needed_literal folded_by_unicode(std::string_view literal) {
   return {long_ones(ascii_runs(literal, false)), long_ones(ascii_runs(literal, true))};
+}
+
+// A block that is all ASCII can only match a literal that is, so it may be asked for the whole.
+needed_literal folded_simply(std::string_view literal) {
+  return {long_ones({literal}), long_ones(runs_of_one_spelling(literal))};
 }
 
 }  // namespace
@@ -62,7 +68,8 @@ void needed::add_literals(const std::vector<std::string>& patterns, const match_
   std::vector<needed_literal> all;
   for (const std::string& literal : patterns) {
     const bool unicode = options.ignore_case && valid_utf8(literal);
-    all.push_back(unicode ? folded_by_unicode(literal) : as_it_is(literal));
+    const auto folded = options.simple_case ? folded_simply : folded_by_unicode;
+    all.push_back(unicode ? folded(literal) : as_it_is(literal));
     // One that is never missing makes the others useless.
     if (all.back() == needed_literal()) return;
   }

@@ -29,4 +29,13 @@ std::vector<std::string> split_pattern_list(std::string_view list) {
   }
 }
 
+std::string escape_regex(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (std::string_view("\\^$.*+?()[]{}|").find(c) != text.npos) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
 }  // namespace oklog

@@ -7,6 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 
@@ -112,7 +113,8 @@ const char* parameter_for(const field_name& name) {
 std::vector<std::string> conditions_of(const parameters& params) {
   std::vector<std::string> all;
   for (const auto& [key, value] : params) {
-    if (key == "where" || key == "field" || key == "extracted") all.push_back(value);
+    if (key == "where" || key == "field" || key == "extracted" || key == "cased")
+      all.push_back(value);
   }
   return all;
 }
@@ -154,6 +156,72 @@ result<> parse_range(const parameters& params, wall_time now, query& q) {
                                  format_ulid_time(q.to) + ")");
 }
 
+bool any_filled(const std::vector<std::string>& patterns) {
+  return std::ranges::any_of(patterns, [](const std::string& p) { return !p.empty(); });
+}
+
+result<search_setting> setting_of_search(const parameters& params, const query& q) {
+  TRY_LET(const bool exact, parse_exact_case(first_of(params, "case").value_or("any")));
+  const bool patterns =
+      q.invert || any_filled(q.patterns) || any_filled(q.also) || any_filled(q.without);
+  return search_setting{exact, q.ignore_case, patterns, conditions_of(params).size()};
+}
+
+// Moves as much of the search as possible into patterns and conditions: they are the fastest, and
+// all nodes know them. REQUIRES: the patterns and `extracted` are set.
+result<> parse_conditions(const parameters& params, query& q) {
+  std::vector<std::string> conditions = conditions_of(params);
+  q.has_search = first_of(params, "search").has_value();
+  if (!q.has_search) {
+    TRY_LET(q.where, where_clause::make(conditions, q.ignore_case, q.extracted));
+    return {};
+  }
+  const auto search = parse_searches(all_of(params, "search"));
+  if (!search) return with_context("parsing 'search'", search.error());
+  TRY_LET(const search_setting setting, setting_of_search(params, q));
+  lowered_search lowered = lower_search(*search, setting);
+  if (lowered.has_patterns()) {
+    q.patterns = std::move(lowered.patterns);
+    q.also = std::move(lowered.also);
+    q.without = std::move(lowered.without);
+    q.regex = lowered.regex;
+    q.fold_case = lowered.fold_case;
+  }
+  conditions.insert(conditions.end(), lowered.where.begin(), lowered.where.end());
+  TRY_LET(q.where, where_clause::make(conditions, q.ignore_case, q.extracted));
+  if (lowered.rest.children.empty()) return {};
+  TRY_LET(auto filter, search_filter::make(lowered.rest, setting, q.extracted));
+  return q.where.set_search(std::move(filter));
+}
+
+parameters parameters_for(const query& q, bool hide) {
+  parameters params{{"from", format(q.from)}, {"to", format(q.to)}};
+  for (const std::string& topic : q.topics) params.emplace_back("topic", topic);
+  if (q.without_audit) params.emplace_back("audit", "no");
+  const std::vector<std::string> conditions = q.where.texts();
+  for (std::size_t i = 0; i < conditions.size(); ++i) {
+    const bool hidden = hide && hidden_from_older_nodes(q, q.where[i]);
+    params.emplace_back(hidden ? "cased" : parameter_for(q.where[i].name()), conditions[i]);
+  }
+  for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
+  if (q.needs_labels()) params.emplace_back("labels", "1");
+  for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
+  for (const std::string& pattern : q.also) params.emplace_back("and", pattern);
+  for (const std::string& pattern : q.without) params.emplace_back("not", pattern);
+  if (q.regex) params.emplace_back("regex", "1");
+  if (q.ignore_case) params.emplace_back("i", "1");
+  if (q.fold_case) params.emplace_back("i", "fold");
+  if (const search_filter* const search = q.where.search()) {
+    params.emplace_back("search", search->text());
+    if (search->exact_case()) params.emplace_back("case", "exact");
+  }
+  if (q.invert) params.emplace_back("invert", "1");
+  if (q.order == output_order::descending) params.emplace_back("order", "desc");
+  const bool known = q.where.empty() && q.conditions() == 0;  // to any node
+  if (q.limit != no_limit && known) params.emplace_back("limit", std::to_string(q.limit));
+  return params;
+}
+
 }  // namespace
 
 bool query::wants_topic(std::string_view topic) const {
@@ -176,7 +244,10 @@ result<query> parse_query(const parameters& params, wall_time now) {
   TRY(check_together(q));
   q.patterns = all_of(params, "q");
   q.regex = flag(params, "regex");
-  q.ignore_case = flag(params, "i");
+  q.also = all_of(params, "and");
+  q.without = all_of(params, "not");
+  q.fold_case = first_of(params, "i") == "fold";
+  q.ignore_case = flag(params, "i") && !q.fold_case;
   q.invert = flag(params, "invert");
   q.count_only = flag(params, "count");
   q.labels = flag(params, "labels");
@@ -184,7 +255,7 @@ result<query> parse_query(const parameters& params, wall_time now) {
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return with_context("parsing 'extract'", extracted.error());
   q.extracted = std::move(*extracted);
-  TRY_LET(q.where, where_clause::make(conditions_of(params), q.ignore_case, q.extracted));
+  TRY(parse_conditions(params, q));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);
     if (!fields) return with_context("parsing 'fields'", fields.error());
@@ -195,34 +266,23 @@ result<query> parse_query(const parameters& params, wall_time now) {
   const bool alone = first_of(params, "summary") && !flag(params, "summary");
   q.for_spreadsheet = alone && q.format == output_format::csv;
   q.window = parse_window(params);
-  q.also = all_of(params, "and");
-  q.without = all_of(params, "not");
+  const bool any_case = q.ignore_case || q.fold_case;
   TRY_LET(matcher m,
-          matcher::make(q.patterns, {q.regex, q.ignore_case, q.invert, q.also, q.without}));
+          matcher::make(q.patterns, {q.regex, any_case, q.invert, q.also, q.without, q.fold_case}));
   q.match = std::make_shared<const matcher>(std::move(m));
   return q;
 }
 
 parameters to_parameters(const query& q) {
-  parameters params{{"from", format(q.from)}, {"to", format(q.to)}};
-  for (const std::string& topic : q.topics) params.emplace_back("topic", topic);
-  if (q.without_audit) params.emplace_back("audit", "no");
-  const std::vector<std::string> conditions = q.where.texts();
-  for (std::size_t i = 0; i < conditions.size(); ++i) {
-    params.emplace_back(parameter_for(q.where[i].name()), conditions[i]);
-  }
-  for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
-  if (q.needs_labels()) params.emplace_back("labels", "1");
-  for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
-  for (const std::string& pattern : q.also) params.emplace_back("and", pattern);
-  for (const std::string& pattern : q.without) params.emplace_back("not", pattern);
-  if (q.regex) params.emplace_back("regex", "1");
-  if (q.ignore_case) params.emplace_back("i", "1");
-  if (q.invert) params.emplace_back("invert", "1");
-  if (q.order == output_order::descending) params.emplace_back("order", "desc");
-  const bool known = q.where.empty() && q.conditions() == 0;  // to any node
-  if (q.limit != no_limit && known) params.emplace_back("limit", std::to_string(q.limit));
-  return params;
+  return parameters_for(q, false);
+}
+
+parameters to_peer_parameters(const query& q) {
+  return parameters_for(q, true);
+}
+
+bool hidden_from_older_nodes(const query& q, const field_condition& condition) {
+  return q.fold_case && (condition.negated() || condition.name().extracted() != nullptr);
 }
 
 }  // namespace oklog

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "oklog/base/utf8.h"
+#include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
 #include "query/line_text.h"
+#include "query/simple_case.h"
 
 namespace oklog {
 
@@ -68,9 +70,13 @@ std::string alternation(const std::vector<std::string>& patterns) {
   return out;
 }
 
-std::vector<std::string> quoted(const std::vector<std::string>& literals) {
+std::vector<std::string> quoted(const std::vector<std::string>& literals, bool simple_case) {
   std::vector<std::string> out;
-  for (const std::string& literal : literals) out.push_back(re2::RE2::QuoteMeta(literal));
+  out.reserve(literals.size());
+  for (const std::string& literal : literals) {
+    out.push_back(simple_case ? with_simple_case(escape_regex(literal))
+                              : re2::RE2::QuoteMeta(literal));
+  }
   return out;
 }
 
@@ -114,7 +120,8 @@ bool compiled_regex::matches(const line_text& text, std::string_view record) con
 }
 
 result<regexes> regexes::make(const std::vector<std::string>& given, const regex_rules& rules) {
-  const std::vector<std::string> patterns = rules.literal ? quoted(given) : given;
+  const std::vector<std::string> patterns =
+      rules.literal ? quoted(given, rules.simple_case) : given;
   regexes out;
   TRY_LET(out.program_, check(patterns, rules));
   if (patterns.size() > 1) {
@@ -184,7 +191,8 @@ void read_escape(char escaped, regex_reads& r) {
   r.codes = r.codes || octal || escaped == 'r' || escaped == 'x' || escaped == 'C';
 }
 
-// Where the class ends that begins at `at`: behind its bracket, or the regex's size.
+}  // namespace
+
 std::size_t class_end(std::string_view regex, std::size_t at) {
   std::size_t i = at + 1;
   if (i < regex.size() && regex[i] == '^') ++i;
@@ -199,8 +207,6 @@ std::size_t class_end(std::string_view regex, std::size_t at) {
   }
   return std::min(i + 1, regex.size());
 }
-
-}  // namespace
 
 void regex_reads::add(const regex_reads& other) {
   begin = begin || other.begin;

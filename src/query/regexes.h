@@ -30,6 +30,9 @@ struct regex_reads {
 
 regex_reads reads_of(std::string_view regex);
 
+// Where the class ends that begins at `at`: behind its bracket, or the regex's size.
+std::size_t class_end(std::string_view regex, std::size_t at);
+
 // The regex with each `$` also matching before a CR at its place, for a search over line ends: it
 // then proposes lines that end with CR LF. Empty where that may change what else it matches.
 std::string ending_before_cr(std::string_view regex);
@@ -40,6 +43,7 @@ struct regex_rules {
   bool ignore_case = false;
   bool literal = false;  // the patterns mean themselves
   std::int64_t memory = regex_memory_max;
+  bool simple_case = false;  // only with the first two
 };
 
 re2::RE2::Options regex_options(const regex_rules& rules);

@@ -13,6 +13,12 @@ std::string time_or_ulid(const ulid& id) {
   return id.ms() < year_10000_ms ? format_ulid_time(id) : format(id);
 }
 
+// An older node ignores search=, and applies i=fold to conditions and extracted fields, too.
+bool needs_search_support(const query& q) {
+  const bool cased = !q.where.empty() || !q.extracted.patterns().empty();
+  return q.where.search() != nullptr || (q.fold_case && cased);
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
@@ -24,16 +30,21 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   add("X-Oklog-Conditions", q.conditions());
   add("X-Oklog-Extract", q.extracted.patterns().size());
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
+  if (q.has_search) headers.emplace_back(search_header, "1");
   return headers;
 }
 
 answer_summary first_word(const query& q, coverage covered) {
-  return {std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
+  answer_summary said{
+      std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
+  said.search = needs_search_support(q) ? 1 : 0;
+  return said;
 }
 
 bool understands(const answer_summary& said, const query& q) {
   return said.where >= q.where.size() && said.conditions >= q.conditions() &&
-         said.extracts >= q.extracted.patterns().size();
+         said.extracts >= q.extracted.patterns().size() &&
+         (said.search > 0 || !needs_search_support(q));
 }
 
 query_stats shown_stats(const query& q, const query_stats& all) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/search_filter.h"
 
 namespace oklog {
 namespace {
@@ -18,6 +19,13 @@ field_reader& reader() {
 void unite(wanted& all, truth one) {
   if (one == truth::no) all = wanted::no;
   if (one == truth::unknown && all == wanted::yes) all = wanted::unknown;
+}
+
+// For a stream with several sets of labels: a test is met if one of the sets meets it.
+search_state either_set(const search_state& a, const search_state& b) {
+  search_state both = a.common(b);
+  both.met = a.met | b.met;
+  return both;
 }
 
 }  // namespace
@@ -39,6 +47,21 @@ result<where_clause> where_clause::make(const std::vector<std::string>& conditio
     all.conditions_.push_back(std::make_shared<const field_condition>(std::move(c)));
   }
   return all;
+}
+
+result<> where_clause::set_search(std::shared_ptr<const search_filter> search) {
+  if (conditions_.size() == conditions_max) {
+    return fail(errc::invalid, "at most " + std::to_string(conditions_max - 1) +
+                                   " conditions can be combined with this search");
+  }
+  for (std::size_t i = 0; i < search->size(); ++i) {
+    const field_condition* const c = search->condition(i);
+    asks_topics_ = asks_topics_ || (c != nullptr && c->name().is_topic());
+    asks_labels_ = asks_labels_ || (c != nullptr && c->name().asks_labels());
+  }
+  asks_text_ = true;
+  search_ = std::move(search);
+  return {};
 }
 
 std::vector<std::string> where_clause::texts() const {
@@ -68,12 +91,26 @@ std::vector<std::string> where_clause::label_names() const {
 
 bool where_clause::wants_topic(std::string_view topic) const {
   if (!asks_topics_) return true;
+  if (search_ && search_->holds(search_->narrow({}, topic, 0)) == truth::no) return false;
   return std::all_of(conditions_.begin(), conditions_.end(), [topic](const condition& c) {
     return !c->name().is_topic() || c->holds(reader(), {topic, nullptr}) == truth::yes;
   });
 }
 
-// Evaluates either the negated conditions or the positive ones.
+where_clause::choice where_clause::with_tests(choice c, const search_state& tests) const {
+  const truth holds = search_->holds(tests);
+  if (holds == truth::no) return {wanted::no};
+  c.open = holds == truth::yes ? c.open & ~search_bit() : c.open | search_bit();
+  c.tests = tests;
+  return c;
+}
+
+where_clause::choice where_clause::narrow_search(const choice& of_stream, std::string_view topic,
+                                                 test_bits absent) const {
+  return with_tests(of_stream, search_->narrow(of_stream.tests, topic, absent));
+}
+
+// Evaluates either the negated conditions, or the positive ones and the search.
 where_clause::choice where_clause::ask(const label_set* labels, bool negated) const {
   choice c{wanted::yes, 0, labels};
   for (std::size_t i = 0; i < conditions_.size() && c.is != wanted::no; ++i) {
@@ -89,7 +126,8 @@ where_clause::choice where_clause::ask(const label_set* labels, bool negated) co
       unite(c.is, holds);
     }
   }
-  return c.is == wanted::no ? choice{wanted::no} : c;
+  if (c.is == wanted::no) return {wanted::no};
+  return search_ && !negated ? with_tests(c, search_->by_labels(labels)) : c;
 }
 
 where_clause::choice where_clause::decide(const label_set* labels) const {
@@ -106,7 +144,12 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
   bool known = false;
   choice best{wanted::no};
   condition_bits excluding = 0;
+  search_state tests;
   const auto look = [&](const label_set& set) {
+    if (search_) {
+      const search_state of_set = search_->by_labels(&set);
+      tests = known ? either_set(tests, of_set) : of_set;
+    }
     known = true;
     const choice out = ask(&set, true);
     excluding |= out.open;
@@ -120,7 +163,7 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
   if (!known) return decide(nullptr);
   if (excluded || best.is == wanted::no) return {wanted::no};
   best.open |= excluding;
-  return best;
+  return search_ ? with_tests(best, tests) : best;
 }
 
 wanted where_clause::without_text(const choice& of_stream) const {
@@ -129,7 +172,9 @@ wanted where_clause::without_text(const choice& of_stream) const {
   for (std::size_t i = 0; i < conditions_.size(); ++i) {
     if ((of_stream.open >> i & 1) != 0 && !conditions_[i]->negated()) return wanted::no;
   }
-  return of_stream.is;
+  const bool fails =
+      leaves_search_open(of_stream) && !search_->may_hold_without_text(of_stream.tests);
+  return fails ? wanted::no : of_stream.is;
 }
 
 wanted where_clause::decide(const choice& of_stream, std::string_view text) const {
@@ -138,12 +183,15 @@ wanted where_clause::decide(const choice& of_stream, std::string_view text) cons
     if ((of_stream.open >> i & 1) == 0) continue;
     unite(all, conditions_[i]->holds(reader(), {{}, of_stream.by}, text));
   }
+  if (all != wanted::no && leaves_search_open(of_stream)) {
+    unite(all, search_->holds(of_stream.tests, of_stream.by, text));
+  }
   return all;
 }
 
 wanted where_clause::decide(const record_view& r) const {
   if (!wants_topic(r.topic)) return wanted::no;
-  return decide(decide(r.labels != nullptr ? r.labels->get() : nullptr), r.text);
+  return decide(narrow(decide(origin_of(r).labels), r.topic), r.text);
 }
 
 std::vector<needed_literal> where_clause::needed(condition_bits open) const {

@@ -6,6 +6,7 @@
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
 #include "oklog/standing/question.h"
 #include "standing/rule_reader.h"
@@ -135,15 +136,6 @@ std::string to_json(const alert_rule& rule) {
 
 namespace {
 
-std::string as_expression(const std::string& word) {
-  std::string out;
-  for (const char c : word) {
-    if (std::string_view("\\^$.*+?()[]{}|").find(c) != std::string_view::npos) out += '\\';
-    out += c;
-  }
-  return out;
-}
-
 // The page has one search field, so several alternatives become one regular expression.
 parameters for_page(parameters asked) {
   std::erase_if(asked, [](const auto& p) { return p.first == "audit"; });
@@ -154,7 +146,7 @@ parameters for_page(parameters asked) {
   parameters out{{"q", ""}, {"regex", "true"}};
   for (auto& [name, value] : asked) {
     const bool pattern = name == "q" || name == "and" || name == "not";
-    if (pattern && !regex) value = as_expression(value);
+    if (pattern && !regex) value = escape_regex(value);
     if (name == "q") {
       std::string& all = out.front().second;
       all += (all.empty() ? "" : "|") + value;

@@ -23,6 +23,7 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
     const where_clause::choice& of = choice.asked[run];
     signature += {static_cast<char>(of.is), kind_of_labels(of.by)};
     put_int(signature, of.open);
+    for (const test_bits tests : {of.tests.met, of.tests.failed}) put_int(signature, tests);
     for (std::size_t i = 0; i < where.size(); ++i) {
       if ((of.open >> i & 1) != 0)
         signature += static_cast<char>(where[i].holds(reader, {{}, of.by}));

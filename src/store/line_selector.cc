@@ -6,6 +6,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "oklog/query/search_filter.h"
+
 namespace oklog {
 namespace {
 
@@ -37,6 +39,26 @@ void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
   }
 }
 
+line_verdict opposite_verdict(line_verdict v) {
+  return static_cast<line_verdict>(static_cast<int>(line_verdict::yes) - static_cast<int>(v));
+}
+
+// `condition` is null for a test of the text.
+bool has_columns_for(const field_condition* condition, const label_set* labels) {
+  return condition != nullptr && condition->name().asks_text() &&
+         !needs_text(condition->name(), labels);
+}
+
+test_bits tests_needing_text(const search_filter& search, const search_state& known,
+                             const label_set* labels) {
+  test_bits tests = 0;
+  for (std::size_t i = 0; i < search.size(); ++i) {
+    if (!known.decides(i) && !has_columns_for(search.condition(i), labels))
+      tests |= test_bits{1} << i;
+  }
+  return tests;
+}
+
 }  // namespace
 
 bool needs_text(const field_name& name, const label_set* labels) {
@@ -60,6 +82,10 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
     TRY_LET(const bool tested, keep_meeting(block, where, i));
     found.exact = found.exact && tested;
   }
+  if (where.search() != nullptr && (has(line_verdict::yes) || has(line_verdict::unknown))) {
+    TRY_LET(const bool tested, keep_searched(block, *where.search()));
+    found.exact = found.exact && tested;
+  }
   found.verdicts = verdicts_;
   found.lines = lines_with(line_verdict::yes, lines_);
   found.unknown = lines_with(line_verdict::unknown, unknown_);
@@ -77,10 +103,11 @@ void line_selector::choose_runs(const std::vector<id_run>& runs, const block_cho
     const where_clause::choice& of = choice.asked[i];
     if (of.is == wanted::unknown) set_all(line_verdict::unknown);
     // Lines in between are not wanted, and no condition changes that.
-    if (!open_.empty() && open_.back().open == of.open && open_.back().labels == of.by) {
+    if (!open_.empty() && open_.back().open == of.open && open_.back().labels == of.by &&
+        open_.back().tests == of.tests) {
       open_.back().end = end;
     } else {
-      open_.push_back({begin, end, of.open, of.by});
+      open_.push_back({begin, end, of.open, of.by, of.tests});
     }
   }
 }
@@ -150,6 +177,75 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
                some.by_fit);
   }
   return all_tested;
+}
+
+// Returns false if some lines can only be tested on their text. Tests that need the text count as
+// unknown, so the columns may still rule lines out.
+result<bool> line_selector::keep_searched(columnar_block& block, const search_filter& search) {
+  bool all_tested = true;
+  bool pays = false;
+  for (open_lines& some : open_) {
+    some.searched = search.holds(some.tests) == truth::unknown;
+    if (!some.searched) continue;
+    const test_bits skipped = tests_needing_text(search, some.tests, some.labels);
+    all_tested = all_tested && skipped == 0;
+    pays = pays || skipped == 0 || search.can_fail(some.tests, skipped);
+  }
+  if (!pays) return all_tested;
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader == nullptr) return false;
+  std::vector<line_verdict> found;
+  TRY(judge(*reader, search, search.root(), found));
+  for (const open_lines& some : open_) {
+    for (std::uint32_t line = some.begin; some.searched && line < some.end; ++line) {
+      if (all_tested || found[line] == line_verdict::no) {
+        verdicts_[line] = std::min(verdicts_[line], found[line]);
+      }
+    }
+  }
+  return all_tested;
+}
+
+// The verdict of one node of the search on each line.
+result<> line_selector::judge(columns::reader& block, const search_filter& search,
+                              const search_node& node, std::vector<line_verdict>& out) {
+  const bool any = node.is == search_node::kind::any;
+  out.assign(verdicts_.size(), any ? line_verdict::no : line_verdict::yes);
+  if (node.is == search_node::kind::test) {
+    TRY(judge_test(block, search, node.test, out));
+  }
+  std::vector<line_verdict> of_child;
+  for (const search_node& child : node.children) {
+    TRY(judge(block, search, child, of_child));
+    std::ranges::transform(out, of_child, out.begin(), [any](line_verdict a, line_verdict b) {
+      return any ? std::max(a, b) : std::min(a, b);
+    });
+  }
+  if (node.negated) std::ranges::transform(out, out.begin(), opposite_verdict);
+  return {};
+}
+
+// REQUIRES: `out` is all yes.
+result<> line_selector::judge_test(columns::reader& block, const search_filter& search,
+                                   std::size_t test, std::vector<line_verdict>& out) {
+  const field_condition* const condition = search.condition(test);
+  std::span<const field_fit> fits;
+  for (const open_lines& some : open_) {
+    if (!some.searched) continue;
+    const auto lines = std::span(out).subspan(some.begin, some.end - some.begin);
+    if (some.tests.decides(test)) {
+      if ((some.tests.met >> test & 1) == 0) std::ranges::fill(lines, line_verdict::no);
+    } else if (!has_columns_for(condition, some.labels)) {
+      std::ranges::fill(lines, line_verdict::unknown);
+    } else {
+      if (fits.empty()) {
+        const auto unlabelled = [](const open_lines& l) { return l.labels == nullptr; };
+        TRY_LET(fits, conditions_.test(block, *condition, std::ranges::any_of(open_, unlabelled)));
+      }
+      apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels));
+    }
+  }
+  return {};
 }
 
 bool line_selector::has(line_verdict verdict) const {

@@ -49,13 +49,18 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   if (asked) choice.asked.reserve(columns.runs.size());
   std::vector<bool> topics;
   for (const std::string& topic : columns.topics) topics.push_back(q_.wants_topic(topic));
+  const bool searched = q_.where.search() != nullptr;
   bool open = false;
   where_clause::condition_bits by_text = ~where_clause::condition_bits{0};
   for (const id_run& run : columns.runs) {
     where_clause::choice of{topics[run.topic] ? wanted::yes : wanted::no};
-    if (asked && of.is == wanted::yes) of = decide(run.stream, &columns.labels);
+    if (asked && of.is == wanted::yes) {
+      of = q_.where.narrow(decide(run.stream, &columns.labels), columns.topics[run.topic],
+                           ref.absent_tests);
+    }
     const bool some = of.is == wanted::yes || of.open != 0;
     choice.runs.push_back(some);
+    if (some && searched) choice.tests = choice.any ? choice.tests.common(of.tests) : of.tests;
     choice.any = choice.any || some;
     if (asked) choice.asked.push_back(of);
     open = open || of.open != 0;

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "oklog/query/search_filter.h"
 #include "oklog/query/tally.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
@@ -159,7 +160,7 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
     TRY(read_columns(block.ref));
     TRY_LET(const bool some, choose(block.ref));
     if (!some) return not_wanted();
-    if (!summary_allows()) return ruled_out();
+    if (!summary_allows() || !summary_allows_search()) return ruled_out();
     choose_finder();
   }
   TRY(read_text(block.ref));
@@ -585,10 +586,34 @@ bool block_searcher::summary_allows() const {
   return true;
 }
 
+// The same for the conditions within the search.
+bool block_searcher::summary_allows_search() const {
+  const search_filter* const search = q_.where.search();
+  search_state known = choice_->tests;
+  if (search == nullptr || known.by_text == 0) return true;
+  std::vector<std::string_view> asked;
+  for (std::size_t i = 0; i < search->size(); ++i) {
+    if ((known.by_text >> i & 1) != 0) asked.push_back(search->condition(i)->name().name());
+  }
+  const auto values = decode_values(head_, asked);
+  if (!values || !*values || (*values)->rules() != field_rules) return true;
+  for (std::size_t i = 0; i < search->size(); ++i) {
+    const bool fails = (known.by_text >> i & 1) != 0 && !may_hold(*search->condition(i), **values);
+    if (fails) known.failed |= test_bits{1} << i;
+  }
+  return search->holds(known) != truth::no;
+}
+
 // Where no word is searched for, those are that a condition needs: its field is read only in lines
 // that hold them.
 void block_searcher::choose_finder() {
-  if (!q_.match->everything() || choice_->by_text == 0 || !verdicts_.empty()) return;
+  if (!q_.match->everything() || !verdicts_.empty()) return;
+  if (const search_filter* const search = q_.where.search()) {
+    if (search_known_ != choice_->tests) search_words_ = search->finder(choice_->tests);
+    search_known_ = choice_->tests;
+    if (search_words_) find_ = &*search_words_;
+  }
+  if (choice_->by_text == 0) return;
   if (choice_->by_text != words_of_) {
     words_of_ = choice_->by_text;
     words_ = q_.where.finder(words_of_);

@@ -45,7 +45,7 @@ struct choosing_sink {
   bool by_text;  // some source has not asked its texts, and has given them
 
   bool record(const record_view& r) {
-    const auto of_stream = where.decide(r.labels != nullptr ? r.labels->get() : nullptr);
+    const auto of_stream = where.narrow(where.decide(origin_of(r).labels), r.topic);
     const wanted is = by_text ? where.decide(of_stream, r.text) : of_stream.is;
     if (is == wanted::yes && where.wants_topic(r.topic)) return to.record(r);
     to.stats.unlabelled = to.stats.unlabelled || is == wanted::unknown;

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "oklog/query/search_filter.h"
 #include "oklog/segment/filter.h"
 #include "oklog/segment/filter_reader.h"
 
@@ -22,7 +23,7 @@ class filter_question {
   result<> narrow(block_set& candidates) {
     if (literals_.everything() || candidates.empty() || !reader_.has_filters()) return {};
     split_by_alphabet(candidates);
-    return keep_possible(candidates, &filter_reader::keep_blocks_that_may_hold);
+    return keep_possible(literals_, candidates, &filter_reader::keep_blocks_that_may_hold);
   }
 
   // Those of `candidates` that can only match within ids.
@@ -34,7 +35,7 @@ class filter_question {
     if (with_ids.empty()) return with_ids;
     block_set as_text = with_ids;
     split_by_alphabet(as_text);
-    TRY(keep_possible(as_text, &filter_reader::keep_blocks_with_grams_of));
+    TRY(keep_possible(literals_, as_text, &filter_reader::keep_blocks_with_grams_of));
     as_text.for_each([&](std::size_t i) { with_ids.remove(i); });
     return with_ids;
   }
@@ -47,6 +48,26 @@ class filter_question {
       TRY_LET(candidates, holders_of(literal, &filter_reader::keep_blocks_that_may_hold));
     }
     return {};
+  }
+
+  // For each block, the tests of the search whose words it lacks.
+  result<std::vector<test_bits>> absent_tests(const search_filter& search,
+                                              const block_set& candidates) {
+    std::vector<test_bits> absent(candidates.blocks());
+    for (std::size_t test = 0; test < search.size() && reader_.has_filters(); ++test) {
+      block_set possible = candidates;
+      if (const field_condition* const condition = search.condition(test)) {
+        TRY(narrow(possible, condition->needed()));
+      } else {
+        split_by_alphabet(possible);
+        TRY(keep_possible(*search.needed_by_text(test), possible,
+                          &filter_reader::keep_blocks_that_may_hold));
+      }
+      candidates.for_each([&](std::size_t i) {
+        if (!possible.has(i)) absent[i] |= test_bits{1} << test;
+      });
+    }
+    return absent;
   }
 
   std::uint64_t bytes_read() const { return reader_.bytes_read(); }
@@ -76,9 +97,9 @@ class filter_question {
   }
 
   // Few combinations of literals occur, so each is put to the tree of the pattern once.
-  result<> keep_possible(block_set& candidates, lookup keep) {
+  result<> keep_possible(const needed& literals, block_set& candidates, lookup keep) {
     std::vector<block_set> present;  // of each literal: the blocks that may hold it
-    for (const needed_literal& literal : literals_.literals()) {
+    for (const needed_literal& literal : literals.literals()) {
       TRY_LET(block_set holders, holders_of(literal, keep));
       present.push_back(std::move(holders));
     }
@@ -87,7 +108,7 @@ class filter_question {
     candidates.for_each([&](std::size_t i) {
       for (std::size_t k = 0; k < there.size(); ++k) there[k] = present[k].has(i);
       const auto [at, fresh] = answers.try_emplace(there, false);
-      if (fresh) at->second = literals_.may_match(there);
+      if (fresh) at->second = literals.may_match(there);
       if (!at->second) candidates.remove(i);
     });
     return {};
@@ -126,11 +147,13 @@ struct streams_look {
   bool unknown = false;
   // Conditions that only the text can fulfil, whichever stream it is of.
   where_clause::condition_bits open = ~where_clause::condition_bits{0};
+  search_state tests = {};  // of the search: what holds for all of these streams
 
   void take(const where_clause::choice& of) {
     if (of.is == wanted::no) return;
     unknown = unknown || of.is == wanted::unknown || of.by == nullptr;
     if (of.is == wanted::unknown && of.open == 0) return;
+    tests = some ? tests.common(of.tests) : of.tests;
     some = true;
     open &= of.by_words();
   }
@@ -148,7 +171,7 @@ streams_look look_at_streams(const query& q, const store_segment& segment) {
   for (const stream_share& s : (*table)->shares) {
     if (!q.wants_topic(segment.footer.topics[s.topic])) continue;
     look.take(q.where.decide(s.stream, &(*table)->labels, nullptr));
-    if (look.some && look.open == 0) return {true, false, 0};
+    if (look.some && look.open == 0 && q.where.search() == nullptr) return {true, false, 0};
   }
   return look;
 }
@@ -178,6 +201,21 @@ id_parts id_parts_of(const needed& literals) {
   return std::make_shared<const std::vector<std::string>>(parts.begin(), parts.end());
 }
 
+// Removes the blocks in which the search cannot hold. Returns block_ref::absent_tests of each
+// block.
+result<std::vector<test_bits>> narrow_by_search(const search_filter* search,
+                                                const search_state& known,
+                                                const store_footer& footer,
+                                                filter_question& filters, block_set& candidates) {
+  if (search == nullptr || candidates.empty()) return std::vector<test_bits>();
+  TRY_LET(std::vector<test_bits> absent, filters.absent_tests(*search, candidates));
+  candidates.for_each([&](std::size_t i) {
+    const std::string& topic = footer.topics[footer.blocks[i].topic];
+    if (search->holds(search->narrow(known, topic, absent[i])) == truth::no) candidates.remove(i);
+  });
+  return absent;
+}
+
 void select_from(const segment_ptr& segment, const query& q, const needed& literals,
                  const id_parts& parts, selection& out) {
   const store_footer& f = segment->footer;
@@ -203,6 +241,9 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   if (narrowed) narrowed = filters.narrow(candidates, q.where.needed(streams.open));
   // Lines without the field may be in what is skipped by it.
   if (candidates.count() < before && streams.unknown) out.stats.unlabelled = true;
+  result<std::vector<test_bits>> absent;
+  if (narrowed) absent = narrow_by_search(q.where.search(), streams.tests, f, filters, candidates);
+  if (!absent) narrowed = absent.error();
   result<block_set> within_ids = block_set(f.blocks.size());
   if (narrowed && parts) within_ids = filters.only_within_ids(candidates);
   if (!within_ids) narrowed = within_ids.error();
@@ -217,6 +258,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     if (candidates.has(i)) {
       out.blocks.push_back(segment->block(i));
       if (narrowed && within_ids->has(i)) out.blocks.back().id_parts = parts;
+      if (narrowed && !absent->empty()) out.blocks.back().absent_tests = (*absent)[i];
     } else {
       ++out.stats.blocks_skipped_filter;
       out.stats.max_data_set_bytes += f.blocks[i].header.raw_bytes;

@@ -44,6 +44,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/fields", scope::read},
     {"/store/calc", scope::read},
     {"/store/labels", scope::read},
+    {"/store/search", scope::read},
     {"/store/stream", scope::read},
     {"/ingest/next", scope::internal},
     {"/ingest/waiting", scope::internal},

@@ -45,6 +45,7 @@ std::string all_patterns(const pattern_flags& p) {
   all = (all.empty() ? "\"" : all) + "\"";
   for (const std::string& word : p.also) all += " and \"" + word + "\"";
   for (const std::string& word : p.without) all += " not \"" + word + "\"";
+  for (const std::string& rest : p.search) all += " and " + rest;
   return all;
 }
 

@@ -15,6 +15,7 @@
 #include "oklog/query/calc_table.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/histogram.h"
+#include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -152,16 +153,21 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
   if (auto code = check_text(f, o, *files)) return *code;
   auto m = matcher::make(o.pattern.patterns, o.pattern.matching());
   if (!m) return f.wrong("q", m.error().what);
-  auto where = where_clause::make(o.pattern.where, o.pattern.ignore_case, o.pattern.extracted());
+  auto where = o.pattern.conditions();
   if (!where) return f.wrong("where", where.error().what);
   if (where->asks_topics() || where->asks_labels_alone()) {
-    return f.wrong("where", "text files have no topic and no labels: only fields of the lines");
+    return f.wrong(f.typed("where") ? "where" : "search",
+                   "text files have no topic and no labels: only fields of the lines");
   }
   // Lines of CSV do not hold the names of their fields.
   const bool any_csv = std::any_of(files->begin(), files->end(),
                                    [](const named_file& n) { return is_csv_name(n.path); });
   if (m->everything() && !any_csv) {
     if (auto words = where->finder(~where_clause::condition_bits{0})) m = std::move(*words);
+  }
+  if (const search_filter* const search = where->search(); search && m->everything() && !any_csv) {
+    const label_set none;
+    if (auto words = search->finder(search->by_labels(&none))) m = std::move(*words);
   }
   grep_task task;
   task.where = std::move(*where);

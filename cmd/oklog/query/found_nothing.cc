@@ -40,7 +40,7 @@ bool input_waits() {
 
 // A file that was given in the wrong place.
 std::string misplaced(const query_options& o) {
-  if (o.pattern.patterns.empty()) return "";
+  if (o.pattern.patterns.empty() || o.pattern.searched) return "";
   const std::string word = excerpt(o.pattern.patterns.front());
   std::error_code none;
   if (std::filesystem::is_regular_file(o.pattern.patterns.front(), none)) {
@@ -140,6 +140,7 @@ std::string found_nothing(const query_options& o, wall_time now) {
   if (o.files.empty() && from && to && from->ms() > 0) {
     text += " from " + format_local(from->ms()) + " to " + format_local(to->ms());
   }
+  if (o.pattern.searched) return text;
   const auto& patterns = o.pattern.patterns;
   if (!o.pattern.regex && std::any_of(patterns.begin(), patterns.end(), looks_like_regex)) {
     return text + "; patterns are literal text: use -regex for a regular expression";
@@ -151,7 +152,7 @@ env::awaitable<std::string> why_nothing(query_session& s) {
   const query_options& o = s.options;
   std::string why = found_nothing(o, s.env.clock.now());
   const std::string file = misplaced(o);
-  if (!file.empty() || o.pattern.patterns.empty()) co_return why + file;
+  if (!file.empty() || o.pattern.patterns.empty() || o.pattern.searched) co_return why + file;
   if (!o.pattern.ignore_case) {
     pattern_flags folded = o.pattern;
     folded.ignore_case = true;
@@ -206,7 +207,7 @@ env::awaitable<int> say_why_files_have_nothing(env::environment e, query_options
   const bool folds = std::exchange(matching.ignore_case, true);
   auto match = matcher::make(o.pattern.patterns, matching);
   auto where = where_clause::make(o.pattern.where, true, o.pattern.extracted());
-  if (files && match && where && !folds) {
+  if (files && match && where && !folds && !o.pattern.searched) {
     std::erase_if(*files, [](const named_file& f) { return f.is != named_file::kind::plain; });
     grep_task task{std::move(*files), std::make_shared<const matcher>(std::move(*match)),
                    piece_wants::count, std::move(*where)};

@@ -9,6 +9,7 @@
 #include "cmd/oklog/query/file_set.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/record_cells.h"
+#include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -101,9 +102,14 @@ std::optional<int> check_extract(const flags& f, const query_options& o) {
   const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
   if (const auto calc = calculation::parse(o.table.functions())) use(calc->field_names());
   if (const auto names = parse_cell_names(o.table.fields)) use(*names);
-  const auto where = where_clause::make(o.pattern.where, false, o.pattern.extracted());
-  for (std::size_t i = 0; where && i < where->size(); ++i) {
-    if ((*where)[i].name().extracted() != nullptr) used.push_back((*where)[i].name().name());
+  const auto where = o.pattern.conditions();
+  const auto use_condition = [&](const field_condition* c) {
+    if (c != nullptr && c->name().extracted() != nullptr) used.push_back(c->name().name());
+  };
+  for (std::size_t i = 0; where && i < where->size(); ++i) use_condition(&(*where)[i]);
+  const search_filter* const search = where ? where->search() : nullptr;
+  for (std::size_t i = 0; search != nullptr && i < search->size(); ++i) {
+    use_condition(search->condition(i));
   }
   for (const std::string& pattern : o.pattern.extract) {
     const auto one = extraction::make({pattern}, o.pattern.ignore_case);
@@ -259,7 +265,8 @@ void complete(const flags& f, query_options& o) {
   std::vector<std::string>& bare = o.more_files;
   const std::size_t before_files = o.files.empty() ? bare.size() : f.words_before("files");
   // With these flags a search word is optional.
-  const bool asks = f.typed("and") || f.typed("not") || f.typed("where") || o.table.counts();
+  const bool asks =
+      f.typed("and") || f.typed("not") || f.typed("where") || f.typed("search") || o.table.counts();
   const bool files = (asks || o.file_alone) && are_files(bare);
   if (!f.typed("q") && before_files > 0 && !files) {
     o.words = take_words(bare, before_files);
@@ -267,6 +274,7 @@ void complete(const flags& f, query_options& o) {
   }
   if (o.files.empty() && std::any_of(bare.begin(), bare.end(), names_file)) o.files.swap(bare);
   split_patterns(o.pattern);
+  apply_search(o.pattern);
   settle_table(o);
   if (o.follow && !f.typed("to")) o.to = "now";
   if (o.follow && !f.typed("order")) o.order = "asc";

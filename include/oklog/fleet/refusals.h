@@ -29,6 +29,10 @@ inline constexpr refusal_template invalid_tag{"invalid_tag",
                                               "letter or digit; \"web+eu\" are those with both"};
 inline constexpr refusal_template invalid_host{
     "invalid_host", "{member}: \"{host}\" is no host; expected names such as \"web1\" or \"db*\""};
+inline constexpr refusal_template search_needs_upgrade{
+    "search_needs_upgrade",
+    "node {node} runs an older version, which would take this search for every line: upgrade all "
+    "nodes first, or use only words and conditions, without brackets and colons"};
 inline constexpr refusal_template share_cannot_grow{
     "share_cannot_grow",
     "the share of agents cannot grow while version {version} does not work on some of those that "
@@ -65,9 +69,9 @@ inline constexpr refusal_template saved_needs_upgrade{
     503};
 
 inline constexpr std::array refusal_templates{
-    invalid_tag,    invalid_host,    share_cannot_grow,   invalid_title,
-    query_too_long, too_many_panels, topic_not_allowed,   saved_read_only,
-    name_taken,     saved_limit,     saved_needs_upgrade, new_needs_upgrade};
+    invalid_tag,         invalid_host,      share_cannot_grow,   invalid_title, query_too_long,
+    too_many_panels,     topic_not_allowed, saved_read_only,     name_taken,    saved_limit,
+    saved_needs_upgrade, new_needs_upgrade, search_needs_upgrade};
 
 struct coded_refusal {
   std::string_view code;

@@ -11,4 +11,7 @@ namespace oklog {
 // Returns at least one pattern. A text that is only a CR or a byte order mark is kept as it is.
 std::vector<std::string> split_pattern_list(std::string_view list);
 
+// A regex that matches this text. It stays readable: only signs with a meaning are escaped.
+std::string escape_regex(std::string_view text);
+
 }  // namespace oklog

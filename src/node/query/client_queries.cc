@@ -220,6 +220,7 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   const std::string body = co_await env::offload(env_.loop, render);
   out.set("Content-Type", "application/json");
   out.set("Cache-Control", "no-store");
+  if (q.has_search) out.set(search_header, "1");
   (void)co_await out.send(200, body);
 }
 
@@ -239,6 +240,7 @@ env::awaitable<void> client_queries::answer_labels(query q, std::string name,
   }
   out.set("Content-Type", "application/json");
   out.set("Cache-Control", "no-store");
+  if (q.has_search) out.set(search_header, "1");
   out.set("X-Oklog-From", format_ulid_time(q.from));
   out.set("X-Oklog-To", format_ulid_time(q.to));
   out.set("X-Oklog-Coverage", oklog::name(said.covered.state));

@@ -48,6 +48,7 @@ class cost_round {
 
 env::awaitable<said_costs> cost_round::ask(query q, std::string name) {
   q_ = std::move(q);
+  q_.fold_case = false;  // patterns do not count here, and older nodes would apply it to conditions
   costs_ = line_costs(std::move(name));
   if (!members_.doubt().empty()) roll_.doubt(members_.doubt());
   co_await ask_ingesters();

@@ -147,7 +147,11 @@ void live_followers::add_late(stream_state& is) const {
 // An ingester that predates labels ignores conditions on them (rule K32).
 void live_followers::note_version(const std::string& address, const std::string& begun) {
   const auto said = parse_summary(begun);
-  if (said && said->where >= q_.where.size()) {
+  std::size_t shown = 0;
+  for (std::size_t i = 0; i < q_.where.size(); ++i) {
+    if (!hidden_from_older_nodes(q_, q_.where[i])) ++shown;
+  }
+  if (said && said->where >= shown) {
     outdated_.erase(address);
   } else if (q_.where.asks_labels()) {
     outdated_.insert(address);

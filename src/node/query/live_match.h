@@ -27,7 +27,7 @@ bool for_matches(const query& q, const batch& records, Fn&& fn) {
     if (!q.wants_topic(r.topic)) return;
     if (q.where.asks_records() && stream != r.id.stream()) {
       stream = r.id.stream();
-      choice = q.where.decide(stream, &records.labels(), nullptr);
+      choice = q.where.narrow(q.where.decide(stream, &records.labels(), nullptr), r.topic);
       const bool first = r.labels == nullptr || choice.by == r.labels->get();
       by = choice.by == nullptr || first ? nullptr : std::make_shared<const label_set>(*choice.by);
     }

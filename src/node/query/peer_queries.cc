@@ -247,6 +247,7 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
   const auto pack = [&] { body = pack_costs(said.costs, said.covered); };
   co_await env::offload(env_.loop, pack);
   out.set("Content-Type", "application/json");
+  if (what.q.has_search) out.set(search_header, "1");
   (void)co_await out.send(200, body);
 }
 

@@ -59,6 +59,7 @@ export const noticesZh: Record<string, string> = {
 // Refusals of changes, by the codes of include/oklog/{http,fleet}/refusals.h.
 export const refusalsZh: Record<string, string> = {
   page_needs_known_host: "仅当页面通过 IP 地址、localhost 或 -api.host 中的名称打开时，才能在此修改",
+  search_needs_upgrade: "节点 {node} 的版本较旧，会把此搜索当作匹配所有行：请先升级所有节点，或只用词语和条件，不用括号和冒号",
   invalid_tag: "{member}：“{tag}”不是有效的标签：最多 64 个字母、数字和 _ . : / -，以字母或数字开头",
   invalid_host: "{member}：“{host}”不是有效的主机，应为 web1 或 db* 之类的名称",
   share_cannot_grow: "版本 {version} 在部分机器上无法运行（{who}），不能扩大范围：请先保存可运行的版本，或移除这些机器",

@@ -1,0 +1,35 @@
+#include "oklog/api/search_api.h"
+
+#include "api/params.h"
+#include "api/peer_client.h"
+#include "oklog/api/route_list.h"
+#include "oklog/http/refusals.h"
+#include "oklog/query/search.h"
+
+namespace oklog::api {
+namespace {
+
+env::awaitable<result<>> handle_search(const http::request& r, http::responder& out) {
+  CO_TRY_LET(const bool exact, parse_exact_case(r.param("case").value_or("any")));
+  const auto described = describe_search(r.param("search").value_or(""), exact);
+  if (!described) {
+    out.set(http::refusal_header, "search_too_large");
+    co_return described.error();
+  }
+  co_return co_await out.send_json(200, *described + "\n", http::json_headers::utf8_no_store);
+}
+
+}  // namespace
+
+void add_search_route(http::router& routes) {
+  add_route(routes, http::method::get, "/store/search", handle_search);
+}
+
+env::awaitable<result<bool>> knows_search(http::client by, std::string node) {
+  CO_TRY_LET(auto answer, co_await by.get(node + "/store/search"));
+  const unsigned status = answer.status();
+  if (status != 200 && status != 404) co_return co_await refusal_by_peer(answer);
+  co_return status == 200;
+}
+
+}  // namespace oklog::api

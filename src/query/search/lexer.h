@@ -1,0 +1,25 @@
+// Cuts a search into terms, operators and brackets.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "oklog/query/search.h"
+
+namespace oklog::grammar {
+
+enum class token_kind : std::uint8_t { term, open, close, both, either, without };
+
+struct token {
+  token_kind kind;
+  search_term term;  // of the other kinds only the span
+};
+
+// The tokens form an expression: brackets and operators that do not fit have become terms with a
+// note. Error: invalid, for too many terms or brackets.
+result<std::vector<token>> cut_into_tokens(std::string_view text);
+
+error too_many_terms();
+error nested_too_deeply();
+
+}  // namespace oklog::grammar

@@ -1,0 +1,21 @@
+// Ignoring case without Unicode's two letters that fold to ASCII: the Kelvin sign and the long s
+// (match_options::simple_case, rule K22).
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace oklog {
+
+inline constexpr std::string_view long_s = "\xc5\xbf";
+inline constexpr std::string_view kelvin_sign = "\xe2\x84\xaa";
+
+// For use under (?i). REQUIRES: the regex has no letters but those that it searches for.
+std::string with_simple_case(std::string_view regex);
+
+// The text, cut at each character beyond ASCII that has another case. Every match contains these
+// runs, apart from the case of ASCII letters. REQUIRES: UTF-8.
+std::vector<std::string_view> runs_of_one_spelling(std::string_view text);
+
+}  // namespace oklog
