@@ -27,6 +27,7 @@ endfunction()
 
 oklog_fuzz(splitter oklog_record)
 oklog_fuzz(query oklog_query)
+oklog_fuzz(search oklog_query)
 oklog_fuzz(calc oklog_query)
 oklog_fuzz(fields oklog_query)
 oklog_fuzz(block oklog_segment)

@@ -266,3 +266,24 @@ TEST_CASE("K28: while copies differ in labels alone, it is decided by what both 
   CHECK(lines_in(c.same("limit=5&order=desc&where=host%3Dweb1")) == 5);
   CHECK(has(c.same("limit=1&format=json"), "\"host\":\"web1\""));
 }
+
+TEST_CASE("K32: a search is applied to the lines of a node that ignores it", "[node][cluster]") {
+  some_nodes c({role::ingeststore, role::ingest});
+  senders web(c, 1);
+  web.send(0, 0, "status=200\nstatus=502\n");
+  web.send(0, 1, "status=200\nstatus=503\nstatus=404 msg=Fatal\n");
+  const older_node old(c, 1);
+  const std::string search = "search=status%3E%3D500+OR+fatal";
+  const answer found = c.query(0, search);
+  CHECK(lines_in(found.body) == 3);
+  CHECK_FALSE(has(found.body, "status=200"));
+  CHECK(found.trailer("X-Oklog-Coverage") == "full");
+  CHECK(c.query(0, "count&" + search).body == "3\n");
+  CHECK(has(c.query(0, "limit=2&" + search).body, "status=503"));
+  const auto seen = c.watch(0, search);
+  c.world.run_for(1s);
+  web.send(0, 1, "status=200\nstatus=504\n");
+  c.world.run_for(10s);
+  REQUIRE(seen->size() == 1);
+  CHECK(has(seen->front().line, "status=504"));
+}

@@ -191,4 +191,44 @@ TEST_CASE("K30: columnar segments from a backup raise the format of their new di
   CHECK(c.found(0) == 1000);
 }
 
+namespace {
+
+// The refusal's code, or "ok".
+awaitable<std::string> put_search_rule(env::environment from, std::string url, std::string body) {
+  http::client_request put;
+  put.method = http::method::put;
+  put.url = std::move(url);
+  put.headers.push_back({"If-None-Match", "*"});
+  put.body = std::move(body);
+  http::client client(from);
+  const auto answer = co_await client.send(std::move(put));
+  if (!answer) co_return answer.error().what;
+  co_return std::string(answer->status() == 200 ? "ok"
+                                                : answer->header("X-Oklog-Refusal").value_or("?"));
+}
+
+}  // namespace
+
+TEST_CASE("K30: alerts and transfers with search= wait until every node knows it") {
+  column_cluster c(2);
+  c.start_older();
+  c.start_with(0);
+  const auto put = [&](const std::string& name, const std::string& members) {
+    const std::string url = "http://" + c.host(0).ip() + ":7650/documents/" + name;
+    return c.world.run(put_search_rule(c.host(0).env(), url, "{" + members + "}"));
+  };
+  const std::string alert = R"("question":"search=a:b","more_than":0)";
+  const std::string transfer =
+      R"("question":"search=a:b","from":"2026-01-01T00:00:00Z","to":"file:/out.log")";
+  CHECK(put("alert/a", alert) == "search_needs_upgrade");
+  CHECK(put("transfer/t", transfer) == "search_needs_upgrade");
+  CHECK(put("alert/paused", alert + R"(,"paused":true)") == "ok");
+  CHECK(put("alert/words", R"("question":"q=a&i=fold","more_than":0)") == "ok");
+  c.kill(1);
+  c.world.run_for(std::chrono::minutes(1));
+  CHECK(put("alert/a", alert) == "search_needs_upgrade");  // it may come back
+  c.start_with(1);
+  CHECK(put("alert/a", alert) == "ok");
+}
+
 }  // namespace oklog::node_test
