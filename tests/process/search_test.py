@@ -63,7 +63,7 @@ class Search(oklog.Case):
             answer = self.n.request("GET", f"/store/{route}{asked}")
             self.assertEqual((answer[0], answer[1]["X-Oklog-Search"]), (200, "1"), route)
         self.assertEqual(self.n.request("GET", "/store/query?search=a+OR")[0], 400)
-        said = json.loads(self.n.get("/store/search?search=a+OR"))
+        said = json.loads(self.n.get("/store/search?search=a+OR")[2])
         self.assertEqual([term.get("note") for term in said["terms"]], [None, "lone_operator"])
         refused = self.n.request("GET", "/store/search?search=" + "a+" * 65)
         self.assertEqual((refused[0], refused[1]["X-Oklog-Refusal"]), (400, "search_too_large"))
@@ -80,7 +80,7 @@ class Search(oklog.Case):
         self.assertEqual(stream.communicate(timeout=oklog.PATIENCE)[0], lines(0, 3))
         added = oklog.run("alert", "add", "a", "-search", "(" + EITHER + ") -bank", "-more-than", "1", "-store", self.n.api)
         self.assertIn(b"already true (2 ", added.stderr)
-        question = json.loads(self.n.get("/documents/alert/a"))["document"]["question"]
+        question = json.loads(self.n.get("/documents/alert/a")[2])["document"]["question"]
         self.assertEqual({k: v for k, v in urllib.parse.parse_qsl(question) if k != "audit"},
                          {"not": "bank", "i": "fold", "search": f"({EITHER})"})
 
@@ -111,7 +111,8 @@ class OlderNode(oklog.Case):
         for command in (["query"], ["query", "-c"], ["query", "-top", "level"], ["query", "-f", "-n", "0"], ["stream"],
                         ["labels"], ["alert", "add", "a", "-more-than", "0"], ["standing", "add", "t", "file:" + out]):
             done = oklog.run(*command, "-search", "a=1 OR b=2", "-store", store)
-            self.assertEqual((done.returncode, done.stdout), (2, b""), (command, done.stderr))
+            refused = 1 if command[0] == "standing" else 2
+            self.assertEqual((done.returncode, done.stdout), (refused, b""), (command, done.stderr))
             self.assertIn(b"older version", done.stderr)
 
 

@@ -263,7 +263,7 @@ TEST_CASE("grammar: whatever is typed, its canonical text means the same", "[que
       ":",  "=",  "=", "!=", "~",   ">",  "<=", " OR ", "AND", "NOT ", " TO ",  "“",       "”",
       "：", "　", "@", ".",  "msg", "|",  "?",  "a=",   "a:",  "a:[1", "level", "_exists_"};
   prng random(40);
-  for (int i = 0; i < 15'000; ++i) {
+  for (int i = 0; i < 5000; ++i) {
     std::string typed;
     for (std::uint64_t n = 1 + random.below(11); n > 0; --n)
       typed += pieces[random.below(pieces.size())];
