@@ -6,6 +6,7 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/query/calc_json.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/search.h"
 #include "oklog/store/context.h"
 #include "store/column_rules.h"
 #include "store/scan_files.h"
@@ -183,6 +184,7 @@ class question_maker {
     p.emplace_back("extract", R"((?P<digits>\d\d+))");
     for (std::uint64_t n = random_.below(3); n > 0; --n) p.emplace_back("where", condition());
     if (random_.chance(1, 6)) p.emplace_back("q", pick({"a", "502", "error", "\"", "x"}));
+    if (random_.chance(1, 4)) p.emplace_back("search", search());
     if (random_.chance(1, 9)) p.emplace_back("i", "1");
     if (random_.chance(1, 9)) p.emplace_back("topic", "web");
     const auto [from, to] = std::minmax(any_row().id, any_row().id);
@@ -231,6 +233,19 @@ class question_maker {
               named + pick({"=", "=", "!="}) + value, named + "=" + value,
               named + pick({"<", "<=", ">", ">="}) + value});
     return where_clause::make({text}, true) ? text : named;
+  }
+
+  std::string search_term_text() {
+    const auto [name, value] = field();
+    const std::string text = pick({"", "", "-"}) + '"' + name + '"' +
+                             pick({"=*", ">=300", "~0$", "=\"" + value + '"', ":\"" + value + '"'});
+    return parse_search(text) ? text : "error";
+  }
+
+  std::string search() {
+    std::string text = search_term_text();
+    for (const char* between : {" OR ", " "}) text.append(between).append(search_term_text());
+    return text;
   }
 
   std::string function() {

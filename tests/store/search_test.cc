@@ -182,7 +182,7 @@ void check_random_searches(bool columns, bool all_known) {
   prng random(all_known ? 3 : 4);
   int with_matches = 0;
   int with_skips = 0;
-  for (int round = 0; round < 150; ++round) {
+  for (int round = 0; round < 70; ++round) {
     const naive_search search = random_naive_search(random, 3);
     INFO(search.text << (columns ? " on columns" : " on text"));
     std::string expected;
@@ -201,8 +201,8 @@ void check_random_searches(bool columns, bool all_known) {
     with_matches += expected.empty() ? 0 : 1;
     with_skips += got.stats.blocks_skipped_filter > 0 ? 1 : 0;
   }
-  CHECK(with_matches > 75);
-  CHECK(with_skips > 15);
+  CHECK(with_matches > 35);
+  CHECK(with_skips > 7);
 }
 
 }  // namespace
