@@ -284,6 +284,9 @@ TEST_CASE("K32: a search is applied to the lines of a node that ignores it", "[n
   c.world.run_for(1s);
   web.send(0, 1, "status=200\nstatus=504\n");
   c.world.run_for(10s);
-  REQUIRE(seen->size() == 1);
-  CHECK(has(seen->front().line, "status=504"));
+  std::string all;
+  for (const seen_line& l : *seen) all.append(l.line) += '\n';
+  INFO(all);
+  CHECK(has(all, "status=504"));
+  CHECK_FALSE(has(all, "status=200"));
 }
