@@ -90,6 +90,13 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog labels source -where host=web1 -from 1d
   oklog query -where host=web1       the lines of one host
 )"},
+    {"patterns",
+     R"(  oklog patterns -where level=warn            the last hour's warnings, rarest first
+  oklog patterns -from 1d -sort growth        what has become more frequent
+  oklog patterns -new-since 1d                what never occurred before
+  oklog patterns -new-since version=1.4.2     ... before that release
+  oklog query -where _pattern=ID              the lines of one pattern
+)"},
     {"transfer",
      R"(  oklog transfer -from 1d -q ERROR es://search:9200/logs-%Y.%m.%d   and keep going
   oklog transfer kafka://broker/logs                                 starting an hour ago

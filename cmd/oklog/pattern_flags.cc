@@ -152,6 +152,11 @@ result<match_marker> marker_of_flags(const pattern_flags& p) {
   return match_marker::make(p.patterns, options);
 }
 
+bool asks_patterns(const pattern_flags& p) {
+  const auto where = where_clause::make(p.where, false, p.extracted());
+  return where && where->asks_patterns();
+}
+
 }  // namespace
 
 result<where_clause> pattern_flags::conditions() const {
@@ -275,6 +280,7 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
   if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
   if (!p.search.empty() && !r.header(search_header))
     unknown = "-search with brackets, colons or OR";
+  if (asks_patterns(p) && !r.header("X-Oklog-Shapes")) unknown = "_pattern";
   return unknown == nullptr ? "" : too_old_for(unknown);
 }
 

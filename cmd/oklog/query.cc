@@ -109,6 +109,10 @@ void read_times(query_options& o, wall_time now) {
 }  // namespace
 
 int search_store(const flags& f, query_options o) {
+  return search_store(f, std::move(o), answer);
+}
+
+int search_store(const flags& f, query_options o, const store_question& ask_store) {
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const wall_time now = world.env().clock.now();
   read_times(o, now);
@@ -127,7 +131,7 @@ int search_store(const flags& f, query_options o) {
   if (auto code = self.begin(f, *base)) return *code;
   // To end what goes on for ever is no failure.
   const bool follow = o.follow;
-  return run_while_read(world, answer(self.env(), std::move(o), *base),
+  return run_while_read(world, ask_store(self.env(), std::move(o), *base),
                         [follow](int signal) { follow ? std::_Exit(exit_done) : end_by(signal); });
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "cmd/oklog/query/options.h"
+#include "oklog/env/env.h"
 
 namespace oklog::cmd {
 
@@ -17,5 +18,11 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
 
 // Asks the store that the options name. REQUIRES: complete() and check().
 int search_store(const flags& f, query_options o);
+
+// Asks, prints the answer, and returns the exit code. It calls a coroutine, and must not be one.
+using store_question =
+    std::function<env::awaitable<int>(env::environment, query_options, std::string base)>;
+// The same for a command with a question of its own.
+int search_store(const flags& f, query_options o, const store_question& ask_store);
 
 }  // namespace oklog::cmd

@@ -7,6 +7,7 @@
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/calculation.h"
+#include "oklog/query/sought_shapes.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
 
@@ -84,6 +85,38 @@ void add_sums(const sums_ask& sums, std::vector<http::parameter>& form) {
   form.push_back({"sums_calc", functions});
 }
 
+// A node with other rules of shapes ignores all of this, and says so (rule K32).
+result<> read_shapes(const std::vector<http::parameter>& form, part_ask& what) {
+  bool asked = false;
+  std::vector<std::string> sought;
+  std::vector<pattern_id> known;
+  for (const http::parameter& p : form) {
+    if (p.name == "shapes") asked = p.value == std::to_string(shape_rules);
+    if (p.name == "sought") sought.push_back(p.value);
+    if (p.name != "known") continue;
+    const auto id = parse_pattern_id(p.value);
+    if (!id) return fail(errc::invalid, "parsing 'known': the id of a shape was expected");
+    known.push_back(*id);
+  }
+  if (!asked) return {};
+  const auto too_long = [](const std::string& text) { return text.size() > 2 * shape_bytes_max; };
+  if (sought.size() > sought_shapes_max || known.size() > known_ids_max ||
+      std::ranges::any_of(sought, too_long)) {
+    return fail(errc::invalid, "'sought' or 'known' is too large");
+  }
+  what.by = std::make_shared<const grouping>(grouping::by_shapes());
+  if (sought.empty()) return {};
+  what.q.sought = std::make_shared<const sought_shapes>(std::move(sought), std::move(known));
+  return {};
+}
+
+void add_shapes(const query& q, std::vector<http::parameter>& form) {
+  form.push_back({"shapes", std::to_string(shape_rules)});
+  if (!q.sought) return;
+  for (const std::string& text : q.sought->texts()) form.push_back({"sought", text});
+  for (const pattern_id& id : q.sought->known()) form.push_back({"known", format(id)});
+}
+
 result<part_request> read_request(const request& r, const env::clock& clock) {
   TRY_LET(const auto form, http::parse_query(r.body));
   part_request read;
@@ -126,6 +159,7 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
     TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
     read.what.by = std::make_shared<const grouping>(std::move(names));
   }
+  TRY(read_shapes(form, read.what));
   if (sums) {
     TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
@@ -174,7 +208,9 @@ std::vector<http::parameter> form_of(const query& q) {
 std::vector<http::parameter> form_of(const part_ask& what) {
   auto form = form_of(what.q);
   if (what.hashes) form.push_back({"hashes", "1"});
-  if (what.hashes && what.by) {
+  if (what.hashes && what.by && what.by->is_by_shapes()) {
+    add_shapes(what.q, form);
+  } else if (what.hashes && what.by) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
     for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
   }

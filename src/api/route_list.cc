@@ -33,6 +33,10 @@ constexpr route_entry for_searches[] = {
      "limit "
      "progress summary",
      "Sums, averages, percentiles and other numbers from the fields of matching lines."},
+    {get, "/store/patterns", read, stores,
+     "from to search case q regex i invert and not topic where extract sort new_since buckets "
+     "limit progress summary",
+     "Matching lines grouped by their shapes, or only the groups that are new."},
     {get, "/store/labels", read, stores, "from to search topic where label",
      "Labels and topics, with the number of lines and bytes of each."},
     {get | post, "/store/records", read, stores,

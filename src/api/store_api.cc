@@ -143,6 +143,60 @@ env::awaitable<result<>> handle_calc(query_service& service, const env::clock& c
   co_return result<>{};
 }
 
+// A time, a condition, or a value of `version`.
+result<> read_new_since(std::string_view since, wall_time now, query& q, pattern_question& asked) {
+  if (q.from_given) return bad_request("'new_since' sets the start of the range: leave out 'from'");
+  asked.only_new = true;
+  if (const auto from = parse_from(since, now)) {
+    if (q.asked_to() < *from) return bad_request("'new_since' is later than 'to'");
+    q.from = *from;
+    return {};
+  }
+  if (since.empty()) return bad_request("parsing 'new_since': a time or a version was expected");
+  const bool condition = since.find_first_of("=~<>") != since.npos;
+  asked.since_condition = std::string(condition ? "" : "version=").append(since);
+  const auto valid = where_clause::make({asked.since_condition}, false);
+  if (!valid) return with_context("parsing 'new_since'", valid.error());
+  return {};
+}
+
+result<count_ask> read_patterns(const request& r, wall_time now, query& q) {
+  count_ask how;
+  how.progress = r.param("progress") == "1";
+  how.asked.fields = std::make_shared<const grouping>(grouping::by_shapes());
+  how.values_max = values_shown(q, patterns_shown_usually);
+  const auto order = parse_pattern_order(r.param("sort").value_or("rare"));
+  if (!order) return with_context("parsing 'sort'", order.error());
+  how.patterns.order = *order;
+  if (!r.param("buckets")) q.buckets = pattern_buckets_usually;
+  if (q.buckets > pattern_buckets_max) {
+    return bad_request("parsing 'buckets': patterns have at most " +
+                       std::to_string(pattern_buckets_max));
+  }
+  if (const auto since = r.param("new_since")) {
+    TRY(read_new_since(*since, now, q, how.patterns));
+  }
+  how.axis = histogram_axis::over(q.from, q.asked_to(), q.buckets);
+  return how;
+}
+
+env::awaitable<result<>> handle_patterns(query_service& service, const env::clock& clock, breadth,
+                                         const request& r, responder& out) {
+  // The default of `from` must not be held against an earlier `to`.
+  const bool open_start = r.param("new_since") && !r.param("from");
+  parameters before;
+  if (open_start) before.emplace_back("from", format(ulid_min));
+  CO_TRY_LET(auto q, read_query(r, clock, std::move(before)));
+  if (open_start) q.from_given = false;
+  CO_TRY_LET(auto how, read_patterns(r, clock.now(), q));
+  if (r.method == method::head) {
+    out.set("Content-Type", "application/json");
+    co_return co_await out.begin(200);
+  }
+  co_await service.answer_histogram(std::move(q), std::move(how), out);
+  co_return result<>{};
+}
+
 env::awaitable<result<>> handle_labels(query_service& service, const env::clock& clock, breadth,
                                        const request& r, responder& out) {
   CO_TRY_LET(auto q, read_query(r, clock));
@@ -170,6 +224,7 @@ void add_store_routes(http::router& routes, query_service& service, const env::c
   add("/store/histogram", handle_histogram, breadth::cluster);
   add("/store/fields", handle_fields, breadth::cluster);
   add("/store/calc", handle_calc, breadth::cluster);
+  add("/store/patterns", handle_patterns, breadth::cluster);
   add("/store/labels", handle_labels, breadth::cluster);
   add("/store/stream", handle_stream, breadth::cluster);
   add("/store/_stream", handle_stream, breadth::this_node);

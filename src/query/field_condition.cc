@@ -17,6 +17,7 @@
 #include "oklog/query/terminal.h"
 #include "query/atoms.h"
 #include "query/field_escapes.h"
+#include "query/pattern_set.h"
 #include "query/quantity.h"
 
 namespace oklog {
@@ -94,10 +95,12 @@ struct field_condition::parts {
   std::string value;
   std::optional<matcher> match;
   std::optional<quantity> bound;
+  std::optional<pattern_set> patterns;
   field_needs needs;
 
   bool fits(std::string_view v) const {
     if (op == sign::none) return true;
+    if (patterns) return patterns->has(v);
     if (match) return match->matches(v);
     if (!bound) return v == value;
     const std::optional<quantity> q = quantity_of(v);
@@ -114,7 +117,7 @@ struct field_condition::parts {
 
   // REQUIRES: all other members are set.
   void find_needs(bool ignore_case) {
-    if (negated || name.is_level() || !name.asks_text() || name.extracted() != nullptr) return;
+    if (negated || name.is_level() || !name.asks_text() || name.is_computed()) return;
     if (op == sign::equal) needs = needs_of_value(value, ignore_case);
     if (op == sign::match) needs = needs_of_regex(value, ignore_case);
     if (!needs.words.empty() || !name.is_written()) return;
@@ -123,6 +126,11 @@ struct field_condition::parts {
   }
 
   result<> take_value(std::string_view v, bool ignore_case) {
+    if (name.is_pattern()) {
+      if (op != sign::equal) return fail(errc::invalid, "patterns are chosen with = or != and ids");
+      TRY_LET(patterns, pattern_set::parse(v));
+      return {};
+    }
     // Levels are compared by their canonical names.
     const line_level known = name.is_level() ? level_of_word(v) : line_level::none;
     value = op == sign::equal && known != line_level::none ? oklog::name(known) : v;
@@ -209,7 +217,7 @@ bool field_condition::compares() const {
   return p_->bound.has_value();
 }
 const std::string* field_condition::only_value() const {
-  return p_->op == sign::equal && !p_->match ? &p_->value : nullptr;
+  return p_->op == sign::equal && !p_->match && !p_->patterns ? &p_->value : nullptr;
 }
 
 const std::vector<std::string>& field_condition::words() const {

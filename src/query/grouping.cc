@@ -5,6 +5,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/shape_table.h"
 
 namespace oklog {
 namespace {
@@ -18,6 +19,10 @@ void take_values(bytes_reader& parts, std::vector<std::string_view>& into) {
   for (unsigned i = 0; i < count && parts.ok(); ++i) {
     into.push_back(parts.take(parts.take_int<std::uint16_t>()));
   }
+}
+
+line_level level_in(const field_values& found) {
+  return found.values.empty() ? line_level::none : level_of_word(found.values.front());
 }
 
 }  // namespace
@@ -45,6 +50,16 @@ result<grouping> grouping::make(const std::vector<std::string>& names, const ext
     TRY(by.add(name, extracted));
   }
   return by;
+}
+
+grouping grouping::by_shapes() {
+  grouping by = *make({std::string(pattern_field), "level"});
+  by.by_shapes_ = true;
+  return by;
+}
+
+bool grouping::asks_patterns() const {
+  return std::ranges::any_of(asked_, &field_name::is_pattern);
 }
 
 result<> grouping::add(const std::string& name, const extraction& extracted) {
@@ -105,6 +120,10 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
     const record_origin from = columns ? origin : record_origin();
     by_.append(groups_, i, name.asks_text() ? fields_.find(name, from, text).values : no_values);
   }
+  if (by_.by_shapes_) {
+    const std::string_view example = cut_value(text, example_bytes_max);
+    by_.append(groups_, by_.asked_.size(), {&example, 1});
+  }
   return groups_;
 }
 
@@ -118,7 +137,23 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
     const field_values of_stream = fields_.find(by_.asked_[i], origin);
     by_.append(groups_, i, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }
+  if (by_.by_shapes_) groups_.append(parts.take(parts.left()));
   return groups_;
+}
+
+line_shape group_reader::read_shape(const record_origin& origin, std::string_view text) {
+  std::optional<line_level> level = level_of_stream(origin);
+  if (!level && origin.labels != nullptr && has_column(*origin.labels, "level")) {
+    level = level_in(fields_.find(by_.asked_.back(), origin, text));
+  }
+  line_shape shape = fields_.shape(text);
+  shape.level = level.value_or(shape.level);
+  return shape;
+}
+
+std::optional<line_level> group_reader::level_of_stream(const record_origin& origin) {
+  const field_values found = fields_.find(by_.asked_.back(), origin);
+  return found.there == truth::yes ? std::optional(level_in(found)) : std::nullopt;
 }
 
 bool split_groups(std::string_view groups, std::vector<std::vector<std::string_view>>& into) {

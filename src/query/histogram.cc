@@ -75,7 +75,12 @@ time_histogram::time_histogram(histogram_axis axis, count_question asked)
   if (!by_fields()) return;
   reader_ = std::make_unique<group_reader>(*asked_.fields);
   found_.resize(asked_.fields->asked().size());
-  if (!calc_) by_ = std::make_unique<tally>(axis.buckets);
+  if (asked_.fields->is_by_shapes()) {
+    shapes_ = std::make_unique<shape_table>(axis.buckets);
+    found_.emplace_back();  // the example
+  } else if (!calc_) {
+    by_ = std::make_unique<tally>(axis.buckets);
+  }
 }
 time_histogram::~time_histogram() = default;
 time_histogram::time_histogram(time_histogram&&) noexcept = default;
@@ -84,13 +89,22 @@ time_histogram& time_histogram::operator=(time_histogram&&) noexcept = default;
 void time_histogram::add(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  if (by_fields()) add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
+  if (shapes_) {
+    shapes_->add(reader_->read_shape(origin_of(r), r.text), r.id, bucket, r.text);
+  } else if (by_fields()) {
+    add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
+  }
 }
 
 void time_histogram::add_stand_in(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  add_groups(reader_->read_stand_in(origin_of(r), r.text), bucket, 1);
+  const std::string_view groups = reader_->read_stand_in(origin_of(r), r.text);
+  if (!shapes_) return add_groups(groups, bucket, 1);
+  (void)split_groups(groups, found_);
+  const auto first = [this](std::size_t i) { return found_[i].empty() ? "" : found_[i].front(); };
+  const line_shape shape{cut_value(first(0), shape_bytes_max), level_of_word(first(1))};
+  shapes_->add(shape, r.id, bucket, first(2));
 }
 
 void time_histogram::add_stream(const record_origin& origin, std::uint32_t bucket,
@@ -135,6 +149,7 @@ void time_histogram::add(const time_histogram& other) {
   }
   if (by_) by_->add(*other.by_);
   if (calc_) calc_->add(*other.calc_);
+  if (shapes_) shapes_->add(*other.shapes_);
 }
 
 void time_histogram::add(time_histogram&& other) {
@@ -154,6 +169,7 @@ std::string time_histogram::pack() const {
   }
   if (by_) by_->pack(out);
   if (calc_) calc_->pack(out);
+  if (shapes_) shapes_->pack(out);
   return out;
 }
 
@@ -173,7 +189,8 @@ bool time_histogram::unpack(bytes_reader& in) {
     if (!unpack_counts(in, counts) || (topic != other_topics && !valid_topic(topic))) return false;
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
-  return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets));
+  return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets)) &&
+         (!shapes_ || shapes_->unpack(in));
 }
 
 bool time_histogram::full() const {
@@ -181,7 +198,7 @@ bool time_histogram::full() const {
 }
 
 std::size_t time_histogram::bytes() const {
-  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0);
+  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) + (shapes_ ? shapes_->bytes() : 0);
 }
 
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,

@@ -8,6 +8,7 @@
 #include "oklog/query/record_cells.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
+#include "oklog/query/shape.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 
@@ -104,8 +105,12 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 
 // Between nodes a condition that the text may decide is a `field`: older ones take `where` for
 // labels alone, and would find nothing; this they leave out, and so does the echo (rule K32). For
-// the same reason a condition on an extracted field is `extracted`.
+// the same reason a condition on an extracted field is `extracted`, and one on patterns has a
+// name that only nodes with the same rules of shapes know.
+static_assert(shape_rules == 1, "rename the parameter");
+constexpr const char* pattern_parameter = "pattern1";
 const char* parameter_for(const field_name& name) {
+  if (name.is_pattern()) return pattern_parameter;
   if (name.extracted() != nullptr) return "extracted";
   return name.asks_text() ? "field" : "where";
 }
@@ -113,7 +118,8 @@ const char* parameter_for(const field_name& name) {
 std::vector<std::string> conditions_of(const parameters& params) {
   std::vector<std::string> all;
   for (const auto& [key, value] : params) {
-    if (key == "where" || key == "field" || key == "extracted" || key == "cased")
+    if (key == "where" || key == "field" || key == "extracted" || key == "cased" ||
+        key == pattern_parameter)
       all.push_back(value);
   }
   return all;

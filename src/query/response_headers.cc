@@ -1,6 +1,7 @@
 #include "oklog/base/percent.h"
 #include "oklog/query/query.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/shape.h"
 
 namespace oklog {
 namespace {
@@ -29,6 +30,7 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   add("X-Oklog-Where", q.where.size());
   add("X-Oklog-Conditions", q.conditions());
   add("X-Oklog-Extract", q.extracted.patterns().size());
+  add("X-Oklog-Shapes", q.where.asks_patterns() ? shape_rules : 0);
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
   if (q.has_search) headers.emplace_back(search_header, "1");
   return headers;

@@ -22,6 +22,22 @@ bool has_wide_text(std::string_view shape) {
   return std::ranges::any_of(shape, [](char c) { return shape_kind(c) == shape_byte::wide; });
 }
 
+template <class Wanted>
+std::vector<pattern_id> families_where(std::string_view shape, const Wanted& wanted) {
+  const std::vector<std::string_view> words = words_of_shape(shape);
+  const auto is_fixed = [](std::string_view word) { return word != variable_mark; };
+  auto fixed = std::ranges::count_if(words, is_fixed);
+  if (fixed < 2 && has_wide_text(shape)) ++fixed;
+  std::vector<pattern_id> families;
+  std::string masked;
+  for (std::uint32_t i = 0; i < words.size(); ++i) {
+    if (!wanted(i + 1) || fixed == (is_fixed(words[i]) ? 1 : 0)) continue;
+    put_masked(masked, shape, words[i]);
+    families.push_back({xxh3_64(masked), i + 1});
+  }
+  return families;
+}
+
 struct family_member {
   pattern_id family;
   std::size_t shape;
@@ -72,6 +88,7 @@ std::optional<pattern_id> parse_pattern_id(std::string_view text) {
 
 std::vector<std::string_view> words_of_shape(std::string_view shape) {
   std::vector<std::string_view> words;
+  words.reserve(shape.size() / 4);
   std::size_t at = 0;
   while (at < shape.size()) {
     const std::size_t begin = at;
@@ -86,18 +103,12 @@ std::vector<std::string_view> words_of_shape(std::string_view shape) {
 }
 
 std::vector<pattern_id> families_of(std::string_view shape) {
-  const std::vector<std::string_view> words = words_of_shape(shape);
-  const auto is_fixed = [](std::string_view word) { return word != variable_mark; };
-  const auto fixed = std::ranges::count_if(words, is_fixed) + (has_wide_text(shape) ? 1 : 0);
-  std::vector<pattern_id> families;
-  families.reserve(words.size());
-  std::string masked;
-  for (std::uint32_t i = 0; i < words.size(); ++i) {
-    if (fixed == (is_fixed(words[i]) ? 1 : 0)) continue;
-    put_masked(masked, shape, words[i]);
-    families.push_back({xxh3_64(masked), i + 1});
-  }
-  return families;
+  return families_where(shape, [](std::uint32_t) { return true; });
+}
+
+std::vector<pattern_id> families_at(std::string_view shape, std::span<const std::uint32_t> words) {
+  return families_where(
+      shape, [words](std::uint32_t word) { return std::ranges::binary_search(words, word); });
 }
 
 std::string family_text(std::string_view shape, std::uint32_t word) {

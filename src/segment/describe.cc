@@ -208,6 +208,11 @@ result<segment_description> describe_store(env::filesystem& fs, const std::strin
   } else {
     line(d.text, "labels", "not known");
   }
+  if (f.shapes.rules != 0) {
+    line(d.text, "shapes",
+         "rules " + std::to_string(f.shapes.rules) + ", " + std::to_string(f.shapes.bytes) +
+             " bytes, " + share(f.shapes.bytes, s.file_bytes) + " of the file");
+  }
   TRY_LET(const std::vector<std::string> bad_filters, describe_filters(s, d.text));
   d.sound = bad_filters.empty();
   if (!verify) {

@@ -33,6 +33,7 @@ enum class section : std::uint8_t {
   filters = 0x86,  // only where there are any
   forms = 0x87,    // only where there are columnar blocks
   streams = 0x07,  // only where labels are known; optional: the records can be read without
+  shapes = 0x08,   // optional
 };
 
 // Stream and sequence, whole; the time goes in front as a distance.
@@ -217,6 +218,23 @@ result<stream_index> read_streams(std::string_view bytes, std::string_view& tabl
   return index;
 }
 
+std::string shapes_section(std::uint32_t rules, std::string_view table) {
+  std::string out;
+  put_int(out, rules);
+  out.append(table);
+  return out;
+}
+
+// `offset` is where the section's bytes lie in the file.
+result<shape_index> read_shape_index(std::string_view bytes, std::uint64_t offset) {
+  bytes_reader in(bytes);
+  const auto rules = in.take_int<std::uint32_t>();
+  const std::string_view table = in.take(in.left());
+  if (!in.ok() || rules == 0 || table.empty()) return corrupt_footer("its shapes are cut short");
+  return shape_index{rules, static_cast<std::uint32_t>(table.size()), offset + sizeof rules,
+                     xxh3_64(table)};
+}
+
 std::string partition_section(const store_footer& f) {
   std::string out;
   put_int(out, f.partition.window);
@@ -264,7 +282,7 @@ void put_section(std::string& out, section type, std::string_view body) {
 // The sections of version 1, by type; all but the optional ones must be there.
 struct section_bytes {
   std::string_view partition, write_set, totals, topics, blocks;
-  std::optional<std::string_view> filters, forms, streams;
+  std::optional<std::string_view> filters, forms, streams, shapes;
 };
 
 result<section_bytes> split_sections(std::string_view bytes) {
@@ -291,16 +309,19 @@ result<section_bytes> split_sections(std::string_view bytes) {
                       get(section::blocks),
                       std::nullopt,
                       std::nullopt,
+                      std::nullopt,
                       std::nullopt};
   if (seen[static_cast<std::uint8_t>(section::filters)]) parts.filters = get(section::filters);
   if (seen[static_cast<std::uint8_t>(section::forms)]) parts.forms = get(section::forms);
   if (seen[static_cast<std::uint8_t>(section::streams)]) parts.streams = get(section::streams);
+  if (seen[static_cast<std::uint8_t>(section::shapes)]) parts.shapes = get(section::shapes);
   return parts;
 }
 
 }  // namespace
 
-std::string put_footer(const store_footer& footer, std::uint64_t offset, std::string_view streams) {
+std::string put_footer(const store_footer& footer, std::uint64_t offset, std::string_view streams,
+                       std::string_view shapes) {
   std::string out;
   put_int(out, about_magic);
   put_int(out, std::uint32_t{0});
@@ -321,6 +342,8 @@ std::string put_footer(const store_footer& footer, std::uint64_t offset, std::st
   if (!streams.empty()) {
     put_section(out, section::streams, streams_section(footer.streams, streams));
   }
+  if (!shapes.empty())
+    put_section(out, section::shapes, shapes_section(footer.shapes.rules, shapes));
   const std::size_t size = out.size() + foot_bytes;
   ASSERT(size <= footer_bytes_max, "footer within its limit");
   set_int(out.data() + 4, static_cast<std::uint32_t>(size - frame_prefix_bytes));
@@ -379,6 +402,10 @@ result<store_footer> read_footer(std::string_view frame, std::uint64_t offset) {
     std::string_view table;
     TRY_LET(f.streams, read_streams(*parts.streams, table));
     f.streams.offset = offset + static_cast<std::uint64_t>(table.data() - frame.data());
+  }
+  if (parts.shapes) {
+    const auto within = static_cast<std::uint64_t>(parts.shapes->data() - frame.data());
+    TRY_LET(f.shapes, read_shape_index(*parts.shapes, offset + within));
   }
   TRY(check_footer(f, offset));
   return f;

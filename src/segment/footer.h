@@ -14,9 +14,9 @@ inline constexpr std::size_t footer_end_bytes = 12;
 inline constexpr std::uint64_t footer_bytes_max = 256 * 1024 * 1024;
 
 // The whole frame, for a file in which it begins at `offset`. `streams` is the table that
-// footer.streams is of, but for its offset.
+// footer.streams is of, but for its offset; `shapes` is that of footer.shapes.
 std::string put_footer(const store_footer& footer, std::uint64_t offset,
-                       std::string_view streams = {});
+                       std::string_view streams = {}, std::string_view shapes = {});
 
 // The size of the footer's frame from the last footer_end_bytes of a file of `file_bytes`, footer
 // included. Error: corruption (torn, or a size that the file cannot hold).

@@ -9,10 +9,13 @@
 #include "oklog/segment/names.h"
 #include "segment/filter_layout.h"
 #include "segment/footer.h"
+#include "segment/label_sets.h"
 #include "segment/stream_section.h"
 
 namespace oklog {
 namespace {
+
+constexpr std::size_t shape_table_bytes_max = std::size_t{4} * 1024 * 1024;
 
 // Exactly `size` bytes; corruption where the file has fewer.
 result<std::string> read_exactly(env::file& file, std::uint64_t offset, std::uint64_t size) {
@@ -87,6 +90,13 @@ std::vector<block_ref> store_segment::blocks(const ulid& min, const ulid& max) c
     refs.push_back(ref_of(*this, b));
   }
   return refs;
+}
+
+result<std::string> store_segment::read_shapes() const {
+  TRY_LET(const std::string bytes,
+          read_exactly(*file->file, footer.shapes.offset, footer.shapes.bytes));
+  if (xxh3_64(bytes) != footer.shapes.hash) return corrupt_footer("its table of shapes differs");
+  return unpack(bytes, shape_table_bytes_max);
 }
 
 result<store_segment> open_store_segment(env::filesystem& fs, const std::string& dir,
@@ -182,6 +192,17 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
   return put(block.bytes);
 }
 
+void store_segment_writer::keep_shapes(std::uint32_t rules, std::string_view table) {
+  constexpr std::uint64_t text_bytes_for_each_byte = 200;
+  std::string packed;
+  put_packed(packed, table);
+  const bool fits = table.size() <= shape_table_bytes_max &&
+                    packed.size() <= footer_.raw_bytes / text_bytes_for_each_byte;
+  if (!fits) return;
+  footer_.shapes.rules = rules;
+  shapes_ = std::move(packed);
+}
+
 result<> store_segment_writer::put(std::string_view bytes) {
   hash_.update(bytes);
   size_ += bytes.size();
@@ -222,7 +243,7 @@ result<> store_segment_writer::write_footer() {
     streams = put_stream_table(shares_->all(), *known_);
   }
   footer_.streams = streams.index;
-  const std::string frame = put_footer(footer_, size_, streams.bytes);
+  const std::string frame = put_footer(footer_, size_, streams.bytes, shapes_);
   auto written = read_footer(frame, size_);
   ASSERT(written.has_value(), written ? "" : written.error().what);
   footer_ = std::move(*written);

@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t kept_overhead_bytes = 512;
 // A column of values is cached like a text, under an offset at which no block begins.
 constexpr std::uint64_t behind_block_begin = 1;
+constexpr std::uint64_t shapes_behind_block_begin = 2;
 
 std::size_t kept_bytes(const block_text& b) {
   return b.head.capacity() + b.text.capacity() + kept_overhead_bytes;
@@ -81,6 +82,16 @@ void file_texts::keep_values(std::uint64_t offset, std::string column) {
   auto kept = std::make_shared<block_text>();
   kept->text = std::move(column);
   keep(offset + behind_block_begin, std::move(kept));
+}
+
+std::shared_ptr<const block_text> file_texts::find_shapes(std::uint64_t offset) {
+  return look_up(offset + shapes_behind_block_begin);
+}
+
+void file_texts::keep_shapes(std::uint64_t offset, std::string shapes) {
+  auto kept = std::make_shared<block_text>();
+  kept->text = std::move(shapes);
+  keep(offset + shapes_behind_block_begin, std::move(kept));
 }
 
 void file_texts::distrust() {

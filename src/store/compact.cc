@@ -106,6 +106,8 @@ void compact_job::run() {
   stream_labels labels;
   piece_writer main(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
   piece_writer tail(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
+  // The tail is small, and is merged again soon.
+  if (config_.keep_shapes) main.keep_shapes();
   merge_counts counts;
   compacted done;
   bool merged = false;

@@ -117,6 +117,7 @@ result<> piece_writer::append(encoded_block block, const batch& records,
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
     TRY(open(where_));
   }
+  if (shapes_) shapes_->add(records);
   std::vector<stream_share> shares;
   if (!labels_->empty()) shares = shares_of(records);
   return writer_->append(std::move(block), topic, digest, std::move(filter), shares);
@@ -139,6 +140,7 @@ result<> piece_writer::publish() {
   if (!writer_) return {};
   std::unique_ptr<store_segment_writer> writer = std::move(writer_);
   if (writer->empty()) return {};
+  if (shapes_) shapes_->finish(*writer);
   TRY_LET(auto published, staged_ ? writer->stage() : writer->publish());
   written_bytes_ += published.file_bytes;
   published_.push_back(std::move(published));

@@ -5,11 +5,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "oklog/segment/store_segment.h"
 #include "oklog/store/compact.h"
+#include "store/kept_shapes.h"
 
 namespace oklog {
 
@@ -46,6 +48,9 @@ class piece_writer {
   // `maker`; null: all blocks are written as text.
   piece_writer(env::filesystem& fs, std::string dir, id_source& ids, std::uint64_t file_bytes_max,
                piece_placement placement, const stream_labels& labels, column_maker* maker);
+
+  // The footers get the shapes of their lines. REQUIRES: nothing was added yet.
+  void keep_shapes() { shapes_.emplace(); }
 
   // REQUIRES: after the record before, in the store's order.
   result<> add(const record_view& r, const partition& where);
@@ -86,6 +91,7 @@ class piece_writer {
   column_maker* maker_;
   bool staged_ = false;  // the piece that is being written
   std::unique_ptr<store_segment_writer> writer_;
+  std::optional<shape_collector> shapes_;  // of that piece
   partition where_;
   batch pending_;
   bool for_columns_ = false;  // pending_ is collected for them

@@ -9,6 +9,7 @@
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
 #include "store/alike_streams.h"
+#include "store/block_shapes.h"
 #include "store/scan_ids.h"
 
 namespace oklog {
@@ -50,6 +51,12 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   verdicts_ = {};
   find_ = q_.match.get();
   if (block.ref.memory) return search_memory(block);
+  if (task_.may_use_shapes(block, wanted_)) {
+    TRY_LET(const bool counted, count_by_shapes(block.ref));
+    if (counted) return scan_found{{}, true, choice_->unlabelled};
+    columns_.reset();
+    choice_.reset();
+  }
   if (task_.may_use_columns(block, wanted_)) {
     TRY_LET(auto found, search_columnar(block));
     if (found) return std::move(*found);
@@ -446,9 +453,19 @@ bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted
   return q.match->everything() && (counting || cut || q.limit < block.ref.records);
 }
 
+bool scan_task::may_use_shapes(const scan_block& block, const key_range& wanted) const {
+  const block_ref& ref = block.ref;
+  const bool asked = counts.by_fields() ? counts.shapes() != nullptr : q.where.asks_patterns();
+  return counting && asked && q.match->everything() && block.alone_in_topic && ref.sorted &&
+         !ref.topic.empty() && ref.file->texts && wanted.holds(block.first) &&
+         wanted.holds(block.last);
+}
+
 std::size_t scan_task::work_bytes(const scan_block& block) const {
   constexpr std::size_t columns_faster_by = 16;
-  const bool by_columns = counting && block.ref.columnar && block.alone_in_topic &&
+  const bool shapes =
+      q.where.asks_patterns() || (counts.by_fields() && counts.fields()->asks_patterns());
+  const bool by_columns = counting && block.ref.columnar && block.alone_in_topic && !shapes &&
                           q.match->everything() && q.extracted.patterns().empty();
   return block.ref.raw_bytes / (by_columns ? columns_faster_by : 1);
 }
@@ -561,7 +578,7 @@ namespace {
 bool may_hold(const field_condition& condition, const block_values& values) {
   // An object is there without a value, which a summary does not tell.
   const bool name_alone = condition.text().find_first_of("=~<>") == std::string::npos;
-  if (condition.negated() || name_alone || condition.name().extracted() != nullptr) return true;
+  if (condition.negated() || name_alone || condition.name().is_computed()) return true;
   const name_values* const found = values.find(condition.name().name());
   if (found == nullptr) return !values.every_name();
   return found->values.empty() ||
@@ -673,7 +690,7 @@ bool block_searcher::count_streams() {
 bool block_searcher::count_values(const scan_block& block) {
   if (counts_.by() == nullptr || counts_.fields()->names().size() != 1) return false;
   const field_name& asked = counts_.fields()->asked().front();
-  if (!asked.asks_text() || asked.extracted() != nullptr) return false;
+  if (!asked.asks_text() || asked.is_computed()) return false;
   if (!task_.lies_in_one_span(block, wanted_)) return false;
   tally& by = *counts_.by();
   const name_values* const found = summaries_.make(block.ref, head_, asked.name());
@@ -683,6 +700,51 @@ bool block_searcher::count_values(const scan_block& block) {
   by.add_none(bucket, block.ref.records - found->lines);
   (void)count_number(block, block.ref.records);
   return true;
+}
+
+// False where the lines have to be looked at one by one.
+result<bool> block_searcher::count_by_shapes(const block_ref& ref) {
+  TRY(read_columns(ref));
+  TRY(choose(ref));
+  const auto open = open_for_all_runs();
+  if (!open || !block_shapes::can_decide(q_.where, *open)) return false;
+  const auto cached = ref.file->texts->find_shapes(ref.offset);
+  std::string fresh;
+  if (cached) {
+    ++stats_.blocks_cached;
+  } else {
+    // A condition on the level leaves few lines, and only those need a shape.
+    for (std::size_t i = 0; i < q_.where.size(); ++i) {
+      if ((*open >> i & 1) != 0 && q_.where[i].name().is_level()) return false;
+    }
+    TRY(read_text(ref));
+    TRY_LET(const batch records, block_.records());
+    const scan_timer timed(task_.clock, stats_.search_time);
+    stats_.text_bytes += records.bytes();
+    fresh = block_shapes::encode(records);
+    ref.file->texts->keep_shapes(ref.offset, fresh);
+  }
+  const scan_timer timed(task_.clock, stats_.merge_time);
+  block_shapes shapes(cached ? cached->text : fresh);
+  if (!shapes.keep_meeting(q_.where, *open)) return false;
+  stats_.records_matched += shapes.count(ref.topic, columns_->runs, choice_->labels.get(), counts_);
+  return true;
+}
+
+// The conditions that are left to the text, if labels treat all lines of the block alike, and give
+// none of them CSV columns.
+std::optional<where_clause::condition_bits> block_searcher::open_for_all_runs() const {
+  const std::vector<id_run>& runs = columns_->runs;
+  const std::vector<where_clause::choice>& asked = choice_->asked;
+  const where_clause::condition_bits open = asked.empty() ? 0 : asked.front().open;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    if (!choice_->runs[i]) return std::nullopt;
+    if (i > 0 && runs[i].stream == runs[i - 1].stream) continue;
+    const bool alike = asked.empty() || (asked[i].is == wanted::yes && asked[i].open == open &&
+                                         !has_csv_columns(asked[i].by));
+    if (!alike || has_csv_columns(origin_of(runs[i]).labels)) return std::nullopt;
+  }
+  return open;
 }
 
 }  // namespace oklog

@@ -74,6 +74,8 @@ struct scan_task {
   bool only_number_matters(const scan_block& block, const key_range& wanted) const;
   // Whether the block's columns may spare us its whole text.
   bool may_use_columns(const scan_block& block, const key_range& wanted) const;
+  // Whether the cached shapes of its lines may (block_shapes.h).
+  bool may_use_shapes(const scan_block& block, const key_range& wanted) const;
   // How much work the block is, in bytes of text that are searched in the same time.
   std::size_t work_bytes(const scan_block& block) const;
 };
@@ -117,6 +119,8 @@ class block_searcher {
                                        const line_selection& selected);
   result<scan_found> count_columns(const scan_block& block);
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
+  result<bool> count_by_shapes(const block_ref& ref);
+  std::optional<where_clause::condition_bits> open_for_all_runs() const;
   record_origin origin_of(const id_run& run) const;
   bool count_streams();
   bool count_values(const scan_block& block);

@@ -7,6 +7,7 @@
 #include "oklog/query/search_filter.h"
 #include "oklog/segment/filter.h"
 #include "oklog/segment/filter_reader.h"
+#include "store/shape_sieve.h"
 
 namespace oklog {
 namespace {
@@ -241,6 +242,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   if (narrowed) narrowed = filters.narrow(candidates, q.where.needed(streams.open));
   // Lines without the field may be in what is skipped by it.
   if (candidates.count() < before && streams.unknown) out.stats.unlabelled = true;
+  if (narrowed && q.sought) narrowed = keep_blocks_with_shapes(*q.sought, *segment, candidates);
   result<std::vector<test_bits>> absent;
   if (narrowed) absent = narrow_by_search(q.where.search(), streams.tests, f, filters, candidates);
   if (!absent) narrowed = absent.error();

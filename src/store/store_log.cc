@@ -104,6 +104,7 @@ void store_log::insert(segment_ptr segment) {
   segment->file->doubts = doubts_;
   segment->file->indexes = indexes_;
   if (cache_) segment->file->texts = std::make_unique<file_texts>(cache_);
+  if (segment->footer.shapes.rules != 0) keep_shapes();  // so that it outlasts a restart
   partition_state& state = partitions_[segment->footer.partition];
   state.changed = clock_->boot();
   ++state.revision;

@@ -174,10 +174,11 @@ env::awaitable<std::optional<http::client_response>> ask(query_session& s,
     if (s.on_head) s.on_head(*answer);
     co_return std::move(*answer);
   }
-  if (answer->status() == 404 && !s.options.table.calc.empty()) {
+  const bool patterns = where.ends_with("/store/patterns");
+  if (answer->status() == 404 && (patterns || !s.options.table.calc.empty())) {
     const bool has_store = co_await answers_queries(s.client, s.base);
     if (has_store) {
-      (void)complain(too_old_for("-calc"));
+      (void)complain(too_old_for(patterns ? "patterns" : "-calc"));
       co_return std::nullopt;
     }
   }

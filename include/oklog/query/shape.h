@@ -42,6 +42,8 @@ std::optional<pattern_id> parse_pattern_id(std::string_view text);
 std::vector<std::string_view> words_of_shape(std::string_view shape);
 // One for each word. A word that is the shape's only fixed text cannot vary, and has none.
 std::vector<pattern_id> families_of(std::string_view shape);
+// Only those in which one of these words varies. REQUIRES: they are sorted.
+std::vector<pattern_id> families_at(std::string_view shape, std::span<const std::uint32_t> words);
 // The shape with variable_mark in place of that word. REQUIRES: the shape has such a word.
 std::string family_text(std::string_view shape, std::uint32_t word);
 

@@ -8,8 +8,10 @@
 #include "node/query/given_records.h"
 #include "node/query/live_followers.h"
 #include "node/query/live_match.h"
+#include "node/query/look_back.h"
 #include "oklog/query/calc_json.h"
 #include "oklog/query/field_sample.h"
+#include "oklog/query/pattern_report.h"
 #include "oklog/query/record_writer.h"
 
 namespace oklog::node {
@@ -115,12 +117,17 @@ bool is_full(const time_histogram& counts, const match_source& matches) {
 // `counts` plus what `matches` has not added to it yet, as one line.
 env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
                                           const api::count_ask& how, const time_histogram& counts,
-                                          const match_source& matches, bool done) {
+                                          const match_source& matches, bool done,
+                                          const new_patterns* only_new = nullptr) {
   const coverage covered = matches.covered();
   const query_stats stats = shown_stats(q, matches.stats());
   const time_histogram* const pending = matches.pending_counts();
   const std::optional<bool> state = how.progress ? std::optional(done) : std::nullopt;
   const auto line_of = [&](const time_histogram& all) {
+    if (all.shapes() != nullptr) {
+      const pattern_report report{how.patterns.order, how.values_max, only_new, state};
+      return to_json(report, all, covered, stats) + "\n";
+    }
     if (all.calc() != nullptr) {
       return calc_json(all, covered, stats, how.values_max, how.over_time, state) + "\n";
     }
@@ -138,6 +145,33 @@ env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
   co_return co_await env::offload(loop, render);
 }
 
+// Starts the range at the first line that meets the condition of `new_since`. False if it has
+// answered instead.
+env::awaitable<bool> find_start(look_back& earlier, query& q, api::count_ask& how,
+                                http::responder& out) {
+  if (how.patterns.since_condition.empty()) co_return true;
+  const auto first = co_await earlier.first_line(q, how.patterns.since_condition);
+  if (!first) {
+    (void)co_await out.send_error(400, first.error().what);
+    co_return false;
+  }
+  // Lines of one millisecond are not in order of time.
+  q.from = ulid::lowest(first->ms());
+  how.axis = histogram_axis::over(q.from, q.asked_to(), q.buckets);
+  co_return true;
+}
+
+env::awaitable<std::string> render_new_patterns(env::scheduler& loop, look_back& earlier,
+                                                const query& q, const api::count_ask& how,
+                                                const time_histogram& counts,
+                                                const match_source& matches) {
+  std::optional<new_patterns> patterns;
+  const auto merge = [&] { patterns.emplace(q, *counts.shapes()); };
+  co_await env::offload(loop, merge);
+  co_await earlier.drop_old(*patterns);
+  co_return co_await render_counts(loop, q, how, counts, matches, true, &*patterns);
+}
+
 }  // namespace
 
 env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask how,
@@ -147,6 +181,11 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   if (how.asked.fields) q.labels = true;
   const auto pass = co_await slots_.admit_query(out);
   if (!pass) co_return;
+  look_back earlier(env_, [&](const query& asked, match_form as) {
+    return read(asked, std::move(as), pass->bytes(), api::breadth::cluster);
+  });
+  const bool has_start = co_await find_start(earlier, q, how, out);
+  if (!has_start) co_return;
   out.set("Content-Type", how.progress ? lines_of_json : "application/json");
   out.set("Cache-Control", "no-store");
   for (const auto& [name, value] : echo_headers(q)) out.set(name, value);
@@ -166,6 +205,7 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   result<> sent;
   while (sent && !matches->done() && !is_full(counts, *matches)) {
     sent = co_await send_next(*matches, take, out);
+    if (how.patterns.only_new) continue;
     if (!sent || !how.progress || env_.clock.boot() - reported < count_progress_every) continue;
     const std::string line = co_await render_counts(env_.loop, q, how, counts, *matches, false);
     sent = co_await out.write(line);
@@ -176,7 +216,12 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
     out.abort();
     co_return;
   }
-  const std::string body = co_await render_counts(env_.loop, q, how, counts, *matches, true);
+  std::string body;
+  if (how.patterns.only_new) {
+    body = co_await render_new_patterns(env_.loop, earlier, q, how, counts, *matches);
+  } else {
+    body = co_await render_counts(env_.loop, q, how, counts, *matches, true);
+  }
   if (!out.begun()) {
     out.set("X-Oklog-Coverage", name(matches->covered().state));
     const unsigned status = counts.full() ? 400 : 200;

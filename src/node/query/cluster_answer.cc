@@ -5,6 +5,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
+#include "oklog/query/shape.h"
 
 namespace oklog::node {
 
@@ -843,7 +844,9 @@ env::awaitable<result<>> cluster_answer::connect(answer_source& s,
   CO_TRY(co_await read_first_frame(s, answer));
   const bool other_fields = s.ask.by && (s.summary.field_rules != field_rules ||
                                          s.summary.measured != s.ask.by->measured().size());
-  if (understands(s.summary, s.ask.q) && !other_fields) co_return result<>{};
+  const bool other_shapes =
+      s.ask.by && s.ask.by->asks_patterns() && s.summary.shape_rules != shape_rules;
+  if (understands(s.summary, s.ask.q) && !other_fields && !other_shapes) co_return result<>{};
   s.outdated = true;
   s.recheck = true;
   if (!s.ask.hashes) co_return result<>{};

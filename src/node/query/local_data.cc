@@ -278,6 +278,9 @@ class local_data::search {
   search(local_data& data, const query& q, const pinned_data& p, scan_options options,
          const time_histogram* counts, batch_sink* sink)
       : data_(data), q_(q), pinned_(p), options_(std::move(options)), counts_(counts), sink_(sink) {
+    if (counts != nullptr && counts->shapes() != nullptr && data.st_ != nullptr) {
+      data.st_->log().keep_shapes();
+    }
     const bool in_one_part = q.context.wanted() && counts == nullptr;
     parts_ =
         cut_time(q, p.stored.segments,

@@ -5,6 +5,7 @@
 #include "node/query/live_match.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/shape.h"
 #include "oklog/store/context.h"
 
 namespace oklog::node {
@@ -202,6 +203,7 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   answer_summary first = first_word(what.q, held.covered);
   if (what.by) {
     first.field_rules = field_rules;
+    first.shape_rules = shape_rules;
     first.measured = what.by->measured().size();
   }
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));

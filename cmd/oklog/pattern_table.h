@@ -1,0 +1,17 @@
+// The answer of /store/patterns as a table.
+#pragma once
+
+#include <string>
+
+#include "cmd/oklog/query/table.h"
+#include "oklog/base/json.h"
+#include "oklog/base/time.h"
+
+namespace oklog::cmd {
+
+// People get a small chart and ages. Programs get exact times, and in CSV an example, too.
+std::string pattern_table(const ordered_json& answer, table_look look, wall_time now);
+// What the table leaves unsaid: how much is not shown, and how certain it is that patterns are new.
+std::vector<std::string> pattern_notes(const ordered_json& answer);
+
+}  // namespace oklog::cmd

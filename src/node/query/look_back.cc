@@ -1,0 +1,89 @@
+#include "node/query/look_back.h"
+
+#include "oklog/env/task_group.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::node {
+namespace {
+
+// Only the topics of `q` apply: a release begins with its first line, whatever is searched for.
+result<query> first_line_query(const query& q, const std::string& condition) {
+  parameters params{
+      {"from", format(ulid_min)}, {"to", format(q.to)}, {"limit", "1"}, {"where", condition}};
+  for (std::size_t i = 0; i < q.where.size(); ++i) {
+    if (q.where[i].name().is_topic()) params.emplace_back("where", q.where[i].text());
+  }
+  TRY_LET(query first, parse_query(params, wall_time()));
+  first.topics = q.topics;
+  first.without_audit = q.without_audit;
+  return first;
+}
+
+}  // namespace
+
+env::awaitable<result<>> look_back::read_all(match_source& matches,
+                                             const match_source::taker& take) {
+  co_await matches.open();
+  bool stopped = co_await env::is_cancelled();
+  while (!stopped && !matches.done()) {
+    const auto piece = co_await matches.step(take, env::lane::prompt);
+    stopped = co_await env::is_cancelled();
+    stopped = stopped || !piece;
+  }
+  co_await matches.finish();
+  if (stopped) co_return fail(errc::cancelled, "the search was stopped");
+  co_return result<>{};
+}
+
+env::awaitable<result<ulid>> look_back::first_line(const query& q, const std::string& condition) {
+  CO_TRY_LET(const query asked, first_line_query(q, condition));
+  const auto matches = read_(asked, match_form());
+  std::optional<ulid> first;
+  const match_source::taker take = [&] {
+    matches->take_records([&](const record_view& r) {
+      if (!first) first = r.id;
+      return true;
+    });
+    return std::string();
+  };
+  auto reading = read_all(*matches, take);
+  const result<> read =
+      co_await env::with_timeout(env_.loop, first_line_wait, "the search", std::move(reading));
+  if (first) co_return *first;
+  if (!read && read.error().code == errc::cancelled) co_return read.error();
+  std::string why =
+      "'new_since' is not a time, and no line with " + excerpt(condition) + " was found";
+  if (!read) why += " within " + format_duration(first_line_wait);
+  if (read && matches->answered().state == coverage_state::partial)
+    why += " on the nodes that answered";
+  co_return fail(errc::invalid, std::move(why));
+}
+
+env::awaitable<void> look_back::drop_old(new_patterns& patterns) {
+  using doubt = new_patterns::doubt;
+  const boot_time deadline = env_.clock.boot() + look_back_max;
+  const count_question by_shapes{std::make_shared<const grouping>(grouping::by_shapes())};
+  doubt lacking = doubt::none;
+  while (lacking != doubt::time_limit) {
+    const std::optional<query> earlier = patterns.next_query();
+    if (!earlier) break;
+    time_histogram counts(histogram_axis(), by_shapes);
+    lacking = doubt::time_limit;
+    if (const duration left = deadline - env_.clock.boot(); left > duration::zero()) {
+      match_form form;
+      form.counts = &counts;
+      const auto matches = read_(*earlier, std::move(form));
+      const match_source::taker take = [&] { return matches->take_output(); };
+      auto reading = read_all(*matches, take);
+      const result<> read =
+          co_await env::with_timeout(env_.loop, left, "the search", std::move(reading));
+      const bool partial = matches->covered().state == coverage_state::partial;
+      if (read) lacking = partial ? doubt::partial : doubt::none;
+    }
+    // What an unfinished search has found is old all the same.
+    const auto learn = [&] { patterns.learn(*counts.shapes(), lacking); };
+    co_await env::offload(env_.loop, learn);
+  }
+}
+
+}  // namespace oklog::node

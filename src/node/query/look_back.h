@@ -1,0 +1,36 @@
+// The questions about earlier lines that it takes to say which patterns are new. Loop thread only.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "node/query/match_source.h"
+#include "oklog/env/env.h"
+#include "oklog/query/new_patterns.h"
+
+namespace oklog::node {
+
+inline constexpr duration look_back_max = std::chrono::seconds(2);
+inline constexpr duration first_line_wait = std::chrono::seconds(10);
+
+class look_back {
+ public:
+  using reader = std::function<std::unique_ptr<match_source>(const query&, match_form)>;
+
+  look_back(env::environment env, reader read) : env_(env), read_(std::move(read)) {}
+
+  // The first stored line in the topics of `q` that meets the condition. Errors: invalid, with a
+  // sentence for the client; cancelled.
+  env::awaitable<result<ulid>> first_line(const query& q, const std::string& condition);
+  // Searches earlier lines for the patterns, for at most look_back_max.
+  env::awaitable<void> drop_old(new_patterns& patterns);
+
+ private:
+  env::awaitable<result<>> read_all(match_source& matches, const match_source::taker& take);
+
+  env::environment env_;
+  reader read_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,119 @@
+#include "oklog/query/pattern_report.h"
+
+#include <algorithm>
+#include <numeric>
+#include <span>
+#include <tuple>
+
+#include "oklog/base/json.h"
+#include "oklog/query/new_patterns.h"
+#include "oklog/query/record_writer.h"
+
+namespace oklog {
+namespace {
+
+// The later half of the spans against the earlier one. One line is added to each, so that going
+// from 0 to 500 counts for more than going from 0 to 1.
+double growth_of(const shape_row& row) {
+  const auto lines_in = [](std::span<const std::uint64_t> spans) {
+    return static_cast<double>(std::accumulate(spans.begin(), spans.end(), std::uint64_t{1}));
+  };
+  const std::span<const std::uint64_t> all = row.counts;
+  return lines_in(all.last(all.size() / 2)) / lines_in(all.first(all.size() / 2));
+}
+
+struct ranked_pattern {
+  double rank;  // the lowest comes first
+  const shape_row* row;
+};
+
+// Of equal ones the more severe comes first, then the more recent.
+std::vector<ranked_pattern> ranked_patterns(const std::vector<shape_row>& rows,
+                                            pattern_order order) {
+  std::vector<ranked_pattern> ranked;
+  ranked.reserve(rows.size());
+  for (const shape_row& row : rows) {
+    const double by =
+        order == pattern_order::growth ? growth_of(row) : static_cast<double>(row.lines);
+    ranked.push_back({order == pattern_order::rare ? by : -by, &row});
+  }
+  std::ranges::sort(ranked, [](const ranked_pattern& a, const ranked_pattern& b) {
+    return std::tie(a.rank, b.row->level, b.row->last, a.row->id) <
+           std::tie(b.rank, a.row->level, a.row->last, b.row->id);
+  });
+  return ranked;
+}
+
+ordered_json pattern_json(const shape_row& row) {
+  const bool has_level = row.level != line_level::none;
+  return {{"id", format(row.id)},
+          {"pattern", row.text},
+          {"lines", row.lines},
+          {"counts", row.counts},
+          {"level", has_level ? ordered_json(name(row.level)) : ordered_json()},
+          {"first", format_ulid_time(row.first)},
+          {"last", format_ulid_time(row.last)},
+          {"first_id", format(row.first)},
+          {"last_id", format(row.last)},
+          {"growth", growth_of(row)},
+          {"shapes", row.shapes},
+          {"example", row.example}};
+}
+
+ordered_json novelty_json(const new_patterns& found) {
+  using doubt = new_patterns::doubt;
+  const doubt why = found.doubted();
+  ordered_json j{{"since", format_ulid_time(found.since())},
+                 {"since_ms", found.since().ms()},
+                 {"certain", why == doubt::none}};
+  if (why == doubt::none) return j;
+  j["checked_from"] = format_ulid_time(found.checked_from());
+  j["checked_from_ms"] = found.checked_from().ms();
+  j["reason"] = why == doubt::time_limit ? "time_limit"
+                : why == doubt::partial  ? "partial"
+                                         : "too_many_shapes";
+  return j;
+}
+
+std::vector<shape_row> patterns_in(shape_table shapes) {
+  shapes.merge_families();
+  return shapes.rows();
+}
+
+}  // namespace
+
+result<pattern_order> parse_pattern_order(std::string_view text) {
+  if (text == "rare") return pattern_order::rare;
+  if (text == "frequent") return pattern_order::frequent;
+  if (text == "growth") return pattern_order::growth;
+  return fail(errc::invalid, "must be rare, frequent or growth");
+}
+
+std::string to_json(const pattern_report& report, const time_histogram& counts, const coverage& c,
+                    const query_stats& s) {
+  const new_patterns* const found = report.only_new;
+  const std::vector<shape_row> rows =
+      found != nullptr ? found->rows() : patterns_in(*counts.shapes());
+  ordered_json j;
+  if (report.done) j["done"] = *report.done;
+  j["rules"] = shape_rules;
+  j["from"] = format_ulid_time(ulid::lowest(counts.axis().begin_ms));
+  j["from_ms"] = counts.axis().begin_ms;
+  j["width_ms"] = counts.axis().width_ms;
+  j["total"] = counts.total();
+  j["distinct"] = rows.size();
+  j["ungrouped"] = counts.shapes()->ungrouped();
+  ordered_json shown = ordered_json::array();
+  for (const ranked_pattern& ranked : ranked_patterns(rows, report.order)) {
+    if (shown.size() == report.shown_max) break;
+    shown.push_back(pattern_json(*ranked.row));
+    if (found == nullptr) continue;
+    shown.back()["new"] = found->doubted() == new_patterns::doubt::none ? "certain" : "probable";
+  }
+  j["patterns"] = std::move(shown);
+  if (found != nullptr) j["new"] = novelty_json(*found);
+  j["answer"] = parse_ordered_json(to_json(c, s));
+  return json_text(j);
+}
+
+}  // namespace oklog

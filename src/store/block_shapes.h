@@ -1,0 +1,55 @@
+// The shape and level of each line of a block. They are small enough to stay in the file's cache,
+// so that a further question for patterns needs no text, whatever its range and spans.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/bytes.h"
+#include "oklog/query/histogram.h"
+#include "oklog/query/where.h"
+#include "oklog/record/batch.h"
+
+namespace oklog {
+
+class block_shapes {
+ public:
+  static std::string encode(const batch& records);
+  // REQUIRES: `encoded` came from encode(), and outlives this.
+  explicit block_shapes(std::string_view encoded);
+
+  // Whether shape and level are all that these conditions ask about.
+  static bool can_decide(const where_clause& where, where_clause::condition_bits open);
+  // Leaves out the lines that fail them. False if only their text can tell.
+  bool keep_meeting(const where_clause& where, where_clause::condition_bits open);
+
+  // Counts the remaining lines, and returns their number. `runs` are those of the block, in
+  // ascending order; `labels` may be null.
+  std::uint64_t count(std::string_view topic, const std::vector<id_run>& runs,
+                      const stream_labels* labels, time_histogram& counts);
+
+ private:
+  // The lines with one shape and one level.
+  struct kind {
+    line_shape shape;
+    bool may_name_level = false;  // none is known, but a field `level` may have some other value
+    std::string_view last_line;
+    bool wanted = true;
+    // Of the lines that have not been added to the counts yet:
+    std::uint64_t lines = 0;
+    ulid first = {};
+    ulid last = {};
+    line_level level = line_level::none;
+  };
+
+  void note_run(const id_run& run, std::optional<line_level> of_stream);
+  std::uint64_t flush(std::string_view topic, std::uint32_t bucket, time_histogram& counts);
+
+  std::vector<kind> kinds_;
+  bytes_reader lines_;  // the number of each one's kind
+};
+
+}  // namespace oklog
