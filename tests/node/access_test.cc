@@ -43,6 +43,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/histogram", scope::read},
     {"/store/fields", scope::read},
     {"/store/calc", scope::read},
+    {"/store/patterns", scope::read},
     {"/store/labels", scope::read},
     {"/store/search", scope::read},
     {"/store/stream", scope::read},
@@ -425,6 +426,10 @@ TEST_CASE("access: who may see some topics gets nothing of others on any route",
     CHECK(a.body.find("web") != std::string::npos);
     CHECK(a.body.find("billing") == std::string::npos);
   }
+  for (const char* target : {"/store/patterns", "/store/patterns?new_since=1h"}) {
+    CHECK(nlohmann::json::parse(get(target).body)["distinct"] == 2);
+  }
+  CHECK(get("/store/patterns?new_since=topic%3Dbilling").status == 400);
   CHECK(get("/metrics").status == 403);
   const auto status = nlohmann::json::parse(get("/-/status?nodes=1").body);
   CHECK(status["ingest"].is_null());

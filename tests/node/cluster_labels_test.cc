@@ -170,6 +170,21 @@ TEST_CASE("K32: lines of a node that cannot count by fields are counted by the o
   CHECK(result("&calc=sum(class)&extract=%3D(%3FP%3Cclass%3E.)&where=class%3E2") == 10);
 }
 
+TEST_CASE("K32: lines of a node that knows no shapes are grouped by the one that was asked",
+          "[node][cluster]") {
+  some_nodes c({role::ingeststore, role::ingest});
+  c.send(0, "disk 1 is full\n");
+  c.send(1, "disk 2 is full\nat an older node\n");
+  const older_node old(c, 1);
+  const auto said = nlohmann::json::parse(c.get(0, "/store/patterns" + always).body);
+  REQUIRE(said["patterns"].size() == 2);
+  CHECK(said["patterns"][0]["example"] == "at an older node");
+  CHECK(said["patterns"][1]["lines"] == 2);
+  const std::string disk = said["patterns"][1]["id"];
+  CHECK(c.query(0, "count&where=_pattern%3D" + disk).body == "2\n");
+  CHECK(lines_in(c.query(0, "where=_pattern!%3D" + disk).body) == 1);
+}
+
 TEST_CASE("K32: a stream leaves out what comes through a node that does not know labels",
           "[node][cluster]") {
   some_nodes c({role::ingeststore, role::ingest, role::ingest});

@@ -1,0 +1,54 @@
+// A stranger's line, and the same bytes as another node's table of shapes. A shape is short and
+// printable, and its own ids select its line.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "oklog/base/utf8.h"
+#include "oklog/query/shape_table.h"
+#include "oklog/query/sought_shapes.h"
+#include "oklog/query/where.h"
+
+namespace {
+
+using namespace oklog;
+
+void check(bool good) {
+  if (!good) std::abort();
+}
+
+void check_line(std::string_view line) {
+  const std::string shape = shape_of(line);
+  check(shape.size() <= shape_bytes_max);
+  check(std::ranges::none_of(shape, [](char c) { return (c & 0xe0) == 0; }));
+  if (valid_utf8(line) && line.find("\\x") == line.npos) check(valid_utf8(shape));
+  std::vector<pattern_id> ids = families_of(shape);
+  ids.resize(std::min<std::size_t>(ids.size(), 3));
+  ids.push_back(id_of_shape(shape));
+  for (const pattern_id& id : ids) {
+    const auto where = where_clause::make({"_pattern=" + format(id)}, false);
+    check(where && where->decide(record_view{{}, "default", line}) == wanted::yes);
+  }
+  check(sought_shapes({shape}, {}).concerns({id_of_shape(shape), shape}));
+}
+
+void check_table(std::string_view bytes) {
+  shape_table table(1, 64);
+  bytes_reader in(bytes);
+  if (!table.unpack(in)) return;
+  table.merge_families();
+  const sought_shapes sought({"disk <*> is full"}, {});
+  for (const shape_row& row : table.rows()) (void)sought.concerns(row);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  check_line(bytes);
+  check_table(bytes);
+  return 0;
+}

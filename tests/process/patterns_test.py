@@ -1,0 +1,53 @@
+"""`oklog patterns`: what it prints, and its exit codes."""
+import csv
+import io
+import json
+import unittest
+
+import oklog
+
+LINES = b"".join(b"INFO served request %d in %dms\n" % (i, i % 7) for i in range(500)) + b"WARN disk sda1 is 91% full\n"
+
+
+class Patterns(oklog.Case):
+    def setUp(self):
+        super().setUp()
+        self.n = self.node(*oklog.QUICK).start()
+        self.n.forward(LINES)
+
+    def patterns(self, *args):
+        return oklog.run("patterns", "-store", self.n.api, *args)
+
+    def rows(self, *args):
+        done = self.patterns("-o", "csv", *args)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return list(csv.DictReader(io.StringIO(done.stdout.decode(), newline="")))
+
+    def test_patterns_are_listed_and_select_their_lines(self):
+        rare, frequent = self.rows()
+        self.assertEqual((rare["lines"], rare["level"], rare["pattern"]), ("1", "warn", "WARN disk <*> is <*> full"))
+        self.assertEqual(frequent["example"], "INFO served request 499 in 2ms")
+        self.assertEqual(self.n.lines("-where", "_pattern!=" + frequent["id"]), b"WARN disk sda1 is 91% full\n")
+        self.assertEqual(self.rows("disk", "full"), [rare])
+        done = self.patterns("-sort", "frequent", "-m", "1")
+        self.assertEqual([row.split(b"\t")[0] for row in done.stdout.splitlines()], [b"lines", b"500"])
+        self.assertIn(b"showing 1 of 2 patterns", done.stderr)
+        self.assertEqual(json.loads(self.patterns("-o", "json").stdout)["total"], 501)
+        self.assertEqual(self.patterns("nosuchword").returncode, 1)
+        for flags in (("-sort", "new"), ("-o", "raw"), ("-m", "0"), ("-from", "1h", "-new-since", "1d")):
+            self.assertEqual(self.patterns(*flags).returncode, 2, flags)
+
+    def test_what_is_new_since_a_version(self):
+        self.n.forward(b'version=2.0 msg="cache is cold"\nWARN disk sdb1 is 99% full\n')
+        self.assertEqual([(row["pattern"], row["new"]) for row in self.rows("-new-since", "2.0")], [("cache is cold", "certain")])
+        self.assertEqual(len(self.rows("-new-since", "yesterday")), 3)
+        done = self.patterns("-new-since", "version=2.0", "disk")
+        self.assertEqual((done.returncode, done.stdout), (1, b""))
+        self.assertIn(b"no pattern is new since", done.stderr)
+        done = self.patterns("-new-since", "3.0")
+        self.assertEqual(done.returncode, 2)
+        self.assertIn(b"no line with version=3.0", done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
