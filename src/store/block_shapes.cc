@@ -61,9 +61,9 @@ block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
 bool block_shapes::can_decide(const where_clause& where, where_clause::condition_bits open) {
   for (std::size_t i = 0; i < where.size(); ++i) {
     const field_name& asked = where[i].name();
-    if (is_open(open, i) && !asked.is_pattern() && !asked.is_level()) return false;
+    if (asked.is_pattern() || asked.is_level()) open &= ~(where_clause::condition_bits{1} << i);
   }
-  return true;
+  return open == 0;
 }
 
 bool block_shapes::keep_meeting(const where_clause& where, where_clause::condition_bits open) {
