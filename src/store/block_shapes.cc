@@ -38,10 +38,8 @@ std::string block_shapes::encode(const batch& records) {
   std::string out;
   put_varint(out, keys.size());
   for (std::uint32_t i = 0; i < keys.size(); ++i) {
-    for (const std::string_view text : {keys[i], cut_value(last_lines[i], example_bytes_max)}) {
-      put_varint(out, text.size());
-      out.append(text);
-    }
+    put_text(out, keys[i]);
+    put_text(out, cut_value(last_lines[i], example_bytes_max));
   }
   out.append(lines).shrink_to_fit();
   return out;
@@ -54,7 +52,7 @@ block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
     const auto level = lines_.take_int<std::uint8_t>();
     k.may_name_level = level == unknown_level_name;
     if (!k.may_name_level) k.shape.level = static_cast<line_level>(level);
-    k.last_line = lines_.take(lines_.take_varint());
+    k.last_line = take_text(lines_);
   }
 }
 
