@@ -54,7 +54,9 @@ class shop_store {
   }
   void merge() {
     world.clock.pass(std::chrono::hours(3));
-    REQUIRE(world.compact_all() == 1);
+    const auto merged = world.compact();
+    INFO((merged ? "" : merged.error().what));
+    REQUIRE((merged && merged->outputs.size() == 1));
   }
   selection select(const query& q) {
     return select_blocks(q, needed::of(*q.match), world.log().live());
@@ -153,7 +155,7 @@ TEST_CASE("patterns: filters exclude blocks without a shape or one close to it",
   const store_footer& footer = store.world.log().live().front()->footer;
   REQUIRE(footer.shapes.rules == 0);
   REQUIRE(footer.blocks.size() > 5);
-  CHECK(store.seek("kernel panics sometimes").blocks.empty());
+  CHECK(store.seek("uncorrectable multiprocessor interruption").blocks.empty());
   CHECK(store.seek("certificate expires tomorrow <*>").blocks.size() == 1);
   CHECK(store.seek("certificate expires yesterday <*>").blocks.size() == 1);
   CHECK(store.seek("oh no").blocks.size() == footer.blocks.size());
@@ -175,7 +177,7 @@ TEST_CASE("K31: a merge keeps shapes in the footer, and they exclude blocks", "[
   CHECK(store.seek("fast query <*>", {id_of_shape("slow query <*>")}).blocks.empty());
 
   SECTION("later merges do so too, without another question") {
-    REQUIRE(store.world.consume(test::lines(test::first_ms + 5, 1, 10)));
+    REQUIRE(store.world.consume(test::lines(test::first_ms + 5, 1, 10, "shop")));
     store.merge();
     CHECK(store.world.log().live().front()->footer.shapes.rules == shape_rules);
   }
