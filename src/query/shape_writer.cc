@@ -68,7 +68,8 @@ std::size_t name_prefix_size(std::string_view word) {
 // The size of the colour sequence at the start of `text`.
 std::size_t colour_size(std::string_view text) {
   if (!text.starts_with("\x1b[")) return 0;
-  return std::min(text.find_first_not_of("0123456789;:?", 2), text.size() - 1) + 1;
+  const std::size_t end = std::min(text.find_first_not_of("0123456789;:?", 2), text.size());
+  return end < text.size() && is_letter(text[end]) ? end + 1 : end;
 }
 
 }  // namespace

@@ -24,7 +24,8 @@ void check_line(std::string_view line) {
   const std::string shape = shape_of(line);
   check(shape.size() <= shape_bytes_max);
   check(std::ranges::none_of(shape, [](char c) { return (c & 0xe0) == 0; }));
-  if (valid_utf8(line) && line.find("\\x") == line.npos) check(valid_utf8(shape));
+  // Escapes may stand for any byte, and the reader of JSON drops one after a cut colour sequence.
+  if (valid_utf8(line) && line.find_first_of("\\{") == line.npos) check(valid_utf8(shape));
   std::vector<pattern_id> ids = families_of(shape);
   ids.resize(std::min<std::size_t>(ids.size(), 3));
   ids.push_back(id_of_shape(shape));

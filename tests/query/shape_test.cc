@@ -83,6 +83,7 @@ TEST_CASE("shapes: variable parts are masked, and the message is found in each f
       {"closed for user ann; user not found", "closed for user <*>; user not found"},
       {"用户1234支付失败", "用户<*>支付失败"},
       {"\x1b[31mERROR\x1b[0mfull \t disk\r", "ERROR full disk"},
+      {"cut \x1b[3失败", "cut 失败"},
       {"panic: oh no\n\tat main.go:7", "panic: oh no"},
       {R"({"level":"warn","n":1,"msg":"cart 7 is \"empty\""})", "cart <*> is \"empty\""},
       {R"({"log":"{\"message\":\"job 7 done\",\"a\":1}\n","stream":"stdout"})", "job <*> done"},
