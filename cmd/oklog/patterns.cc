@@ -115,8 +115,11 @@ int run_patterns(const std::vector<std::string>& args) {
           "[flags] [SEARCH]");
   declare_patterns(f, asked, o);
   if (auto code = f.parse(args)) return *code;
-  asked.pattern.also.insert(asked.pattern.also.end(), o.words.begin(), o.words.end());
+  std::string search;
+  for (const std::string& word : o.words) search.append(search.empty() ? "" : " ").append(word);
+  if (!search.empty()) asked.pattern.search.push_back(search);
   split_patterns(asked.pattern);
+  apply_search(asked.pattern);
   asked.from_given = f.given("from") && o.new_since.empty();
   if (auto code = check_patterns(f, asked, o)) return *code;
   return search_store(f, asked, [&o](env::environment e, query_options q, std::string base) {

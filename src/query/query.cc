@@ -207,7 +207,9 @@ parameters parameters_for(const query& q, bool hide) {
   const std::vector<std::string> conditions = q.where.texts();
   for (std::size_t i = 0; i < conditions.size(); ++i) {
     const bool hidden = hide && hidden_from_older_nodes(q, q.where[i]);
-    params.emplace_back(hidden ? "cased" : parameter_for(q.where[i].name()), conditions[i]);
+    const field_name& name = q.where[i].name();
+    params.emplace_back(hidden && !name.is_pattern() ? "cased" : parameter_for(name),
+                        conditions[i]);
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (q.needs_labels()) params.emplace_back("labels", "1");
@@ -288,6 +290,7 @@ parameters to_peer_parameters(const query& q) {
 }
 
 bool hidden_from_older_nodes(const query& q, const field_condition& condition) {
+  if (condition.name().is_pattern()) return true;
   return q.fold_case && (condition.negated() || condition.name().extracted() != nullptr);
 }
 

@@ -28,7 +28,9 @@ class Patterns(oklog.Case):
         self.assertEqual((rare["lines"], rare["level"], rare["pattern"]), ("1", "warn", "WARN disk <*> is <*> full"))
         self.assertEqual(frequent["example"], "INFO served request 499 in 2ms")
         self.assertEqual(self.n.lines("-where", "_pattern!=" + frequent["id"]), b"WARN disk sda1 is 91% full\n")
-        self.assertEqual(self.rows("disk", "full"), [rare])
+        for search in (("DISK", "full"), ("level=warn",), ("level:warn", "OR", "nosuchword"),
+                       (f"_pattern!={frequent['id']},{'0' * 16}",), (f"_pattern={rare['id']} OR nosuchword",)):
+            self.assertEqual(self.rows(*search), [rare], search)
         done = self.patterns("-sort", "frequent", "-m", "1")
         self.assertEqual([row.split(b"\t")[0] for row in done.stdout.splitlines()], [b"lines", b"500"])
         self.assertIn(b"showing 1 of 2 patterns", done.stderr)

@@ -100,6 +100,8 @@ search_term equality_term(const std::string& name, const std::vector<typed_value
   // where= drops the spaces in front of a value.
   if (values.size() == 1 && !first.wildcard && !first.text.starts_with(' ')) {
     set_condition(term, "=", first.text);
+  } else if (name == pattern_field) {  // it takes a list of ids, and no regex
+    set_condition(term, "=", list.substr(1));
   } else {
     set_condition(term, "~", regex_of_values(name, values));
   }
