@@ -14,8 +14,9 @@ constexpr std::string_view query_parameters =
     "context format "
     "fields labels count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from search case q regex i invert and not topic where extract labels format summary "
-    "continuation window";
+    "from search case q regex i invert and not topic where extract labels format fields summary "
+    "continuation "
+    "window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},

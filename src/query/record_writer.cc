@@ -22,6 +22,20 @@ void append_escaped(std::string& out, std::string_view text) {
   }
 }
 
+// A field that the record lacks is left out.
+void append_json_fields(std::string& out, record_cells& cells, const record_view& r) {
+  const std::vector<std::string>& values = cells.of(r);
+  out += ",\"fields\":{";
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (values[i].empty()) continue;
+    if (out.back() != '{') out += ',';
+    append_json_text(out, cells.names()[i]);
+    out += ':';
+    append_json_text(out, values[i]);
+  }
+  out += '}';
+}
+
 }  // namespace
 
 record_writer::record_writer(output_format format, bool mark_continuations, bool labels)
@@ -31,12 +45,13 @@ record_writer::record_writer(output_format format, bool mark_continuations, bool
 
 record_writer::record_writer(const query& q)
     : record_writer(q.format, q.mark_continuations, q.labels) {
-  if (q.format == output_format::csv) cells_.emplace(q.fields, q.extracted);
+  const bool json_fields = q.format == output_format::json && !q.fields.empty();
+  if (q.format == output_format::csv || json_fields) cells_.emplace(q.fields, q.extracted);
 }
 
 std::string record_writer::head() const {
   std::string row;
-  if (cells_) append_csv_row(row, cells_->names());
+  if (cells_ && format_ == output_format::csv) append_csv_row(row, cells_->names());
   return row;
 }
 
@@ -55,7 +70,7 @@ void record_writer::set_id(const ulid& id) {
 }
 
 void record_writer::append(std::string& out, const record_view& r, bool context) {
-  if (cells_) return append_csv_row(out, cells_->of(r));
+  if (cells_ && format_ == output_format::csv) return append_csv_row(out, cells_->of(r));
   if (format_ == output_format::raw) {
     out.append(r.text) += '\n';
     return;
@@ -115,6 +130,7 @@ void record_writer::append_json(std::string& out, const record_view& r, bool con
   out.append("\",\"topic\":");
   append_json_text(out, r.topic);
   if (r.labels != nullptr) out.append(",\"labels\":").append(labels_text(*r.labels));
+  if (cells_) append_json_fields(out, *cells_, r);
   out += ',';
   append_json_line(out, r.text);
   if (r.continuation) out.append(",\"continuation\":true");

@@ -43,6 +43,25 @@ TEST_CASE("record writer: a continuation is marked only where asked for", "[quer
   CHECK(out == format(id) + "+x\n" + format(id) + " x\n");
 }
 
+TEST_CASE("record writer: JSON has the fields that were asked for", "[query]") {
+  query q;
+  q.format = output_format::json;
+  q.fields = {"level", "user", "status"};
+  record_writer writer(q);
+  CHECK(writer.head().empty());
+  const auto fields_of = [&writer](std::string_view text) {
+    std::string out;
+    writer.append(out, {id, "default", text, false});
+    const auto record = nlohmann::json::parse(out);
+    CHECK(record["line"].get<std::string>() == text);
+    return record["fields"].dump();
+  };
+  CHECK(fields_of("WARNING: slow status=502") == R"({"level":"warn","status":"502"})");
+  CHECK(fields_of(R"({"user":"a\"{"})") == R"({"user":"a\"{"})");
+  CHECK(fields_of("nothing") == "{}");
+  CHECK(!as_json({id, "default", "level=warn", false}).contains("fields"));
+}
+
 TEST_CASE("record writer: a ULID is right after any other", "[query]") {
   record_writer writer(output_format::text, false);
   prng random(3);
