@@ -34,6 +34,7 @@ export interface Line {
   line_base64?: string;
   continuation?: boolean;
   labels?: Record<string, string>;
+  fields?: { level: string };
 }
 
 type Stored = Line & { ulid: string; time: string };

@@ -1,7 +1,7 @@
 // Fields and labels with their most frequent values. A node counts all fields in the newest lines of a
 // search, or one field in all its lines.
 
-import { askNode } from "./ask.ts";
+import { askNode, getJson } from "./ask.ts";
 import { count, list, part, text } from "./json.ts";
 
 export interface Value {
@@ -15,6 +15,7 @@ export interface Field {
   lines: number; // that have it
   values: readonly Value[]; // the most frequent first
   exact: boolean; // all lines of the search were counted
+  soFar?: boolean; // the numbers are those of a count that has not finished. Missing in a sample
 }
 
 export interface Sample {
@@ -34,14 +35,21 @@ export function readSample(answer: unknown): Sample | undefined {
 export function readField(answer: unknown): Field | undefined {
   const [name, total] = [part(answer, "name"), count(answer, "total")];
   if (typeof name !== "string" || total === undefined) return undefined;
-  const exact = part(answer, "exact") !== false && part(answer, "done") !== false;
-  return { name, lines: total - (count(answer, "none") ?? 0), values: readValues(answer), exact };
+  const soFar = part(answer, "done") === false;
+  const exact = part(answer, "exact") !== false && !soFar;
+  return { name, lines: total - (count(answer, "none") ?? 0), values: readValues(answer), exact, soFar };
 }
 
 function readValues(j: unknown): Value[] {
   return list(j, "values")
     .filter((v) => typeof part(v, "value") === "string")
     .map((v) => ({ value: text(v, "value"), lines: count(v, "lines") ?? 0, bytes: count(v, "bytes") }));
+}
+
+// The labels of the hours that these times touch, from the indexes alone.
+export async function labelNames(times: Record<string, string>, stopped: AbortSignal): Promise<string[]> {
+  const { json } = await getJson(`../store/labels?${new URLSearchParams(times)}`, { stopped });
+  return list(json, "labels").map((label) => text(label, "name"));
 }
 
 const labelValuesMax = 100;

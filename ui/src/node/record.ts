@@ -11,7 +11,11 @@ export interface LogRecord {
   line: string;
   continuation: boolean;
   labels?: [string, string][]; // where it comes from; left out where the node does not know
+  level?: string; // as the node reads it; left out if the line has none
 }
+
+// The node names each line's level, so that rows agree with the bars and with the condition level=error.
+export const withLevel = { fields: "level" };
 
 // What the node says at the end of an answer about its completeness.
 export interface Coverage {
@@ -41,6 +45,8 @@ function readRecord(j: unknown): Parsed {
   const record: LogRecord = { ulid: text(j, "ulid"), time: time(j, "time"), topic: text(j, "topic"), line, continuation };
   if (isObject(part(j, "labels")))
     record.labels = entries(j, "labels").filter((l): l is [string, string] => typeof l[1] === "string");
+  const level = text(part(j, "fields"), "level");
+  if (level) record.level = level;
   return { kind: "record", record };
 }
 

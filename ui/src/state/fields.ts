@@ -1,27 +1,51 @@
-// The fields of a search's lines, and their most frequent values: first from a sample of the newest lines,
-// then counted exactly on request.
+// The fields of a search's lines, and their most frequent values: estimated from the newest lines at first, then counted
+// in all lines for the fields that are open. A node counts labels without reading any text.
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { until } from "../base/wait.ts";
-import { readField, readSample, type Field, type Sample } from "../node/fields.ts";
+import { labelNames, readField, readSample, type Field, type Sample } from "../node/fields.ts";
 import { sum, type Histogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
 import { ask } from "../search/ask.ts";
-import { fixed } from "../search/range.ts";
-import { histogram } from "./histogram.ts";
+import { fixed, type Range } from "../search/range.ts";
+import { emptySearch, type Search } from "../search/search.ts";
+import { cutOff, histogram } from "./histogram.ts";
+import { keepCounting } from "./recount.ts";
 import type { Results } from "./results.ts";
+import { settings } from "./settings.ts";
 
 const sampled = signal<Sample | undefined>(undefined);
-const counted = signal<Readonly<Record<string, Field>>>({});
-const waited = signal<ReadonlySet<string>>(new Set());
+const labels = signal<readonly string[]>([]); // also those that the newest lines lack
+const counted = signal<ReadonlyMap<string, Field>>(new Map());
+const waited = signal<readonly { name: string }[]>([]); // one entry for each count that is running or due
+const summarised = signal<Results | undefined>(undefined); // whose sample is shown
 
-export const sampledLines = computed(() => sampled.value?.lines ?? 0);
-export const beingCounted: ReadonlySignal<ReadonlySet<string>> = waited; // names of fields
+// How many lines the estimates come from; 0 if those were all.
+export const sampledLines = computed(() => (sampled.value?.fields.some((f) => !f.exact) ? sampled.value.lines : 0));
 
-// Exact counts replace the sample where they are known.
+// Names of fields.
+export const beingCounted: ReadonlySignal<ReadonlySet<string>> = computed(() => {
+  const byBars = cutOff.value ? [] : overTime(histogram.value).filter((f) => !f.exact);
+  return new Set([...waited.value, ...byBars].map((f) => f.name));
+});
+
+const countedByBars = (): string[] => (settings.value.bars ? ["topic", "level"] : ["topic"]);
+
+// Its numbers will stay estimates or incomplete, unless the user asks for another count.
+export function needsCount({ name, exact, soFar }: Field): boolean {
+  if (exact || soFar === false || beingCounted.value.has(name)) return false;
+  return cutOff.value || !countedByBars().includes(name);
+}
+
+// Counts replace the sample where there are any, unless the sample was all lines and they are not complete yet.
 export const fields = computed<readonly Field[]>(() => {
-  const known = { ...overTime(histogram.value), ...counted.value };
-  return (sampled.value?.fields ?? []).map((f) => known[f.name] ?? f);
+  const all = new Map((sampled.value?.fields ?? []).map((f) => [f.name, f]));
+  for (const name of labels.value) if (!all.has(name)) all.set(name, { name, lines: 0, values: [], exact: false });
+  for (const count of [...overTime(histogram.value), ...counted.value.values()]) {
+    const known = all.get(count.name);
+    if (count.exact || (count.lines > 0 && !known?.exact)) all.set(count.name, { ...known, soFar: false, ...count });
+  }
+  return [...all.values()];
 });
 
 let asked: Results | undefined;
@@ -34,45 +58,73 @@ export async function summarise(of: Results): Promise<void> {
   asked = of;
   over = new AbortController();
   const { signal } = over;
-  waited.value = new Set();
   await until(() => of.range.value !== undefined, signal);
   if (signal.aborted) return;
-  await readProgress(address(of), signal, (answer) => {
-    if (signal.aborted) return;
-    counted.value = {};
-    sampled.value = readSample(answer);
-  });
+  const times = fixed(of.search, of.range.value);
+  let sample: Sample | undefined;
+  await readProgress(ask("fields", of.search, times), signal, (answer) => (sample = readSample(answer)));
+  if (signal.aborted) return;
+  counted.value = new Map();
+  labels.value = [];
+  sampled.value = sample;
+  summarised.value = of;
+  if (sampledLines.value === 0 || !asksForAll(of.search)) return;
+  const names = await labelNames({ from: of.search.from, to: of.search.to || "now", ...times }, signal);
+  if (!signal.aborted) labels.value = names;
 }
 
+// Counts these fields, one after the other, once the lines are on screen. In a live view it goes on until `stale`.
+export async function countFields(of: Results, names: readonly string[], stale: AbortSignal): Promise<void> {
+  const own = names.filter((name) => !countedByBars().includes(name));
+  const due = own.map(markWaiting);
+  await until(() => summarised.value === of && of.phase.value !== "searching", stale);
+  const isKnown = (name: string) => sampledLines.value === 0 || counted.value.get(name)?.soFar === false;
+  const countAll = async (range: Range) => {
+    const isFirst = range === of.range.value;
+    for (const [i, name] of own.entries()) {
+      if (!stale.aborted && !(isFirst && isKnown(name))) await count(of, name, range, stale);
+      due[i]!();
+    }
+  };
+  if (!["stopped", "failed"].includes(of.phase.value)) await keepCounting(of, stale, countAll);
+  for (const done of due) done();
+}
+
+// On request, after a count has failed or the search was stopped.
 export async function countValues(name: string): Promise<void> {
-  if (!asked || waited.value.has(name)) return;
-  const { signal } = over;
-  waited.value = new Set([...waited.value, name]);
-  await readProgress(address(asked, { name, progress: "1" }), signal, (answer) => {
-    const field = readField(answer);
-    if (field && !signal.aborted) counted.value = { ...counted.value, [name]: field };
-  });
-  if (!signal.aborted) waited.value = new Set([...waited.value].filter((n) => n !== name));
+  const done = markWaiting(name);
+  if (asked) await count(asked, name, asked.range.value, over.signal);
+  done();
 }
 
-function address({ search, range }: Results, more: Record<string, string> = {}): string {
-  return ask("fields", search, { ...fixed(search, range.value), ...more });
+// Returns a function that ends the wait.
+function markWaiting(name: string): () => void {
+  const entry = { name };
+  waited.value = [...waited.value, entry];
+  return () => void (waited.value = waited.value.filter((e) => e !== entry));
+}
+
+async function count({ search }: Results, name: string, range: Range | undefined, stale: AbortSignal): Promise<void> {
+  const isRepeated = counted.value.get(name)?.soFar === false; // then its numbers stay until the new ones are complete
+  await readProgress(ask("fields", search, { ...fixed(search, range), name, progress: "1" }), stale, (answer) => {
+    const field = readField(answer);
+    if (field && !stale.aborted && !(isRepeated && field.soFar)) counted.value = new Map(counted.value).set(name, { ...field, name });
+  });
+}
+
+function asksForAll(s: Search): boolean {
+  return ask("stream", { ...s, regex: false, anyCase: false }) === ask("stream", { ...emptySearch, regex: false, anyCase: false });
 }
 
 // The bars count topics and levels.
-function overTime(h: Histogram | undefined): Record<string, Field> {
-  if (h?.total === undefined) return {};
-  const field = (name: string, lines: Record<string, number>): Field => {
-    const values = Object.entries(lines).flatMap(([value, n]) =>
-      value && n ? [{ value, lines: n }] : [],
-    );
+function overTime(h: Histogram | undefined): Field[] {
+  if (!h) return [];
+  const exact = h.total !== undefined;
+  const field = (name: string, lines: [string, number][]): Field => {
+    const values = lines.flatMap(([value, n]) => (value && n ? [{ value, lines: n }] : []));
     values.sort((a, b) => b.lines - a.lines);
-    const all = values.reduce((n, v) => n + v.lines, 0);
-    return { name, lines: all, values, exact: true };
+    return { name, lines: sum(values.map((v) => v.lines)), values, exact, soFar: !exact };
   };
-  const levels = Object.entries(h.levels ?? {}).map(([level, counts]) => [level, sum(counts)]);
-  return {
-    topic: field("topic", h.topics),
-    ...(h.levels && { level: field("level", Object.fromEntries(levels) as Record<string, number>) }),
-  };
+  const levels = Object.entries(h.levels ?? {}).map(([level, counts]): [string, number] => [level, sum(counts)]);
+  return [field("topic", Object.entries(h.topics)), ...(h.levels ? [field("level", levels)] : [])];
 }

@@ -4,7 +4,7 @@
 import { sleep } from "../base/wait.ts";
 import { untilSignedIn } from "../node/ask.ts";
 import { readAnswer, type Outcome, type Sink } from "../node/answer.ts";
-import type { LogRecord } from "../node/record.ts";
+import { withLevel, type LogRecord } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import type { Search } from "../search/search.ts";
 import { untilVisible, whileVisible, type VisibleSpan, type Visibility } from "./visibility.ts";
@@ -61,7 +61,7 @@ export class Follower {
       this.live.hear(now);
     }
     const since: Record<string, string> = this.live.hasBegun ? { from: new Date(this.live.again()).toISOString() } : {};
-    return this.read(ask("stream", this.search, since), seen, this.view, true);
+    return this.read(ask("stream", this.search, { ...withLevel, ...since }), seen, this.view, true);
   }
 
   // The pause doubles until an answer begins.

@@ -1,16 +1,18 @@
 // A live view: the newest lines of a search, followed by those that arrive. If the user scrolls up or pauses,
 // the view stays in place. Lines are still added up to a limit; later ones are loaded by scrolling.
 
-import { until } from "../base/wait.ts";
+import { sleep, until } from "../base/wait.ts";
 import { collectInto, type Head, type Outcome, type Sink } from "../node/answer.ts";
-import type { LogRecord } from "../node/record.ts";
+import { withLevel, type LogRecord } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import { Follower, Live, type View } from "./follow.ts";
 import { liveLimits, readLimits } from "./lines.ts";
 import { sayInterrupted, sayLate } from "./notices.ts";
 import { Results, type Side } from "./results.ts";
+import { saySources } from "./sources.ts";
 
 const catchUpRows = 500;
+const sourcesEveryMs = 3000;
 
 export class LiveResults extends Results implements View {
   private readonly live = new Live();
@@ -20,8 +22,26 @@ export class LiveResults extends Results implements View {
   protected override async open(): Promise<Outcome> {
     const o = await super.open();
     if (o.kind !== "done") return o;
-    return new Follower(this.search, this.live, this, document, this.read).run(this.over.signal);
+    void this.watchSources(this.over.signal);
+    const end = await new Follower(this.search, this.live, this, document, this.read).run(this.over.signal);
+    this.over.abort();
+    return end;
   }
+
+  // A stream does not say up to when the agents have delivered. The summary of a query does, however short its range.
+  private async watchSources(stopped: AbortSignal): Promise<void> {
+    const url = ask("query", this.search, { from: "1s", to: "now", limit: "1" });
+    const sink: Sink = {
+      ...collectInto([]),
+      records: () => false,
+      coverage: ({ sources }) => stopped.aborted || saySources(sources && { ...sources, toTheEnd: false }),
+    };
+    while (this.hasAgents && !stopped.aborted) {
+      await sleep(sourcesEveryMs, stopped);
+      if (this.phase.value === "live" && !document.hidden) await this.read(url, stopped, sink);
+    }
+  }
+
   override stop(): void {
     super.stop();
     this.over.abort();
@@ -84,7 +104,7 @@ export class LiveResults extends Results implements View {
     const come: LogRecord[] = [];
     const sink: Sink = { ...collectInto(come), coverage: (c) => this.coverage(c), malformed: (n) => this.malformed(n) };
     const from = new Date(since).toISOString();
-    const more = { order: "desc", from, to: "now", limit: String(catchUpRows) };
+    const more = { ...withLevel, order: "desc", from, to: "now", limit: String(catchUpRows) };
     const o = await this.read(ask("query", this.search, more), stopped, sink);
     if (o.kind !== "done") return o;
     if (come.length === catchUpRows) {

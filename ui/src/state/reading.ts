@@ -1,10 +1,14 @@
-// Which lines are opened, and which one has the keyboard cursor.
+// Which lines are opened, which one has the keyboard cursor, and by which column they are sorted.
 
 import { signal } from "@preact/signals";
 import { topicIs, fieldIs, type Condition } from "../search/condition.ts";
 import { emptySearch, type Search } from "../search/search.ts";
 import type { Line } from "./lines.ts";
 import { Results } from "./results.ts";
+import type { Sort } from "./sorting.ts";
+
+// Where the lines around a line come from.
+export type Scope = "source" | "host" | "everything";
 
 const dayMs = 86_400_000;
 const aroundRows = { first: 20, next: 10 }; // ten to each side
@@ -13,6 +17,7 @@ export class Reading {
   readonly opened = signal<ReadonlySet<number>>(new Set()); // keys of lines
   readonly around = signal<ReadonlyMap<number, Around>>(new Map());
   readonly active = signal<number | undefined>(undefined);
+  readonly sort = signal<Sort | undefined>(undefined);
 
   // Returns whether the line is open now.
   toggle({ key }: Line): boolean {
@@ -23,11 +28,11 @@ export class Reading {
   }
 
   // Shows or hides the lines around a line.
-  look(line: Line, what: "source" | "everything" | "nothing"): void {
+  look(line: Line, what: Scope | "nothing"): void {
     const next = new Map(this.around.value);
     next.get(line.key)?.results.close();
     next.delete(line.key);
-    if (what !== "nothing") next.set(line.key, new Around(line, what === "everything"));
+    if (what !== "nothing") next.set(line.key, new Around(line, what));
     this.around.value = next;
   }
 }
@@ -37,11 +42,11 @@ export class Around {
 
   constructor(
     readonly line: Line,
-    readonly everything: boolean,
+    readonly scope: Scope,
   ) {
     const search: Search = {
       ...emptySearch,
-      conditions: everything ? [] : sourceOf(line),
+      conditions: conditionsFor(line, scope),
       window: "absolute",
       from: new Date(line.time - dayMs).toISOString(),
       to: new Date(line.time + dayMs).toISOString(),
@@ -51,8 +56,9 @@ export class Around {
   }
 }
 
-// The same topic, host and source, whatever connection a line came by.
-function sourceOf({ topic, labels = [] }: Line): Condition[] {
-  const of = labels.filter(([name]) => name === "host" || name === "source");
-  return [topicIs(topic), ...of.flatMap(([name, value]) => fieldIs(name, value) ?? [])];
+// A source is the same topic, host and source label, whatever connection a line came by.
+function conditionsFor({ topic, labels = [] }: Line, scope: Scope): Condition[] {
+  const same = (...names: string[]) => labels.flatMap(([name, value]) => (names.includes(name) && fieldIs(name, value)) || []);
+  if (scope === "everything") return [];
+  return scope === "host" ? same("host") : [topicIs(topic), ...same("host", "source")];
 }

@@ -1,9 +1,9 @@
 // The results of a search: one contiguous range of the matching lines. It starts with the newest, and grows
 // in both directions as the user scrolls or, in a live view, as lines arrive.
 
-import { signal } from "@preact/signals";
+import { signal, type Signal } from "@preact/signals";
 import { readAnswer, type Head, type Outcome, type Sink } from "../node/answer.ts";
-import type { Coverage, LogRecord } from "../node/record.ts";
+import { withLevel, type Coverage, type LogRecord } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import { fixed, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
@@ -35,25 +35,46 @@ export class Results {
   readonly ends = { older: signal<End>("open"), newer: signal<End>("open") };
   readonly range = signal<Range | undefined>(undefined); // the time that was searched
   readonly following = signal(true); // the newest lines are in sight, and stay so
+  readonly resumed = signal(0); // incremented when the user asks to follow again
   readonly unseen = signal(0); // lines that arrived while not following
+  paused = false; // by the button: scrolling to the end does not resume following
 
   private readonly loads: Partial<Record<Side, AbortController>> = {};
   private frame = 0;
   private malformedLines = 0;
   protected closed = false;
+  protected hasAgents = false; // an answer has said up to when they have delivered
 
+  private readonly shown: Signal<Search>;
+  private readonly searched: Partial<Range> = {}; // the ends of the range that answers have named so far
   private at: string;
   private readonly rows: { first: number; next: number };
 
   constructor(
-    readonly search: Search,
+    search: Search,
     readonly start: Start = {},
     protected readonly read: typeof readAnswer = readAnswer,
   ) {
+    this.shown = signal(search);
     this.at = start.at ?? search.line;
     this.rows = start.rows ?? pageRows;
     this.range.value = start.range;
     this.following.value = this.at === "";
+  }
+
+  get search(): Search {
+    return this.shown.value;
+  }
+  // Columns do not change which lines match, so the lines stay.
+  setColumns(columns: readonly string[]): void {
+    this.shown.value = { ...this.search, columns };
+  }
+
+  // The range that was searched, extended to the lines that have arrived live since.
+  covered(): Range | undefined {
+    const range = this.range.value;
+    const newest = this.lines.last?.time ?? NaN;
+    return range && this.search.live && newest > range.to ? { ...range, to: newest } : range;
   }
 
   async run(): Promise<Outcome> {
@@ -71,10 +92,10 @@ export class Results {
   }
 
   // The next lines beyond an end.
-  more(side: Side): void {
+  more(side: Side, rows = this.rows.next): void {
     const end = this.ends[side].value;
     if (this.closed || end === "end" || end === "loading") return;
-    void this.page(side, this.rows.next).then((o) => this.closed || sayOutcome(o));
+    void this.page(side, rows).then((o) => this.closed || sayOutcome(o));
   }
 
   // To the first or the last line of all, which may be far from those that are here.
@@ -92,7 +113,17 @@ export class Results {
 
   follow(yes: boolean): void {
     this.following.value = yes;
-    if (yes) this.unseen.value = 0;
+    if (!yes) return;
+    this.unseen.value = 0;
+    this.paused = false;
+  }
+  pause(): void {
+    this.follow(false);
+    this.paused = true;
+  }
+  resume(): void {
+    this.follow(true);
+    this.resumed.value++;
   }
 
   // Stopped by the user: loaded lines stay, and more can be requested.
@@ -112,8 +143,9 @@ export class Results {
     this.loads[side] = load;
     end.value = "loading";
     let came = 0;
+    const edge = this.edge(side);
     const sink: Sink = {
-      begin: (head) => this.begun(head),
+      begin: (head) => this.begun(head, edge ? side : undefined),
       late: () => this.closed || sayLate(),
       coverage: (c) => this.coverage(c),
       records: (batch) => {
@@ -124,8 +156,8 @@ export class Results {
       counted: () => {},
       malformed: (n) => this.malformed(n),
     };
-    const limit = this.edge(side) ? rows + 1 : rows;
-    const url = ask("query", this.search, { ...this.bounds(side), limit: String(limit) });
+    const limit = edge ? rows + 1 : rows;
+    const url = ask("query", this.search, { ...withLevel, ...this.bounds(side), limit: String(limit) });
     const o = await this.read(url, load.signal, sink);
     if (this.loads[side] !== load) return o;
     end.value = o.kind !== "done" ? "cut" : came < limit ? "end" : "open";
@@ -157,15 +189,20 @@ export class Results {
     });
   }
 
-  protected begun({ coverage, from, to }: Head): void {
+  // `only`: the request began at a line, so that only this end of its range is the search's.
+  protected begun({ coverage, from, to }: Head, only?: Side): void {
     if (this.closed) return;
-    this.range.value ??= { from, to };
+    const { searched } = this;
+    if (only !== "newer") searched.from ??= from;
+    if (only !== "older") searched.to ??= to;
+    if (searched.from !== undefined && searched.to !== undefined) this.range.value ??= { from: searched.from, to: searched.to };
     sayBegun();
     if (coverage.state !== "") this.coverage(coverage);
   }
   coverage(c: Coverage): void {
     if (this.closed) return;
-    sayCoverage(c, this.range.value?.from ?? NaN);
+    sayCoverage(c, this.range.value?.from ?? this.searched.from ?? NaN);
+    this.hasAgents ||= (c.sources?.hosts ?? 0) > 0;
     saySources(c.sources);
   }
   malformed(n: number): void {

@@ -10,6 +10,7 @@ export const themes = ["system", "light", "dark"] as const;
 
 export interface Settings {
   wrap: boolean; // long lines wrap instead of being cut off
+  raw: boolean; // rows show lines as they were written
   bars: boolean; // over time, above the lines
   side: boolean; // the column with topics, hosts and fields
   shortcuts: boolean; // single keys act anywhere on the page; WCAG 2.1.4 requires a way to turn that off
@@ -18,7 +19,7 @@ export interface Settings {
   language: Language | ""; // empty: the browser's
 }
 
-const initial: Settings = { wrap: false, bars: true, side: true, shortcuts: true, theme: "system", zone: "", language: "" };
+const initial: Settings = { wrap: false, raw: false, bars: true, side: true, shortcuts: true, theme: "system", zone: "", language: "" };
 
 export const settings = stored("oklog.settings", readSettings);
 export const narrow = signal(false); // the window is as narrow as a phone's

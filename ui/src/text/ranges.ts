@@ -17,6 +17,10 @@ export function union(a: readonly number[], b: readonly number[]): readonly numb
   return out;
 }
 
+export function overlaps(ranges: readonly number[], [from, to]: readonly [number, number]): boolean {
+  return ranges.some((start, i) => i % 2 === 0 && start < to && ranges[i + 1]! > from);
+}
+
 export function rangesOf(what: string | RegExp, text: string): number[] {
   const out: number[] = [];
   if (typeof what === "string") {

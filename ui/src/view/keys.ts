@@ -26,6 +26,7 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: ["c"], does: text("Lines around this one") },
   { keys: ["+", "-"], does: text("Only lines with the selected words, or without them") },
   { keys: ["w"], does: text("Toggle wrapping of long lines"), act: () => choose({ wrap: !settings.value.wrap }) },
+  { keys: ["r"], does: text("Toggle raw lines"), act: () => choose({ raw: !settings.value.raw }) },
   { keys: ["h"], does: text("Cluster status"), act: () => (panel.value = "cluster") },
   { keys: ["m"], does: text("Agents: machines, and what they read"), act: () => (panel.value = "agents") },
   { keys: ["a"], does: text("Alerts and standing queries"), act: () => standing.value && openAll() },

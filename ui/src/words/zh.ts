@@ -1,11 +1,13 @@
 // 简体中文. The key is the English text where it is used; {name} stands for what is put in there.
 
 import { agentsZh } from "./agents_zh.ts";
+import { rowsZh } from "./rows_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
   ...standingZh,
   ...agentsZh,
+  ...rowsZh,
 
   // The bar.
   "Search": "搜索",
@@ -296,8 +298,6 @@ export const zh: Record<string, string> = {
   "empty": "空",
   "Only {what}": "只看 {what}",
   "Without {what}": "排除 {what}",
-  "of the newest line": "来自最新的 1 行",
-  "of the newest {n} lines": "来自最新的 {n} 行",
   "{time} per bar, up to {most} lines": "每柱 {time}，最多 {most} 行",
   "host=web1, status>=500, path~^/api, or another word: +timeout, -healthcheck":
     "host=web1、status>=500、path~^/api，或另一个词：+timeout、-healthcheck",

@@ -12,12 +12,14 @@ import { clicksMost, ways, type Job } from "./jobs/job.ts";
 import { filterByField, leaveOut } from "./jobs/narrowing.ts";
 import { Person } from "./jobs/person.ts";
 import { take } from "./jobs/picture.ts";
+import { sortByColumn } from "./jobs/rows.ts";
 import { exportLines, health, share } from "./jobs/sharing.ts";
 import { countByMinute, followLive, zoom } from "./jobs/time.ts";
 
 const jobs: readonly Job[] = [
   ...[findError, seeBefore, share, followLive, countByMinute, zoom],
   ...[filterByField, leaveOut, followRequest, exportLines, health, findId],
+  sortByColumn,
 ];
 const program = process.env.OKLOG_BIN;
 const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";

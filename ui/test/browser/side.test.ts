@@ -13,27 +13,26 @@ const status = [
 function answerFields(): void {
   const host = { name: "host", lines: 1000, values: [{ value: "web1", lines: 1000 }] };
   const fields = [{ name: "status", lines: 800, values: status }, host];
+  const counted = [{ value: "200", lines: 80_000 }, { value: "<b>502", lines: 12_345 }];
   mock.fields = (p, res) =>
     p.has("name")
-      ? json(res, { name: "status", values: [{ value: "502", lines: 12_345 }], none: 0, total: 12_345 })
+      ? json(res, { name: p.get("name"), values: p.get("name") === "host" ? host.values : counted, none: 0, total: 92_345 })
       : json(res, { fields, sample: { lines: 1000, of: 1000 } });
 }
 
-test("side: a field's values are shown, counted on demand, asked for and left out", async () => {
+test("side: a field's values are shown, counted when it is opened, asked for and left out", async () => {
   answerFields();
   const w = await Watched.open(browser, `${home}?q=tea`);
   const side = w.page.getByRole("complementary", { name: "Fields" });
   await side.getByText("web1").waitFor(); // open from the beginning
   await side.getByText("status").click();
-  assert.match((await side.textContent())!, /<b>50213 %/);
+  await w.text("#side", /<b>50212,345/);
   await side.getByRole("button", { name: "Without status=200" }).click();
   await w.text("#conditions", /^status!=200$/);
   await side.getByRole("button", { name: "Only status=<b>502" }).click();
   await w.text("#conditions", /^status!=200status=<b>502$/);
   const asked = new URL(w.page.url()).searchParams;
   assert.deepEqual([asked.get("q"), ...asked.getAll("where")], ["tea", "status!=200", "status=<b>502"]);
-  await side.getByRole("button", { name: "Count all" }).last().click();
-  await w.text("#side", /50212,345/);
   await w.page.getByRole("button", { name: "Fields" }).click();
   assert.equal(await side.count(), 0);
   await w.page.reload();

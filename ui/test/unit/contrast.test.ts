@@ -28,6 +28,7 @@ const texts = ["text", "quiet", "accent", "topic", "named", "error"];
 const pairs = [
   ...texts.flatMap((text) => backs.map((back) => [text, back])),
   ...[["accent-text", "accent"], ["mark-text", "mark"], ["error", "error-back"], ["warning", "warning-back"]],
+  ...["ansi-red", "ansi-yellow"].flatMap((level) => backs.map((back) => [level, back])), // a row's level
   ...["red", "green", "yellow", "blue", "magenta", "cyan"].map((c) => [`ansi-${c}`, "back"]),
 ] as [string, string][];
 

@@ -9,6 +9,7 @@ import { zoomedOut, zoomOut } from "../../state/zoom.ts";
 import { lineCount, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { levelColour, levelName } from "./levels.ts";
+import { errorScale } from "./stack.ts";
 import { levelsOf, linesOf, timeText, whole, type Stretch } from "./stretch.ts";
 
 interface LegendProps {
@@ -20,6 +21,7 @@ export function Legend({ h, pointed }: LegendProps): JSX.Element {
   return (
     <div class="legend">
       <span class="told">{h && told(h, pointed)}</span>
+      {h && !pointed && errorScale(h) > 1 && <span class="scale">{t("errors enlarged ×{n}", { n: number(errorScale(h)) })}</span>}
       {h &&
         levelsOf(h, pointed ?? whole(h)).map(([level, lines]) => (
           <Button

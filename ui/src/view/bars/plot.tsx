@@ -8,7 +8,7 @@ import type { Histogram } from "../../node/histogram.ts";
 import { localTime } from "../../search/clock.ts";
 import { settings } from "../../state/settings.ts";
 import { levelColour, levels } from "./levels.ts";
-import { stacked } from "./stack.ts";
+import { errorScale, magnified, stacked } from "./stack.ts";
 
 const axisPx = 18;
 const markPx = 40; // the widest time label
@@ -53,7 +53,7 @@ function heightsOf(h: Histogram | undefined, px: number): uPlot.AlignedData {
   const none = h.counts.map(() => 0);
   const parts = levels.map((l) => (h.levels ? h.levels[l] : l === "" && h.counts) || none);
   const starts = h.counts.map((_, i) => h.from + i * h.width);
-  return [starts, ...stacked(parts, leastPx / px).reverse()];
+  return [starts, ...stacked(magnified(parts, errorScale(h)), leastPx / px).reverse()];
 }
 
 function optionsFor(box: HTMLElement, data: { current: Histogram | undefined }): uPlot.Options {

@@ -4,21 +4,23 @@ import type { JSX } from "preact";
 import { useMemo, useRef, useState } from "preact/hooks";
 import { fieldIs, labelName } from "../../search/condition.ts";
 import type { Line } from "../../state/lines.ts";
-import { emptySearch } from "../../search/search.ts";
-import { addCondition, change, draft, go } from "../../state/page.ts";
-import { fieldsOf, type Field } from "../../text/fields.ts";
+import { findEverywhere } from "../../state/everywhere.ts";
+import { addCondition } from "../../state/page.ts";
+import type { Field } from "../../text/field.ts";
+import { fieldsOf } from "../../text/fields.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, homeEnd, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
 import { Button } from "../controls.tsx";
 import { useVirtual } from "../virtual.ts";
+import { ColumnButton } from "./column_button.tsx";
 
 const shownMax = 60; // more get a scrolling box, in which only those in sight exist
 const rowPx = 21; // an estimate; enough for most rows
 const valueChars = 2000;
 
-interface Named extends Field {
+interface Named extends Pick<Field, "name" | "value"> {
   asked: string; // its name in a condition
   hidden: boolean; // by a label of that name
 }
@@ -98,14 +100,6 @@ function arrowed(e: KeyboardEvent): void {
 function FieldCells({ name, value, asked, hidden, stop }: Named & { stop: boolean }): JSX.Element {
   const is = value === null ? undefined : fieldIs(asked, value, { hidden });
   const not = value === null ? undefined : fieldIs(asked, value, { hidden, not: true });
-  // Drops the other conditions: a request id should find everything that belongs to it.
-  const everywhere = () => {
-    const { window, from, to, columns } = draft.value;
-    go({ ...emptySearch, window, from, to, columns, q: value! });
-  };
-  const { columns } = draft.value;
-  const on = columns.includes(name);
-  const toggleColumn = () => change({ columns: on ? columns.filter((c) => c !== name) : [...columns, name] });
   return (
     <>
       <td class="acts">
@@ -116,15 +110,13 @@ function FieldCells({ name, value, asked, hidden, stop }: Named & { stop: boolea
         )}
         {not && <Button title={t("Only lines without it")} tabindex={-1} onClick={() => addCondition(not)}>−</Button>}
         {value && (
-          <Button title={t("Find this value everywhere")} tabindex={-1} onClick={everywhere}>
+          <Button title={t("Find this value everywhere")} tabindex={-1} onClick={() => findEverywhere({ kind: "and", text: value })}>
             <svg viewBox="0 0 12 12" aria-hidden="true">
               <path d="M8 8l3 3M5 1.5a3.5 3.5 0 1 1 0 7a3.5 3.5 0 1 1 0-7" />
             </svg>
           </Button>
         )}
-        <Button title={t("Show as a column")} aria-pressed={on} tabindex={stop && !is ? 0 : -1} onClick={toggleColumn}>
-          ▥
-        </Button>
+        <ColumnButton name={name} tabindex={stop && !is ? 0 : -1} />
       </td>
       <th scope="row">
         <LineText text={name} />
@@ -142,6 +134,6 @@ function namesOf({ topic, labels = [], line }: Line): Named[] {
   return [
     { name: "topic", value: topic, asked: "topic", hidden: false },
     ...labels.map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false })),
-    ...fieldsOf(withoutCr(line)).map((f) => ({ ...f, asked: f.name, hidden: known.has(f.name) })),
+    ...fieldsOf(withoutCr(line)).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
   ];
 }

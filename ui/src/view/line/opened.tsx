@@ -7,6 +7,7 @@ import { toAddress } from "../../search/search.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
 import type { Reading } from "../../state/reading.ts";
+import { narrow } from "../../state/settings.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
 import { reach, withoutCr } from "../../text/visible.ts";
 import { counted, number, t } from "../../words/words.ts";
@@ -36,11 +37,18 @@ export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
     });
     return () => cancelAnimationFrame(once);
   }, []);
+  const toggleAround = () => {
+    reading.look(line, around ? "nothing" : "source");
+    if (around || !narrow.value) return;
+    // A phone has no room for both the details and the neighbours.
+    self.current!.closest<HTMLElement>("#list")!.focus({ preventScroll: true });
+    reading.toggle(line);
+  };
   return (
     <div class="panel" role="gridcell" ref={self}>
       <Whole text={withoutCr(line.line)} marks={marks} />
       <div class="facts">
-        <Button aria-pressed={around} onClick={() => reading.look(line, around ? "nothing" : "source")}>
+        <Button aria-pressed={around} onClick={toggleAround}>
           {t("Lines around it")}
         </Button>
         <CopyButton text={() => line.line}>{t("Copy line")}</CopyButton>
@@ -57,8 +65,8 @@ export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
 
 // A link with fixed times that opens these results with this line marked.
 function linkTo(line: Line): string {
-  const { search, range } = results.value;
-  const here = { ...withFixedTimes(search, range.value), line: line.ulid };
+  const shown = results.value;
+  const here = { ...withFixedTimes(shown.search, shown.covered()), line: line.ulid };
   return new URL(toAddress(here), location.href).href;
 }
 

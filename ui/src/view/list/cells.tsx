@@ -1,30 +1,40 @@
-// What a row shows of a line: when, which topic, the fields that are wanted as columns, and as much of
-// its text as there is room for.
+// What a row shows of a line: its time, its level, where it comes from, the fields that are wanted as columns, and as
+// much of its text as there is room for.
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { localTime } from "../../search/clock.ts";
+import { isSameTime } from "../../search/same_time.ts";
+import { knownValue, valueOf } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
 import { matchers } from "../../state/page.ts";
+import type { Field } from "../../text/field.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
-import { union } from "../../text/ranges.ts";
+import { overlaps, union } from "../../text/ranges.ts";
+import { readable } from "../../text/readable.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
-
-export interface Look {
-  dated: boolean; // with the day: not all lines are of today
-  fields: readonly string[]; // as columns
-  chars: number; // of a line's text that are in sight
-}
+import { levels } from "../bars/levels.ts";
+import type { Look } from "./look.ts";
+import { leading } from "./widths.ts";
 
 const textChars = 2048; // of a line, in a row
 const cellChars = 200;
+const arrangedChars = 16 * 1024; // a longer line is shown raw: reading its fields would slow down scrolling
 
 interface CellsProps {
   line: Line;
   marks: readonly number[];
   look: Look;
+}
+
+// The text of a row.
+interface Shown {
+  text: string;
+  marks: readonly number[];
+  quietFrom: number; // where the message ends
+  levelMatches?: boolean; // the text had a match where it names its level
 }
 
 export function Cells({ line, marks, look }: CellsProps): JSX.Element {
@@ -33,61 +43,70 @@ export function Cells({ line, marks, look }: CellsProps): JSX.Element {
 
 function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
   const { date, time } = localTime(line.time);
-  const from = (line.labels ?? []).map(([name, value]) => `${name}=${value}`);
+  const text = withoutCr(line.line);
+  const arranges = !look.raw && text.length <= arrangedChars;
+  const fields = arranges || look.headed ? fieldsOf(text) : [];
+  const shown = (arranges && arranged(line, fields, marks, look)) || { text, marks, quietFrom: text.length };
+  const origin = [line.topic, ...(line.labels ?? []).map(([name, value]) => `${name}=${value}`)].join("\n");
   return (
     <>
       <div class="time" role="gridcell" title={`${date} ${time}`}>
         {look.dated && <span class="date">{date} </span>}
         {time}
       </div>
-      <div class="topic" role="gridcell" title={[line.topic, ...from].join("\n")}>
-        <LineText text={line.topic} />
-      </div>
-      {look.fields.length > 0 && <Columns line={line} names={look.fields} />}
+      {look.columns.map(({ name }) => {
+        const value = valueOf(line, name, look.headed ? fields : []).slice(0, cellChars);
+        const isLeading = leading.includes(name);
+        return (
+          <div class={isLeading ? name : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
+            <LineText text={value} ranges={name === "level" && shown.levelMatches ? [0, value.length] : none} />
+          </div>
+        );
+      })}
       <div class="line" role="gridcell">
-        <Beginning line={line} marks={marks} chars={look.chars} />
+        <Beginning {...shown} continues={line.continuation} chars={look.chars} />
       </div>
     </>
   );
 }
 
-function Columns({ line, names }: { line: Line; names: readonly string[] }): JSX.Element {
-  const all = fieldsOf(withoutCr(line.line));
-  const value = (name: string) =>
-    line.labels?.find(([n]) => n === name)?.[1] ?? all.find((f) => f.name === name)?.value ?? "";
-  return (
-    <>
-      {names.map((name) => (
-        <div class="field" role="gridcell" title={name}>
-          <LineText text={value(name).slice(0, cellChars)} />
-        </div>
-      ))}
-    </>
-  );
+// Undefined if that would leave nothing, or hide why the line matches.
+function arranged(line: Line, fields: readonly Field[], marks: readonly number[], look: Look): Shown | undefined {
+  const names = look.columns.map((c) => c.name);
+  const { message, details, levelAt } = readable(withoutCr(line.line), fields, {
+    level: levels.find((level) => level === line.level) ?? "",
+    host: knownValue(line, "host") ?? "",
+    columns: look.headed ? names.filter((name) => knownValue(line, name) === undefined) : [],
+    isRowTime: (date) => isSameTime(date, line.time),
+    marks,
+  });
+  const front = message.text + (details.text === "" || details.text.startsWith("\n") ? "" : " ");
+  const moved = [...message.marks(marks), ...details.marks(marks).map((at) => at + front.length)];
+  const levelMatches = levelAt && overlaps(marks, levelAt);
+  const text = front + details.text;
+  if ((text === "" && !look.headed) || (marks.length > 0 && moved.length === 0 && !levelMatches)) return undefined;
+  return { text, marks: moved, quietFrom: message.text.length, levelMatches };
 }
 
-// A row shows the start of its line. If the first match would be out of sight, it starts shortly before the
-// match instead.
-function Beginning({ line, marks, chars }: { line: Line; marks: readonly number[]; chars: number }) {
-  const text = withoutCr(line.line);
+// A row shows the start of its text. If the first match would be out of sight, it skips to shortly before the match; a
+// short message stays in front.
+function Beginning({ text, marks, quietFrom, continues, chars }: Shown & { continues: boolean; chars: number }) {
   const [first = 0, end = 0] = marks;
   const length = Math.min(end - first, chars / 2);
   const inSight = reach(text, 0, chars - 4) >= first + length;
-  const from = inSight ? 0 : cut(text, first - Math.floor((chars - length) * 0.75));
+  const kept = !inSight && first >= quietFrom && quietFrom + length < chars * 0.8 ? quietFrom : 0;
+  const from = inSight ? 0 : cut(text, Math.max(kept, first - Math.floor((chars - kept - length) * (kept ? 0.5 : 0.75))));
   const to = cut(text, reach(text, from, textChars));
+  const part = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} />;
   return (
     <>
-      {line.continuation && (
-        <span class="sign" title={t("continues the previous line")}>
-          ↳
-        </span>
+      {continues && <span class="sign" title={t("continues the previous line")}>↳</span>}
+      {part(0, kept)}
+      {from > kept && (
+        <span class="sign" title={t("{n} characters left out", { n: number(from - kept) })}>{kept ? " …" : "…"}</span>
       )}
-      {from > 0 && (
-        <span class="sign" title={t("{n} characters left out", { n: number(from) })}>
-          …
-        </span>
-      )}
-      <LineText text={text} from={from} to={to} ranges={marks} />
+      {part(from, Math.min(to, quietFrom))}
+      {to > quietFrom && <span class="details">{part(Math.max(from, quietFrom), to)}</span>}
     </>
   );
 }

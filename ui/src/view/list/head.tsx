@@ -7,11 +7,12 @@ import { histogram } from "../../state/histogram.ts";
 import { beginFrom } from "../../state/place.ts";
 import type { Phase, Results } from "../../state/results.ts";
 import { shownTime } from "../../search/typed_time.ts";
-import { choose, settings } from "../../state/settings.ts";
+import { choose, narrow, settings } from "../../state/settings.ts";
 import { writtenUntil } from "../../state/sources.ts";
 import { standing } from "../../state/standing.ts";
 import { Switches } from "../bars/switches.tsx";
 import { Button } from "../controls.tsx";
+import { Menu } from "../dialogs/menu.tsx";
 import { Download } from "./download.tsx";
 import { lineCount, number, t, text } from "../../words/words.ts";
 
@@ -37,7 +38,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       </span>
       {busy.value && <Button id="stop" title={t("Stop (Esc)")} onClick={stop}>{t("Stop")}</Button>}
       {phase === "live" && (
-        <Button id="pause" onClick={() => results.follow(!results.following.value)}>
+        <Button id="pause" onClick={() => (results.following.value ? results.pause() : results.resume())}>
           {results.following.value ? t("Pause") : t("Continue")}
         </Button>
       )}
@@ -47,16 +48,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       </span>
       <div class="choices">
         <Switches />
-        <Button aria-pressed={results.search.newest} onClick={() => change({ newest: !results.search.newest })}>
-          {t("Newest first")}
-        </Button>
-        <Button
-          aria-pressed={settings.value.wrap}
-          title={t("Show long lines in full")}
-          onClick={() => choose({ wrap: !settings.value.wrap })}
-        >
-          {t("Wrap")}
-        </Button>
+        <Options newest={results.search.newest} />
         <Download results={results} />
         {standing.value && (
           <Button
@@ -71,6 +63,24 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
   );
 }
 
+// How the lines are shown. A phone has these in a menu.
+function Options({ newest }: { newest: boolean }): JSX.Element {
+  const { wrap, raw } = settings.value;
+  const kind = narrow.value ? "choice" : undefined;
+  const all = (
+    <>
+      <Button class={kind} aria-pressed={newest} onClick={() => change({ newest: !newest })}>{t("Newest first")}</Button>
+      <Button class={kind} aria-pressed={wrap} title={t("Show long lines in full")} onClick={() => choose({ wrap: !wrap })}>
+        {t("Wrap")}
+      </Button>
+      <Button class={kind} aria-pressed={raw} title={t("Show lines as they were written")} onClick={() => choose({ raw: !raw })}>
+        {t("Raw")}
+      </Button>
+    </>
+  );
+  return narrow.value ? <Menu name={t("View")} button={`${t("View")} ▾`}>{all}</Menu> : all;
+}
+
 function count(results: Results): string {
   void results.version.value;
   const here = results.lines.all.length;
@@ -80,7 +90,9 @@ function count(results: Results): string {
     return here === 0 && phase === "done" ? t("no matches") : lineCount(here);
   if (phase === "stopped" || phase === "failed") return t("{lines} so far", { lines: lineCount(here) });
   const total = histogram.value?.total;
-  if (total !== undefined && total >= here && !results.search.live) return lineCount(total);
+  // A live view counts its time range again every few seconds. Its list may hold more: lines that are newer than that
+  // count, and lines that have left the range.
+  if (total !== undefined && (total >= here || (results.search.live && total > 0))) return lineCount(total);
   return here === 0 ? "" : t("{n}+ lines", { n: number(here) });
 }
 

@@ -1,11 +1,11 @@
 // What clicks and keys do in the list of lines.
 
 import type { Line } from "../../state/lines.ts";
-import { addCondition } from "../../state/page.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Side } from "../../state/results.ts";
 import { byRows, isModified, step } from "../arrows.ts";
 import { edgePx, type Rows } from "./rows.ts";
+import { narrowTo, selectedText } from "./selection_menu.tsx";
 
 export function clicked(e: MouseEvent, rows: Rows, reading: Reading): void {
   const on = e.target as Element;
@@ -19,12 +19,12 @@ export function clicked(e: MouseEvent, rows: Rows, reading: Reading): void {
 export function pressed(e: KeyboardEvent, rows: Rows, reading: Reading, jump: (side: Side) => void): void {
   const { results, virtual } = rows;
   if (e.target !== e.currentTarget || isModified(e)) return;
-  if ((e.key === "+" || e.key === "-") && addSelectedWords(e.key === "+" ? "and" : "not")) return;
+  if ((e.key === "+" || e.key === "-") && narrowTo(selectedText(results, reading)?.condition, e.key === "-")) return;
   const { clientHeight, scrollTop } = rows.box.current!;
   const here = rows.find((l) => l.key === reading.active.value);
   const line = here < 0 ? undefined : rows.at(here);
   const page = Math.max(1, Math.floor(clientHeight / rows.size.row) - 1);
-  const firstInSight = virtual.getVirtualItemForOffset(scrollTop + edgePx.withText)?.index ?? 0;
+  const firstInSight = virtual.getVirtualItemForOffset(scrollTop + rows.above + edgePx.withText)?.index ?? 0;
   const next = step(byRows(page), e.key, line ? here : firstInSight - 1, rows.lines.length);
   if (e.key === "Home" || e.key === "End") jump(e.key === "Home" ? rows.top : rows.bottom);
   else if ((e.key === "Enter" || e.key === " ") && line) toggle(line, rows, reading);
@@ -41,11 +41,4 @@ export function pressed(e: KeyboardEvent, rows: Rows, reading: Reading, jump: (s
 
 function toggle(line: Line, { results }: Rows, reading: Reading): void {
   if (reading.toggle(line)) results.follow(false); // an open line must not scroll away
-}
-
-function addSelectedWords(kind: "and" | "not"): boolean {
-  const text = getSelection()?.toString().trim() ?? "";
-  if (text === "" || text.includes("\n")) return false;
-  addCondition({ kind, text });
-  return true;
 }

@@ -8,19 +8,23 @@ import { settings } from "../../state/settings.ts";
 import { number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Edge, Empty } from "./edge.tsx";
+import { Headings, SortNote, useSort } from "./headings.tsx";
 import { clicked, pressed } from "./input.ts";
-import { columnsOf, useLook } from "./look.ts";
+import { tracksOf, useLook } from "./look.ts";
 import { Row } from "./row.tsx";
 import { useRows } from "./rows.ts";
 import { useFollowing, useJump, useLoadingNearEnds, usePlace } from "./scrolling.ts";
-import { copySelected } from "./selection.ts";
+import { copyInstead, originalLines } from "./selection.ts";
+import { SelectionMenu } from "./selection_menu.tsx";
 import "./list.css";
 
 export function List({ results }: { results: Results }): JSX.Element {
   const [reading] = useState(() => new Reading());
-  const rows = useRows(results);
+  const headed = results.search.columns.length > 0;
+  const sort = useSort(results, reading);
+  const rows = useRows(results, sort);
   const { box, lines, newest, virtual } = rows;
-  const look = useLook(results, rows.size.columns);
+  const look = useLook(results, reading, rows.size.columns);
   useLoadingNearEnds(rows);
   const updateFollowing = useFollowing(rows, reading);
   const savePlace = usePlace(rows, reading);
@@ -32,36 +36,40 @@ export function List({ results }: { results: Results }): JSX.Element {
   };
   const showNewest = () => {
     reading.opened.value = new Set();
-    jump("newer");
+    results.resume();
   };
+  const original = () => originalLines(rows.selected, newest ? [...lines].reverse() : lines);
   const shared = { look, reading, measure: virtual.measureElement };
   const active = reading.active.value;
   return (
     <div class="lines">
+      {sort && <SortNote sort={sort} lines={lines.length} results={results} />}
       <div
         id="list"
         ref={box}
         role="grid"
         aria-label={t("Lines")}
-        aria-rowcount={lines.length}
+        aria-rowcount={lines.length + Number(headed)}
         aria-activedescendant={active === undefined ? undefined : `r${active}`}
         class={settings.value.wrap ? "wrap" : ""}
-        style={{ "--columns": columnsOf(look) }}
+        style={{ "--columns": tracksOf(look), "--above": `${rows.above}px` }}
         tabindex={0}
         onScroll={scrolled}
         onClick={(e) => clicked(e, rows, reading)}
-        onCopy={(e) => copySelected(e, rows.selected, newest ? [...lines].reverse() : lines)}
+        onCopy={(e) => copyInstead(e, original())}
         onKeyDown={(e) => pressed(e, rows, reading, jump)}
       >
+        {headed && <Headings look={look} results={results} reading={reading} />}
         <div class="all" role="presentation" style={{ height: `${virtual.getTotalSize()}px` }}>
           {virtual.getVirtualItems().map(({ index, start }) => (
             <Row key={rows.at(index).key} line={rows.at(index)} index={index} top={start} {...shared} />
           ))}
           {/* After the rows, so that the Tab key reaches an open row first and nothing scrolls away. */}
-          {lines.length > 0 && <Edge side={rows.top} at="top" results={results} />}
-          {lines.length > 0 && <Edge side={rows.bottom} at="bottom" results={results} />}
+          {lines.length > 0 && !sort && <Edge side={rows.top} at="top" results={results} />}
+          {lines.length > 0 && !sort && <Edge side={rows.bottom} at="bottom" results={results} />}
         </div>
       </div>
+      {rows.selected && <SelectionMenu results={results} reading={reading} original={original} />}
       <Empty results={results} />
       {results.unseen.value > 0 && (
         <Button id="newest" onClick={showNewest}>{t("{n} new", { n: number(results.unseen.value) })} {newest ? "↑" : "↓"}</Button>

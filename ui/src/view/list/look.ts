@@ -1,39 +1,67 @@
-// The column widths and the text size, which all rows share.
+// The columns and the text size, which all rows share.
 
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { localTime } from "../../search/clock.ts";
 import type { Line } from "../../state/lines.ts";
+import type { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
-import { narrow } from "../../state/settings.ts";
-import type { Look } from "./cells.tsx";
+import { narrow, settings } from "../../state/settings.ts";
+import { leading, widthOf, Widths } from "./widths.ts";
 
-const topicMost = 14; // characters
-const fieldWidth = 16;
+export interface Column {
+  name: string;
+  width: number; // characters
+}
+
+export interface Look {
+  dated: boolean; // with the day: not all lines are of today
+  raw: boolean; // lines as they were written
+  headed: boolean; // the user has chosen columns, so that all have headings
+  columns: readonly Column[]; // between the time and the text
+  chars: number; // of a line's text that are in sight
+}
+
+// In characters.
+const leadingMost = 14;
+const chosenMost = 32;
+const headingExtra = 2; // for the arrow
 const gap = 2;
 const edges = 4; // at both sides of a row
-const sampled = 100; // lines at each end
 
-export interface Columns extends Look {
-  topic: number; // characters
-}
-
-export function useLook(results: Results, columns: number): Columns {
-  const { all } = results.lines;
-  const fields = results.search.columns;
-  const ends = all.length <= 2 * sampled ? all : [...all.slice(0, sampled), ...all.slice(-sampled)];
-  const topic = Math.min(topicMost, Math.max(3, ...ends.map((l) => l.topic.length)));
-  const dated = !isToday(all[0]) || !isToday(all[all.length - 1]);
+// `across`: how many characters fit into a row.
+export function useLook(results: Results, reading: Reading, across: number): Look {
+  const chosen = results.search.columns;
+  const widths = useMemo(() => new Widths(chosen), [chosen]);
+  for (const shown of [results, ...[...reading.around.value.values()].map((a) => a.results)]) {
+    void shown.version.value;
+    widths.see(shown.lines);
+  }
+  const { raw } = settings.value;
+  const dated = !isToday(results.lines.first) || !isToday(results.lines.last);
+  const columns = columnsFor(chosen, widths, raw);
   return useMemo(() => {
-    const others = timeWidth(dated) + gap + topic + gap + fields.length * (fieldWidth + gap);
-    const chars = Math.max(20, columns - edges - (narrow.value ? 0 : others)); // on a phone they are above the text
-    return { dated, fields, topic, chars };
-  }, [dated, fields, topic, columns, narrow.value]);
+    const others = columns.reduce((sum, c) => sum + c.width + gap, timeWidth(dated) + gap);
+    const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // on a phone they are above the text
+    return { dated, raw, headed: chosen.length > 0, columns, chars };
+  }, [dated, raw, chosen, JSON.stringify(columns), across, narrow.value]);
 }
 
-export function columnsOf({ dated, topic, fields }: Columns): string {
-  const others = fields.map(() => `minmax(0, ${fieldWidth}ch)`).join(" ");
-  return `${timeWidth(dated)}ch ${topic}ch ${others} minmax(0, 1fr)`;
+function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Column[] {
+  const headed = chosen.length > 0;
+  // A raw line names its level itself, and a phone needs the room for chosen columns.
+  const givesWay = (name: string) => !chosen.includes(name) && (name === "level" ? raw : headed && narrow.value);
+  const first = leading.filter((name) => widths.isWorthShowing(name) && !givesWay(name));
+  return [...new Set([...first, ...chosen])].map((name) => {
+    const needed = Math.max(widths.of(name), headed ? widthOf(name) + headingExtra : 0);
+    return { name, width: Math.min(needed, chosen.includes(name) ? chosenMost : leadingMost) };
+  });
+}
+
+// For grid-template-columns. Columns shrink before the text disappears.
+export function tracksOf({ dated, columns }: Look): string {
+  const text = narrow.value ? "minmax(0, 1fr)" : "minmax(20ch, 1fr)";
+  return [`${timeWidth(dated)}ch`, ...columns.map((c) => `minmax(0, ${c.width}ch)`), text].join(" ");
 }
 
 function timeWidth(dated: boolean): number {

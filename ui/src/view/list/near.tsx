@@ -1,13 +1,16 @@
 // The lines before or after a line, shown in place: from the same source or from all, with more on request.
 
-import type { JSX } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { knownValue } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
-import type { Around, Reading } from "../../state/reading.ts";
+import type { Around, Reading, Scope } from "../../state/reading.ts";
 import type { Side } from "../../state/results.ts";
+import { narrow } from "../../state/settings.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
-import { Cells, useMarks, type Look } from "./cells.tsx";
+import { Cells, useMarks } from "./cells.tsx";
+import type { Look } from "./look.ts";
 
 interface NearProps {
   side: Side;
@@ -24,40 +27,43 @@ export function Near({ side, around, look, reading }: NearProps): JSX.Element {
   );
   const self = useRef<HTMLDivElement>(null);
   useStill(self, side === "older");
-  const buttons = (
-    <div role="row">
-      <div class="which" role="gridcell">
-        {side === "older" && <Which around={around} reading={reading} />}
-        <More side={side} around={around} none={lines.length === 0} />
-      </div>
-    </div>
-  );
+  useCentred(self, side === "older" && lines.length > 0 && results.phase.value === "done");
+  const more = <Buttons><More side={side} around={around} none={lines.length === 0} /></Buttons>;
   return (
     <div class="near" ref={self}>
-      {side === "older" && buttons}
+      {side === "older" ? more : <Buttons><Which around={around} reading={reading} /></Buttons>}
       {lines.map((l) => <Neighbour key={l.key} line={l} look={look} />)}
-      {side === "newer" && buttons}
+      {side === "newer" && more}
+    </div>
+  );
+}
+
+function Buttons({ children }: { children: ComponentChildren }): JSX.Element {
+  return (
+    <div role="row">
+      <div class="which" role="gridcell">{children}</div>
     </div>
   );
 }
 
 function Neighbour({ line, look }: { line: Line; look: Look }): JSX.Element {
   return (
-    <div class="one" role="row">
+    <div class="one" role="row" data-level={line.level} data-key={line.key}>
       <Cells line={line} marks={useMarks(line.line)} look={look} />
     </div>
   );
 }
 
 function Which({ around, reading }: Pick<NearProps, "around" | "reading">): JSX.Element {
-  const { line, everything } = around;
-  const choice = (text: string, what: "source" | "everything", on: boolean) => (
-    <Button aria-pressed={on} onClick={() => reading.look(line, what)}>{text}</Button>
+  const { line } = around;
+  const choice = (text: string, scope: Scope) => (
+    <Button aria-pressed={scope === around.scope} onClick={() => reading.look(line, scope)}>{text}</Button>
   );
   return (
     <>
-      {choice(t("Same source"), "source", !everything)}
-      {choice(t("Everything"), "everything", everything)}
+      {choice(t("Same source"), "source")}
+      {knownValue(line, "host") && choice(t("Same host"), "host")}
+      {choice(t("Everything"), "everything")}
       <Button onClick={() => reading.look(line, "nothing")}>{t("Close")}</Button>
     </>
   );
@@ -74,6 +80,20 @@ function More({ side, around, none }: { side: Side; around: Around; none: boolea
   return (
     <Button onClick={() => results.more(side)}>{side === "older" ? t("10 more before") : t("10 more after")}</Button>
   );
+}
+
+// On a phone, moves the line to the middle once its neighbours have arrived, so that both sides are in sight.
+function useCentred(self: { current: HTMLElement | null }, loaded: boolean): void {
+  useEffect(() => {
+    if (!loaded || !narrow.value) return;
+    const frame = requestAnimationFrame(() => {
+      const list = self.current!.closest("#list")!;
+      const { top, height } = list.getBoundingClientRect();
+      const line = self.current!.getBoundingClientRect().bottom;
+      list.scrollBy(0, line + self.current!.nextElementSibling!.firstElementChild!.clientHeight - top - height / 2);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [loaded]);
 }
 
 // Keeps the line in place when lines are inserted above it.

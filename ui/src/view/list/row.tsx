@@ -5,7 +5,8 @@ import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import { Opened } from "../line/opened.tsx";
 import { Near } from "./near.tsx";
-import { Cells, useMarks, type Look } from "./cells.tsx";
+import { Cells, useMarks } from "./cells.tsx";
+import type { Look } from "./look.ts";
 
 interface RowProps {
   line: Line;
@@ -25,8 +26,8 @@ export function Row({ line, index, top, look, measure, reading }: RowProps): JSX
   return (
     <div class={around ? "row around" : "row"} ref={measure} data-index={index} role="rowgroup" style={style}>
       {around && <Near side="older" around={around} look={look} reading={reading} />}
-      <div id={`r${line.key}`} class="own" role="row" aria-rowindex={index + 1} aria-expanded={opened} aria-selected={active}>
-        <div class="one">
+      <div id={`r${line.key}`} class="own" role="row" aria-rowindex={index + (look.headed ? 2 : 1)} aria-expanded={opened} aria-selected={active}>
+        <div class="one" data-level={line.level} data-key={line.key}>
           <Cells line={line} marks={marks} look={look} />
         </div>
         {opened && <Opened line={line} marks={marks} reading={reading} />}

@@ -1,23 +1,31 @@
 // The lines of a search as rows on the screen. Only rows in sight exist as elements.
 
 import { defaultRangeExtractor } from "@tanstack/virtual-core";
-import { useCallback, useRef } from "preact/hooks";
+import { useCallback, useMemo, useRef } from "preact/hooks";
 import type { Line } from "../../state/lines.ts";
 import type { Results, Side } from "../../state/results.ts";
+import { sorted, type Sort } from "../../state/sorting.ts";
 import { useVirtual } from "../virtual.ts";
 import { useTextSize } from "./look.ts";
 import { useSelection } from "./selection.ts";
 
 // The space above the first row and below the last one.
 export const edgePx = { withText: 28, empty: 6 };
+const headingsPx = 26; // as in list.css
 
 export type Rows = ReturnType<typeof useRows>;
 
-export function useRows(results: Results) {
+// Lines that arrive live are not sorted in: they would move what is being read.
+function useOrder({ lines, search }: Results, sort: Sort | undefined): readonly Line[] {
+  return useMemo(() => sort && sorted(lines.all, sort), [sort, search.live ? lines.first : lines.all]) ?? lines.all;
+}
+
+export function useRows(results: Results, sort?: Sort) {
   const box = useRef<HTMLDivElement>(null);
   const version = results.version.value;
-  const { newest } = results.search;
-  const lines = results.lines.all;
+  const newest = results.search.newest && !sort;
+  const lines = useOrder(results, sort);
+  const above = results.search.columns.length > 0 ? headingsPx : 0;
   const size = useTextSize(box);
   const flip = (n: number) => (newest ? lines.length - 1 - n : n); // between indexes of lines and of rows
   const at = useCallback((row: number): Line => lines[flip(row)]!, [lines, newest]);
@@ -33,8 +41,9 @@ export function useRows(results: Results) {
     estimateSize: () => size.row,
     getItemKey: useCallback((row: number) => at(row).key, [at]),
     overscan: 8,
-    paddingStart: newest ? newerPx : edgePx.withText,
+    paddingStart: above + (sort ? 0 : newest ? newerPx : edgePx.withText),
     paddingEnd: newest ? edgePx.withText : newerPx,
+    scrollPaddingStart: above,
     anchorTo: "end",
     followOnAppend: !newest && results.following.value,
     scrollEndThreshold: results.following.value ? size.row : -1, // px; never while the user reads
@@ -46,5 +55,5 @@ export function useRows(results: Results) {
     },
   });
   const [top, bottom]: [Side, Side] = newest ? ["newer", "older"] : ["older", "newer"];
-  return { results, version, lines, newest, top, bottom, box, size, virtual, selected, at, find };
+  return { results, version, sort, above, lines, newest, top, bottom, box, size, virtual, selected, at, find };
 }

@@ -8,10 +8,10 @@ import { edgePx, type Rows } from "./rows.ts";
 const nearRows = 40;
 const savePlaceMs = 200; // browsers refuse to write the history too often
 
-export function useLoadingNearEnds({ results, lines, newest, top, bottom, virtual }: Rows): void {
+export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, virtual }: Rows): void {
   const inSight = virtual.range;
   useEffect(() => {
-    if (lines.length === 0 || !inSight || results.phase.value === "searching") return;
+    if (lines.length === 0 || sort || !inSight || results.phase.value === "searching") return;
     // While following, the list will be at its end with the next frame.
     const shown = inSight.endIndex - inSight.startIndex;
     const above = results.following.value && !newest ? lines.length - shown : inSight.startIndex;
@@ -43,8 +43,10 @@ export function useFollowing(rows: Rows, reading: Reading): () => void {
     const { scrollTop } = box.current!;
     const away = newest ? scrollTop > lastTop.current : scrollTop < lastTop.current;
     lastTop.current = scrollTop;
+    // The event of a scroll that followed a new line may arrive after the user has asked the view to stay.
+    const stays = results.paused || rows.sort || rows.selected || reading.opened.value.size + reading.around.value.size > 0;
     if (isAtNewest(rows)) {
-      if (reading.opened.value.size === 0) results.follow(true);
+      if (!stays) results.follow(true);
     } else if (away) results.follow(false);
   };
 }
@@ -66,15 +68,15 @@ export function usePlace(rows: Rows, reading: Reading): () => void {
   return () => {
     const { scrollTop } = box.current!;
     const [first, range, address] = [virtual.getVirtualItemForOffset(scrollTop), results.range.value, location.search];
-    const place: Start | null =
-      first && range && !isAtNewest(rows) ? { at: rows.at(first.index).ulid, offset: first.start - scrollTop, range } : null;
+    const isWorthSaving = first && range && !rows.sort && !isAtNewest(rows);
+    const place: Start | null = isWorthSaving ? { at: rows.at(first.index).ulid, offset: first.start - scrollTop, range } : null;
     clearTimeout(saving);
     saving = setTimeout(() => location.search === address && history.replaceState(place, ""), savePlaceMs);
   };
 }
 
 // Returns a function that goes to the oldest or the newest line of the search, loading it first if necessary.
-export function useJump({ results, version, top, virtual }: Rows): (side: Side) => void {
+export function useJump({ results, version, sort, top, virtual }: Rows): (side: Side) => void {
   const goal = useRef<Side | undefined>(undefined);
   const scrollTo = (side: Side) => (side === top ? virtual.scrollToOffset(0) : virtual.scrollToEnd());
   useLayoutEffect(() => {
@@ -82,10 +84,23 @@ export function useJump({ results, version, top, virtual }: Rows): (side: Side) 
     scrollTo(goal.current);
     goal.current = undefined;
   }, [version]);
-  return (side) => {
+  const jump = (side: Side) => {
+    if (sort) return scrollTo(side);
     results.follow(side === "newer");
     if (results.ends[side].value === "end") return scrollTo(side);
     goal.current = side;
     void results.jump(side);
   };
+  // Sorted lines start at the top. When sorting ends, or the user resumes following, the newest lines are shown.
+  useChange(() => jump(sort ? top : "newer"), [sort, results.resumed.value]);
+  return jump;
+}
+
+// An effect that skips the first render.
+function useChange(act: () => unknown, deps: unknown[]): void {
+  const mounted = useRef(false);
+  useLayoutEffect(() => {
+    if (mounted.current) act();
+    mounted.current = true;
+  }, deps);
 }

@@ -15,7 +15,7 @@ export function useSelection(box: { current: HTMLElement | null }, held: () => v
   useEffect(() => {
     const changed = () => {
       const s = getSelection();
-      const [from, to] = [keyOf(s?.anchorNode), keyOf(s?.focusNode)];
+      const [from, to] = [keyOf(s?.anchorNode), keyOf(s && lastNodeOf(s))];
       if (!s || s.isCollapsed || from === undefined || to === undefined || !box.current) {
         setSelected(undefined);
         return;
@@ -28,18 +28,37 @@ export function useSelection(box: { current: HTMLElement | null }, held: () => v
   return selected;
 }
 
+// A triple click selects up to the start of the next row, of which it holds nothing.
+function lastNodeOf(s: Selection): Node | null {
+  const isEmptyThere = s.focusOffset === 0 && s.focusNode instanceof Element && !s.toString().trim().includes("\n");
+  return isEmptyThere ? s.anchorNode : s.focusNode;
+}
+
 function keyOf(node: Node | null | undefined): number | undefined {
   const on = node instanceof Element ? node : node?.parentElement;
   const id = on?.closest(".row")?.querySelector(".own")?.id;
   return id ? Number(id.slice(1)) : undefined;
 }
 
-// Copies whole original lines in display order. A selection within one row is left to the browser.
-export function copySelected(e: ClipboardEvent, s: Selected | undefined, rows: readonly Line[]): void {
-  if (!s || s.from === s.to) return;
+// Whether the selection lies within the row's own cells, and holds all of its text.
+function holdsWholeRow(key: number): boolean {
+  const s = getSelection()!;
+  const cells = document.querySelector(`#r${key} > .one`);
+  const text = cells?.querySelector(".line")?.textContent?.trim();
+  return Boolean(text && cells!.contains(s.anchorNode) && s.toString().includes(text));
+}
+
+// Whole rows are copied as their original lines, in display order. Undefined for a part of one row.
+export function originalLines(s: Selected | undefined, rows: readonly Line[]): string | undefined {
+  if (!s || (s.from === s.to && !holdsWholeRow(s.from))) return undefined;
   const [a, b] = [s.from, s.to].map((key) => rows.findIndex((l) => l.key === key));
-  if (a! < 0 || b! < 0) return;
+  if (a! < 0 || b! < 0) return undefined;
   const lines = rows.slice(Math.min(a!, b!), Math.max(a!, b!) + 1);
-  e.clipboardData?.setData("text/plain", lines.map((l) => l.line).join("\n") + "\n");
+  return lines.map((l) => l.line).join("\n") + (a === b ? "" : "\n");
+}
+
+export function copyInstead(e: ClipboardEvent, text: string | undefined): void {
+  if (text === undefined) return;
+  e.clipboardData?.setData("text/plain", text);
   e.preventDefault();
 }

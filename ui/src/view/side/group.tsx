@@ -1,50 +1,79 @@
 // One field with its most frequent values.
 
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { Field, Value } from "../../node/fields.ts";
 import { fieldIs } from "../../search/condition.ts";
-import { beingCounted, countValues } from "../../state/fields.ts";
+import { beingCounted, countValues, needsCount } from "../../state/fields.ts";
 import { addCondition } from "../../state/page.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { number, t } from "../../words/words.ts";
+import { lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
 import { Button } from "../controls.tsx";
+import { ColumnButton } from "../line/column_button.tsx";
 
-const shownMax = 5; // until all are counted
+const shownMax = 8; // until the user asks for more
 const valueChars = 200;
 const alwaysOpen = ["level", "topic", "host"];
 const turned = signal<Readonly<Record<string, boolean>>>({}); // opened or closed by a person
 
+// The one that was opened last comes first, because the user waits for its count.
+export const openFields = computed(() => {
+  const names = new Set([...Object.keys(turned.value).reverse(), ...alwaysOpen]);
+  return [...names].filter((name) => turned.value[name] ?? true);
+});
+
 export function Group({ field }: { field: Field }): JSX.Element {
-  const { name, exact } = field;
-  const values = name === "level" ? byGravity(field.values) : field.values;
-  const open = turned.value[name] ?? alwaysOpen.includes(name);
-  const counting = beingCounted.value.has(name);
+  const { name } = field;
+  const open = openFields.value.includes(name);
+  const counting = beingCounted.value.has(name) && !field.exact;
   return (
-    <details
-      open={open}
-      onToggle={(e) => {
-        const now = e.currentTarget.open;
-        if (now !== open) turned.value = { ...turned.value, [name]: now };
-      }}
-    >
-      <summary>
-        <LineText text={name} />
-        {!open && (
-          <span class="most">
-            <LineText text={mostOf(field)} />
-          </span>
-        )}
-      </summary>
-      {open && values.slice(0, exact ? undefined : shownMax).map((v) => <ValueRow of={field} {...v} />)}
-      {open && !exact && (
-        <Button class="count" disabled={counting} onClick={() => void countValues(name)}>
-          {counting ? t("counting …") : t("Count all")}
-        </Button>
-      )}
-    </details>
+    <div class="group">
+      <details
+        open={open}
+        aria-busy={counting}
+        onToggle={(e) => {
+          const now = e.currentTarget.open;
+          if (now !== open) turned.value = { ...turned.value, [name]: now };
+        }}
+      >
+        <summary>
+          <LineText text={name} />
+          {open && counting && <span class="most">{t("counting …")}</span>}
+          {!open && (
+            <span class="most">
+              <LineText text={mostOf(field)} />
+            </span>
+          )}
+        </summary>
+        {open && <Values field={field} />}
+      </details>
+      <ColumnButton name={name} aria-label={t("Show {name} as a column", { name })} />
+    </div>
   );
+}
+
+function Values({ field }: { field: Field }): JSX.Element {
+  const [all, showAll] = useState(false);
+  const values = field.name === "level" ? byGravity(field.values) : field.values;
+  const shown = all ? values : values.slice(0, shownMax);
+  const others = field.lines - values.reduce((n, v) => n + v.lines, 0);
+  return (
+    <>
+      {shown.map((v) => <ValueRow of={field} {...v} />)}
+      {shown.length < values.length && <Button class="count" onClick={() => showAll(true)}>{t("Show more")}</Button>}
+      {all && field.exact && others > 0 && <p>{t("{lines} with other values", { lines: lineCount(others) })}</p>}
+      {needsCount(field) && <Button class="count" onClick={() => void countValues(field.name)}>{t("Count all")}</Button>}
+    </>
+  );
+}
+
+// "1,204" is exact, "1,204+" is still growing, and whatever has "~" is an estimate.
+function amountOf({ exact, soFar }: Field, lines: number, share: number): string {
+  if (exact) return number(lines);
+  if (soFar === undefined) return `~${Math.max(1, Math.round(share))} %`;
+  return soFar ? `${number(lines)}+` : `~${number(lines)}`;
 }
 
 function byGravity(values: readonly Value[]): Value[] {
@@ -63,14 +92,15 @@ function ValueRow({ of, value, lines }: Value & { of: Field }): JSX.Element {
     if (condition) addCondition(condition);
   };
   const share = of.lines > 0 ? (100 * lines) / of.lines : 0;
+  const amount = amountOf(of, lines, share);
   const colour = of.name === "level" ? levelColour(value) : undefined;
   return (
-    <div class="value" title={`${value}: ${number(lines)}`}>
+    <div class="value" title={`${value}: ${amount}`}>
       <span class="share" style={{ width: `${share}%`, background: colour }} />
       <span class="text" onClick={() => ask(false)}>
         {value ? <LineText text={value} to={Math.min(value.length, valueChars)} /> : <i>{t("empty")}</i>}
       </span>
-      <span class="counted">{of.exact ? number(lines) : `${Math.round(share)} %`}</span>
+      <span class="counted">{amount}</span>
       <Button aria-label={t("Only {what}", { what: `${of.name}=${value}` })} onClick={() => ask(false)}>+</Button>
       <Button aria-label={t("Without {what}", { what: `${of.name}=${value}` })} onClick={() => ask(true)}>−</Button>
     </div>

@@ -5,13 +5,14 @@ import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Field } from "../../node/fields.ts";
-import { fields, sampledLines, summarise } from "../../state/fields.ts";
+import { countFields, fields, sampledLines, summarise } from "../../state/fields.ts";
+import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
 import { choose, narrow, settings } from "../../state/settings.ts";
-import { counted, t } from "../../words/words.ts";
+import { number, t } from "../../words/words.ts";
 import { buttonsIn, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
 import { Dialog } from "../dialogs/dialog.tsx";
-import { Group } from "./group.tsx";
+import { Group, openFields } from "./group.tsx";
 import "./side.css";
 
 const laidOver = signal(false);
@@ -42,8 +43,11 @@ function FieldList(): JSX.Element {
     if (laidOver.value && of.phase.value === "searching") showSide(false); // the user picked a value
     void summarise(of);
   }, [of]);
+  const open = openFields.value;
+  useLoaded((stale) => countFields(of, open, stale), [of, open, settings.value.bars]);
   useLayoutEffect(() => setTabStop(self.current!));
-  const all = inOrder(fields.value.filter((f) => f.values.some((v) => v.value !== "")));
+  const all = inOrder(fields.value.filter(isWorthListing));
+  const n = number(sampledLines.value);
   return (
     <aside
       id="side"
@@ -53,9 +57,16 @@ function FieldList(): JSX.Element {
       onFocusIn={(e) => setTabStop(e.currentTarget, e.target)}
     >
       {all.map((f) => <Group key={f.name} field={f} />)}
-      {all.length > 0 && <p>{counted(sampledLines.value, "of the newest line", "of the newest {n} lines")}</p>}
+      {sampledLines.value > 0 && (
+        <p>{t("Open a field to count it. Until then its values are those of the newest {n} lines.", { n })}</p>
+      )}
     </aside>
   );
+}
+
+// A label that the newest lines lack has no values until it is counted.
+function isWorthListing({ values, exact }: Field): boolean {
+  return values.some((v) => v.value !== "") || (values.length === 0 && !exact);
 }
 
 const first = ["level", "topic", "host"];

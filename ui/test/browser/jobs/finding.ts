@@ -10,7 +10,7 @@ export const findError: Job = {
   keyboard: (p) => p.type("error"),
   async sees(p) {
     await p.watched.text("#count", /^[\d,]+ lines$/);
-    const lines = await p.watched.lines();
+    const lines = await p.page.locator(".row .one").allTextContents();
     assert.ok(lines.length > 5);
     for (const line of lines) assert.match(line, /error/i);
   },

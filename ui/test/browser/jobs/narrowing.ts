@@ -23,7 +23,7 @@ export const filterByField: Job = {
   async sees(p) {
     await p.watched.text("#conditions", /^user.country=CN$/);
     await p.watched.text("#count", /^[\d,]+ lines$/);
-    for (const line of await p.watched.lines()) assert.match(line, /"msg"/);
+    for (const line of await p.watched.lines()) assert.match(line, / user\.country=CN /);
   },
 };
 

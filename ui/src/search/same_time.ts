@@ -1,0 +1,21 @@
+// Whether a date in a line's text only repeats the time that the line is stored under.
+
+import { readTimeWords } from "./time_words.ts";
+
+const toleranceMs = 10_000; // a line that is dated on arrival is a little late
+const quarterMs = 15 * 60_000; // time zones differ by multiples of this
+const zoneMaxMs = 14 * 3_600_000;
+
+// A date without a zone may be in any. What it leaves out, such as the year, is taken from `ms`.
+export function isSameTime(date: string, ms: number): boolean {
+  const unix = /^(\d{10})(?:\.\d+|\d{3}|\d{6}|\d{9})?$/.exec(date);
+  if (unix) return Math.abs(Number(unix[1]) * 1000 - ms) <= toleranceMs;
+  const w = readTimeWords(date);
+  if (w?.second === undefined) return false;
+  const at = new Date(ms);
+  const month = w.month === undefined ? at.getUTCMonth() : w.month - 1;
+  const written = Date.UTC(w.year ?? at.getUTCFullYear(), month, w.day ?? at.getUTCDate(), w.hour, w.minute, w.second);
+  const apart = written - (w.zoneS ?? 0) * 1000 - ms;
+  const zone = w.zoneS === undefined ? Math.round(apart / quarterMs) * quarterMs : 0;
+  return Math.abs(apart - zone) <= toleranceMs && (w.day === undefined || Math.abs(zone) <= zoneMaxMs);
+}

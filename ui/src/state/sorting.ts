@@ -1,0 +1,45 @@
+// Loaded lines in the order of a column. A node only sorts by time, so this is done in the page.
+
+import { valueOf } from "./line_values.ts";
+import type { Line } from "./lines.ts";
+
+export interface Sort {
+  name: string;
+  descending: boolean;
+}
+
+// A click on a heading sorts by it, the largest first; the next one reverses that; the third returns to time.
+export function nextSort(sort: Sort | undefined, name: string): Sort | undefined {
+  if (sort?.name !== name) return { name, descending: true };
+  return sort.descending ? { name, descending: false } : undefined;
+}
+
+// Quantities come before texts, and lines without a value last, in both directions. Equal lines stay in order of time.
+export function sorted(lines: readonly Line[], { name, descending }: Sort): Line[] {
+  const sign = descending ? -1 : 1;
+  const { compare } = new Intl.Collator(undefined, { numeric: true });
+  const keyed = lines.map((line) => {
+    const text = valueOf(line, name);
+    const amount = name === "level" ? gravityOf(text) : quantityOf(text);
+    return { line, text, amount, kind: text === "" ? 2 : Number.isNaN(amount) ? 1 : 0 };
+  });
+  keyed.sort((a, b) => a.kind - b.kind || sign * (a.kind === 0 ? a.amount - b.amount : compare(a.text, b.text)));
+  return keyed.map((k) => k.line);
+}
+
+function gravityOf(level: string): number {
+  return ["trace", "debug", "info", "warn", "error", "fatal"].indexOf(level) + 1 || NaN;
+}
+
+// In seconds and in bytes, as in docs/fields.md.
+const units: Record<string, number> = {
+  ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600, d: 86_400,
+  B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40,
+};
+
+// 502, 250ms, 1m2.5s or 3KiB; NaN for anything else.
+function quantityOf(text: string): number {
+  if (/^[-+]?\d+(\.\d+)?(e[-+]?\d{1,2})?$/i.test(text)) return Number(text);
+  if (!/^(\d+(\.\d+)?[a-zµ]{1,3})+$/i.test(text)) return NaN;
+  return [...text.matchAll(/([\d.]+)(\D+)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * (units[unit!] ?? NaN), 0);
+}

@@ -1,0 +1,142 @@
+// A line, arranged for reading: its message first, and its other fields behind that. What the row shows elsewhere is
+// left out: the date, the level, and fields that are columns. No other words are lost.
+
+import { Excerpt } from "./excerpt.ts";
+import type { Field, Span } from "./field.ts";
+import { access, jsonStart } from "./fields.ts";
+import { Prose } from "./prose.ts";
+import { overlaps } from "./ranges.ts";
+
+export interface Readable {
+  message: Excerpt;
+  details: Excerpt;
+  levelAt?: Span; // where the line names its level, if that was left out
+}
+
+// What the row shows beside the text.
+export interface Beside {
+  level: string; // one of the six, or empty
+  host: string;
+  columns: readonly string[];
+  isRowTime: (date: string) => boolean;
+  marks: readonly number[]; // a date that holds a match stays
+}
+
+const messageNames = ["msg", "message", "MESSAGE", "Message", "@m", "@mt", "log", "event", "body"];
+const levelName = /^(level|severity|log\.level|lvl|loglevel|levelname|severity_?text|@l)$/i;
+const timeName = /^(@?timestamp|time|ts|@?t|date|datetime|asctime)$/i;
+
+const colour = String.raw`(?:\x1b\[[\d;]*m)*`;
+const day = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]|(?:[A-Z][a-z]{2} )?[A-Z][a-z]{2} [ \d]?\d |\d\d/[A-Z][a-z]{2}/\d{4}:`;
+const clock = String.raw`\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d| (?:UTC|GMT|CES?T)| \d{4}(?=\]))?`;
+const bracketedDate = String.raw`${colour}(?<open>\[)?(?<date>(?:${day})?${clock})(?<close>\])?${colour}`;
+// At the start, or after one word in capitals or brackets. A syslog priority goes with it.
+const leadingDate = new RegExp(
+  String.raw`^(?:[A-Z]+:? +|\[\w+ *\] *)?(?<all>(?:<\d{1,3}>(?:1 )?)?${bracketedDate})(?=$|[\s[|,:])[,:]?`,
+  "d",
+);
+const wordsBeforeLevel = 3;
+
+export function readable(line: string, fields: readonly Field[], beside: Beside): Readable {
+  const members = fields.filter((f) => f.format === "json");
+  const feed = line.indexOf("\n");
+  const end = members.length > 0 ? jsonStart(line) : feed < 0 ? line.length : feed; // of the prose
+  const prose = new Prose(line, end);
+  const request = takeRequest(line, prose, fields, beside);
+  const lifted = [...members, ...takePairs(line, prose, fields), ...request.others];
+  takeDate(line, prose, fields, beside);
+  const levelField = beside.level ? lifted.find((f) => levelName.test(f.name)) : undefined;
+  const levelAt = levelField ? spanOf(levelField) : takeLevel(line, prose, beside.level);
+  const said = messageOf(lifted);
+
+  const [message, details] = [new Excerpt(line), new Excerpt(line)];
+  for (const f of request.first) message.space().value(f);
+  for (const span of prose.spans()) message.space().copy(span);
+  if (said) message.space().value({ ...said, ...withoutFeed(said, line) });
+  const rest = lifted.filter((f) => f !== said && f !== levelField && !isShownBeside(f, beside));
+  const behind = message.text === "" ? message : details;
+  for (const f of rest) if (!timeName.test(f.name)) behind.space().field(f);
+  for (const f of rest) if (timeName.test(f.name)) behind.space().field(f);
+  if (members.length === 0) details.copy([end, line.length]);
+  return { message, details, levelAt };
+}
+
+function spanOf({ keys, written }: Field): Span {
+  return [keys[0]?.[0] ?? written[0], written[1]];
+}
+
+function messageOf(fields: readonly Field[]): Field | undefined {
+  return messageNames.map((name) => fields.find((f) => f.name === name && f.value)).find(Boolean);
+}
+
+// Container logs keep the line feed at the end of their message.
+function withoutFeed({ value, written: [from, to] }: Field, line: string): Partial<Field> {
+  return value?.endsWith("\n") && line.endsWith("\\n", to) ? { value: value.slice(0, -1), written: [from, to - 2] } : {};
+}
+
+function isShownBeside(f: Field, { columns, host, isRowTime, marks }: Beside): boolean {
+  if (overlaps(marks, spanOf(f))) return false;
+  if (columns.includes(f.name)) return true;
+  return (f.name === "host" && f.value === host) || (timeName.test(f.name) && isRowTime(f.value ?? ""));
+}
+
+// Of an access log the message is "GET /tea 200".
+function takeRequest(line: string, prose: Prose, fields: readonly Field[], beside: Beside): { first: Field[]; others: Field[] } {
+  const own = fields.filter((f) => f.format === "access");
+  const first = own.filter((f) => ["method", "path", "status"].includes(f.name));
+  const found = first.length === 3 ? access.exec(line) : null;
+  if (!found) return { first: [], others: [] };
+  const date: Field = { name: "time", value: found[3]!, format: "access", keys: [], written: found.indices![3]! };
+  prose.take([0, found[0].length]);
+  return { first, others: [...own.filter((f) => !first.includes(f)), ...(isShownBeside(date, beside) ? [] : [date])] };
+}
+
+// All pairs if one of them is the message. Otherwise those at the end, and a time or level at the start: a pair within
+// a sentence belongs to it.
+function takePairs(line: string, prose: Prose, fields: readonly Field[]): Field[] {
+  const wholeOf = (f: Field): Span => [f.keys[0]![0], f.written[1] + (line[f.written[0] - 1] === '"' ? 1 : 0)];
+  const isBlank = (from: number, to: number) => line.slice(Math.max(0, from), to).trim() === "";
+  const standsAlone = ([from, to]: Span) => to <= prose.end && isBlank(from - 1, from) && isBlank(to, to + 1);
+  const pairs = fields.filter((f) => f.format === "pair" && standsAlone(wholeOf(f)));
+  let [head, tail] = [0, pairs.length];
+  const endOf = (n: number) => (n < 0 ? 0 : wholeOf(pairs[n]!)[1]);
+  const startOf = (n: number) => (n === pairs.length ? prose.end : wholeOf(pairs[n]!)[0]);
+  const isTimeOrLevel = ({ name }: Field) => timeName.test(name) || levelName.test(name);
+  while (tail > 0 && isBlank(endOf(tail - 1), startOf(tail))) tail--;
+  while (head < tail && isTimeOrLevel(pairs[head]!) && isBlank(endOf(head - 1), startOf(head))) head++;
+  const taken = messageOf(pairs) ? pairs : [...pairs.slice(0, head), ...pairs.slice(tail)];
+  for (const f of taken) prose.take(wholeOf(f));
+  return taken;
+}
+
+// Also the host that follows it in syslog.
+function takeDate(line: string, prose: Prose, fields: readonly Field[], beside: Beside): void {
+  const found = leadingDate.exec(line);
+  if (!found) return;
+  const { date, open, close } = found.groups!;
+  const { all, date: bare } = found.indices!.groups!;
+  const span: Span = !open === !close ? [all![0], found[0].length] : bare!;
+  if (overlaps(beside.marks, span) || !beside.isRowTime(date!)) return;
+  prose.take(span);
+  const host = fields.find((f) => f.format === "syslog" && f.name === "host");
+  if (host && isShownBeside(host, beside)) prose.take(host.written);
+}
+
+// Only the level's own name: NOTICE and CRITICAL say more than "info" and "fatal".
+function takeLevel(line: string, prose: Prose, level: string): Span | undefined {
+  if (level === "") return undefined;
+  const name = level === "warn" ? "warn(?:ing)?" : level;
+  const forms = String.raw`\[ *${colour}(?:${name}|${name.toUpperCase()}) *${colour}\]|${name.toUpperCase()}\b|${name}(?=:)`;
+  const word = new RegExp(String.raw`(?<=^|\s|\])${colour}(?:${forms})${colour}:?(?:\s+-)?(?=$|[\s[])`);
+  let before = "";
+  for (const [from, to] of prose.spans()) {
+    const found = word.exec(line.slice(from, to));
+    before += ` ${line.slice(from, found ? from + found.index : to)}`;
+    if (before.trim().split(/\s+/).length > wordsBeforeLevel) return undefined;
+    if (!found) continue;
+    const span = [from + found.index, from + found.index + found[0].length] as const;
+    prose.take(span);
+    return span;
+  }
+  return undefined;
+}

@@ -1,0 +1,107 @@
+// A small menu below selected text: only lines with it, only those without, find it everywhere, or copy it.
+
+import type { JSX } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { listen } from "../../base/wait.ts";
+import { inverted, type Condition } from "../../search/condition.ts";
+import { findEverywhere } from "../../state/everywhere.ts";
+import { addCondition, draft } from "../../state/page.ts";
+import type { Reading } from "../../state/reading.ts";
+import type { Results } from "../../state/results.ts";
+import { conditionFor } from "../../state/selected_text.ts";
+import { t } from "../../words/words.ts";
+import { buttonsIn, leftRight, moveFocus } from "../arrows.ts";
+import { Button } from "../controls.tsx";
+import { CopyButton } from "../line/copy.tsx";
+
+const searchedChars = 1000; // more would not fit into a URL
+const marginPx = 6;
+
+interface SelectedText {
+  text: string;
+  condition?: Condition; // for the current search; missing if the text cannot be searched for
+  literal?: Condition; // for a new search
+}
+
+export function selectedText(results: Results, reading: Reading): SelectedText | undefined {
+  const s = getSelection();
+  const text = s?.toString().trim() ?? "";
+  if (text === "") return undefined;
+  const on = s!.anchorNode instanceof Element ? s!.anchorNode : s!.anchorNode?.parentElement;
+  const cells = on?.closest<HTMLElement>(".one") ?? on?.closest(".own")?.querySelector<HTMLElement>(".one");
+  const lists = [results, ...[...reading.around.value.values()].map((a) => a.results)];
+  const line = lists.flatMap((list) => list.lines.all.find((l) => String(l.key) === cells?.dataset.key) ?? [])[0];
+  if (!line || text.includes("\n") || text.length > searchedChars) return { text };
+  const column = on?.closest<HTMLElement>("[data-name]")?.dataset.name;
+  const condition = conditionFor(line, text, { column, regex: draft.peek().regex });
+  return { text, condition, literal: conditionFor(line, text, { column }) };
+}
+
+// Returns whether there was a condition to add.
+export function narrowTo(condition: Condition | undefined, without: boolean): boolean {
+  const wanted = condition && without ? inverted(condition) : condition;
+  if (wanted) addCondition(wanted);
+  return wanted !== undefined;
+}
+
+interface SelectionMenuProps {
+  results: Results;
+  reading: Reading;
+  original: () => string | undefined; // the selected lines, if whole ones are
+}
+
+export function SelectionMenu({ results, reading, original }: SelectionMenuProps): JSX.Element | null {
+  const self = useRef<HTMLDivElement>(null);
+  useRedrawing();
+  useLayoutEffect(() => void (self.current && place(self.current)));
+  const selected = selectedText(results, reading);
+  if (!selected) return null;
+  const { text, condition, literal } = selected;
+  return (
+    <div
+      id="selection"
+      ref={self}
+      role="toolbar"
+      aria-label={t("Selected text")}
+      onMouseDown={(e) => e.preventDefault()} // which would drop the selection
+      onKeyDown={(e) => moveFocus(e, leftRight, buttonsIn(e.currentTarget))}
+    >
+      {condition && <Button title={t("Only lines with this value")} onClick={() => narrowTo(condition, false)}>{t("Only")}</Button>}
+      {condition && <Button title={t("Only lines without it")} onClick={() => narrowTo(condition, true)}>{t("Without")}</Button>}
+      {literal && <Button title={t("Find this value everywhere")} onClick={() => findEverywhere(literal)}>{t("Everywhere")}</Button>}
+      <CopyButton key={text} text={() => original() ?? text}>{t("Copy")}</CopyButton>
+    </div>
+  );
+}
+
+// Draws again when the selection changes or moves. Escape drops it.
+function useRedrawing(): void {
+  const [, setLast] = useState<Event>();
+  useEffect(() => {
+    const list = document.getElementById("list")!;
+    const escaped = (e: Event) => {
+      if ((e as KeyboardEvent).key !== "Escape") return;
+      e.stopPropagation(); // it would stop a live view, too
+      getSelection()?.removeAllRanges();
+      list.focus({ preventScroll: true });
+    };
+    const listeners = [
+      listen(document, "selectionchange", setLast),
+      listen(list, "scroll", setLast),
+      listen(list.parentElement!, "keydown", escaped),
+    ];
+    return () => listeners.forEach((unlisten) => unlisten());
+  }, []);
+}
+
+// Below the selection, because a phone shows its own menu above it. It is hidden while the selection is out of sight.
+function place(menu: HTMLElement): void {
+  const text = getSelection()!.getRangeAt(0).getBoundingClientRect();
+  const box = menu.parentElement!.getBoundingClientRect();
+  const within = (at: number, most: number) => `${Math.max(marginPx, Math.min(at, most - marginPx))}px`;
+  const fitsBelow = text.bottom + menu.offsetHeight + 2 * marginPx <= box.bottom;
+  const top = fitsBelow ? text.bottom + marginPx : text.top - marginPx - menu.offsetHeight;
+  menu.style.left = within(text.left - box.left, box.width - menu.offsetWidth);
+  menu.style.top = within(top - box.top, box.height - menu.offsetHeight);
+  menu.style.visibility = text.bottom < box.top || text.top > box.bottom ? "hidden" : "";
+}

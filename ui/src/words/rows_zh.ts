@@ -1,0 +1,33 @@
+// 简体中文 for the list of lines, its columns, and the counts beside it.
+
+export const rowsZh: Record<string, string> = {
+  "View": "视图",
+  "Raw": "原文",
+  "Show lines as they were written": "按原样显示日志行",
+  "Toggle raw lines": "切换是否显示原文",
+  "Same host": "同一主机",
+  "errors enlarged ×{n}": "错误已放大 {n} 倍",
+
+  // Columns.
+  "Message": "消息",
+  "Line": "日志行",
+  "Show {name} as a column": "将 {name} 显示为列",
+  "Remove the column {name}": "移除 {name} 列",
+  "Sort by {name}": "按 {name} 排序",
+  "{lines} sorted by {name}.": "{lines}已按 {name} 排序。",
+  "Only the {n} loaded lines are sorted by {name}.": "仅已加载的 {n} 行按 {name} 排序。",
+  "Only the {n} loaded lines of {total} are sorted by {name}.": "共 {total} 行，仅已加载的 {n} 行按 {name} 排序。",
+  "Narrow the search to sort all its lines.": "如需对全部行排序，请缩小搜索范围。",
+
+  // Selected text.
+  "Selected text": "选中的文字",
+  "Only": "只看",
+  "Without": "排除",
+  "Everywhere": "全局查找",
+  "Copy": "复制",
+
+  // Counts of fields.
+  "{lines} with other values": "另有 {lines}为其他值",
+  "Open a field to count it. Until then its values are those of the newest {n} lines.":
+    "展开字段即可精确统计；在此之前，其值取自最新的 {n} 行。",
+};

@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isSameTime } from "../../src/search/same_time.ts";
+import { conditionFor } from "../../src/state/selected_text.ts";
+import { sorted } from "../../src/state/sorting.ts";
+import { fieldsOf } from "../../src/text/fields.ts";
+import { rangesOf } from "../../src/text/ranges.ts";
+import { readable, type Beside } from "../../src/text/readable.ts";
+
+const rowTime = Date.parse("2026-12-20T10:00:00.250Z");
+const usual: Beside = { level: "", host: "web1", columns: [], marks: [], isRowTime: (date) => isSameTime(date, rowTime) };
+const arrange = (line: string, beside: Partial<Beside> = {}) => readable(line, fieldsOf(line), { ...usual, ...beside });
+const lineOf = (line: string, key = 0) => ({ key, ulid: "", time: rowTime, topic: "web", line, continuation: false });
+
+function marked(line: string, word: string): string[] {
+  const marks = rangesOf(word, line);
+  const { message, details } = arrange(line, { marks });
+  return [message, details].flatMap((part) => {
+    const at = part.marks(marks);
+    return at.flatMap((from, i) => (i % 2 === 0 ? [part.text.slice(from, at[i + 1])] : []));
+  });
+}
+
+const examples: [line: string, level: string, message: string, details: string][] = [
+  ['{"time":"2026-12-20T10:00:00.1Z","level":"error","user":{"id":7},"msg":"no \\"tea\\"","a":"b c"}', "error", 'no "tea"', 'user.id=7 a="b c"'],
+  ['{"ts":1797760800.25,"level":30,"msg":"\\u8ba2\\u5355 \\ud83c\\udf75","n":null}', "info", "订单 🍵", "n=null"],
+  ['{"log":"started\\n","stream":"stdout","host":"web1"}', "", "started", "stream=stdout"],
+  ['{"time":"2025-01-01T00:00:00Z","level":"audit","a":[1,2]}', "", "level=audit a=1 a=2 time=2025-01-01T00:00:00Z", ""],
+  ['10:00:00 INFO done {"status":502}', "info", "done", "status=502"],
+  ['time=2026-12-20T10:00:00Z level=warn app=pay msg="slow bank" took=5ms', "warn", "slow bank", "app=pay took=5ms"],
+  ["level=info retry=3 of the job failed id=7", "info", "retry=3 of the job failed", "id=7"],
+  ["paid (took=5ms), n=1 n=2", "", "paid (took=5ms), n=1", "n=2"],
+  ['1.2.3.4 - ann [20/Dec/2026:11:00:00 +0100] "GET /tea HTTP/1.1" 502 12 0.004 id=7', "", "GET /tea 502 0.004", "id=7 client=1.2.3.4 user=ann protocol=HTTP/1.1 bytes=12"],
+  ["<11>Dec 20 18:00:00 web1 sshd[3]: error: no key", "error", "sshd[3]: no key", ""],
+  ["Dec 20 10:00:00 fw1 kernel: drop", "", "fw1 kernel: drop", ""],
+  ["2026-12-20 10:00:00,2 \x1b[31mERROR\x1b[0m 无法发送 id=7\njava.Oops: a=1\n\tat b", "error", "无法发送", "id=7\njava.Oops: a=1\n\tat b"],
+  ["2026/12/20 10:00:00 [error] 31#31: refused", "error", "31#31: refused", ""],
+  ["[2026-12-20T10:00:00,123][WARN ][o.e.Node] slow", "warn", "[o.e.Node] slow", ""],
+  ["2026-12-20 10:00:00 UTC [7] WARNING:  lock held", "warn", "[7] lock held", ""],
+  ["INFO 2026-12-20 10:00:00 started", "info", "started", ""],
+  ["2026-12-20 10:00:00 CRITICAL disk", "fatal", "CRITICAL disk", ""],
+  ["2026-12-19 10:00:00 it was yesterday", "", "2026-12-19 10:00:00 it was yesterday", ""],
+  ["E: the last run had one ERROR only", "error", "E: the last run had one ERROR only", ""],
+  ["\tat shop.Cart  (Cart.java:3) ", "", "\tat shop.Cart  (Cart.java:3) ", ""],
+];
+
+test("readable: the message comes first, without the date and the level that the row shows", () => {
+  for (const [line, level, ...expected] of examples) {
+    const { message, details } = arrange(line, { level });
+    assert.deepEqual([message.text, details.text], expected, line);
+  }
+  assert.equal(arrange("msg=hi a=1 b=2", { columns: ["a"] }).details.text, "b=2");
+});
+
+test("readable: matches are marked where their text went, and keep a date in sight", () => {
+  const json = '{"time":"2026-12-20T10:00:00Z","user":{"id":502},"msg":"\\u8ba2 a\\tb 502"}';
+  assert.deepEqual(marked(json, "502"), ["502", "502"]);
+  assert.deepEqual(marked(json, '"id":50'), ["id=50"]);
+  assert.deepEqual(marked(json, "user"), ["user"]);
+  assert.deepEqual(marked(json, "8ba2 a"), ["订 a"]);
+  assert.deepEqual(marked(json, "10:00"), ["10:00"]);
+  assert.deepEqual(marked("2026-12-20 10:00:00 tea", "12-20"), ["12-20"]);
+});
+
+test("readable: no word of a random line is lost or doubled, and each can be marked", () => {
+  let seed = 7;
+  const below = (n: number) => Math.floor(((seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * n);
+  const forms = ["W", "W=W", 'W="W W"', 'W="W\\"W"', "msg=W", "(W=W),", "W\nW", "[W]", "ERROR", "2026-12-20 10:00:00", "{", '"', "\\", ""];
+  const ends = ["", "", ' {"W":"W","W":{"W":["W","\\nW"]}}', ' {"msg":"W","W":"W"}'];
+  for (let round = 0; round < 3000; round++) {
+    let words = 0;
+    const form = Array.from({ length: below(7) }, () => forms[below(forms.length)]).join(" ") + ends[below(ends.length)]!;
+    const line = form.replace(/W/g, () => `w${words++}x`);
+    const { message, details } = arrange(line, { level: "error" });
+    const shown = `${message.text} ${details.text}`;
+    for (let n = 0; n < words; n++) {
+      const word = `w${n}x`;
+      const isKey = line.includes(`"${word}":`); // repeated for each element of an array
+      const times = shown.split(word).length - 1;
+      assert.ok(times === 1 || (isKey && times > 1), `${word} of ${JSON.stringify(line)} in ${JSON.stringify(shown)}`);
+      assert.deepEqual(new Set(marked(line, word)), new Set([word]), line);
+    }
+  }
+});
+
+test("readable: a date repeats the row's time in any zone, unless it names another", () => {
+  const same = ["2026-12-20 15:30:01", "2026-12-20T09:59:55Z", "Dec 20 02:00:00", "11:00:00.250", "1797760800250"];
+  const other = ["2026-12-20T11:00:00Z", "2026-12-20 10:01:00", "2025-12-20 10:00:00", "Dec 21 10:00:00", "1797760900", "5ms", ""];
+  assert.deepEqual([...same, ...other].filter((date) => isSameTime(date, rowTime)), same);
+});
+
+test("sorting: quantities by their size, then texts, and lines without a value last", () => {
+  const lines = ["t=1m2s", "none", "t=web10", "t=900ms", "t=web9", "t=2s"].map(lineOf);
+  const order = (descending: boolean) => sorted(lines, { name: "t", descending }).map((l) => l.line).join(" ");
+  assert.equal(order(false), "t=900ms t=2s t=1m2s t=web9 t=web10 none");
+  assert.equal(order(true), "t=1m2s t=2s t=900ms t=web10 t=web9 none");
+  const levels = ["warn", "fatal", "info", "error"].map((level) => ({ ...lineOf(""), level }));
+  assert.equal(sorted(levels, { name: "level", descending: true }).map((l) => l.level).join(), "fatal,error,warn,info");
+});
+
+test("selected text: it becomes a condition that its line meets, however the row has rearranged it", () => {
+  const line = lineOf('{"msg":"no \\"tea\\" (left)","status":502}');
+  const asked = (text: string, how = {}) => Object.values(conditionFor(line, text, how) ?? {}).join(" ");
+  assert.equal(asked("(left)"), "and (left)");
+  assert.equal(asked("(left)", { regex: true }), "and \\(left\\)");
+  assert.equal(asked("status=502"), "where status=502");
+  assert.equal(asked("50", { column: "status" }), "where status=502");
+  assert.equal(asked('"tea" ('), 'where msg~"tea" \\(');
+  assert.equal(asked("(left) status"), "");
+});
