@@ -81,6 +81,12 @@ function keyFor(l: Stored, bound: string): string {
   return bound.startsWith("01JD") ? l.ulid : l.time;
 }
 
+// What a node says of a search that is one plain text.
+export function plainText(text: string, exactCase = false): object {
+  const term = { kind: "text", negated: false, text, inverted: `-${text}`, label: text, offers: [] };
+  return { text, terms: [term], params: [["q", text], ...(exactCase ? [] : [["i", "fold"]])], marks: [{ text }], offers: [] };
+}
+
 export class Mock {
   asked: { path: string; params: URLSearchParams }[] = [];
   private lines: Stored[] = [];
@@ -99,6 +105,8 @@ export class Mock {
   stream: Answer = (_p, res) => void ok(res).flushHeaders();
   status: unknown = { members: { alive: 1 }, store: { consuming: true }, attention: [] };
   labels: Record<string, string[]> = { host: ["web1"], source: ["/var/log/syslog"] };
+  readonly parsed = new Map<string, object>(); // by typed text; any other is taken as plain text
+  knowsSearch = true; // false: it ignores the parameter, as released versions do
   readonly tokens = new Tokens();
   readonly documents = new Documents();
   readonly agents = new Agents(this.documents);
@@ -138,6 +146,10 @@ export class Mock {
       const values = (this.labels[label ?? ""] ?? []).map((value) => ({ value }));
       return json(res, { name: label, values });
     }
+    const typed = url.searchParams.get("search");
+    if (url.pathname === "/store/search" && this.knowsSearch)
+      return json(res, this.parsed.get(typed!) ?? plainText(typed!, url.searchParams.has("case")));
+    if (typed !== null && this.knowsSearch) res.setHeader("X-Oklog-Search", "1");
     this.asked.push({ path: url.pathname, params: url.searchParams });
     const conditions = url.searchParams.getAll("where").length;
     if (conditions > 0) res.setHeader("X-Oklog-Where", String(conditions));

@@ -3,7 +3,7 @@
 // orderly end out of a cut one, and passes on no trailers.
 
 import { text } from "../words/words.ts";
-import { askNode, askOnce } from "./ask.ts";
+import { askNode, askOnce, olderNode } from "./ask.ts";
 import { lackOf } from "./login.ts";
 import { parseLine, type Coverage, type LogRecord } from "./record.ts";
 
@@ -61,7 +61,7 @@ const lateMs = 10_000;
 const tooOld: Refused = {
   kind: "refused",
   status: 400,
-  reason: text("This node runs an older version that does not support “Where”."),
+  reason: olderNode.where,
   waitS: 0,
 };
 
@@ -96,6 +96,16 @@ export async function readAnswer(
   } catch {
     if (signal.aborted) return { kind: "stopped" };
     return { kind: "broken", reason: text("The connection to the node was lost.") };
+  }
+}
+
+// How much text the time range of a query holds; the node reads none of it. Undefined if it does not say.
+export async function textBytes(url: string, signal: AbortSignal): Promise<number | undefined> {
+  try {
+    const size = (await askNode(url, { method: "HEAD", signal, cache: "no-store" })).headers.get("X-Oklog-Max-Data-Set-Size");
+    return size === null ? undefined : Number(size);
+  } catch {
+    return undefined;
   }
 }
 

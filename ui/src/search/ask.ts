@@ -16,7 +16,7 @@ const apiDuration: Record<Window, string> = {
 };
 
 // `more` adds parameters, or overrides the search's own, such as `from`.
-export function ask(route: Route, s: Search, more: Record<string, string> = {}): string {
+export function ask(route: Route | "labels", s: Search, more: Record<string, string> = {}): string {
   const p = new URLSearchParams(route === "stream" ? {} : timesOf(s));
   p.set("q", s.q);
   setPattern(p, s);

@@ -1,7 +1,8 @@
 // Conditions narrow a search. Each is a chip in the bar, and a parameter of the request.
 
 export interface Condition {
-  kind: "where" | "and" | "not"; // where: a field or label (host=web1); and, not: another word
+  // where: a field or label (host=web1); and, not: another word; search: a typed term that was switched off
+  kind: "where" | "and" | "not" | "search";
   text: string;
   off?: boolean; // stays in the bar and the URL, but is not sent
 }
@@ -50,7 +51,7 @@ export function conditionsOf(p: URLSearchParams): Condition[] {
     if (name === "where" || name === "and" || name === "not") out.push({ kind: name, text: value });
     else if (name === "topic" && value !== "") out.push(topicIs(value));
     else if (name === "off") {
-      const m = /^(where|and|not) (.*)$/s.exec(value);
+      const m = /^(where|and|not|search) (.*)$/s.exec(value);
       if (m) out.push({ kind: m[1] as Condition["kind"], text: m[2]!, off: true });
     }
   }
@@ -71,6 +72,7 @@ const parts = /^\s*(!?)\s*("[^"]*"|[^\s"=!~<>]+)\s*(!=|!~|<=|>=|[=~<>])?(.*)$/s;
 
 // The opposite condition: host!=web1 for host=web1. Undefined if it cannot be parsed.
 export function inverted(c: Condition): Condition | undefined {
+  if (c.kind === "search") return undefined;
   if (c.kind !== "where") return { ...c, kind: c.kind === "and" ? "not" : "and" };
   const [, not, name, operator, value] = parts.exec(c.text) ?? [];
   if (name === undefined || (not && operator)) return undefined;

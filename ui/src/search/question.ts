@@ -1,5 +1,6 @@
 // A search without its time range, as documents store it.
 
+import { joinAlternatives } from "./params.ts";
 import { fromAddress, setPattern, type Search } from "./search.ts";
 
 // The audit log is left out unless a condition names it.
@@ -8,7 +9,7 @@ const auditTopic = "oklog-audit";
 export function questionOf(s: Search): string {
   const p = new URLSearchParams(s.q === "" ? {} : { q: s.q });
   setPattern(p, s);
-  if (!p.getAll("where").some((w) => w.includes(auditTopic))) p.set("audit", "no");
+  if (![...p.getAll("where"), ...p.getAll("search")].some((w) => w.includes(auditTopic))) p.set("audit", "no");
   return p.toString();
 }
 
@@ -17,17 +18,6 @@ export function questionOf(s: Search): string {
 export function searchOf(question: string): Search {
   const p = new URLSearchParams(question);
   for (const other of ["from", "to", "window", "live", "line", "column", "order"]) p.delete(other);
-  const words = p.getAll("q");
-  if (words.length > 1) {
-    const plain = !fromAddress(`?${question}`).search.regex;
-    const written = (word: string) => (plain ? word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : word);
-    for (const name of ["and", "not"]) {
-      const all = p.getAll(name);
-      p.delete(name);
-      for (const word of all) p.append(name, written(word));
-    }
-    p.set("q", words.map(written).join("|"));
-    p.set("regex", "true");
-  }
+  joinAlternatives(p);
   return fromAddress(`?${p.toString()}`).search;
 }

@@ -1,6 +1,6 @@
 // The time range of a search. "The last hour" keeps moving, but an answer covers one fixed hour.
 
-import { windows, type Search } from "./search.ts";
+import { windows, type Search, type Window } from "./search.ts";
 
 export interface Range {
   from: number; // ms, both included
@@ -28,6 +28,14 @@ export function fixed(s: Search, answered?: Range): { from?: string; to?: string
   if (!Number.isNaN(answered.to) && (moving || isRelative(s.to)))
     out.to = new Date(answered.to).toISOString();
   return out;
+}
+
+// The same search over a range that reaches back to `time` (ms).
+export function reaching(s: Search, time: number, now: number): Search {
+  const hours: Partial<Record<Window, number>> = { "1h": 1, "12h": 12, "1d": 24, "3d": 72, "7d": 168 };
+  const age = (now - time + 60_000) / 3_600_000;
+  const window = s.window === "absolute" ? undefined : windows.find((w) => (hours[w] ?? 0) > age);
+  return window ? { ...s, window } : { ...s, window: "absolute", from: new Date(time - 3_600_000).toISOString() };
 }
 
 // The same search over more of the past. Undefined if there is no longer range to offer.

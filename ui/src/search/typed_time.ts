@@ -145,6 +145,16 @@ export function typedEnd(text: string, from: string, now: number): string {
   return end > today && !sameDay(end, today) ? typedTime("today " + text, true, now) : next;
 }
 
+// As typedEnd(), but as people mean it in a form: from 14:00 to 15:00 is one hour, without the minute 15:00.
+export function formEnd(text: string, from: string, now: number): string {
+  const end = typedEnd(text, from, now);
+  const words = readTimeWords(text);
+  if (end === text || words?.hour === undefined || words.second !== undefined) return end;
+  const before = Date.parse(end) - (words.minute === undefined ? 3_600_000 : 60_000);
+  const isEmpty = /^\d{4}-/.test(from) && before < Date.parse(from); // "14:00 to 14:00" means that minute
+  return isEmpty || Number.isNaN(before) ? end : new Date(before).toISOString();
+}
+
 // A requested time as a person would type it, with its UTC offset if it would otherwise be ambiguous.
 export function shownTime(asked: string, end: boolean): string {
   const ms = /^\d{4}-.*Z$/.test(asked) ? Date.parse(asked) : NaN;

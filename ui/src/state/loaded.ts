@@ -3,7 +3,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { labelValues, type Value } from "../node/fields.ts";
 import { whoAsks, type Guest } from "../node/login.ts";
-import { fields } from "./fields.ts";
 import { signedIn } from "./login.ts";
 
 // Calls `load` whenever `deps` change, and keeps the last value meanwhile. A result that arrives after `deps` have
@@ -23,16 +22,3 @@ export function useLoaded<T>(load: (stale: AbortSignal, show: (interim: T) => vo
 export const useGuest = (...deps: unknown[]): Guest | undefined => useLoaded(whoAsks, [signedIn.value, ...deps]);
 
 export const useTopicSizes = (): Value[] => useLoaded(() => labelValues("topic", "87600h"), []) ?? [];
-
-// Conditions to suggest: the usual labels with their values, and the most frequent values of the fields.
-// Loaded again whenever `round` grows above 0.
-export function useSuggestions(round: number): string[] {
-  const ofLabel = async (label: string) => (await labelValues(label)).map((v) => `${label}=${v.value}`);
-  const load = async () => {
-    if (round === 0) return [];
-    const labels = await Promise.all(["topic", "host", "source"].map(ofLabel));
-    const seen = fields.value.flatMap((f) => f.values.slice(0, 3).map((v) => `${f.name}=${v.value}`));
-    return [...new Set([...labels.flat(), ...seen])];
-  };
-  return useLoaded(load, [round]) ?? [];
-}

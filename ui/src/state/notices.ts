@@ -5,6 +5,8 @@ import { computed, effect, signal } from "@preact/signals";
 import { missingAccess } from "../node/ask.ts";
 import type { Outcome, Refused } from "../node/answer.ts";
 import type { Coverage } from "../node/record.ts";
+import { said } from "../node/said.ts";
+import { ownWords } from "../node/search_refusals.ts";
 import { dateAndTime } from "../search/clock.ts";
 import { t } from "../words/words.ts";
 
@@ -102,7 +104,7 @@ function wordsFor(o: Outcome): string {
 }
 
 function refusal({ status, reason }: Refused): string {
-  if (reason) return t("The search failed: {reason} (HTTP {status})", { reason, status });
+  if (reason) return ownWords(status, reason) ?? t("The search failed: {reason} (HTTP {status})", { reason: said(reason), status });
   if (status >= 502 && status <= 504)
     return t("The proxy cannot reach the node (HTTP {status}). Check that the node is running.", { status });
   if (status === 401 || status === 403)

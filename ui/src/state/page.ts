@@ -2,25 +2,31 @@
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { missingAccess } from "../node/ask.ts";
-import { readAnswer } from "../node/answer.ts";
 import { withCondition, type Condition } from "../search/condition.ts";
-import { emptySearch, fromAddress, toAddress, type Search } from "../search/search.ts";
-import { shownTime, typedEnd, typedTime } from "../search/typed_time.ts";
+import { asksForAll, emptySearch, fromAddress, toAddress, translated, type Search } from "../search/search.ts";
+import { nothingTyped, type Mark, type ParsedSearch } from "../search/terms.ts";
+import { formEnd, shownTime, typedTime } from "../search/typed_time.ts";
 import { Matcher } from "../text/matcher.ts";
 import { t } from "../words/words.ts";
 import { countOverTime } from "./histogram.ts";
 import { LiveResults } from "./live_results.ts";
+import { LookBack, unaskedMs } from "./look_back.ts";
 import { whyNothing } from "./nothing_found.ts";
 import { clearNotices, sayOutcome, showNotice } from "./notices.ts";
+import { alreadyParsed, parseOnceSignedIn } from "./parsing.ts";
 import { forgetSources } from "./sources.ts";
 import { remember } from "./searches.ts";
 import { Results, type Start } from "./results.ts";
 
 const shown = signal<Results>(new Results(emptySearch));
 const marking = signal<readonly Matcher[]>([]);
+const lookingBack = signal<LookBack | undefined>(undefined);
+let current = new AbortController(); // aborted when the search is replaced
+let parsing = new AbortController();
 
 export const results: ReadonlySignal<Results> = shown;
 export const matchers: ReadonlySignal<readonly Matcher[]> = marking; // find what to mark in a line
+export const lookBack: ReadonlySignal<LookBack | undefined> = lookingBack; // if nothing was found
 export const busy = computed(
   () => !missingAccess.value && ["searching", "connecting", "live"].includes(shown.value.phase.value),
 );
@@ -29,16 +35,18 @@ export const draft = signal<Search>(emptySearch);
 
 export function editDraft(part: Partial<Search>): void {
   draft.value = { ...draft.value, ...part };
+  lookingBack.value?.pause(); // the node is needed for the next search
 }
 
 // Starts a search and puts it in the URL and the history. It begins with the newest lines, or where `start`
 // says.
 export function go(next: Search, start: Start = {}): void {
-  const s = understood(next);
-  const address = toAddress(s);
-  if (address !== location.search) history.pushState(null, "", address);
-  remember(s);
-  open(s, start);
+  withParsed(understood(next), (s, parsed) => {
+    const address = toAddress(s);
+    if (address !== location.search) history.pushState(null, "", address);
+    remember(s);
+    open(s, parsed, start);
+  });
 }
 
 // Searches for what is in the bar, with `part` changed.
@@ -51,40 +59,78 @@ export function addCondition(condition: Condition): void {
 }
 
 export function stop(): void {
+  parsing.abort();
+  lookingBack.value?.pause();
   shown.value.stop();
 }
 
 export function showAddress(): void {
   const { search, error } = fromAddress(location.search);
-  open(search, (history.state as Start | null) ?? {});
-  if (!error) return;
-  stop();
-  showNotice({ about: "form", level: "error", text: error });
+  withParsed(search, (s, parsed) => {
+    if (search.translation && toAddress(s) !== toAddress(search)) return showWithoutTyped();
+    open(s, parsed, (history.state as Start | null) ?? {});
+    if (!error) return;
+    stop();
+    showNotice({ about: "form", level: "error", text: error });
+  });
 }
 
-function open(s: Search, start: Start = {}): void {
+// The link's parameters no longer say the same as its text, because somebody edited them. The parameters count.
+function showWithoutTyped(): void {
+  const p = new URLSearchParams(location.search);
+  p.delete("typed");
+  history.replaceState(history.state, "", `?${p.toString()}`);
+  showAddress();
+}
+
+// Ends the current search, and calls `then` once the node has parsed the typed text of the next: usually at once. If
+// it does not, the text is sent as it is, and the answer to the search says what is wrong.
+function withParsed(s: Search, then: (translated: Search, parsed: ParsedSearch) => void): void {
+  close();
+  draft.value = { ...s, from: shownTime(s.from, false), to: shownTime(s.to, true) };
+  const known = alreadyParsed(s);
+  if (known) return then(translated(s, known), known);
+  const waiting = (shown.value = new Results(s));
+  const { signal: stopped } = (parsing = new AbortController());
+  void parseOnceSignedIn(s, stopped).then((parsed) => {
+    if (stopped.aborted) waiting.phase.value = "stopped";
+    else then(parsed ? translated(s, parsed) : s, parsed ?? nothingTyped);
+  });
+}
+
+function close(): void {
+  parsing.abort();
+  current.abort();
+  current = new AbortController();
+  lookingBack.value = undefined;
   shown.value.close();
   for (const m of marking.value) m.close();
   clearNotices();
   forgetSources();
-  draft.value = { ...s, from: shownTime(s.from, false), to: shownTime(s.to, true) };
-  document.title = (s.q || t("everything")) + " · oklog";
+}
+
+function open(s: Search, parsed: ParsedSearch, start: Start = {}): void {
+  document.title = (s.typed.trim() || s.q || t("everything")) + " · oklog";
   const mine = s.live ? new LiveResults(s, start) : new Results(s, start);
-  const further = s.conditions.filter((c) => c.kind === "and" && !c.off);
-  marking.value = [s.invert ? "" : s.q, ...further.map((c) => c.text)]
-    .filter((word) => word !== "")
-    .map((word) => matcherOf(word, s, mine));
+  marking.value = marksOf(s, parsed).map((mark) => matcherOf(mark, mine));
   shown.value = mine;
   countOverTime(mine);
   void mine.run().then((o) => {
     if (shown.value !== mine) return;
     sayOutcome(o);
-    if (o.kind === "done" && mine.lines.all.length === 0) void hint(mine);
+    if (o.kind === "done" && mine.lines.all.length === 0) explainNothing(mine, parsed);
   });
 }
 
-function matcherOf(word: string, s: Search, mine: Results): Matcher {
-  const found: Matcher = new Matcher(word, s.regex, s.anyCase, () => {
+function marksOf(s: Search, parsed: ParsedSearch): Mark[] {
+  const further = s.conditions.filter((c) => c.kind === "and" && !c.off);
+  const words = [s.invert ? "" : s.q, ...further.map((c) => c.text)].filter((word) => word !== "");
+  const typed = parsed.marks.map((mark) => ({ ...mark, anyCase: mark.anyCase || s.anyCase === true }));
+  return [...words.map((pattern) => ({ pattern, regex: s.regex, anyCase: s.anyCase !== false })), ...typed];
+}
+
+function matcherOf({ pattern, regex, anyCase }: Mark, mine: Results): Matcher {
+  const found: Matcher = new Matcher(pattern, regex, anyCase, () => {
     if (shown.value === mine) sayUnmarked(found);
   });
   if (found.reason) sayUnmarked(found);
@@ -95,8 +141,19 @@ function sayUnmarked(m: Matcher): void {
   showNotice({ about: "highlight", level: "note", text: t(m.reason) });
 }
 
-async function hint(mine: Results): Promise<void> {
-  const found = await whyNothing(mine.search, readAnswer);
+function explainNothing(mine: Results, parsed: ParsedSearch): void {
+  const from = mine.range.value?.from ?? NaN;
+  if (from > 0) {
+    lookingBack.value = new LookBack(mine.search, from, current.signal);
+    void lookingBack.value.run(unaskedMs);
+    if (draft.value.typed !== mine.search.typed) lookingBack.value.pause();
+  }
+  // Without its terms, a variant of the search would lack the typed text.
+  if (!asksForAll(mine.search) && alreadyParsed(mine.search)) void hint(mine, parsed);
+}
+
+async function hint(mine: Results, parsed: ParsedSearch): Promise<void> {
+  const found = await whyNothing(mine.search, parsed, current.signal);
   if (!found || shown.value !== mine) return;
   const action = { text: found.action, act: () => go(found.search) };
   showNotice({ about: "hint", level: "note", text: found.text, action });
@@ -108,5 +165,5 @@ function understood(s: Search): Search {
   const now = Date.now();
   const from = typedTime(s.from.trim(), false, now);
   const to = s.to.trim();
-  return { ...s, from, to: to === "" || to === "now" ? "" : typedEnd(to, from, now) };
+  return { ...s, from, to: to === "" || to === "now" ? "" : formEnd(to, from, now) };
 }

@@ -47,8 +47,8 @@ export function beginFrom(kind: Kind, search: Search, shown?: Range): void {
 const nameMost = 40;
 
 // An unused, valid document name derived from the search.
-function nameFor(kind: Kind, { q, conditions }: Search): string {
-  const words = [q, ...conditions.filter((c) => !c.off).map((c) => c.text)].find((w) => w !== "") ?? "";
+function nameFor(kind: Kind, { typed, q, conditions }: Search): string {
+  const words = [typed, q, ...conditions.filter((c) => !c.off).map((c) => c.text)].find((w) => w !== "") ?? "";
   const plain = words.replace(/[^\w.-]+/g, "-").slice(0, nameMost).replace(/^[^A-Za-z0-9]+|[^A-Za-z0-9]+$/g, "");
   const name = plain || kind;
   const taken = new Set(standing.value?.all.filter((s) => s.kind === kind).map((s) => s.name));

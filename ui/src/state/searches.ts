@@ -3,7 +3,8 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { stored } from "../base/stored.ts";
 import { parseJson, part, text } from "../node/json.ts";
-import { toAddress, type Search } from "../search/search.ts";
+import { questionOf } from "../search/question.ts";
+import { asksForAll, fromAddress, toAddress, type Search } from "../search/search.ts";
 
 export interface Kept {
   name: string; // empty: none was given
@@ -19,10 +20,15 @@ export const saved: ReadonlySignal<readonly Kept[]> = savedList;
 
 // An empty search is not remembered.
 export function remember(s: Search): void {
-  if (s.q === "" && s.conditions.length === 0) return;
+  if (asksForAll(s)) return;
   const address = addressOf(s);
-  const others = recent.value.filter((k) => k.address !== address);
+  const others = recent.value.filter((k) => !isListedAlike(fromAddress(k.address).search, fromAddress(address).search));
   recentList.value = [{ name: "", address }, ...others].slice(0, recentMost);
+}
+
+// Order, columns and chips that are switched off do not show in the list.
+function isListedAlike(a: Search, b: Search): boolean {
+  return questionOf(a) === questionOf(b) && a.window === b.window && a.from === b.from && a.to === b.to;
 }
 
 export function save(s: Search, name: string): void {

@@ -46,12 +46,8 @@ export class Matcher {
   // `then` is called at once, or later, or never.
   find(line: string, then: (ranges: number[]) => void): void {
     if (!this.active) return;
-    if (!this.regex) {
-      then(rangesOf(this.q, line));
-      return;
-    }
-    if (!this.isRegex) {
-      this.ask(this.regex, line, then);
+    if (!this.regex || !this.isRegex) {
+      then(rangesOf(this.regex ?? this.q, line));
       return;
     }
     const regex = this.regex;

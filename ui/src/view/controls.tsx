@@ -33,7 +33,7 @@ type Editable<Tag extends "input" | "textarea" | "select"> = Omit<ComponentProps
   set: (value: string) => void;
 };
 
-export function TextInput({ set, ...props }: Editable<"input"> & { list?: string }): JSX.Element {
+export function TextInput({ set, ...props }: Editable<"input"> & { list?: string; role?: "combobox" }): JSX.Element {
   const all = { type: "text", ...plainText, ...props } as ComponentProps<"input">;
   return <input {...all} onInput={(e) => set(e.currentTarget.value)} />;
 }

@@ -29,7 +29,7 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: ["r"], does: text("Toggle raw lines"), act: () => choose({ raw: !settings.value.raw }) },
   { keys: ["h"], does: text("Cluster status"), act: () => (panel.value = "cluster") },
   { keys: ["m"], does: text("Agents: machines, and what they read"), act: () => (panel.value = "agents") },
-  { keys: ["a"], does: text("Alerts and standing queries"), act: () => standing.value && openAll() },
+  { keys: ["a"], does: text("Alerts and forwarding"), act: () => standing.value && openAll() },
   { keys: ["s"], does: text("Settings"), act: () => (panel.value = "settings") },
   { keys: ["?"], does: text("Keys"), act: () => (panel.value = "keys") },
 ];

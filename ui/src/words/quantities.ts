@@ -21,6 +21,8 @@ export function rounded(n: number): string {
   return scaled(n < 10 ? n : Math.round(n), ["", "k", "M", "G"]);
 }
 
+export const roundedLines = (n: number): string => (n === 1 ? t("1 line") : t("{n} lines", { n: rounded(n) }));
+
 // "3 nodes", or "2 of 3 nodes".
 export function ofNodes(alive: number, all = alive): string {
   return alive === all ? counted(all, "1 node", "{n} nodes") : t("{n} of {all} nodes", { n: alive, all });

@@ -1,10 +1,12 @@
 // 简体中文. The key is the English text where it is used; {name} stands for what is put in there.
 
 import { agentsZh } from "./agents_zh.ts";
+import { boxZh } from "./box_zh.ts";
 import { rowsZh } from "./rows_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
+  ...boxZh,
   ...standingZh,
   ...agentsZh,
   ...rowsZh,
@@ -13,13 +15,8 @@ export const zh: Record<string, string> = {
   "Search": "搜索",
   "Live": "实时",
   "Show new lines as they arrive": "实时显示新到的日志",
-  "Find text; leave empty for all lines": "输入要查找的文字；留空则显示全部",
   "Ignore case": "忽略大小写",
-  "Regular expression (RE2)": "正则表达式（RE2）",
-  "Exclude: lines that do not match": "排除：只看不匹配的行",
   "Remove {condition}": "移除 {condition}",
-  "Where": "条件",
-  "+ condition, like host=web1": "+ 条件，如 host=web1",
   "and": "且",
   "not": "非",
   "everything": "全部",
@@ -159,7 +156,6 @@ export const zh: Record<string, string> = {
     "代理无法连接到节点（HTTP {status}）。请确认节点正在运行。",
   "The proxy denied access (HTTP {status}). Reload the page to log in.":
     "代理拒绝访问（HTTP {status}）。请刷新页面重新登录。",
-  "This node runs an older version that does not support “Where”.": "此节点版本较旧，不支持“条件”。",
   "1 record in the answer could not be read.": "结果中有 1 条日志无法读取。",
   "{n} records in the answer could not be read.": "结果中有 {n} 条日志无法读取。",
   "and 1 more": "另有 1 项",
@@ -172,8 +168,6 @@ export const zh: Record<string, string> = {
     "匹配处未标出：页面的一部分未能加载，请刷新页面。",
   "Matches are not highlighted: this expression takes too long in a browser.":
     "匹配处未标出：此表达式在浏览器中耗时过长。",
-  "There are matches without the condition {conditions}.": "去掉条件 {conditions} 则有匹配的行。",
-  "Search everywhere": "搜索全部",
   "There are matches if the search text is read as a regular expression.": "按正则表达式搜索则有匹配的行。",
   "Search with Regex": "按正则表达式搜索",
   "There are matches if case is ignored.": "忽略大小写则有匹配的行。",
@@ -298,9 +292,6 @@ export const zh: Record<string, string> = {
   "empty": "空",
   "Only {what}": "只看 {what}",
   "Without {what}": "排除 {what}",
-  "{time} per bar, up to {most} lines": "每柱 {time}，最多 {most} 行",
-  "host=web1, status>=500, path~^/api, or another word: +timeout, -healthcheck":
-    "host=web1、status>=500、path~^/api，或另一个词：+timeout、-healthcheck",
   "Change {condition}": "更改 {condition}",
   "Condition": "条件",
   "Invert: {condition}": "反转：{condition}",

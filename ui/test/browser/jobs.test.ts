@@ -15,11 +15,13 @@ import { take } from "./jobs/picture.ts";
 import { sortByColumn } from "./jobs/rows.ts";
 import { exportLines, health, share } from "./jobs/sharing.ts";
 import { countByMinute, followLive, zoom } from "./jobs/time.ts";
+import { typingJobs } from "./jobs/typing.ts";
 
 const jobs: readonly Job[] = [
   ...[findError, seeBefore, share, followLive, countByMinute, zoom],
   ...[filterByField, leaveOut, followRequest, exportLines, health, findId],
   sortByColumn,
+  ...typingJobs,
 ];
 const program = process.env.OKLOG_BIN;
 const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";

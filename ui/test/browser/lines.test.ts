@@ -41,9 +41,7 @@ test("lines: a literal is highlighted as itself, wherever it stands", async () =
 
 test("lines: a regular expression is asked as one and highlighted", async () => {
   mock.query = answer(ndjson({ line: "status=503 status=200 STATUS=404" }));
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#regex").check();
-  await w.ask("(?i)status=(?P<code>[45]\\d\\d)");
+  const w = await Watched.open(browser, `${home}?regex=true&q=${encodeURIComponent("(?i)status=(?P<code>[45]\\d\\d)")}`);
   await w.text(".row mark", /./);
   assert.deepEqual(await w.marks(), ["status=503", "STATUS=404"]);
   assert.equal(mock.last().get("regex"), "true");
@@ -52,9 +50,7 @@ test("lines: a regular expression is asked as one and highlighted", async () => 
 
 test("lines: an expression that only RE2 knows is answered, and lights nothing up", async () => {
   mock.query = answer(ndjson({ line: "aaa" }));
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#regex").check();
-  await w.ask("(?U)a+");
+  const w = await Watched.open(browser, `${home}?regex=true&q=${encodeURIComponent("(?U)a+")}`);
   await w.text("#notices", /not highlighted: browsers do not support/);
   assert.deepEqual(await w.lines(), ["aaa"]);
   assert.deepEqual(await w.marks(), []);
@@ -63,9 +59,7 @@ test("lines: an expression that only RE2 knows is answered, and lights nothing u
 
 test("lines: an expression that takes JavaScript for ever does not hang the page", async () => {
   mock.query = answer(ndjson({ line: "a".repeat(60) + "b" }));
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#regex").check();
-  await w.ask("^(a+)+$");
+  const w = await Watched.open(browser, `${home}?regex=true&q=${encodeURIComponent("^(a+)+$")}`);
   await w.text("#notices", /too long/);
   assert.equal((await w.lines()).length, 1);
   await w.close();
@@ -153,12 +147,12 @@ test("lines: what was looked for far in a long line is in sight once the line is
 test("lines: in any case, and not", async () => {
   mock.holds({ line: "Error a.c" }, { line: "an error" }, { line: "tea" });
   const w = await Watched.open(browser, home);
-  await w.page.getByLabel("Ignore case").check();
   await w.ask("ERROR");
   await w.text(".row mark", /./);
   assert.deepEqual(await w.marks(), ["Error", "error"]);
-  await w.page.getByLabel("Exclude").check();
-  await w.ask("ERROR");
+  await w.page.goto(home + "?q=ERROR&i=true");
+  await w.page.locator(".chip summary").click();
+  await w.page.getByRole("button", { name: "Invert: -“ERROR”" }).click();
   await w.text("#count", /^1 line$/);
   assert.deepEqual(await w.lines(), ["tea"]);
   assert.match(w.page.url(), /i=true&invert=true/);

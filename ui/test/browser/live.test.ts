@@ -12,8 +12,7 @@ test("live: live shows records as they come and stays at the end", async () => {
   mock.stream = (_p, res) => {
     (out = ok(res)).flushHeaders();
   };
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#where").fill("topic=web");
+  const w = await Watched.open(browser, home + "?q=&where=topic=web");
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.text("#state", /live/);
   for (let i = 0; i < 200; i++) await write(out!, ndjson({ line: `line ${i}` }));

@@ -60,9 +60,7 @@ test(
     await w.ask("?id=7&x=100%25");
     await w.text("#count", /^1 line$/);
     assert.deepEqual(await w.marks(), ["?id=7&x=100%25"]);
-    await w.page.locator("#regex").check();
-    await w.page.locator("#where").fill("topic=web");
-    await w.ask("^GET .* (\\d+)$");
+    await w.ask("/^GET .* (\\d+)$/ topic=web");
     await w.text("#count", /^2 lines$/);
     await w.text(".row:not(:has(~ .row)) mark", /GET/);
     assert.equal(
@@ -89,10 +87,8 @@ test(
 );
 
 test("node: an expression that is none is refused with the reason", options, async () => {
-  const w = await Watched.open(browser, node.page);
-  await w.page.locator("#regex").check();
-  await w.ask("(unclosed");
-  await w.text(".notice.error", /missing closing \).*HTTP 400/);
+  const w = await Watched.open(browser, node.page + "?q=(unclosed&regex=true");
+  await w.text(".notice.error", /^The regular expression lacks a closing “\)”: \(unclosed$/);
   await w.close(/status of 400/);
 });
 
@@ -101,7 +97,7 @@ test("node: from after to is refused with the reason", options, async () => {
     browser,
     node.page + "?q=&from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z",
   );
-  await w.text(".notice.error", /from.*HTTP 400/);
+  await w.text(".notice.error", /^The time range ends \(2026-01-01 01:00:00\) before it starts \(2026-01-02 01:00:00\)/);
   await w.close(/status of 400/);
 });
 
@@ -179,9 +175,8 @@ test("node: a line of 1 MiB and 100,000 records leave the page quick", options, 
   await w.text("#count", /^1 line$/);
   await w.page.locator(".row .line").first().click();
   await w.text(".panel", /1,048,476 characters/);
-  await w.page.locator("#where").fill("topic=many");
   w.page.setDefaultTimeout(60_000);
-  await w.ask("of the many");
+  await w.ask('"of the many" topic=many');
   await w.text("#count", /^100,000 lines$/);
   const begun = Date.now();
   await w.page.locator("#list").focus();

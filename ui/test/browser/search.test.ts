@@ -15,15 +15,9 @@ const answer =
 test("search: a line's label is a click away from being asked for, and the link has it", async () => {
   const labels = { host: "web1", source: "/var/log/<b>.log" };
   mock.query = answer(ndjson({ line: "GET /tea", labels }));
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#where").fill("env!=dev");
-  await w.ask("");
+  const w = await Watched.open(browser, home + "?q=&where=env!=dev");
   await w.text("#count", /^1 line$/);
   assert.deepEqual(mock.last().getAll("where"), ["env!=dev"]);
-  assert.equal(await w.page.locator("#where").inputValue(), "");
-  const offered = w.page.locator("#known-labels option");
-  assert.equal(await offered.first().getAttribute("value"), "host=web1");
-  assert.equal(await offered.count(), 2);
   await w.page.locator(".row .line").click();
   await w.page.locator(".fields tr", { hasText: "source" }).getByText("+").click();
   await w.text("#conditions", /env!=devsource=\/var\/log\/<b>\.log/);
@@ -42,13 +36,11 @@ test("search: a refusal is shown with the node's reason", async () => {
     void res
       .writeHead(400, { "Content-Type": "text/plain" })
       .end("compiling regex: error parsing regexp: missing closing ): `(`\n");
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#regex").check();
-  await w.ask("(");
-  assert.equal(
-    await w.text(".notice.error", /400/),
-    "The search failed: compiling regex: error parsing regexp: missing closing ): `(` (HTTP 400)",
-  );
+  const w = await Watched.open(browser, home + "?q=(&regex=true");
+  await w.text(".notice.error", /^The regular expression lacks a closing “\)”: \($/);
+  mock.query = (_p, res) => void res.writeHead(400).end("a reason that the page does not know\n");
+  await w.ask("tea");
+  await w.text(".notice.error", /^The search failed: a reason that the page does not know \(HTTP 400\)$/);
   await w.text("#state", /failed/);
   await w.screenshot("refused");
   await w.close(/status of 400/);
@@ -143,23 +135,20 @@ test("search: records are shown while the answer still comes, and Stop stops it"
 });
 
 test("search: nothing found, but ignoring case would find something", async () => {
-  mock.query = (p, res) => void ok(res).end(p.get("i") === "true" ? ndjson({ line: "ERROR" }) : "");
-  const w = await Watched.open(browser, home);
-  await w.ask("Error");
+  mock.query = (p, res) => void ok(res).end(p.has("i") ? ndjson({ line: "ERROR" }) : "");
+  const w = await Watched.open(browser, home + "?q=Error");
   await w.text(".notice.note", /There are matches if case is ignored/);
   await w.screenshot("nothing-found");
   await w.page.getByRole("button", { name: "Ignore case" }).click();
   await w.text("#count", /^1 line$/);
-  assert.ok(await w.page.getByRole("checkbox", { name: "Ignore case" }).isChecked());
-  assert.match(w.page.url(), /i=true/);
+  assert.match(w.page.url(), /q=Error&i=fold/);
   await w.close();
 });
 
 test("search: the address holds the search, exactly, and is enough to repeat it", async () => {
   const q = "a&b=c#d+e%f g?ü";
   mock.query = answer(ndjson({ line: q }));
-  const w = await Watched.open(browser, home);
-  await w.page.locator("#where").fill("topic=x&y");
+  const w = await Watched.open(browser, home + "?q=&where=topic%3Dx%26y");
   await w.page.locator("#range").selectOption("3d");
   await w.ask(q);
   await w.text("#count", /^1 line$/);
@@ -202,7 +191,7 @@ test("search: absolute times are local in the form and UTC on the wire", async (
   await w.ask("");
   await w.text("#count", /^1 line$/);
   assert.equal(mock.last().get("from"), "2026-07-01T10:00:00.000Z");
-  assert.equal(mock.last().get("to"), "2026-07-01T11:30:59.999Z");
+  assert.equal(mock.last().get("to"), "2026-07-01T11:29:59.999Z");
   await w.close();
 });
 
@@ -219,7 +208,7 @@ test("search: times are taken as people paste them, and the range is shown as it
   await w.page.locator("#from").fill("2026-07-01T14:00:34,042123456+02:00");
   await w.page.locator("#to").fill("2026-07-01 15:00");
   await w.ask("");
-  await w.text("#period", /^2026-07-01 14:00:34.042 – 2026-07-01 15:00:59$/);
+  await w.text("#period", /^2026-07-01 14:00:34.042 – 2026-07-01 14:59:59$/);
   // The browser's own calendar writes into the field.
   await w.page.locator("#to-calendar").fill("2026-07-01T16:30");
   assert.equal(await w.page.locator("#to").inputValue(), "2026-07-01 16:30");
@@ -244,10 +233,7 @@ test("search: every control has a name for those who do not see it", async () =>
   await w.page.locator("#range").selectOption("absolute");
   for (const label of [
     "Search",
-    "Regular expression",
-    "Ignore case",
-    "Exclude",
-    "Where",
+    "Match case",
     "Time",
     "From",
     "To",

@@ -64,7 +64,7 @@ test("side: one stop for the Tab key, arrows inside; on a phone it lies over the
 });
 
 test("chips: a condition is edited, inverted, switched off and taken away", async () => {
-  const w = await Watched.open(browser, `${home}?q=&where=host=web1`);
+  const w = await Watched.open(browser, `${home}?q=&where=host=web1&not=healthcheck`);
   const asked = (part: string) => w.page.waitForURL((url) => url.search.includes(part));
   const choose = async (chip: string, choice: RegExp) => {
     await w.page.locator(".chip summary", { hasText: chip }).click();
@@ -72,14 +72,13 @@ test("chips: a condition is edited, inverted, switched off and taken away", asyn
   };
   await choose("host=web1", /^Invert: host!=web1$/);
   await w.text("#conditions", /^host!=web1/);
-  await w.page.locator("#where").fill("-healthcheck");
-  await w.page.locator("#where").press("Enter");
   await asked("&where=host%21%3Dweb1&not=healthcheck&");
   await choose("host!=web1", /^Switch off$/);
   await asked("?q=&not=healthcheck&off=where+host%21%3Dweb1");
   await w.page.locator(".chip summary", { hasText: "healthcheck" }).click();
-  await w.page.getByLabel("Condition", { exact: true }).last().fill("+timeout");
+  await w.page.getByLabel("Condition", { exact: true }).last().fill("timeout");
   await w.page.keyboard.press("Enter");
+  await choose("-timeout", /^Invert: \+timeout$/);
   await asked("&and=timeout&");
   await w.page.getByRole("button", { name: "Remove +timeout" }).click();
   await asked("?q=&off=where+host%21%3Dweb1");

@@ -25,6 +25,7 @@ test("search: every search survives the way through the address", () => {
       ],
     },
     { ...emptySearch, anyCase: true, invert: true, newest: true },
+    { ...emptySearch, anyCase: "words", exactCase: true, conditions: [{ kind: "search", text: "(a OR b)", off: true }] },
     { ...emptySearch, line: "01KDVH2KS93NYEK1R800000003" },
     {
       ...emptySearch,

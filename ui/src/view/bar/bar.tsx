@@ -1,33 +1,40 @@
-// The search bar: text, conditions and time. It edits `draft` in state/page.ts; Enter starts the search.
+// The search bar: the box, its chips and the time. It edits `draft` in state/page.ts; Enter starts the search.
 
-import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
-import { draft, editDraft, go, results } from "../../state/page.ts";
+import { signal } from "@preact/signals";
+import type { JSX } from "preact";
+import { emptySearch, type Window } from "../../search/search.ts";
+import { draft, go, results } from "../../state/page.ts";
 import { showNotice } from "../../state/notices.ts";
-import { t } from "../../words/words.ts";
+import { t, text } from "../../words/words.ts";
 import { Tools } from "../cluster/tools.tsx";
-import { Button, Form, TextInput } from "../controls.tsx";
-import { Chips, typedCondition } from "./chips.tsx";
+import { Button, Form } from "../controls.tsx";
+import { SearchBox } from "./box.tsx";
+import { Chips } from "./chips.tsx";
 import { Searches } from "./searches.tsx";
-import { Time } from "./time.tsx";
+import { CustomRange, Time } from "./time.tsx";
 import "./bar.css";
 
+const unfolded = signal(false); // on a phone: the time, the buttons and the tools are shown
+
 function submit(live: boolean): void {
-  const s = { ...typedCondition(draft.value), live, line: "" };
+  const s = { ...draft.value, live, line: "" };
   if (!live && s.window === "absolute" && s.from.trim() === "") {
     showNotice({ about: "form", level: "error", text: t("Enter a start time in “From”.") });
+    unfolded.value = true;
     return;
   }
+  unfolded.value = false;
   go(s);
 }
 
 export function Bar(): JSX.Element {
   const { phase, search } = results.value;
   return (
-    <Form id="search" role="search" autocomplete="off" noValidate submit={() => submit(false)}>
-      <h1>oklog</h1>
-      <SearchField />
+    <Form id="search" class={unfolded.value ? "" : "folded"} role="search" autocomplete="off" noValidate submit={() => submit(false)}>
+      <Home />
+      <SearchBox />
       <Searches />
+      <Fold />
       <Time />
       <button id="query" type="submit">{t("Search")}</button>
       <Button
@@ -39,59 +46,41 @@ export function Bar(): JSX.Element {
         {t("Live")}
       </Button>
       <Tools />
-      <Chips />
+      <div class="below">
+        <Chips />
+        <CustomRange />
+      </div>
     </Form>
   );
 }
 
-function SearchField(): JSX.Element {
-  const field = useRef<HTMLInputElement>(null);
-  useEffect(() => {
-    if (!location.search) field.current!.focus();
-  }, []);
-  return (
-    <div class="joined words">
-      <TextInput
-        id="q"
-        ref={field}
-        type="search"
-        aria-label={t("Search")}
-        value={draft.value.q}
-        set={(to) => editDraft({ q: to })}
-        placeholder={t("Find text; leave empty for all lines")}
-        enterkeyhint="search"
-      />
-      <Toggle id="any-case" of="anyCase" name={t("Ignore case")}>
-        Aa
-      </Toggle>
-      <Toggle id="regex" of="regex" name={t("Regular expression (RE2)")}>
-        .*
-      </Toggle>
-      <Toggle id="not" of="invert" name={t("Exclude: lines that do not match")}>
-        ≠
-      </Toggle>
-    </div>
-  );
+function Home(): JSX.Element {
+  const clicked = (e: MouseEvent) => {
+    if (e.ctrlKey || e.metaKey || e.shiftKey) return; // opens another tab or window
+    e.preventDefault();
+    unfolded.value = false;
+    go(emptySearch);
+  };
+  return <h1><a href="./" title={t("Clear the search")} onClick={clicked}>oklog</a></h1>;
 }
 
-interface ToggleProps {
-  id: string;
-  of: "regex" | "anyCase" | "invert";
-  name: string;
-  children: ComponentChildren;
-}
+const shortWindows: Record<Window | "absolute", readonly [string, number?]> = {
+  "5m": [text("{n} min"), 5],
+  "15m": [text("{n} min"), 15],
+  "1h": [text("{n} h"), 1],
+  "12h": [text("{n} h"), 12],
+  "1d": [text("{n} d"), 1],
+  "3d": [text("{n} d"), 3],
+  "7d": [text("{n} d"), 7],
+  absolute: [text("Time")],
+};
 
-function Toggle({ id, of, name, children }: ToggleProps): JSX.Element {
+// Only on a phone. It names the time range, which it hides.
+function Fold(): JSX.Element {
+  const [name, n = 0] = shortWindows[draft.value.window];
   return (
-    <label class="toggle" title={name}>
-      <input
-        id={id}
-        type="checkbox"
-        aria-label={name}
-        checked={draft.value[of]}
-        onChange={(e) => editDraft({ [of]: e.currentTarget.checked })}
-      />
-      <span>{children}</span>
-    </label>
+    <Button id="fold" title={t("Time, Live and tools")} aria-expanded={unfolded.value} onClick={() => (unfolded.value = !unfolded.value)}>
+      {t(name, { n })} {unfolded.value ? "▴" : "▾"}
+    </Button>
   );
 }

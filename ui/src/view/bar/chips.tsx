@@ -1,111 +1,106 @@
-// The conditions of a search: each a chip that can be edited, inverted, switched off and taken away,
-// and a field for one more.
+// The parts of a search, each a chip that can be edited, inverted, switched off and removed.
 
-import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { inverted, where, withCondition, type Condition } from "../../search/condition.ts";
-import type { Search } from "../../search/search.ts";
-import { useSuggestions } from "../../state/loaded.ts";
+import { isWord, labelOf, opposite, typedChip, type Chip } from "../../search/chips.ts";
+import { chips, replaceChip, rewriteChip } from "../../state/box.ts";
 import { change, draft } from "../../state/page.ts";
+import { narrow } from "../../state/settings.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { t } from "../../words/words.ts";
-import { Button, onEnter, plainText, TextInput } from "../controls.tsx";
+import { Button, onEnter, plainText } from "../controls.tsx";
 import { Menu } from "../dialogs/menu.tsx";
+import { meaningOf, noteOf } from "./chip_texts.ts";
 import "./chips.css";
 
-const typed = signal("");
-
-// Turns what is still in the field into a chip.
-export function typedCondition(s: Search): Search {
-  const text = typed.value.trim();
-  typed.value = "";
-  return text === "" ? s : { ...s, conditions: withCondition(s.conditions, written(text)) };
-}
-
-// +WORD and -WORD are words that a line must have, or must not have.
-function written(text: string): Condition {
-  const word = /^([+-])\s*(.+)$/s.exec(text);
-  return word ? { kind: word[1] === "+" ? "and" : "not", text: word[2]! } : where(text);
-}
-const signs: Record<Condition["kind"], string> = { where: "", and: "+", not: "-" };
-
 export function Chips(): JSX.Element {
-  const { conditions } = draft.value;
-  const [focuses, setFocuses] = useState(0);
-  const suggestions = useSuggestions(focuses);
-  const put = (n: number, ...one: Condition[]) =>
-    change({ conditions: conditions.flatMap((c, i) => (i === n ? one : c)) });
+  const all = chips.value.map((chip, at) => ({ chip, at }));
+  const shown = (typed: boolean) =>
+    all.filter(({ chip }) => Boolean(chip.term ?? chip.linked) === typed).map((one) => <ChipView key={one.at} {...one} />);
   return (
     <div class="chips">
-      <span id="conditions">
-        {conditions.map((c, n) => <Chip key={n} condition={c} put={(...one) => put(n, ...one)} />)}
-      </span>
-      <TextInput
-        id="where"
-        aria-label={t("Where")}
-        size={14}
-        value={typed.value}
-        set={(to) => (typed.value = to)}
-        onFocus={() => setFocuses(focuses + 1)}
-        onKeyDown={(e) => {
-          if (e.key === "Backspace" && typed.value === "" && conditions.length > 0)
-            put(conditions.length - 1);
-        }}
-        placeholder={t("+ condition, like host=web1")}
-        title={t("host=web1, status>=500, path~^/api, or another word: +timeout, -healthcheck")}
-        list="known-labels"
-      />
-      <datalist id="known-labels">
-        {suggestions.map((text) => <option value={text} />)}
-      </datalist>
+      <span id="terms">{shown(true)}</span>
+      <span id="conditions">{shown(false)}</span>
+      {all.length === 0 && <Examples />}
+      {draft.value.anyCase === true && !chips.value.some(isWord) && <AnyCase />}
     </div>
   );
 }
 
-interface ChipProps {
-  condition: Condition;
-  put: (...inItsPlace: Condition[]) => void;
+function Examples(): JSX.Element {
+  const examples = [t("two words"), t("\"a phrase\""), t("-without"), "this OR that", "host=web1", "status>=500", "/regex?/"];
+  return <span class="examples">{examples.map((example) => <code>{example}</code>)}</span>;
 }
 
-function Chip({ condition: c, put }: ChipProps): JSX.Element {
-  const text = signs[c.kind] + c.text;
-  const field = useRef<HTMLInputElement>(null);
-  const [open, setOpen] = useState(false);
-  const other = inverted(c);
-  const edited = () => {
-    const next = field.current!.value.trim();
-    field.current!.closest("details")!.open = false;
-    put(...(next ? [written(next)] : []));
-  };
+// A link's i=true applies to conditions too. Without a word, no other chip would show it.
+function AnyCase(): JSX.Element {
   return (
-    <span
-      class={c.off ? "chip off" : "chip"}
-      onToggleCapture={(e) => setOpen((e.target as HTMLDetailsElement).open)}
-    >
-      <Menu name={t("Change {condition}", { condition: text })} button={<LineText text={text} />}>
-        {open && (
-          <>
-            <input
-              ref={field}
-              type="text"
-              aria-label={t("Condition")}
-              defaultValue={text}
-              onKeyDown={onEnter(edited)}
-              {...plainText}
-            />
-            {other && (
-              <Button class="choice" onClick={() => put(other)}>
-                {t("Invert: {condition}", { condition: signs[other.kind] + other.text })}
-              </Button>
-            )}
-            <Button class="choice" onClick={() => put({ ...c, off: !c.off })}>
-              {c.off ? t("Switch on") : t("Switch off")}
-            </Button>
-          </>
-        )}
-      </Menu>
-      <Button class="remove" aria-label={t("Remove {condition}", { condition: text })} onClick={() => put()} />
+    <span class="chip">
+      <small>{t("any case")}</small>
+      <Button class="remove" aria-label={t("Remove {condition}", { condition: t("any case") })} onClick={() => change({ anyCase: false })} />
     </span>
+  );
+}
+
+interface ChipProps {
+  chip: Chip;
+  at: number;
+}
+
+// The focused control is about to go. On a phone, focus in the box would bring up the keyboard.
+function keepFocus(): void {
+  if (!narrow.value) document.getElementById("q")!.focus();
+}
+
+function put(at: number, ...others: Chip[]): void {
+  keepFocus();
+  replaceChip(at, ...others);
+}
+
+function ChipView({ chip, at }: ChipProps): JSX.Element {
+  const [open, setOpen] = useState(false);
+  const label = labelOf(chip, draft.value.regex);
+  const note = noteOf(chip);
+  const logql = chip.term?.offers.find((offer) => offer.code === "logql");
+  const isText = chip.term ? /^(text|wildcard|regex)$/.test(chip.term.kind) : isWord(chip);
+  const classes = ["chip", isText && "word", note && "unclear", chip.off && "off"].filter(Boolean).join(" ");
+  return (
+    <>
+      <span class={classes} onToggleCapture={(e) => setOpen((e.target as HTMLDetailsElement).open)}>
+        <Menu name={t("Change {condition}", { condition: label })} button={<LineText text={label} />}>
+          {open && <Choices chip={chip} at={at} />}
+        </Menu>
+        {note && <small title={note}>{note}</small>}
+        <Button class="remove" aria-label={t("Remove {condition}", { condition: label })} onClick={() => put(at)} />
+      </span>
+      {logql && (
+        <Button class="offer" onClick={() => put(at, typedChip(logql.text))}>
+          <LineText text={t("Search for {search}", { search: logql.text })} />
+        </Button>
+      )}
+    </>
+  );
+}
+
+function Choices({ chip, at }: ChipProps): JSX.Element {
+  const field = useRef<HTMLInputElement>(null);
+  const { regex, anyCase } = draft.value;
+  const other = opposite(chip);
+  const edited = () => {
+    field.current!.closest("details")!.open = false;
+    keepFocus();
+    void rewriteChip(at, isWord(chip) ? field.current!.value : field.current!.value.trim());
+  };
+  const choice = (name: string, act: () => void) => (
+    <Button class="choice" onClick={() => (keepFocus(), act())}>{name}</Button>
+  );
+  return (
+    <>
+      <h3>{meaningOf(chip, draft.value)}</h3>
+      <input ref={field} type="text" aria-label={t("Condition")} defaultValue={chip.text} onKeyDown={onEnter(edited)} {...plainText} />
+      {other && choice(t("Invert: {condition}", { condition: labelOf(other, regex) }), () => replaceChip(at, other))}
+      {choice(chip.off ? t("Switch on") : t("Switch off"), () => replaceChip(at, { ...chip, off: !chip.off }))}
+      {isWord(chip) && choice(anyCase ? t("Match case") : t("Ignore case"), () => change({ anyCase: !anyCase && "words" }))}
+    </>
   );
 }

@@ -53,10 +53,11 @@ function SearchButton({ kept }: { kept: Kept }): JSX.Element {
 
 // Without its time.
 export function wordsOf(s: Search): string {
-  const words = s.q === "" ? t("everything") : s.regex ? `/${s.q}/` : `“${s.q}”`;
+  const typed = s.typed.trim() + (s.typed.trim() && s.exactCase ? " (Aa)" : "");
+  const words = s.q === "" ? (typed ? "" : t("everything")) : s.regex ? `/${s.q}/` : `“${s.q}”`;
   const conditions = s.conditions.filter((c) => !c.off);
   const asked = conditions.map((c) => (c.kind === "where" ? c.text : `${c.kind === "and" ? t("and") : t("not")} “${c.text}”`));
-  return [(s.invert ? `${t("not")} ` : "") + words, ...asked].join(" · ");
+  return [(s.invert ? `${t("not")} ` : "") + words, typed, ...asked].filter(Boolean).join(" · ");
 }
 
 function describe(s: Search): string {

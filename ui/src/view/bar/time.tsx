@@ -25,12 +25,17 @@ export function Time(): JSX.Element {
     const hourAgo = new Date(Math.floor(Date.now() / 1000) * 1000 - 3_600_000).toISOString();
     editDraft({ window: to, ...(to === "absolute" && !from && { from: shownTime(hourAgo, false) }) });
   };
+  return <Select id="range" aria-label={t("Time")} choices={windowNames} value={window} set={(to) => chosen(to as Window | "absolute")} />;
+}
+
+// It stands in the row of the chips, where it takes no room from the search box.
+export function CustomRange(): JSX.Element | null {
+  if (draft.value.window !== "absolute") return null;
   return (
-    <>
-      <Select id="range" aria-label={t("Time")} choices={windowNames} value={window} set={(to) => chosen(to as Window | "absolute")} />
-      {window === "absolute" && <Moment of="from" label={t("From")} example={t("yesterday 14:00")} />}
-      {window === "absolute" && <Moment of="to" label={t("To")} example={t("now")} />}
-    </>
+    <div class="custom">
+      <Moment of="from" label={t("From")} example={t("yesterday 14:00")} />
+      <Moment of="to" label={t("To")} example={t("now")} />
+    </div>
   );
 }
 

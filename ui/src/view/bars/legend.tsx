@@ -43,8 +43,7 @@ function told(h: Histogram, pointed: Stretch | undefined): string {
     return `${timeText(h, pointed)}: ${lineCount(linesOf(h, pointed))}`;
   if (cutOff.value) return t("not all lines could be counted");
   if (h.total === undefined) return t("counting …");
-  const most = number(Math.max(...h.counts));
-  return t("{time} per bar, up to {most} lines", { time: spanText(h.width), most });
+  return t("{time} per bar, up to {lines}", { time: spanText(h.width), lines: lineCount(Math.max(...h.counts)) });
 }
 
 function spanText(ms: number): string {

@@ -41,7 +41,7 @@ const Standing = later(async () => (await import("../standing/panel.tsx")).Stand
 const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   cluster: [text("Cluster"), Health],
   agents: [text("Agents"), Agents],
-  standing: [text("Alerts and standing queries"), Standing],
+  standing: [text("Alerts and forwarding"), Standing],
   settings: [text("Settings"), Settings],
   keys: [text("Keys"), Keys],
 };

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useTopicSizes } from "../../state/loaded.ts";
-import { bytes, rounded } from "../../words/quantities.ts";
+import { bytes, roundedLines } from "../../words/quantities.ts";
 import { t } from "../../words/words.ts";
 
 const shownMax = 8;
@@ -24,7 +24,7 @@ export function LargestTopics(): JSX.Element | null {
               <span class="ours" style={{ width: `${(100 * size) / all}%` }} />
             </span>
             <span>{t("{size} of text", { size: bytes(size) })}</span>
-            <span>{t("{n} lines", { n: rounded(lines) })}</span>
+            <span>{roundedLines(lines)}</span>
           </li>
         ))}
       </ul>

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { moment } from "../../search/clock.ts";
 import { shortName, type Disk, type NodeState } from "../../node/status.ts";
-import { bytes, lasting, rounded } from "../../words/quantities.ts";
+import { bytes, lasting, rounded, roundedLines } from "../../words/quantities.ts";
 import { counted, joined, t, text } from "../../words/words.ts";
 import { Cell, Table } from "../controls.tsx";
 
@@ -24,9 +24,9 @@ export function Nodes({ nodes }: { nodes: readonly NodeState[] }): JSX.Element {
           <Cell name={columns[0]!}>
             <b class={n.level} title={n.name}>
               <span class="dot" />
-              {shortName(n.name)}
+              {n.api || shortName(n.name)}
             </b>
-            <small>{joined(t(roles[n.role] ?? n.role), n.api)}</small>
+            <small>{joined(t(roles[n.role] ?? n.role), n.api && shortName(n.name))}</small>
             <small>{joined(n.version, n.upS !== undefined && t("up {time}", { time: lasting(n.upS) }))}</small>
           </Cell>
           {n.silent ? <Silent {...n} /> : hasWork && <Work of={n} columns={columns} />}
@@ -60,7 +60,7 @@ function Work({ of, columns }: { of: NodeState; columns: readonly string[] }): J
       </Cell>
       <Cell name={columns[3]!}>
         {held ? bytes(held.bytes) : "–"}
-        {held && <small>{t("{n} lines", { n: rounded(held.lines) })}</small>}
+        {held && <small>{roundedLines(held.lines)}</small>}
         {stored !== undefined && <small>{t("{n} lines/s", { n: rounded(stored) })}</small>}
         {lacking > 0 && (
           <small class="warning">{counted(lacking, "1 partition has too few copies", "{n} partitions have too few copies")}</small>

@@ -12,7 +12,9 @@ import { Menu } from "../dialogs/menu.tsx";
 
 const csvFields = ["time", "topic", "host"];
 
-export function Download({ results }: { results: Results }): JSX.Element {
+export function Download({ results }: { results: Results }): JSX.Element | null {
+  // A node that is too old for the search would save every line.
+  if (results.phase.value === "failed" && !results.range.value) return null;
   const link = (format: string, ending: string, text: string, more = {}) => (
     <a
       href={ask("query", withFixedTimes(results.search, results.range.value), { format, summary: "false", ...more })}

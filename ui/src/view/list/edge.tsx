@@ -2,10 +2,12 @@
 
 import type { JSX } from "preact";
 import { wider } from "../../search/range.ts";
-import { go } from "../../state/page.ts";
+import { asksForAll } from "../../search/search.ts";
+import { go, lookBack } from "../../state/page.ts";
 import type { Results, Side } from "../../state/results.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
+import { FurtherBack } from "../notices/further_back.tsx";
 
 // Offers a longer time range, keeping the first line in place.
 function Further({ results }: { results: Results }): JSX.Element {
@@ -40,13 +42,12 @@ export function Empty({ results }: { results: Results }): JSX.Element | null {
   const { search } = results;
   void results.version.value;
   if (results.phase.value !== "done" || results.lines.all.length > 0) return null;
-  const more = wider(search, results.range.value);
-  const asksForAll = search.q === "" && search.conditions.every((c) => c.off);
+  const isNew = asksForAll(search) && lookBack.value?.looked.value.state !== "found";
   return (
     <div class="empty">
       <p>{t("No lines match in the time that was searched.")}</p>
-      {more && <Button onClick={() => go(more)}>{t("Search further back")}</Button>}
-      {asksForAll && (
+      <FurtherBack results={results} />
+      {isNew && (
         <>
           <p>{t("To send some, run this on a machine with logs:")}</p>
           <code>oklog forward -file '/var/log/**/*.log' {location.hostname}</code>

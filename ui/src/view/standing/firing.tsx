@@ -6,7 +6,7 @@ import { moment } from "../../search/clock.ts";
 import { openAll, openStanding } from "../../state/place.ts";
 import { firing, standing, type Firing } from "../../state/standing.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { rounded } from "../../words/quantities.ts";
+import { rounded, roundedLines } from "../../words/quantities.ts";
 import { andMore, counted, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 
@@ -44,8 +44,8 @@ function placeOf({ rule, fired }: Firing) {
 export function howItIs(fired: Fired): string {
   const time = moment(fired.since);
   if (fired.state === "unjudged") return t("unknown since {time}", { time });
-  const amount = fired.shapes.length > 0 ? newPatterns(fired) : t("{n} lines", { n: rounded(fired.lines) });
-  return `${t("firing since {time}", { time })} · ${amount}`;
+  const lines = fired.lines === 0 ? t("no recent lines") : roundedLines(fired.lines);
+  return `${t("firing since {time}", { time })} · ${fired.shapes.length > 0 ? newPatterns(fired) : lines}`;
 }
 
 export function newPatterns({ lines }: Fired): string {
@@ -60,7 +60,7 @@ export function Bell(): JSX.Element | null {
       id="standing"
       class={n > 0 ? "firing" : ""}
       aria-label={n > 0 ? counted(n, "Alerts: 1 firing", "Alerts: {n} firing") : t("Alerts")}
-      title={`${t("Alerts and standing queries")} (a)`}
+      title={`${t("Alerts and forwarding")} (a)`}
       onClick={openAll}
     >
       <svg viewBox="0 0 16 16" aria-hidden="true">

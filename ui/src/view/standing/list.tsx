@@ -9,7 +9,7 @@ import { moment } from "../../search/clock.ts";
 import { place } from "../../state/place.ts";
 import { firing } from "../../state/standing.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { lasting, rounded } from "../../words/quantities.ts";
+import { lasting, rounded, roundedLines } from "../../words/quantities.ts";
 import { andMore, t } from "../../words/words.ts";
 import { Button, Cell, Table } from "../controls.tsx";
 import { newPatterns } from "./firing.tsx";
@@ -32,7 +32,7 @@ export function StandingList({ of }: { of: AllStanding }): JSX.Element {
           ...quiet.map((rule) => <AlertRow key={rule.name} rule={rule} />),
         ]}
       </Section>
-      <Section title={t("Standing queries")} columns={[t("Name"), t("Behind"), t("Sent"), t("Refused"), t("Node")]}>
+      <Section title={t("Forwarding")} columns={[t("Name"), t("Behind"), t("Sent"), t("Refused"), t("Node")]}>
         {transfers.map((s) => <TransferRow key={s.name} {...s} />)}
       </Section>
     </>
@@ -109,7 +109,7 @@ function TransferRow(s: Standing): JSX.Element {
       </Cell>
       <Cell name={t("Sent")}>
         {t("{n} lines/s", { n: rounded(s.rate) })}
-        <small>{t("{n} lines", { n: rounded(s.given) })}</small>
+        <small>{roundedLines(s.given)}</small>
       </Cell>
       <Cell name={t("Refused")}>
         {s.refused === 0 ? "–" : <b class="warning">{rounded(s.refused)}</b>}

@@ -26,7 +26,7 @@ export function StandingPanel(): JSX.Element {
     <div class="health standing" ref={self}>
       {here.at !== "list" && (
         <Button class="back" onClick={() => (place.value = { at: "list" })}>
-          ‹ {t("All alerts and standing queries")}
+          ‹ {t("All alerts and forwarding")}
         </Button>
       )}
       {here.at === "list" && <StandingList of={standing.value} />}

@@ -11,17 +11,14 @@ export const filterByField: Job = {
     await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
     await p.click(p.button("Only user.country=CN"));
   },
-  async keyboard(p) {
-    await p.reach(p.page.locator("#where"));
-    await p.type("user.country=CN");
-  },
+  keyboard: (p) => p.type("user.country=CN"),
   async phone(p) {
     await p.click(p.button("Fields"));
     await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
     await p.click(p.button("Only user.country=CN"));
   },
   async sees(p) {
-    await p.watched.text("#conditions", /^user.country=CN$/);
+    await p.watched.text(".chips", /^user.country=CN$/);
     await p.watched.text("#count", /^[\d,]+ lines$/);
     for (const line of await p.watched.lines()) assert.match(line, / user\.country=CN /);
   },
@@ -36,11 +33,7 @@ export const leaveOut: Job = {
     await p.click(p.page.locator(".row .line", { hasText: "slow request" }).last());
     await p.click(p.page.locator(".fields tr", { hasText: "slow request" }).getByTitle("Only lines without it"));
   },
-  async keyboard(p) {
-    await p.reach(p.page.locator("#where"));
-    await p.type("level=warn");
-    await p.type("-slow request");
-  },
+  keyboard: (p) => p.type('level=warn -"slow request"'),
   async sees(p) {
     await p.watched.text("#count", /^1 line$/);
     assert.match((await p.watched.lines())[0]!, new RegExp(rare));

@@ -36,7 +36,10 @@ export class Person {
     return this.page.getByRole("button", { name });
   }
 
+  // On a phone, a control of the bar that is folded away costs one more click.
   async click(what: Locator): Promise<void> {
+    const folded = this.page.locator("#search.folded :is(#range, #query, #live, .tools button)");
+    if (this.way === "phone" && (await folded.and(what).count()) > 0) await this.click(this.page.locator("#fold"));
     this.clicks++;
     if (this.way === "phone") await what.tap();
     else await what.click();

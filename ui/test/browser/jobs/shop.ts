@@ -14,6 +14,7 @@ const paths = ["/", "/tea", "/tea/green", "/tea/oolong", "/basket", "/search?q=a
 const browsers = ["Mozilla/5.0 (X11; Linux x86_64) Firefox/140.0", "Mozilla/5.0 (iPhone) Mobile/15E148", "curl/8.5"];
 
 export const rare = "lock on table orders held for 41 s by session 2291";
+export const oldRefund = "rf-7c41e09b52d3"; // three days ago
 
 interface Request {
   at: number; // ms
@@ -41,6 +42,8 @@ export class Shop {
   hour(now: number, lines: number, bad: number): void {
     const requests = Math.round(lines / 2.7);
     const from = now - 60 * minute + 2000;
+    const refund = `level=info msg="refund sent" refund=${oldRefund} amount=12.50`;
+    this.logs.find((l) => l.topic === "payments")!.lines.push(`time=${iso(now - 73 * 60 * minute)} ${refund}`);
     for (let i = 0; i < requests; i++) {
       const at = Math.round(from + (i * (now - 5000 - from)) / requests);
       this.request(at, at >= bad && at < bad + minute - 10);

@@ -59,14 +59,14 @@ export const zoom: Job = {
     assert.ok(parseInt(count.replace(",", "")) >= 2 * shop.failed.length, count);
     await p.watched.text("#bars .told", /^1 s per bar/);
     const focused = await p.page.evaluate(() => document.activeElement?.id);
-    assert.notEqual(focused, "where", "what moved below the finger was touched, too");
+    if (p.way === "phone") assert.notEqual(focused, "q", "what moved below the finger was touched, too");
   },
 };
 
 export const followLive: Job = {
   name: "follow live",
   picture: "live",
-  mouse: (p) => p.click(p.button("Live")),
+  mouse: (p) => p.click(p.page.locator("#live")),
   async keyboard(p) {
     await p.reach(p.button("Live"));
     await p.press("Enter");

@@ -1,0 +1,44 @@
+// Asks the node what a typed search means.
+
+import type { Mark, Offer, ParsedSearch, Term } from "../search/terms.ts";
+import { getJson, type askOnce } from "./ask.ts";
+import { list, part, text } from "./json.ts";
+
+// Undefined if the node refused or did not answer.
+export async function askParsed(
+  typed: string,
+  exactCase: boolean,
+  stopped: AbortSignal,
+  fetcher?: typeof askOnce,
+): Promise<ParsedSearch | undefined> {
+  const p = new URLSearchParams({ search: typed, ...(exactCase && { case: "exact" }) });
+  const { json } = await getJson(`../store/search?${p.toString()}`, { stopped, fetcher });
+  if (!Array.isArray(part(json, "terms")) || !Array.isArray(part(json, "params"))) return undefined;
+  return {
+    terms: list(json, "terms").map(readTerm),
+    params: list(json, "params").map((pair) => [text(pair, "0"), text(pair, "1")]),
+    marks: list(json, "marks").map((j) => readMark(j, exactCase)),
+    offers: list(json, "offers").map(readOffer),
+  };
+}
+
+function readTerm(j: unknown): Term {
+  return {
+    kind: text(j, "kind"),
+    negated: part(j, "negated") === true,
+    text: text(j, "text"),
+    inverted: text(j, "inverted"),
+    label: text(j, "label"),
+    note: text(j, "note"),
+    offers: list(j, "offers").map(readOffer),
+  };
+}
+
+function readMark(j: unknown, exactCase: boolean): Mark {
+  const regex = text(j, "regex") !== "";
+  return { pattern: text(j, regex ? "regex" : "text"), regex, anyCase: !regex && !exactCase };
+}
+
+function readOffer(j: unknown): Offer {
+  return { code: text(j, "code"), text: text(j, "text"), from: text(j, "from"), to: text(j, "to") };
+}

@@ -1,0 +1,39 @@
+// The parameters that say what to look for, in requests and in links.
+
+import type { Params } from "./terms.ts";
+
+const names = ["q", "and", "not", "where", "regex", "i", "invert", "search", "case"];
+
+export const isOn = (p: URLSearchParams, name: string): boolean => p.has(name) && !/^(false|0|no)$/i.test(p.get(name)!);
+
+export const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+export function toUrlParams(params: Params): URLSearchParams {
+  return new URLSearchParams(params.map((pair) => [...pair]));
+}
+
+// Whether they keep their meaning beside another search's q, regex and i.
+export const areIndependent = (params: Params): boolean => params.every(([name]) => /^(where|search|case)$/.test(name));
+
+// A node takes several `q` as alternatives, but a link has only one: they become a regular expression.
+export function joinAlternatives(p: URLSearchParams): void {
+  const words = p.getAll("q");
+  if (words.length <= 1) return;
+  const plain = !isOn(p, "regex");
+  for (const name of plain ? ["and", "not"] : []) {
+    const all = p.getAll(name);
+    p.delete(name);
+    for (const word of all) p.append(name, escapeRegex(word));
+  }
+  const written = (word: string) => (plain ? escapeRegex(word) : word.includes("(?") ? `(?:${word})` : word);
+  p.set("q", words.map(written).join("|"));
+  p.set("regex", "true");
+}
+
+// In a link, the parameters before `typed` are the translation of that text. `rest` are all others.
+export function splitAtTyped(p: URLSearchParams): { params: Params; rest: URLSearchParams } {
+  const all = [...p];
+  const end = all.findIndex(([name]) => name === "typed");
+  const params = all.filter(([name], i) => i < end && names.includes(name));
+  return { params, rest: toUrlParams(all.filter((pair) => !params.includes(pair))) };
+}

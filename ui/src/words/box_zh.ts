@@ -1,0 +1,71 @@
+// 简体中文: the search box, its chips, and what is said when a search finds nothing or is refused.
+
+export const boxZh: Record<string, string> = {
+  "Search all lines": "搜索全部日志",
+  "Suggestions": "建议",
+  "Match case": "区分大小写",
+  "Clear the search": "清空搜索",
+  "Time, Live and tools": "时间、实时和工具",
+  "two words": "两个 词语",
+  "\"a phrase\"": "\"完整短语\"",
+  "-without": "-排除",
+
+  // Chips.
+  "This text, anywhere in the line": "行内任意位置包含此文字",
+  "This text, with any characters for *": "包含此文字，* 代表任意字符",
+  "A regular expression (RE2)": "正则表达式（RE2）",
+  "A condition on a field or label": "字段或标签的条件",
+  "A field with this value, or this very text": "字段为此值，或包含这段文字本身",
+  "One of these": "满足其中之一",
+  "All of these": "全部满足",
+  "Exactly these characters": "与这些字符完全一致",
+  "any case": "不区分大小写",
+  "left out": "已排除",
+  "switched off": "已停用",
+  "searched as text": "按文字搜索",
+  "searched as text: {reason}": "按文字搜索：{reason}",
+  "the quote is not closed": "引号未闭合",
+  "a bracket has no partner": "括号不成对",
+  "a word is missing beside the operator": "运算符旁缺少词语",
+  "the value is missing": "缺少值",
+  "the value cannot be compared": "此值无法比较大小",
+  "the regular expression is not valid": "正则表达式无效",
+  "braces have no meaning": "花括号没有特殊含义",
+  "this is LogQL": "这是 LogQL",
+
+  // Nothing was found.
+  "There are matches without {chips}.": "去掉 {chips} 则有匹配的行。",
+  "Search without {chips}": "去掉 {chips} 再搜索",
+  "There are matches for {search}.": "{search} 有匹配的行。",
+  "Search for {search}": "搜索 {search}",
+  "{chips} looks like a time, but was searched as text.": "{chips} 看起来是时间，但被当作文字搜索。",
+  "Use it as the time range": "用作时间范围",
+  "No earlier line matches either.": "更早的日志中也没有匹配的行。",
+  "Looking before {time} …": "正在查找 {time} 之前的日志…",
+  "Nothing since {time}. Search the {size} before that": "{time} 以来没有匹配。继续搜索更早的 {size}",
+  "Nothing since {time}. Search before that": "{time} 以来没有匹配。继续搜索更早的日志",
+  "Found {time}": "找到了：{time}",
+  "Extend the time range": "扩大时间范围",
+  "today {time}": "今天 {time}",
+  "yesterday {time}": "昨天 {time}",
+
+  // Refusals.
+  "The regular expression lacks a closing “)”: {part}": "正则表达式缺少右括号“)”：{part}",
+  "The regular expression lacks a closing “]”: {part}": "正则表达式缺少右方括号“]”：{part}",
+  "The regular expression is too large.": "正则表达式过大。",
+  "This part of the regular expression is not valid: {part}": "正则表达式的这一部分无效：{part}",
+  "“From” is not a time: {time}. Try 14:00, yesterday 14:00, 2026-12-21 14:00 or 30m.":
+    "“从”不是有效的时间：{time}。可输入 14:00、yesterday 14:00、2026-12-21 14:00 或 30m。",
+  "“To” is not a time: {time}. Try 14:00, yesterday 14:00, 2026-12-21 14:00 or now.":
+    "“到”不是有效的时间：{time}。可输入 14:00、yesterday 14:00、2026-12-21 14:00 或 now。",
+  "The time range ends ({to}) before it starts ({from}).": "结束时间（{to}）早于开始时间（{from}）。",
+  "{condition} needs a number, a size (3KiB), a duration (250ms) or a level.": "{condition} 需要数字、大小（3KiB）、时长（250ms）或级别。",
+  "{condition} is not a valid condition. Write it like host=web1 or status>=500.": "{condition} 不是有效的条件。写法如 host=web1 或 status>=500。",
+  "The search is too long. Leave out some of it.": "搜索内容过长，请删去一部分。",
+  "The node is busy with other searches. Try again in a moment.": "节点正忙于其他搜索，请稍后重试。",
+  "This node runs an older version that does not support conditions.": "此节点版本较旧，不支持条件。",
+  "This node runs an older version that does not understand this search.": "此节点版本较旧，无法理解此搜索。",
+
+  "no recent lines": "近期没有日志",
+  "{time} per bar, up to {lines}": "每柱 {time}，最多 {lines}",
+};

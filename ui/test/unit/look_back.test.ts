@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { waitFor } from "../../src/base/wait.ts";
+import type { readAnswer } from "../../src/node/answer.ts";
+import { emptySearch } from "../../src/search/search.ts";
+import { LookBack, unaskedMs } from "../../src/state/look_back.ts";
+
+const day = 86_400_000;
+const from = Date.UTC(2026, 11, 19);
+
+interface Node {
+  match?: number; // ms
+  slowBefore?: number; // a search of earlier times lasts until it is stopped
+  partial?: boolean;
+}
+
+function lookerAt(node: Node) {
+  const asked: [number, number][] = [];
+  let onSlow = () => {};
+  const slow = new Promise<void>((resolve) => (onSlow = resolve));
+  const read: typeof readAnswer = async (url, stopped, sink) => {
+    const p = new URL(url, "http://node/ui/").searchParams;
+    const [start, end] = [Date.parse(p.get("from")!), Date.parse(p.get("to")!)];
+    assert.equal(p.get("order"), "desc");
+    asked.push([start, end]);
+    if (start < (node.slowBefore ?? 0)) {
+      onSlow();
+      await waitFor(() => () => {}, stopped);
+      return { kind: "stopped" };
+    }
+    const time = node.match ?? NaN;
+    if (time >= start && time <= end) sink.records([{ ulid: "", time, topic: "", line: "it", continuation: false }]);
+    sink.coverage({ state: node.partial ? "partial" : "full", missing: [] });
+    return { kind: "done" };
+  };
+  const looker = new LookBack(emptySearch, from, new AbortController().signal, { read, textBytes: async () => 12e9 });
+  return { looker, asked, slow };
+}
+
+test("look back: newest first, without a gap or an overlap, to the beginning of time", async () => {
+  const { looker, asked } = lookerAt({});
+  await looker.run(unaskedMs);
+  assert.deepEqual(looker.looked.value, { state: "none" });
+  assert.deepEqual([...asked.map(([, end]) => end + 1), 0], [from, ...asked.map(([start]) => start)]);
+});
+
+test("look back: it ends after a second, says how far it came and what is left, and continues from there", async (t) => {
+  const alarms = new Map<number, () => void>();
+  t.mock.method(globalThis, "setTimeout", (ring: () => void, ms: number) => void alarms.set(ms, ring));
+  const node: Node = { match: from - 20 * day, slowBefore: from - 3 * day };
+  const { looker, asked, slow } = lookerAt(node);
+  const running = looker.run(unaskedMs);
+  await slow;
+  alarms.get(1000)!();
+  await running;
+  assert.deepEqual(looker.looked.value, { state: "paused", reached: from - 3 * day, restBytes: 12e9 });
+  node.slowBefore = 0;
+  asked.length = 0;
+  await looker.run();
+  assert.equal(looker.looked.value.state, "found");
+  assert.deepEqual(asked.map(([, end]) => end + 1), [from - 3 * day, from - 7 * day]);
+});
+
+test("look back: a partial answer does not show that nothing matches", async () => {
+  const { looker } = lookerAt({ partial: true });
+  await looker.run(unaskedMs);
+  assert.deepEqual(looker.looked.value, { state: "paused", reached: from, restBytes: 12e9 });
+});
