@@ -43,6 +43,8 @@ export class Documents {
     const [, , kind = "", name = ""] = path.split("/").map(decodeURIComponent);
     const say = (status: number, body: unknown) =>
       void res.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
+    const one = this.all.get(`${kind}/${name}`);
+    if (req.method === "GET" && name && !req.url!.includes("history")) return say(one ? 200 : 404, one ?? {});
     if (req.method === "GET" && name) return say(200, { name, versions: this.past.get(`${kind}/${name}`) ?? [] });
     if (req.method === "GET") {
       const documents = [...this.all].flatMap(([title, d]) => (title.startsWith(`${kind}/`) ? [d] : []));

@@ -102,6 +102,8 @@ export class Mock {
     json(res, { from_ms: 0, width_ms: 1, total, counts: [total], answer: { coverage: "full" } });
   };
   fields: Answer = (_p, res) => json(res, { fields: [], sample: { lines: 0, of: 1000 } });
+  calc: Answer = (_p, res) => void res.writeHead(404).end();
+  patterns: Answer = (_p, res) => json(res, { patterns: [], distinct: 0 });
   stream: Answer = (_p, res) => void ok(res).flushHeaders();
   status: unknown = { members: { alive: 1 }, store: { consuming: true }, attention: [] };
   labels: Record<string, string[]> = { host: ["web1"], source: ["/var/log/syslog"] };
@@ -159,6 +161,8 @@ export class Mock {
     if (url.pathname === "/store/fields") return void (await this.fields(url.searchParams, res, req));
     if (url.pathname === "/store/stream")
       return void (await this.stream(url.searchParams, res, req));
+    if (url.pathname === "/store/calc") return void (await this.calc(url.searchParams, res, req));
+    if (url.pathname === "/store/patterns") return void (await this.patterns(url.searchParams, res, req));
     res.writeHead(404).end();
   }
 

@@ -37,7 +37,7 @@ export class Tokens {
       res.writeHead(401, headers).end(shown ? "the token is not in the access file\n" : "a token is needed\n");
       return false;
     }
-    const someTopics = entry?.topics && /^\/(standing|documents)/.test(path);
+    const someTopics = entry?.topics && /^\/(standing|documents(?!\/(search|board)))/.test(path);
     if (entry && (!needs.includes(entry.may) || someTopics)) {
       const why = "your line of the access file does not allow this: it needs " + needs.join(", ");
       res.writeHead(403, { "Content-Type": "text/plain" }).end(why + "\n");
@@ -56,7 +56,7 @@ export class Tokens {
 }
 
 function changes(path: string, req: IncomingMessage): boolean {
-  return /^.(documents|agents)./.test(path) && req.method !== "GET" && path !== "/documents/_reach";
+  return /^.(documents|agents)./.test(path) && req.method !== "GET" && !/^.documents.(_reach|search|board)/.test(path);
 }
 
 function leave(res: ServerResponse, value: string): ServerResponse {

@@ -1,7 +1,7 @@
 // Reading and changing the cluster's documents. A change names the version that its author saw, so that it
 // cannot silently undo somebody else's.
 
-import { getJson } from "./ask.ts";
+import { askOnce, getJson } from "./ask.ts";
 import { asText, entries, list, parseJson, part, text, time } from "./json.ts";
 import { lackOf, whoAsks } from "./login.ts";
 import type { Notice } from "./said.ts";
@@ -34,6 +34,16 @@ export async function readDocuments<K extends DocumentKind>(kind: K): Promise<Do
   return json ? list(json, "documents").flatMap((d) => readDocumentVersion(kind, d) ?? []) : undefined;
 }
 
+// Undefined if the node did not answer, or the user has to sign in first.
+export async function readDocument<K extends DocumentKind>(
+  kind: K,
+  name: string,
+  stopped: AbortSignal,
+): Promise<DocumentVersion<K> | "missing" | undefined> {
+  const { response, json } = await getJson(address(kind, name), { timeoutMs, stopped, fetcher: askOnce });
+  return response?.status === 404 || response?.status === 400 ? "missing" : readDocumentVersion(kind, json);
+}
+
 // The newest first.
 export async function readHistory<K extends DocumentKind>(kind: K, name: string): Promise<Past<K>[]> {
   const { json } = await getJson(`${address(kind, name)}?history=1`, { timeoutMs });
@@ -48,7 +58,7 @@ export async function readHistory<K extends DocumentKind>(kind: K, name: string)
 export function writeDocument<K extends DocumentKind>(
   { kind, name, document }: Pick<DocumentVersion<K>, "kind" | "name" | "document">,
   seen: string,
-  token: string,
+  token: string | undefined,
 ): Promise<SaveResult<K>> {
   const before: Record<string, string> = seen ? { "If-Match": seen } : { "If-None-Match": "*" };
   const headers = { ...before, "Content-Type": "application/json" };
@@ -58,17 +68,17 @@ export function writeDocument<K extends DocumentKind>(
 
 export function removeDocument<K extends DocumentKind>(
   { kind, name, version }: Pick<DocumentVersion<K>, "kind" | "name" | "version">,
-  token: string,
+  token: string | undefined,
 ): Promise<SaveResult<K>> {
   const how = { method: "DELETE", headers: { "If-Match": version } };
   return sendChange(address(kind, name), how, token, (j) => readDocumentVersion(kind, j));
 }
 
-// `read` extracts the document from an answer.
+// `token`: undefined for a change that never needs an admin token. `read` extracts the document from an answer.
 export async function sendChange<K extends DocumentKind = Kind>(
   url: string,
   how: RequestInit & { headers: Record<string, string> },
-  token: string,
+  token: string | undefined,
   read: (answer: unknown) => DocumentVersion<K> | undefined = () => undefined,
 ): Promise<SaveResult<K>> {
   try {
@@ -76,9 +86,9 @@ export async function sendChange<K extends DocumentKind = Kind>(
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await fetch(url, { ...how, headers, signal, cache: "no-store" });
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
-    if (await lackOf(response)) return { kind: "token", shown: token !== "" };
+    if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };
     // Without a token the page may only read, whoever has signed in.
-    if (response.status === 403 && !token && (await whoAsks())) return { kind: "token", shown: false };
+    if (response.status === 403 && token === "" && (await whoAsks())) return { kind: "token", shown: false };
     const said = await response.text();
     if (response.status === 409) return { kind: "conflict", other: read(parseJson(said)) };
     if (response.status === 404 && how.method === "DELETE") return { kind: "done" }; // somebody else deleted it

@@ -11,6 +11,7 @@ export async function readProgress(
   url: string,
   signal: AbortSignal,
   each: (answer: unknown) => void,
+  refused?: (response: Response, body: string) => unknown,
 ): Promise<Progress> {
   let whole = false;
   const take = (line: string) => {
@@ -20,6 +21,7 @@ export async function readProgress(
   };
   try {
     const response = await askNode(url, { signal, cache: "no-store" });
+    if (!response.ok && refused) refused(response, await response.text());
     if (!response.ok || !response.body) return "refused";
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let carry = "";

@@ -61,7 +61,7 @@ function lineOf(j: unknown): unknown {
   }
 }
 
-function readCoverage(j: unknown): Coverage {
+export function readCoverage(j: unknown): Coverage {
   const [givenUp, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
   if (givenUp.length > 0) coverage.givenUp = givenUp;

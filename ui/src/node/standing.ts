@@ -3,7 +3,7 @@
 import { count, isObject, list, part, text, texts, time } from "./json.ts";
 
 export type Kind = "alert" | "transfer";
-export type DocumentKind = Kind | "input" | "agent";
+export type DocumentKind = Kind | "input" | "agent" | "search" | "board";
 
 // An alert that is firing, or whose lines cannot be counted. A rule with `by` has one for each value.
 export interface Fired {
@@ -78,10 +78,12 @@ export interface DocumentVersion<K extends DocumentKind = Kind> {
   author: string;
   written: number; // ms
   document: Readonly<Record<string, unknown>>;
+  readOnly?: true; // the user may see it, but not change it
 }
 
 export function readDocumentVersion<K extends DocumentKind>(kind: K, j: unknown): DocumentVersion<K> | undefined {
   const [name, version, document] = [text(j, "name"), text(j, "version"), part(j, "document")];
   if (name === "" || !isObject(document)) return undefined;
-  return { kind, name, version, author: text(j, "author"), written: time(j, "written"), document };
+  const readOnly = part(j, "read_only") === true && { readOnly: true as const };
+  return { kind, name, version, author: text(j, "author"), written: time(j, "written"), document, ...readOnly };
 }

@@ -48,3 +48,14 @@ export function wider(s: Search, answered?: Range): Search | undefined {
   const { from, to } = answered;
   return { ...s, from: new Date(from - 4 * Math.max(to - from, 60_000)).toISOString() };
 }
+
+const unitMs: Record<string, number> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+export const windowMs = (window: Window): number => parseInt(window) * unitMs[window.slice(-1)]!;
+
+// The range by the browser's clock, without asking a node. An end is NaN if only a node can tell it.
+export function rangeAt({ window, from, to }: Search, now: number): Range {
+  if (window !== "absolute") return { from: now - windowMs(window), to: now };
+  const read = (time: string) => (/^\d{4}-/.test(time) ? Date.parse(time) : NaN);
+  return { from: read(from), to: to === "" ? now : read(to) };
+}

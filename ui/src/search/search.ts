@@ -6,6 +6,7 @@ import { conditionsOf, type Condition } from "./condition.ts";
 import { areIndependent, isOn, joinAlternatives, splitAtTyped, toUrlParams } from "./params.ts";
 import { textOf, type Params, type ParsedSearch } from "./terms.ts";
 import { typedEnd, typedTime } from "./typed_time.ts";
+import { plainView, readView, viewError, writeView, type View } from "./view.ts";
 
 export const windows = ["5m", "15m", "1h", "12h", "1d", "3d", "7d"] as const;
 export type Window = (typeof windows)[number];
@@ -27,6 +28,7 @@ export interface Search {
   columns: readonly string[]; // fields that are shown as columns
   line: string; // the ULID of a marked line around which the page opens, or empty
   live: boolean;
+  view: View;
 }
 
 export const emptySearch: Search = {
@@ -34,6 +36,7 @@ export const emptySearch: Search = {
   q: "", regex: false, anyCase: false, invert: false, conditions: [],
   window: "1h", from: "", to: "", live: false,
   newest: false, columns: [], line: "",
+  view: plainView,
 };
 
 export function asksForAll(s: Search): boolean {
@@ -93,6 +96,7 @@ export function toAddress(s: Search): string {
   for (const name of s.columns) p.append("column", name);
   if (s.line) p.set("line", s.line);
   if (s.live) p.set("live", "true");
+  writeView(p, s.view);
   if (s.window === "absolute") {
     p.set("from", s.from);
     // See endOf().
@@ -141,6 +145,8 @@ export function fromAddress(queryString: string, now = Date.now()): FromAddress 
   s.columns = p.getAll("column");
   s.line = p.get("line") ?? "";
   s.live = yes("live");
+  s.view = readView(p);
+  error ||= viewError(p);
   const window = p.get("window");
   if (p.has("from") || p.has("to")) {
     s.window = "absolute";

@@ -1,10 +1,12 @@
-// Recent and saved searches, as URLs of the page. They are kept only in this browser.
+// Searches that this browser keeps, as URLs of the page: the recent ones, and those that earlier versions saved here.
+// Saved searches are now documents of the cluster: see saved.ts.
 
 import type { ReadonlySignal } from "@preact/signals";
 import { stored } from "../base/stored.ts";
 import { parseJson, part, text } from "../node/json.ts";
 import { questionOf } from "../search/question.ts";
 import { asksForAll, fromAddress, toAddress, type Search } from "../search/search.ts";
+import { plainView } from "../search/view.ts";
 
 export interface Kept {
   name: string; // empty: none was given
@@ -12,11 +14,10 @@ export interface Kept {
 }
 
 const recentMost = 15;
-const savedMost = 200;
 
 const [recentList, savedList] = [stored("oklog.recent", readList), stored("oklog.saved", readList)];
 export const recent: ReadonlySignal<readonly Kept[]> = recentList; // the newest first
-export const saved: ReadonlySignal<readonly Kept[]> = savedList;
+export const inBrowser: ReadonlySignal<readonly Kept[]> = savedList;
 
 // An empty search is not remembered.
 export function remember(s: Search): void {
@@ -31,17 +32,14 @@ function isListedAlike(a: Search, b: Search): boolean {
   return questionOf(a) === questionOf(b) && a.window === b.window && a.from === b.from && a.to === b.to;
 }
 
-export function save(s: Search, name: string): void {
-  const others = saved.value.filter((k) => k.name !== name);
-  savedList.value = [...others, { name, address: addressOf(s) }].slice(-savedMost);
-}
+export const savedAddress = (s: Search): string => toAddress({ ...s, line: "" });
 
 export function forget(one: Kept): void {
-  savedList.value = saved.value.filter((k) => k !== one);
+  savedList.value = inBrowser.value.filter((k) => k !== one);
 }
 
 function addressOf(s: Search): string {
-  return toAddress({ ...s, line: "" });
+  return savedAddress({ ...s, view: plainView });
 }
 
 function readList(json: string): Kept[] {

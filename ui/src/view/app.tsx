@@ -4,35 +4,47 @@ import type { JSX } from "preact";
 import { Bar } from "./bar/bar.tsx";
 import { Bars } from "./bars/bars.tsx";
 import { Cluster } from "./cluster/cluster.tsx";
+import { later } from "./dialogs/later.tsx";
 import { useKeys } from "./keys.ts";
 import { ListHead } from "./list/head.tsx";
-import { List } from "./list/list.tsx";
 import { Login } from "./login/login.tsx";
 import { Notices } from "./notices/notices.tsx";
 import { Side } from "./side/side.tsx";
 import { FiringLine } from "./standing/firing.tsx";
+import { OpenTab } from "./tabs/tabs.tsx";
+import { boardName } from "../state/board.ts";
 import { results } from "../state/page.ts";
 import "./page.css";
 
+const BoardPage = later(async () => (await import("./boards/board.tsx")).BoardPage);
+
+// A board has no search bar, but shows what is wrong with the cluster and which alerts fire.
 export function App(): JSX.Element {
   useKeys();
+  const isBoard = boardName.value !== "";
   return (
     <>
       <header>
-        <Bar />
+        {!isBoard && <Bar />}
         <Cluster />
         <FiringLine />
-        <Notices />
+        {!isBoard && <Notices />}
       </header>
-      <main>
-        <Side />
-        <div class="results">
-          <Login />
-          <Bars />
-          <ListHead results={results.value} />
-          <List results={results.value} key={results.value} />
-        </div>
-      </main>
+      <main>{isBoard ? <BoardPage /> : <SearchResults />}</main>
+    </>
+  );
+}
+
+function SearchResults(): JSX.Element {
+  return (
+    <>
+      <Side />
+      <div class="results">
+        <Login />
+        <Bars />
+        <ListHead results={results.value} />
+        <OpenTab />
+      </div>
     </>
   );
 }

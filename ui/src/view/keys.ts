@@ -2,18 +2,21 @@
 
 import { useEffect } from "preact/hooks";
 import { listen } from "../base/wait.ts";
+import { tabs } from "../search/view.ts";
+import { boardName } from "../state/board.ts";
 import { busy, stop } from "../state/page.ts";
 import { panel } from "../state/panel.ts";
 import { openAll } from "../state/place.ts";
 import { choose, settings } from "../state/settings.ts";
 import { standing } from "../state/standing.ts";
+import { changeView } from "../state/view.ts";
 import { text } from "../words/words.ts";
 import { isModified } from "./arrows.ts";
 
 interface Shortcut {
   keys: readonly string[];
   does: string;
-  act?: () => void; // runs anywhere outside text fields; keys without it are handled by their components
+  act?: (key: string) => void; // runs anywhere outside text fields; keys without it are handled by their components
 }
 
 export const shortcuts: readonly Shortcut[] = [
@@ -27,6 +30,8 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: ["+", "-"], does: text("Only lines with the selected words, or without them") },
   { keys: ["w"], does: text("Toggle wrapping of long lines"), act: () => choose({ wrap: !settings.value.wrap }) },
   { keys: ["r"], does: text("Toggle raw lines"), act: () => choose({ raw: !settings.value.raw }) },
+  { keys: ["l", "p", "n"], does: text("Show lines, patterns or numbers"), act: (key) => showTab(key) },
+  { keys: ["b"], does: text("Boards and saved searches"), act: () => (panel.value = "boards") },
   { keys: ["h"], does: text("Cluster status"), act: () => (panel.value = "cluster") },
   { keys: ["m"], does: text("Agents: machines, and what they read"), act: () => (panel.value = "agents") },
   { keys: ["a"], does: text("Alerts and forwarding"), act: () => standing.value && openAll() },
@@ -38,10 +43,15 @@ export function useKeys(): void {
   useEffect(() => listen(document, "keydown", (e) => pressed(e as KeyboardEvent)), []);
 }
 
+// A board has no search field.
 function toField(): void {
-  const q = document.getElementById("q") as HTMLInputElement;
-  q.focus();
-  q.select();
+  const q = document.getElementById("q") as HTMLInputElement | null;
+  q?.focus();
+  q?.select();
+}
+
+function showTab(initial: string): void {
+  if (!boardName.value) changeView({ tab: tabs.find((tab) => tab.startsWith(initial)) });
 }
 
 function pressed(e: KeyboardEvent): void {
@@ -54,12 +64,12 @@ function pressed(e: KeyboardEvent): void {
     if (wasBusy) stop();
     if (wasBusy || at === q) e.preventDefault(); // browsers would empty the field of a search
   } else if (known && settings.value.shortcuts && !typing && !isModified(e) && !e.defaultPrevented) {
-    known.act!();
+    known.act!(e.key);
     e.preventDefault();
   } else if (e.key === "ArrowDown" && at === q) {
-    const list = document.getElementById("list")!;
-    list.focus();
-    list.dispatchEvent(new KeyboardEvent("keydown", { key: e.key })); // to a first line
+    const list = document.querySelector<HTMLElement>('#list, .tab table [tabindex="0"]');
+    list?.focus();
+    if (list?.id === "list") list.dispatchEvent(new KeyboardEvent("keydown", { key: e.key })); // to a first line
     e.preventDefault();
   }
 }

@@ -1,6 +1,6 @@
 // Quantities as people read them at a glance: three digits, and a unit.
 
-import { counted, t } from "./words.ts";
+import { counted, number, t } from "./words.ts";
 
 function short(n: number): string {
   return n >= 100 ? n.toFixed(0) : n >= 10 ? n.toFixed(1).replace(/\.0$/, "") : n.toFixed(2).replace(/\.?0+$/, "");
@@ -33,4 +33,22 @@ export function lasting(seconds: number): string {
   if (seconds < 7200) return t("{n} min", { n: Math.round(seconds / 60) });
   if (seconds < 172_800) return t("{n} h", { n: Math.round(seconds / 3600) });
   return t("{n} days", { n: Math.round(seconds / 86_400) });
+}
+
+// From `before`, which is not 0, to `now`: "+12 %", "−40 %", or "×25" from three times as much.
+export function growth(before: number, now: number): string {
+  if (now >= 3 * before) return `×${rounded(Math.round((10 * now) / before) / 10)}`;
+  const percent = Math.round((100 * (now - before)) / before);
+  return `${percent < 0 ? "−" : percent > 0 ? "+" : "±"}${Math.abs(percent)} %`;
+}
+
+// A result of a calculation, whose unit is "seconds", "bytes" or none. Plain numbers keep all their whole digits up to
+// a million.
+export function measured(n: number, unit: string): string {
+  if (n < 0) return `−${measured(-n, unit)}`;
+  if (unit === "bytes") return bytes(n);
+  if (unit !== "seconds") return n >= 1e6 ? rounded(n) : n >= 100 ? number(Math.round(n)) : String(Number(n.toPrecision(3)));
+  if (n >= 120) return lasting(n);
+  if (n >= 0.9995 || n === 0) return t("{n} s", { n: short(n) });
+  return t("{n} ms", { n: n >= 0.001 ? short(n * 1000) : Number((n * 1000).toPrecision(3)) });
 }

@@ -3,6 +3,7 @@
 import { agentsZh } from "./agents_zh.ts";
 import { boxZh } from "./box_zh.ts";
 import { rowsZh } from "./rows_zh.ts";
+import { chartsZh } from "./charts_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
@@ -10,6 +11,7 @@ export const zh: Record<string, string> = {
   ...standingZh,
   ...agentsZh,
   ...rowsZh,
+  ...chartsZh,
 
   // The bar.
   "Search": "搜索",

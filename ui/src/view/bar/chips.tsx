@@ -7,6 +7,7 @@ import { chips, replaceChip, rewriteChip } from "../../state/box.ts";
 import { change, draft } from "../../state/page.ts";
 import { narrow } from "../../state/settings.ts";
 import { LineText } from "../../text/line_view.tsx";
+import { patternLabel } from "../../state/pattern_names.ts";
 import { t } from "../../words/words.ts";
 import { Button, onEnter, plainText } from "../controls.tsx";
 import { Menu } from "../dialogs/menu.tsx";
@@ -59,7 +60,7 @@ function put(at: number, ...others: Chip[]): void {
 
 function ChipView({ chip, at }: ChipProps): JSX.Element {
   const [open, setOpen] = useState(false);
-  const label = labelOf(chip, draft.value.regex);
+  const label = patternLabel(chip) ?? labelOf(chip, draft.value.regex);
   const note = noteOf(chip);
   const logql = chip.term?.offers.find((offer) => offer.code === "logql");
   const isText = chip.term ? /^(text|wildcard|regex)$/.test(chip.term.kind) : isWord(chip);
@@ -98,7 +99,7 @@ function Choices({ chip, at }: ChipProps): JSX.Element {
     <>
       <h3>{meaningOf(chip, draft.value)}</h3>
       <input ref={field} type="text" aria-label={t("Condition")} defaultValue={chip.text} onKeyDown={onEnter(edited)} {...plainText} />
-      {other && choice(t("Invert: {condition}", { condition: labelOf(other, regex) }), () => replaceChip(at, other))}
+      {other && choice(t("Invert: {condition}", { condition: patternLabel(other) ?? labelOf(other, regex) }), () => replaceChip(at, other))}
       {choice(chip.off ? t("Switch on") : t("Switch off"), () => replaceChip(at, { ...chip, off: !chip.off }))}
       {isWord(chip) && choice(anyCase ? t("Match case") : t("Ignore case"), () => change({ anyCase: !anyCase && "words" }))}
     </>

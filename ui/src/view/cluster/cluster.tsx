@@ -37,11 +37,15 @@ export function Cluster(): JSX.Element {
 
 const Agents = later(async () => (await import("../agents/panel.tsx")).AgentsPanel);
 const Standing = later(async () => (await import("../standing/panel.tsx")).StandingPanel);
+const Saved = later(async () => (await import("../saved/panel.tsx")).SavedPanel);
+const Pin = later(async () => (await import("../boards/pin.tsx")).PinPanel);
 
 const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   cluster: [text("Cluster"), Health],
   agents: [text("Agents"), Agents],
   standing: [text("Alerts and forwarding"), Standing],
+  boards: [text("Boards and saved searches"), Saved],
+  pin: [text("Pin to a board"), Pin],
   settings: [text("Settings"), Settings],
   keys: [text("Keys"), Keys],
 };

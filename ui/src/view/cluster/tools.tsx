@@ -1,4 +1,4 @@
-// The buttons at the end of the bar: cluster status, agents, alerts, settings and keys.
+// The buttons at the end of the bar: cluster status, boards, agents, alerts, settings and keys.
 
 import type { ComponentChildren, JSX } from "preact";
 import type { Level } from "../../node/status.ts";
@@ -20,6 +20,11 @@ export function Tools(): JSX.Element {
   return (
     <span class="tools">
       <HealthButton />
+      <PanelButton opens="boards" name={t("Boards")} title={`${t("Boards and saved searches")} (b)`}>
+        <svg viewBox="0 0 16 16" aria-hidden="true">
+          <path d="M2 2.5h4.5v4H2zM9.5 2.5H14v4H9.5zM2 9.5h12v4H2z" />
+        </svg>
+      </PanelButton>
       <PanelButton opens="agents" name={t("Agents")} title={`${t("Agents: machines, and what they read")} (m)`}>
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d="M2 2.5h12v4H2zM2 9.5h12v4H2zM4.5 4.5h1M4.5 11.5h1" />

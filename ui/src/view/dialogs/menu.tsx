@@ -1,18 +1,20 @@
 // A drop-down menu. It closes on a choice, or when the user clicks or moves the focus elsewhere.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { listen } from "../../base/wait.ts";
 import "./menu.css";
 
 interface MenuProps {
   name: string; // for screen readers
   button: ComponentChildren;
+  whileOpen?: ComponentChildren; // comes first, and exists only while the menu is open
   children: ComponentChildren;
 }
 
-export function Menu({ name, button, children }: MenuProps): JSX.Element {
+export function Menu({ name, button, whileOpen, children }: MenuProps): JSX.Element {
   const self = useRef<HTMLDetailsElement>(null);
+  const [open, setOpen] = useState(false);
   useEffect(() => {
     const elsewhere = (e: Event) => {
       if (!self.current!.contains(e.target as Node)) self.current!.open = false;
@@ -24,6 +26,7 @@ export function Menu({ name, button, children }: MenuProps): JSX.Element {
     <details
       class="menu"
       ref={self}
+      onToggle={() => setOpen(self.current!.open)}
       onKeyDown={(e) => {
         if (e.key !== "Escape" || !self.current!.open) return;
         self.current!.open = false;
@@ -37,7 +40,7 @@ export function Menu({ name, button, children }: MenuProps): JSX.Element {
       <summary aria-label={name} title={name}>
         {button}
       </summary>
-      <div>{children}</div>
+      <div>{open && whileOpen}{children}</div>
     </details>
   );
 }

@@ -13,6 +13,7 @@ import { withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, homeEnd, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
 import { Button } from "../controls.tsx";
+import { ChartButton } from "../numbers/offer.tsx";
 import { useVirtual } from "../virtual.ts";
 import { ColumnButton } from "./column_button.tsx";
 
@@ -117,6 +118,7 @@ function FieldCells({ name, value, asked, hidden, stop }: Named & { stop: boolea
           </Button>
         )}
         <ColumnButton name={name} tabindex={stop && !is ? 0 : -1} />
+        <ChartButton name={hidden ? `text.${name}` : asked} value={value} />
       </td>
       <th scope="row">
         <LineText text={name} />

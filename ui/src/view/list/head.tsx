@@ -13,6 +13,7 @@ import { standing } from "../../state/standing.ts";
 import { Switches } from "../bars/switches.tsx";
 import { Button } from "../controls.tsx";
 import { Menu } from "../dialogs/menu.tsx";
+import { PinButton, Tabs } from "../tabs/tabs.tsx";
 import { Download } from "./download.tsx";
 import { lineCount, number, t, text } from "../../words/words.ts";
 
@@ -29,6 +30,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
   const phase = results.phase.value;
   return (
     <div id="head">
+      <Tabs />
       <span id="state" data-state={phase}>
         {!missingAccess.value && states[phase] && t(states[phase])}
       </span>
@@ -50,6 +52,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
         <Switches />
         <Options newest={results.search.newest} />
         <Download results={results} />
+        <PinButton />
         {standing.value && (
           <Button
             title={t("Get notified when there are too many or too few such lines")}

@@ -12,6 +12,7 @@ import { lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
 import { Button } from "../controls.tsx";
 import { ColumnButton } from "../line/column_button.tsx";
+import { StatisticsOffer } from "../numbers/offer.tsx";
 
 const shownMax = 8; // until the user asks for more
 const valueChars = 200;
@@ -47,6 +48,7 @@ export function Group({ field }: { field: Field }): JSX.Element {
             </span>
           )}
         </summary>
+        {open && <StatisticsOffer field={field} />}
         {open && <Values field={field} />}
       </details>
       <ColumnButton name={name} aria-label={t("Show {name} as a column", { name })} />

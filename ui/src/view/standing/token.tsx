@@ -5,10 +5,11 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { said } from "../../node/said.ts";
+import type { DocumentKind } from "../../node/standing.ts";
 import { asksToken, typedToken } from "../../state/changes.ts";
 import { t } from "../../words/words.ts";
 
-export function Refusal({ written }: { written?: SaveResult }): JSX.Element {
+export function Refusal({ written }: { written?: SaveResult<DocumentKind> }): JSX.Element {
   return (
     <div class="refusal" role="alert">
       {written?.kind === "refused" && (

@@ -1,0 +1,40 @@
+// Numbers that a node has calculated from a field: GET /store/calc.
+
+import { count, list, part, text } from "./json.ts";
+
+export interface Calculation {
+  unit: string; // "seconds", "bytes", or empty
+  estimated: readonly boolean[]; // for each function
+  rows: readonly CalcRow[];
+  from: number; // ms; NaN unless it is over time
+  width: number; // ms, of each span
+  skipped: number; // values that are no numbers, or have another unit
+}
+
+export interface CalcRow {
+  group: "value" | "others" | "none" | "all";
+  value: string; // of the field that groups
+  from: number; // ms, of its span
+  lines: number;
+  results: readonly (number | null)[]; // for each function; null if there was no number
+}
+
+export function readCalculation(answer: unknown): Calculation | undefined {
+  const functions = list(answer, "functions");
+  if (functions.length === 0) return undefined;
+  const [field] = list(answer, "fields");
+  return {
+    unit: text(functions[0], "unit"),
+    estimated: functions.map((f) => part(f, "exact") === false),
+    rows: list(answer, "rows").map(readRow),
+    from: count(answer, "from_ms") ?? NaN,
+    width: count(answer, "width_ms") ?? NaN,
+    skipped: (count(field, "not_numbers") ?? 0) + (count(field, "other_units") ?? 0),
+  };
+}
+
+function readRow(j: unknown): CalcRow {
+  const group = (["value", "others", "none"] as const).find((name) => part(j, name) !== undefined) ?? "all";
+  const results = list(j, "results").map((n) => (typeof n === "number" ? n : null));
+  return { group, value: text(j, "value"), from: count(j, "from_ms") ?? NaN, lines: count(j, "lines") ?? 0, results };
+}

@@ -1,0 +1,73 @@
+// What a board shows, loaded again and again while the page is visible.
+
+import { useEffect, useState } from "preact/hooks";
+import { collectInto, readAnswer } from "../node/answer.ts";
+import { missingAccess } from "../node/ask.ts";
+import { askCounted, type Counted } from "../node/counted.ts";
+import { readDocument } from "../node/documents.ts";
+import { readHistogram, type Histogram } from "../node/histogram.ts";
+import type { Coverage, LogRecord } from "../node/record.ts";
+import type { Saved } from "../node/saved.ts";
+import { ask } from "../search/ask.ts";
+import { fixed, rangeAt } from "../search/range.ts";
+import { toAddress, type Search } from "../search/search.ts";
+import { everySpan } from "../search/spans.ts";
+import { changes } from "./changes.ts";
+import type { Counter } from "./counted.ts";
+import { restAfter, spansMax } from "./recount.ts";
+import { countShadow, type Shadow } from "./shadow.ts";
+import { poll } from "./visibility.ts";
+
+const refreshMs = 15_000; // at least
+const patienceMs = 120_000; // for one tile
+const pauseMaxMs = 300_000;
+const linesMax = 12;
+
+export interface Refreshed<T> extends Counted<T> {
+  asOf?: number; // ms; set if the last attempt failed, and the value is an older one
+}
+
+// `failed`: the node did not answer. The board stays as it was then.
+export function useBoard(name: string): { board?: Saved | "missing"; failed?: boolean } {
+  const [known, setKnown] = useState<ReturnType<typeof useBoard>>({});
+  const load = async (stale: AbortSignal) => {
+    const board = await readDocument("board", name, stale);
+    if (!stale.aborted) setKnown((last) => ({ board: board ?? last.board, failed: !board && !missingAccess.value }));
+  };
+  useEffect(() => poll({ ask: load, pauseMs: () => refreshMs, restartOn: () => [changes.value, missingAccess.value] }), [name]);
+  return known;
+}
+
+export function useRefreshed<T>(search: Search, counter: Counter<T>): Refreshed<T> {
+  const [known, setKnown] = useState<Refreshed<T>>({ state: "counting" });
+  useEffect(() => {
+    let good: { value?: T; asOf: number } | undefined;
+    let pauseMs = refreshMs;
+    const load = async (stale: AbortSignal) => {
+      const begun = Date.now();
+      const counted = await counter(search, rangeAt(search, begun), AbortSignal.any([stale, AbortSignal.timeout(patienceMs)]));
+      if (stale.aborted) return;
+      if (counted.state === "done") good = { value: counted.value, asOf: begun };
+      pauseMs = counted.state === "done" ? Math.min(pauseMaxMs, restAfter(begun, refreshMs)) : refreshMs;
+      setKnown(counted.state === "done" ? counted : { ...counted, ...good });
+    };
+    return poll({ ask: load, pauseMs: () => pauseMs, restartOn: () => missingAccess.value });
+  }, [toAddress(search)]);
+  return known;
+}
+
+export const countBars: Counter<{ bars: Histogram; shadow: Counted<Shadow> }> = async (s, range, stale) => {
+  const spans = Number.isNaN(range.from + range.to) ? {} : everySpan(range, spansMax());
+  const bars = await askCounted(ask("histogram", s, { ...fixed(s, range), ...spans, by: "level" }), readHistogram, stale);
+  return { ...bars, value: bars.value && { bars: bars.value, shadow: await countShadow(s, range, stale) } };
+};
+
+// The newest first.
+export const newestLines: Counter<LogRecord[]> = async (s, range, stale) => {
+  const value: LogRecord[] = [];
+  let coverage: Coverage | undefined;
+  const url = ask("query", s, { ...fixed(s, range), order: "desc", limit: String(linesMax) });
+  const end = await readAnswer(url, stale, { ...collectInto(value), coverage: (c) => (coverage = c) });
+  if (end.kind === "refused") return { state: "refused", why: { text: end.reason || `HTTP ${end.status}` } };
+  return end.kind === "done" ? { state: "done", value, coverage } : { state: "broken" };
+};

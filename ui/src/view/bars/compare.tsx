@@ -1,0 +1,75 @@
+// Comparing with an earlier time: the menu that chooses it, and its figures below the bars.
+
+import type { JSX } from "preact";
+import type { Counted } from "../../node/counted.ts";
+import { sum, type Histogram } from "../../node/histogram.ts";
+import { dateAndTime } from "../../search/clock.ts";
+import { comparisons, type Comparison } from "../../search/view.ts";
+import { results } from "../../state/page.ts";
+import { countsBehind, type Shadow } from "../../state/shadow.ts";
+import { changeView } from "../../state/view.ts";
+import { growth } from "../../words/quantities.ts";
+import { lineCount, t, text } from "../../words/words.ts";
+import { Button } from "../controls.tsx";
+import { Menu } from "../dialogs/menu.tsx";
+import { shortcoming } from "../tabs/shortcoming.tsx";
+import { ends, linesOf, whole, type Stretch } from "./stretch.ts";
+
+const names: Record<Comparison, string> = {
+  "": text("No comparison"),
+  "1h": text("An hour before"),
+  "1d": text("A day before"),
+  "7d": text("A week before"),
+};
+
+export function Compare(): JSX.Element {
+  const chosen = results.value.search.view.compare;
+  return (
+    <Menu name={t("Compare with an earlier time")} button={`${t("Compare")} ▾`}>
+      {comparisons.filter((c) => c !== "" || chosen !== "").map((compare) => (
+        <Button key={compare} class="choice" aria-pressed={compare === chosen} onClick={() => changeView({ compare })}>
+          {t(names[compare])}
+        </Button>
+      ))}
+    </Menu>
+  );
+}
+
+interface EarlierProps {
+  compare: Comparison;
+  h: Histogram | undefined;
+  shadow: Counted<Shadow>;
+  pointed?: Stretch;
+}
+
+export function Earlier({ compare, h, shadow, pointed }: EarlierProps): JSX.Element {
+  const counts = h && countsBehind(h, shadow.value);
+  const problem = shortcoming(shadow) || deleted(shadow);
+  return (
+    <p class="earlier">
+      <i />
+      {t(names[compare])}
+      {": "}
+      {counts ? <Figures h={h} counts={counts} of={pointed ?? whole(h)} fair={!problem} /> : !problem && t("counting …")}
+      {problem && <span class="shortcoming"> {problem}</span>}
+    </p>
+  );
+}
+
+// `fair`: both times were counted in full, so that the change means something.
+function Figures({ h, counts, of, fair }: { h: Histogram; counts: number[]; of: Stretch; fair: boolean }): JSX.Element {
+  const [first, last] = ends(of);
+  const [before, now] = [sum(counts.slice(first, last + 1)), linesOf(h, of)];
+  return (
+    <>
+      <b>{lineCount(before)}</b>
+      {h.total !== undefined && <> · {t("now")} <b>{lineCount(now)}</b></>}
+      {h.total !== undefined && fair && before > 0 && ` (${growth(before, now)})`}
+    </>
+  );
+}
+
+function deleted({ value, coverage }: Counted<Shadow>): string {
+  if (!value || coverage?.since === undefined || value.from - value.shift >= coverage.since) return "";
+  return t("Records older than {time} have been deleted (past retention).", { time: dateAndTime(coverage.since) });
+}

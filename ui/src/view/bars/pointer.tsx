@@ -1,0 +1,78 @@
+// Lies over a chart, to point at spans and zoom into them. By keyboard it is a slider: arrows go from span to span.
+
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import type { Histogram } from "../../node/histogram.ts";
+import { results } from "../../state/page.ts";
+import { zoomOut, zoomTo } from "../../state/zoom.ts";
+import { t } from "../../words/words.ts";
+import { homeEnd, leftRight, step } from "../arrows.ts";
+import { ends, linesOf, timeOf, whole, type Stretch } from "./stretch.ts";
+
+interface PointerProps {
+  h: Histogram;
+  pointed: Stretch | undefined;
+  point: (to: Stretch | undefined) => void;
+  name: string; // of the chart
+  spoken: (s: Stretch) => string; // its figures, for screen readers
+}
+
+export function Pointer({ h, pointed, point, name, spoken }: PointerProps): JSX.Element {
+  const drawing = useRef(false);
+  const last = h.counts.length - 1;
+  const barAt = (e: PointerEvent) => {
+    const { left, width } = (e.currentTarget as Element).getBoundingClientRect();
+    return Math.max(0, Math.min(last, Math.floor(((e.clientX - left) / width) * (last + 1))));
+  };
+  const leave = () => {
+    drawing.current = false;
+    point(undefined);
+  };
+  const zoom = (to: Stretch | undefined) => {
+    leave();
+    const empty = to && h.total !== undefined && linesOf(h, to) === 0;
+    if (to && !empty) zoomTo(timeOf(h, to, results.value.range.value));
+  };
+  const pressed = (e: KeyboardEvent) => {
+    const next = step({ ...leftRight, ...homeEnd }, e.key, pointed?.at ?? last + 1, last + 1);
+    if (next !== undefined) point({ begun: e.shiftKey ? (pointed?.begun ?? next) : next, at: next });
+    else if (e.key === "Enter") zoom(pointed);
+    else if (e.key === "Backspace") zoomOut();
+    else if (e.key === "Escape" && pointed) leave();
+    else return;
+    e.preventDefault();
+  };
+  const [first, end] = pointed ? ends(pointed) : [0, -1];
+  const percent = (bars: number) => `${(100 * bars) / (last + 1)}%`;
+  return (
+    <div
+      class="pointer"
+      role="slider"
+      tabindex={0}
+      aria-label={name}
+      aria-description={t("Arrow keys select a bar, or several with Shift. Enter shows their lines, Backspace zooms out.")}
+      aria-valuemin={0}
+      aria-valuemax={last}
+      aria-valuenow={pointed?.at ?? last}
+      aria-valuetext={spoken(pointed ?? whole(h))}
+      onKeyDown={pressed}
+      onBlur={leave}
+      onPointerDown={(e) => {
+        if (e.button !== 0) return;
+        e.currentTarget.setPointerCapture(e.pointerId);
+        drawing.current = true;
+        point({ begun: barAt(e), at: barAt(e) });
+      }}
+      onPointerMove={(e) => {
+        const at = barAt(e);
+        point({ begun: drawing.current ? (pointed?.begun ?? at) : at, at });
+      }}
+      onPointerUp={() => drawing.current && zoom(pointed)}
+      onTouchEnd={(e) => e.preventDefault()} // otherwise a click follows, on whatever is there by then
+      onPointerCancel={leave}
+      onPointerLeave={leave}
+    >
+      {pointed && <div style={{ left: percent(first), width: percent(end + 1 - first) }} />}
+    </div>
+  );
+}

@@ -1,0 +1,116 @@
+// A chart over spans of time, drawn by uPlot in the page's theme and time zone.
+
+import type { JSX } from "preact";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import uPlot from "uplot";
+import { listen } from "../../base/wait.ts";
+import type { Histogram } from "../../node/histogram.ts";
+import { localTime } from "../../search/clock.ts";
+import { settings } from "../../state/settings.ts";
+
+const axisPx = 18;
+const markPx = 40; // the widest time label
+const [minute, day] = [60_000, 86_400_000];
+
+export type Colour = (css: string) => string; // resolves a CSS colour for the theme
+
+interface TimeChartProps {
+  spans: Histogram | undefined;
+  data: (heightPx: number) => uPlot.AlignedData; // called again when it is another function
+  look: (colour: Colour) => Look; // called once
+}
+
+export interface Look {
+  series: uPlot.Series[];
+  scale?: uPlot.Axis; // without it the values have no axis
+  range: uPlot.Range.Function;
+}
+
+export function TimeChart({ spans, data, look }: TimeChartProps): JSX.Element {
+  const box = useRef<HTMLDivElement>(null);
+  const plot = useRef<uPlot>(undefined);
+  const shown = useRef<Histogram | undefined>(undefined);
+  useLayoutEffect(() => {
+    const u = new uPlot(optionsFor(box.current!, shown, look), undefined, box.current!);
+    plot.current = u;
+    const fit = new ResizeObserver(() => box.current && u.setSize(sizeOf(box.current)));
+    fit.observe(box.current!);
+    const unlisten = listen(matchMedia("(prefers-color-scheme: dark)"), "change", () => u.redraw());
+    return () => {
+      fit.disconnect();
+      unlisten();
+      u.destroy();
+    };
+  }, []);
+  useLayoutEffect(() => {
+    shown.current = spans;
+    plot.current!.setData(data(box.current!.clientHeight - axisPx));
+  }, [data]);
+  // The theme or the time zone may have changed; it is applied by the next frame.
+  useEffect(() => {
+    const frame = requestAnimationFrame(() => plot.current!.redraw(false, true));
+    return () => cancelAnimationFrame(frame);
+  }, [settings.value]);
+  return <div class="plot" ref={box} aria-hidden="true" />;
+}
+
+function sizeOf(box: HTMLElement): { width: number; height: number } {
+  return { width: box.clientWidth, height: box.clientHeight };
+}
+
+function optionsFor(box: HTMLElement, spans: { current: Histogram | undefined }, look: TimeChartProps["look"]): uPlot.Options {
+  const colour = (name: string) => {
+    box.style.color = name;
+    return getComputedStyle(box).color;
+  };
+  const { series, scale, range } = look(colour);
+  const labels = {
+    gap: 3,
+    font: '11px system-ui, "Segoe UI", "DejaVu Sans", sans-serif',
+    stroke: () => colour("var(--quiet)"),
+    ticks: { show: false },
+  };
+  return {
+    ...sizeOf(box),
+    ms: 1,
+    padding: [scale ? 8 : 0, 0, 0, 0],
+    legend: { show: false },
+    cursor: { show: false },
+    tzDate: (ms) => {
+      const { date, time } = localTime(ms);
+      return new Date(`${date}T${time}`); // its fields are those of the page's clock
+    },
+    scales: {
+      x: {
+        range: () => {
+          const { from, width, counts } = spans.current ?? { from: 0, width: 1, counts: [0] };
+          return [from, from + width * counts.length];
+        },
+      },
+      y: { range },
+    },
+    series: [{}, ...series],
+    axes: [
+      {
+        ...labels,
+        size: axisPx,
+        space: 70,
+        grid: { show: false },
+        values: (u, splits, _axis, _space, step) =>
+          splits.map((ms) => (isCut(u.valToPos(ms, "x"), u.bbox.width / devicePixelRatio) ? "" : timeMark(ms, step))),
+      },
+      scale ? { ...labels, ...scale } : { show: false },
+    ],
+  };
+}
+
+function isCut(middle: number, width: number): boolean {
+  return middle < markPx / 2 || middle > width - markPx / 2;
+}
+
+// As much of a time as distinguishes it from the neighbouring labels.
+function timeMark(ms: number, step: number): string {
+  const { date, time } = localTime(ms);
+  if (step >= day || (time.startsWith("00:00:00.000") && step >= minute)) return date.slice(5);
+  return time.slice(0, step >= minute ? 5 : step >= 1000 ? 8 : 12);
+}

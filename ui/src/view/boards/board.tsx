@@ -1,0 +1,113 @@
+// A board: several charts and lists on one screen, which refresh by themselves.
+
+import type { JSX } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { tilesOf, titleOf, withTiles, type Saved, type Tile } from "../../node/saved.ts";
+import { emptySearch, fromAddress } from "../../search/search.ts";
+import { boardAddress, boardName, openBoard } from "../../state/board.ts";
+import { create } from "../../state/saved.ts";
+import { useBoard } from "../../state/tiles.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { t } from "../../words/words.ts";
+import { describe } from "../bar/searches.tsx";
+import { Tools } from "../cluster/tools.tsx";
+import { Button } from "../controls.tsx";
+import { CopyButton } from "../line/copy.tsx";
+import { Login } from "../login/login.tsx";
+import { SearchLink } from "../saved/link.tsx";
+import { useSaving } from "../saved/saving.tsx";
+import { TitleField } from "../saved/title_field.tsx";
+import { tileName } from "./tile_name.ts";
+import { TileInside } from "./tiles.tsx";
+import "./boards.css";
+
+export function BoardPage(): JSX.Element {
+  return <Board key={boardName.value} name={boardName.value} />;
+}
+
+function Board({ name }: { name: string }): JSX.Element {
+  const { board, failed } = useBoard(name);
+  const [editing, setEditing] = useState(false);
+  const { attempt, save, problem } = useSaving();
+  const seen = board === "missing" ? undefined : board;
+  const title = seen ? titleOf(seen.document) : "";
+  useEffect(() => void (document.title = `${title || name} · oklog`), [title]);
+  const copy = async ({ document }: Saved) => {
+    const mine = { ...document, title: t("Copy of {name}", { name: title }) };
+    const written = await attempt(mine, () => create("board", mine));
+    if (written?.kind === "done" && written.is) openBoard(written.is.name);
+  };
+  return (
+    <div class="board">
+      <div class="board-head">
+        <h1><SearchLink search={emptySearch}>oklog</SearchLink></h1>
+        {seen && editing ? (
+          <TitleField name={t("Name")} title={title} rename={(to) => save(seen, { ...seen.document, title: to })} />
+        ) : (
+          <h2><LineText text={title} /></h2>
+        )}
+        {seen?.readOnly && <Button onClick={() => void copy(seen)}>{t("Save a copy")}</Button>}
+        {seen && !seen.readOnly && <Button aria-pressed={editing} onClick={() => setEditing(!editing)}>{t("Edit")}</Button>}
+        {seen && <CopyButton text={() => new URL(boardAddress(name), location.href).href}>{t("Copy link")}</CopyButton>}
+        {document.fullscreenEnabled && <Button class="wall" onClick={toggleFullScreen}>{t("Full screen")}</Button>}
+        <Tools />
+      </div>
+      <Login />
+      {failed && <p class="shortcoming" role="alert">{t("Cannot connect to the node. Check that it is running.")}</p>}
+      {board === "missing" && <p role="alert">{t("This board does not exist, or you may not read its topics.")}</p>}
+      {problem}
+      {seen && <Grid tiles={tilesOf(seen.document)} change={editing ? (tiles) => void save(seen, withTiles(seen.document, tiles)) : undefined} />}
+    </div>
+  );
+}
+
+// If the browser refuses, the page stays as it is.
+function toggleFullScreen(): void {
+  (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()).catch(() => {});
+}
+
+type Change = (tiles: Tile[]) => void;
+
+// A tile's key is what it shows, so that it keeps its data when it is moved or renamed.
+function Grid({ tiles, change }: { tiles: Tile[]; change?: Change }): JSX.Element {
+  const shows = tiles.map((tile) => tile.kind + tile.query);
+  const keys = shows.map((what, i) => `${shows.slice(0, i).filter((other) => other === what).length} ${what}`);
+  // An element that is moved loses the focus.
+  const focused = useRef<HTMLElement | null>(null);
+  useLayoutEffect(() => {
+    if (document.activeElement === document.body) focused.current?.focus();
+  }, [keys.join()]);
+  if (tiles.length === 0) return <p>{t("This board is empty. “Pin” above the lines of a search adds to it.")}</p>;
+  return (
+    <div class="tiles" style={{ "--across": Math.ceil(Math.sqrt(tiles.length)) }} onFocusIn={(e) => (focused.current = e.target as HTMLElement)}>
+      {tiles.map((tile, at) => (
+        <section key={keys[at]} class="tile">
+          <TileHead tiles={tiles} at={at} change={change} />
+          <TileInside {...tile} />
+        </section>
+      ))}
+    </div>
+  );
+}
+
+function TileHead({ tiles, at, change }: { tiles: Tile[]; at: number; change?: Change }): JSX.Element {
+  const tile = tiles[at]!;
+  const { search } = fromAddress(tile.query);
+  const unnamed = tileName(tile.kind, search.view);
+  const name = tile.title || unnamed;
+  if (!change) {
+    return <h3><SearchLink search={search}><LineText text={name} /></SearchLink> <small><LineText text={describe(search)} /></small></h3>;
+  }
+  const others = tiles.filter((other) => other !== tile);
+  const put = (place: number, it: Tile) => change([...others.slice(0, place), it, ...others.slice(place)]);
+  // Not `disabled`, which would drop the focus of a tile that has reached an end.
+  const mover = (to: number) => ({ "aria-disabled": !tiles[to], onClick: () => tiles[to] && put(to, tile) });
+  return (
+    <div class="tile-tools">
+      <TitleField name={t("Title of {name}", { name })} title={tile.title} placeholder={unnamed} rename={(title) => put(at, { ...tile, title })} />
+      <Button aria-label={t("Move {name} forward", { name })} {...mover(at - 1)}>←</Button>
+      <Button aria-label={t("Move {name} back", { name })} {...mover(at + 1)}>→</Button>
+      <Button aria-label={t("Remove {name}", { name })} onClick={() => change(others)}>×</Button>
+    </div>
+  );
+}

@@ -1,0 +1,10 @@
+import type { View } from "../../search/view.ts";
+import { t } from "../../words/words.ts";
+import { numbersTitle } from "../numbers/statistics.ts";
+
+// What a tile is called unless it has a title.
+export function tileName(kind: string, view: View): string {
+  if (kind === "numbers") return numbersTitle(view);
+  if (kind === "patterns") return view.since ? t("New patterns") : t("Patterns");
+  return kind === "bars" ? t("Lines over time") : kind === "list" ? t("Newest lines") : kind;
+}

@@ -1,0 +1,96 @@
+// The insides of a board's tiles. Each loads and refreshes what it shows.
+
+import type { ComponentChildren, JSX } from "preact";
+import type { Tile } from "../../node/saved.ts";
+import { moment } from "../../search/clock.ts";
+import { fromAddress, type Search } from "../../search/search.ts";
+import type { Counter } from "../../state/counted.ts";
+import { countNumbers, curvesMax } from "../../state/numbers.ts";
+import { countPatterns } from "../../state/patterns.ts";
+import { countBars, newestLines, useRefreshed } from "../../state/tiles.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { lineCount, number, t } from "../../words/words.ts";
+import { Earlier } from "../bars/compare.tsx";
+import { levelColour, levelName } from "../bars/levels.ts";
+import { Plot } from "../bars/plot.tsx";
+import { levelsOf, linesOf, whole } from "../bars/stretch.ts";
+import { Curves } from "../numbers/curves.tsx";
+import { GroupName, resultText } from "../numbers/table.tsx";
+import { summaryOf } from "../patterns/summary.ts";
+import { PatternTable } from "../patterns/table.tsx";
+import { shortcoming } from "../tabs/shortcoming.tsx";
+
+const lineChars = 400;
+const patternsMax = 8;
+
+type Inside = (props: { search: Search }) => JSX.Element;
+
+// If a refresh fails, the last result stays, with its time.
+function refreshing<T>(counter: Counter<T>, draw: (value: T, search: Search) => ComponentChildren): Inside {
+  return ({ search }) => {
+    const known = useRefreshed(search, counter);
+    const problem = shortcoming({ ...known, value: known.asOf ? undefined : known.value });
+    return (
+      <>
+        {problem && <p class="shortcoming" role="status">{problem} {known.asOf && `(${t("as of {time}", { time: moment(known.asOf) })})`}</p>}
+        {known.value !== undefined ? draw(known.value, search) : !problem && <p>{t("counting …")}</p>}
+      </>
+    );
+  };
+}
+
+const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
+  <>
+    <p class="figures">
+      <strong>{lineCount(linesOf(bars, whole(bars)))}</strong>
+      {levelsOf(bars, whole(bars)).map(([level, lines]) => (
+        <span key={level}><i class="swatch" style={{ background: levelColour(level) }} />{levelName(level)} <b>{number(lines)}</b></span>
+      ))}
+    </p>
+    <div class="chart"><Plot histogram={bars} shadow={shadow.value} /></div>
+    {view.compare && <Earlier compare={view.compare} h={bars} shadow={shadow} />}
+  </>
+));
+
+const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
+  if (numbers.groups.length === 0) return <p>{t("No line has a number in {field}.", { field: view.field })}</p>;
+  return (
+    <>
+      <p class="figures">
+        {numbers.groups.slice(0, curvesMax).map((g, place) => {
+          const result = resultText(numbers, view.stat, g.results[view.stat]);
+          return g.group === "all" ? <strong>{result}</strong> : <span><GroupName of={g} place={place} /> <b>{result}</b></span>;
+        })}
+      </p>
+      <div class="chart"><Curves numbers={numbers} /></div>
+    </>
+  );
+});
+
+const ListTile = refreshing(newestLines, (lines) => {
+  if (lines.length === 0) return <p>{t("No lines match in the time that was searched.")}</p>;
+  return (
+    <ol class="rows" tabindex={0}>
+      {lines.map(({ time, line }) => <li><time>{moment(time)}</time> <LineText text={line} to={Math.min(line.length, lineChars)} /></li>)}
+    </ol>
+  );
+});
+
+const PatternsTile = refreshing(countPatterns, (patterns, { view }) => {
+  const shown = patterns.shown.slice(0, patternsMax);
+  return (
+    <>
+      <p>{summaryOf(patterns, shown.length)}</p>
+      {shown.length > 0 && <div class="rows" tabindex={0}><PatternTable patterns={shown} showsGrowth={view.rank === "growth"} /></div>}
+    </>
+  );
+});
+
+const insides = new Map(Object.entries({ bars: BarsTile, numbers: NumbersTile, list: ListTile, patterns: PatternsTile }));
+
+export function TileInside({ kind, query }: Tile): JSX.Element {
+  const { search, error } = fromAddress(query);
+  const Shown = insides.get(kind);
+  if (Shown && !error) return <Shown search={search} />;
+  return <p class="shortcoming">{error || t("This version of oklog cannot show this.")}</p>;
+}

@@ -1,0 +1,48 @@
+// A row of buttons of which one is pressed. It is a single stop for the Tab key; arrows move within it.
+
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { t } from "../words/words.ts";
+import { buttonsIn, homeEnd, leftRight, moveFocus, setTabStop } from "./arrows.ts";
+import { Button } from "./controls.tsx";
+import "./choices.css";
+
+interface ChoicesProps<T extends string> {
+  name: string;
+  labelled?: boolean; // the name is shown in front
+  all: readonly T[];
+  chosen: T | undefined;
+  choose: (value: T) => void;
+  title: (value: T) => string;
+  buttonsMax?: number; // the others are in a drop-down list
+}
+
+export function Choices<T extends string>(props: ChoicesProps<T>): JSX.Element {
+  const { name, labelled, all, chosen, choose, title, buttonsMax = Infinity } = props;
+  const self = useRef<HTMLDivElement>(null);
+  const first = all.slice(0, buttonsMax);
+  const buttons = chosen === undefined || first.includes(chosen) ? first : [...first, chosen];
+  const others = all.filter((value) => !buttons.includes(value));
+  useLayoutEffect(() => {
+    const box = self.current!;
+    if (!box.contains(document.activeElement)) setTabStop(box, box.querySelector('[aria-pressed="true"]'));
+  });
+  const pressed = (e: KeyboardEvent) => {
+    if (e.target instanceof HTMLButtonElement) moveFocus(e, { ...leftRight, ...homeEnd }, buttonsIn(self.current!));
+  };
+  const focused = (e: FocusEvent) => e.target instanceof HTMLButtonElement && setTabStop(self.current!, e.target);
+  return (
+    <div class="one-of" role="toolbar" aria-label={name} ref={self} onKeyDown={pressed} onFocusIn={focused}>
+      {labelled && <span aria-hidden="true">{name}</span>}
+      {buttons.map((value) => (
+        <Button key={value} aria-pressed={value === chosen} onClick={() => choose(value)}>{title(value)}</Button>
+      ))}
+      {others.length > 0 && (
+        <select aria-label={`${name}: ${t("others")}`} value="" onChange={(e) => choose(e.currentTarget.value as T)}>
+          <option value="" hidden>{t("others")}</option>
+          {others.map((value) => <option key={value} value={value}>{title(value)}</option>)}
+        </select>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,55 @@
+// A statistic over time, with a curve for each of the highest groups.
+
+import type { JSX } from "preact";
+import { useCallback } from "preact/hooks";
+import type uPlot from "uplot";
+import { curvesMax, type Group, type Numbers } from "../../state/numbers.ts";
+import { measured } from "../../words/quantities.ts";
+import { t } from "../../words/words.ts";
+import { TimeChart, type Colour, type Look } from "../bars/time_chart.tsx";
+import "./numbers.css";
+
+const scalePx = 56; // also in numbers.css
+const places = Array.from({ length: curvesMax }, (_, i) => i);
+
+export const curveColour = (place: number): string => `var(--curve-${place})`;
+
+export function groupName({ group, value }: Group): string {
+  if (group === "value") return value || t("empty");
+  return group === "others" ? t("others") : group === "none" ? t("without this field") : t("all lines");
+}
+
+export function Curves({ numbers }: { numbers: Numbers }): JSX.Element {
+  const data = useCallback(() => pointsOf(numbers), [numbers]);
+  return <TimeChart key={numbers.unit} spans={numbers.spans} data={data} look={(colour) => look(colour, numbers.unit)} />;
+}
+
+// Each point lies in the middle of its span.
+function pointsOf({ spans, groups }: Numbers): uPlot.AlignedData {
+  const times = spans?.counts.map((_, i) => spans.from + (i + 0.5) * spans.width) ?? [];
+  return [times, ...places.map((place) => [...(groups[place]?.points ?? times.map(() => null))])];
+}
+
+function look(colour: Colour, unit: string): Look {
+  const curve = (place: number): uPlot.Series => {
+    const stroke = () => colour(curveColour(place));
+    return { stroke, width: 1.5, points: { show: false, filter: isolatedPoints, size: 4, fill: stroke } };
+  };
+  return {
+    range: (_u, min, max) => [Math.min(0, min || 0), max > 0 ? max : min < 0 ? 0 : 1],
+    series: places.map(curve),
+    scale: {
+      size: scalePx,
+      space: 32,
+      grid: { width: 1, stroke: () => colour("var(--hover)") },
+      values: (_u, splits) => splits.map((n) => measured(n, unit)),
+    },
+  };
+}
+
+// A value without neighbours is no part of a line, and would be invisible without a dot.
+function isolatedPoints(u: uPlot, series: number): number[] {
+  const values = [...u.data[series]!];
+  const has = (i: number) => typeof values[i] === "number";
+  return values.flatMap((_, i) => (has(i) && !has(i - 1) && !has(i + 1) ? [i] : []));
+}

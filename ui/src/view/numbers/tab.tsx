@@ -1,0 +1,98 @@
+// The tab of numbers: a statistic of a numeric field over time, and a table of all statistics.
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Histogram } from "../../node/histogram.ts";
+import { statistics, type View } from "../../search/view.ts";
+import { useCounted, type Counter } from "../../state/counted.ts";
+import { fields, summarise } from "../../state/fields.ts";
+import { countNumbers, curvesMax, type Numbers } from "../../state/numbers.ts";
+import { groupingFields, numericFields } from "../../state/numeric_fields.ts";
+import { results } from "../../state/page.ts";
+import { narrow } from "../../state/settings.ts";
+import { changeView, shownView } from "../../state/view.ts";
+import { counted, t } from "../../words/words.ts";
+import { Pointer } from "../bars/pointer.tsx";
+import { timeText, type Stretch } from "../bars/stretch.ts";
+import { Choices } from "../choices.tsx";
+import { Failure } from "../tabs/shortcoming.tsx";
+import { Curves, groupName } from "./curves.tsx";
+import { numbersTitle, statisticName } from "./statistics.ts";
+import { GroupName, NumbersTable, resultText } from "./table.tsx";
+
+export function NumbersTab(): JSX.Element {
+  const of = results.value;
+  useEffect(() => void summarise(of), [of]);
+  const view = shownView.value;
+  const counter: Counter<Numbers> = (s, ...rest) => countNumbers({ ...s, view }, ...rest);
+  const answer = useCounted(of, view.field ? counter : undefined, [view.field]);
+  if (!view.field) return <NoField />;
+  const numbers = answer.value;
+  return (
+    <>
+      <Options view={view} />
+      <Failure of={of} counted={answer} />
+      {!numbers && answer.state === "counting" && <p>{t("counting …")}</p>}
+      {numbers?.groups.length === 0 && <p role="status">{t("No line has a number in {field}.", { field: view.field })}</p>}
+      {numbers && numbers.groups.length > 0 && (
+        <>
+          <Chart numbers={numbers} view={view} />
+          <NumbersTable numbers={numbers} view={view} />
+        </>
+      )}
+      {numbers && numbers.skipped > 0 && <p>{skippedText(numbers.skipped)}</p>}
+    </>
+  );
+}
+
+function NoField(): JSX.Element {
+  const { phase, lines } = results.value;
+  const waits = phase.value === "searching" || (lines.all.length > 0 && fields.value.length === 0);
+  return <p role="status">{waits ? t("loading …") : t("None of the newest lines has a field with numbers, such as a duration or a size.")}</p>;
+}
+
+function skippedText(n: number): string {
+  const many = "{n} values were left out: they are not numbers, or have another unit.";
+  return counted(n, "1 value was left out: it is not a number, or has another unit.", many);
+}
+
+// Each choice also puts the field into the link, which the page may have picked by itself.
+function Options({ view: { stat, field, by } }: { view: View }): JSX.Element {
+  const buttonsMax = narrow.value ? 3 : 4;
+  const choose = (part: Partial<View>) => changeView({ field, ...part });
+  return (
+    <div class="options">
+      <Choices name={t("Statistic")} all={statistics} chosen={stat} choose={(to) => choose({ stat: to })} title={statisticName} />
+      <Choices
+        name={t("Field")} labelled buttonsMax={buttonsMax} title={String}
+        all={numericFields(fields.value)} chosen={field} choose={(to) => choose({ field: to })}
+      />
+      <Choices
+        name={t("By")} labelled buttonsMax={buttonsMax + 1} title={(name) => name || t("nothing")}
+        all={["", ...groupingFields(fields.value, field)]} chosen={by} choose={(to) => choose({ by: to })}
+      />
+    </div>
+  );
+}
+
+function Chart({ numbers, view }: { numbers: Numbers; view: View }): JSX.Element {
+  const [pointed, point] = useState<Stretch>();
+  const { spans } = numbers;
+  const here = spans && pointed && pointed.at < spans.counts.length ? pointed : undefined;
+  const curves = numbers.groups.slice(0, curvesMax);
+  const valueAt = (place: number, at: number) => resultText(numbers, view.stat, curves[place]!.points?.[at]);
+  const timeAt = (h: Histogram, at: number) => timeText(h, { begun: at, at });
+  const spoken = (h: Histogram, { at }: Stretch) => [timeAt(h, at), ...curves.map((g, i) => `${groupName(g)} ${valueAt(i, at)}`)].join(", ");
+  return (
+    <figure class="curves">
+      <figcaption>
+        {here ? timeAt(spans!, here.at) : numbersTitle(view)}
+        {here && curves.map((g, i) => <span key={i}><GroupName of={g} place={i} /> <b>{valueAt(i, here.at)}</b></span>)}
+      </figcaption>
+      <div class="chart">
+        <Curves numbers={numbers} />
+        {spans && <Pointer h={spans} pointed={here} point={point} name={numbersTitle(view)} spoken={(s) => spoken(spans, s)} />}
+      </div>
+    </figure>
+  );
+}

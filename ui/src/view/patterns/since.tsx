@@ -1,0 +1,38 @@
+// Chooses since when patterns must be new: a period, a version of the lines, or a typed time or version.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { moment } from "../../search/clock.ts";
+import { fields } from "../../state/fields.ts";
+import { periods, showNewSince, typedSince } from "../../state/patterns.ts";
+import { t, text } from "../../words/words.ts";
+import { Choices } from "../choices.tsx";
+import { Form, TextInput } from "../controls.tsx";
+
+const periodNames: Record<string, string> = { "1h": text("an hour ago"), "1d": text("yesterday"), "7d": text("a week ago") };
+const versionsMax = 10;
+
+function sinceName(since: string): string {
+  if (Object.hasOwn(periodNames, since)) return t(periodNames[since]!);
+  return /^\d{4}-\d\d-\d\dT/.test(since) ? moment(Date.parse(since)) : since;
+}
+
+// The pressed button switches it off again.
+export function NewSince({ since }: { since: string }): JSX.Element {
+  const [typed, setTyped] = useState("");
+  const versions = fields.value.find((f) => f.name === "version")?.values.slice(0, versionsMax) ?? [];
+  const submit = () => {
+    showNewSince(typedSince(typed));
+    setTyped("");
+  };
+  return (
+    <Form class="since" submit={submit}>
+      <Choices
+        name={t("New since")} labelled buttonsMax={periods.length + 1} title={sinceName}
+        all={[...periods, ...versions.map((v) => `version=${v.value}`)]}
+        chosen={since || undefined} choose={(to) => showNewSince(to === since ? "" : to)}
+      />
+      <TextInput aria-label={t("New since a time or a version")} placeholder={t("time or version")} enterkeyhint="search" value={typed} set={setTyped} />
+    </Form>
+  );
+}

@@ -1,0 +1,28 @@
+// What a list of patterns holds, in a sentence or two.
+
+import type { Patterns, Since } from "../../node/patterns.ts";
+import { moment } from "../../search/clock.ts";
+import { counted, lineCount, number, t } from "../../words/words.ts";
+
+// `shown`: how many of them are on the screen.
+export function summaryOf({ distinct, ungrouped, since }: Patterns, shown: number): string {
+  const sentences = [
+    since ? newOnes(distinct, since) : counted(distinct, "1 pattern.", "{n} patterns."),
+    since && distinct > 0 && certainty(since),
+    shown < distinct && t("The first {n} are shown.", { n: number(shown) }),
+    ungrouped > 0 && t("There are too many shapes to group them all: {lines} left out.", { lines: lineCount(ungrouped) }),
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+function newOnes(n: number, since: Since): string {
+  const values = { n: number(n), time: moment(since.time) };
+  if (n === 0) return t("Nothing is new since {time}.", values);
+  return n === 1 ? t("1 new pattern since {time}.", values) : t("{n} new patterns since {time}.", values);
+}
+
+function certainty({ certain, checkedFrom }: Since): string {
+  if (certain) return t("All earlier lines were checked.");
+  if (Number.isNaN(checkedFrom)) return t("Not all earlier lines were checked.");
+  return t("This is certain back to {time}; older lines were not checked.", { time: moment(checkedFrom) });
+}

@@ -1,0 +1,27 @@
+// A link to a search or a board. A plain click opens it without loading the page again.
+
+import type { ComponentChildren, JSX } from "preact";
+import { queryOf, titleOf, type Saved } from "../../node/saved.ts";
+import { fromAddress, toAddress, type Search } from "../../search/search.ts";
+import { boardAddress, openBoard } from "../../state/board.ts";
+import { go } from "../../state/page.ts";
+import { closePanel } from "../../state/panel.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { describe } from "../bar/searches.tsx";
+
+const opens = (open: () => void) => (e: MouseEvent) => {
+  if (e.ctrlKey || e.metaKey || e.shiftKey) return;
+  e.preventDefault();
+  closePanel();
+  open();
+};
+
+export function SearchLink({ search, children }: { search: Search; children: ComponentChildren }): JSX.Element {
+  return <a href={toAddress(search)} title={describe(search)} onClick={opens(() => go(search))}>{children}</a>;
+}
+
+export function SavedLink({ to: { kind, name, document } }: { to: Saved }): JSX.Element {
+  const title = <LineText text={titleOf(document)} />;
+  if (kind === "search") return <SearchLink search={fromAddress(queryOf(document)).search}>{title}</SearchLink>;
+  return <a href={boardAddress(name)} onClick={opens(() => openBoard(name))}>{title}</a>;
+}

@@ -1,0 +1,64 @@
+// The saved searches in the menu below the star, with a field to save the current one.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { titleChars } from "../../node/saved.ts";
+import { fromAddress } from "../../search/search.ts";
+import { results } from "../../state/page.ts";
+import { panel } from "../../state/panel.ts";
+import { saveSearch, takeSearchesAlong, useSaved } from "../../state/saved.ts";
+import { forget, inBrowser, savedAddress } from "../../state/searches.ts";
+import { t } from "../../words/words.ts";
+import { describe } from "../bar/searches.tsx";
+import { Button, onEnter, TextInput } from "../controls.tsx";
+import { SavedLink, SearchLink } from "./link.tsx";
+import { useSaving } from "./saving.tsx";
+
+export function SavedSearches(): JSX.Element {
+  const [name, setName] = useState("");
+  const all = useSaved("search");
+  const { attempt, problem } = useSaving();
+  const { search } = results.value;
+  const keep = async () => {
+    const mine = { title: name.trim() || describe(search), query: savedAddress(search) };
+    if ((await attempt(mine, () => saveSearch(mine.title, mine.query)))?.kind === "done") setName("");
+  };
+  return (
+    <div class="saved-searches">
+      <div class="joined save">
+        <TextInput
+          aria-label={t("Name of this search")} placeholder={describe(search)} maxLength={titleChars}
+          value={name} set={setName} onKeyDown={onEnter(() => void keep())}
+        />
+        <Button onClick={() => void keep()}>{t("Save")}</Button>
+      </div>
+      <p class="quiet">{t("Your colleagues see what you save.")}</p>
+      {problem}
+      {all === "failed" && <p class="shortcoming">{t("The list could not be loaded.")}</p>}
+      {Array.isArray(all) && all.length > 0 && (
+        <>
+          <h3>{t("Saved")}</h3>
+          {all.map((one) => <SavedLink key={one.name} to={one} />)}
+          <Button class="choice quiet" onClick={() => (panel.value = "boards")}>{t("Rename or delete")} …</Button>
+        </>
+      )}
+      {inBrowser.value.length > 0 && <InBrowser share={() => void attempt(undefined, takeSearchesAlong)} />}
+    </div>
+  );
+}
+
+// They were private when they were saved, so they are not shared without asking.
+function InBrowser({ share }: { share: () => void }): JSX.Element {
+  return (
+    <>
+      <h3>{t("Only in this browser")}</h3>
+      {inBrowser.value.map((kept) => (
+        <div class="kept">
+          <SearchLink search={fromAddress(kept.address).search}>{kept.name}</SearchLink>
+          <Button aria-label={t("Forget {name}", { name: kept.name })} onClick={() => forget(kept)}>×</Button>
+        </div>
+      ))}
+      <Button class="share" onClick={share}>{t("Share these with colleagues")}</Button>
+    </>
+  );
+}

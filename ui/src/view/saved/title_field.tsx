@@ -1,0 +1,20 @@
+// A title that is saved with Enter, or when the focus leaves it.
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { titleChars } from "../../node/saved.ts";
+import { TextInput } from "../controls.tsx";
+
+interface TitleFieldProps {
+  name: string;
+  title: string;
+  placeholder?: string;
+  rename: (title: string) => unknown;
+}
+
+export function TitleField({ name, title, placeholder, rename }: TitleFieldProps): JSX.Element {
+  const [typed, setTyped] = useState(title);
+  useEffect(() => setTyped(title), [title]);
+  const changed = () => typed.trim() !== title && rename(typed.trim());
+  return <TextInput aria-label={name} placeholder={placeholder} maxLength={titleChars} value={typed} set={setTyped} onChange={changed} />;
+}

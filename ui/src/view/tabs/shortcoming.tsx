@@ -1,0 +1,30 @@
+// Why something that was counted is missing or incomplete.
+
+import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import type { Counted } from "../../node/counted.ts";
+import { said } from "../../node/said.ts";
+import type { Results } from "../../state/results.ts";
+import { t } from "../../words/words.ts";
+
+// Empty if nothing is wrong, or if the search itself says what is.
+export function shortcoming(counted: Counted<unknown>): string {
+  if (counted.coverage?.state !== "partial") return failure(counted);
+  return failure(counted) || t("Partial answer: some data could not be read, so records may be missing.");
+}
+
+function failure({ state, value, why }: Counted<unknown>): string {
+  if (why) return said(why);
+  if (state !== "broken") return "";
+  return value ? t("The answer was cut off before its end.") : t("Cannot connect to the node. Check that it is running.");
+}
+
+// For a tab. What its answer lacks is told above the results, as for lines.
+export function Failure({ of, counted }: { of: Results; counted: Counted<unknown> }): JSX.Element | null {
+  const { coverage } = counted;
+  useEffect(() => {
+    if (coverage && coverage.state !== "full") of.coverage(coverage);
+  }, [coverage]);
+  const why = failure(counted);
+  return why ? <p class="shortcoming" role="alert">{why}</p> : null;
+}

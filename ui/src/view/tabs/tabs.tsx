@@ -1,0 +1,41 @@
+// The three ways to look at the results of a search: lines, patterns and numbers.
+
+import type { JSX } from "preact";
+import { tabs, type Tab } from "../../search/view.ts";
+import { results } from "../../state/page.ts";
+import { panel } from "../../state/panel.ts";
+import { changeView } from "../../state/view.ts";
+import { t, text } from "../../words/words.ts";
+import { Choices } from "../choices.tsx";
+import { Button } from "../controls.tsx";
+import { later } from "../dialogs/later.tsx";
+import { List } from "../list/list.tsx";
+import "./tabs.css";
+
+export const tabNames: Record<Tab, string> = { lines: text("Lines"), patterns: text("Patterns"), numbers: text("Numbers") };
+
+const Patterns = later(async () => (await import("../patterns/tab.tsx")).PatternsTab);
+const Numbers = later(async () => (await import("../numbers/tab.tsx")).NumbersTab);
+
+export function Tabs(): JSX.Element {
+  const chosen = results.value.search.view.tab;
+  return (
+    <div id="tabs">
+      <Choices name={t("Show as")} all={tabs} chosen={chosen} choose={(tab) => changeView({ tab })} title={(tab) => t(tabNames[tab])} />
+    </div>
+  );
+}
+
+export function PinButton(): JSX.Element {
+  return <Button id="pin" title={t("Pin to a board")} onClick={() => (panel.value = "pin")}>{t("Pin")}</Button>;
+}
+
+export function OpenTab(): JSX.Element {
+  const { tab } = results.value.search.view;
+  if (tab === "lines") return <List results={results.value} key={results.value} />;
+  return (
+    <section class="tab" key={tab} aria-label={t(tabNames[tab])}>
+      {tab === "patterns" ? <Patterns /> : <Numbers />}
+    </section>
+  );
+}

@@ -1,0 +1,117 @@
+// Boards and saved searches, which colleagues share.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { nameFor, tilesOf } from "../../src/node/saved.ts";
+import { Watched } from "./chromium.ts";
+import { browser, home, mock, sample } from "./page.ts";
+
+const tile = (kind: string, title: string, query = "?q=&window=1h") => ({ kind, title, query });
+const shop = { title: "Shop", panels: [tile("bars", "All"), tile("list", "Cards", "?q=card&window=1h")] };
+const titles = (name = "shop") => tilesOf(mock.documents.all.get(`board/${name}`)!.document).map((t) => t.title || t.kind);
+const button = (w: Watched, name: string) => w.page.getByRole("button", { name, exact: true });
+
+test("boards: a wall refreshes by itself, and keeps the last figures with their time if the node fails", async () => {
+  mock.holds(...sample);
+  mock.documents.put("board", "shop", { ...shop, panels: [...shop.panels, tile("hologram", "Later")] });
+  const w = await Watched.open(browser, home + "?board=nothing");
+  await w.text(".board [role=alert]", /^This board does not exist/);
+  await w.page.clock.install();
+  await w.page.goto(home + "?board=shop");
+  await w.text(".tiles", /3 lines.*card declined.*cannot show this/);
+  mock.holds({ line: "<i>card</i> stolen" });
+  mock.documents.put("board", "shop", { ...shop, title: "Tea shop" });
+  await w.page.clock.fastForward(300_000);
+  await w.text(".board", /Tea shop.*4 lines.*<i>card<\/i> stolen.*card declined[^L]*$/);
+  mock.histogram = (_p, res) => void res.writeHead(503).end("too busy\n");
+  await w.page.clock.fastForward(300_000);
+  await w.text(".tile", /too busy \(as of .*4 lines/);
+  await w.page.getByRole("link", { name: "Cards" }).click();
+  await w.text("#count", /^2 lines$/);
+  await w.page.goBack();
+  await w.text(".board h2", /^Tea shop$/);
+  await w.close(/status of (404|503)/);
+});
+
+test("boards: tiles are moved, renamed and removed, and a colleague's version is not overwritten unasked", async () => {
+  mock.documents.put("board", "shop", shop);
+  const w = await Watched.open(browser, home + "?board=shop");
+  await button(w, "Edit").click();
+  await button(w, "Move All back").press("Enter");
+  await w.page.locator(".tile:last-child").getByLabel("Title of All").waitFor();
+  assert.equal(await w.page.evaluate(() => document.activeElement!.ariaLabel), "Move All back");
+  await w.page.getByLabel("Title of All").fill("Traffic");
+  await w.page.keyboard.press("Enter");
+  await button(w, "Remove Traffic").waitFor();
+  assert.deepEqual(titles(), ["Cards", "Traffic"]);
+  mock.documents.put("board", "shop", { ...shop, title: "Bob's" }, "bob");
+  await button(w, "Remove Traffic").click();
+  await w.text(".conflict", /^bob saved a different version.*NameBob'sShop/);
+  assert.deepEqual(titles(), ["All", "Cards"]);
+  await button(w, "Overwrite with yours").click();
+  await button(w, "Remove Traffic").waitFor({ state: "detached" });
+  assert.deepEqual(titles(), ["Cards"]);
+  await w.close(/status of 409/);
+});
+
+test("boards: pinning adds to what a colleague has just pinned, and old versions and deletions can be undone", async () => {
+  mock.holds(...sample);
+  mock.documents.put("board", "shop", shop);
+  const w = await Watched.open(browser, home + "?q=card");
+  await button(w, "Pin").click();
+  await w.page.locator(".pin select").selectOption("shop");
+  await w.page.getByRole("checkbox", { name: "Newest lines" }).uncheck();
+  mock.documents.put("board", "shop", { ...shop, panels: [tile("list", "Bob's")] }, "bob");
+  await button(w, "Pin and stay here").click();
+  await w.text("#notices", /^Pinned to “Shop”/);
+  assert.deepEqual(titles(), ["Bob's", "bars"]);
+  await w.page.keyboard.press("b");
+  await button(w, "Edit Shop").click();
+  await button(w, "Restore this version").last().click();
+  await w.page.locator(".history li").nth(3).waitFor();
+  await button(w, "Delete").click();
+  await w.text(".saved", /“Shop” was deleted.*no boards yet/);
+  await w.page.keyboard.press("Enter");
+  await w.page.getByRole("link", { name: "Shop" }).click();
+  await w.text(".tiles", /All.*Cards/);
+  await w.close(/status of 409/);
+});
+
+test("saved searches: those of this browser are shared only on request, and stay if the node refuses", async () => {
+  mock.holds(...sample);
+  mock.documents.put("search", nameFor("Cards"), { title: "Cards", query: "?q=visa&window=1h" }, "bob");
+  const w = await Watched.open(browser, home);
+  const kept = [{ name: "Cards", address: "?q=card&window=1h" }, { name: "Links", address: "?q=link&window=1h" }];
+  await w.page.evaluate((all) => localStorage.setItem("oklog.saved", all), JSON.stringify(kept));
+  await w.page.reload();
+  const star = w.page.getByLabel("Saved and recent searches");
+  await star.click();
+  await w.text(".saved-searches", /SavedCards.*Only in this browserCards×Links×/);
+  assert.equal(mock.documents.all.size, 1);
+  Object.assign(mock.documents, { refusal: "no room", refused: /links/ });
+  await button(w, "Share these with colleagues").click();
+  await w.text(".saved-searches", /no room.*CardsCards \(2\).*Only in this browserLinks×/);
+  await w.page.getByRole("link", { name: "Cards (2)" }).click();
+  await w.text("#count", /^1 line$/);
+  await star.click();
+  await w.page.getByLabel("Name of this search").fill("Cards");
+  await w.page.keyboard.press("Enter");
+  await w.text(".conflict", /^bob saved a different version.*visa.*card/);
+  await w.close(/status of (400|409)/);
+});
+
+test("saved searches: a reader saves one without an admin token", async () => {
+  mock.tokens.add("oklog_ann", { name: "ann", may: "read", topics: ["web"] });
+  mock.documents.put("board", "shop", shop);
+  const w = await Watched.open(browser, home + "?board=shop");
+  await w.page.locator("#token").fill("oklog_ann");
+  await w.page.keyboard.press("Enter");
+  await w.page.getByRole("link", { name: "Cards" }).click();
+  await w.page.getByLabel("Saved and recent searches").click();
+  await button(w, "Save").click();
+  await w.text(".saved-searches a", /card/);
+  await w.page.route("**/documents/search/*", (route) => route.fulfill({ status: 403, body: "you may not read db\n" }));
+  await button(w, "Save").click();
+  await w.text(".refusal", /^you may not read db$/);
+  await w.close(/status of 40[13]/);
+});

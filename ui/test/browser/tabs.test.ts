@@ -1,0 +1,117 @@
+// The shadow behind the bars, and the tabs of patterns and numbers.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { json, ndjson, ok } from "../mock.ts";
+import { Watched } from "./chromium.ts";
+import { browser, home, mock } from "./page.ts";
+
+const begin = Date.parse("2026-11-21T10:00:00Z"); // 11:00 in Berlin
+const minute = 60_000;
+const iso = (minutes: number) => new Date(begin + minutes * minute).toISOString();
+
+function answerAnHour(): void {
+  mock.query = (_p, res) => {
+    res.setHeader("X-Oklog-From", iso(0));
+    res.setHeader("X-Oklog-To", iso(60));
+    ok(res).end(ndjson({ line: "took=12ms path=/tea" }));
+  };
+  const field = (name: string, value: string) => ({ name, lines: 1, values: [{ value, lines: 1 }] });
+  const fields = [field("took", "12ms"), field("path", "/tea"), field("version", "1.4.2")];
+  mock.fields = (_p, res) => json(res, { fields, sample: { lines: 1, of: 1000 } });
+}
+
+const pattern = (id: string, text: string, more = {}) =>
+  ({ id, pattern: text, lines: 3, counts: [0, 1, 2], level: "warn", first: iso(5), last: iso(50), growth: 4, ...more });
+
+test("shadow: its figures follow the pointer, and no change is claimed against deleted lines", async () => {
+  answerAnHour();
+  let answer = {};
+  mock.histogram = (p, res) => {
+    const [from, isNow] = [Date.parse(p.get("from")!), p.get("from") === iso(0)];
+    json(res, { from_ms: from, width_ms: 30 * minute, total: 0, counts: isNow ? [30, 30] : [10, 40], answer: { coverage: "full", ...answer } });
+  };
+  const w = await Watched.open(browser, home + "?q=&compare=1d");
+  await w.text(".earlier", /^A day before: 50 lines · now 60 lines \(\+20 %\)$/);
+  await w.page.locator("#bars .pointer").press("End");
+  await w.text(".earlier", /40 lines · now 30 lines \(−25 %\)$/);
+  answer = { since: iso(-600) };
+  await w.page.locator("#bars summary").click();
+  await w.page.getByRole("button", { name: "A week before" }).click();
+  await w.text(".earlier", /^A week before: 50 lines · now 60 lines Records older than 2026-11-21 01:00:00 have been deleted/);
+  assert.match(w.page.url(), /compare=7d/);
+  await w.close();
+});
+
+test("patterns: one after the other is left out by keyboard, and + shows the lines of one", async () => {
+  answerAnHour();
+  const all = [pattern("a1", "<b>disk</b> <*> is full"), pattern("b2", "retry <*>"), pattern("c3", "slow")];
+  mock.patterns = (p, res) => {
+    const patterns = all.filter(({ id }) => !p.get("where")?.includes(id));
+    json(res, { patterns, distinct: patterns.length, ungrouped: 7, answer: { coverage: "partial", missing: ["N1"] } });
+  };
+  const w = await Watched.open(browser, home + "?q=&tab=patterns&rank=growth");
+  await w.text(".tab .summary", /^3 patterns\. .*7 lines left out/);
+  await w.text("#notices", /^Partial answer/);
+  await w.text(".patterns tbody tr", /^3×4warn<b>disk<\/b> \* is full.*11:05:00.*11:50:00/);
+  assert.equal(mock.last("patterns").get("sort"), "growth");
+  await w.page.locator(".patterns button").first().focus();
+  for (const key of ["ArrowDown", "ArrowRight", "Enter", "Enter"]) await w.page.keyboard.press(key);
+  await w.text(".tab .summary", /^1 pattern\./);
+  assert.deepEqual(mock.last("patterns").getAll("where"), ["_pattern!=b2,c3"]);
+  await w.text("#search", /Without 2 patterns/);
+  await w.page.getByTitle("Only these lines").click();
+  await w.text(".row .line", /took=12ms/);
+  await w.text("#search", /Only <b>disk<\/b> <\*> is full/);
+  assert.deepEqual(mock.last().getAll("where"), ["_pattern=a1"]);
+  await w.close();
+});
+
+test("patterns: what is probably new says from when on that is certain, and its lines are found", async () => {
+  answerAnHour();
+  mock.patterns = (p, res) => {
+    if (p.get("new_since") === "version=9.9") return void res.writeHead(400).end("no line has version=9.9\n");
+    const since = p.has("new_since") && { new: { since: iso(-1380), certain: false, checked_from: iso(-3000) } };
+    json(res, { patterns: [pattern("a1", "disk full", since && { new: "probable", first: iso(-100) })], distinct: 1, ...since });
+  };
+  const w = await Watched.open(browser, home + "?q=&tab=patterns");
+  await w.page.getByPlaceholder("time or version").fill("9.9");
+  await w.page.keyboard.press("Enter");
+  await w.text(".tab [role=alert]", /^no line has version=9.9$/);
+  await w.page.getByRole("button", { name: "version=1.4.2", exact: true }).waitFor();
+  await w.page.getByRole("button", { name: "yesterday" }).click();
+  await w.text(".tab .summary", /^1 new pattern since 2026-11-20 12:00:00\. This is certain back to 2026-11-19 09:00:00/);
+  await w.text("td.shape", /^probably newdisk full$/);
+  assert.deepEqual([mock.last("patterns").get("new_since"), mock.last("patterns").has("from")], [iso(60 - 1440), false]);
+  await Promise.all([w.page.waitForResponse(/store\/patterns/), w.page.getByRole("button", { name: "Check further back" }).click()]);
+  await w.page.getByTitle("Only these lines").click();
+  await w.text(".row .line", /took/);
+  assert.equal(new URL(w.page.url()).searchParams.get("from"), iso(-1380));
+  await w.close(/status of 400/);
+});
+
+test("numbers: a field in the sidebar and in a line leads to a chart and a table, or to the node's refusal", async () => {
+  answerAnHour();
+  mock.calc = (p, res) => {
+    if (p.get("by") === "version") return json(res, { error: "too many groups and spans" });
+    const functions = p.get("calc")!.split(",").map((name) => ({ name, unit: "seconds", exact: !name.startsWith("p") }));
+    const spans = p.has("every") && { from_ms: begin, width_ms: minute };
+    const row = { ...(p.has("by") && { value: "/tea" }), from_ms: begin, lines: 8, results: functions.map((_, i) => (i + 1) / 4) };
+    json(res, { functions, rows: [row], fields: [{ not_numbers: 2 }], ...spans, coverage: { coverage: "full" } });
+  };
+  const w = await Watched.open(browser, home);
+  await w.page.locator(".row .line").click();
+  await w.page.getByTitle("Chart this field over time").click();
+  await w.text(".curves figcaption", /^p95 of took$/);
+  await w.page.locator("#side summary", { hasText: "took" }).click();
+  await w.page.getByRole("button", { name: "p99 of took" }).click();
+  await w.page.getByRole("button", { name: "path", exact: true }).click();
+  await w.text(".numbers tbody tr", /^\/tea500 ms~750 ms~1 s~250 ms1.25 s1.5 s8/);
+  await w.text(".tab > p", /^2 values were left out/);
+  await w.page.locator(".curves .pointer").press("Home");
+  await w.text(".curves figcaption", /^11:00 – 11:01\/tea ~250 ms$/);
+  assert.match(w.page.url(), /tab=numbers&stat=p99&field=took&by=path/);
+  await w.page.getByRole("button", { name: "version", exact: true }).click();
+  await w.text(".tab [role=alert]", /^too many groups and spans$/);
+  await w.close();
+});

@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { afterEach, test } from "node:test";
+import { readCalculation } from "../../src/node/calc.ts";
+import type { Field } from "../../src/node/fields.ts";
+import { nameFor } from "../../src/node/saved.ts";
+import { ask } from "../../src/search/ask.ts";
+import { zone } from "../../src/search/clock.ts";
+import { where, type Condition } from "../../src/search/condition.ts";
+import { earlierSpans, shiftOf } from "../../src/search/earlier.ts";
+import { leftOutPatterns, onlyPattern, withoutPattern } from "../../src/search/pattern_condition.ts";
+import { emptySearch, fromAddress, toAddress } from "../../src/search/search.ts";
+import { everySpan } from "../../src/search/spans.ts";
+import type { View } from "../../src/search/view.ts";
+import { tableOf, withCurves } from "../../src/state/numbers.ts";
+import { groupingFields, numericFields } from "../../src/state/numeric_fields.ts";
+import { countsBehind } from "../../src/state/shadow.ts";
+import { growth, measured } from "../../src/words/quantities.ts";
+
+const hour = 3_600_000;
+
+afterEach(() => (zone.value = ""));
+
+test("view: it is part of a link, but not of a plain one, nor of a request", () => {
+  const view: View = { tab: "numbers", compare: "7d", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
+  const search = { ...emptySearch, view };
+  assert.deepEqual(fromAddress(toAddress(search)).search.view, view);
+  assert.equal(toAddress(emptySearch), "?q=&window=1h");
+  assert.equal(ask("histogram", search), ask("histogram", emptySearch));
+});
+
+test("view: a link with an unknown value says so", () => {
+  const { search, error } = fromAddress("?q=&compare=2h");
+  assert.equal(error, "This link has compare=2h, which must be one of 1h, 1d, 7d.");
+  assert.equal(search.view.compare, "");
+});
+
+test("shadow: its spans lie exactly behind the bars, however wide these are", () => {
+  zone.value = "Asia/Kolkata";
+  const firstSpan = (from: number, { every, zone }: Record<string, string>) => from - ((from + 1000 * Number(zone)) % parseInt(every!));
+  for (const hours of [0.1, 1, 12, 72, 168, 720, 2400]) {
+    for (const compare of ["1h", "1d", "7d"] as const) {
+      const to = Date.parse("2026-11-21T10:17:03.456Z");
+      const range = { from: to - hours * hour, to };
+      const shift = shiftOf(compare, range);
+      const asked = earlierSpans(range, shift, 100);
+      assert.equal(firstSpan(Date.parse(asked.from!), asked) + shift, firstSpan(range.from, everySpan(range, 100)), `${hours} ${compare}`);
+      assert.ok(Number.isInteger(Number(asked.zone)) && Math.abs(Number(asked.zone)) <= 86_400);
+    }
+  }
+});
+
+test("shadow: a day before is the same time on the clock when summer time has ended", () => {
+  zone.value = "Europe/Berlin";
+  const to = Date.parse("2026-10-25T11:00:00Z");
+  assert.deepEqual([shiftOf("1d", { from: 0, to }), shiftOf("1h", { from: 0, to })], [25 * hour, hour]);
+});
+
+test("shadow: counts are matched by time, not by position", () => {
+  const spans = (from: number, counts: number[], width = 10) => ({ from, width, counts, topics: {} });
+  assert.deepEqual(countsBehind(spans(110, [0, 0, 0]), spans(100, [1, 2, 3])), [2, 3, 0]);
+  assert.equal(countsBehind(spans(100, [0]), spans(100, [1], 20)), undefined);
+});
+
+test("patterns: any number can be left out within a node's limits, and one can be kept", () => {
+  let all: Condition[] = [where("level=warn")];
+  for (let i = 0; i < 300; i++) all = withoutPattern(withoutPattern(all, `a${i}-4`), "a0-4");
+  assert.deepEqual(all.map((c) => c.text.split(",").length), [1, 256, 44]);
+  assert.equal(new Set(leftOutPatterns(all)).size, 300);
+  assert.deepEqual(onlyPattern(all, "b1").map((c) => c.text), ["level=warn", "_pattern=b1"]);
+});
+
+test("numbers: a span without a row is a gap, and a group without numbers is left out", () => {
+  const functions = [{ unit: "seconds", exact: false }, { exact: true }];
+  const rows = [{ value: "/a", lines: 3, results: [2, 1] }, { none: true, lines: 9, results: [null, null] }];
+  const table = tableOf(readCalculation({ functions, rows, fields: [{ not_numbers: 2, other_units: 1 }] })!, ["p95", "avg"]);
+  assert.deepEqual([table.unit, table.skipped, table.estimated, table.groups.length], ["seconds", 3, ["p95"], 1]);
+  const spans = [{ value: "/a", from_ms: 100, lines: 1, results: [0] }, { value: "/a", from_ms: 120, lines: 2, results: [2] }];
+  const drawn = withCurves(table, readCalculation({ functions, rows: spans, from_ms: 100, width_ms: 10 })!, { from: 105, to: 135 });
+  assert.deepEqual([drawn.groups[0]!.points, drawn.spans!.counts], [[0, null, 2, null], [1, 0, 2, 0]]);
+});
+
+test("numbers: durations are offered first, ids last, and text not at all", () => {
+  const field = (name: string, ...values: string[]): Field => ({ name, lines: 100, exact: false, values: values.map((value) => ({ value, lines: 45 })) });
+  const all = [field("user.id", "7"), field("size", "3kB"), field("ip", "10.0.0.1"), field("wait", "1m2.5s"), field("path", "/"), field("tier", "a", "b")];
+  assert.deepEqual(numericFields(all), ["wait", "size", "user.id"]);
+  assert.deepEqual(groupingFields(all, "wait").slice(0, 2), ["path", "tier"]);
+});
+
+test("numbers: results and changes read at a glance", () => {
+  assert.deepEqual([0, 0.000012, 0.25, 5, 600].map((n) => measured(n, "seconds")), ["0 s", "0.012 ms", "250 ms", "5 s", "10 min"]);
+  assert.deepEqual([0.00123456, 32.44, -5000.4, 2.5e6].map((n) => measured(n, "")), ["0.00123", "32.4", "−5,000", "2.5M"]);
+  assert.deepEqual([growth(100, 112), growth(100, 100), growth(100, 0), growth(3, 13)], ["+12 %", "±0 %", "−100 %", "×4.3"]);
+});
+
+test("saved: every title gives a valid name of its own, and always the same", () => {
+  const titles = ["Bank errors", "bank errors!", "支付失败", "登录失败", "-", "x y".repeat(60), "../a"];
+  const names = titles.flatMap((title) => [nameFor(title), nameFor(title, 1)]);
+  for (const name of names) assert.match(name, /^[a-z0-9][a-z0-9-]{0,63}$/);
+  assert.equal(new Set(names).size, names.length);
+  assert.match(nameFor("Bank errors"), /^bank-errors-\w{6}$/);
+  assert.equal(nameFor("支付失败"), names[4]);
+});
