@@ -1,11 +1,13 @@
-// What people do at the page each day, on three real nodes that hold an hour of a shop's logs and get
-// more: by mouse, by keyboard alone and on a phone, with three clicks at most. LINES says how many
-// lines. docs/tour.md shows the same jobs; PICTURES=DIR makes its pictures.
+// What people do at the page each day, on three real nodes that hold a shop's logs and get more: by mouse, by
+// keyboard alone and on a phone, with three clicks at most, and once more by mouse in Chinese and dark. With
+// OKLOG_ALL_JOBS=1 (scripts/test --all) also by keyboard and on a phone in Chinese and dark. LINES says how many lines
+// the last hour has. docs/tour.md shows the same jobs; PICTURES=DIR makes its pictures.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Browser } from "playwright-core";
 import { launch, Watched } from "./chromium.ts";
+import { boardOfThree, compareWithHourBefore, findUnusual, newSinceYesterday, percentileByPath } from "./jobs/analysing.ts";
 import { Cluster } from "./jobs/cluster.ts";
 import { findError, findId, followRequest, seeBefore } from "./jobs/finding.ts";
 import { clicksMost, ways, type Job } from "./jobs/job.ts";
@@ -22,6 +24,11 @@ const jobs: readonly Job[] = [
   ...[filterByField, leaveOut, followRequest, exportLines, health, findId],
   sortByColumn,
   ...typingJobs,
+  ...[newSinceYesterday, findUnusual, compareWithHourBefore, percentileByPath, boardOfThree],
+];
+const runs = [
+  ...ways.map((way) => ({ way, language: "en" as const })),
+  ...ways.filter((way) => way === "mouse" || process.env.OKLOG_ALL_JOBS).map((way) => ({ way, language: "zh" as const })),
 ];
 const program = process.env.OKLOG_BIN;
 const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";
@@ -40,14 +47,16 @@ after(async () => {
 });
 
 for (const job of jobs) {
-  for (const way of ways) {
-    test(`jobs: ${job.name} (${way})`, { skip, timeout: 60_000 }, async () => {
-      const p = await Person.at(browser, cluster.nodes[0]!.page + (job.from ?? ""), way);
+  for (const { way, language } of runs) {
+    test(`jobs: ${job.name} (${way}${language === "zh" ? ", Chinese, dark" : ""})`, { skip, timeout: 60_000 }, async () => {
+      const p = await Person.at(browser, cluster.nodes[0]!.page + (job.from ?? ""), way, language);
       await (job[way] ?? job.mouse)(p, cluster);
       await job.sees(p, cluster);
       assert.ok(p.clicks <= (way === "keyboard" ? 0 : clicksMost), `${p.clicks} clicks`);
-      if (way === "mouse") await take(p.page, job.picture);
-      if (way === "phone" && job === zoom) await take(p.page, "phone");
+      assert.equal(await p.page.evaluate(() => document.documentElement.scrollWidth), p.page.viewportSize()!.width);
+      await p.watched.screenshot(`${job.picture}-${way}-${language}`);
+      if (language === "en" && way === "mouse") await take(p.page, job.picture);
+      if (language === "en" && way === "phone" && job === zoom) await take(p.page, "phone");
       await p.watched.close();
     });
   }

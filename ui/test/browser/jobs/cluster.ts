@@ -1,4 +1,4 @@
-// Three real nodes of one cluster, with the last hour of a shop in them, and more coming in.
+// Three real nodes of one cluster, with the last days of a shop in them, and more coming in.
 
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
@@ -6,6 +6,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { Oklog } from "../oklog.ts";
+import { writePast } from "./past.ts";
 import { minute, Shop, type Log } from "./shop.ts";
 
 const lines = Number(process.env.LINES ?? 60_000);
@@ -31,6 +32,7 @@ export class Cluster {
 
   // An agent reads the logs and follows them.
   private async fill(program: string): Promise<void> {
+    writePast(this.shop, this.now, lines);
     this.shop.hour(this.now, lines, this.bad);
     this.write();
     const inputs = this.shop.logs.map((log) => {
@@ -64,7 +66,7 @@ export class Cluster {
 
   // How many lines any node finds.
   async stored(): Promise<number> {
-    const answer = await fetch(`http://${this.nodes[2]!.api}/store/histogram?from=2h&to=now&every=3h`);
+    const answer = await fetch(`http://${this.nodes[2]!.api}/store/histogram?from=80h&to=now&every=100h`);
     return ((await answer.json()) as { total: number }).total;
   }
 

@@ -9,7 +9,7 @@ export const findError: Job = {
   mouse: (p) => p.click(p.button(/^error/)),
   keyboard: (p) => p.type("error"),
   async sees(p) {
-    await p.watched.text("#count", /^[\d,]+ lines$/);
+    await p.counts();
     const lines = await p.page.locator(".row .one").allTextContents();
     assert.ok(lines.length > 5);
     for (const line of lines) assert.match(line, /error/i);
@@ -26,7 +26,7 @@ export const findId: Job = {
     await p.type(shop.failed[7]!);
   },
   async sees(p, { shop }) {
-    await p.watched.text("#count", /^3 lines$/);
+    await p.counts(3);
     await p.watched.text(".row mark", /./);
     assert.deepEqual(await p.watched.marks(), Array(3).fill(shop.failed[7]));
   },
@@ -45,7 +45,7 @@ export const seeBefore: Job = {
     await p.press("ArrowDown", "c");
   },
   async sees(p) {
-    await p.watched.text(".near", /10 more before/);
+    await p.reads(".near", "10 more before");
     const near = await p.page.locator(".near").first().locator(".line").allTextContents();
     assert.equal(near.length, 10);
     for (const line of near) assert.match(line, /已出库|receipt/);
@@ -58,7 +58,7 @@ export const followRequest: Job = {
   from: "?q=bank+does+not+answer&where=topic%3Dpayments",
   async mouse(p) {
     await p.click(p.page.locator(".row .line").last());
-    await p.click(p.page.locator(".fields tr", { hasText: "trace_id" }).getByTitle("Find this value everywhere"));
+    await p.click(p.page.locator(".fields tr", { hasText: "trace_id" }).getByTitle(p.t("Find this value everywhere")));
   },
   async keyboard(p) {
     await p.reach(p.page.locator("#list"));
@@ -67,7 +67,7 @@ export const followRequest: Job = {
     await p.press("End", "ArrowRight", "ArrowRight", "Enter");
   },
   async sees(p) {
-    await p.watched.text("#count", /^3 lines$/);
+    await p.counts(3);
     assert.deepEqual((await p.page.locator(".row .topic").allTextContents()).sort(), ["api", "payments", "web"]);
   },
 };

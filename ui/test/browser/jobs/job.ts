@@ -8,7 +8,7 @@ export interface Job {
   picture: string; // in docs/tour, as by mouse
   from?: string; // the page's address where it begins: what was searched for before
   mouse: Steps;
-  keyboard: Steps;
+  keyboard?: Steps; // the same as by mouse, if that only uses and types
   phone?: Steps; // the same as by mouse, if not given
   sees: (p: Person, of: Cluster) => Promise<void>; // what the person wanted
 }

@@ -9,17 +9,17 @@ export const filterByField: Job = {
   picture: "field",
   async mouse(p) {
     await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
-    await p.click(p.button("Only user.country=CN"));
+    await p.click(p.button("Only {what}", { what: "user.country=CN" }));
   },
   keyboard: (p) => p.type("user.country=CN"),
   async phone(p) {
     await p.click(p.button("Fields"));
     await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
-    await p.click(p.button("Only user.country=CN"));
+    await p.click(p.button("Only {what}", { what: "user.country=CN" }));
   },
   async sees(p) {
     await p.watched.text(".chips", /^user.country=CN$/);
-    await p.watched.text("#count", /^[\d,]+ lines$/);
+    await p.counts();
     for (const line of await p.watched.lines()) assert.match(line, / user\.country=CN /);
   },
 };
@@ -31,11 +31,11 @@ export const leaveOut: Job = {
     await p.click(p.button(/^warn/));
     await p.watched.text("#conditions", /level=warn/);
     await p.click(p.page.locator(".row .line", { hasText: "slow request" }).last());
-    await p.click(p.page.locator(".fields tr", { hasText: "slow request" }).getByTitle("Only lines without it"));
+    await p.click(p.page.locator(".fields tr", { hasText: "slow request" }).getByTitle(p.t("Only lines without it")));
   },
   keyboard: (p) => p.type('level=warn -"slow request"'),
   async sees(p) {
-    await p.watched.text("#count", /^1 line$/);
+    await p.counts(1);
     assert.match((await p.watched.lines())[0]!, new RegExp(rare));
   },
 };

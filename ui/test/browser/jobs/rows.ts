@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import type { Job } from "./job.ts";
 import type { Person } from "./person.ts";
 
-const chooser = (p: Person) => p.button("Show order as a column");
-const heading = (p: Person) => p.page.getByTitle("Sort by order");
+const chooser = (p: Person) => p.button("Show {name} as a column", { name: "order" });
+const heading = (p: Person) => p.page.getByTitle(p.t("Sort by {name}", { name: "order" }));
 
 export const sortByColumn: Job = {
   name: "sort by a field",
@@ -25,11 +25,11 @@ export const sortByColumn: Job = {
   },
   async phone(p) {
     await p.click(p.page.locator(".row .line", { hasText: "order=" }).last());
-    await p.click(p.page.locator(".fields tr", { has: p.page.getByText("order", { exact: true }) }).getByTitle("Show as a column"));
+    await p.click(p.page.locator(".fields tr", { has: p.page.getByText("order", { exact: true }) }).getByTitle(p.t("Show as a column")));
     await p.click(heading(p));
   },
   async sees(p) {
-    await p.watched.text(".sorted", /sorted by order/);
+    await p.watched.text(".sorted", /(sorted by|按) order/);
     const orders = (await p.page.locator(".row .field").allTextContents()).map(Number);
     assert.ok(orders[0]! > orders.at(-1)! && orders.at(-1)! > 81_000, orders.join());
     assert.deepEqual(orders, [...orders].sort((a, b) => b - a));

@@ -37,11 +37,11 @@ export const share: Job = {
 
 const downloads = new WeakMap<Person, Download>();
 
-const menuOf = (p: Person) => p.page.locator("summary", { hasText: "Download" });
+const menuOf = (p: Person) => p.page.locator("summary", { hasText: p.t("Download") });
 
-async function download(p: Person, kind: RegExp): Promise<void> {
+async function download(p: Person, kind: string): Promise<void> {
   const menu = menuOf(p);
-  const link = p.page.getByRole("link", { name: kind });
+  const link = p.page.getByRole("link", { name: p.t(kind) });
   const begins = p.page.waitForEvent("download");
   if (p.way === "keyboard") {
     await p.reach(menu);
@@ -61,9 +61,9 @@ export const exportLines: Job = {
   name: "export",
   picture: "export",
   from: `?q=${encodeURIComponent(found)}&where=topic%3Dpayments`,
-  mouse: (p) => download(p, /^CSV/),
-  keyboard: (p) => download(p, /^JSON/),
-  phone: (p) => download(p, /^Text/),
+  mouse: (p) => download(p, "CSV: for a spreadsheet"),
+  keyboard: (p) => download(p, "JSON lines: with time, topic and labels"),
+  phone: (p) => download(p, "Text: the original lines"),
   async sees(p, { shop }) {
     const file = downloads.get(p)!;
     const lines = readFileSync(await file.path(), "utf8").trimEnd().split("\n");
@@ -86,7 +86,8 @@ export const health: Job = {
     await p.press("Enter");
   },
   async sees(p) {
-    await p.watched.text("dialog .facts", /All is well3 nodes · 2 copies of every line · answers are complete/);
+    const facts = [p.like("{n} nodes", { n: 3 }), p.like("{n} copies of every line", { n: 2 }), p.like("answers are complete")];
+    await p.watched.text("dialog .facts", new RegExp(p.like("All is well") + facts.join(" · ")));
     assert.equal(await p.page.locator("dialog .nodes:not(.inputs) tbody tr").count(), 3);
   },
 };

@@ -32,6 +32,7 @@ export class Shop {
     { host: "pay1", topic: "payments", file: "/srv/payments/log", lines: [] },
     { host: "stock1", topic: "stock", file: "/srv/stock/log", lines: [] },
     { host: "db1", topic: "db", file: "/var/log/postgresql/main.log", lines: [] },
+    { host: "robot1", topic: "warehouse", file: "/var/log/robots.log", lines: [] },
   ];
   readonly failed: string[] = []; // trace ids
   readonly perMinute = new Map<number, number>(); // lines, by its beginning
@@ -42,8 +43,6 @@ export class Shop {
   hour(now: number, lines: number, bad: number): void {
     const requests = Math.round(lines / 2.7);
     const from = now - 60 * minute + 2000;
-    const refund = `level=info msg="refund sent" refund=${oldRefund} amount=12.50`;
-    this.logs.find((l) => l.topic === "payments")!.lines.push(`time=${iso(now - 73 * 60 * minute)} ${refund}`);
     for (let i = 0; i < requests; i++) {
       const at = Math.round(from + (i * (now - 5000 - from)) / requests);
       this.request(at, at >= bad && at < bad + minute - 10);
@@ -110,18 +109,18 @@ export class Shop {
     this.write("api", at, JSON.stringify({ time: iso(at), level: "debug", msg: "price list", prices }));
   }
 
-  private db(at: number, text: string): void {
+  db(at: number, text: string): void {
     this.write("db", at, `${iso(at).replace("T", " ").replace("Z", " UTC")} [${700 + this.below(90)}] ${text}`);
   }
 
-  private write(topic: string, at: number, line: string): void {
+  write(topic: string, at: number, line: string): void {
     this.logs.find((l) => l.topic === topic)!.lines.push(line);
     const begin = at - (at % minute);
     this.perMinute.set(begin, (this.perMinute.get(begin) ?? 0) + 1);
   }
 
   // The same in each run.
-  private below(n: number): number {
+  below(n: number): number {
     this.seed = (Math.imul(this.seed, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((this.seed / 2 ** 32) * n);
   }

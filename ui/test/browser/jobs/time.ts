@@ -13,7 +13,7 @@ const badMinute = ({ bad }: Cluster) => `^${day}${clock(bad)} – ${day}${clock(
 // The middle of the bar of the bank's bad minute.
 async function spikeOf(p: Person, { bad }: Cluster): Promise<[x: number, y: number]> {
   const bars = p.page.locator("#bars .pointer");
-  await p.watched.text("#bars .told", /per bar/);
+  await p.reads("#bars .told", "{time} per bar, up to {most} lines");
   const last = Number(await bars.getAttribute("aria-valuemax"));
   const begin = /\d\d:\d\d/.exec((await bars.getAttribute("aria-valuetext"))!)!;
   const minutes = (text: string) => Number(text.slice(0, 2)) * 60 + Number(text.slice(3));
@@ -24,7 +24,7 @@ async function spikeOf(p: Person, { bad }: Cluster): Promise<[x: number, y: numb
 
 async function chooseSpike(p: Person, of: Cluster): Promise<void> {
   const bars = p.page.locator("#bars .pointer");
-  await p.watched.text("#bars .told", /per bar/);
+  await p.reads("#bars .told", "{time} per bar, up to {most} lines");
   await p.reach(bars);
   const bad = new RegExp(badMinute(of));
   while (!bad.test((await bars.getAttribute("aria-valuetext"))!)) await p.press("ArrowLeft");
@@ -37,9 +37,9 @@ export const countByMinute: Job = {
   keyboard: chooseSpike,
   phone: async (p, of) => p.clickAt(...(await spikeOf(p, of))),
   async sees(p, of) {
-    const lines = of.shop.perMinute.get(of.bad)!.toLocaleString("en");
-    if (p.way === "phone") await p.watched.text("#count", new RegExp(`^${lines} lines$`));
-    else await p.watched.text("#bars .told", new RegExp(`${badMinute(of)}: ${lines} lines$`));
+    const lines = of.shop.perMinute.get(of.bad)!;
+    if (p.way === "phone") await p.counts(lines);
+    else await p.watched.text("#bars .told", new RegExp(`${badMinute(of)}: ${p.like("{n} lines", { n: lines.toLocaleString("en") })}$`));
   },
 };
 
@@ -54,10 +54,10 @@ export const zoom: Job = {
   },
   async sees(p, { shop }) {
     await p.watched.text("#period", /:00 – .*:59$/);
-    const count = await p.watched.text("#count", /^[\d,]+ lines$/);
+    const count = await p.counts();
     // Each failed payment is an error on two hosts.
-    assert.ok(parseInt(count.replace(",", "")) >= 2 * shop.failed.length, count);
-    await p.watched.text("#bars .told", /^1 s per bar/);
+    assert.ok(count >= 2 * shop.failed.length, String(count));
+    await p.reads("#bars .told", "{time} per bar, up to {most} lines", { time: `(?<!\\d)${p.like("{n} s", { n: 1 })}` });
     const focused = await p.page.evaluate(() => document.activeElement?.id);
     if (p.way === "phone") assert.notEqual(focused, "q", "what moved below the finger was touched, too");
   },
@@ -72,7 +72,7 @@ export const followLive: Job = {
     await p.press("Enter");
   },
   async sees(p) {
-    await p.watched.text("#state", /^live$/);
+    await p.watched.text("#state", new RegExp(`^${p.like("live")}$`));
     const last = () => p.page.locator(".row .line").last().textContent();
     const seen = await last();
     await p.page.waitForFunction((was) => [...document.querySelectorAll(".row .line")].pop()?.textContent !== was, seen);

@@ -25,7 +25,7 @@ const asInGoogle: Job = {
   picture: "google",
   ...typing('BANK "not answer" -payment'),
   async sees(p, { shop }) {
-    await p.watched.text("#count", new RegExp(`^${shop.failed.length} lines$`));
+    await p.counts(shop.failed.length);
     assert.deepEqual(await chips(p), ["BANK", '"not answer"', "-payment"]);
     assert.deepEqual([...new Set(await p.watched.marks())], ["bank", "not answer"]);
   },
@@ -36,14 +36,14 @@ const asInKibana: Job = {
   picture: "kibana",
   ...typing("level:error AND status >= 500 AND NOT host:web*"),
   async sees(p, { shop }) {
-    await p.watched.text("#count", new RegExp(`^${shop.failed.length} lines$`));
+    await p.counts(shop.failed.length);
     assert.deepEqual(await chips(p), ["level:error", "status>=500", "-host:web*"]);
   },
 };
 
 // What Datadog calls the status is the level here.
 const datadog = typing("status:error @took_ms:>1000");
-const offer = (p: Person) => p.button("Search for level=error");
+const offer = (p: Person) => p.button("Search for {search}", { search: "level=error" });
 
 const asInDatadog: Job = {
   name: "search as in Datadog",
@@ -53,12 +53,12 @@ const asInDatadog: Job = {
     await p.click(offer(p));
   },
   async keyboard(p, of) {
-    await datadog.keyboard(p, of);
+    await datadog.keyboard!(p, of);
     await p.reach(offer(p));
     await p.press("Enter");
   },
   async sees(p, { shop }) {
-    await p.watched.text("#count", new RegExp(`^${shop.failed.length} lines$`));
+    await p.counts(shop.failed.length);
     assert.deepEqual(await chips(p), ["level=error", "took_ms>1000"]);
   },
 };
@@ -68,7 +68,7 @@ const findOldId: Job = {
   picture: "old-id",
   ...typing(oldRefund),
   async sees(p) {
-    await p.watched.text("#further", /^Found \d{4}-\d\d-\d\d \d\d:\d\d.*refund sent/);
+    await p.watched.text("#further", new RegExp(`^${p.like("Found {time}", { time: "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d" })}.*refund sent`));
     assert.deepEqual(await p.page.locator("#further mark").allTextContents(), [oldRefund]);
   },
 };

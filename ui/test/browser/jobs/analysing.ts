@@ -1,0 +1,111 @@
+// Jobs: what is new, what is unusual, what was different before, how slow it is, and all of that on a wall.
+
+import assert from "node:assert/strict";
+import { Watched } from "../chromium.ts";
+import type { Job } from "./job.ts";
+import { warningKinds } from "./past.ts";
+import type { Person } from "./person.ts";
+
+const shapes = (p: Person) => p.page.locator(".patterns td.shape").allTextContents();
+const choice = (p: Person, group: string, name: string) =>
+  p.page.getByRole("toolbar", { name: p.t(group), exact: true }).getByRole("button", { name, exact: true });
+const openTab = (p: Person, name: string) => p.use(choice(p, "Show as", p.t(name)));
+
+export const newSinceYesterday: Job = {
+  name: "see what is new since yesterday",
+  picture: "new",
+  async mouse(p) {
+    await openTab(p, "Patterns");
+    await p.use(p.button("yesterday"));
+  },
+  async sees(p) {
+    await p.reads(".tab .summary", "All earlier lines were checked.");
+    const all = await shapes(p);
+    for (const text of [/bank does not answer/, /payment failed/, /lock on table orders/])
+      assert.ok(all.some((shape) => text.test(shape) && shape.startsWith(p.t("new"))), `${text} in ${all.join("\n")}`);
+    assert.deepEqual(all.filter((shape) => /served|card charged|slow request|robot|checkpoint/.test(shape)), []);
+  },
+};
+
+export const findUnusual: Job = {
+  name: `find the unusual among ${warningKinds} kinds of warnings`,
+  picture: "patterns",
+  from: "?q=&window=12h",
+  async mouse(p) {
+    await p.use(p.page.locator("#bars").getByRole("button", { name: /^warn/ }));
+    await openTab(p, "Patterns");
+    await p.reads(".tab .summary", "{n} patterns.", { n: warningKinds });
+    const row = p.page.locator(".patterns tbody tr").nth(1);
+    if (p.way !== "keyboard") return p.click(row.getByTitle(p.t("Without these lines")));
+    await p.reach(p.page.locator(".patterns button").first());
+    await p.press("ArrowDown", "ArrowRight", "Enter");
+  },
+  async sees(p) {
+    await p.reads(".tab .summary", "{n} patterns.", { n: warningKinds - 1 });
+    assert.match((await shapes(p))[0]!, /lock on table orders held/);
+    assert.equal(await p.page.locator(".patterns td.amount").first().textContent(), "1");
+  },
+};
+
+export const compareWithHourBefore: Job = {
+  name: "see now beside the hour before",
+  picture: "shadow",
+  async mouse(p) {
+    await p.use(p.page.locator("#bars summary"));
+    await p.use(p.button("An hour before"));
+  },
+  async sees(p) {
+    const said = await p.watched.text("#bars .earlier", /\(×\d/);
+    const [before, now] = said.match(/\d[\d,]{3,}/g)!.map((n) => Number(n.replaceAll(",", "")));
+    assert.equal(now, await p.counts());
+    assert.ok(before! > now / 5 && before! < now / 3, said);
+  },
+};
+
+export const percentileByPath: Job = {
+  name: "chart the p95 of a duration by path",
+  picture: "numbers",
+  async mouse(p) {
+    await openTab(p, "Numbers");
+    await p.use(choice(p, "Field", "took_ms"));
+    await p.use(choice(p, "By", "path"));
+  },
+  async sees(p) {
+    await p.reads(".curves figcaption", "{stat} of {field} by {by}", { stat: "p95", field: "took_ms", by: "path" });
+    await p.page.locator(".curves .pointer").waitFor();
+    assert.equal(await p.page.locator(".numbers tbody tr").count(), 7);
+    // Requests take from 3 to 62 ms.
+    const tea = p.page.locator(".numbers tr", { hasText: "/tea/green" });
+    assert.match((await tea.locator(".chosen").textContent())!, /^~?(58|59|60|61)\b/);
+  },
+};
+
+export const boardOfThree: Job = {
+  name: "make a board of three charts",
+  picture: "board",
+  from: "?q=&where=topic%3Dapi&tab=numbers&compare=1h&stat=avg&field=took_ms&by=path",
+  async mouse(p) {
+    await p.use(p.button("Pin"));
+    await p.use(p.page.getByRole("checkbox", { name: p.t("Patterns") }));
+    await p.use(p.button("Pin and open the board"));
+  },
+  async sees(p, { nodes }) {
+    await p.watched.text(".tile .earlier", /×/);
+    await p.watched.text(".tile .patterns", /payment failed/);
+    await p.watched.text(".tile:nth-child(2) .figures", /\/api\/orders/);
+    assert.equal(await p.page.locator(".tile").count(), 3);
+    const link = new URL(p.page.url());
+    link.host = nodes[1]!.api; // a colleague at another node
+    const wall = await Watched.open(p.page.context().browser()!, link.href);
+    await wall.text(".tile:nth-child(3) .patterns", /payment failed/);
+    await wall.close();
+    await removeBoard(link);
+  },
+};
+
+// So that the next run begins without one.
+async function removeBoard({ origin, searchParams }: URL): Promise<void> {
+  const address = `${origin}/documents/board/${searchParams.get("board")}`;
+  const { version } = (await (await fetch(address)).json()) as { version: string };
+  assert.ok((await fetch(address, { method: "DELETE", headers: { "If-Match": version } })).ok);
+}
