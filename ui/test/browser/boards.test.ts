@@ -12,14 +12,15 @@ const titles = (name = "shop") => tilesOf(mock.documents.all.get(`board/${name}`
 const button = (w: Watched, name: string) => w.page.getByRole("button", { name, exact: true });
 
 test("boards: a wall refreshes by itself, and keeps the last figures with their time if the node fails", async () => {
-  mock.holds(...sample);
+  const time = new Date(Date.now() - 60_000).toISOString();
+  mock.holds(...sample.map((line) => ({ ...line, time })));
   mock.documents.put("board", "shop", { ...shop, panels: [...shop.panels, tile("hologram", "Later")] });
   const w = await Watched.open(browser, home + "?board=nothing");
   await w.text(".board [role=alert]", /^This board does not exist/);
   await w.page.clock.install();
   await w.page.goto(home + "?board=shop");
   await w.text(".tiles", /3 lines.*card declined.*cannot show this/);
-  mock.holds({ line: "<i>card</i> stolen" });
+  mock.holds({ line: "<i>card</i> stolen", time });
   mock.documents.put("board", "shop", { ...shop, title: "Tea shop" });
   await w.page.clock.fastForward(300_000);
   await w.text(".board", /Tea shop.*4 lines.*<i>card<\/i> stolen.*card declined[^L]*$/);
