@@ -2,7 +2,7 @@
 
 import { setPattern, type Search, type Window } from "./search.ts";
 
-export type Route = "query" | "stream" | "histogram" | "fields" | "calc" | "patterns";
+export type Route = "query" | "stream" | "histogram" | "fields" | "labels" | "calc" | "patterns";
 
 // The node's largest unit of duration is the hour.
 const apiDuration: Record<Window, string> = {
@@ -16,7 +16,7 @@ const apiDuration: Record<Window, string> = {
 };
 
 // `more` adds parameters, or overrides the search's own, such as `from`.
-export function ask(route: Route | "labels", s: Search, more: Record<string, string> = {}): string {
+export function ask(route: Route, s: Search, more: Record<string, string> = {}): string {
   const p = new URLSearchParams(route === "stream" ? {} : timesOf(s));
   p.set("q", s.q);
   setPattern(p, s);

@@ -32,9 +32,7 @@ export function fixed(s: Search, answered?: Range): { from?: string; to?: string
 
 // The same search over a range that reaches back to `time` (ms).
 export function reaching(s: Search, time: number, now: number): Search {
-  const hours: Partial<Record<Window, number>> = { "1h": 1, "12h": 12, "1d": 24, "3d": 72, "7d": 168 };
-  const age = (now - time + 60_000) / 3_600_000;
-  const window = s.window === "absolute" ? undefined : windows.find((w) => (hours[w] ?? 0) > age);
+  const window = s.window === "absolute" ? undefined : windows.find((w) => windowMs(w) >= windowMs("1h") && windowMs(w) > now - time + 60_000);
   return window ? { ...s, window } : { ...s, window: "absolute", from: new Date(time - 3_600_000).toISOString() };
 }
 

@@ -1,6 +1,6 @@
 // The user's settings for this browser. They are not part of a search or its URL.
 
-import { effect, signal } from "@preact/signals";
+import { effect, signal, type Signal } from "@preact/signals";
 import { stored } from "../base/stored.ts";
 import { parseJson } from "../node/json.ts";
 import { isZone, zone } from "../search/clock.ts";
@@ -23,6 +23,7 @@ const initial: Settings = { wrap: false, raw: false, bars: true, side: true, sho
 
 export const settings = stored("oklog.settings", readSettings);
 export const narrow = signal(false); // the window is as narrow as a phone's
+export const compact = signal(false); // too narrow for all buttons above the lines
 
 export function choose(part: Partial<Settings>): void {
   settings.value = { ...settings.value, ...part };
@@ -38,10 +39,15 @@ function readSettings(json: string): Settings {
   };
 }
 
+function followMedia(query: string, matches: Signal<boolean>): void {
+  const media = matchMedia(query);
+  matches.value = media.matches;
+  media.addEventListener("change", () => (matches.value = media.matches));
+}
+
 export function applySettings(): void {
-  const narrowWindow = matchMedia("(max-width: 720px)");
-  narrow.value = narrowWindow.matches;
-  narrowWindow.addEventListener("change", () => (narrow.value = narrowWindow.matches));
+  followMedia("(max-width: 720px)", narrow);
+  followMedia("(max-width: 1279px)", compact);
   effect(() => {
     zone.value = settings.value.zone;
     document.documentElement.dataset.theme = settings.value.theme;

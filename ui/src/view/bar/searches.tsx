@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { fromAddress, type Search } from "../../search/search.ts";
 import { shownTime } from "../../search/typed_time.ts";
 import { go } from "../../state/page.ts";
+import { patternLabel } from "../../state/pattern_names.ts";
 import { recent, type Kept } from "../../state/searches.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
@@ -34,7 +35,7 @@ export function wordsOf(s: Search): string {
   const typed = s.typed.trim() + (s.typed.trim() && s.exactCase ? " (Aa)" : "");
   const words = s.q === "" ? (typed ? "" : t("everything")) : s.regex ? `/${s.q}/` : `“${s.q}”`;
   const conditions = s.conditions.filter((c) => !c.off);
-  const asked = conditions.map((c) => (c.kind === "where" ? c.text : `${c.kind === "and" ? t("and") : t("not")} “${c.text}”`));
+  const asked = conditions.map((c) => (c.kind === "where" ? (patternLabel(c) ?? c.text) : `${c.kind === "and" ? t("and") : t("not")} “${c.text}”`));
   return [(s.invert ? `${t("not")} ` : "") + words, typed, ...asked].filter(Boolean).join(" · ");
 }
 

@@ -13,6 +13,7 @@ import { lineCount, number, t } from "../../words/words.ts";
 import { Earlier } from "../bars/compare.tsx";
 import { levelColour, levelName } from "../bars/levels.ts";
 import { Plot } from "../bars/plot.tsx";
+import { errorScale } from "../bars/stack.ts";
 import { levelsOf, linesOf, whole } from "../bars/stretch.ts";
 import { Curves } from "../numbers/curves.tsx";
 import { GroupName, resultText } from "../numbers/table.tsx";
@@ -46,6 +47,7 @@ const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
       {levelsOf(bars, whole(bars)).map(([level, lines]) => (
         <span key={level}><i class="swatch" style={{ background: levelColour(level) }} />{levelName(level)} <b>{number(lines)}</b></span>
       ))}
+      {errorScale(bars) > 1 && <span>{t("errors enlarged ×{n}", { n: number(errorScale(bars)) })}</span>}
     </p>
     <div class="chart"><Plot histogram={bars} shadow={shadow.value} /></div>
     {view.compare && <Earlier compare={view.compare} h={bars} shadow={shadow} />}

@@ -7,7 +7,7 @@ import { histogram } from "../../state/histogram.ts";
 import { beginFrom } from "../../state/place.ts";
 import type { Phase, Results } from "../../state/results.ts";
 import { shownTime } from "../../search/typed_time.ts";
-import { choose, narrow, settings } from "../../state/settings.ts";
+import { choose, compact, settings } from "../../state/settings.ts";
 import { writtenUntil } from "../../state/sources.ts";
 import { standing } from "../../state/standing.ts";
 import { Switches } from "../bars/switches.tsx";
@@ -50,7 +50,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       </span>
       <div class="choices">
         <Switches />
-        <Options newest={results.search.newest} />
+        {results.search.view.tab === "lines" && <Options newest={results.search.newest} />}
         <Download results={results} />
         <PinButton />
         {standing.value && (
@@ -66,10 +66,10 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
   );
 }
 
-// How the lines are shown. A phone has these in a menu.
+// How the lines are shown. A narrow window has these in a menu.
 function Options({ newest }: { newest: boolean }): JSX.Element {
   const { wrap, raw } = settings.value;
-  const kind = narrow.value ? "choice" : undefined;
+  const kind = compact.value ? "choice" : undefined;
   const all = (
     <>
       <Button class={kind} aria-pressed={newest} onClick={() => change({ newest: !newest })}>{t("Newest first")}</Button>
@@ -81,7 +81,7 @@ function Options({ newest }: { newest: boolean }): JSX.Element {
       </Button>
     </>
   );
-  return narrow.value ? <Menu name={t("View")} button={`${t("View")} ▾`}>{all}</Menu> : all;
+  return compact.value ? <Menu name={t("View")} button={`${t("View")} ▾`}>{all}</Menu> : all;
 }
 
 function count(results: Results): string {
