@@ -11,7 +11,8 @@ const nameChars = 60;
 // Kept only in memory: they are parts of lines, and must be gone after signing out.
 const names = signal<ReadonlyMap<string, string>>(new Map());
 
-export function rememberPattern(id: string, text: string): void {
+export function rememberPattern(id: string, pattern: string): void {
+  const text = pattern.replaceAll("<*>", "*");
   const name = text.length > nameChars ? `${text.slice(0, nameChars)}…` : text;
   names.value = new Map([...names.value, [id, name] as const].slice(-namesMax));
 }

@@ -48,6 +48,7 @@ test("boards: tiles are moved, renamed and removed, and a colleague's version is
   mock.documents.put("board", "shop", { ...shop, title: "Bob's" }, "bob");
   await button(w, "Remove Traffic").click();
   await w.text(".conflict", /^bob saved a different version.*NameBob'sShop/);
+  await w.screenshot("board-conflict");
   assert.deepEqual(titles(), ["All", "Cards"]);
   await button(w, "Overwrite with yours").click();
   await button(w, "Remove Traffic").waitFor({ state: "detached" });
@@ -63,6 +64,7 @@ test("boards: pinning adds to what a colleague has just pinned, and old versions
   await w.page.locator(".pin select").selectOption("shop");
   await w.page.getByRole("checkbox", { name: "Newest lines" }).uncheck();
   mock.documents.put("board", "shop", { ...shop, panels: [tile("list", "Bob's")] }, "bob");
+  await w.screenshot("pin");
   await button(w, "Pin and stay here").click();
   await w.text("#notices", /^Pinned to “Shop”/);
   assert.deepEqual(titles(), ["Bob's", "bars"]);
@@ -70,6 +72,7 @@ test("boards: pinning adds to what a colleague has just pinned, and old versions
   await button(w, "Edit Shop").click();
   await button(w, "Restore this version").last().click();
   await w.page.locator(".history li").nth(3).waitFor();
+  await w.screenshot("boards");
   await button(w, "Delete").click();
   await w.text(".saved", /“Shop” was deleted.*no boards yet/);
   await w.page.keyboard.press("Enter");
@@ -92,6 +95,7 @@ test("saved searches: those of this browser are shared only on request, and stay
   Object.assign(mock.documents, { refusal: "no room", refused: /links/ });
   await button(w, "Share these with colleagues").click();
   await w.text(".saved-searches", /no room.*CardsCards \(2\).*Only in this browserLinks×/);
+  await w.screenshot("saved-searches");
   await w.page.getByRole("link", { name: "Cards (2)" }).click();
   await w.text("#count", /^1 line$/);
   await star.click();

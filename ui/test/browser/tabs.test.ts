@@ -53,7 +53,7 @@ test("patterns: one after the other is left out by keyboard, and + shows the lin
   const w = await Watched.open(browser, home + "?q=&tab=patterns&rank=growth");
   await w.text(".tab .summary", /^3 patterns\. .*7 lines left out/);
   await w.text("#notices", /^Partial answer/);
-  await w.text(".patterns tbody tr", /^3×4warn<b>disk<\/b> \* is full.*11:05:00.*11:50:00/);
+  await w.text(".patterns tbody tr", /^3×4warn<b>disk<\/b> \* is full.*11:05.*11:50/);
   assert.equal(mock.last("patterns").get("sort"), "growth");
   await w.page.locator(".patterns button").first().focus();
   for (const key of ["ArrowDown", "ArrowRight", "Enter", "Enter"]) await w.page.keyboard.press(key);
@@ -62,7 +62,7 @@ test("patterns: one after the other is left out by keyboard, and + shows the lin
   await w.text("#search", /Without 2 patterns/);
   await w.page.getByTitle("Only these lines").click();
   await w.text(".row .line", /took=12ms/);
-  await w.text("#search", /Only <b>disk<\/b> <\*> is full/);
+  await w.text("#search", /Only <b>disk<\/b> \* is full/);
   assert.deepEqual(mock.last().getAll("where"), ["_pattern=a1"]);
   await w.close();
 });

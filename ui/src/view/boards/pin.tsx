@@ -40,7 +40,7 @@ export function PinPanel(): JSX.Element {
   const chosen = offered.filter((kind) => checked.includes(kind));
   const save = async (opens: boolean) => {
     const tiles = chosen.map((kind) => ({ kind, title: "", query: savedAddress({ ...search, view: { ...search.view, tab: tabOf[kind] } }) }));
-    const written = await attempt(undefined, () => pin(tiles, board ?? (title.trim() || wordsOf(search))));
+    const written = await attempt(undefined, () => pin(tiles, board ?? (title.trim() || defaultTitle(search))));
     if (written?.kind === "done" && written.is) pinned(written.is.name, titleOf(written.is.document), opens);
   };
   const toggle = (kind: Kind) => setChecked(checked.includes(kind) ? checked.filter((k) => k !== kind) : [...checked, kind]);
@@ -65,7 +65,7 @@ export function PinPanel(): JSX.Element {
           </select>
         </label>
       )}
-      {!board && <label>{t("Name")}<TextInput placeholder={wordsOf(search)} maxLength={titleChars} value={title} set={setTitle} /></label>}
+      {!board && <label>{t("Name")}<TextInput placeholder={defaultTitle(search)} maxLength={titleChars} value={title} set={setTitle} /></label>}
       <p class="quiet">{t("Your colleagues see what you save.")}</p>
       <div class="decide">
         {problem}
@@ -84,6 +84,9 @@ function pinnedSearch(): Search {
   const times = search.window === "absolute" && !Number.isNaN(from + to) && { from: iso(from), to: search.to && iso(to) };
   return { ...search, ...times, live: false, view: shownView.value };
 }
+
+// "topic=api" rather than "everything · topic=api".
+const defaultTitle = (s: Search): string => wordsOf(s).replace(`${t("everything")} · `, "");
 
 function pinned(name: string, title: string, opens: boolean): void {
   lastBoard.value = name;

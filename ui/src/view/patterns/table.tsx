@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import type { Pattern } from "../../node/patterns.ts";
-import { moment } from "../../search/clock.ts";
+import { localTime, moment } from "../../search/clock.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { growth } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
@@ -41,14 +41,21 @@ export function PatternTable({ patterns, showsGrowth, buttons }: PatternTablePro
             <td role="cell" class="trend"><Spark counts={p.counts} />{showsGrowth && <span>{growth(1, p.growth)}</span>}</td>
             <td role="cell" class="severity">{p.level}</td>
             <td role="cell" class="shape" title={p.example}><Shape of={p} /></td>
-            <td role="cell" class="seen from">{moment(p.first)}</td>
-            <td role="cell" class="seen to">{moment(p.last)}</td>
+            <td role="cell" class="seen from">{briefly(p.first)}</td>
+            <td role="cell" class="seen to">{briefly(p.last)}</td>
             {buttons && <td role="cell" class="narrowing">{buttons(p)}</td>}
           </tr>
         ))}
       </tbody>
     </table>
   );
+}
+
+// "09:30:05" today, "12-21 09:30" on other days of this year.
+function briefly(ms: number): string {
+  const year = localTime(Date.now()).date.slice(0, 5);
+  const full = moment(ms);
+  return full.startsWith(year) ? full.slice(year.length, -3) : full;
 }
 
 function Shape({ of: { text, isNew } }: { of: Pattern }): JSX.Element {

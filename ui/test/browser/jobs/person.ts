@@ -32,7 +32,7 @@ export class Person {
     const watched = await Watched.open(browser, address, { ...(way === "phone" ? phone : desk), ...(language === "zh" && chinese) });
     await watched.text("#count", /\d/);
     await watched.page.waitForFunction(() => {
-      const { scrollHeight, clientHeight, scrollTop } = document.querySelector("#list")!;
+      const { scrollHeight, clientHeight, scrollTop } = document.querySelector("#list") ?? document.body; // other tabs have none
       return scrollHeight - clientHeight - scrollTop < 1; // the newest lines are in sight
     });
     await invent(watched.page);
