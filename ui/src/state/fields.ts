@@ -23,6 +23,8 @@ const summarised = signal<Results | undefined>(undefined); // whose sample is sh
 // How many lines the estimates come from; 0 if those were all.
 export const sampledLines = computed(() => (sampled.value?.fields.some((f) => !f.exact) ? sampled.value.lines : 0));
 
+export const sampledFields = computed(() => sampled.value?.fields ?? []);
+
 // Names of fields.
 export const beingCounted: ReadonlySignal<ReadonlySet<string>> = computed(() => {
   const byBars = cutOff.value ? [] : overTime(histogram.value).filter((f) => !f.exact);
@@ -39,7 +41,7 @@ export function needsCount({ name, exact, soFar }: Field): boolean {
 
 // Counts replace the sample where there are any, unless the sample was all lines and they are not complete yet.
 export const fields = computed<readonly Field[]>(() => {
-  const all = new Map((sampled.value?.fields ?? []).map((f) => [f.name, f]));
+  const all = new Map(sampledFields.value.map((f) => [f.name, f]));
   for (const name of labels.value) if (!all.has(name)) all.set(name, { name, lines: 0, values: [], exact: false });
   for (const count of [...overTime(histogram.value), ...counted.value.values()]) {
     const known = all.get(count.name);
@@ -108,12 +110,13 @@ async function count({ search }: Results, name: string, range: Range | undefined
   const isRepeated = counted.value.get(name)?.soFar === false; // then its numbers stay until the new ones are complete
   await readProgress(ask("fields", search, { ...fixed(search, range), name, progress: "1" }), stale, (answer) => {
     const field = readField(answer);
-    if (field && !stale.aborted && !(isRepeated && field.soFar)) counted.value = new Map(counted.value).set(name, { ...field, name });
+    if (!field || stale.aborted || (isRepeated && field.soFar)) return;
+    counted.value = new Map(counted.value).set(name, { ...field, name });
   });
 }
 
 function asksForAll(s: Search): boolean {
-  return ask("stream", { ...s, regex: false, anyCase: false }) === ask("stream", { ...emptySearch, regex: false, anyCase: false });
+  return ask("stream", { ...s, regex: false, anyCase: false }) === ask("stream", emptySearch);
 }
 
 // The bars count topics and levels.

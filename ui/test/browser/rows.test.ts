@@ -195,7 +195,6 @@ test("side: hosts are estimated with ~, marked while they are counted, and then 
     json(res, { fields: [{ name: "host", lines: 1000, values: [{ value: "web2", lines: 170 }] }], sample: { lines: 1000, of: 1000 } });
   };
   const w = await Watched.open(browser, home);
-  await w.page.route("**/store/labels?*", (route) => route.fulfill({ json: { labels: [{ name: "rack" }] } }));
   await w.text("#side", /^hostcounting …web2~17 %/);
   while (!counting) await new Promise((done) => setImmediate(done));
   counting.write(answer(400_000, false));
@@ -203,6 +202,7 @@ test("side: hosts are estimated with ~, marked while they are counted, and then 
   counting.end(answer(1_000_000, true));
   await w.text("#side", /^hostbig11,000,000\+−web2170\+−/);
   counting = undefined;
+  await w.page.route("**/store/labels?*", (route) => route.fulfill({ json: { labels: [{ name: "rack" }] } }));
   await w.page.reload();
   await w.text("#side", /rack/); // a label that the newest lines lack
   while (!(counting as ServerResponse | undefined)) await new Promise((done) => setImmediate(done));

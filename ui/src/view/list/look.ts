@@ -23,9 +23,8 @@ export interface Look {
 }
 
 // In characters.
-const leadingMost = 14;
-const chosenMost = 32;
-const headingExtra = 2; // for the arrow
+const widthMost = { leading: 14, chosen: 32 };
+const headingExtra = { leading: 2, chosen: 4 }; // for the arrow, and the button that removes it
 const gap = 2;
 const edges = 4; // at both sides of a row
 
@@ -53,8 +52,9 @@ function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Co
   const givesWay = (name: string) => !chosen.includes(name) && (name === "level" ? raw : headed && narrow.value);
   const first = leading.filter((name) => widths.isWorthShowing(name) && !givesWay(name));
   return [...new Set([...first, ...chosen])].map((name) => {
-    const needed = Math.max(widths.of(name), headed ? widthOf(name) + headingExtra : 0);
-    return { name, width: Math.min(needed, chosen.includes(name) ? chosenMost : leadingMost) };
+    const kind = chosen.includes(name) ? "chosen" : "leading";
+    const needed = Math.max(widths.of(name), headed ? widthOf(name) + headingExtra[kind] : 0);
+    return { name, width: Math.min(needed, widthMost[kind]) };
   });
 }
 

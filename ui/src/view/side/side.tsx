@@ -5,7 +5,7 @@ import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Field } from "../../node/fields.ts";
-import { countFields, fields, sampledLines, summarise } from "../../state/fields.ts";
+import { countFields, fields, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
 import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
 import { choose, narrow, settings } from "../../state/settings.ts";
@@ -71,11 +71,13 @@ function isWorthListing({ values, exact }: Field): boolean {
 
 const first = ["level", "topic", "host"];
 
-// Level, topic and host first; then fields with few values, which are the most useful for filtering.
+// Level, topic and host first; then fields with few values, which are the most useful for filtering. The sample
+// decides that, so that a field stays in place when its count arrives.
 function inOrder(all: readonly Field[]): Field[] {
+  const few = new Set(sampledFields.value.filter(hasFewValues).map((f) => f.name));
   const place = (f: Field) => {
     const known = first.indexOf(f.name);
-    return known >= 0 ? known : first.length + (hasFewValues(f) ? 0 : 1);
+    return known >= 0 ? known : first.length + (few.has(f.name) ? 0 : 1);
   };
   return [...all].sort((a, b) => place(a) - place(b));
 }
