@@ -2,6 +2,7 @@
 
 export const boxZh: Record<string, string> = {
   "Search all lines": "搜索全部日志",
+  "Search within these lines": "在这些日志中搜索",
   "Suggestions": "建议",
   "Match case": "区分大小写",
   "Clear the search": "清空搜索",
@@ -9,6 +10,8 @@ export const boxZh: Record<string, string> = {
   "two words": "两个 词语",
   "\"a phrase\"": "\"完整短语\"",
   "-without": "-排除",
+  "this OR that": "甲 OR 乙",
+  "/regex?/": "/正则?/",
 
   // Chips.
   "This text, anywhere in the line": "行内任意位置包含此文字",

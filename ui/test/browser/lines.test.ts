@@ -277,7 +277,7 @@ test("lines: of a line with thousands of fields those in sight are elements, and
 
 test("lines: a link opens with its line marked, and back leads to where one was", async () => {
   mock.holds(...Array.from({ length: 3000 }, (_, i) => ({ line: `line ${i} of many` })));
-  const w = await Watched.open(browser, home + "?q=of+many&from=2026-11-01T00:00:00Z");
+  const w = await Watched.open(browser, home + "?search=of+many&from=2026-11-01T00:00:00Z");
   await w.text("#count", /^3,000 lines$/);
   await w.page.locator("#list").focus();
   await w.page.keyboard.press("Home");

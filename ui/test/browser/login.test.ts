@@ -116,6 +116,7 @@ test("login: who may only watch from where they are is asked for a token, and se
   await w.text("#login .reason", /^请使用令牌登录后查看日志。$/);
   await w.text("#members", /正常/);
   mock.status = { members: { alive: 2 }, attention: ["something new"] };
+  await w.page.locator("#fold").click();
   await w.page.locator("#members").click();
   await w.text("dialog .attention", /something new/);
   await w.page.keyboard.press("Escape");

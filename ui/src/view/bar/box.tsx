@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { completionsOf, type Completion } from "../../search/completion.ts";
+import { asksForAll } from "../../search/search.ts";
 import { chips, replaceChip } from "../../state/box.ts";
 import { change, draft, editDraft, results } from "../../state/page.ts";
 import { loadVocabulary, vocabulary } from "../../state/vocabulary.ts";
@@ -37,7 +38,7 @@ export function SearchBox(): JSX.Element {
         onKeyDown={pressed}
         onBlur={close}
         onClick={close}
-        placeholder={t("Search all lines")}
+        placeholder={asksForAll(draft.value) ? t("Search all lines") : t("Search within these lines")}
         enterkeyhint="search"
       />
       <CaseToggle />

@@ -29,7 +29,7 @@ export function Chips(): JSX.Element {
 }
 
 function Examples(): JSX.Element {
-  const examples = [t("two words"), t("\"a phrase\""), t("-without"), "this OR that", "host=web1", "status>=500", "/regex?/"];
+  const examples = [t("two words"), t("\"a phrase\""), t("-without"), t("this OR that"), "host=web1", "status>=500", t("/regex?/")];
   return <span class="examples">{examples.map((example) => <code>{example}</code>)}</span>;
 }
 
