@@ -14,7 +14,7 @@ const known: readonly (readonly [RegExp, string])[] = [
   [/^parsing 'to': (?<time>.*?): can't parse/s, text("“To” is not a time: {time}. Try 14:00, yesterday 14:00, 2026-12-21 14:00 or now.")],
   [/^'from' \((?<from>\S+)\) is later than 'to' \((?<to>\S+)\)/, text("The time range ends ({to}) before it starts ({from}).")],
   [/^parsing 'where': (?<condition>.*): a number, a size/s, text("{condition} needs a number, a size (3KiB), a duration (250ms) or a level.")],
-  [/^the search (has more|is longer) than|^the brackets of the search are nested/, text("The search is too long. Leave out some of it.")],
+  [/^parsing 'search': the (search (has more|is longer) than|brackets of the search are nested)/, text("The search is too long. Leave out some of it.")],
   [/^parsing 'where': at most|patterns given, but at most|^the patterns? ha\w+ \d+ bytes/, text("The search is too long. Leave out some of it.")],
   [/^parsing 'where': (?<condition>.*): /s, text("{condition} is not a valid condition. Write it like host=web1 or status>=500.")],
 ];

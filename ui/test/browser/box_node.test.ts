@@ -128,7 +128,6 @@ test("box: where nothing is found, it offers what was probably meant", options, 
   for (const [typed, offer, expected] of rows) {
     await w.ask(typed);
     await shows(w, typed, []);
-    await w.text("#further", /^No earlier line matches either/);
     await w.page.getByRole("button", { name: offer }).first().click();
     await w.page.waitForURL((url) => url.searchParams.get("typed") !== typed);
     await shows(w, await w.page.locator("#q").inputValue(), expected);

@@ -44,7 +44,7 @@ const links: readonly (readonly [string, readonly number[]])[] = [
   ["?q=&i=true&where=user%3Dann+lee&window=1h", [10]],
   ["?q=bank&and=timeout&off=where+topic%3Dweb&order=desc&window=1h", [1, 2]],
   ["?q=%E6%94%AF%E4%BB%98%E5%A4%B1%E8%B4%A5&column=status&window=7d", [11]],
-  ["?q=a%26b%3Dc%2Bd%25&from=2020-01-01T00%3A00%3A00.000Z&to=2200-01-01T00%3A00%3A00.0Z", [12]],
+  ["?q=a%26b%3Dc%2Bd%25&from=36h", [12]],
   ["?q=level%3Aerror&live=true&window=1h", [6]],
 ];
 

@@ -1,7 +1,7 @@
 // The search box, which offers names and values for the word that is being typed.
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { completionsOf, type Completion } from "../../search/completion.ts";
 import { asksForAll } from "../../search/search.ts";
 import { chips, replaceChip } from "../../state/box.ts";
@@ -15,7 +15,7 @@ import { TextInput } from "../controls.tsx";
 export function SearchBox(): JSX.Element {
   const field = useRef<HTMLInputElement>(null);
   const { offers, selected, edited, choose, close, pressed } = useCompletions(() => field.current!);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!location.search) field.current!.focus();
   }, []);
   const combobox = {

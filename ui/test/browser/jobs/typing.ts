@@ -68,6 +68,9 @@ const findOldId: Job = {
   picture: "old-id",
   ...typing(oldRefund),
   async sees(p) {
+    // A busy machine needs more than the second for which the page looks by itself.
+    await p.page.locator("#further button").waitFor();
+    if ((await p.page.locator("#further .found").count()) === 0) await p.page.locator("#further button").press("Enter");
     await p.watched.text("#further", new RegExp(`^${p.like("Found {time}", { time: "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d" })}.*refund sent`));
     assert.deepEqual(await p.page.locator("#further mark").allTextContents(), [oldRefund]);
   },
