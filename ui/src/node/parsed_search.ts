@@ -29,6 +29,7 @@ function readTerm(j: unknown): Term {
     text: text(j, "text"),
     inverted: text(j, "inverted"),
     label: text(j, "label"),
+    value: text(j, "value"),
     note: text(j, "note"),
     offers: list(j, "offers").map(readOffer),
   };

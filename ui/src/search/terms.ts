@@ -17,6 +17,7 @@ export interface Term {
   text: string;
   inverted: string; // the text of the opposite term
   label: string; // for display, without its negation
+  value: string; // of a text: its characters
   note: string; // why it is searched as plain text; empty if it was understood
   offers: readonly Offer[];
 }

@@ -55,6 +55,7 @@ function offered(v: Variants): Hint[] {
   const each = v.active.flatMap((chip) =>
     (chip.term?.offers ?? [])
       .filter((offer) => offer.text !== "")
+      .sort((a, b) => Number(a.code === "as_text") - Number(b.code === "as_text")) // the least exact last
       .map(({ text }) => instead(text, v.with((c) => (c === chip ? [typedChip(text)] : undefined)))),
   );
   const otherName = (c: Chip) => c.term?.offers.find((offer) => offer.code === "other_name");
@@ -93,8 +94,8 @@ function otherReadings(v: Variants): Hint[] {
   const [only] = v.active;
   const isOneWord = v.active.length === 1 && (only!.term ? only!.term.kind === "text" && !only!.term.negated : only!.kind === "and");
   if (!isOneWord) return out;
-  const word = only!.text;
-  if (looksLikeRegex(word) && !s.regex && !word.startsWith('"')) {
+  const word = only!.term?.value ?? only!.text;
+  if (looksLikeRegex(word) && !s.regex) {
     const text = t("There are matches if the search text is read as a regular expression.");
     out.push({ text, action: t("Search with Regex"), search: only!.term ? { ...s, typed: `/${word}/` } : { ...s, regex: true } });
   }

@@ -17,7 +17,7 @@ export function Menu({ name, button, whileOpen, children }: MenuProps): JSX.Elem
   const [open, setOpen] = useState(false);
   useEffect(() => {
     const elsewhere = (e: Event) => {
-      if (!self.current!.contains(e.target as Node)) self.current!.open = false;
+      if (self.current && !self.current.contains(e.target as Node)) self.current.open = false;
     };
     const listeners = [listen(document, "pointerdown", elsewhere), listen(document, "focusin", elsewhere)];
     return () => listeners.forEach((unlisten) => unlisten());
@@ -34,7 +34,7 @@ export function Menu({ name, button, whileOpen, children }: MenuProps): JSX.Elem
         e.stopPropagation();
       }}
       onClick={(e) => {
-        if ((e.target as Element).closest("a, .choice")) self.current!.open = false;
+        if ((e.target as Element).closest("a, .choice")) e.currentTarget.open = false; // the choice may have removed the menu
       }}
     >
       <summary aria-label={name} title={name}>
