@@ -8,7 +8,7 @@ import { sum, type Histogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
 import { ask } from "../search/ask.ts";
 import { fixed, type Range } from "../search/range.ts";
-import { emptySearch, type Search } from "../search/search.ts";
+import { asksForAll } from "../search/search.ts";
 import { cutOff, histogram } from "./histogram.ts";
 import { keepCounting } from "./recount.ts";
 import type { Results } from "./results.ts";
@@ -113,10 +113,6 @@ async function count({ search }: Results, name: string, range: Range | undefined
     if (!field || stale.aborted || (isRepeated && field.soFar)) return;
     counted.value = new Map(counted.value).set(name, { ...field, name });
   });
-}
-
-function asksForAll(s: Search): boolean {
-  return ask("stream", { ...s, regex: false, anyCase: false }) === ask("stream", emptySearch);
 }
 
 // The bars count topics and levels.

@@ -2,20 +2,24 @@
 
 import assert from "node:assert/strict";
 import type { Job } from "./job.ts";
+import type { Person } from "./person.ts";
 import { rare } from "./shop.ts";
+
+// The values may change places when their exact counts arrive.
+async function chooseCountry(p: Person): Promise<void> {
+  await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
+  await p.page.locator("#side details", { hasText: "user.country" }).locator(".counted", { hasText: /^[\d,]+$/ }).first().waitFor();
+  await p.click(p.button("Only {what}", { what: "user.country=CN" }));
+}
 
 export const filterByField: Job = {
   name: "filter by a field's value",
   picture: "field",
-  async mouse(p) {
-    await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
-    await p.click(p.button("Only {what}", { what: "user.country=CN" }));
-  },
+  mouse: chooseCountry,
   keyboard: (p) => p.type("user.country=CN"),
   async phone(p) {
     await p.click(p.button("Fields"));
-    await p.click(p.page.locator("#side summary", { hasText: "user.country" }));
-    await p.click(p.button("Only {what}", { what: "user.country=CN" }));
+    await chooseCountry(p);
   },
   async sees(p) {
     await p.watched.text(".chips", /^user.country=CN$/);

@@ -52,7 +52,8 @@ export class Person {
     return filled(this.translated(english).replace(/[\\^$.*+?()[\]|]/g, "\\$&"), values);
   }
   private translated(english: string): string {
-    return (this.language === "zh" && zh[english]) || english;
+    assert.ok(english in zh, `the page has no text "${english}"`);
+    return this.language === "zh" ? zh[english]! : english;
   }
 
   // Waits until an element holds this text, and returns all of its text.
