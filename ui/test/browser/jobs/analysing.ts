@@ -5,6 +5,7 @@ import { Watched } from "../chromium.ts";
 import type { Job } from "./job.ts";
 import { warningKinds } from "./past.ts";
 import type { Person } from "./person.ts";
+import { minute } from "./shop.ts";
 
 const shapes = (p: Person) => p.page.locator(".patterns td.shape").allTextContents();
 const choice = (p: Person, group: string, name: string) =>
@@ -54,11 +55,16 @@ export const compareWithHourBefore: Job = {
     await p.use(p.page.locator("#bars summary"));
     await p.use(p.button("An hour before"));
   },
-  async sees(p) {
-    const said = await p.watched.text("#bars .earlier", /\(×\d/);
+  async sees(p, { shop }) {
+    const said = await p.watched.text("#bars .earlier", /\(.+\)$/);
     const [before, now] = said.match(/\d[\d,]{3,}/g)!.map((n) => Number(n.replaceAll(",", "")));
     assert.equal(now, await p.counts());
-    assert.ok(before! > now / 5 && before! < now / 3, said);
+    // The page asked within the last minute, and the shop counts whole minutes.
+    const written = (oldest: number, newest: number) => {
+      const ageOf = (begin: number) => (Date.now() - begin) / minute;
+      return [...shop.perMinute].reduce((n, [begin, lines]) => (ageOf(begin) <= oldest && ageOf(begin) >= newest ? n + lines : n), 0);
+    };
+    assert.ok(before! >= written(120, 62) && before! <= written(122, 60), said);
   },
 };
 
@@ -90,7 +96,7 @@ export const boardOfThree: Job = {
     await p.use(p.button("Pin and open the board"));
   },
   async sees(p, { nodes }) {
-    await p.watched.text(".tile .earlier", /×/);
+    await p.watched.text(".tile .earlier", /\(.+\)$/);
     await p.watched.text(".tile .patterns", /payment failed/);
     await p.watched.text(".tile:nth-child(2) .figures", /\/api\/orders/);
     assert.equal(await p.page.locator(".tile").count(), 3);
