@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ok } from "../mock.ts";
+import { ndjson, ok } from "../mock.ts";
 import { Watched } from "./chromium.ts";
 import { browser, home, mock, sample } from "./page.ts";
 
@@ -71,5 +71,24 @@ test("bar: typing ends the look further back, and a button says what is left", a
   await slow;
   await w.page.locator("#q").press("x");
   await w.page.getByRole("button", { name: "Nothing since 2025-06-09 12:00. Search the 12 GB before that" }).waitFor();
+  await w.close();
+});
+
+test("bar: an older match is shown, and one click brings it into the time range", async () => {
+  const time = new Date(Date.now() - 30 * 3_600_000).toISOString();
+  mock.query = (p, res) => {
+    const [from, isWindow] = [p.get("from")!, p.get("from")!.endsWith("h")];
+    res.setHeader("X-Oklog-From", isWindow ? new Date(Date.now() - parseInt(from) * 3_600_000).toISOString() : from);
+    ok(res).end((isWindow ? parseInt(from) > 30 : from < time) ? ndjson({ line: "refund rf-1", time }) : "");
+  };
+  const w = await Watched.open(browser, home + "?search=rf-1", { viewport: { width: 390, height: 780 }, colorScheme: "dark" });
+  if ((await w.text("#further", /^(Found|Nothing)/)).startsWith("Nothing")) await w.page.locator("#further button").click();
+  await w.text("#further mark", /^rf-1$/);
+  await w.page.locator(".chip summary").click();
+  await w.screenshot("phone-found");
+  await w.page.keyboard.press("Escape");
+  await w.page.getByRole("button", { name: "Extend the time range" }).click();
+  await w.text("#count", /^1 line$/);
+  assert.equal(mock.last().get("from"), "72h");
   await w.close();
 });
