@@ -36,6 +36,7 @@ const leadingDate = new RegExp(
   "d",
 );
 const wordsBeforeLevel = 3;
+const detailsChars = 32 * 1024; // a long name is repeated for each element of its array
 
 export function readable(line: string, fields: readonly Field[], beside: Beside): Readable {
   const members = fields.filter((f) => f.format === "json");
@@ -55,8 +56,8 @@ export function readable(line: string, fields: readonly Field[], beside: Beside)
   if (said) message.space().value({ ...said, ...withoutFeed(said, line) });
   const rest = lifted.filter((f) => f !== said && f !== levelField && !isShownBeside(f, beside));
   const behind = message.text === "" ? message : details;
-  for (const f of rest) if (!timeName.test(f.name)) behind.space().field(f);
-  for (const f of rest) if (timeName.test(f.name)) behind.space().field(f);
+  const timesLast = [...rest.filter((f) => !timeName.test(f.name)), ...rest.filter((f) => timeName.test(f.name))];
+  for (const f of timesLast) if (behind.text.length < detailsChars) behind.space().field(f);
   if (members.length === 0) details.copy([end, line.length]);
   return { message, details, levelAt };
 }

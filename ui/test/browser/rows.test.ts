@@ -63,6 +63,19 @@ test("rows: level, host and message come first, matches stay marked, and Raw sho
   await w.close();
 });
 
+test("rows: a match far behind the message is in sight, and so is the message", async () => {
+  const far = `agent=${"x".repeat(300)} trace_id=4bf92f35`;
+  mock.holds({ line: `msg="the bank does not answer" ${far}` }, { line: `msg=${"支付失败".repeat(9)} ${far}` });
+  const w = await Watched.open(browser, `${home}?q=4bf92f35`, phone);
+  await w.text("#count", /^2 lines$/);
+  assert.match((await w.lines()).join("\n"), /^the bank does.* …trace_id=4bf92f35\n支付失败.* …trace_id=4bf92f35$/);
+  for (const mark of await w.page.locator(".row mark").all()) {
+    const { x, width } = (await mark.boundingBox())!;
+    assert.ok(x + width <= 380, `it ends at ${x + width}`);
+  }
+  await w.close();
+});
+
 test("rows: selected text has a menu, and a whole row is copied as it was written", async () => {
   mock.holds(...mixed);
   const w = await Watched.open(browser, home);

@@ -50,6 +50,8 @@ test("readable: the message comes first, without the date and the level that the
     assert.deepEqual([message.text, details.text], expected, line);
   }
   assert.equal(arrange("msg=hi a=1 b=2", { columns: ["a"] }).details.text, "b=2");
+  const repeated = JSON.stringify({ ["k".repeat(8000)]: Array(4000).fill(1) });
+  assert.ok(arrange(repeated).message.text.length < 50_000);
 });
 
 test("readable: matches are marked where their text went, and keep a date in sight", () => {

@@ -8,7 +8,7 @@ import { isSameTime } from "../../search/same_time.ts";
 import { knownValue, valueOf } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
 import { matchers } from "../../state/page.ts";
-import type { Field } from "../../text/field.ts";
+import type { Field, Span } from "../../text/field.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
 import { overlaps, union } from "../../text/ranges.ts";
@@ -17,7 +17,7 @@ import { reach, withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
 import { levels } from "../bars/levels.ts";
 import type { Look } from "./look.ts";
-import { leading } from "./widths.ts";
+import { fitting, leading } from "./widths.ts";
 
 const textChars = 2048; // of a line, in a row
 const cellChars = 200;
@@ -88,14 +88,21 @@ function arranged(line: Line, fields: readonly Field[], marks: readonly number[]
   return { text, marks: moved, quietFrom: message.text.length, levelMatches };
 }
 
-// A row shows the start of its text. If the first match would be out of sight, it skips to shortly before the match; a
-// short message stays in front.
-function Beginning({ text, marks, quietFrom, continues, chars }: Shown & { continues: boolean; chars: number }) {
+// The part that a row skips, so that the first match is in sight. If that lies behind the message, the message stays in
+// front as far as there is room, and the matching field follows it.
+function skipped({ text, marks, quietFrom }: Shown, chars: number): Span {
   const [first = 0, end = 0] = marks;
   const length = Math.min(end - first, chars / 2);
-  const inSight = reach(text, 0, chars - 4) >= first + length;
-  const kept = !inSight && first >= quietFrom && quietFrom + length < chars * 0.8 ? quietFrom : 0;
-  const from = inSight ? 0 : cut(text, Math.max(kept, first - Math.floor((chars - kept - length) * (kept ? 0.5 : 0.75))));
+  if (reach(text, 0, fitting(text, chars - 4)) >= first + length) return [0, 0];
+  if (first < quietFrom) return [0, cut(text, Math.max(0, first - Math.floor((chars - length) * 0.75)))];
+  const field = Math.max(quietFrom, text.lastIndexOf(" ", first) + 1, first - Math.floor(chars / 4));
+  const room = Math.max(0, Math.floor(chars - 5 - (first - field) - length));
+  return [cut(text, Math.min(quietFrom, fitting(text, room))), cut(text, field)];
+}
+
+function Beginning({ continues, chars, ...shown }: Shown & { continues: boolean; chars: number }) {
+  const { text, marks, quietFrom } = shown;
+  const [kept, from] = skipped(shown, chars);
   const to = cut(text, reach(text, from, textChars));
   const part = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} />;
   return (

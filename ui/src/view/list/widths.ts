@@ -49,6 +49,12 @@ export class Widths {
   }
 }
 
+// How many characters from the start of `text` surely fit into `width`.
+export function fitting(text: string, width: number): number {
+  const start = text.slice(0, width);
+  return Math.max(Math.floor(width / 2), width - (widthOf(start) - start.length));
+}
+
 // Chinese characters take two places.
 export function widthOf(text: string): number {
   return text.length + (text.slice(0, 100).match(/[\u2e80-\ud7ff\uff00-\uff60]/g)?.length ?? 0);
