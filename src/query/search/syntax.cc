@@ -74,7 +74,8 @@ std::size_t trailing_backslashes(std::string_view text) {
 std::string unescape_quotes(std::string_view inside) {
   std::string out;
   for (const char c : inside) {
-    if (c == '"') out.resize(out.size() - (trailing_backslashes(out) + 1) / 2);
+    std::size_t escapes = c == '"' ? (trailing_backslashes(out) + 1) / 2 : 0;
+    for (; escapes > 0; --escapes) out.pop_back();
     out += c;
   }
   return out;
