@@ -34,6 +34,7 @@ export default defineConfig({
   plugins: [precompress],
   build: {
     target: "es2022",
+    minify: "terser",
     outDir: "dist",
     emptyOutDir: true,
     assetsInlineLimit: 0,
