@@ -70,12 +70,16 @@ std::size_t trailing_backslashes(std::string_view text) {
   return text.size() - trim_right(text, "\\").size();
 }
 
+// Not resize(), of which g++ 12 wrongly warns here.
+void drop_last_bytes(std::string& text, std::size_t count) {
+  for (; count > 0; --count) text.pop_back();
+}
+
 // Backslashes are special only before a quote, so that paths of Windows need no escapes.
 std::string unescape_quotes(std::string_view inside) {
   std::string out;
   for (const char c : inside) {
-    std::size_t escapes = c == '"' ? (trailing_backslashes(out) + 1) / 2 : 0;
-    for (; escapes > 0; --escapes) out.pop_back();
+    if (c == '"') drop_last_bytes(out, (trailing_backslashes(out) + 1) / 2);
     out += c;
   }
   return out;
@@ -138,7 +142,7 @@ cursor::quoted_text cursor::take_quoted() {
   const std::string_view inside = text.substr(begin, at - begin - (closed ? quote_bytes : 0));
   if (!straight) return {std::string(inside), closed};
   std::string out = unescape_quotes(inside);
-  if (closed) out.resize(out.size() - trailing_backslashes(out) / 2);
+  if (closed) drop_last_bytes(out, trailing_backslashes(out) / 2);
   return {std::move(out), closed};
 }
 
