@@ -56,8 +56,8 @@ def measure(kind: str, question: Question, nodes: dict[str, Node], path: pathlib
         for side, node in nodes.items():
             report.progress(f"{question.title}: {side}, run {run + 1}")
             node.restart()
-            first[side] = min(first[side], 1000 * ask(node, question.flags, None)[0])
-            seconds, answer = ask(node, question.flags, None if run else question.digest)
+            first[side] = min(first[side], 1000 * ask(node, question.command, question.flags, None)[0])
+            seconds, answer = ask(node, question.command, question.flags, None if run else question.digest)
             again[side] = min(again[side], 1000 * seconds)
             if run == 0:
                 answers[side] = answer

@@ -1,5 +1,6 @@
 """The questions of `asked`, each with what it is meant to reach on 1 GB."""
 import collections
+import csv
 import dataclasses
 import pathlib
 from typing import IO
@@ -20,6 +21,7 @@ class Question:
     aim: str
     digest: Digest = checksum
     needs: str = ""  # a flag of `oklog query` that older binaries lack
+    command: str = "query"
 
 
 def column_sums(answer: IO[bytes]) -> object:
@@ -29,6 +31,11 @@ def column_sums(answer: IO[bytes]) -> object:
     for row in rows:
         sums.update({name: int(count) for name, count in zip(head[1:], row[1:])})
     return sorted(sums.items())
+
+
+def pattern_counts(answer: IO[bytes]) -> object:
+    """Without the times, which differ between the nodes."""
+    return sorted((row["pattern"], row["lines"]) for row in csv.DictReader(answer.read().decode().splitlines()))
 
 
 def of_json(path: pathlib.Path) -> list[Question]:
@@ -42,6 +49,9 @@ def of_json(path: pathlib.Path) -> list[Question]:
         Question("p95", "p95 by service", ["-calc", "p95(duration_ms)", "-by", "service"], "<= 50 ms", needs="-calc"),
         Question("word", "a common word, counted", ["-c", "-q", WORD], SAME),
         Question("word", "a word in 1 % of the lines", ["-q", "declined"], SAME),
+        Question("case", "a word in its case, counted", ["-c", "-q", "declined"], ""),
+        Question("case", "the same word in any case", ["-c", "-search", "Declined"], "<= 1.1x of that", needs="-search"),
+        Question("patterns", "patterns", ["-o", "csv"], "<= 1 s a million lines", pattern_counts, "-search", "patterns"),
         Question("everything", "everything back", [], SAME),
         Question("id", "one id", ["-q", one], PER_BLOCK),
         Question("id", f"{len(ids)} ids", [flag for each in ids for flag in ("-q", each)], PER_BLOCK),
@@ -60,4 +70,4 @@ def of_text(kind: str) -> list[Question]:
 
 
 # "ingest" is the rows about taking in the JSON, and "page" what the page asks, by the clock on the wall.
-NAMES = "ingest status paths users minutes p95 word everything id part last context page mixed plain".split()
+NAMES = "ingest status paths users minutes p95 word case patterns everything id part last context page mixed plain".split()

@@ -65,13 +65,14 @@ def take_in(node: Node, path: pathlib.Path, quiet: float) -> tuple[float, int]:
     return node.cpu_clock() - before, node.memory("VmHWM")
 
 
-def ask(node: Node, flags: list[str], digest: Digest | None) -> tuple[float, object]:
-    """The node's processor seconds for `oklog query FLAGS`, and the digest of its answer if one is wanted."""
+def ask(node: Node, command: str, flags: list[str], digest: Digest | None) -> tuple[float, object]:
+    """The node's processor seconds for `oklog COMMAND FLAGS`, and the digest of its answer if one is wanted."""
     wait_until_idle(node, 0.01)
     before = node.cpu_clock()
-    with subprocess.Popen(node.query_command(*flags), stdout=subprocess.PIPE if digest else subprocess.DEVNULL) as query:
+    words = node.query_command(*flags, command=command)
+    with subprocess.Popen(words, stdout=subprocess.PIPE if digest else subprocess.DEVNULL) as query:
         answer = digest(query.stdout) if digest and query.stdout else None
     if query.returncode != 0:
-        raise SystemExit(f"oklog query {' '.join(flags)}: exit code {query.returncode}")
+        raise SystemExit(f"oklog {command} {' '.join(flags)}: exit code {query.returncode}")
     wait_until_idle(node, 0.002)  # the kernel adds a running thread's time only now and then
     return node.cpu_clock() - before, answer

@@ -96,8 +96,8 @@ class Node:
     def query(self, *flags, out=subprocess.PIPE):
         return subprocess.run(self.query_command(*flags), stdout=out)
 
-    def query_command(self, *flags):
-        return [self.oklog, "query", "-store", self.at["api"], "-from", "24h", *flags]
+    def query_command(self, *flags, command="query"):
+        return [self.oklog, command, "-store", self.at["api"], "-from", "24h", *flags]
 
     def count(self, q="", *flags):
         return int(self.query("-q", q, "-c", *flags).stdout)

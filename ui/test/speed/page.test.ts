@@ -73,6 +73,23 @@ function openFirstLine(): Promise<number> {
   });
 }
 
+// From submitting a search until the frame with its first line has been drawn.
+function searchFor(word: string): Promise<number> {
+  const box = document.querySelector<HTMLInputElement>("#q")!;
+  box.value = word;
+  box.dispatchEvent(new InputEvent("input", { bubbles: true }));
+  const begun = performance.now();
+  box.form!.requestSubmit();
+  return new Promise((done) => {
+    const look = () => {
+      const found = [...document.querySelectorAll(".row .line")].some((line) => line.textContent!.includes(word));
+      if (found) setTimeout(() => done(performance.now() - begun));
+      else requestAnimationFrame(look);
+    };
+    requestAnimationFrame(look);
+  });
+}
+
 function say(what: string, times: number[], note: string): void {
   const ms = times.sort((a, b) => a - b)[times.length >> 1]!;
   console.log("FIGURE " + JSON.stringify({ what, ms, note: `${note}; slowest ${Math.round(times.at(-1)!)} ms` }));
@@ -84,15 +101,17 @@ const node = await Oklog.start(program);
 const fields = Array.from({ length: 5000 }, (_, i) => [`field_${i}`, `value ${i} ${"x".repeat(174)}`]);
 await node.forward(JSON.stringify(Object.fromEntries(fields)) + "\n");
 const usual = (i: number) => `{"level":"info","msg":"request ${i}","status":200,"path":"/api/v1/items/${i}"}\n`;
-const [paints, opened]: [Paints[], number[]] = [[], []];
+const [paints, opened, found]: [Paints[], number[], number[]] = [[], [], []];
 try {
   for (let n = 0; n < runs; n++)
     await open(node.page, async (page) => void opened.push(await page.evaluate(openFirstLine)));
   await node.forward(Array.from({ length: 10_000 }, (_, i) => usual(i)).join(""));
-  for (let n = 0; n < runs; n++) paints.push(await open(node.page, async () => {}));
+  for (let n = 0; n < runs; n++)
+    paints.push(await open(node.page, async (page) => void found.push(await page.evaluate(searchFor, "items/4321"))));
 } finally {
   await node.stop();
 }
 say("first paint", paints.map((p) => p.first), "goal <= 300 ms");
 say("first lines on the screen", paints.map((p) => p.lines).filter((ms) => !Number.isNaN(ms)), "10,000 lines in the last hour");
+say("first lines after Enter", found, "goal <= 150 ms");
 say("a line of 1 MB with 5,000 fields opened", opened, "goal <= 100 ms");
