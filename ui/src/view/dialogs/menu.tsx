@@ -26,7 +26,7 @@ export function Menu({ name, button, whileOpen, children }: MenuProps): JSX.Elem
     <details
       class="menu"
       ref={self}
-      onToggle={() => setOpen(self.current!.open)}
+      onToggle={(e) => setOpen(e.currentTarget.open)} // comes later, maybe after the menu was removed
       onKeyDown={(e) => {
         if (e.key !== "Escape" || !self.current!.open) return;
         self.current!.open = false;
