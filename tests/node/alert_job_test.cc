@@ -127,7 +127,8 @@ void send_dated_line(one_node& n, duration ago, const std::string& text) {
   what.method = http::method::post;
   what.url = "/ingest/lines?time=line";
   what.body = format_rfc3339(n.client.env().clock.now() - ago) + " " + text + "\n";
-  REQUIRE(n.world.run(n.asking(std::move(what))).status == 200);
+  const auto answer = n.world.run(n.asking(std::move(what)));
+  REQUIRE(answer.status == 200);
 }
 
 using state_list = std::vector<std::string>;

@@ -268,7 +268,7 @@ TEST_CASE("grammar: whatever is typed, its canonical text means the same", "[que
     for (std::uint64_t n = 1 + random.below(11); n > 0; --n)
       typed += pieces[random.below(pieces.size())];
     INFO(typed);
-    REQUIRE(test::broken_search_promise(typed) == "");
+    REQUIRE_THAT(test::broken_search_promise(typed), Catch::Equals(""));
   }
 }
 

@@ -72,7 +72,8 @@ class searched_store {
     REQUIRE(world_.open(disk_));
     if (columns) REQUIRE(world_.log().directory().allow_columns());
     world_.log().write_columns(columns);
-    REQUIRE(world_.consume({ingest_bytes(sorted(std::move(records)), 0, 2400, known)}));
+    const std::string bytes = ingest_bytes(sorted(std::move(records)), 0, 2400, known);
+    REQUIRE(world_.consume({bytes}));
     REQUIRE(segment().footer.has_columnar_blocks() == columns);
   }
 
