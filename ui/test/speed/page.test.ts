@@ -82,7 +82,7 @@ function searchFor(word: string): Promise<number> {
   box.form!.requestSubmit();
   return new Promise((done) => {
     const look = () => {
-      const found = [...document.querySelectorAll(".row .line")].some((line) => line.textContent!.includes(word));
+      const found = [...document.querySelectorAll(".row .line")].some((line) => line.textContent.includes(word));
       if (found) setTimeout(() => done(performance.now() - begun));
       else requestAnimationFrame(look);
     };
