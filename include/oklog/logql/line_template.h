@@ -1,0 +1,45 @@
+// A template of line_format or label_format, in the language of Go's text/template. It can reach
+// only the line, its labels and its time. Immutable and thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/result.h"
+
+namespace oklog::logql {
+
+inline constexpr std::size_t template_output_bytes_max = std::size_t{64} * 1024;
+
+class template_input {
+ public:
+  virtual ~template_input() = default;
+  virtual std::string_view line() const = 0;
+  virtual std::int64_t time_ns() const = 0;
+  virtual std::int64_t now_ns() const = 0;
+  virtual std::string_view label(std::string_view name) const = 0;  // empty if it is missing
+  virtual void for_each_label(
+      const std::function<void(std::string_view name, std::string_view value)>& fn) const = 0;
+};
+
+class line_template {
+ public:
+  // Error: invalid, with the reason.
+  static result<line_template> parse(std::string_view text);
+
+  // Appends to `out`. Error: invalid, if a function fails or a limit is exceeded.
+  result<> render(const template_input& in, std::string& out) const;
+  // The labels that it may read; nothing if that may be any of them.
+  std::optional<std::vector<std::string>> label_names() const;
+
+ private:
+  struct program;
+  std::shared_ptr<const program> program_;
+};
+
+}  // namespace oklog::logql

@@ -1,0 +1,26 @@
+// From the text of a LogQL query to its tree, and back.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "oklog/base/result.h"
+#include "oklog/logql/tree.h"
+
+namespace oklog::logql {
+
+inline constexpr std::size_t query_bytes_max = std::size_t{128} * 1024;
+
+// Checks all that the tree alone can tell, and that regular expressions of labels compile. Stages
+// are checked when a pipeline is made. Error: invalid, with the text that clients expect.
+result<expression> parse(std::string_view text);
+// A selector without stages. `{}` and an empty text give no matchers.
+result<std::vector<label_matcher>> parse_selector(std::string_view text);
+
+// parse() of the result gives the same tree.
+std::string to_text(const expression& e);
+
+// "parse error : REASON", for a fault that has no place in the text.
+error query_error(std::string_view reason);
+
+}  // namespace oklog::logql

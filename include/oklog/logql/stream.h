@@ -1,0 +1,36 @@
+// What Loki's clients see of a record beside its text. All of it is derived when a question is
+// answered, so it is the same wherever the record is stored.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/logql/tree.h"
+#include "oklog/record/record.h"
+
+namespace oklog::logql {
+
+inline constexpr std::string_view service_name_label = "service_name";
+inline constexpr std::string_view detected_level_label = "detected_level";
+
+using label_list = std::vector<label>;  // ascending by name, each name once
+
+// The millisecond, plus a fraction that the id's lowest 20 bits give.
+constexpr std::int64_t time_ns(const ulid& id) {
+  constexpr std::uint64_t per_ms = 1'000'000;
+  return static_cast<std::int64_t>(id.ms() * per_ms + ((id.lo & 0xfffff) * per_ms >> 20));
+}
+
+// Bytes that LogQL does not allow in a name become '_'.
+std::string clean_name(std::string_view name);
+// The labels with clean names, plus `topic` and `service_name`. `labels` is null if unknown.
+label_list stream_of(std::string_view topic, const label_set* labels);
+// The labels from which service_name is taken, the preferred one first.
+std::span<const std::string_view> service_name_sources();
+// {app="shop", env="dev"}
+std::string to_text(const label_list& labels);
+
+}  // namespace oklog::logql
