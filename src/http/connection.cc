@@ -49,6 +49,10 @@ constexpr refusal hung_up{0, ""};
 // 408 would be final for many who push lines.
 constexpr refusal slow_head{503, "the request headers took too long to arrive"};
 constexpr refusal slow_body{503, "the request body arrived too slowly"};
+constexpr refusal page_of_unknown_host{
+    403,
+    "a page may use this path only if it was opened by an IP address, as localhost, or under a "
+    "name of -api.host"};
 
 bool is_busy(const refusal& why) {
   return why.status == 503 && why.sentence != slow_head.sentence &&
@@ -142,6 +146,9 @@ std::optional<refusal> connection::refuse_match(request& req, const router::matc
   }
   if (!match.found && match.allowed.empty()) return refusal{404, "there is nothing at this path"};
   if (!match.found) return refusal{405, "this path does not support the request's method"};
+  if (match.found->needs_known_host && req.header("Origin") && !is_sure_name(req.host, limits_)) {
+    return page_of_unknown_host;
+  }
   // What a page changes it proves by a token that somebody has just typed. Where none are needed,
   // it may have come in under a name that was made to lead here.
   const bool by_page = !is_reading(match.found->needs) && req.header("Origin");

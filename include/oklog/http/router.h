@@ -53,6 +53,9 @@ struct route {
   // The same bytes for everybody, so that it does not matter which page or proxy asks: neither Host
   // nor Origin is looked at.
   bool is_static = false;
+  // Against DNS rebinding: pages must have been opened under a name that is known to be ours, even
+  // if the route only reads.
+  bool needs_known_host = false;
   // Of every answer at this path: refusals, too, whoever refuses.
   header_list always;
 
