@@ -8,6 +8,7 @@
 #include "oklog/api/route_list.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/sought_shapes.h"
+#include "oklog/query/stream_costs.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
 
@@ -37,28 +38,43 @@ struct part_request {
   std::vector<neighbour_ask> asks;
   bool history = false;
   std::string label;
+  std::optional<std::string> streams;
 };
 
 error bad_near() {
   return fail(errc::invalid, "parsing 'near': TOPIC,STREAM,ULID,BEFORE,AFTER was expected");
 }
 
-result<sums_ask> parse_sums(std::string_view text, const std::optional<std::string>& calc,
-                            const part_ask& what) {
+// BEGIN_MS,WIDTH_MS,SPANS
+std::optional<histogram_axis> parse_axis(std::string_view text, const query& q,
+                                         std::uint32_t spans_max) {
   const auto next = [&text] {
     return parse_number<std::uint64_t>(take_until(text, ',')).value_or(~0ULL);
   };
-  sums_ask sums;
-  sums.before_ms = next();
-  sums.axis.begin_ms = next();
-  sums.axis.width_ms = next();
+  const std::uint64_t begin_ms = next();
+  const std::uint64_t width_ms = next();
   const std::uint64_t spans = next();
-  if (!text.empty() || sums.before_ms > ulid::ms_max || sums.before_ms <= what.q.from.ms() ||
-      sums.axis.begin_ms > what.q.from.ms() || sums.axis.width_ms - 1 > ulid::ms_max ||
-      spans - 1 >= histogram_buckets_max) {
+  if (!text.empty() || begin_ms > q.from.ms() || width_ms - 1 > ulid::ms_max ||
+      spans - 1 >= spans_max) {
+    return std::nullopt;
+  }
+  return histogram_axis{begin_ms, width_ms, static_cast<std::uint32_t>(spans)};
+}
+
+std::string format_axis(const histogram_axis& axis) {
+  return std::to_string(axis.begin_ms) + "," + std::to_string(axis.width_ms) + "," +
+         std::to_string(axis.buckets);
+}
+
+result<sums_ask> parse_sums(std::string_view text, const std::optional<std::string>& calc,
+                            const part_ask& what) {
+  sums_ask sums;
+  sums.before_ms = parse_number<std::uint64_t>(take_until(text, ',')).value_or(~0ULL);
+  const auto axis = parse_axis(text, what.q, histogram_buckets_max);
+  if (!axis || sums.before_ms > ulid::ms_max || sums.before_ms <= what.q.from.ms()) {
     return fail(errc::invalid, "parsing 'sums': BEFORE_MS,BEGIN_MS,WIDTH_MS,SPANS was expected");
   }
-  sums.axis.buckets = static_cast<std::uint32_t>(spans);
+  sums.axis = *axis;
   if (calc) {
     TRY_LET(calculation parsed, calculation::parse(*calc));
     sums.calc = std::make_shared<const calculation>(std::move(parsed));
@@ -72,12 +88,7 @@ result<sums_ask> parse_sums(std::string_view text, const std::optional<std::stri
 }
 
 void add_sums(const sums_ask& sums, std::vector<http::parameter>& form) {
-  std::string numbers = std::to_string(sums.before_ms);
-  for (const std::uint64_t n :
-       {sums.axis.begin_ms, sums.axis.width_ms, std::uint64_t{sums.axis.buckets}}) {
-    numbers.append(",").append(std::to_string(n));
-  }
-  form.push_back({"sums", numbers});
+  form.push_back({"sums", std::to_string(sums.before_ms) + "," + format_axis(sums.axis)});
   if (!sums.calc) return;
   std::string functions;
   for (const calc_function& f : sums.calc->functions())
@@ -147,6 +158,8 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
       calc = p.value;
     } else if (p.name == "label") {
       read.label = p.value;
+    } else if (p.name == "streams") {
+      read.streams = p.value;
     } else if (p.name == "history") {
       read.history = p.value == "1";
     } else {
@@ -187,6 +200,12 @@ env::awaitable<result<>> handle_near(part_service& service, const env::clock& cl
 env::awaitable<result<>> handle_costs(part_service& service, const env::clock& clock, half h,
                                       const request& r, responder& out) {
   CO_TRY_LET(auto read, read_request(r, clock));
+  if (read.streams) {
+    read.what.streams = parse_axis(*read.streams, read.what.q, stream_spans_max);
+    if (!read.what.streams) {
+      co_return bad_request("parsing 'streams': BEGIN_MS,WIDTH_MS,SPANS was expected");
+    }
+  }
   co_await service.answer_costs(std::move(read.what), h, std::move(read.label), out);
   co_return result<>{};
 }
@@ -317,6 +336,7 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
                                              part_ask what, std::string name) {
   auto form = form_of(what);
   if (!name.empty()) form.push_back({"label", name});
+  if (what.streams) form.push_back({"streams", format_axis(*what.streams)});
   const std::string path = path_of(h, "_labels");
   http::client client = by.with(peer_timeouts(part_gap));
   auto asking = client.send(question(http::url_of(address, path), http::format_query(form)));
@@ -330,7 +350,11 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
   }
   CO_TRY_LET(const std::string body, co_await answer.read_all(costs_bytes_max));
   const auto parse = [&] { return parse_costs(body, name); };
-  co_return co_await env::offload(by.environment().loop, parse);
+  CO_TRY_LET(said_costs said, co_await env::offload(by.environment().loop, parse));
+  if (what.streams && !said.streams) {
+    co_return fail(errc::not_found, "it runs an older version, which cannot list streams");
+  }
+  co_return std::move(said);
 }
 
 env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 #include "oklog/base/json.h"
+#include "oklog/query/stream_costs.h"
 
 namespace oklog {
 namespace {
@@ -115,7 +116,7 @@ std::string to_json(const line_costs& costs, const coverage& c) {
   return json_text(j) + "\n";
 }
 
-std::string pack_costs(const line_costs& costs, const coverage& c) {
+std::string pack_costs(const line_costs& costs, const coverage& c, const stream_costs* streams) {
   // Not ordered_json, which would compare each new value with all others.
   json labels = json::object();
   for (const auto& [label, values] : costs.by_label()) {
@@ -126,6 +127,7 @@ std::string pack_costs(const line_costs& costs, const coverage& c) {
   j["labels"] = std::move(labels);
   j["all"] = {costs.all.lines, costs.all.bytes};
   j["unknown"] = {costs.unknown.lines, costs.unknown.bytes};
+  if (streams != nullptr) j["streams"] = streams->pack();
   j["answer"] = parse_json(to_json(c, query_stats()));
   return json_text(j) + "\n";
 }
@@ -138,6 +140,10 @@ result<said_costs> parse_costs(std::string_view text, const std::string& name) {
       !read_cost(member_in(j, "all"), said.costs.all) ||
       !read_cost(member_in(j, "unknown"), said.costs.unknown)) {
     return wrong;
+  }
+  if (j.contains("streams")) {
+    said.streams = std::make_shared<stream_costs>();
+    if (!said.streams->unpack(j["streams"])) return wrong;
   }
   TRY_LET(const answer_summary summary, parse_summary(json_text(j["answer"])));
   said.covered = summary.covered;

@@ -23,7 +23,8 @@
 // store is told `pin` and `partitions` here as well.
 //
 // POST /ingest/_labels, /store/_labels: what labels cost (query/line_costs.h), one JSON object;
-// `label=NAME`: of that one alone.
+// `label=NAME`: of that one alone. `streams=BEGIN_MS,WIDTH_MS,SPANS`: of whole streams instead, in
+// these spans of time (query/stream_costs.h).
 //
 // Each half apart: a node that has both is asked twice, first its ingester, then its store.
 #pragma once
@@ -74,6 +75,8 @@ struct part_ask {
   std::optional<sums_ask> sums;        // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all
+
+  std::optional<histogram_axis> streams;  // only for costs: those of whole streams are wanted
 };
 
 class part_service {

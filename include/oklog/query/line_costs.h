@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -11,6 +12,8 @@
 #include "oklog/query/coverage.h"
 
 namespace oklog {
+
+class stream_costs;
 
 inline constexpr std::string_view topic_label = "topic";  // the lines' topic, asked like a label
 // Memory limit: further values of a label are counted together.
@@ -57,11 +60,14 @@ class line_costs {
 // "lines":N,"bytes":N}, ...]}; then "all", "unknown", and the summary as "answer".
 std::string to_json(const line_costs& costs, const coverage& c);
 
-// For other nodes: everything, in no particular order.
-std::string pack_costs(const line_costs& costs, const coverage& c);
+// For other nodes: everything, in no particular order. `streams` may be null.
+std::string pack_costs(const line_costs& costs, const coverage& c,
+                       const stream_costs* streams = nullptr);
 struct said_costs {
   line_costs costs;
   coverage covered;
+  // In place of `costs`, if whole streams were asked for. An older node leaves it null.
+  std::shared_ptr<stream_costs> streams = {};
 };
 // Error: corruption.
 result<said_costs> parse_costs(std::string_view json, const std::string& name);

@@ -5,6 +5,7 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/verdict.h"
 #include "node/query/store_round.h"
+#include "oklog/query/stream_costs.h"
 
 namespace oklog::node {
 namespace {
@@ -21,7 +22,7 @@ class cost_round {
         memory_(memory),
         stores_(peers_, members, true) {}
 
-  env::awaitable<said_costs> ask(query q, std::string name);
+  env::awaitable<said_costs> ask(api::part_ask what, std::string name);
 
  private:
   struct share {
@@ -32,6 +33,7 @@ class cost_round {
   env::awaitable<void> ask_ingesters();
   env::awaitable<void> ask_stores();
   env::awaitable<void> ask_store(share& s);
+  void add(const said_costs& said);
   std::vector<share> first_shares() const;
 
   env::environment env_;
@@ -39,41 +41,53 @@ class cost_round {
   const membership& members_;
   own_parts& own_;
   std::size_t memory_;
-  query q_;
+  api::part_ask what_;
   line_costs costs_;
+  std::vector<std::shared_ptr<stream_costs>> streams_;  // of each answer
   response_tally roll_;
   silent_members silent_;
   store_round stores_;
 };
 
-env::awaitable<said_costs> cost_round::ask(query q, std::string name) {
-  q_ = std::move(q);
-  q_.fold_case = false;  // patterns do not count here, and older nodes would apply it to conditions
+env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name) {
+  what_ = std::move(what);
+  query& q = what_.q;
+  q.fold_case = false;  // patterns do not count here, and older nodes would apply it to conditions
   costs_ = line_costs(std::move(name));
   if (!members_.doubt().empty()) roll_.doubt(members_.doubt());
   co_await ask_ingesters();
-  co_await stores_.ask(q_.from, q_.to, own_, memory_, members_asked_max, roll_, silent_);
+  co_await stores_.ask(q.from, q.to, own_, memory_, members_asked_max, roll_, silent_);
   co_await ask_stores();
   said_costs all{std::move(costs_), {}};
   all.covered =
-      verdict(roll_, account_now(env_, members_, stores_.roster(), q_.from.ms(), q_.to.ms()));
+      verdict(roll_, account_now(env_, members_, stores_.roster(), q.from.ms(), q.to.ms()));
+  if (what_.streams) {
+    all.streams = std::make_shared<stream_costs>();
+    const auto merge = [&] {
+      for (auto& some : streams_) all.streams->add(*std::exchange(some, nullptr));
+    };
+    co_await env::offload(env_.loop, merge);
+  }
   co_return std::move(all);
+}
+
+void cost_round::add(const said_costs& said) {
+  costs_.add(said.costs);
+  if (said.streams) streams_.push_back(said.streams);
 }
 
 env::awaitable<void> cost_round::ask_ingesters() {
   const std::string self = format(members_.self().id);
-  if (const auto mine = own_.pin(api::half::ingest, q_.from, q_.to, memory_)) {
+  if (const auto mine = own_.pin(api::half::ingest, what_.q.from, what_.q.to, memory_)) {
     roll_.expect_ingester(self, "");
-    api::part_ask what;
-    what.q = q_;
+    api::part_ask what = what_;
     auto finding = mine->give_costs(std::move(what), costs_.name());
     const said_costs said = co_await std::move(finding);
     roll_.ingester_said(self, said.covered);
-    costs_.add(said.costs);
+    add(said);
   }
   const member_question<said_costs> question = [this](const cluster::member& m) {
-    api::part_ask what;
-    what.q = q_;
+    api::part_ask what = what_;
     what.node = format(m.id);
     return api::ask_costs(peers_, format(m.data.api()), api::half::ingest, std::move(what),
                           costs_.name());
@@ -84,7 +98,7 @@ env::awaitable<void> cost_round::ask_ingesters() {
     roll_.expect_ingester(format(m.id), "ingester " + where(m));
     if (said) {
       roll_.ingester_said(format(m.id), said->covered);
-      costs_.add(said->costs);
+      add(*said);
     } else {
       roll_.ingester_failed(format(m.id), said.error().what);
     }
@@ -139,8 +153,7 @@ env::awaitable<void> cost_round::ask_stores() {
 env::awaitable<void> cost_round::ask_store(share& s) {
   const store_round::store& from = stores_.stores()[s.store];
   const std::string id = format(from.member);
-  api::part_ask what;
-  what.q = q_;
+  api::part_ask what = what_;
   for (const std::size_t n : s.copies) {
     what.partitions.push_back(stores_.plan().copies()[n].where);
   }
@@ -149,7 +162,7 @@ env::awaitable<void> cost_round::ask_store(share& s) {
     auto finding = from.own->give_costs(std::move(what), costs_.name());
     const said_costs said = co_await std::move(finding);
     roll_.store_said(id, said.covered);
-    costs_.add(said.costs);
+    add(said);
     co_return;
   }
   what.pin = (*from.pin)->token;
@@ -159,11 +172,22 @@ env::awaitable<void> cost_round::ask_store(share& s) {
       co_await env::with_timeout(env_.loop, cost_wait, "its answer", std::move(asked));
   if (said) {
     roll_.store_said(id, said->covered);
-    costs_.add(said->costs);
+    add(*said);
     co_return;
   }
   s.failed = true;
   roll_.store_failed(id, said.error().what);
+}
+
+env::awaitable<said_costs> gather_any_costs(env::environment env, const membership& members,
+                                            local_data& local, api::part_ask what, std::string name,
+                                            std::size_t memory) {
+  if (local.alone()) {  // there are no copies to choose from
+    const pinned_data all = local.pin_all(what.q, api::breadth::cluster);
+    co_return co_await local.find_costs(what, all, std::move(name));
+  }
+  cost_round round(env, members, local, memory);
+  co_return co_await round.ask(std::move(what), std::move(name));
 }
 
 }  // namespace
@@ -171,12 +195,18 @@ env::awaitable<void> cost_round::ask_store(share& s) {
 env::awaitable<said_costs> gather_costs(env::environment env, const membership& members,
                                         local_data& local, query q, std::string name,
                                         std::size_t memory) {
-  if (local.alone()) {  // there are no copies to choose from
-    const pinned_data all = local.pin_all(q, api::breadth::cluster);
-    co_return co_await local.find_costs(q, all, std::move(name));
-  }
-  cost_round round(env, members, local, memory);
-  co_return co_await round.ask(std::move(q), std::move(name));
+  api::part_ask what;
+  what.q = std::move(q);
+  return gather_any_costs(env, members, local, std::move(what), std::move(name), memory);
+}
+
+env::awaitable<said_costs> gather_streams(env::environment env, const membership& members,
+                                          local_data& local, query q, histogram_axis axis,
+                                          std::size_t memory) {
+  api::part_ask what;
+  what.q = std::move(q);
+  what.streams = axis;
+  return gather_any_costs(env, members, local, std::move(what), "", memory);
 }
 
 }  // namespace oklog::node

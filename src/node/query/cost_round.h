@@ -14,5 +14,9 @@ namespace oklog::node {
 env::awaitable<said_costs> gather_costs(env::environment env, const membership& members,
                                         local_data& local, query q, std::string name,
                                         std::size_t memory);
+// The same for whole streams, in the spans of `axis`. said_costs::streams is never null.
+env::awaitable<said_costs> gather_streams(env::environment env, const membership& members,
+                                          local_data& local, query q, histogram_axis axis,
+                                          std::size_t memory);
 
 }  // namespace oklog::node

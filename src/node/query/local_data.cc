@@ -13,6 +13,7 @@
 #include "oklog/store/context.h"
 #include "oklog/store/fetched_neighbours.h"
 #include "oklog/store/find_costs.h"
+#include "oklog/store/find_streams.h"
 #include "oklog/store/select.h"
 #include "oklog/store/time_parts.h"
 
@@ -611,7 +612,7 @@ class pinned_role final : public own_part {
   }
   env::awaitable<said_costs> give_costs(api::part_ask what, std::string name) override {
     const pinned_data some = p_.only(what.partitions);
-    co_return co_await data_.find_costs(what.q, some, std::move(name));
+    co_return co_await data_.find_costs(what, some, std::move(name));
   }
 
  private:
@@ -760,16 +761,28 @@ env::awaitable<api::near_answer> local_data::find_near(const query& q, const pin
   co_return std::move(got);
 }
 
-env::awaitable<said_costs> local_data::find_costs(const query& q, const pinned_data& p,
+env::awaitable<said_costs> local_data::find_costs(const api::part_ask& what, const pinned_data& p,
                                                   std::string name) {
-  cost_finder finder(q, std::move(name));
-  const auto look = [&] {
+  said_costs said{line_costs(), p.covered};
+  std::vector<std::string> failures;
+  const auto look_with = [&](auto& finder) {
     for (const segment_ptr& s : p.stored.segments) finder.add(*s);
     for (const block_ref& b : p.unconsumed) finder.add(b);
+    failures = finder.failures();
+  };
+  const auto look = [&] {
+    if (what.streams) {
+      stream_finder finder(what.q, *what.streams);
+      look_with(finder);
+      said.streams = std::make_shared<stream_costs>(finder.take());
+      return;
+    }
+    cost_finder finder(what.q, std::move(name));
+    look_with(finder);
+    said.costs = finder.costs();
   };
   co_await env::offload(env_.loop, look, env::lane::search);
-  said_costs said{finder.costs(), p.covered};
-  note_unread(finder.failures(), said.covered);
+  note_unread(std::move(failures), said.covered);
   co_return std::move(said);
 }
 

@@ -59,7 +59,8 @@ class local_data final : public own_parts {
                                                       batch_sink& to);
   env::awaitable<api::near_answer> find_near(const query& q, const pinned_data& p,
                                              const std::vector<neighbour_ask>& asks);
-  env::awaitable<said_costs> find_costs(const query& q, const pinned_data& p, std::string name);
+  env::awaitable<said_costs> find_costs(const api::part_ask& what, const pinned_data& p,
+                                        std::string name);
 
   std::shared_ptr<own_part> pin(api::half h, ulid from, ulid to, std::size_t memory) override;
   const cluster::roster& roster() const override;

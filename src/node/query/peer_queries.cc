@@ -244,9 +244,9 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
                                                 http::responder& out) {
   const auto asked = co_await accept(what, h, out);
   if (!asked) co_return;
-  const said_costs said = co_await local_.find_costs(what.q, asked->held, std::move(name));
+  const said_costs said = co_await local_.find_costs(what, asked->held, std::move(name));
   std::string body;
-  const auto pack = [&] { body = pack_costs(said.costs, said.covered); };
+  const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get()); };
   co_await env::offload(env_.loop, pack);
   out.set("Content-Type", "application/json");
   if (what.q.has_search) out.set(search_header, "1");
