@@ -54,9 +54,10 @@ route& router::add(route r) {
 
 router::match router::find(method m, std::string_view path) const {
   match known = find_as_written(m, path);
-  if (!known.allowed.empty()) return known;
   const std::string_view word = first_word(path);
-  if (word.empty() || words_.contains(word)) return known;
+  if (known.found || word.empty()) return known;
+  const bool taken = !known.allowed.empty() || words_.contains(word);
+  if (taken && !shared_words_.contains(word)) return known;
   const std::string_view rest = path.substr(1 + word.size());
   const match any = find_as_written(m, std::string(any_word).append(rest));
   return any.found ? any : known;

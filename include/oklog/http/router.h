@@ -70,6 +70,9 @@ class router {
   route& add(route r);
   // That first word is never what "/*" stands for, though nothing here may begin with it.
   void reserve(std::string_view word) { words_.emplace(word); }
+  // The opposite: "/*" stands for that word wherever no route that begins with it takes the
+  // request.
+  void share(std::string_view word) { shared_words_.emplace(word); }
 
   struct match {
     const route* found = nullptr;
@@ -84,6 +87,7 @@ class router {
 
   std::vector<route> routes_;
   std::set<std::string, std::less<>> words_;  // with which paths begin
+  std::set<std::string, std::less<>> shared_words_;
 };
 
 }  // namespace oklog::http
