@@ -176,6 +176,7 @@ std::string to_json(const answer_summary& s) {
                  {"search", s.search},
                  {"measured", s.measured},
                  {"field_rules", s.field_rules},
+                 {"series_rules", s.series_rules},
                  {"shape_rules", s.shape_rules},
                  {"now_ms", s.now_ms},
                  {"holds_from_ms", s.holds_from_ms}});
@@ -301,6 +302,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.search = count_in(j, "search");
   s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
+  s.series_rules = count_in(j, "series_rules");
   s.shape_rules = count_in(j, "shape_rules");
   s.now_ms = count_in(j, "now_ms");
   s.holds_from_ms = count_in(j, "holds_from_ms");

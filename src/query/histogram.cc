@@ -7,6 +7,7 @@
 #include "oklog/base/json.h"
 #include "oklog/query/calc_table.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/series_counts.h"
 #include "oklog/query/shape_table.h"
 #include "oklog/query/tally.h"
 #include "oklog/record/topic.h"
@@ -94,6 +95,10 @@ void time_histogram::add(const record_view& r) {
   } else if (by_fields()) {
     add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
   }
+}
+
+std::string_view time_histogram::stand_in(const record_view& r) {
+  return reader_->stand_in(r.text, origin_of(r));
 }
 
 void time_histogram::add_stand_in(const record_view& r) {

@@ -13,6 +13,7 @@ constexpr std::size_t kept_overhead_bytes = 512;
 // A column of values is cached like a text, under an offset at which no block begins.
 constexpr std::uint64_t behind_block_begin = 1;
 constexpr std::uint64_t shapes_behind_block_begin = 2;
+constexpr std::uint64_t levels_behind_block_begin = 3;
 
 std::size_t kept_bytes(const block_text& b) {
   return b.head.capacity() + b.text.capacity() + kept_overhead_bytes;
@@ -78,10 +79,14 @@ std::string file_texts::find_values(std::uint64_t offset) {
   return found ? found->text : std::string();
 }
 
-void file_texts::keep_values(std::uint64_t offset, std::string column) {
+void file_texts::keep_derived(std::uint64_t offset, std::string bytes) {
   auto kept = std::make_shared<block_text>();
-  kept->text = std::move(column);
-  keep(offset + behind_block_begin, std::move(kept));
+  kept->text = std::move(bytes);
+  keep(offset, std::move(kept));
+}
+
+void file_texts::keep_values(std::uint64_t offset, std::string column) {
+  keep_derived(offset + behind_block_begin, std::move(column));
 }
 
 std::shared_ptr<const block_text> file_texts::find_shapes(std::uint64_t offset) {
@@ -89,9 +94,15 @@ std::shared_ptr<const block_text> file_texts::find_shapes(std::uint64_t offset) 
 }
 
 void file_texts::keep_shapes(std::uint64_t offset, std::string shapes) {
-  auto kept = std::make_shared<block_text>();
-  kept->text = std::move(shapes);
-  keep(offset + shapes_behind_block_begin, std::move(kept));
+  keep_derived(offset + shapes_behind_block_begin, std::move(shapes));
+}
+
+std::shared_ptr<const block_text> file_texts::find_levels(std::uint64_t offset) {
+  return look_up(offset + levels_behind_block_begin);
+}
+
+void file_texts::keep_levels(std::uint64_t offset, std::string levels) {
+  keep_derived(offset + levels_behind_block_begin, std::move(levels));
 }
 
 void file_texts::distrust() {

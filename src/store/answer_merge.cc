@@ -149,7 +149,7 @@ batch answer_merge::state::matching(const batch& records) {
       if (is != wanted::yes) return;
     }
     if (counts.by_fields()) {
-      r.text = counts.stand_in(r.text, origin_of(r));
+      r.text = counts.stand_in(r);
     } else if (counting) {
       r.text = hash = hash_text(r.text);
     }

@@ -513,11 +513,9 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
   if (task_.counting) {
     for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
       if (counts_.by_fields()) {
-        const labels_ptr* const labels =
-            choice_->labels ? choice_->labels->find(id.stream()) : nullptr;
-        const record_origin origin{columns.topics[topic],
-                                   labels != nullptr ? labels->get() : nullptr};
-        run.add_copy(id, topic, counts_.stand_in(body(hit), origin), false);
+        record_view r{id, columns.topics[topic], body(hit)};
+        if (choice_->labels) r.labels = choice_->labels->find(id.stream());
+        run.add_copy(id, topic, counts_.stand_in(r), false);
       } else {
         run.add_hash(id, topic, body(hit));
       }

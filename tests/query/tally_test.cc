@@ -88,7 +88,7 @@ TEST_CASE("tally: what stands for a text counts as the text does, whoever knows 
         record_view r = line_at(0, text);
         if (known) r.labels = &labels;
         whole.add(r);
-        const std::string stand_in(merged.stand_in(text));
+        const std::string stand_in(merged.stand_in(line_at(0, text)));
         r.text = stand_in;
         merged.add_stand_in(r);
       }

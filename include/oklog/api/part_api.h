@@ -11,6 +11,9 @@
 // `sums=BEFORE_MS,BEGIN_MS,WIDTH_MS,SPANS`, with `sums_calc=FUNCTIONS` for a calculation, allows a
 // store to count the matches before that time by itself. It may send their hashes all the same.
 //
+// `series=QUESTION`, in place of `by`, asks for the samples of a metric query
+// (query/series_question.h).
+//
 // POST /ingest/_stream: the same parameters, and `history=1` where `from` counts; in frames,
 // without an end, the matches that the ingester takes in.
 //
@@ -71,8 +74,10 @@ struct part_ask {
   query q;
   std::string node;  // whose answer is wanted; empty: that of whoever is there
   bool hashes = false;
-  std::shared_ptr<const grouping> by;  // beside the hashes; may be null
-  std::optional<sums_ask> sums;        // only with hashes
+  std::shared_ptr<const grouping> by;             // beside the hashes; may be null
+  std::shared_ptr<const series_question> series;  // in place of `by`; may be null
+  std::shared_ptr<series_memory> memory;          // for its sums, on the node that answers
+  std::optional<sums_ask> sums;                   // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all
 

@@ -17,6 +17,8 @@
 
 namespace oklog::columns {
 
+struct line_forms;
+
 // For one thread at a time; keeps its buffers. It trusts nothing that it reads. Errors: corruption;
 // invalid for a newer version.
 class reader {
@@ -57,6 +59,8 @@ class reader {
   // Replaces `out` by one entry for each value of these columns, in the order of the text.
   // REQUIRES: none is the level, which has one value for each line.
   result<> occurrences(std::span<const std::uint32_t> wanted, std::vector<occurrence>& out);
+  // Sorts the lines by their forms. False if there are more than `forms_max`.
+  result<bool> forms(std::size_t forms_max, line_forms& out);
 
   // Nothing if the block has no optional stream of this number.
   result<std::optional<std::string_view>> optional_bytes(std::uint32_t number);

@@ -87,6 +87,8 @@ struct answer_summary {
   std::uint64_t holds_from_ms = 0;
   // By which rules (shape.h) it has made the shapes that were asked about; 0: it has not.
   std::uint64_t shape_rules = 0;
+  // By which rules (series_question.h) it has made the samples of a metric query; 0: it has not.
+  std::uint64_t series_rules = 0;
   std::uint64_t search = 0;  // 1: it knows search= and i=fold
 };
 std::string to_json(const answer_summary& s);

@@ -1,6 +1,6 @@
 // Matches counted over time: spans of equal width, per topic, and by the values of fields where
 // that is asked. A plain count has one span. With a calculation, numbers take the place of the
-// counts by value; for patterns, a table of shapes does.
+// counts by value; for patterns, a table of shapes does; for a metric query, a table of series.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,9 @@ namespace oklog {
 class bytes_reader;
 class calc_table;
 class calculation;
+class series_counts;
+class series_memory;
+class series_question;
 class shape_table;
 class tally;
 
@@ -54,6 +57,9 @@ struct histogram_axis {
 struct count_question {
   std::shared_ptr<const grouping> fields = {};   // null: none is read
   std::shared_ptr<const calculation> calc = {};  // null: lines are counted by value
+  // In place of both: lines become samples of series, whose tables are charged to `memory`.
+  std::shared_ptr<const series_question> series = {};
+  std::shared_ptr<series_memory> memory = {};  // null: only the limits of one table hold
 
   // `by` may be empty, and `calc` is as calculation.h has it. Error: invalid.
   static result<count_question> make(const std::vector<std::string>& by,
@@ -73,8 +79,9 @@ class time_histogram {
   const histogram_axis& axis() const { return axis_; }
   const count_question& question() const { return asked_; }
   const std::shared_ptr<const grouping>& fields() const { return asked_.fields; }
-  // Then each record has to be counted by itself, with its labels and its text.
   bool by_fields() const { return asked_.fields != nullptr; }
+  // Then each record has to be counted by itself, with its labels and its text.
+  bool reads_lines() const { return by_fields() || asked_.series != nullptr; }
 
   // So many at once. Their fields, where those are read, have to be added separately.
   void add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
@@ -87,12 +94,12 @@ class time_histogram {
   // Adds what another one has packed. Error: corruption; then nothing was added.
   result<> add_packed(std::string_view bytes);
 
-  // The next five require by_fields().
-  // What stands for a text until equal records are merged, and such a record.
-  std::string_view stand_in(std::string_view text, const record_origin& origin = {}) {
-    return reader_->stand_in(text, origin);
-  }
+  // What stands for a text until equal records are merged, and such a record. REQUIRES:
+  // reads_lines().
+  std::string_view stand_in(const record_view& r);
   void add_stand_in(const record_view& r);
+
+  // The next three require by_fields().
   // Whether topic and labels decide the fields of all lines of a stream; add_stream() adds those.
   bool decided(const record_origin& origin) { return reader_->read_stream(origin).has_value(); }
   void add_stream(const record_origin& origin, std::uint32_t bucket, std::uint64_t lines);
@@ -112,13 +119,17 @@ class time_histogram {
   // Null unless lines are counted by their shapes.
   const shape_table* shapes() const { return shapes_.get(); }
   shape_table* shapes() { return shapes_.get(); }
+  // Null unless lines become samples of series.
+  const series_counts* series() const { return series_.get(); }
+  series_counts* series() { return series_.get(); }
   // The level that a stream's labels give all its lines, if they do. REQUIRES: shapes().
   std::optional<line_level> level_of_stream(const record_origin& origin) {
     return reader_->level_of_stream(origin);
   }
-  // The calculation has passed its limits, so the remaining lines need not be read.
+  // The calculation or the series have passed their limits, so the remaining lines need not be
+  // read.
   bool full() const;
-  // The memory of by(), calc() or shapes(), roughly.
+  // The memory of by(), calc(), shapes() or series(), roughly.
   std::size_t bytes() const;
 
  private:
@@ -134,6 +145,7 @@ class time_histogram {
   std::unique_ptr<tally> by_;
   std::unique_ptr<calc_table> calc_;
   std::unique_ptr<shape_table> shapes_;
+  std::unique_ptr<series_counts> series_;
 };
 
 // One object, one line: {"from":..., "width_ms":..., "total":..., "counts":[...],

@@ -73,12 +73,16 @@ class file_texts {
   // The same for the shapes of a block's lines, in `text`. Null if they are not cached.
   std::shared_ptr<const block_text> find_shapes(std::uint64_t offset);
   void keep_shapes(std::uint64_t offset, std::string shapes);
+  // The same for their levels.
+  std::shared_ptr<const block_text> find_levels(std::uint64_t offset);
+  void keep_levels(std::uint64_t offset, std::string levels);
   // For a damaged or removed file: drops its entries, and caches nothing until trust().
   void distrust();
   void trust() { trusted_ = true; }
 
  private:
   std::shared_ptr<const block_text> look_up(std::uint64_t offset);
+  void keep_derived(std::uint64_t offset, std::string bytes);
   void forget();
 
   const std::shared_ptr<text_cache> cache_;

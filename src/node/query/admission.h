@@ -129,6 +129,8 @@ class admission {
   admission(env::environment env, metrics_registry& registry, const memory_limits& limits);
 
   const memory_limits& limits() const { return limits_; }
+  // What the tables of all metric queries on this node share.
+  const std::shared_ptr<series_memory>& series_budget() const { return series_budget_; }
 
   // These wait a little for a slot. If they get none, they answer 429 and return nothing.
   env::awaitable<pass> admit_query(http::responder& out);
@@ -153,6 +155,7 @@ class admission {
   const memory_limits limits_;
   query_gate queries_;
   query_gate peer_queries_;
+  std::shared_ptr<series_memory> series_budget_;
   std::size_t waiting_for_room_ = 0;
   seldom cut_offs_;  // limits the log lines
   counter refused_;
