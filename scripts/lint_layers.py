@@ -50,6 +50,7 @@ ROOMS = {
         "upkeep": {"cluster", "disk", "store"},
         "coverage": {"cluster", "ingest", "store"},
         "query": {"cluster", "ingest", "store", "coverage"},
+        "loki": {"cluster", "ingest", "store", "coverage", "query"},
         "forward": {"access", "cluster"},
         "documents": {"access", "cluster"},
         "fleet": {"access", "cluster", "documents"},

@@ -524,6 +524,8 @@ void process::impl::add_routes() {
   }
   if (storer_) {
     api::add_store_routes(routes_, queries_->clients, time_);
+    loki_ = std::make_unique<loki_services>(in_common_time(), *queries_);
+    loki_->add_routes(routes_);
     api::add_notes_routes(routes_, *notes_);
     api::add_records_routes(routes_, queries_->clients, time_);
     api::add_part_routes(routes_, api::half::store, queries_->peers, time_);

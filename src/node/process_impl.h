@@ -19,6 +19,7 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"
+#include "node/loki/loki_services.h"
 #include "node/query/query_services.h"
 #include "node/standing/journal_service.h"
 #include "node/standing/standing_round.h"
@@ -149,6 +150,7 @@ class process::impl {
   std::unique_ptr<job_scheduler> job_scheduler_;
   std::unique_ptr<standing_round> standing_;
   std::unique_ptr<query_services> queries_;
+  std::unique_ptr<loki_services> loki_;  // where there is a store
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
   std::unique_ptr<verifier> verifier_;

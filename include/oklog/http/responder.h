@@ -13,6 +13,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <list>
 #include <optional>
 #include <string>
@@ -65,6 +66,11 @@ class responder {
   env::awaitable<result<>> write(std::string_view bytes);
   env::awaitable<result<>> end();
   env::awaitable<result<>> end(header_list trailers);
+  // Answers 101. From then on write() sends its bytes as they are, and `receive` is given what the
+  // client sends, until end() or stop_receiving(). The connection is closed after the handler.
+  using receiver = std::function<void(std::string_view bytes)>;
+  env::awaitable<result<>> upgrade(std::string_view protocol, receiver receive);
+  void stop_receiving() { receive_ = nullptr; }
   // Resets the connection: the client sees an error, never a clean end.
   void abort();
 
@@ -76,6 +82,8 @@ class responder {
 
   // For the connection.
   void cancel() { cancelled_.store(true, std::memory_order_relaxed); }
+  // After upgrade(), takes all of `in`.
+  void deliver(std::string& in);
   bool begun() const { return state_ != state::fresh; }
   bool complete() const { return state_ == state::complete; }
   bool keep_alive() const { return how_.keep_alive; }
@@ -102,6 +110,8 @@ class responder {
   std::string buffer_;
   state state_ = state::fresh;
   unsigned status_ = 0;
+  bool upgraded_ = false;
+  receiver receive_;
   std::string sign_;
   std::string owed_;  // the rest of a sign of life that was taken in part
   boot_time said_at_{};

@@ -48,6 +48,8 @@ struct route {
   handler handle;
   path_kind kind = path_kind::exact;
   std::uint64_t body_bytes_max = 0;  // 0: the server's
+  // Of the path and query together, if they may be longer than the server's limit.
+  std::size_t target_bytes_max = 0;
   // Answered also where all connections are taken. Always so for what nodes ask.
   bool has_own_place = false;
   // The same bytes for everybody, so that it does not matter which page or proxy asks: neither Host

@@ -1,5 +1,6 @@
 #include "node/query/look_back.h"
 
+#include "node/query/match_reader.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/terminal.h"
 
@@ -21,20 +22,6 @@ result<query> first_line_query(const query& q, const std::string& condition) {
 
 }  // namespace
 
-env::awaitable<result<>> look_back::read_all(match_source& matches,
-                                             const match_source::taker& take) {
-  co_await matches.open();
-  bool stopped = co_await env::is_cancelled();
-  while (!stopped && !matches.done()) {
-    const auto piece = co_await matches.step(take, env::lane::prompt);
-    stopped = co_await env::is_cancelled();
-    stopped = stopped || !piece;
-  }
-  co_await matches.finish();
-  if (stopped) co_return fail(errc::cancelled, "the search was stopped");
-  co_return result<>{};
-}
-
 env::awaitable<result<ulid>> look_back::first_line(const query& q, const std::string& condition) {
   CO_TRY_LET(const query asked, first_line_query(q, condition));
   const auto matches = read_(asked, match_form());
@@ -46,7 +33,7 @@ env::awaitable<result<ulid>> look_back::first_line(const query& q, const std::st
     });
     return std::string();
   };
-  auto reading = read_all(*matches, take);
+  auto reading = read_matches(*matches, take, env::lane::prompt);
   const result<> read =
       co_await env::with_timeout(env_.loop, first_line_wait, "the search", std::move(reading));
   if (first) co_return *first;
@@ -74,7 +61,7 @@ env::awaitable<void> look_back::drop_old(new_patterns& patterns) {
       form.counts = &counts;
       const auto matches = read_(*earlier, std::move(form));
       const match_source::taker take = [&] { return matches->take_output(); };
-      auto reading = read_all(*matches, take);
+      auto reading = read_matches(*matches, take, env::lane::prompt);
       const result<> read =
           co_await env::with_timeout(env_.loop, left, "the search", std::move(reading));
       const bool partial = matches->covered().state == coverage_state::partial;

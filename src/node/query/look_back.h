@@ -27,8 +27,6 @@ class look_back {
   env::awaitable<void> drop_old(new_patterns& patterns);
 
  private:
-  env::awaitable<result<>> read_all(match_source& matches, const match_source::taker& take);
-
   env::environment env_;
   reader read_;
 };

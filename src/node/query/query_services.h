@@ -3,7 +3,9 @@
 
 #include "node/query/admission.h"
 #include "node/query/client_queries.h"
+#include "node/query/live_streams.h"
 #include "node/query/local_data.h"
+#include "node/query/match_reader.h"
 #include "node/query/peer_queries.h"
 
 namespace oklog::node {
@@ -11,14 +13,20 @@ namespace oklog::node {
 struct query_services {
   // `in` or `st` is null if the node does not have that role.
   query_services(env::environment env, ingester* in, storer* st, live_feed& live,
-                 membership& members, metrics_registry& registry, const memory_limits& limits = {})
-      : slots(env, registry, limits),
+                 membership& cluster, metrics_registry& registry, const memory_limits& limits = {})
+      : members(cluster),
+        slots(env, registry, limits),
         local(env, in, st, members, registry),
-        clients(env, local, slots, live, members, registry),
+        matches(env, local, members),
+        streams(env, local, matches, slots, live, members, registry),
+        clients(env, local, matches, streams, slots, members),
         peers(env, local, slots, live, members, registry) {}
 
+  membership& members;
   admission slots;
   local_data local;        // what this node has
+  match_reader matches;    // wherever they are stored
+  live_streams streams;    // matches as they arrive
   client_queries clients;  // what clients ask
   peer_queries peers;      // what other nodes ask
 };

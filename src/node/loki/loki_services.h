@@ -1,0 +1,22 @@
+// The parts of a node that answer Loki's read API, wired together.
+#pragma once
+
+#include "node/loki/question_runner.h"
+#include "node/query/query_services.h"
+
+namespace oklog::node {
+
+class loki_services {
+ public:
+  // `queries` outlives it.
+  loki_services(env::environment env, query_services& queries);
+
+  // It outlives `routes`.
+  void add_routes(http::router& routes);
+
+ private:
+  env::environment env_;
+  question_runner runner_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,39 @@
+// The live streams of clients: stored matches if they are asked for, then new ones as they arrive.
+// Loop thread only.
+#pragma once
+
+#include "node/ingest/live.h"
+#include "node/query/admission.h"
+#include "node/query/answer_writer.h"
+#include "node/query/match_reader.h"
+
+namespace oklog::node {
+
+// The same query without an end, a limit or context.
+query endless(query q);
+
+class live_streams {
+ public:
+  live_streams(env::environment env, local_data& local, const match_reader& matches,
+               admission& slots, live_feed& live, membership& members, metrics_registry& registry);
+
+  // Until the client leaves or is cut off. Answers 429 if there are too many streams. `q` is
+  // endless().
+  env::awaitable<void> follow(const query& q, api::breadth b, answer_writer& to);
+
+ private:
+  class stream;
+
+  env::environment env_;
+  local_data& local_;
+  const match_reader& matches_;
+  admission& slots_;
+  live_feed& live_;
+  membership& members_;
+  slow_readers stream_readers_;
+  std::size_t streams_ = 0;
+  std::size_t catching_up_ = 0;  // streams
+  gauge streams_gauge_;
+};
+
+}  // namespace oklog::node
