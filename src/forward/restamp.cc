@@ -48,7 +48,7 @@ result<open_block> restamp(std::string_view block, const std::vector<sent_stream
     const bool in_range = r.id.ms() >= when.since && r.id.ms() <= when.now + ahead_ms;
     of.keeps_some = of.keeps_some || in_range;
     const ulid id = in_range ? r.id : ulid::make(when.now, of.fresh->id, of.next_seq++);
-    out.records.add(id, out.records.topic_index(r.topic), r.text, r.continuation);
+    out.records.add(id, out.records.topic_index(r.topic), r.text, r.continuation, r.added);
   });
   if (!known)
     return fail(errc::corruption, "a block holds records of a stream that it does not list");

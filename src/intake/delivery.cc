@@ -69,11 +69,18 @@ std::uint64_t delivery::date(std::uint64_t ns) {
   return terms_.now_ms;
 }
 
-void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id) {
+void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id,
+                   const added_part& added) {
   ++entries_;
   if (text.ends_with('\n')) text.remove_suffix(1);
   if (!stream_) stream_ = open_stream({});
-  if (terms_.filter != nullptr) text = terms_.filter->apply(text, room_);
+  added_part part = added;
+  if (terms_.filter != nullptr) {
+    const std::string_view changed = terms_.filter->apply(text, room_);
+    part = filtered_part(*terms_.filter, text, added, changed);
+    text = changed;
+  }
+  if (!part.empty()) added_.set(static_cast<std::uint32_t>(taken_.size()), part, text.size());
   if (taken_.empty()) text_.reserve(body_.size());  // most of a body is text
   entry e;
   e.begin = text_.size();
@@ -109,10 +116,13 @@ void delivery::finish() {
     std::uint64_t id = e.id != 0 || keyed ? from.keyed : from.sequential;
     if (e.any_sender) id = from.any_sender;
     std::string_view text(text_.data() + e.begin, e.size);
+    const added_part added = added_.of(static_cast<std::uint32_t>(&e - taken_.data()), e.size);
     std::uint64_t seq = e.id;
     bool goes_on = false;
     do {  // an empty text is a record, too
       const std::string_view piece = text.substr(0, terms_.line_bytes_max);
+      const added_part part =
+          added.empty() ? added : part_in_piece(added, e.size - text.size(), piece.size(), e.size);
       text.remove_prefix(piece.size());
       const std::uint64_t place = e.id != 0 ? seq++ : next++;
       record_view r;
@@ -124,12 +134,13 @@ void delivery::finish() {
         if (!out.empty()) next_one.reserve_like(out.back());
         out.push_back(std::move(next_one));
       }
-      out.back().add(r.id, out.back().topic_index(terms_.topic), piece, goes_on);
+      out.back().add(r.id, out.back().topic_index(terms_.topic), piece, goes_on, part);
       out.back().label(id, from.labels);
       goes_on = true;
     } while (!text.empty());
   }
   taken_ = {};
+  added_ = {};
   text_ = {};
   body_ = {};
 }

@@ -19,6 +19,21 @@ bool stands_bare(char c) {
   return stands_in_name(c) && c != '\\' && c != ',';
 }
 
+// Where with_fields() puts the fields.
+std::size_t place_of_fields(std::string_view message) {
+  return message.ends_with('}') ? std::min(find_object(message), message.size()) : message.size();
+}
+
+std::string with_fields_at(std::string_view message, std::size_t before, std::string_view fields) {
+  std::string text;
+  text.reserve(message.size() + fields.size() + 2);
+  text += message.substr(0, before);
+  if (before > 0 && text.back() != ' ') text += ' ';
+  text += fields;
+  if (before < message.size()) text += ' ';
+  return text += message.substr(before);
+}
+
 }  // namespace
 
 void append_field(std::string& text, std::string_view name, std::string_view value) {
@@ -34,21 +49,14 @@ void append_field(std::string& text, std::string_view name, std::string_view val
 }
 
 std::string with_fields(std::string_view message, std::string_view fields) {
-  if (fields.empty() || message.empty()) return std::string(message.empty() ? fields : message);
-  const std::size_t object = message.back() == '}' ? find_object(message) : message.npos;
-  const std::size_t before = std::min(object, message.size());
-  std::string text;
-  text.reserve(message.size() + fields.size() + 2);
-  text += message.substr(0, before);
-  if (before > 0 && text.back() != ' ') text += ' ';
-  text += fields;
-  if (before < message.size()) text += ' ';
-  return text += message.substr(before);
+  if (fields.empty()) return std::string(message);
+  return with_fields_at(message, place_of_fields(message), fields);
 }
 
 void message_text::begin(std::string_view message) {
   message_ = message;
   fields_.clear();
+  added_ = {};
   looked_ = false;
 }
 
@@ -59,28 +67,38 @@ void message_text::read_object() {
   texts_.clear();
 }
 
-bool message_text::says(std::string_view name, std::string_view value) {
+std::optional<unsigned> message_text::find_member(std::string_view name, std::string_view value) {
   if (!looked_) read_object();
-  if (!has_object_) return false;
+  if (!has_object_) return std::nullopt;
   const auto plain = [this](std::string_view written) {
     return json_.any_escape() ? texts_.decoded(written) : written;
   };
-  for (std::size_t n = 0; n < json_.end(); n = json_[n].next) {
+  unsigned number = 0;
+  for (std::size_t n = 0; n < json_.end(); n = json_[n].next, ++number) {
     const json_node& member = json_[n];
     if (member.holds_others() || plain(json_.name(member)) != name) continue;
-    if (plain(json_.value(member)) == value) return true;
+    if (plain(json_.value(member)) == value) return number;
   }
-  return false;
+  return std::nullopt;
 }
 
 void message_text::add(std::string_view name, std::string_view value) {
-  if (!says(name, value)) append_field(fields_, name, value);
+  const auto member = find_member(name, value);
+  if (!member) return append_field(fields_, name, value);
+  if (*member < repeated_members_max) added_.set_repeated(added_.repeated | 1ULL << *member);
 }
 
 std::string_view message_text::text() {
   if (fields_.empty()) return message_;
   // Without the final line feed, so that the fields do not get a line of their own.
-  text_ = with_fields(trim_right(message_, "\r\n"), fields_);
+  const std::string_view message = trim_right(message_, "\r\n");
+  const std::size_t place = place_of_fields(message);
+  text_ = with_fields_at(message, place, fields_);
+  added_.begin = static_cast<std::uint32_t>(place);
+  added_.size = static_cast<std::uint32_t>(text_.size() - message.size());
+  std::string_view line_end = message_.substr(message.size());
+  if (line_end.ends_with('\n')) line_end.remove_suffix(1);  // as of any message: delivery::add()
+  added_.set_line_end(line_end);
   return text_;
 }
 

@@ -29,7 +29,10 @@ class loki_lines {
   // A line is begin_line(), its metadata, and end_line().
   message_text& begin_line(std::string_view text);
   std::uint64_t time_of(std::string_view text) { return entry_time(text, to_); }
-  void end_line(std::uint64_t ns) { to_.add(text_.text(), ns); }
+  void end_line(std::uint64_t ns) {
+    const std::string_view text = text_.text();
+    to_.add(text, ns, {}, text_.added());
+  }
   void refuse(std::string why) { to_.refuse(std::move(why)); }
 
  private:

@@ -2,11 +2,13 @@
 // message already has, in a JSON object at its end, is not repeated: some clients send it twice.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "oklog/query/field_texts.h"
 #include "oklog/query/json_object.h"
+#include "oklog/record/added_part.h"
 
 namespace oklog::intake {
 
@@ -17,14 +19,18 @@ class message_text {
   void add(std::string_view name, std::string_view value);
   // The unchanged message if nothing was added. Valid until the next begin().
   std::string_view text();
+  // Where the metadata lies in what text() has returned.
+  const added_part& added() const { return added_; }
 
  private:
   void read_object();
-  bool says(std::string_view name, std::string_view value);
+  // The number of the member that has this name and value.
+  std::optional<unsigned> find_member(std::string_view name, std::string_view value);
 
   std::string_view message_;
   std::string fields_;
   std::string text_;
+  added_part added_;
   bool looked_ = false;  // read_object() has run
   bool has_object_ = false;
   json_object json_;

@@ -157,7 +157,7 @@ void otlp_lines::end() {
   if (!labelled_ || path_ != origin_.path || stream_ != origin_.stream) set_labels();
   const std::string_view text = text_.text();
   if (text.empty()) return to_.skip();
-  to_.add(text, facts_.ns != 0 ? facts_.ns : facts_.observed_ns);
+  to_.add(text, facts_.ns != 0 ? facts_.ns : facts_.observed_ns, {}, text_.added());
 }
 
 void otlp_lines::set_labels() {

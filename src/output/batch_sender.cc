@@ -142,7 +142,7 @@ void batch_sender::add(batch records) {
   } else if (fits(records)) {
     open_.label(records.labels());
     records.for_each([this](const record_view& r) {
-      open_.add(r.id, open_.topic_index(r.topic), r.text, r.continuation);
+      open_.add(r.id, open_.topic_index(r.topic), r.text, r.continuation, r.added);
     });
     state_.waiting_bytes += weight(open_) - before;
   } else {

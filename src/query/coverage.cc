@@ -174,6 +174,7 @@ std::string to_json(const answer_summary& s) {
                  {"conditions", s.conditions},
                  {"extracts", s.extracts},
                  {"search", s.search},
+                 {"bare", s.bare},
                  {"measured", s.measured},
                  {"field_rules", s.field_rules},
                  {"series_rules", s.series_rules},
@@ -300,6 +301,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.conditions = count_in(j, "conditions");
   s.extracts = count_in(j, "extracts");
   s.search = count_in(j, "search");
+  s.bare = count_in(j, "bare");
   s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
   s.series_rules = count_in(j, "series_rules");

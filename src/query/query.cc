@@ -213,6 +213,7 @@ parameters parameters_for(const query& q, bool hide) {
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (q.needs_labels()) params.emplace_back("labels", "1");
+  if (q.bare) params.emplace_back("bare", "1");
   for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
   for (const std::string& pattern : q.also) params.emplace_back("and", pattern);
   for (const std::string& pattern : q.without) params.emplace_back("not", pattern);
@@ -259,6 +260,7 @@ result<query> parse_query(const parameters& params, wall_time now) {
   q.invert = flag(params, "invert");
   q.count_only = flag(params, "count");
   q.labels = flag(params, "labels");
+  q.bare = flag(params, "bare");
   q.without_audit = first_of(params, "audit") == "no";
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return with_context("parsing 'extract'", extracted.error());

@@ -52,7 +52,7 @@ record_cells::record_cells(const std::vector<std::string>& names, const extracti
   for (const std::string& name : names_) asked_.emplace_back(name, extracted);
 }
 
-const std::vector<std::string>& record_cells::of(const record_view& r) {
+const std::vector<std::string>& record_cells::of(const record_view& r, std::string_view line) {
   const record_origin origin{r.topic, r.labels != nullptr ? r.labels->get() : nullptr};
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const std::string_view name = is_extracted(i) ? std::string_view() : names_[i];
@@ -61,7 +61,7 @@ const std::vector<std::string>& record_cells::of(const record_view& r) {
     } else if (name == "ulid") {
       cells_[i] = format(r.id);
     } else if (name == "line") {
-      cells_[i] = r.text;
+      cells_[i] = line;
     } else {
       cells_[i] = joined(reader_.find(asked_[i], origin, r.text).values);
     }

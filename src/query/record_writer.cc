@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "oklog/query/added_fields.h"
 #include "oklog/query/json_line.h"
 
 namespace oklog {
@@ -23,8 +24,9 @@ void append_escaped(std::string& out, std::string_view text) {
 }
 
 // A field that the record lacks is left out.
-void append_json_fields(std::string& out, record_cells& cells, const record_view& r) {
-  const std::vector<std::string>& values = cells.of(r);
+void append_json_fields(std::string& out, record_cells& cells, const record_view& r,
+                        std::string_view line) {
+  const std::vector<std::string>& values = cells.of(r, line);
   out += ",\"fields\":{";
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (values[i].empty()) continue;
@@ -45,6 +47,7 @@ record_writer::record_writer(output_format format, bool mark_continuations, bool
 
 record_writer::record_writer(const query& q)
     : record_writer(q.format, q.mark_continuations, q.labels) {
+  bare_ = q.bare;
   const bool json_fields = q.format == output_format::json && !q.fields.empty();
   if (q.format == output_format::csv || json_fields) cells_.emplace(q.fields, q.extracted);
 }
@@ -70,22 +73,23 @@ void record_writer::set_id(const ulid& id) {
 }
 
 void record_writer::append(std::string& out, const record_view& r, bool context) {
-  if (cells_ && format_ == output_format::csv) return append_csv_row(out, cells_->of(r));
+  const std::string_view line = bare_ ? bare_line(r, bare_room_) : r.text;
+  if (cells_ && format_ == output_format::csv) return append_csv_row(out, cells_->of(r, line));
   if (format_ == output_format::raw) {
-    out.append(r.text) += '\n';
+    out.append(line) += '\n';
     return;
   }
   set_id(r.id);
-  if (format_ == output_format::json) return append_json(out, r, context);
-  const bool escaped = mark_continuations_ && r.text.find('\n') != std::string_view::npos;
+  if (format_ == output_format::json) return append_json(out, r, line, context);
+  const bool escaped = mark_continuations_ && line.find('\n') != std::string_view::npos;
   record_mark mark = context ? record_mark::context : record_mark::record;
   if (!context && r.continuation && mark_continuations_) mark = record_mark::continuation;
   out.append(id_text_, ulid::text_size) += mark_text(mark, escaped);
   if (labels_) out.append(r.labels != nullptr ? labels_text(*r.labels) : "null").append(" ");
   if (escaped) {
-    append_escaped(out, r.text);
+    append_escaped(out, line);
   } else {
-    out.append(r.text);
+    out.append(line);
   }
   out += '\n';
 }
@@ -120,7 +124,8 @@ const std::string& record_writer::labels_text(const labels_ptr& labels) {
   return labels_text_;
 }
 
-void record_writer::append_json(std::string& out, const record_view& r, bool context) {
+void record_writer::append_json(std::string& out, const record_view& r, std::string_view line,
+                                bool context) {
   if (r.id.ms() != time_ms_) {
     time_ms_ = r.id.ms();
     time_text_ = format_ulid_time(r.id);
@@ -130,9 +135,9 @@ void record_writer::append_json(std::string& out, const record_view& r, bool con
   out.append("\",\"topic\":");
   append_json_text(out, r.topic);
   if (r.labels != nullptr) out.append(",\"labels\":").append(labels_text(*r.labels));
-  if (cells_) append_json_fields(out, *cells_, r);
+  if (cells_) append_json_fields(out, *cells_, r, line);
   out += ',';
-  append_json_line(out, r.text);
+  append_json_line(out, line);
   if (r.continuation) out.append(",\"continuation\":true");
   if (context) out.append(",\"context\":true");
   out.append("}\n");

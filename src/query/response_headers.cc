@@ -33,6 +33,7 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   add("X-Oklog-Shapes", q.where.asks_patterns() ? shape_rules : 0);
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
   if (q.has_search) headers.emplace_back(search_header, "1");
+  if (q.bare) headers.emplace_back(bare_header, "1");
   return headers;
 }
 
@@ -40,6 +41,7 @@ answer_summary first_word(const query& q, coverage covered) {
   answer_summary said{
       std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
   said.search = needs_search_support(q) ? 1 : 0;
+  said.bare = q.bare ? 1 : 0;
   return said;
 }
 

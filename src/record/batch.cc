@@ -108,10 +108,11 @@ void batch::restore_lengths() {
 
 void batch::add(const record_view& r) {
   if (r.labels != nullptr) labels_.add(r.id.stream(), *r.labels);
-  add(r.id, topic_index(r.topic), r.text, r.continuation);
+  add(r.id, topic_index(r.topic), r.text, r.continuation, r.added);
 }
 
-void batch::add(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation) {
+void batch::add(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation,
+                const added_part& added) {
   ASSERT(text_.size() + text.size() < std::numeric_limits<std::uint32_t>::max(),
          "batch under 4 GiB");
   // Lengths begin with the first record that holds a line feed.
@@ -119,6 +120,7 @@ void batch::add(const ulid& id, std::uint32_t topic, std::string_view text, bool
   if (first) restore_lengths();
   if (first || !lengths_.empty()) lengths_.push_back(static_cast<std::uint32_t>(text.size()));
   if (continuation) continuations_.push_back(records_);
+  if (!added.empty()) added_.set(records_, added, text.size());
   extend_runs(id.ms(), id.stream(), id.seq(), topic, 1);
   text_.append(text);
   text_.push_back('\n');
@@ -156,6 +158,7 @@ void batch::clear() {
   table_.clear();
   continuations_.clear();
   lengths_.clear();
+  added_.clear();
   labels_.clear();
   records_ = 0;
   last_topic_ = 0;
@@ -243,6 +246,22 @@ result<batch> batch::from_parts(std::string text, std::vector<id_run> runs,
   TRY(b.check_runs());
   TRY(b.check_text());
   return b;
+}
+
+result<> batch::set_added(added_parts parts) {
+  const std::vector<added_part>& stored = parts.stored();
+  if (stored.size() > records_) return fail(errc::corruption, "more added parts than records");
+  std::size_t at = 0;
+  for (std::uint32_t n = 0; n < stored.size(); ++n) {
+    const std::size_t size =
+        lengths_.empty() ? line_size(text_.data() + at, text_.size() - at) : lengths_[n];
+    if (parts.of(n, size).size != stored[n].size) {
+      return fail(errc::corruption, "an added part does not lie within its record");
+    }
+    at += size + 1;
+  }
+  added_ = std::move(parts);
+  return {};
 }
 
 namespace {

@@ -181,8 +181,12 @@ void place_refs(const batch& b, std::uint32_t index, const std::vector<std::uint
 merge_ref* settle(merge_ref* first, merge_ref* last, merged& m,
                   const std::vector<const batch*>& batches) {
   const auto text = [&](const merge_ref& r) { return view(m, r, batches).text; };
-  std::stable_sort(first, last,
-                   [&](const merge_ref& a, const merge_ref& b) { return text(a) < text(b); });
+  std::stable_sort(first, last, [&](const merge_ref& a, const merge_ref& b) {
+    const record_view left = view(m, a, batches);
+    const record_view right = view(m, b, batches);
+    const auto order = left.text <=> right.text;
+    return order != 0 ? order < 0 : knows_more(left, right);
+  });
   merge_ref* const end = std::unique(
       first, last, [&](const merge_ref& a, const merge_ref& b) { return text(a) == text(b); });
   m.equal_dropped += static_cast<std::uint64_t>(last - end);
@@ -207,18 +211,35 @@ merge_ref* drop_equal(merge_ref* first, merge_ref* last, merge_ref* out, merged&
   return out;
 }
 
+std::vector<std::uint32_t> record_offsets(const batch& b) {
+  std::vector<std::uint32_t> offsets;
+  offsets.reserve(b.records());
+  b.for_each([&](const record_view& r) {
+    offsets.push_back(static_cast<std::uint32_t>(r.text.data() - b.text().data()));
+  });
+  return offsets;
+}
+
 }  // namespace
+
+added_part added_part_of(const merged& m, const merge_ref& r, const batch& from) {
+  const std::vector<std::uint32_t>& offsets = m.offsets[r.batch];
+  const auto at = std::lower_bound(offsets.begin(), offsets.end(), r.offset);
+  return from.added().of(static_cast<std::uint32_t>(at - offsets.begin()), r.size());
+}
 
 merged merge(const std::vector<const batch*>& batches) {
   merged m;
   topic_ranks ranks = rank_topics(batches);
   m.topics = std::move(ranks.topics);
   std::vector<std::size_t> starts(m.topics.size() + 1, 0);
+  m.offsets.resize(batches.size());
   for (std::size_t i = 0; i < batches.size(); ++i) {
     const batch& b = *batches[i];
     ASSERT(b.bytes() <= std::numeric_limits<std::uint32_t>::max() / 2, "batch under 2 GiB");
     for (const id_run& run : b.runs()) starts[ranks.of_batch[i][run.topic] + 1] += run.count;
     m.records_in += b.records();
+    if (!b.added().empty()) m.offsets[i] = record_offsets(b);
   }
   for (std::size_t i = 1; i < starts.size(); ++i) starts[i] += starts[i - 1];
 

@@ -24,6 +24,23 @@ std::string_view apply_to_lines(const text_filter& filter, std::string_view line
   return room;
 }
 
+added_part filtered_part(const text_filter& filter, std::string_view text, added_part part,
+                         std::string_view changed) {
+  if (part.size == 0 || changed == text) return part;
+  std::string before_room;
+  std::string after_room;
+  const std::string_view before = filter.apply(text.substr(0, part.begin), before_room);
+  const std::string_view after = filter.apply(text.substr(part.begin + part.size), after_room);
+  const std::size_t message = before.size() + after.size();
+  if (message > changed.size() || !changed.starts_with(before) || !changed.ends_with(after)) {
+    return {};
+  }
+  part.size = static_cast<std::uint32_t>(changed.size() - message);
+  part.begin = part.size > 0 ? static_cast<std::uint32_t>(before.size()) : 0;
+  if (part.size == 0) part.cut = 0;
+  return part;
+}
+
 std::optional<batch> filtered(const text_filter& filter, const batch& records) {
   std::string room;
   bool changed = false;
@@ -34,7 +51,9 @@ std::optional<batch> filtered(const text_filter& filter, const batch& records) {
   batch out;
   for (const std::string& topic : records.topics()) out.topic_index(topic);  // keep their numbers
   records.for_each([&](record_view r) {
-    r.text = filter.apply(r.text, room);
+    const std::string_view text = filter.apply(r.text, room);
+    r.added = filtered_part(filter, r.text, r.added, text);
+    r.text = text;
     out.add(r);
   });
   return out;

@@ -137,6 +137,7 @@ result<batch> assemble(const checked_block& b, std::string text) {
   TRY_LET(batch out, batch::from_parts(std::move(text), std::move(c.runs), std::move(c.topics),
                                        std::move(c.continuations), std::move(c.lengths)));
   out.label(c.labels);
+  TRY(out.set_added(std::move(c.added)));
   if (out.records() != b.header.records || out.min() != b.header.min || out.max() != b.header.max) {
     return corrupt("columns and header disagree");
   }
@@ -292,6 +293,11 @@ result<batch> decode_block(std::string_view block_bytes, text_check how, std::st
   return assemble(b, std::move(memory));
 }
 
+block_columns columns_of_batch(const batch& records) {
+  return {records.topics(),        records.runs(),   records.lengths(),
+          records.continuations(), records.labels(), records.added()};
+}
+
 result<batch> decode_records(std::string_view header_frame, std::string text) {
   checked_block b;
   TRY_LET(b.header, read_block_header(header_frame, 0));
@@ -331,6 +337,10 @@ result<block_columns> decode_streams(std::string_view header_frame) {
 
 bool records_are_lines(std::string_view bytes) {
   return !find_column(columns_of(bytes), column_type::lengths);
+}
+
+bool has_added_parts(std::string_view bytes) {
+  return find_column(columns_of(bytes), column_type::added).has_value();
 }
 
 bool has_labels(std::string_view bytes) {

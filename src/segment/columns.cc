@@ -7,6 +7,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
+#include "segment/added_column.h"
 #include "segment/label_sets.h"
 
 namespace oklog {
@@ -111,6 +112,11 @@ result<> read_column(block_columns& out, std::uint8_t type, std::string_view byt
       TRY_LET(out.labels, read_label_table(bytes));
       return {};
     }
+    case column_type::added: {
+      if (detail == id_detail::streams) return {};
+      TRY_LET(out.added, read_added_parts(bytes, records));
+      return {};
+    }
     case column_type::values:
       return {};  // who wants them asks for them
   }
@@ -136,6 +142,11 @@ void put_columns(std::string& out, const batch& records, const stream_labels& la
   if (!records.continuations().empty()) {
     begin = begin_column(out, column_type::continuations);
     put_continuations(out, records.continuations());
+    end_column(out, begin);
+  }
+  if (!records.added().empty()) {
+    begin = begin_column(out, column_type::added);
+    put_added_parts(out, records.added());
     end_column(out, begin);
   }
   if (!labels.empty()) {

@@ -22,6 +22,7 @@ enum class column_type : std::uint8_t {
   // Optional: who does not know them has the records all the same.
   labels = 0x05,
   values = 0x06,
+  added = 0x07,
 };
 inline constexpr std::uint8_t column_required = 0x80;
 

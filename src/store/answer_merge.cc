@@ -125,11 +125,13 @@ result<> answer_merge::state::take(source& s, batch records) {
   s.last = last;
   if (s.checked) records = matching(records);
   const block_columns columns{
-      records.topics(), records.runs(), records.lengths(), records.continuations(), {}};
+      records.topics(), records.runs(), records.lengths(), records.continuations(), {},
+      records.added()};
   scan_run run(order, columns.topics);
   if (q.needs_labels()) run.label(std::make_shared<const stream_labels>(records.labels()));
   for_all(columns, records.text(), [&](const id_run& ids, const ulid& id, const text_hit& at) {
-    run.add_borrowed(id, ids.topic, at.begin, at.size, continues(columns, at.record));
+    run.add_borrowed(id, ids.topic, at.begin, at.size, continues(columns, at.record),
+                     columns.added.of(at.record, at.size));
   });
   run.finish(no_limit, std::move(records).take_text());
   pending.add(std::move(run));
@@ -153,6 +155,7 @@ batch answer_merge::state::matching(const batch& records) {
     } else if (counting) {
       r.text = hash = hash_text(r.text);
     }
+    if (counting) r.added = {};
     found.add(r);
   });
   return found;

@@ -36,9 +36,12 @@ void fetched_neighbours::learn(const std::vector<batch>& records) {
       const auto at = areas_.find(of);
       if (at == areas_.end() || !belongs(of, r)) return;
       theirs[of].insert(r.id);
-      at->second.records.try_emplace(
-          r.id, record{std::string(r.topic), std::string(r.text), r.continuation,
-                       r.labels != nullptr ? *r.labels : nullptr});
+      record& kept =
+          at->second.records
+              .try_emplace(r.id, record{std::string(r.topic), std::string(r.text), r.continuation,
+                                        r.labels != nullptr ? *r.labels : nullptr})
+              .first->second;
+      if (!r.added.empty() && kept.text == r.text) kept.added = r.added;
     });
   }
   std::map<neighbourhood, std::size_t> number;
@@ -116,7 +119,8 @@ std::optional<record_view> fetched_neighbours::view(const neighbourhood& of,
   const auto found = area_at->second.records.find(at.id);
   if (found == area_at->second.records.end()) return std::nullopt;
   const record& r = found->second;
-  return record_view{at.id, r.topic, r.text, r.continuation, r.labels ? &r.labels : nullptr};
+  return record_view{at.id,  r.topic, r.text, r.continuation, r.labels ? &r.labels : nullptr,
+                     r.added};
 }
 
 bool give_neighbours(neighbour_finder& finder, const std::vector<neighbour_ask>& asks,

@@ -149,8 +149,7 @@ void neighbours::note_failure(std::size_t block, const error& why) {
 
 result<> neighbours::load_columns(const block_ref& ref, open_block& b) {
   if (ref.memory) {
-    const batch& m = *ref.memory;
-    b.columns = {m.topics(), m.runs(), m.lengths(), m.continuations(), m.labels()};
+    b.columns = columns_of_batch(*ref.memory);
   } else {
     TRY_LET(const std::string_view bytes, read_header_frame(ref, buffer_));
     TRY_LET(b.columns, decode_columns(bytes));
@@ -238,9 +237,12 @@ std::optional<record_view> neighbours::view(const neighbourhood&, const record_p
   std::uint32_t first = 0;
   for (const id_run& run : b->columns.runs) {
     if (at.record < first + run.count) {
-      return record_view{at.id, b->columns.topics[run.topic], *text,
+      return record_view{at.id,
+                         b->columns.topics[run.topic],
+                         *text,
                          continues(b->columns, at.record),
-                         b->labels ? b->labels->find(run.stream) : nullptr};
+                         b->labels ? b->labels->find(run.stream) : nullptr,
+                         b->columns.added.of(at.record, text->size())};
     }
     first += run.count;
   }

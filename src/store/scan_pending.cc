@@ -43,6 +43,13 @@ std::vector<record_view> scan_pending::equal_keys(const ulid& key) const {
     const auto order = compare_records(a, b);
     return order == 0 ? a.labels != nullptr && b.labels == nullptr : order < 0;
   });
+  // That one gets the added part which any of them knows.
+  for (std::size_t i = records.size(); i-- > 1;) {
+    record_view& before = records[i - 1];
+    if (knows_more(records[i], before) && compare_records(records[i], before) == 0) {
+      before.added = records[i].added;
+    }
+  }
   const auto end = std::unique(
       records.begin(), records.end(),
       [](const record_view& a, const record_view& b) { return compare_records(a, b) == 0; });

@@ -24,15 +24,20 @@ void scan_run::add(const scan_entry& e) {
 }
 
 void scan_run::add_borrowed(const ulid& id, std::uint32_t topic, std::uint32_t begin,
-                            std::uint32_t size, bool continuation) {
-  add({order_.key(id), begin, size, topic, continuation});
+                            std::uint32_t size, bool continuation, const added_part& added) {
+  scan_entry e{order_.key(id), begin, size, topic, continuation, 0};
+  if (!added.empty()) {
+    added_.push_back(added);
+    e.added = added_.size() & 0x7fffffff;
+  }
+  add(e);
 }
 
 void scan_run::add_copy(const ulid& id, std::uint32_t topic, std::string_view text,
-                        bool continuation) {
+                        bool continuation, const added_part& added) {
   const auto begin = static_cast<std::uint32_t>(text_.size());
   text_.append(text);
-  add_borrowed(id, topic, begin, static_cast<std::uint32_t>(text.size()), continuation);
+  add_borrowed(id, topic, begin, static_cast<std::uint32_t>(text.size()), continuation, added);
 }
 
 void scan_run::add_hash(const ulid& id, std::uint32_t topic, std::string_view text) {
@@ -67,7 +72,8 @@ void scan_run::sort() {
   // Keys decide nearly always; the text is looked at for equal ones alone.
   const auto less = [&](const scan_entry& a, const scan_entry& b) {
     if (a.key != b.key) return a.key < b.key;
-    return compare_records(view(a), view(b)) < 0;
+    const auto order = compare_records(view(a), view(b));
+    return order != 0 ? order < 0 : knows_more(view(a), view(b));
   };
   const auto equal = [&](const scan_entry& a, const scan_entry& b) {
     return a.key == b.key && compare_records(view(a), view(b)) == 0;
@@ -88,11 +94,13 @@ record_view scan_run::view(const scan_entry& e) const {
   record_view r{order_.id(e.key), topics_[e.topic], std::string_view(text_).substr(e.begin, e.size),
                 e.continuation};
   if (labels_) r.labels = labels_->find(r.id.stream());
+  if (e.added != 0) r.added = added_[e.added - 1];
   return r;
 }
 
 std::size_t scan_run::bytes() const {
-  return text_.capacity() + entries_.capacity() * sizeof(scan_entry) + sizeof(scan_run);
+  return text_.capacity() + entries_.capacity() * sizeof(scan_entry) +
+         added_.capacity() * sizeof(added_part) + sizeof(scan_run);
 }
 
 void scan_run::drop_from(const ulid& cut) {
@@ -119,6 +127,13 @@ void scan_run::compact() {
   if (entries_.size() - next_ < entries_.capacity() / 2) {
     entries_ = std::vector<scan_entry>(begin(), end());
     next_ = 0;
+    std::vector<added_part> added;
+    for (scan_entry& e : entries_) {
+      if (e.added == 0) continue;
+      added.push_back(added_[e.added - 1]);
+      e.added = added.size() & 0x7fffffff;
+    }
+    added_ = std::move(added);
   }
   if (used * 2 >= text_.capacity()) return;
   std::string kept;

@@ -41,7 +41,8 @@ struct scan_entry {
   std::uint32_t begin;  // in the run's text
   std::uint32_t size;
   std::uint32_t topic;  // in the run's topics
-  bool continuation;
+  bool continuation : 1;
+  std::uint32_t added : 31;  // in the run's added parts, from 1; 0: none
 };
 
 class scan_run {
@@ -56,9 +57,10 @@ class scan_run {
 
   // Building: each record, in any order; its text is copied, or lies in the text that finish() is
   // given.
-  void add_copy(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation);
+  void add_copy(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation,
+                const added_part& added = {});
   void add_borrowed(const ulid& id, std::uint32_t topic, std::uint32_t begin, std::uint32_t size,
-                    bool continuation);
+                    bool continuation, const added_part& added = {});
   // For counting: a hash stands for the text. It is compared, never shown.
   void add_hash(const ulid& id, std::uint32_t topic, std::string_view text);
   // Puts the entries in order and drops equal ones (rule K1) and those beyond `limit`.
@@ -100,6 +102,7 @@ class scan_run {
   bool ascending_ = true;  // by key, no two equal
   bool descending_ = true;
   std::string text_;
+  std::vector<added_part> added_;
   std::vector<std::string> topics_;
   std::shared_ptr<const stream_labels> labels_;
   ulid first_;  // of a formatted run

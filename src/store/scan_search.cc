@@ -28,11 +28,6 @@ result<> check_ids(const block_ref& ref, const ulid& min, const ulid& max) {
   return fail(errc::corruption, "its ids differ from the index");
 }
 
-block_columns columns_of(const batch& records) {
-  return {records.topics(), records.runs(), records.lengths(), records.continuations(),
-          records.labels()};
-}
-
 // Whether no record of the block can be there twice, in it or elsewhere.
 bool can_count_here(const scan_block& block, const block_columns& columns) {
   return block.alone_in_topic && (block.ref.sorted || strictly_ascending(columns));
@@ -77,7 +72,7 @@ result<scan_found> block_searcher::search_memory(const scan_block& block) {
   const batch& records = *block.ref.memory;
   TRY(check_ids(block.ref, records.min(), records.max()));
   if (q_.where.asks_records()) {
-    columns_ = columns_of(records);
+    columns_ = columns_of_batch(records);
     TRY_LET(const bool some, choose(block.ref));
     if (!some) return not_wanted();
     choose_finder();
@@ -88,7 +83,7 @@ result<scan_found> block_searcher::search_memory(const scan_block& block) {
   }
   const scan_timer timed(task_.clock, stats_.merge_time);
   add_numbers(records.text(), lines_, hits_);
-  if (!columns_) columns_ = columns_of(records);
+  if (!columns_) columns_ = columns_of_batch(records);
   TRY(choose(block.ref));
   return collect(block, records.text(), *columns_);
 }
@@ -526,10 +521,11 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
   const bool take_text = takes_all() && text.data() == block_.text().data();
   for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
     const bool continuation = continues(columns, hit.record);
+    const added_part added = columns.added.of(hit.record, hit.size);
     if (take_text) {
-      run.add_borrowed(id, topic, hit.begin, hit.size, continuation);
+      run.add_borrowed(id, topic, hit.begin, hit.size, continuation, added);
     } else {
-      run.add_copy(id, topic, body(hit), continuation);
+      run.add_copy(id, topic, body(hit), continuation, added);
     }
   });
   if (take_text) {
@@ -548,6 +544,7 @@ bool block_searcher::count_records(const scan_block& block, std::string_view tex
   for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
     record_view r{id, columns.topics[topic], text.substr(hit.begin, hit.size)};
     if (choice_->labels) r.labels = choice_->labels->find(id.stream());
+    if (!columns.added.empty()) r.added = columns.added.of(hit.record, r.text.size());
     counts_.add(r);
     ++matches;
   });

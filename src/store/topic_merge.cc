@@ -13,9 +13,11 @@ namespace {
 constexpr std::size_t full_block_bytes = block_bytes_target * 3 / 4;
 constexpr std::size_t full_columnar_bytes = columns::text_bytes_target * 3 / 4;
 
-// Ids by order, then text (K1).
+// Ids by order, then text (K1). Of equal records the first is kept.
 bool before(const record_view& a, const record_view& b) {
-  return a.id != b.id ? a.id < b.id : a.text < b.text;
+  if (a.id != b.id) return a.id < b.id;
+  const auto order = a.text <=> b.text;
+  return order != 0 ? order < 0 : knows_more(a, b);
 }
 bool behind(const record_cursor& a, const record_cursor& b) {
   return before(b.get(), a.get());

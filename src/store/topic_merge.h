@@ -44,6 +44,7 @@ class record_cursor {
     at_.text = std::string_view(text).substr(position_, size);
     at_.continuation = continued_ < continued.size() && continued[continued_] == record_;
     if (at_.continuation) ++continued_;
+    if (!batch_->added().empty()) at_.added = batch_->added().of(record_, size);
   }
   std::size_t line_size() const {
     const char* from = batch_->text().data() + position_;

@@ -79,7 +79,9 @@ class delivery {
   // `ns`: when it happened, in unix nanoseconds; 0: unknown.
   // `id`: the entry's own id, such as a document's _id, which a retry repeats. A ULID gives the
   // same record whoever sends it.
-  void add(std::string_view text, std::uint64_t ns = 0, std::string_view id = {});
+  // `added`: where its metadata lies in `text`.
+  void add(std::string_view text, std::uint64_t ns = 0, std::string_view id = {},
+           const added_part& added = {});
   // Counts an entry that cannot be read.
   void refuse(std::string why);
   // Counts an entry without content, such as an empty line. That is not a fault.
@@ -132,6 +134,7 @@ class delivery {
   std::string room_;         // the filter's buffer
   std::uint64_t bytes_ = 0;  // size of text_; still valid after finish()
   std::vector<entry> taken_;
+  added_parts added_;  // by index into taken_
   std::vector<batch> records_;
   std::vector<fault> faults_;
   std::uint64_t entries_ = 0;

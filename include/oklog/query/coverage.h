@@ -90,6 +90,7 @@ struct answer_summary {
   // By which rules (series_question.h) it has made the samples of a metric query; 0: it has not.
   std::uint64_t series_rules = 0;
   std::uint64_t search = 0;  // 1: it knows search= and i=fold
+  std::uint64_t bare = 0;    // 1: it was asked for added parts, and gives them
 };
 std::string to_json(const answer_summary& s);
 result<answer_summary> parse_summary(std::string_view json);

@@ -60,6 +60,9 @@ struct query {
   // A hint: lines that tell nothing about these shapes may be left out. Usually null.
   std::shared_ptr<const sought_shapes> sought;
   bool labels = false;  // labels=1: in text, too
+  // bare=1: lines are shown without their added parts, but searched as they are. Whoever reads
+  // record_view::added sets it, too: the answer then says if a node is too old to give them.
+  bool bare = false;
   output_format format = output_format::text;
   std::vector<std::string> fields;  // the columns of csv (record_cells.h)
   bool for_spreadsheet = false;     // summary=false with csv: begins with a byte order mark
@@ -98,7 +101,7 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 // `to` at now come those, too, that were stamped by clocks which were up to dated_ahead_max_ms
 // ahead.
 // search: search.h; case: any, exact. i=fold: query::fold_case.
-// where: where.h. extract: extraction.h. regex, i, invert, count, summary, labels: yes where
+// where: where.h. extract: extraction.h. regex, i, invert, count, summary, labels, bare: yes where
 // present, unless false, 0 or no. order: asc, desc. limit: from 1. before, after: 0 to
 // context_lines_max; context: stream, all. fields: names with commas between them. audit=no leaves
 // out audit_topic. buckets: 1 to histogram_buckets_max. Other parameters are ignored. `window` that
@@ -119,8 +122,9 @@ result<ulid> parse_from(std::string_view text, wall_time now);
 result<ulid> parse_to(std::string_view text, wall_time now);
 
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
-// X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels, and
-// X-Oklog-Search.
+// X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels,
+// X-Oklog-Search and X-Oklog-Bare.
+inline constexpr std::string_view bare_header = "X-Oklog-Bare";
 inline constexpr std::string_view search_header = "X-Oklog-Search";
 std::vector<std::pair<std::string, std::string>> echo_headers(const query& q);
 // What whoever asks may know of what it has cost.

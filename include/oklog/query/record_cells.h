@@ -27,7 +27,9 @@ class record_cells {
   const std::vector<std::string>& names() const { return names_; }
   bool is_extracted(std::size_t cell) const { return asked_[cell].extracted() != nullptr; }
   // Valid until the next call. A missing field gives an empty cell.
-  const std::vector<std::string>& of(const record_view& r);
+  const std::vector<std::string>& of(const record_view& r) { return of(r, r.text); }
+  // The same with `line` in the cell of that name.
+  const std::vector<std::string>& of(const record_view& r, std::string_view line);
 
  private:
   std::vector<std::string> names_;

@@ -10,6 +10,7 @@
 // one.
 // raw: "line LF".
 // csv: a row of cells (record_cells.h), behind one that names them.
+// With bare=1 the line is without its added part; fields are still read from all of the text.
 #pragma once
 
 #include <cstdint>
@@ -51,12 +52,14 @@ class record_writer final : public record_packer {
  private:
   void append(std::string& out, const record_view& r, bool context);
   void set_id(const ulid& id);
-  void append_json(std::string& out, const record_view& r, bool context);
+  void append_json(std::string& out, const record_view& r, std::string_view line, bool context);
   const std::string& labels_text(const labels_ptr& labels);
 
   output_format format_;
   bool mark_continuations_;
   bool labels_;  // in text
+  bool bare_ = false;
+  std::string bare_room_;
   ulid id_;
   char id_text_[ulid::text_size];
   std::uint64_t time_ms_;

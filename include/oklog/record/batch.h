@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "oklog/record/added_parts.h"
 #include "oklog/record/record.h"
 #include "oklog/record/stream_labels.h"
 
@@ -72,7 +73,8 @@ class batch {
 
   // One record. `text` may hold line feeds; lines never do.
   void add(const record_view& r);
-  void add(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation = false);
+  void add(const ulid& id, std::uint32_t topic, std::string_view text, bool continuation = false,
+           const added_part& added = {});
 
   // `count` whole lines at once, each with its line feed, ids from (ms, stream, seq) on.
   // REQUIRES: `lines` holds exactly `count` line feeds and ends with one.
@@ -110,6 +112,7 @@ class batch {
   const std::vector<std::uint32_t>& continuations() const { return continuations_; }
   // The length of each record without its line feed, only where some record holds a line feed.
   const std::vector<std::uint32_t>& lengths() const { return lengths_; }
+  const added_parts& added() const { return added_; }
   // Of all ids; REQUIRES: not empty.
   ulid min() const { return min_; }
   ulid max() const { return max_; }
@@ -124,6 +127,8 @@ class batch {
                                   std::vector<std::string> topics,
                                   std::vector<std::uint32_t> continuations,
                                   std::vector<std::uint32_t> lengths);
+  // Takes decoded added parts. corruption where one does not lie within its record.
+  result<> set_added(added_parts parts);
 
  private:
   void note_ids(const ulid& first, const ulid& last);
@@ -142,6 +147,7 @@ class batch {
   topic_table table_;
   std::vector<std::uint32_t> continuations_;
   std::vector<std::uint32_t> lengths_;
+  added_parts added_;
   std::uint32_t records_ = 0;
   std::uint32_t last_topic_ = 0;
   stream_labels labels_;
@@ -171,6 +177,7 @@ void batch::for_each(Fn&& fn) const {
       r.text = std::string_view(at, size);
       r.continuation = continued != continuations_.end() && *continued == n;
       if (r.continuation) ++continued;
+      if (!added_.empty()) r.added = added_.of(n, size);
       fn(r);
       at += size + 1;
     }

@@ -33,11 +33,17 @@ struct merged {
   std::uint64_t records_in = 0;     // = refs.size() + equal_dropped
   std::uint64_t equal_dropped = 0;  // equal id, topic and text
   std::uint64_t conflicts = 0;      // kept beside another of the same id and topic, other text
+  // For each batch that has added parts, where each of its records begins. Empty for the others.
+  std::vector<std::vector<std::uint32_t>> offsets;
 };
 
+// Of equal records, one that knows its added part is kept.
 // The batches are borrowed: they must live as long as the refs are used.
 // REQUIRES: each batch under 2 GiB of text.
 merged merge(const std::vector<const batch*>& batches);
+
+// REQUIRES: `from` is the batch of `r`, and has added parts.
+added_part added_part_of(const merged& m, const merge_ref& r, const batch& from);
 
 inline record_view view(const merged& m, const merge_ref& r,
                         const std::vector<const batch*>& batches) {
@@ -46,6 +52,7 @@ inline record_view view(const merged& m, const merge_ref& r,
   v.topic = m.topics[r.topic];
   v.text = std::string_view(batches[r.batch]->text()).substr(r.offset, r.size());
   v.continuation = r.continuation();
+  if (!batches[r.batch]->added().empty()) v.added = added_part_of(m, r, *batches[r.batch]);
   return v;
 }
 

@@ -8,6 +8,7 @@
 
 #include "oklog/base/hash.h"
 #include "oklog/base/ulid.h"
+#include "oklog/record/added_part.h"
 #include "oklog/record/labels.h"
 
 namespace oklog {
@@ -18,8 +19,14 @@ struct record_view {
   std::string_view text;      // without its line feed; borrowed
   bool continuation = false;  // goes on the line of the record with the same stream and seq - 1
   const labels_ptr* labels =
-      nullptr;  // of its stream; borrowed; nullptr: not known, or not asked for
+      nullptr;            // of its stream; borrowed; nullptr: not known, or not asked for
+  added_part added = {};  // in `text`: whoever changes that must change this, too
 };
+
+// Of two equal records, whether `a` is the one to keep: only it knows its added part.
+inline bool knows_more(const record_view& a, const record_view& b) {
+  return !a.added.empty() && b.added.empty();
+}
 
 // The digest of a set of records (rule K2): their number, and the sum modulo 2^128 of
 //   XXH3-128(seed = 0x6f6b6c6f67, id.hi as 8 LE bytes, id.lo as 8 LE bytes,

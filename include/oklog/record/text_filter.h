@@ -22,6 +22,11 @@ class text_filter {
 std::string_view apply_to_lines(const text_filter& filter, std::string_view lines,
                                 std::string& room);
 
+// Where the added part of `text` lies in `changed`, which the filter has made of it. None if the
+// filter has joined it with the message.
+added_part filtered_part(const text_filter& filter, std::string_view text, added_part part,
+                         std::string_view changed);
+
 // The filtered batch, or nothing if no record changes.
 std::optional<batch> filtered(const text_filter& filter, const batch& records);
 

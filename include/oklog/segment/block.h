@@ -117,7 +117,9 @@ struct block_columns {
   std::vector<std::uint32_t> continuations;  // record numbers, ascending
   // As far as this block tells them: its file may say more (docs/format.md, "Labels").
   stream_labels labels = {};
+  added_parts added = {};  // not from decode_streams()
 };
+block_columns columns_of_batch(const batch& records);
 
 // A block's records, of its header frame and its decoded text. Errors as of decode_block().
 result<batch> decode_records(std::string_view header_frame, std::string text);
@@ -128,6 +130,10 @@ result<block_header> decode_text(std::string_view block_bytes, std::string& out)
 result<block_columns> decode_columns(std::string_view bytes);
 // Whether every record is one line of the text. REQUIRES: bytes whose header was checked.
 bool records_are_lines(std::string_view bytes);
+
+// Whether any record has an added part (docs/format.md, "Added parts"). REQUIRES: bytes whose
+// header was checked.
+bool has_added_parts(std::string_view bytes);
 
 // The optional column of labels (docs/format.md, "Labels"). REQUIRES of all three: bytes whose
 // header was checked.

@@ -65,13 +65,17 @@ class context_writer {
     std::string text;
     bool continuation;
     labels_ptr labels;  // null: not known, or not asked for
+    added_part added;
     explicit match(const record_view& r)
         : id(r.id),
           topic(r.topic),
           text(r.text),
           continuation(r.continuation),
-          labels(r.labels != nullptr ? *r.labels : nullptr) {}
-    record_view view() const { return {id, topic, text, continuation, labels ? &labels : nullptr}; }
+          labels(r.labels != nullptr ? *r.labels : nullptr),
+          added(r.added) {}
+    record_view view() const {
+      return {id, topic, text, continuation, labels ? &labels : nullptr, added};
+    }
   };
   struct state;
   // False where the finder does not know yet; nothing has changed then.

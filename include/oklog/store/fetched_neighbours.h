@@ -36,6 +36,7 @@ class fetched_neighbours final : public neighbour_finder {
     std::string text;
     bool continuation;
     labels_ptr labels;  // null: not known, or not asked for
+    added_part added = {};
   };
   // Everything between the two is known.
   struct interval {

@@ -491,6 +491,7 @@ std::vector<batch> take_batches(scan& from, const api::part_ask& what) {
     const std::string hash = what.hashes && !groups ? hash_text(r.text) : std::string();
     record_view given{r.id, r.topic, what.hashes ? std::string_view(hash) : r.text, r.continuation};
     if (groups) given.text = groups->stand_in(r.text, origin_of(r));
+    if (!what.hashes) given.added = r.added;
     if (!all.back().has_room_for(given)) all.emplace_back();
     all.back().add(given);
     if (r.labels != nullptr) all.back().label(r.id.stream(), *r.labels);

@@ -45,7 +45,7 @@ bool open_peer_block::add(const record_view& r, std::uint32_t number) {
   }
   known->second.seq = r.id.seq();
   // Labels are announced separately; they are not part of the block.
-  block_.records.add(r.id, block_.records.topic_index(r.topic), r.text, r.continuation);
+  block_.records.add(r.id, block_.records.topic_index(r.topic), r.text, r.continuation, r.added);
   block_.numbers.push_back(number);
   return true;
 }
