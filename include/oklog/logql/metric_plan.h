@@ -2,38 +2,27 @@
 // engine, and how they become its result. Immutable and thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/logql/sample_question.h"
 #include "oklog/logql/stream.h"
 #include "oklog/logql/tree.h"
 #include "oklog/query/series_table.h"
 
 namespace oklog::logql {
 
-inline constexpr std::size_t series_max = 500;     // in an answer
-inline constexpr std::size_t points_max = 11'000;  // of a series
-
-// Unix milliseconds. An instant query has one time, and step 0.
-struct evaluation_times {
-  std::int64_t first_ms = 0;
-  std::int64_t last_ms = 0;
-  std::int64_t step_ms = 0;
-};
-
-// What a range aggregation needs of the lines.
-struct sample_question {
-  range_aggregation range;
-  // That of a `sum` directly around it, if lines can be grouped by it at once.
-  std::optional<label_grouping> summed_by = {};
-  series_axis axis = {};
-  cell_needs needs = {};
-};
+inline constexpr std::size_t series_max = 500;             // in an answer
+inline constexpr std::size_t points_max = 11'000;          // of a series
+inline constexpr std::size_t range_aggregations_max = 50;  // in a query
+// Of all series that the range aggregations of a query give, before they are aggregated further.
+inline constexpr std::size_t evaluated_points_max = 500'000'000;
+inline constexpr std::size_t evaluation_bytes_max = 300'000'000;  // beside the tables
 
 struct point {
   std::int64_t ms;
@@ -52,14 +41,17 @@ struct metric_result {
 
 class metric_plan {
  public:
-  // Error: invalid, with the text that clients expect.
+  // Rounds the first time down and the last one up to a multiple of the step. Error: invalid, with
+  // the text that clients expect.
   static result<metric_plan> make(const metric& m, const evaluation_times& times);
 
   // Each once, even if the query repeats it.
   const std::vector<sample_question>& questions() const;
   // `tables` answer questions(), in order. Error: invalid, with the text that clients expect; but
-  // with `may_cut`, too many series are cut instead.
-  result<metric_result> evaluate(std::span<const series_table* const> tables, bool may_cut) const;
+  // with `may_cut`, too many series are cut instead. Error: cancelled, soon after another thread
+  // has set `cancelled`.
+  result<metric_result> evaluate(std::span<const series_table* const> tables, bool may_cut,
+                                 const std::atomic<bool>* cancelled = nullptr) const;
 
  private:
   struct parts;

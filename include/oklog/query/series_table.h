@@ -1,5 +1,6 @@
-// Samples of lines, gathered for each series and each span of time. Tables of the same question can
-// be merged, with the same result in any order.
+// Samples of lines, gathered for each series and each span of time. Only cells that have samples
+// take memory. Tables of the same question can be merged, with the same result in any order;
+// series_reader reads that result.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +10,25 @@
 #include <vector>
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/exact_sum.h"
+#include "oklog/query/value_dictionary.h"
 
 namespace oklog {
 
+inline constexpr std::size_t table_series_max = 250'000;
+inline constexpr std::size_t table_cells_max = 6'000'000;
+inline constexpr std::size_t table_bytes_max = 250'000'000;  // of series and cells
+inline constexpr std::size_t table_sample_bytes_max = 100'000'000;
+
 // Span i is the milliseconds from edges[i] up to, but not including, edges[i + 1].
 struct series_axis {
-  std::vector<std::int64_t> edges = {};  // ascending; none, or at least two
+  std::vector<std::int64_t> edges = {};  // ascending; none, or at least two; may be negative
   std::vector<bool> used = {};           // for each span: whether any window covers it
 
+  std::uint32_t spans() const { return static_cast<std::uint32_t>(used.size()); }
   // Nothing outside the used spans.
   std::optional<std::uint32_t> span_of(std::int64_t ms) const;
+  friend bool operator==(const series_axis&, const series_axis&) = default;
 };
 
 // What a cell keeps beside the number of its samples.
@@ -28,17 +38,59 @@ struct cell_needs {
   bool ends = false;     // the first and the last value
   bool samples = false;  // every value
   bool times = false;    // and its time
+  // Unless 0, the table keeps only this many series: those whose keys have the lowest hashes. They
+  // are the same ones on every node, so each of them is complete.
+  std::uint32_t series_kept = 0;
+
+  bool only_counts() const { return !sum && only_sums(); }
+  bool only_sums() const { return !extremes && !ends && !samples; }
+  friend bool operator==(const cell_needs&, const cell_needs&) = default;
+};
+
+struct table_limits {
+  std::size_t series = table_series_max;
+  std::size_t cells = table_cells_max;
+  std::size_t bytes = table_bytes_max;
+  std::size_t sample_bytes = table_sample_bytes_max;
+};
+enum class table_limit : std::uint8_t { none, series, cells, bytes, sample_bytes };
+
+struct timed_value {
+  std::int64_t time_ns = 0;
+  double value = 0;
+  // By time. Values of the same time have a fixed order, NaN included.
+  friend bool operator<(const timed_value& a, const timed_value& b);
 };
 
 class series_table {
  public:
-  explicit series_table(cell_needs needs);
+  // The number of a series that is not kept. Adding to it does nothing.
+  static constexpr std::uint32_t no_series = ~0U;
 
-  // The number of a series. The table does not look into `key`.
+  // A line that makes the whole question fail.
+  struct failure {
+    std::int64_t time_ns = 0;
+    std::string key;
+  };
+
+  explicit series_table(cell_needs needs, table_limits limits = {});
+  const cell_needs& needs() const { return needs_; }
+  const table_limits& limits() const { return limits_; }
+
+  // The number of a series, valid as long as the table. The table does not look into `key`. Ask
+  // only for series that get a sample: each one counts against the limits.
   std::uint32_t series_of(std::string_view key);
-  void add(std::uint32_t series, std::uint32_t span, std::int64_t time_ns, double value);
-  // Many samples at once. REQUIRES: it needs no more than their sum.
+  // Fastest if the series' last sample was in the same span.
+  void add(std::uint32_t series, std::uint32_t span, std::int64_t time_ns, double value) {
+    const std::uint32_t at = cell_of(series, span);
+    if (at == no_cell) return;
+    ++cells_[at].count;
+    if (keeps_values_) add_value(at, {time_ns, value});
+  }
+  // Many samples at once. REQUIRES: needs().only_sums(), and `sum` is exact, as one of bytes is.
   void add_many(std::uint32_t series, std::uint32_t span, std::uint64_t samples, double sum);
+  // The earliest one is kept.
+  void add_failure(std::int64_t time_ns, std::string_view key);
   // REQUIRES: the same question.
   void add(const series_table& other);
 
@@ -46,9 +98,90 @@ class series_table {
   void pack(std::string& out) const;
   bool unpack(bytes_reader& in, std::uint32_t spans);
 
-  // It has passed its limits, has forgotten everything, and gives no result.
-  bool full() const;
+  // It has passed its limits, has forgotten everything but its failure, and gives no result.
+  bool full() const { return exceeded_ != table_limit::none; }
+  table_limit exceeded() const { return exceeded_; }
+  const std::optional<failure>& first_failure() const { return failure_; }
+  bool dropped_series() const { return dropped_; }  // because of cell_needs::series_kept
+  std::size_t cells() const { return cells_.size(); }
   std::size_t bytes() const;  // of memory, roughly
+
+ private:
+  friend class series_reader;
+  static constexpr std::uint32_t no_cell = ~0U;
+
+  struct cell {
+    std::uint32_t series;
+    std::uint32_t span;
+    std::uint64_t count;
+  };
+  struct recent_cell {
+    std::uint32_t span = ~0U;
+    std::uint32_t cell = no_cell;
+  };
+  // Small whole numbers, infinities and NaN add up exactly in a double. Others need an exact_sum.
+  struct cell_sum {
+    double simple = 0;
+    std::uint32_t rest = no_cell;  // in rests_
+  };
+  struct cell_extremes {
+    double min;  // NaN only if all values are
+    double max;
+  };
+  struct cell_ends {
+    timed_value first;
+    timed_value last;
+  };
+
+  std::uint32_t cell_of(std::uint32_t series, std::uint32_t span) {
+    if (series >= recent_.size()) return no_cell;
+    return recent_[series].span == span ? recent_[series].cell : find_cell(series, span);
+  }
+  std::uint32_t find_cell(std::uint32_t series, std::uint32_t span);
+  std::size_t slot_of(std::uint32_t series, std::uint32_t span) const;
+  void grow_slots();
+  void append_cell(std::uint32_t series, std::uint32_t span);
+  bool admit(std::string_view key);
+  bool keeps(std::uint32_t series) const;
+
+  void add_value(std::uint32_t at, timed_value sample);
+  void add_to_sum(std::uint32_t at, double value);
+  exact_sum& rest_of(std::uint32_t at);
+  double sum_of(std::uint32_t at) const;
+  void add_extremes(std::uint32_t at, cell_extremes more);
+  void add_ends(std::uint32_t at, const cell_ends& more);
+  void add_sample(std::uint32_t at, timed_value sample);
+  void add_cell(std::uint32_t at, const series_table& other, std::uint32_t from);
+
+  void pack_cell(std::string& out, std::uint32_t at) const;
+  bool unpack_cell(bytes_reader& in, std::uint32_t series, std::uint32_t span);
+
+  std::size_t cell_bytes() const;
+  std::size_t sample_bytes() const;
+  void check_limits();
+  void give_up(table_limit exceeded);
+
+  cell_needs needs_;
+  table_limits limits_;
+  bool keeps_values_;
+  table_limit exceeded_ = table_limit::none;
+  bool dropped_ = false;
+  std::optional<failure> failure_;
+
+  value_dictionary keys_;
+  std::vector<recent_cell> recent_;         // of each series
+  std::vector<std::uint64_t> kept_hashes_;  // a heap with the highest on top
+
+  std::vector<cell> cells_;
+  std::vector<std::uint32_t> slots_;  // numbers of cells; a power of two, at most half of them used
+  std::vector<cell_sum> sums_;        // these three: for each cell, if needed
+  std::vector<cell_extremes> extremes_;
+  std::vector<cell_ends> ends_;
+  std::vector<exact_sum> rests_;
+
+  std::vector<std::uint32_t> sample_cells_;  // these three: for each sample, if needed
+  std::vector<double> sample_values_;
+  std::vector<std::int64_t> sample_times_;
 };
 
 }  // namespace oklog
