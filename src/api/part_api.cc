@@ -348,6 +348,11 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
   if (what.q.where.search() != nullptr && !answer.header(search_header)) {
     co_return fail(errc::not_found, "it runs an older version, which does not know search=");
   }
+  const std::size_t conditions = what.q.where.size();
+  if (what.q.where.asks_derived() && conditions > 0 &&
+      answer.header("X-Oklog-Where") != std::to_string(conditions)) {
+    co_return fail(errc::not_found, "it runs an older version, which does not know _stream.NAME");
+  }
   CO_TRY_LET(const std::string body, co_await answer.read_all(costs_bytes_max));
   const auto parse = [&] { return parse_costs(body, name); };
   CO_TRY_LET(said_costs said, co_await env::offload(by.environment().loop, parse));

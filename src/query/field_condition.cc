@@ -108,11 +108,22 @@ struct field_condition::parts {
   }
 
   truth judge(const field_values& found) const {
+    if (name.is_derived() && found.there == truth::no && op != sign::none) {
+      return fits("") != negated ? truth::yes : truth::no;
+    }
     const bool fit = op == sign::none ? found.there == truth::yes
                                       : std::any_of(found.values.begin(), found.values.end(),
                                                     [this](std::string_view v) { return fits(v); });
     if (!fit && found.there == truth::unknown) return truth::unknown;
     return fit != negated ? truth::yes : truth::no;
+  }
+
+  // A stream whose labels are unknown is shown without any. That can meet a condition on a derived
+  // label, but only its real labels could fail it.
+  truth judge(const field_values& found, const record_origin& origin) const {
+    const truth holds = judge(found);
+    const bool doubtful = holds == truth::no && name.is_derived() && origin.labels == nullptr;
+    return doubtful ? truth::unknown : holds;
   }
 
   // REQUIRES: all other members are set.
@@ -228,12 +239,12 @@ bool field_condition::words_in_any_case() const {
 }
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin) const {
-  return p_->judge(reader.find(p_->name, origin));
+  return p_->judge(reader.find(p_->name, origin), origin);
 }
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin,
                              std::string_view text) const {
-  return p_->judge(reader.find(p_->name, origin, text));
+  return p_->judge(reader.find(p_->name, origin, text), origin);
 }
 
 namespace {

@@ -8,6 +8,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/field_pairs.h"
 #include "oklog/query/field_texts.h"
@@ -74,7 +75,7 @@ field_type type_of(std::string_view value) {
 }
 
 std::string_view without_scope(std::string_view name) {
-  for (const std::string_view scope : {of_the_text, of_the_labels}) {
+  for (const std::string_view scope : {of_the_text, of_the_labels, derived_scope}) {
     if (name.starts_with(scope)) return name.substr(scope.size());
   }
   return name;
@@ -95,11 +96,12 @@ std::string_view as_level(std::string_view value) {
 field_name::field_name(std::string_view name, const extraction& extracted)
     : extracted_(extracted.find(name)),
       name_(without_scope(name)),
+      derived_(!extracted_ && name.starts_with(derived_scope)),
       topic_(!extracted_ && name == "topic"),
-      level_(!extracted_ && name_ == level_field),
+      level_(!extracted_ && !derived_ && name_ == level_field),
       pattern_(!extracted_ && name == pattern_field),
       labels_(!extracted_ && !topic_ && !pattern_ && !name.starts_with(of_the_text)),
-      text_(!topic_ && !name.starts_with(of_the_labels)),
+      text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
       written_(!is_computed() && !level_ && !is_head_field(name_) &&
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
@@ -219,6 +221,11 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
     return field_values{truth::yes, b_->values};
   };
   if (name.is_topic()) return found(origin.topic);
+  if (name.is_derived()) {
+    const auto value = derived_label(name.name(), origin.topic, origin.labels);
+    if (!value) return {truth::unknown, {}};
+    return value->empty() ? field_values{truth::no, {}} : found(*value);
+  }
   if (!name.asks_labels() || origin.labels == nullptr) return {truth::unknown, {}};
   if (const std::string* const value = origin.labels->find(name.name())) {
     return found(name.is_level() ? as_level(*value) : *value);

@@ -109,7 +109,11 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 // name that only nodes with the same rules of shapes know.
 static_assert(shape_rules == 1, "rename the parameter");
 constexpr const char* pattern_parameter = "pattern1";
+// The same for derived labels, which an older node would take for fields that no line has.
+constexpr const char* derived_parameter = "derived";
+constexpr const char* derived_search_parameter = "derived_search";
 const char* parameter_for(const field_name& name) {
+  if (name.is_derived()) return derived_parameter;
   if (name.is_pattern()) return pattern_parameter;
   if (name.extracted() != nullptr) return "extracted";
   return name.asks_text() ? "field" : "where";
@@ -119,7 +123,7 @@ std::vector<std::string> conditions_of(const parameters& params) {
   std::vector<std::string> all;
   for (const auto& [key, value] : params) {
     if (key == "where" || key == "field" || key == "extracted" || key == "cased" ||
-        key == pattern_parameter)
+        key == pattern_parameter || key == derived_parameter)
       all.push_back(value);
   }
   return all;
@@ -177,12 +181,14 @@ result<search_setting> setting_of_search(const parameters& params, const query& 
 // all nodes know them. REQUIRES: the patterns and `extracted` are set.
 result<> parse_conditions(const parameters& params, query& q) {
   std::vector<std::string> conditions = conditions_of(params);
-  q.has_search = first_of(params, "search").has_value();
+  std::vector<std::string> searches = all_of(params, "search");
+  if (const auto text = first_of(params, derived_search_parameter)) searches.emplace_back(*text);
+  q.has_search = !searches.empty();
   if (!q.has_search) {
     TRY_LET(q.where, where_clause::make(conditions, q.ignore_case, q.extracted));
     return {};
   }
-  const auto search = parse_searches(all_of(params, "search"));
+  const auto search = parse_searches(searches);
   if (!search) return with_context("parsing 'search'", search.error());
   TRY_LET(const search_setting setting, setting_of_search(params, q));
   lowered_search lowered = lower_search(*search, setting);
@@ -208,8 +214,8 @@ parameters parameters_for(const query& q, bool hide) {
   for (std::size_t i = 0; i < conditions.size(); ++i) {
     const bool hidden = hide && hidden_from_older_nodes(q, q.where[i]);
     const field_name& name = q.where[i].name();
-    params.emplace_back(hidden && !name.is_pattern() ? "cased" : parameter_for(name),
-                        conditions[i]);
+    const bool cased = hidden && !name.is_pattern() && !name.is_derived();
+    params.emplace_back(cased ? "cased" : parameter_for(name), conditions[i]);
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (q.needs_labels()) params.emplace_back("labels", "1");
@@ -221,7 +227,8 @@ parameters parameters_for(const query& q, bool hide) {
   if (q.ignore_case) params.emplace_back("i", "1");
   if (q.fold_case) params.emplace_back("i", "fold");
   if (const search_filter* const search = q.where.search()) {
-    params.emplace_back("search", search->text());
+    const bool hidden = hide && q.where.asks_derived();
+    params.emplace_back(hidden ? derived_search_parameter : "search", search->text());
     if (search->exact_case()) params.emplace_back("case", "exact");
   }
   if (q.invert) params.emplace_back("invert", "1");
@@ -292,7 +299,7 @@ parameters to_peer_parameters(const query& q) {
 }
 
 bool hidden_from_older_nodes(const query& q, const field_condition& condition) {
-  if (condition.name().is_pattern()) return true;
+  if (condition.name().is_pattern() || condition.name().is_derived()) return true;
   return q.fold_case && (condition.negated() || condition.name().extracted() != nullptr);
 }
 

@@ -21,6 +21,10 @@ void unite(wanted& all, truth one) {
   if (one == truth::unknown && all == wanted::yes) all = wanted::unknown;
 }
 
+bool waits_for_topic(const field_condition& one, const label_set* labels) {
+  return one.name().is_derived() && reader().find(one.name(), {{}, labels}).there == truth::unknown;
+}
+
 // For a stream with several sets of labels: a test is met if one of the sets meets it.
 search_state either_set(const search_state& a, const search_state& b) {
   search_state both = a.common(b);
@@ -39,6 +43,7 @@ result<where_clause> where_clause::make(const std::vector<std::string>& conditio
   where_clause all;
   for (const std::string& text : conditions) {
     TRY_LET(field_condition c, field_condition::make(text, ignore_case, extracted));
+    all.asks_derived_ = all.asks_derived_ || c.name().is_derived();
     all.asks_topics_ = all.asks_topics_ || c.name().is_topic();
     all.asks_labels_ = all.asks_labels_ || c.name().asks_labels();
     all.asks_text_ = all.asks_text_ || c.name().asks_text();
@@ -56,6 +61,7 @@ result<> where_clause::set_search(std::shared_ptr<const search_filter> search) {
   }
   for (std::size_t i = 0; i < search->size(); ++i) {
     const field_condition* const c = search->condition(i);
+    asks_derived_ = asks_derived_ || (c != nullptr && c->name().is_derived());
     asks_topics_ = asks_topics_ || (c != nullptr && c->name().is_topic());
     asks_labels_ = asks_labels_ || (c != nullptr && c->name().asks_labels());
   }
@@ -105,6 +111,24 @@ where_clause::choice where_clause::with_tests(choice c, const search_state& test
   return c;
 }
 
+// Decides the conditions on derived labels that had to wait for the topic.
+where_clause::choice where_clause::derive(choice c, std::string_view topic) const {
+  for (std::size_t i = 0; i < conditions_.size(); ++i) {
+    if ((c.open >> i & 1) == 0 || !conditions_[i]->name().is_derived()) continue;
+    unite(c.is, conditions_[i]->holds(reader(), {topic, c.by}));
+    c.open &= ~(condition_bits{1} << i);
+  }
+  if (c.is == wanted::no) return {wanted::no};
+  for (std::size_t i = 0; leaves_search_open(c) && i < search_->size(); ++i) {
+    const field_condition* const test = search_->condition(i);
+    if (test == nullptr || !test->name().is_derived() || c.tests.decides(i)) continue;
+    const truth holds = test->holds(reader(), {topic, c.by});
+    if (holds == truth::yes) c.tests.met |= test_bits{1} << i;
+    if (holds == truth::no) c.tests.failed |= test_bits{1} << i;
+  }
+  return c;
+}
+
 where_clause::choice where_clause::narrow_search(const choice& of_stream, std::string_view topic,
                                                  test_bits absent) const {
   return with_tests(of_stream, search_->narrow(of_stream.tests, topic, absent));
@@ -122,6 +146,8 @@ where_clause::choice where_clause::ask(const label_set* labels, bool negated) co
       const bool column =
           labels != nullptr && one.name().asks_labels() && has_column(*labels, one.name().name());
       if (column) c.columns |= condition_bits{1} << i;
+    } else if (holds == truth::unknown && waits_for_topic(one, labels)) {
+      c.open |= condition_bits{1} << i;
     } else {
       unite(c.is, holds);
     }

@@ -148,7 +148,8 @@ struct streams_look {
   bool unknown = false;
   // Conditions that only the text can fulfil, whichever stream it is of.
   where_clause::condition_bits open = ~where_clause::condition_bits{0};
-  search_state tests = {};  // of the search: what holds for all of these streams
+  search_state tests = {};        // of the search: what holds for all of these streams
+  std::vector<bool> topics = {};  // whether each may have a wanted stream; empty: not known
 
   void take(const where_clause::choice& of) {
     if (of.is == wanted::no) return;
@@ -169,12 +170,29 @@ streams_look look_at_streams(const query& q, const store_segment& segment) {
   }
   const auto table = segment.streams->table();
   if (!table) return {true, false, 0};
+  look.topics.resize(segment.footer.topics.size());
   for (const stream_share& s : (*table)->shares) {
-    if (!q.wants_topic(segment.footer.topics[s.topic])) continue;
-    look.take(q.where.decide(s.stream, &(*table)->labels, nullptr));
-    if (look.some && look.open == 0 && q.where.search() == nullptr) return {true, false, 0};
+    const std::string& topic = segment.footer.topics[s.topic];
+    const bool settled = look.topics[s.topic] && look.open == 0 && q.where.search() == nullptr;
+    if (settled || !q.wants_topic(topic)) continue;
+    const auto of = q.where.narrow(q.where.decide(s.stream, &(*table)->labels, nullptr), topic);
+    look.take(of);
+    if (of.is != wanted::no) look.topics[s.topic] = true;
   }
+  if (look.some && look.open == 0 && q.where.search() == nullptr) look.unknown = false;
   return look;
+}
+
+// Removes the blocks of topics in which no stream is wanted.
+void skip_other_topics(const streams_look& streams, const store_footer& footer, block_set& blocks,
+                       query_stats& stats) {
+  if (streams.topics.empty()) return;
+  blocks.for_each([&](std::size_t i) {
+    if (streams.topics[footer.blocks[i].topic]) return;
+    blocks.remove(i);
+    ++stats.blocks_skipped_label;
+    stats.max_data_set_bytes += footer.blocks[i].header.raw_bytes;
+  });
 }
 
 using id_parts = std::shared_ptr<const std::vector<std::string>>;
@@ -224,8 +242,9 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     out.stats.blocks_skipped_time += f.blocks.size();
     return;
   }
-  const block_set met = meeting_blocks(q, *segment, out.stats);
-  const bool ask = q.where.asks_records() && !met.empty();
+  block_set met = meeting_blocks(q, *segment, out.stats);
+  const bool any_met = !met.empty();
+  const bool ask = q.where.asks_records() && any_met;
   const streams_look streams = ask ? look_at_streams(q, *segment) : streams_look{true, false, 0};
   if (!streams.some) {
     ++out.stats.segments_queried;
@@ -235,6 +254,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
         [&](std::size_t i) { out.stats.max_data_set_bytes += f.blocks[i].header.raw_bytes; });
     return;
   }
+  skip_other_topics(streams, f, met, out.stats);
   block_set candidates = met;
   filter_question filters(literals, *segment);
   result<> narrowed = filters.narrow(candidates);
@@ -255,7 +275,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     out.damaged_filters.push_back(narrowed.error());
   }
   out.stats.filter_bytes_read += filters.bytes_read();
-  if (!met.empty() && candidates.empty()) ++out.stats.segments_queried;
+  if (any_met && candidates.empty()) ++out.stats.segments_queried;
   met.for_each([&](std::size_t i) {
     if (candidates.has(i)) {
       out.blocks.push_back(segment->block(i));

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "oklog/logql/tree.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/record/record.h"
 
 namespace oklog::logql {
 
-inline constexpr std::string_view service_name_label = "service_name";
 inline constexpr std::string_view detected_level_label = "detected_level";
 
 using label_list = std::vector<label>;  // ascending by name, each name once
@@ -24,12 +24,14 @@ constexpr std::int64_t time_ns(const ulid& id) {
   return static_cast<std::int64_t>(id.ms() * per_ms + ((id.lo & 0xfffff) * per_ms >> 20));
 }
 
-// Bytes that LogQL does not allow in a name become '_'.
-std::string clean_name(std::string_view name);
+using oklog::clean_name;
+using oklog::service_name_label;
+using oklog::service_name_sources;
+
 // The labels with clean names, plus `topic` and `service_name`. `labels` is null if unknown.
 label_list stream_of(std::string_view topic, const label_set* labels);
-// The labels from which service_name is taken, the preferred one first.
-std::span<const std::string_view> service_name_sources();
+// Empty if there is no such label.
+std::string_view value_in(const label_list& labels, std::string_view name);
 // {app="shop", env="dev"}
 std::string to_text(const label_list& labels);
 

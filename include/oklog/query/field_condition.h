@@ -4,7 +4,8 @@
 //   status       !status                    it is there, or is not
 //
 // A name in double quotes may contain any character. Spaces around the operator are ignored; the
-// value is the rest, as typed. Immutable and thread-safe.
+// value is the rest, as typed. A missing derived label (derived_labels.h) compares as an empty
+// value. Immutable and thread-safe.
 #pragma once
 
 #include <memory>

@@ -43,12 +43,14 @@ inline record_origin origin_of(const record_view& r) {
 class field_name {
  public:
   // `host`, or `text.host` (never the label), `label.host` (the label alone). Dots lead into
-  // objects. A name that `extracted` defines means that field and nothing else.
+  // objects. A name that `extracted` defines means that field and nothing else. `_stream.host` is
+  // the label as Loki's clients see it (derived_labels.h).
   explicit field_name(std::string_view name, const extraction& extracted = {});
 
-  // Without `text.` or `label.`.
+  // Without `text.`, `label.` or `_stream.`.
   const std::string& name() const { return name_; }
   bool is_topic() const { return topic_; }
+  bool is_derived() const { return derived_; }
   bool is_level() const { return level_; }
   bool is_pattern() const { return pattern_; }
   // Whether only the whole text of a line can tell. Summaries and columns know nothing of it.
@@ -69,6 +71,7 @@ class field_name {
  private:
   std::shared_ptr<const extracted_field> extracted_;
   std::string name_;
+  bool derived_;
   bool topic_;
   bool level_;
   bool pattern_;
@@ -108,7 +111,7 @@ class field_reader {
   field_reader& operator=(field_reader&&) noexcept;
 
   // By topic and labels alone. `there` is unknown if the text has to be read, or if the name is for
-  // labels only and those are not known.
+  // labels only and those are not known. A derived label is unknown only if it needs the topic.
   field_values find(const field_name& name, const record_origin& origin);
   field_values find(const field_name& name, const record_origin& origin, std::string_view text);
 

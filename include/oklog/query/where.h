@@ -52,7 +52,8 @@ class where_clause {
   // The label names that the conditions use, each once.
   std::vector<std::string> label_names() const;
 
-  bool asks_patterns() const;  // some condition is on pattern_field
+  bool asks_patterns() const;                          // some condition is on pattern_field
+  bool asks_derived() const { return asks_derived_; }  // some name is a derived label
   bool asks_topics() const { return asks_topics_; }
   bool asks_labels() const { return asks_labels_; }
   bool asks_text() const { return asks_text_; }  // for streams where no label decides
@@ -77,10 +78,11 @@ class where_clause {
   choice decide(std::uint64_t stream, const stream_labels* some, const stream_labels* others) const;
   // The same for one set of labels; null if unknown.
   choice decide(const label_set* labels) const;
-  // Adds what the search makes of the topic, and of tests that the text is known to fail. Every
-  // choice must go through this before it decides on records.
+  // Adds what derived labels and the search make of the topic, and of tests that the text is known
+  // to fail. Every choice must go through this before it decides on records.
   choice narrow(const choice& of_stream, std::string_view topic, test_bits absent = 0) const {
-    return leaves_search_open(of_stream) ? narrow_search(of_stream, topic, absent) : of_stream;
+    const choice c = asks_derived_ && of_stream.open != 0 ? derive(of_stream, topic) : of_stream;
+    return leaves_search_open(c) ? narrow_search(c, topic, absent) : c;
   }
   bool leaves_search_open(const choice& c) const { return search_ && (c.open & search_bit()) != 0; }
   // Decides without a text: names that the labels leave open count as missing.
@@ -100,10 +102,12 @@ class where_clause {
   choice ask(const label_set* labels, bool negated) const;
   condition_bits search_bit() const { return condition_bits{1} << conditions_.size(); }
   choice with_tests(choice c, const search_state& tests) const;
+  choice derive(choice c, std::string_view topic) const;
   choice narrow_search(const choice& of_stream, std::string_view topic, test_bits absent) const;
 
   std::vector<condition> conditions_;
   std::shared_ptr<const search_filter> search_;
+  bool asks_derived_ = false;
   bool asks_topics_ = false;
   bool asks_labels_ = false;
   bool asks_labels_alone_ = false;

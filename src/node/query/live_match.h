@@ -19,14 +19,16 @@ bool for_matches(const query& q, const batch& records, Fn&& fn) {
   auto next = found.begin();
   std::uint32_t n = 0;
   std::uint64_t stream = ~0ULL;  // no stream has this id
+  std::string_view topic;
   where_clause::choice choice{wanted::yes};
   labels_ptr by;
   records.for_each([&](record_view r) {
     if (next == found.end() || next->record != n++) return;
     ++next;
     if (!q.wants_topic(r.topic)) return;
-    if (q.where.asks_records() && stream != r.id.stream()) {
+    if (q.where.asks_records() && (stream != r.id.stream() || topic != r.topic)) {
       stream = r.id.stream();
+      topic = r.topic;
       choice = q.where.narrow(q.where.decide(stream, &records.labels(), nullptr), r.topic);
       const bool first = r.labels == nullptr || choice.by == r.labels->get();
       by = choice.by == nullptr || first ? nullptr : std::make_shared<const label_set>(*choice.by);

@@ -249,7 +249,7 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
   const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get()); };
   co_await env::offload(env_.loop, pack);
   out.set("Content-Type", "application/json");
-  if (what.q.has_search) out.set(search_header, "1");
+  for (const auto& [header, value] : echo_headers(what.q)) out.set(header, value);
   (void)co_await out.send(200, body);
 }
 

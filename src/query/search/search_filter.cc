@@ -198,8 +198,8 @@ search_state search_filter::by_labels(const label_set* labels) const {
     const truth value = one->holds(search_reader(), {{}, labels});
     if (value == truth::yes) known.met |= bit_of_test(i);
     if (value == truth::no) known.failed |= bit_of_test(i);
-    const bool elsewhere =
-        name.asks_labels() && (labels == nullptr || has_column(*labels, name.name()));
+    const bool elsewhere = name.asks_labels() && (labels == nullptr || name.is_derived() ||
+                                                  has_column(*labels, name.name()));
     if (value == truth::unknown && !elsewhere) known.by_text |= bit_of_test(i);
   }
   return known;

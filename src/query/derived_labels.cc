@@ -1,0 +1,63 @@
+#include "oklog/query/derived_labels.h"
+
+#include <algorithm>
+#include <array>
+
+#include "oklog/base/text.h"
+#include "oklog/record/topic.h"
+
+namespace oklog {
+namespace {
+
+constexpr auto service_labels = std::to_array<std::string_view>(
+    {"service", "app", "application", "app_name", "name", "app_kubernetes_io_name", "container",
+     "container_name", "k8s_container_name", "component", "workload", "job", "k8s_job_name"});
+
+char clean_byte(char c) {
+  return is_alphanumeric(c) ? c : '_';
+}
+
+std::string_view value_by_clean_name(std::string_view name, const label_set* labels) {
+  if (labels == nullptr) return {};
+  std::string_view first;
+  for (const label& l : labels->all()) {
+    if (!std::ranges::equal(l.name, name, {}, clean_byte)) continue;
+    if (l.name == name) return l.value;
+    if (first.empty()) first = l.value;
+  }
+  return first;
+}
+
+std::optional<std::string_view> derived_service(std::string_view topic, const label_set* labels) {
+  for (const std::string_view name : service_labels) {
+    const std::string_view value = value_by_clean_name(name, labels);
+    if (!value.empty()) return value;
+  }
+  if (topic.empty()) return std::nullopt;
+  if (topic != default_topic) return topic;
+  const std::string_view source = value_by_clean_name(source_label, labels);
+  return source.empty() ? "unknown_service" : source;
+}
+
+}  // namespace
+
+std::string clean_name(std::string_view name) {
+  std::string clean = !name.empty() && is_digit(name.front()) ? "_" : "";
+  for (const char c : name) clean += clean_byte(c);
+  return clean;
+}
+
+std::span<const std::string_view> service_name_sources() {
+  return service_labels;
+}
+
+std::optional<std::string_view> derived_label(std::string_view name, std::string_view topic,
+                                              const label_set* labels) {
+  const std::string_view own = value_by_clean_name(name, labels);
+  if (!own.empty()) return own;
+  if (name == service_name_label) return derived_service(topic, labels);
+  if (name != "topic") return own;
+  return topic.empty() ? std::nullopt : std::optional(topic);
+}
+
+}  // namespace oklog
