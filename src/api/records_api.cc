@@ -40,6 +40,7 @@ result<> check_records_in_order(const query& q, bool follows) {
                                    "of time. Use /store/query for it");
   };
   if (q.count_only) return refuse("count");
+  if (q.bare) return refuse("bare");
   if (q.context.wanted()) return refuse(q.context.before > 0 ? "before" : "after");
   if (q.order == output_order::descending) return refuse("order=desc");
   if (follows && q.limit != no_limit) {

@@ -12,9 +12,10 @@ using enum answered_by;
 constexpr std::string_view query_parameters =
     "from to search case q regex i invert and not topic where extract order limit before after "
     "context format "
-    "fields labels count summary continuation";
+    "fields labels bare count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from search case q regex i invert and not topic where extract labels format fields summary "
+    "from search case q regex i invert and not topic where extract labels bare format fields "
+    "summary "
     "continuation "
     "window";
 constexpr route_entry for_searches[] = {

@@ -95,6 +95,11 @@ void coverage::add_missing(std::string sentence) {
   missing.push_back(std::move(sentence));
 }
 
+void coverage::add_without_added_parts(const std::string& who) {
+  add_missing(
+      who + ": its version cannot tell metadata from the line, so its lines may still contain it");
+}
+
 void coverage::add_unlabelled() {
   add_missing(
       "lines with unknown labels are left out: they were stored before labels were "

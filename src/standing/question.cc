@@ -55,7 +55,7 @@ std::string format_question(const query& q) {
   std::string text;
   for (const auto& [name, value] : to_parameters(q)) {
     if (std::find(not_lasting.begin(), not_lasting.end(), name) != not_lasting.end()) continue;
-    if (name == "labels") continue;
+    if (name == "labels" || name == "bare") continue;
     // Between nodes, conditions on fields are called "field"; documents say "where".
     const std::string shown = name == "field" ? "where" : name;
     text += (text.empty() ? "" : "&") + shown + "=" + percent_encode(value);

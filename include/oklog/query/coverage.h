@@ -58,6 +58,8 @@ struct coverage {
   void add_missing(std::string sentence);
   // Notes that records were passed over because nobody knows their labels (rule K28).
   void add_unlabelled();
+  // Notes that added parts were asked for, and that this source is too old to give them (rule K32).
+  void add_without_added_parts(const std::string& who);
 };
 
 // {"coverage":"partial","missing":[...],"since":"...", "records":..., ...}: one object, one line.

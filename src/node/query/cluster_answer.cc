@@ -215,6 +215,9 @@ bool cluster_answer::unlabelled() const {
 coverage cluster_answer::covered() const {
   coverage c = answered();
   c.sources = written_;
+  for (const source_ptr& s : sources_) {
+    if (s->lacks_added && (s->gave || q_.context.wanted())) c.add_without_added_parts(s->who);
+  }
   if (!unlabelled()) return c;
   for (const source_ptr& s : sources_) {
     if (!s->outdated || !s->gave) continue;
@@ -842,6 +845,7 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
 env::awaitable<result<>> cluster_answer::connect(answer_source& s,
                                                  std::optional<api::part_answer>& answer) {
   CO_TRY(co_await read_first_frame(s, answer));
+  s.lacks_added = s.ask.q.bare && s.summary.bare == 0;
   const bool other_fields = s.ask.by && (s.summary.field_rules != field_rules ||
                                          s.summary.measured != s.ask.by->measured().size());
   const bool other_shapes =

@@ -59,7 +59,8 @@ struct answer_source {
   bool begun = false;
   bool outdated = false;  // the node is too old to understand all of the query (rule K32)
   bool recheck = false;   // it may send records that do not match, so the merge has to filter them
-  bool gave = false;      // it has sent a block
+  bool lacks_added = false;  // and too old to give the added parts that were asked for
+  bool gave = false;         // it has sent a block
   bool ended = false;
   std::optional<error> lost;                                  // it failed before its end
   std::deque<std::variant<std::string, batch, ulid>> blocks;  // a ulid says how far it is

@@ -69,6 +69,7 @@ env::awaitable<void> live_followers::update() {
     }
     env_.log.info("stopped following an ingester that has left", {{"ingester", at->first}});
     outdated_.erase(at->first);
+    lack_added_.erase(at->first);
     if (dead_at(at->first)) died_.insert(at->first);
     gone.emplace_back(at->first, std::move(at->second));
     at = followers_.erase(at);
@@ -135,6 +136,9 @@ void live_followers::add_missing(coverage& covered) const {
                         " predates labels: its lines are left out, because it does not report "
                         "where they come from");
   }
+  for (const std::string& address : lack_added_) {
+    covered.add_without_added_parts("ingester " + address);
+  }
 }
 
 void live_followers::add_late(stream_state& is) const {
@@ -155,6 +159,11 @@ void live_followers::note_version(const std::string& address, const std::string&
     outdated_.erase(address);
   } else if (q_.where.asks_labels()) {
     outdated_.insert(address);
+  }
+  if (q_.bare && (!said || said->bare == 0)) {
+    lack_added_.insert(address);
+  } else {
+    lack_added_.erase(address);
   }
 }
 

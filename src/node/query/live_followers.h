@@ -71,9 +71,10 @@ class live_followers {
   std::map<std::string, ulid> gone_;  // and since when
   std::set<std::string> died_;        // of them, while they were followed
   std::deque<std::string> gone_order_;
-  std::set<std::string> skipped_;   // a sentence each
-  std::set<std::string> outdated_;  // too old to understand the query
-  std::set<std::string> late_;      // that took lines which were too late for a stream
+  std::set<std::string> skipped_;     // a sentence each
+  std::set<std::string> outdated_;    // too old to understand the query
+  std::set<std::string> lack_added_;  // too old to give the added parts that were asked for
+  std::set<std::string> late_;        // that took lines which were too late for a stream
   std::uint64_t times_late_ = 0;
 };
 

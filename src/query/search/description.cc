@@ -82,7 +82,7 @@ ordered_json marks_json(const search_marks& marks) {
 ordered_json parameters_json(const query& q) {
   ordered_json all = ordered_json::array();
   for (const auto& [name, value] : to_parameters(q)) {
-    if (name == "from" || name == "to" || name == "labels") continue;
+    if (name == "from" || name == "to" || name == "labels" || name == "bare") continue;
     all.push_back(ordered_json::array({name == "field" ? "where" : name, value}));
   }
   return all;
