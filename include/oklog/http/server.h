@@ -61,7 +61,8 @@ struct server_state {
   // In memory, of all requests under way; and of those between nodes.
   std::uint64_t body_bytes = 0;
   std::uint64_t node_body_bytes = 0;
-  seldom refusals;  // that were logged
+  std::uint64_t long_head_bytes = 0;  // of requests with targets beyond the server's limit
+  seldom refusals;                    // that were logged
   std::function<void(const env::endpoint& client)> on_http2;
 };
 

@@ -2,7 +2,7 @@
 // for both. Loop thread only.
 //
 //   co_await to.begin(covered, stats, took);
-//   co_await to.out().write(...);               // bytes made by to.packer()
+//   co_await to.write(...);                     // bytes made by to.packer()
 //   co_await to.end(covered, stats, sent);      // not for a stream, which never ends by itself
 #pragma once
 
@@ -41,10 +41,13 @@ class answer_writer {
   answer_writer(const answer_writer&) = delete;
   answer_writer& operator=(const answer_writer&) = delete;
   http::responder& out() { return out_; }
+  bool cancelled() const { return out_.cancelled(); }
 
   // Sends the headers, and whatever precedes the records.
   virtual env::awaitable<result<>> begin(const coverage& covered, const query_stats& stats,
                                          duration took) = 0;
+  // Sends what a packer or heartbeat() has made.
+  virtual env::awaitable<result<>> write(std::string_view piece) { return out_.write(piece); }
   // Sends the summary. If `sent` is an error, aborts the response instead.
   virtual env::awaitable<void> end(const coverage& covered, const query_stats& stats,
                                    result<> sent) = 0;

@@ -55,11 +55,11 @@ env::awaitable<void> client_queries::answer(const query& q, api::breadth b, answ
   result<> sent = co_await to.begin(expected, estimate, env_.clock.boot() - begun);
   const bool has_body = sent.has_value();  // a response to HEAD has none
   const match_source::taker take = [&] { return matches->take_output(); };
-  if (sent) sent = co_await send_all(*matches, take, to.out());
+  if (sent) sent = co_await send_all(*matches, take, to);
   co_await matches->finish();
   if (!has_body) co_return;
   if (sent && q.count_only) {
-    sent = co_await to.out().write(std::to_string(std::min(counts.total(), q.limit)) + "\n");
+    sent = co_await to.write(std::to_string(std::min(counts.total(), q.limit)) + "\n");
   }
   const coverage covered = matches->covered();
   const query_stats stats = matches->stats();

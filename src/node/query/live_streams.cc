@@ -44,13 +44,15 @@ query endless(query q) {
 // recognised by their ids.
 class live_streams::stream {
  public:
-  stream(live_streams& owner, const query& q, api::breadth b, answer_writer& to)
+  stream(live_streams& owner, const query& q, api::breadth b, answer_writer& to,
+         history_sender history)
       : owner_(owner),
         env_(owner.env_),
         q_(q),
         breadth_(b),
         to_(to),
         out_(to.out()),
+        own_history_(std::move(history)),
         watcher_(owner.live_, env_.loop, owner.slots_.limits().stream_queue) {
     watcher_.ask_only(q);
     watcher_.on_overrun([this] { out_.abort(); });
@@ -80,9 +82,12 @@ class live_streams::stream {
     if (!q_.from_given) co_return result<>{};
     watcher_.miss_when_full(true);
     if (others_) co_await others_->until_followed();
-    const ulid young = young_since(std::min(begun, env_.clock.now()));
-    const auto complete = co_await send_history(q_, slot->bytes(), young);
-    if (!complete) co_return complete.error();
+    if (own_history_) {
+      CO_TRY(co_await own_history_(slot->bytes()));
+    } else {
+      const ulid young = young_since(std::min(begun, env_.clock.now()));
+      CO_TRY(co_await send_history(q_, slot->bytes(), young));
+    }
     co_return co_await catch_up(slot->bytes());
   }
 
@@ -125,7 +130,7 @@ class live_streams::stream {
       packer->finish(piece);
       return piece;
     };
-    const result<> sent = co_await send_all(*matches, take, out_);
+    const result<> sent = co_await send_all(*matches, take, to_);
     co_await matches->finish();
     if (!sent) co_return sent.error();
     unlabelled_ = unlabelled_ || matches->stats().unlabelled;
@@ -179,7 +184,7 @@ class live_streams::stream {
         co_await env::offload(env_.loop, match);
       }
       if (to_.heartbeat_due(env_.clock.boot())) piece += to_.heartbeat(env_.clock.boot(), state());
-      if (!piece.empty()) good = co_await out_.write(piece);
+      if (!piece.empty()) good = co_await to_.write(piece);
       const bool retry = retry_from_ && env_.clock.boot() >= retry_at_;
       if (retry) watcher_.note_missed(*std::exchange(retry_from_, std::nullopt));
       if (!good || !watcher_.missed() || owner_.catching_up_ >= catching_up_max) continue;
@@ -197,6 +202,7 @@ class live_streams::stream {
   const api::breadth breadth_;
   answer_writer& to_;
   http::responder& out_;
+  const history_sender own_history_;
   live_watcher watcher_;
   std::optional<live_followers> others_;  // none for a stream of this node alone
   given_records sent_;
@@ -217,7 +223,8 @@ live_streams::live_streams(env::environment env, local_data& local, const match_
       members_(members),
       streams_gauge_(registry.make_gauge("oklog_store_streams", "Streams that are open.")) {}
 
-env::awaitable<void> live_streams::follow(const query& q, api::breadth b, answer_writer& to) {
+env::awaitable<void> live_streams::follow(const query& q, api::breadth b, answer_writer& to,
+                                          history_sender history) {
   http::responder& out = to.out();
   if (q.from_given) co_await slots_.make_room_for_query();
   co_await slots_.make_room_for_stream(streams_, stream_readers_);
@@ -228,7 +235,7 @@ env::awaitable<void> live_streams::follow(const query& q, api::breadth b, answer
     co_return;
   }
   const scoped_count streaming(streams_, streams_gauge_);
-  stream s(*this, q, b, to);
+  stream s(*this, q, b, to, std::move(history));
   co_await s.run(std::move(pass));
 }
 

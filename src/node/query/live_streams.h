@@ -17,9 +17,14 @@ class live_streams {
   live_streams(env::environment env, local_data& local, const match_reader& matches,
                admission& slots, live_feed& live, membership& members, metrics_registry& registry);
 
+  // Sends the stored lines that a stream begins with. `memory`: for the matches that wait.
+  using history_sender = std::function<env::awaitable<result<>>(std::size_t memory)>;
+
   // Until the client leaves or is cut off. Answers 429 if there are too many streams. `q` is
-  // endless().
-  env::awaitable<void> follow(const query& q, api::breadth b, answer_writer& to);
+  // endless(). `history` replaces the usual one, which is all matches from q.from on; its lines may
+  // then reach `to` a second time.
+  env::awaitable<void> follow(const query& q, api::breadth b, answer_writer& to,
+                              history_sender history = {});
 
  private:
   class stream;
