@@ -75,4 +75,23 @@ std::string with_replacements(std::string_view text) {
   return out.append(text, begin);
 }
 
+void append_utf8(std::string& out, char32_t c) {
+  const auto more = [&](int shift) { out += static_cast<char>(0x80 | ((c >> shift) & 0x3f)); };
+  if (c < 0x80) {
+    out += static_cast<char>(c);
+  } else if (c < 0x800) {
+    out += static_cast<char>(0xc0 | (c >> 6));
+    more(0);
+  } else if (c < 0x10000) {
+    out += static_cast<char>(0xe0 | (c >> 12));
+    more(6);
+    more(0);
+  } else {
+    out += static_cast<char>(0xf0 | (c >> 18));
+    more(12);
+    more(6);
+    more(0);
+  }
+}
+
 }  // namespace oklog

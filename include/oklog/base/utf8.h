@@ -17,6 +17,9 @@ struct utf8_character {
 // The character that begins `text`. REQUIRES: not empty.
 utf8_character first_character(std::string_view text);
 
+// REQUIRES: `c` is at most U+10FFFF.
+void append_utf8(std::string& out, char32_t c);
+
 // The first invalid byte at or after `from`, or npos. REQUIRES: `from` is not inside a character.
 std::size_t find_invalid(std::string_view text, std::size_t from = 0);
 inline bool valid_utf8(std::string_view text) {
