@@ -23,11 +23,11 @@ env::awaitable<result<>> handle_healthy(const request&, responder& out) {
   return out.send_text(200, "OK\n");
 }
 
-env::awaitable<result<>> handle_ready(const std::function<std::string()>& not_ready, const request&,
-                                      responder& out) {
+env::awaitable<result<>> handle_ready(const std::function<std::string()>& not_ready,
+                                      const std::string& answer, const request&, responder& out) {
   std::string why_not = not_ready();
   if (!why_not.empty()) co_return fail(errc::unavailable, std::move(why_not));
-  co_return co_await out.send_text(200, "OK\n");
+  co_return co_await out.send_text(200, answer);
 }
 
 env::awaitable<result<>> handle_metrics(const std::function<std::string()>& metrics,
@@ -138,12 +138,14 @@ std::string cluster_state_json(const std::vector<cluster::member>& members) {
   return json_text(state, 4) + "\n";
 }
 
-void add_health_routes(http::router& routes, std::function<std::string()> not_ready) {
+void add_health_routes(http::router& routes, const std::function<std::string()>& not_ready) {
   add_route(routes, method::get, "/-/healthy", handle_healthy).has_own_place = true;
   add_route(routes, method::get, "/health", handle_healthy).has_own_place = true;
-  add_route(routes, method::get, "/-/ready", handle_ready, not_ready).has_own_place = true;
-  // Loki's clients ask for this one.
-  add_route(routes, method::get, "/ready", handle_ready, std::move(not_ready)).has_own_place = true;
+  add_route(routes, method::get, "/-/ready", handle_ready, not_ready, std::string("OK\n"))
+      .has_own_place = true;
+  // Loki's clients ask for this one, and scripts wait for its word.
+  add_route(routes, method::get, "/ready", handle_ready, not_ready, std::string("ready\n"))
+      .has_own_place = true;
 }
 
 void add_metrics_route(http::router& routes, std::function<std::string()> metrics) {

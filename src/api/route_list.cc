@@ -125,7 +125,7 @@ constexpr route_entry for_operators[] = {
     {get, "/-/healthy", open, every_node, "", "200 while the process lives."},
     {get, "/health", open, every_node, "", "The same."},
     {get, "/-/ready", open, every_node, "", "200, or 503 with the reason."},
-    {get, "/ready", open, every_node, "", "The same."},
+    {get, "/ready", open, every_node, "", "The same, in the words of Loki."},
     {get, "/metrics", watch, every_node, "", "[Metrics](metrics.md) for Prometheus."},
     {get, "/-/status", watch, every_node, "nodes",
      "The state of this node, or of all nodes, as `oklog status` shows it."},

@@ -62,7 +62,7 @@ def written(ns: int) -> str:
 
 class Requests(elastic_test.Node):
     def test_lines_of_promtail_are_there_once_with_labels_and_times(self) -> None:
-        self.assertEqual(self.ask("GET", "/ready")[0], 200)
+        self.assertEqual(self.n.get("/ready")[::2], (200, b"ready\n"))
         at = now_ns()
         lines = [(at + i * 10**6, f'number {i} \t"tea"  ') for i in range(100)]
         body = promtail('{filename="/var/log/a b.log", job="shop", note="say \\"hi\\"\\\\n"}', lines)

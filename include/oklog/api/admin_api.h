@@ -24,7 +24,7 @@
 namespace oklog::api {
 
 // All that is passed outlives the router. `not_ready` says why not, or is empty.
-void add_health_routes(http::router& routes, std::function<std::string()> not_ready);
+void add_health_routes(http::router& routes, const std::function<std::string()>& not_ready);
 void add_metrics_route(http::router& routes, std::function<std::string()> metrics);
 void add_cluster_route(http::router& routes, std::string path,
                        std::function<std::vector<cluster::member>()> members);
