@@ -11,10 +11,14 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/base/time_zone.h"
 
 namespace oklog::logql {
 
 inline constexpr std::size_t template_output_bytes_max = std::size_t{64} * 1024;
+
+// Looks up a time zone such as "Europe/Berlin", as env::time_zones::named() does.
+using zone_finder = std::function<result<std::shared_ptr<const time_zone>>(std::string_view name)>;
 
 class template_input {
  public:
@@ -29,8 +33,9 @@ class template_input {
 
 class line_template {
  public:
-  // Error: invalid, with the reason.
-  static result<line_template> parse(std::string_view text);
+  // `zones` is used only during the call, for the zones that the text names; without it only UTC is
+  // known. Error: invalid, with the reason.
+  static result<line_template> parse(std::string_view text, const zone_finder& zones = {});
 
   // Appends to `out`. Error: invalid, if a function fails or a limit is exceeded.
   result<> render(const template_input& in, std::string& out) const;

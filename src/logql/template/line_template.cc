@@ -9,7 +9,7 @@ struct line_template::program {
   std::vector<std::string> names;
 };
 
-result<line_template> line_template::parse(std::string_view text) {
+result<line_template> line_template::parse(std::string_view text, const zone_finder&) {
   program p;
   for (std::size_t open = text.find("{{"); open != text.npos; open = text.find("{{")) {
     const std::size_t close = text.find("}}", open);
