@@ -186,6 +186,8 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& condition : where) p.push_back({"where", condition});
   for (const std::string& pattern : extract) p.push_back({"extract", pattern});
   if (shows_origins()) p.push_back({"labels", "1"});
+  if (bare) p.push_back({"bare", "1"});
+  if (!cells.empty()) p.push_back({"fields", cells});
   if (json()) p.push_back({"format", "json"});
   p.push_back({"continuation", "mark"});
 }
@@ -210,6 +212,9 @@ void declare_question(flags& f, pattern_flags& p) {
 void declare(flags& f, pattern_flags& p) {
   declare_question(f, p);
   f.add("H", p.names, "print each line's origin in front of it: host and source, or file");
+  f.add("bare", p.bare,
+        "print lines without the metadata that came with them from Loki's and OpenTelemetry's "
+        "clients; it is still searched");
   f.add("o", p.output,
         "text: lines, made safe for a terminal; raw: the exact bytes; json: with ulid, time, "
         "topic, labels; csv: only for query");
@@ -280,6 +285,7 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
   if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
   if (!p.search.empty() && !r.header(search_header))
     unknown = "-search with brackets, colons or OR";
+  if (p.bare && !r.header(bare_header)) unknown = "-bare";
   if (asks_patterns(p) && !r.header("X-Oklog-Shapes")) unknown = "_pattern";
   return unknown == nullptr ? "" : too_old_for(unknown);
 }

@@ -32,6 +32,9 @@ struct pattern_flags {
   bool searched = false;   // -search was given
   bool invert = false;
   bool names = false;  // -H
+  bool bare = false;
+  // Set for a table with -bare: the node fills these cells, since only it sees the whole text.
+  std::string cells;
 
   bool json() const { return output == "json"; }
   // Each line of an answer has its labels in front.

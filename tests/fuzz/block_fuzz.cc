@@ -9,6 +9,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/query/added_fields.h"
 #include "oklog/segment/block_stream.h"
 #include "oklog/segment/block_values.h"
 
@@ -50,15 +51,23 @@ void read_all(const std::string& bytes) {
   must(records_are_lines(bytes) == records->lengths().empty());
   must(has_text && text == records->text());
   must(records->bytes() <= block_bytes_max && records->records() <= records->bytes());
+  must(has_added_parts(bytes) != records->added().empty());
+  must(columns->added.stored() == records->added().stored());
   std::uint64_t seen = 0;
+  added_fields fields;
+  std::string room;
   records->for_each([&](const record_view& r) {
     ++seen;
+    must(r.added.fits(r.text.size()));
+    must(bare_line(r, room).size() + r.added.size <= r.text.size() + line_end_bytes_max);
+    must(fields.of(r).size() <= r.text.size());
     must(records->min() <= r.id && r.id <= records->max());
   });
   must(seen == records->records());
   const auto again = decode_block(encode_block(*records, 1).bytes);
   must(again && again->text() == records->text() && again->min() == records->min() &&
-       again->max() == records->max() && again->records() == records->records());
+       again->max() == records->max() && again->records() == records->records() &&
+       again->added().stored() == records->added().stored());
 }
 
 // Where the input is framed like a block: header size, text size and both hashes that fit.

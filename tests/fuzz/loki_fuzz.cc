@@ -10,7 +10,10 @@
 #include "intake/claimed_labels.h"
 #include "intake/message_text.h"
 #include "intake/taken.h"
+#include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
 #include "oklog/intake/loki.h"
+#include "oklog/query/added_fields.h"
 #include "oklog/query/json_line.h"
 
 namespace {
@@ -51,6 +54,15 @@ void try_message(std::string_view message) {
   text.add("beside", message);
   json_object json;
   if (json.read(message)) check(text.text().ends_with(message));
+  record_view r;
+  r.text = text.text();
+  r.added = text.added();
+  std::string room;
+  const std::string_view bare = bare_line(r, room);
+  check(message.starts_with(bare) && trim_right(bare, "\r\n") == trim_right(message, "\r\n"));
+  added_fields fields;
+  const std::vector<added_field> sent{{"beside", message}};
+  if (valid_utf8(message)) check(fields.of(r) == sent);
 }
 
 }  // namespace

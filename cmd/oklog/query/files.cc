@@ -62,6 +62,10 @@ std::optional<int> check_text(const flags& f, const query_options& o,
     return f.wrong("topic", "does not work on text files, whose lines have no topic");
   if (f.typed("context"))
     return f.wrong("context", "does not work on text files, whose lines belong to no stream");
+  if (o.pattern.bare) {
+    return f.wrong("bare",
+                   "does not work on files that are read as text; name a node's data directory");
+  }
   const bool once = std::any_of(files.begin(), files.end(),
                                 [](const named_file& n) { return n.is == named_file::kind::pipe; });
   if (o.last && once)

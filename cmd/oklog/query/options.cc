@@ -37,6 +37,13 @@ void settle_table(query_options& o) {
   o.table.rows = text && !o.table.counts() && (o.table.csv || !o.table.fields.empty());
   if (o.table.rows) output = "json";
   if (o.table.csv && o.table.counts()) output = "text";
+  if (!o.table.rows || !o.pattern.bare) return;
+  o.pattern.cells = o.table.fields;
+  if (!o.table.fields.empty()) return;
+  const record_cells usual({});
+  for (const std::string& name : usual.names()) {
+    o.pattern.cells.append(o.pattern.cells.empty() ? "" : ",").append(name);
+  }
 }
 
 std::optional<int> check_table(const flags& f, const query_options& o) {
@@ -153,6 +160,9 @@ std::optional<int> check_together(const flags& f, const query_options& o) {
           {o.first == 0, "m", "must be at least 1"},
           {o.last == 0 && !o.follow, "n", "must be at least 1 (0 only with -f)"},
           {o.first && o.last && !o.follow, "n", "cannot be combined with -m"},
+          {o.pattern.bare && (o.count || o.table.counts() || o.stats), "bare",
+           "changes how lines are printed, so it cannot be combined with -c, -top, -every, -calc "
+           "or -stats"},
           {o.last && o.count, "c", "counts all matching lines, so it cannot be combined with -n"},
           {context && o.count, "c",
            "prints only a number, so it cannot be combined with -A, -B or -C"},

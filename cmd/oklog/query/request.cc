@@ -65,6 +65,7 @@ const char* unknown_pattern(const pattern_flags& p) {
   if (!p.where.empty()) return "-where";
   if (!p.extract.empty()) return "-extract";
   if (p.names) return "-H";
+  if (p.bare) return "-bare";
   return p.json() ? "-o json" : nullptr;
 }
 

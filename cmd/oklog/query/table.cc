@@ -97,6 +97,7 @@ std::string format_table(const std::vector<cell_row>& rows, table_look look) {
 
 record_table::record_table(const query_options& o, std::unique_ptr<intake::event_time> times)
     : cells_(names_of(o.table), o.pattern.extracted()),
+      filled_by_node_(!o.pattern.cells.empty()),
       times_(std::move(times)),
       look_(look_of(o.table.csv)) {}
 
@@ -109,7 +110,11 @@ void record_table::add(std::string_view line, std::string& out) {
   const labels_ptr labels = labels_in(record);
   record_view r{*id, topic, text};
   if (labels) r.labels = &labels;
-  add_row(r, shown(id->ms()), out);
+  cell_row row = cells_.of(r);
+  for (std::size_t i = 0; filled_by_node_ && i < row.size(); ++i) {
+    row[i] = text_in(member_in(record, "fields"), cells_.names()[i]);
+  }
+  add_row(r, std::move(row), shown(id->ms()), out);
 }
 
 std::string record_table::shown(std::uint64_t ms) const {
@@ -128,12 +133,13 @@ void record_table::add_line(std::string_view text, const std::string& file,
   r.text = text;
   r.labels = &of_file_;
   const auto written = times_ ? times_->own_date(text) : std::nullopt;
-  add_row(r, written ? shown(*written) : "", out);
+  add_row(r, cells_.of(r), written ? shown(*written) : "", out);
 }
 
 // `time` is already formatted: local time as for -time, except in CSV.
-void record_table::add_row(const record_view& r, const std::string& time, std::string& out) {
-  rows_.push_back(cells_.of(r));
+void record_table::add_row(const record_view& r, cell_row row, const std::string& time,
+                           std::string& out) {
+  rows_.push_back(std::move(row));
   for (std::size_t i = 0; i < rows_.back().size(); ++i) {
     if (cells_.is_extracted(i)) continue;
     const std::string& name = cells_.names()[i];

@@ -40,9 +40,10 @@ class record_table {
 
  private:
   std::string shown(std::uint64_t ms) const;
-  void add_row(const record_view& r, const std::string& time, std::string& out);
+  void add_row(const record_view& r, cell_row row, const std::string& time, std::string& out);
 
   record_cells cells_;
+  bool filled_by_node_;  // see pattern_flags::cells
   std::unique_ptr<intake::event_time> times_;
   table_look look_;
   std::vector<cell_row> rows_;
