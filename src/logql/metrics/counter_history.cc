@@ -1,0 +1,38 @@
+#include "logql/metrics/counter_history.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace oklog::logql {
+
+counter_history counter_history::of(const series_cell& cell) {
+  std::vector<timed_value> all(cell.values.size());
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = {cell.times[i], cell.values[i]};
+  std::sort(all.begin(), all.end());
+  counter_history history{all[0], all[0]};
+  for (std::size_t i = 1; i < all.size(); ++i) history = history + counter_history{all[i], all[i]};
+  return history;
+}
+
+double counter_history::rate(std::int64_t window_last_ms, double window_seconds) const {
+  // The nanoseconds of a line only give it a place among those of its millisecond.
+  const auto seconds_before_end = [&](const timed_value& sample) {
+    const std::int64_t ms = sample.time_ns / 1'000'000;
+    return static_cast<double>(window_last_ms - ms) / 1000;
+  };
+  const double observed = seconds_before_end(first) - seconds_before_end(last);
+  if (observed <= 0) return 0;
+  const double increase = last.value - first.value + lost;
+
+  // Where a further value is overdue, the counter is taken to have begun or ended half-way to it.
+  const double usual_gap = observed / (count - 1);
+  const auto extended_by = [&](double gap) { return gap < usual_gap * 1.1 ? gap : usual_gap / 2; };
+  double before = extended_by(window_seconds - seconds_before_end(first));
+  const double after = extended_by(seconds_before_end(last));
+  if (increase > 0 && first.value >= 0) {
+    before = std::min(before, observed * (first.value / increase));  // it was never below 0
+  }
+  return increase * ((before + observed + after) / observed) / window_seconds;
+}
+
+}  // namespace oklog::logql

@@ -1,0 +1,40 @@
+// Combines the parts in a window that slides over a list, in constant time for each part on
+// average. It never subtracts, so a huge or infinite part leaves no trace once it is outside.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+namespace oklog::logql {
+
+// `a + b` is the part for a followed by b.
+template <class Part>
+class sliding_fold {
+ public:
+  void clear() {
+    parts_.clear();
+    middle_ = 0;
+  }
+  void push_back(const Part& part) { parts_.push_back(part); }
+
+  // REQUIRES: begin < end, and neither is less than in the call before.
+  Part of(std::size_t begin, std::size_t end) {
+    if (begin >= middle_) {
+      for (std::size_t i = end - 1; i > begin; --i) parts_[i - 1] = parts_[i - 1] + parts_[i];
+      middle_ = end_ = end;
+      back_.reset();
+    }
+    for (; end_ < end; ++end_) back_ = back_ ? *back_ + parts_[end_] : parts_[end_];
+    return back_ ? parts_[begin] + *back_ : parts_[begin];
+  }
+
+ private:
+  // Each part before `middle_` has been combined with all that follow it up to there.
+  std::vector<Part> parts_;
+  std::size_t middle_ = 0;
+  std::size_t end_ = 0;
+  std::optional<Part> back_;  // those from `middle_` up to `end_`
+};
+
+}  // namespace oklog::logql
