@@ -13,11 +13,17 @@
 #include "oklog/base/result.h"
 #include "oklog/logql/stream.h"
 #include "oklog/logql/tree.h"
+#include "oklog/query/level.h"
 
 namespace oklog::logql {
 
 inline constexpr std::string_view error_label = "__error__";
 inline constexpr std::string_view error_details_label = "__error_details__";
+
+// Of one pipeline.
+inline constexpr std::size_t stages_max = 1000;
+inline constexpr std::size_t regexes_max = 100;
+inline constexpr std::size_t templates_max = 100;
 
 enum class label_type : std::uint8_t { stream, metadata, parsed };
 
@@ -38,6 +44,12 @@ struct pipeline_options {
   std::vector<std::string> tenants = {};
   std::int64_t now_ns = 0;  // for templates
 };
+
+// The detected_level of all lines of a stream that has a label such as `level`. Otherwise empty:
+// then a line's metadata decides in the same way, or else the level of its text.
+std::string_view detected_level_of_stream(const label_list& stream);
+// "unknown" for none.
+std::string_view detected_level_of(line_level level);
 
 class pipeline {
  public:
@@ -60,13 +72,18 @@ class pipeline_run {
   ~pipeline_run();
   pipeline_run(pipeline_run&&) noexcept;
 
-  // False if the selector or a stage rejects the record.
-  bool run(const record_view& r);
+  // False if the selector or a stage rejects the record. `level`: that of its text, if the caller
+  // knows it already.
+  bool run(const record_view& r, std::optional<line_level> level = {});
 
   std::string_view line() const;
-  // Ascending by name, each name once. It may have more than pipeline_options::labels.
+  // Ascending by name, each name once, the unwrapped one included. Only those of
+  // pipeline_options::labels, unless the line has an error.
   std::span<const line_label> labels();
   double value() const;  // that was unwrapped
+  // Whether the line has an error that fails a metric query. A parser's error does not if the
+  // caller lists its labels, and these or a stage name __error__: then it was asked for.
+  bool fails() const;
 
  private:
   struct state;

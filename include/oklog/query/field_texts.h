@@ -2,6 +2,7 @@
 // They are valid until clear().
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <memory_resource>
 #include <string_view>
@@ -13,6 +14,7 @@ class field_texts {
   // Resolves the escapes of JSON, and Go's \xNN; any other backslash stays. A lone surrogate
   // becomes U+FFFD. A text without escapes is not copied.
   std::string_view decoded(std::string_view text);
+  std::string_view copied(std::string_view text) { return joined(text, {}); }
   std::string_view joined(std::string_view a, char between, std::string_view b);
   std::string_view joined(std::string_view a, std::string_view b);
   // Without colour sequences and the like (ESC [ ... letter).
@@ -23,7 +25,8 @@ class field_texts {
  private:
   char* room(std::size_t size) { return static_cast<char*>(memory_.allocate(size, 1)); }
 
-  std::pmr::monotonic_buffer_resource memory_{std::size_t{4} * 1024};
+  std::array<char, std::size_t{4} * 1024> first_{};  // enough for most lines
+  std::pmr::monotonic_buffer_resource memory_{first_.data(), first_.size()};
 };
 
 }  // namespace oklog
