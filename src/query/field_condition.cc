@@ -19,6 +19,7 @@
 #include "query/field_escapes.h"
 #include "query/pattern_set.h"
 #include "query/quantity.h"
+#include "query/regexes.h"
 
 namespace oklog {
 
@@ -94,6 +95,7 @@ struct field_condition::parts {
   bool negated = false;
   std::string value;
   std::optional<matcher> match;
+  std::optional<re2::RE2> verbatim_match;  // for a derived label, whose CR or BOM counts
   std::optional<quantity> bound;
   std::optional<pattern_set> patterns;
   field_needs needs;
@@ -101,6 +103,7 @@ struct field_condition::parts {
   bool fits(std::string_view v) const {
     if (op == sign::none) return true;
     if (patterns) return patterns->has(v);
+    if (verbatim_match) return re2::RE2::PartialMatch({v.data(), v.size()}, *verbatim_match);
     if (match) return match->matches(v);
     if (!bound) return v == value;
     const std::optional<quantity> q = quantity_of(v);
@@ -158,6 +161,7 @@ struct field_condition::parts {
     options.regex = true;
     options.ignore_case = ignore_case || name.is_level();
     TRY_LET(match, matcher::make({pattern}, options));
+    if (name.is_derived()) verbatim_match.emplace(pattern, regex_options({ignore_case}));
     return {};
   }
 };

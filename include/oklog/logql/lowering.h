@@ -12,7 +12,8 @@ namespace oklog::logql {
 
 struct lowered_query {
   parameters asked;  // for parse_query(), without times, order and limit
-  // The engine finds exactly the records that the selector and all filtering stages accept.
+  // Among records without an added part, the engine finds exactly those that the pipeline accepts,
+  // and no stage changes their line or labels.
   bool exact = false;
 };
 

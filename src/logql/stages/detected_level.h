@@ -1,0 +1,14 @@
+// Where detected_level comes from. The functions for streams and levels are in pipeline.h.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "oklog/query/added_fields.h"
+
+namespace oklog::logql {
+
+// Empty if the metadata names no level.
+std::string_view detected_level_of_metadata(std::span<const added_field> fields);
+
+}  // namespace oklog::logql

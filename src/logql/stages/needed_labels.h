@@ -1,0 +1,38 @@
+// The labels that a pipeline's stages or its caller read. Parsers skip all others.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace oklog::logql {
+
+// Added to a name that the stream or the metadata already has.
+inline constexpr std::string_view extracted_suffix = "_extracted";
+
+class needed_labels {
+ public:
+  void add(std::string_view name);
+  void add_all();
+
+  bool all() const { return all_; }
+  bool none() const { return !all_ && names_.empty(); }
+  std::size_t size() const { return names_.size(); }
+  // Whether it was added by name.
+  bool lists(std::string_view name) const;
+  bool has(std::string_view name) const { return all_ || lists(name); }
+  bool has_prefix(std::string_view prefix) const;
+  // A quick test of a key that is not cleaned yet. False: no needed name ends like it.
+  bool may_end_with(std::string_view key) const {
+    return all_ || key.empty() || last_bytes_[static_cast<unsigned char>(key.back())];
+  }
+
+ private:
+  bool all_ = false;
+  std::vector<std::string> names_;
+  std::array<bool, 256> last_bytes_{};
+};
+
+}  // namespace oklog::logql
