@@ -5,6 +5,7 @@
 #include <list>
 
 #include "http/append_now.h"
+#include "oklog/base/text.h"
 #include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
 
@@ -41,6 +42,9 @@ using namespace std::chrono_literals;
 constexpr std::size_t head_read_bytes = 4 << 10;
 // Pipelined requests that are taken in while another one is handled.
 constexpr std::size_t ahead_bytes_max = 16 << 10;
+// Of all heads beyond the usual limit together. They arrive before anybody is authenticated, so
+// they do not take from the room for bodies.
+constexpr std::uint64_t long_heads_bytes_max = std::uint64_t{16} << 20;
 constexpr duration linger_wait = 2s;
 constexpr std::size_t linger_bytes_max = 4 << 20;
 constexpr std::string_view unmatched = "unmatched";
@@ -48,6 +52,7 @@ constexpr std::string_view unmatched = "unmatched";
 constexpr refusal hung_up{0, ""};
 // 408 would be final for many who push lines.
 constexpr refusal slow_head{503, "the request headers took too long to arrive"};
+constexpr refusal no_room{503, "too many large requests at once; try again later"};
 constexpr refusal slow_body{503, "the request body arrived too slowly"};
 constexpr refusal page_of_unknown_host{
     403,
@@ -179,12 +184,13 @@ env::awaitable<bool> connection::serve_one() {
   request_decoder decoder(limits_);
   std::optional<refusal> refused;
   router::match match;
+  body_share head_room(state_.long_head_bytes, long_heads_bytes_max);
   std::optional<body_share> room;
   bool plain_refusal = false;
   std::string method_label = "other";
   {
     const one_of<env::stream*> reading(state_.half_sent, stream_.get());
-    refused = co_await read_head(decoder, req);
+    refused = co_await read_head(decoder, req, head_room);
     if (!refused) {
       req.secure = stream_->secure();
       req.certified_name = stream_->certified_name();
@@ -241,14 +247,32 @@ void connection::note_refusal(unsigned status, std::string_view path) {
                                                         {"times", times}});
 }
 
-env::awaitable<std::optional<refusal>> connection::read_head(request_decoder& decoder,
-                                                             request& req) {
+server_limits connection::limits_for_long_head() const {
+  std::string_view line = in_;
+  const std::optional<method> m = parse_method(take_until(line, ' '));
+  (void)cut_authority(line);
+  const std::string_view path = line.substr(0, line.find_first_of("? "));
+  const route* const to = m && path.starts_with('/') ? routes_.find(*m, path).found : nullptr;
+  server_limits limits = limits_;
+  if (to != nullptr) limits.target_bytes = std::max(limits.target_bytes, to->target_bytes_max);
+  limits.head_bytes += limits.target_bytes - limits_.target_bytes;
+  return limits;
+}
+
+env::awaitable<std::optional<refusal>> connection::read_head(request_decoder& decoder, request& req,
+                                                             body_share& room) {
   const boot_time deadline = env_.clock.boot() + limits_.head_wait;
   head_scan scan(limits_.head_bytes);
+  std::optional<server_limits> own_limits;
   for (;;) {
+    if (!own_limits && in_.size() > limits_.target_bytes) {
+      own_limits = limits_for_long_head();
+      scan = head_scan(own_limits->head_bytes);
+    }
     const auto verdict = scan.look(in_);
     if (verdict == head_scan::verdict::complete) break;
     if (verdict != head_scan::verdict::more) co_return as_refusal(verdict);
+    if (in_.size() > limits_.head_bytes && !room.grow_to(in_.size())) co_return no_room;
     const auto got = co_await fill(deadline, head_read_bytes);
     if (!got && got.error().code == errc::timeout) {
       co_return slow_head;
@@ -262,7 +286,10 @@ env::awaitable<std::optional<refusal>> connection::read_head(request_decoder& de
     refuse_http2();
     co_return hung_up;
   }
-  auto refused = refuse_request(head, limits_);
+  if (head.size() - head.find('\n') > limits_.head_bytes) {
+    co_return as_refusal(head_scan::verdict::too_long);
+  }
+  auto refused = refuse_request(head, own_limits ? *own_limits : limits_);
   if (!refused) refused = decoder.head(head, req);
   in_.erase(0, scan.size());
   co_return refused;
@@ -287,9 +314,7 @@ env::awaitable<std::optional<refusal>> connection::read_body(request_decoder& de
     std::size_t taken = 0;
     refused = decoder.body(in_, taken, body);
     in_.erase(0, taken);
-    if (!room.grow_to(received)) {
-      co_return refusal{503, "too many large requests at once; try again later"};
-    }
+    if (!room.grow_to(received)) co_return no_room;
     if (refused || !decoder.has_body()) co_return refused;
     const duration earned = std::chrono::seconds(received / limits_.body_rate);
     const auto got =
@@ -306,6 +331,7 @@ env::awaitable<void> connection::handle(const route& found, const request& req, 
   env::task_group work(env_.loop);
   env::task_group watching(env_.loop);
   bool done = false;
+  looked_at_ = env_.clock.boot();
   work.spawn(run_handler(found, req, out, done, watching));
   watching.spawn(watch(req, out, done, work));
   co_await watching.join();
@@ -330,6 +356,7 @@ env::awaitable<void> connection::run_handler(const route& found, const request& 
 
 env::awaitable<bool> connection::still_there(const request& req, responder& out, const bool& done,
                                              bool& stopped) {
+  out.deliver(in_);
   if (in_.size() >= ahead_bytes_max) {
     // No room to see the end behind so many requests: nobody honest waits long with them.
     co_await env_.loop.sleep(limits_.idle);
@@ -340,15 +367,21 @@ env::awaitable<bool> connection::still_there(const request& req, responder& out,
   const auto ready =
       co_await env::with_timeout(env_.loop, limits_.look_every, "the client", std::move(readable));
   if (done) co_return false;
-  if (!ready && ready.error().code == errc::timeout) {
-    out.note_silence(limits_.look_every);
-    if (state_.keeper != nullptr && !state_.keeper->may_stay(req)) co_return false;
-    co_return !stream_->deserted();
-  }
+  if (!ready && ready.error().code == errc::timeout) co_return look_at_client(req, out);
+  // A client that keeps sending, as over a WebSocket, must not escape this.
+  const bool look_due = env_.clock.boot() - looked_at_ >= limits_.look_every;
+  if (ready && look_due && !look_at_client(req, out)) co_return false;
   stopped = !ready && ready.error().code == errc::cancelled;
   if (stopped) co_return false;
   const auto got = append_now(*stream_, in_, head_read_bytes);
   co_return got ? *got > 0 : got.error().code == errc::busy;
+}
+
+bool connection::look_at_client(const request& req, responder& out) {
+  looked_at_ = env_.clock.boot();
+  out.note_silence(limits_.look_every);
+  if (state_.keeper != nullptr && !state_.keeper->may_stay(req)) return false;
+  return !stream_->deserted();
 }
 
 env::awaitable<void> connection::watch(const request& req, responder& out, const bool& done,

@@ -25,7 +25,10 @@ class connection {
   env::awaitable<bool> serve_one();
   // Why a request that was understood is not handled here.
   std::optional<refusal> refuse_match(request& req, const router::match& match);
-  env::awaitable<std::optional<refusal>> read_head(request_decoder& decoder, request& req);
+  env::awaitable<std::optional<refusal>> read_head(request_decoder& decoder, request& req,
+                                                   body_share& room);
+  // The limits for the head that is arriving, whose route may take longer targets.
+  server_limits limits_for_long_head() const;
   env::awaitable<std::optional<refusal>> read_body(request_decoder& decoder,
                                                    std::uint64_t bytes_max, std::string& body,
                                                    body_share& room);
@@ -38,6 +41,8 @@ class connection {
   // `stopped`.
   env::awaitable<bool> still_there(const request& req, responder& out, const bool& done,
                                    bool& stopped);
+  // The periodic part of that.
+  bool look_at_client(const request& req, responder& out);
   void note_refusal(unsigned status, std::string_view path);
   env::awaitable<void> refuse(refusal why, method_set allowed, responder& out);
   void refuse_http2();
@@ -60,6 +65,7 @@ class connection {
   bool spare_;      // all ordinary places were taken when it came
   bool linger_ = false;
   boot_time opened_;
+  boot_time looked_at_{};  // at the client of the current request
 };
 
 }  // namespace oklog::http

@@ -1,7 +1,6 @@
 #include "oklog/http/negotiation.h"
 
 #include "oklog/base/text.h"
-#include "oklog/http/message.h"
 
 namespace oklog::http {
 namespace {
@@ -13,6 +12,16 @@ bool is_zero_weight(std::string_view weight) {
 }
 
 }  // namespace
+
+bool lists(const header_list& headers, std::string_view name, std::string_view item) {
+  for (const header& h : headers) {
+    std::string_view rest = same_name(h.name, name) ? h.value : std::string_view();
+    while (!rest.empty()) {
+      if (same_name(trim(take_until(rest, ',')), item)) return true;
+    }
+  }
+  return false;
+}
 
 bool accepts_encoding(std::string_view header, std::string_view coding) {
   bool any = false;

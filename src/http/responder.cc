@@ -88,7 +88,8 @@ std::string responder::head(unsigned status) const {
   if (!find(headers_, "Referrer-Policy")) append_line(out, "Referrer-Policy", "no-referrer");
   const bool later = status == 429 || status == 503;
   if (later && !find(headers_, "Retry-After")) append_line(out, "Retry-After", retry_after);
-  if (!how_.keep_alive) append_line(out, "Connection", "close");
+  if (upgraded_) append_line(out, "Connection", "Upgrade");
+  if (!upgraded_ && !how_.keep_alive) append_line(out, "Connection", "close");
   return out + framing_ + "\r\n";
 }
 
@@ -180,12 +181,30 @@ env::awaitable<result<>> responder::begin(unsigned status, header_list headers) 
   return begin(status);
 }
 
+env::awaitable<result<>> responder::upgrade(std::string_view protocol, receiver receive) {
+  ASSERT(state_ == state::fresh, "one answer to a request");
+  status_ = 101;
+  state_ = state::streaming;
+  upgraded_ = true;
+  receive_ = std::move(receive);
+  how_.keep_alive = false;
+  set("Upgrade", protocol);
+  buffer_ = head(status_);
+  return put(buffer_);
+}
+
+void responder::deliver(std::string& in) {
+  if (!upgraded_ || in.empty()) return;
+  if (receive_ && state_ == state::streaming) receive_(in);
+  in.clear();
+}
+
 env::awaitable<result<>> responder::write(std::string_view bytes) {
   if (how_.head_only && state_ == state::complete) co_return fail(errc::cancelled, head_alone);
   ASSERT(state_ == state::streaming || state_ == state::broken, "write() follows begin()");
   // An empty chunk would end the answer.
   if (bytes.empty() && state_ == state::streaming && !cancelled()) co_return result<>();
-  if (how_.http10) co_return co_await put(bytes);
+  if (how_.http10 || upgraded_) co_return co_await put(bytes);
   buffer_.clear();
   if (bytes.size() <= copied_max) {
     append_chunk(buffer_, bytes);
@@ -225,7 +244,7 @@ env::awaitable<result<>> responder::end(header_list trailers) {
   ASSERT(state_ == state::streaming || state_ == state::broken, "end() follows begin()");
   result<> done;
   buffer_.clear();
-  if (!how_.http10) {
+  if (!how_.http10 && !upgraded_) {
     buffer_ = "0\r\n";
     for (const auto& t : trailers) {
       if (!is_framing(t.name)) append_line(buffer_, t.name, t.value);
@@ -249,10 +268,12 @@ responder* longest_stalled(const std::list<responder*>& all, boot_time before) {
 }
 
 void responder::abort() {
-  if (how_.head_only && state_ == state::complete) return;  // all was said
+  if ((how_.head_only || upgraded_) && state_ == state::complete) return;  // all was said
+  // Another protocol has its own way to mark a clean end, and its clients expect no reset.
+  const bool reset = !upgraded_ || stalled_since_.has_value();
   state_ = state::broken;
   stalled_since_.reset();
-  to_.close(true);
+  to_.close(reset);
 }
 
 namespace {
@@ -278,8 +299,9 @@ std::string format_date(wall_time t) {
 }
 
 std::string_view reason(unsigned status) {
-  static constexpr std::array<std::pair<unsigned, std::string_view>, 33> phrases{{
+  static constexpr std::array<std::pair<unsigned, std::string_view>, 34> phrases{{
       {100, "Continue"},
+      {101, "Switching Protocols"},
       {200, "OK"},
       {201, "Created"},
       {202, "Accepted"},

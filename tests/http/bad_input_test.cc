@@ -256,3 +256,16 @@ TEST_CASE("http server: slow headers and slow bodies are closed in time", "[http
   CHECK(silent.took >= 150s);
   CHECK(silent.took < 154s);
 }
+
+TEST_CASE("http server: a route may take longer targets, but no longer headers", "[http]") {
+  served web;
+  const auto hello = [&web](const request& r, responder& out) { return say_hello(web.s, r, out); };
+  web.routes.add(route(method::get, "/long", scope::read, hello)).target_bytes_max = 100'000;
+  const std::string value(100'000 - 8, 'a');
+  CHECK(web.ask(get("/long?q=" + value)).status() == 200);
+  CHECK(web.s.last.param("q") == value);
+  CHECK(web.ask(get("/long?q=a" + value)).status() == 414);
+  CHECK(web.ask(get("/long?q=" + value + value)).status() == 414);
+  CHECK(web.ask(get("/hello?q=" + value)).status() == 414);
+  CHECK(web.ask(get("/long", "X: " + value + "\r\n")).status() == 431);
+}
