@@ -53,6 +53,21 @@ constexpr route_entry for_searches[] = {
     {get, "/store/", read, stores, "", "Redirects to `/store/query`."},
 };
 
+constexpr route_entry for_loki_clients[] = {
+    {get | post, "/loki/api/v1/query_range", read, stores,
+     "query start end since step interval limit direction",
+     "The lines of a LogQL query, or its metrics over time."},
+    {get | post, "/loki/api/v1/query", read, stores, "query time",
+     "The metrics of a LogQL query at one time."},
+    {get, "/loki/api/v1/tail", read, stores, "query start since limit delay_for",
+     "The newest lines of a LogQL query, then new ones as they come in, over a WebSocket."},
+    {get | post, "/api/prom/query", read, stores,
+     "query regexp start end since interval limit direction",
+     "The lines of a LogQL query, in Loki's first format."},
+    {get, "/api/prom/tail", read, stores, "query regexp start since limit delay_for",
+     "`/loki/api/v1/tail` in Loki's first format."},
+};
+
 constexpr route_entry for_senders[] = {
     {post | put, "/ingest/lines", write, ingesters, "topic label.NAME time ack format",
      "Takes the lines of the body."},
@@ -211,6 +226,7 @@ constexpr route_entry between_nodes[] = {
 
 constexpr route_chapter all_routes[] = {
     {"Searching", for_searches},
+    {"Reading with Loki's clients", for_loki_clients},
     {"Sending lines", for_senders},
     {"Standing queries, alerts and the fleet", for_documents},
     {"Health and operation", for_operators},

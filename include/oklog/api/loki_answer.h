@@ -31,5 +31,8 @@ struct answer_cost {
 // "resultType":"...","result":[...]
 std::string result_answer(std::string_view result, const answer_cost& cost,
                           const std::vector<std::string>& warnings);
+// The same for /api/prom/query, whose `result` is "streams":[...]
+std::string legacy_answer(std::string_view result, const answer_cost& cost,
+                          const std::vector<std::string>& warnings);
 
 }  // namespace oklog::api::loki

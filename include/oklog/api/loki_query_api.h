@@ -8,17 +8,12 @@
 #include "oklog/api/loki_question.h"
 #include "oklog/env/clock.h"
 #include "oklog/http/router.h"
+#include "oklog/logql/line_json.h"
 #include "oklog/logql/metric_plan.h"
 
 namespace oklog::api::loki {
 
 inline constexpr std::size_t lines_max = 5000;  // in an answer
-
-enum class line_encoding : std::uint8_t {
-  flat,         // every label of a line is a label of its stream
-  categorized,  // metadata and parsed labels stand beside each line
-  legacy,       // as /api/prom has it
-};
 
 struct log_question {
   asker by = {};
@@ -27,11 +22,11 @@ struct log_question {
   std::size_t limit = 0;
   bool forward = false;    // the oldest lines first
   duration interval = {};  // leaves out lines that are closer than this to the previous one
-  line_encoding encoding = line_encoding::flat;
+  logql::line_encoding encoding = logql::line_encoding::flat;
 };
 
 struct tail_question {
-  log_question history;  // its range ends now
+  log_question history;  // the newest lines first
   duration delay = {};   // how long new lines are held back, to be put in order
 };
 

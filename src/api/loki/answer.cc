@@ -96,4 +96,13 @@ std::string result_answer(std::string_view result, const answer_cost& cost,
   return out;
 }
 
+std::string legacy_answer(std::string_view result, const answer_cost& cost,
+                          const std::vector<std::string>& warnings) {
+  std::string out = "{";
+  out.append(result).append(R"(,"stats":)").append(stats_json(cost));
+  append_warnings(out, warnings);
+  out += "}\n";
+  return out;
+}
+
 }  // namespace oklog::api::loki

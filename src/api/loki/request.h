@@ -30,7 +30,9 @@ class request {
   // A number of seconds, or a duration with units.
   result<duration> length(std::string_view name, duration fallback) const;
 
-  // From `start`, `end` and `since`. By default the last hour.
+  // `start`, or else `since` (an hour) before `end` or now, whichever is earlier.
+  result<wall_time> start(wall_time end) const;
+  // From that to `end`, which is now by default.
   result<time_range> range() const;
   // `step`, which is positive and divides the range into at most logql::points_max parts.
   result<duration> step(const time_range& over) const;

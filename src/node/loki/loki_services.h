@@ -1,6 +1,7 @@
 // The parts of a node that answer Loki's read API, wired together.
 #pragma once
 
+#include "node/loki/log_answers.h"
 #include "node/loki/question_runner.h"
 #include "node/query/query_services.h"
 
@@ -17,6 +18,7 @@ class loki_services {
  private:
   env::environment env_;
   question_runner runner_;
+  log_answers logs_;
 };
 
 }  // namespace oklog::node

@@ -14,8 +14,9 @@
 
 namespace oklog::node {
 
-client_queries::client_queries(env::environment env, local_data& local, const match_reader& matches,
-                               live_streams& streams, admission& slots, membership& members)
+client_queries::client_queries(env::environment env, local_data& local,
+                               const match_sources& matches, live_streams& streams,
+                               admission& slots, membership& members)
     : env_(env),
       local_(local),
       matches_(matches),

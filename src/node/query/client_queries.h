@@ -7,7 +7,7 @@
 #include "node/query/answer_writer.h"
 #include "node/query/hour_digest_cache.h"
 #include "node/query/live_streams.h"
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 #include "oklog/api/records_api.h"
 #include "oklog/api/store_api.h"
 
@@ -15,7 +15,7 @@ namespace oklog::node {
 
 class client_queries final : public api::query_service, public api::records_service {
  public:
-  client_queries(env::environment env, local_data& local, const match_reader& matches,
+  client_queries(env::environment env, local_data& local, const match_sources& matches,
                  live_streams& streams, admission& slots, membership& members);
 
   env::awaitable<void> answer_query(query q, api::breadth b, http::responder& out) override;
@@ -34,7 +34,7 @@ class client_queries final : public api::query_service, public api::records_serv
 
   env::environment env_;
   local_data& local_;
-  const match_reader& matches_;
+  const match_sources& matches_;
   live_streams& streams_;
   admission& slots_;
   membership& members_;

@@ -212,7 +212,7 @@ class live_streams::stream {
   unsigned retries_ = 0;
 };
 
-live_streams::live_streams(env::environment env, local_data& local, const match_reader& matches,
+live_streams::live_streams(env::environment env, local_data& local, const match_sources& matches,
                            admission& slots, live_feed& live, membership& members,
                            metrics_registry& registry)
     : env_(env),

@@ -5,7 +5,7 @@
 #include "node/ingest/live.h"
 #include "node/query/admission.h"
 #include "node/query/answer_writer.h"
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 
 namespace oklog::node {
 
@@ -14,7 +14,7 @@ query endless(query q);
 
 class live_streams {
  public:
-  live_streams(env::environment env, local_data& local, const match_reader& matches,
+  live_streams(env::environment env, local_data& local, const match_sources& matches,
                admission& slots, live_feed& live, membership& members, metrics_registry& registry);
 
   // Sends the stored lines that a stream begins with. `memory`: for the matches that wait.
@@ -31,7 +31,7 @@ class live_streams {
 
   env::environment env_;
   local_data& local_;
-  const match_reader& matches_;
+  const match_sources& matches_;
   admission& slots_;
   live_feed& live_;
   membership& members_;

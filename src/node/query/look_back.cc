@@ -1,6 +1,6 @@
 #include "node/query/look_back.h"
 
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/terminal.h"
 

@@ -5,7 +5,7 @@
 #include "node/query/client_queries.h"
 #include "node/query/live_streams.h"
 #include "node/query/local_data.h"
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 #include "node/query/peer_queries.h"
 
 namespace oklog::node {
@@ -25,7 +25,7 @@ struct query_services {
   membership& members;
   admission slots;
   local_data local;        // what this node has
-  match_reader matches;    // wherever they are stored
+  match_sources matches;   // wherever they are stored
   live_streams streams;    // matches as they arrive
   client_queries clients;  // what clients ask
   peer_queries peers;      // what other nodes ask

@@ -1,4 +1,4 @@
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 
 #include "node/query/cluster_answer.h"
 #include "oklog/env/task_group.h"
@@ -6,8 +6,8 @@
 namespace oklog::node {
 
 // With one source there is nothing to merge, and the matches need not be copied.
-std::unique_ptr<match_source> match_reader::read(const query& q, match_form form,
-                                                 std::size_t memory, api::breadth b) const {
+std::unique_ptr<match_source> match_sources::read(const query& q, match_form form,
+                                                  std::size_t memory, api::breadth b) const {
   if (b == api::breadth::this_node || (local_.alone() && local_.can_read_directly(q))) {
     return local_.read(q, std::move(form), memory, b);
   }

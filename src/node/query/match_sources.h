@@ -8,9 +8,9 @@
 
 namespace oklog::node {
 
-class match_reader {
+class match_sources {
  public:
-  match_reader(env::environment env, local_data& local, membership& members)
+  match_sources(env::environment env, local_data& local, membership& members)
       : env_(env), local_(local), members_(members) {}
 
   // `memory`: for the matches that wait. `q` outlives the result.
