@@ -1,5 +1,6 @@
 #include "logql/replacement_text.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "oklog/base/text.h"
@@ -8,15 +9,13 @@ namespace oklog::logql {
 
 namespace {
 
-constexpr std::string_view group_name_bytes =
-    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
-
 // What follows a `$`: the longest name, perhaps in braces. Empty, and nothing is taken, without
 // one.
 std::string_view take_group_reference(std::string_view& text) {
   const bool braced = text.starts_with('{');
   const std::string_view rest = text.substr(braced ? 1 : 0);
-  const std::string_view name = rest.substr(0, rest.find_first_not_of(group_name_bytes));
+  const auto in_name = [](char c) { return is_letter(c) || is_digit(c) || c == '_'; };
+  const std::string_view name(rest.begin(), std::ranges::find_if_not(rest, in_name));
   if (name.empty() || (braced && !rest.substr(name.size()).starts_with('}'))) return {};
   text.remove_prefix(name.size() + (braced ? 2 : 0));
   return name;
