@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <unordered_map>
 
 #include "columns/format.h"
 
@@ -131,6 +132,39 @@ void line_paths::occurrences(std::span<const std::uint32_t> wanted, std::vector<
       }
     }
   }
+}
+
+bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
+  constexpr std::uint16_t unknown = UINT16_MAX;
+  forms_max = std::min<std::size_t>(forms_max, unknown);
+  std::vector<std::uint16_t> by_run(graph_.runs().size(), unknown);  // for paths of one run
+  std::unordered_map<std::string_view, std::uint16_t> by_path;
+  out.all.clear();
+  out.of_line.resize(block_.contents().lines);
+  for (std::uint32_t line = 0; line < out.of_line.size(); ++line) {
+    const std::span<const std::uint16_t> path = runs(line, line + 1);
+    const std::string_view bytes(reinterpret_cast<const char*>(path.data()), path.size_bytes());
+    std::uint16_t& form =
+        path.size() == 1 ? by_run[path[0]] : by_path.try_emplace(bytes, unknown).first->second;
+    if (form == unknown) {
+      if (out.all.size() == forms_max) return false;
+      form = static_cast<std::uint16_t>(out.all.size());
+      out.all.push_back(pieces_of(path));
+    }
+    out.of_line[line] = form;
+  }
+  return true;
+}
+
+std::vector<form_piece> line_paths::pieces_of(std::span<const std::uint16_t> path) const {
+  static_assert(form_piece::no_column == piece_graph::no_column);
+  std::vector<form_piece> pieces;
+  for (const std::uint16_t run : path) {
+    for (const piece_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
+      pieces.push_back({piece.literal, piece.column});
+    }
+  }
+  return pieces;
 }
 
 }  // namespace oklog::columns

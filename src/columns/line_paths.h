@@ -8,6 +8,7 @@
 
 #include "columns/open_block.h"
 #include "columns/piece_graph.h"
+#include "oklog/columns/line_forms.h"
 
 namespace oklog::columns {
 
@@ -25,6 +26,7 @@ class line_paths {
     return {path_.data() + line_begins_[first], path_.data() + line_begins_[end]};
   }
   void occurrences(std::span<const std::uint32_t> wanted, std::vector<occurrence>& out);
+  bool forms(std::size_t forms_max, line_forms& out) const;
 
  private:
   // A follower, with all that the next step needs.
@@ -38,6 +40,7 @@ class line_paths {
   void link_runs();
   bool follow_steps(std::string_view first_steps, std::string_view other_steps);
   bool uses_all_values();
+  std::vector<form_piece> pieces_of(std::span<const std::uint16_t> path) const;
 
   open_block& block_;
   bool loaded_ = false;

@@ -111,6 +111,11 @@ result<> reader::occurrences(std::span<const std::uint32_t> wanted, std::vector<
   return {};
 }
 
+result<bool> reader::forms(std::size_t forms_max, line_forms& out) {
+  TRY(state_->paths.load());
+  return state_->paths.forms(forms_max, out);
+}
+
 result<std::optional<std::string_view>> reader::optional_bytes(std::uint32_t number) {
   const directory& contents = state_->block.contents();
   const auto found = std::find(contents.optional.begin(), contents.optional.end(), number);
