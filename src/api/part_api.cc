@@ -6,6 +6,7 @@
 #include "api/params.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
+#include "oklog/logql/engine_question.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/stream_costs.h"
@@ -128,6 +129,18 @@ void add_shapes(const query& q, std::vector<http::parameter>& form) {
   for (const pattern_id& id : q.sought->known()) form.push_back({"known", format(id)});
 }
 
+// A node with other rules of series ignores it, and says so (rule K32).
+result<> read_series(const std::vector<http::parameter>& form, part_ask& what) {
+  const auto given = std::ranges::find(form, "series", &http::parameter::name);
+  if (given == form.end()) return {};
+  auto series = logql::parse_series_question(given->value);
+  if (!series) return with_context("parsing 'series'", series.error());
+  const bool other_counts = what.by || (what.sums && what.sums->calc);
+  if (other_counts) return fail(errc::invalid, "'series' does not go with other kinds of counts");
+  what.series = std::move(*series);
+  return {};
+}
+
 result<part_request> read_request(const request& r, const env::clock& clock) {
   TRY_LET(const auto form, http::parse_query(r.body));
   part_request read;
@@ -176,6 +189,7 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
   if (sums) {
     TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
+  TRY(read_series(form, read.what));
   return read;
 }
 
@@ -233,6 +247,7 @@ std::vector<http::parameter> form_of(const part_ask& what) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
     for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
   }
+  if (what.hashes && what.series) form.push_back({"series", what.series->text()});
   if (what.hashes && what.sums) add_sums(*what.sums, form);
   if (!what.node.empty()) form.push_back({"node", what.node});
   if (!what.pin.empty()) form.push_back({"pin", what.pin});

@@ -72,6 +72,7 @@ result<count_question> count_question::make(const std::vector<std::string>& by,
 
 time_histogram::time_histogram(histogram_axis axis, count_question asked)
     : axis_(axis), asked_(std::move(asked)) {
+  if (asked_.series) series_ = std::make_unique<series_counts>(asked_.series, asked_.memory);
   if (asked_.calc) calc_ = std::make_unique<calc_table>(asked_.calc);
   if (!by_fields()) return;
   reader_ = std::make_unique<group_reader>(*asked_.fields);
@@ -90,7 +91,9 @@ time_histogram& time_histogram::operator=(time_histogram&&) noexcept = default;
 void time_histogram::add(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  if (shapes_) {
+  if (series_) {
+    series_->add(r);
+  } else if (shapes_) {
     shapes_->add(reader_->read_shape(origin_of(r), r.text), r.id, bucket, r.text);
   } else if (by_fields()) {
     add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
@@ -98,12 +101,13 @@ void time_histogram::add(const record_view& r) {
 }
 
 std::string_view time_histogram::stand_in(const record_view& r) {
-  return reader_->stand_in(r.text, origin_of(r));
+  return series_ ? series_->stand_in(r) : reader_->stand_in(r.text, origin_of(r));
 }
 
 void time_histogram::add_stand_in(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
+  if (series_) return series_->add_stand_in(r);
   const std::string_view groups = reader_->read_stand_in(origin_of(r), r.text);
   if (!shapes_) return add_groups(groups, bucket, 1);
   (void)split_groups(groups, found_);
@@ -155,6 +159,7 @@ void time_histogram::add(const time_histogram& other) {
   if (by_) by_->add(*other.by_);
   if (calc_) calc_->add(*other.calc_);
   if (shapes_) shapes_->add(*other.shapes_);
+  if (series_) series_->add(*other.series_);
 }
 
 void time_histogram::add(time_histogram&& other) {
@@ -175,6 +180,7 @@ std::string time_histogram::pack() const {
   if (by_) by_->pack(out);
   if (calc_) calc_->pack(out);
   if (shapes_) shapes_->pack(out);
+  if (series_) series_->pack(out);
   return out;
 }
 
@@ -183,7 +189,7 @@ result<> time_histogram::add_packed(std::string_view bytes) {
   time_histogram other = fresh();
   if (!other.unpack(in) || !in.ok() || !in.at_end())
     return fail(errc::corruption, "its sums are not valid");
-  add(other);
+  add(std::move(other));
   return {};
 }
 
@@ -195,15 +201,15 @@ bool time_histogram::unpack(bytes_reader& in) {
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
   return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets)) &&
-         (!shapes_ || shapes_->unpack(in));
+         (!shapes_ || shapes_->unpack(in)) && (!series_ || series_->unpack(in));
 }
 
 bool time_histogram::full() const {
-  return calc_ && calc_->full();
+  return (calc_ && calc_->full()) || (series_ && series_->hopeless());
 }
 
 std::size_t time_histogram::bytes() const {
-  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) + (shapes_ ? shapes_->bytes() : 0);
+  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) + (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0);
 }
 
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,

@@ -150,7 +150,7 @@ batch answer_merge::state::matching(const batch& records) {
       stats.unlabelled = stats.unlabelled || is == wanted::unknown;
       if (is != wanted::yes) return;
     }
-    if (counts.by_fields()) {
+    if (counts.reads_lines()) {
       r.text = counts.stand_in(r);
     } else if (counting) {
       r.text = hash = hash_text(r.text);
@@ -287,6 +287,9 @@ bool answer_merge::unlabelled() const {
 }
 const time_histogram& answer_merge::counts() const {
   return state_->counts;
+}
+time_histogram answer_merge::take_counts() {
+  return std::exchange(state_->counts, state_->counts.fresh());
 }
 
 }  // namespace oklog

@@ -18,6 +18,7 @@ column_counter::column_counter(const time_histogram& empty) : counts_(empty.fres
 
 result<bool> column_counter::count(columnar_block& block, const block_columns& ids,
                                    const stream_labels* labels, const line_selection& selected) {
+  if (counts_.series() != nullptr) return false;
   divide(ids, labels);
   for (std::size_t name = 0; name < fields_.size(); ++name) {
     TRY_LET(const bool read, read_field(name, block, selected));

@@ -58,7 +58,7 @@ result<scan_found> block_searcher::search(const scan_block& block) {
     return search_file(block);
   }
   const bool ids_only =
-      task_.counting && !task_.counts.by_fields() && q_.match->everything() && block.alone_in_topic;
+      task_.counting && !task_.counts.reads_lines() && q_.match->everything() && block.alone_in_topic;
   if (ids_only) return count_columns(block);
   if (task_.counting && task_.counts.by_fields() && q_.match->everything() && q_.where.empty() &&
       block.alone_in_topic) {
@@ -215,7 +215,7 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
                                                                      column_search& search) {
   const block_ref& ref = block.ref;
   const histogram_axis& axis = counts_.axis();
-  const bool counts = task_.counting && q_.match->everything() && block.alone_in_topic &&
+  const bool counts = task_.counting && counts_.series() == nullptr && q_.match->everything() && block.alone_in_topic &&
                       ref.sorted && axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
@@ -438,7 +438,7 @@ bool scan_task::lies_in_one_span(const scan_block& block, const key_range& wante
 }
 
 bool scan_task::only_number_matters(const scan_block& block, const key_range& wanted) const {
-  return !counts.by_fields() && lies_in_one_span(block, wanted);
+  return !counts.reads_lines() && lies_in_one_span(block, wanted);
 }
 
 bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted) const {
@@ -458,6 +458,7 @@ bool scan_task::may_use_shapes(const scan_block& block, const key_range& wanted)
 
 std::size_t scan_task::work_bytes(const scan_block& block) const {
   constexpr std::size_t columns_faster_by = 16;
+  if (counts.series() != nullptr) return block.ref.raw_bytes;
   const bool shapes =
       q.where.asks_patterns() || (counts.by_fields() && counts.fields()->asks_patterns());
   const bool by_columns = counting && block.ref.columnar && block.alone_in_topic && !shapes &&
@@ -507,9 +508,10 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
   const auto body = [&](const text_hit& hit) { return text.substr(hit.begin, hit.size); };
   if (task_.counting) {
     for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
-      if (counts_.by_fields()) {
+      if (counts_.reads_lines()) {
         record_view r{id, columns.topics[topic], body(hit)};
         if (choice_->labels) r.labels = choice_->labels->find(id.stream());
+        r.added = columns.added.of(hit.record, hit.size);
         run.add_copy(id, topic, counts_.stand_in(r), false);
       } else {
         run.add_hash(id, topic, body(hit));

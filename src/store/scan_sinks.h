@@ -59,7 +59,7 @@ struct count_sink {
   query_stats& stats;
 
   bool record(const record_view& r) {
-    if (counts.by_fields()) {
+    if (counts.reads_lines()) {
       counts.add_stand_in(r);
     } else {
       counts.add(r);

@@ -1,8 +1,85 @@
-// The samples that a scan or a merge has gathered for a metric query.
+// The samples that a scan or a merge has gathered for a series_question. For one thread at a time.
+//
+// While equal records have yet to be merged, a "stand-in" replaces the text: its hash, and the
+// line's sample. Copies of a record may know different things about it, and so have different
+// samples. The stand-in of the copy that knows most sorts first, and only that one counts.
 #pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "oklog/query/series_memory.h"
+#include "oklog/query/series_question.h"
+#include "oklog/query/span_cursor.h"
 
 namespace oklog {
 
-class series_counts {};
+inline constexpr std::size_t series_key_bytes_max = std::size_t{256} * 1024;
+
+// Why the samples were dropped, if not for a limit of the table itself.
+enum class series_refusal : std::uint8_t { none, no_memory, long_key };
+
+class series_counts {
+ public:
+  // `memory` may be null.
+  series_counts(std::shared_ptr<const series_question> question,
+                std::shared_ptr<series_memory> memory);
+  ~series_counts();
+  series_counts(const series_counts&) = delete;
+  series_counts& operator=(const series_counts&) = delete;
+
+  const series_question& question() const { return *question_; }
+  const series_table& table() const { return table_; }
+
+  // `level`: that of its text, if it is known.
+  void add(const record_view& r, std::optional<line_level> level = {});
+  // Valid until the next call.
+  std::string_view stand_in(const record_view& r);
+  // REQUIRES: in the order of records (rule K1).
+  void add_stand_in(const record_view& r);
+  // REQUIRES: the same question.
+  void add(const series_counts& other);
+
+  // For callers that find the samples of many lines at once. They add them to the table, and then
+  // call charge().
+  series_sampler& sampler();
+  series_table& table() { return table_; }
+  void note_unlabelled() { unlabelled_ = true; }
+  void charge();
+
+  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
+  void pack(std::string& out) const;
+  bool unpack(bytes_reader& in);
+
+  // The query fails whatever the remaining lines are, so they need not be read.
+  bool hopeless() const;
+  series_refusal refusal() const { return refusal_; }
+  // Some samples are of lines whose labels are unknown (rule K28).
+  bool unlabelled() const { return unlabelled_; }
+
+ private:
+  void add_sample(const series_sample& sample, const ulid& id, std::uint32_t span, bool labelled);
+  bool is_new(const record_view& r);
+  void refuse(series_refusal why);
+
+  std::shared_ptr<const series_question> question_;
+  std::shared_ptr<series_memory> memory_;
+  std::unique_ptr<series_sampler> sampler_;  // made when it is first needed
+  span_cursor spans_;
+  series_table table_;
+  std::size_t charged_ = 0;
+  unsigned uncharged_samples_ = 0;
+  series_refusal refusal_ = series_refusal::none;
+  bool unlabelled_ = false;
+  std::string stand_in_;
+  // Of the last stand-in that was added, and the topics of those with the same id and hash.
+  std::pair<ulid, std::uint64_t> last_;
+  std::vector<std::string> last_topics_;
+};
 
 }  // namespace oklog

@@ -83,6 +83,7 @@ class answer_merge {
   // (scan_sinks.h).
   bool unlabelled() const;
   const time_histogram& counts() const;
+  time_histogram take_counts();
 
  private:
   struct state;

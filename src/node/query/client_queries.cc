@@ -74,11 +74,6 @@ namespace {
 constexpr duration count_progress_every = std::chrono::milliseconds(200);
 constexpr std::string_view lines_of_json = "application/x-ndjson; charset=utf-8";
 
-bool is_full(const time_histogram& counts, const match_source& matches) {
-  const time_histogram* const pending = matches.pending_counts();
-  return counts.full() || (pending != nullptr && pending->full());
-}
-
 // `counts` plus what `matches` has not added to it yet, as one line.
 env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
                                           const api::count_ask& how, const time_histogram& counts,

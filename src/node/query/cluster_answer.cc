@@ -5,6 +5,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
+#include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 
 namespace oklog::node {
@@ -98,7 +99,11 @@ api::part_ask cluster_answer::request(query q) const {
   api::part_ask ask;
   ask.q = std::move(q);
   ask.hashes = form_.counts != nullptr;
-  if (ask.hashes) ask.by = form_.counts->fields();
+  if (!ask.hashes) return ask;
+  const count_question& counted = form_.counts->question();
+  ask.by = counted.fields;
+  ask.series = counted.series;
+  ask.memory = counted.memory;
   return ask;
 }
 
@@ -199,7 +204,7 @@ env::awaitable<void> cluster_answer::finish() {
   for (const source_ptr& s : sources_) s->reading.stop();
   for (const source_ptr& s : sources_) co_await s->reading.join();
   co_await tasks_.join();
-  if (form_.counts != nullptr) form_.counts->add(merge_->counts());
+  if (form_.counts != nullptr) form_.counts->add(merge_->take_counts());
   finished_ = true;
 }
 
@@ -850,7 +855,10 @@ env::awaitable<result<>> cluster_answer::connect(answer_source& s,
                                          s.summary.measured != s.ask.by->measured().size());
   const bool other_shapes =
       s.ask.by && s.ask.by->asks_patterns() && s.summary.shape_rules != shape_rules;
-  if (understands(s.summary, s.ask.q) && !other_fields && !other_shapes) co_return result<>{};
+  const bool other_series = s.ask.series && (s.summary.series_rules != series_rules ||
+                                             s.summary.field_rules != field_rules);
+  const bool other_rules = other_fields || other_shapes || other_series;
+  if (understands(s.summary, s.ask.q) && !other_rules) co_return result<>{};
   s.outdated = true;
   s.recheck = true;
   if (!s.ask.hashes) co_return result<>{};

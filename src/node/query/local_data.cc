@@ -485,12 +485,12 @@ namespace {
 // Takes about one batch of matches; two if a long record does not fit into the first.
 std::vector<batch> take_batches(scan& from, const api::part_ask& what) {
   std::vector<batch> all(1);
-  std::optional<group_reader> groups;
-  if (what.hashes && what.by) groups.emplace(*what.by);
+  time_histogram counts({}, {what.by, nullptr, what.series});
+  const bool stand_ins = what.hashes && counts.reads_lines();
   from.take_records([&](const record_view& r) {
-    const std::string hash = what.hashes && !groups ? hash_text(r.text) : std::string();
+    const std::string hash = what.hashes && !stand_ins ? hash_text(r.text) : std::string();
     record_view given{r.id, r.topic, what.hashes ? std::string_view(hash) : r.text, r.continuation};
-    if (groups) given.text = groups->stand_in(r.text, origin_of(r));
+    if (stand_ins) given.text = counts.stand_in(r);
     if (!what.hashes) given.added = r.added;
     if (!all.back().has_room_for(given)) all.emplace_back();
     all.back().add(given);
@@ -577,7 +577,7 @@ env::awaitable<result<>> send_batches(env::environment env, scan& from,
 env::awaitable<result<>> count_matches(env::environment env, scan& from, batch_sink& to) {
   scan_driver driver(env.loop, from);
   bool stopped = false;
-  while (!from.done() && !stopped && from.covered().missing.empty()) {
+  while (!from.done() && !stopped && from.covered().missing.empty() && !from.counts().full()) {
     co_await driver.advance();
     to.note_progress();
     stopped = co_await env::is_cancelled();
@@ -647,11 +647,11 @@ env::awaitable<result<std::optional<query_stats>>> local_data::send_sums(const a
   query q = what.q;
   q.context = {};
   q.to = std::min(q.to, ulid::highest(what.sums->before_ms - 1));
-  time_histogram counts(what.sums->axis, {what.by, what.sums->calc});
+  time_histogram counts(what.sums->axis, {what.by, what.sums->calc, what.series, what.memory});
   scan_options options = scan_options_for(memory);
   options.on_unread = {};
   search parts(*this, q, p, std::move(options), &counts, &to);
-  while (!parts.done()) {
+  while (!parts.done() && !counts.full()) {
     CO_TRY(co_await parts.begin_part());
     scan& part = *parts.current();
     CO_TRY(co_await count_matches(env_, part, to));

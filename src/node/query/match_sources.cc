@@ -28,4 +28,9 @@ env::awaitable<result<>> read_matches(match_source& matches, const match_source:
   co_return result<>{};
 }
 
+bool is_full(const time_histogram& counts, const match_source& matches) {
+  const time_histogram* const pending = matches.pending_counts();
+  return counts.full() || (pending != nullptr && pending->full());
+}
+
 }  // namespace oklog::node

@@ -27,5 +27,7 @@ class match_sources {
 // `enough` runs on the loop, and may be empty. Error: cancelled.
 env::awaitable<result<>> read_matches(match_source& matches, const match_source::taker& take,
                                       env::lane on, std::function<bool()> enough = {});
+// Whether `counts`, with what `matches` has yet to add to it, has passed its limits.
+bool is_full(const time_histogram& counts, const match_source& matches);
 
 }  // namespace oklog::node

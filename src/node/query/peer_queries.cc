@@ -5,6 +5,7 @@
 #include "node/query/live_match.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 #include "oklog/store/context.h"
 
@@ -205,6 +206,11 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
     first.field_rules = field_rules;
     first.shape_rules = shape_rules;
     first.measured = what.by->measured().size();
+  }
+  if (what.series) {
+    first.field_rules = field_rules;
+    first.series_rules = series_rules;
+    what.memory = slots_.series_budget();
   }
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   if (h == api::half::ingest) first.holds_from_ms = held.unconsumed_from_ms();

@@ -1,0 +1,30 @@
+// A sample_question as the engine asks it of lines, on this node and on others.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/result.h"
+#include "oklog/logql/sample_question.h"
+#include "oklog/query/series_question.h"
+
+namespace oklog::logql {
+
+// What the request says beside the query.
+struct question_context {
+  std::vector<std::string> tenants = {};  // as in pipeline_options; without '|' or line feeds
+  std::int64_t now_ns = 0;
+  bool may_cut = false;
+};
+
+using series_question_ptr = std::shared_ptr<const series_question>;
+
+// Error: invalid, as sampler::make() words it.
+result<series_question_ptr> make_series_question(const sample_question& q, question_context context);
+// Reads series_question::text(). Null if that was written by other rules. Error: invalid.
+result<series_question_ptr> parse_series_question(std::string_view text);
+
+}  // namespace oklog::logql

@@ -1,0 +1,29 @@
+// The memory that the tables of all metric queries on a node share (rule K23). Thread-safe.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+
+namespace oklog {
+
+// A table of this size is never refused, so that large questions cannot starve small ones.
+inline constexpr std::size_t series_bytes_granted = std::size_t{1024} * 1024;
+
+class series_memory {
+ public:
+  explicit series_memory(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
+  // Changes what one table is charged. False if it has grown and there is no room for that: the
+  // table must then be dropped, and its charge changed to 0.
+  bool recharge(std::size_t from, std::size_t to) {
+    const std::size_t all = used_ += to - from;
+    return to <= from || to <= series_bytes_granted || all <= bytes_max_;
+  }
+  std::size_t used() const { return used_; }
+
+ private:
+  const std::size_t bytes_max_;
+  std::atomic<std::size_t> used_ = 0;
+};
+
+}  // namespace oklog

@@ -1,0 +1,41 @@
+// Finds the spans of times that mostly ascend, without a search for each.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+
+#include "oklog/query/series_table.h"
+
+namespace oklog {
+
+class span_cursor {
+ public:
+  static constexpr std::uint32_t no_span = ~0U;
+
+  // `axis` outlives it.
+  explicit span_cursor(const series_axis& axis) : axis_(axis) {}
+
+  // no_span outside the used spans.
+  std::uint32_t span_of(std::uint64_t ms) {
+    const auto time = static_cast<std::int64_t>(ms);
+    if (time < begin_ || time >= end_) move_to(time);
+    return span_;
+  }
+
+ private:
+  void move_to(std::int64_t ms) {
+    using limits = std::numeric_limits<std::int64_t>;
+    const auto next = std::ranges::upper_bound(axis_.edges, ms);
+    begin_ = next == axis_.edges.begin() ? limits::min() : *(next - 1);
+    end_ = next == axis_.edges.end() ? limits::max() : *next;
+    span_ = axis_.span_of(ms).value_or(no_span);
+  }
+
+  const series_axis& axis_;
+  std::int64_t begin_ = 0;  // span_ is right from here,
+  std::int64_t end_ = 0;    // and up to here
+  std::uint32_t span_ = no_span;
+};
+
+}  // namespace oklog

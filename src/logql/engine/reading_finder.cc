@@ -1,0 +1,175 @@
+#include "logql/engine/reading_finder.h"
+
+#include <algorithm>
+
+#include "oklog/base/text.h"
+
+namespace oklog::logql {
+
+namespace {
+
+// The texts of a regular expression that is only a choice of texts, such as `(?i)error|fatal`.
+std::optional<std::vector<std::string>> texts_of_regex(std::string_view regex) {
+  constexpr std::string_view operators = "\\.+*?()[]{}^$";
+  if (regex.starts_with('(') && regex.ends_with(')')) regex = regex.substr(1, regex.size() - 2);
+  std::vector<std::string> texts(1);
+  for (std::size_t at = 0; at < regex.size(); ++at) {
+    const bool escaped = regex[at] == '\\' && at + 1 < regex.size();
+    const char c = regex[escaped ? ++at : at];
+    if (c < ' ' || c > '~') return std::nullopt;
+    if (escaped ? is_alphanumeric(c) : operators.find(c) != operators.npos) return std::nullopt;
+    if (c == '|' && !escaped) {
+      texts.emplace_back();
+    } else {
+      texts.back() += c;
+    }
+  }
+  return texts;
+}
+
+// Visits the stages.
+class reading_finder {
+ public:
+  void operator()(const line_filter& filter) {
+    for (const line_filter::choice& choice : filter.any_of) {
+      if (choice.ip || filter.is == line_filter::kind::pattern) {
+        found_.whole_text = true;
+      } else if (filter.is == line_filter::kind::regex) {
+        add_regex(choice.text);
+      } else {
+        add_word(choice.text);
+      }
+    }
+  }
+
+  void operator()(const json_stage& stage) {
+    found_.json = true;
+    for (const label_pick& pick : stage.picks) {
+      found_.json_paths.push_back(pick.path.substr(0, pick.path.find('[')));
+      add_name(pick.name);
+    }
+  }
+
+  void operator()(const logfmt_stage& stage) {
+    found_.logfmt = true;
+    if (stage.strict || stage.keep_empty) found_.whole_text = true;
+    for (const label_pick& pick : stage.picks) {
+      add_name(pick.name);
+      add_name(pick.path);
+    }
+  }
+
+  void operator()(const condition& c) {
+    if (c.parts.empty()) add_name(c.name);
+    for (const condition& part : c.parts) (*this)(part);
+  }
+
+  void operator()(const label_format_stage& stage) {
+    for (const label_format_stage::assignment& a : stage.assignments) {
+      if (!a.renames) found_.whole_text = true;
+      add_name(a.name);
+      if (a.renames) add_name(a.source);
+    }
+  }
+
+  void operator()(const drop_stage& stage) { add_matchers(stage); }
+  void operator()(const keep_stage& stage) { add_matchers(stage); }
+
+  void operator()(const regexp_stage&) { found_.whole_text = true; }
+  void operator()(const pattern_stage&) { found_.whole_text = true; }
+  void operator()(const unpack_stage&) { found_.whole_text = true; }
+  void operator()(const decolorize_stage&) { found_.whole_text = true; }
+  void operator()(const line_format_stage&) { found_.whole_text = true; }
+
+  // After the stages. `names`: nothing if any label may be in the key.
+  void add_key(const std::optional<std::vector<std::string>>& names) {
+    if (names) {
+      for (const std::string& name : *names) add_name(name);
+      return;
+    }
+    found_.level = found_.metadata = true;
+    if (found_.parses()) found_.whole_text = true;
+  }
+
+  // After the key.
+  void add_unwrapping(const unwrapping& unwrap) {
+    for (const condition& c : unwrap.conditions) (*this)(c);
+    const bool only_use = unwrap.convert == unwrapping::conversion::none && !has(unwrap.name) &&
+                          !unwrap.name.ends_with(extracted_suffix) && !unwrap.name.starts_with('_') &&
+                          unwrap.name != detected_level_label;
+    if (only_use) {
+      found_.number = unwrap.name;
+    } else {
+      add_name(unwrap.name);
+    }
+  }
+
+  line_reading finish() && {
+    found_.level = found_.level || has(detected_level_label);
+    found_.metadata = found_.metadata || !found_.names.empty() || !found_.number.empty();
+    // The details of an error quote the line. A key may also have the name of the error itself.
+    if (has(error_details_label)) found_.whole_text = true;
+    if (found_.parses()) add_name(error_label);
+    return std::move(found_);
+  }
+
+ private:
+  static constexpr std::string_view extracted_suffix = "_extracted";
+
+  bool has(std::string_view name) const {
+    return std::ranges::find(found_.names, name) != found_.names.end();
+  }
+
+  // The label `x_extracted` comes from the key `x`, if the stream has a label `x`.
+  void add_name(std::string_view name) {
+    constexpr std::size_t names_max = 64;
+    if (found_.names.size() == names_max) found_.whole_text = true;
+    if (found_.whole_text || has(name)) return;
+    found_.names.emplace_back(name);
+    if (name.ends_with(extracted_suffix)) {
+      add_name(name.substr(0, name.size() - extracted_suffix.size()));
+    }
+  }
+
+  void add_matchers(const label_choice& choice) {
+    for (const label_matcher& m : choice.matchers) add_name(m.name);
+  }
+
+  void add_word(const std::string& word) {
+    if (word.size() > read_word_bytes_max || found_.words.size() == read_words_max) {
+      found_.whole_text = true;
+    } else if (!word.empty()) {
+      found_.words.push_back(word);
+    }
+  }
+
+  void add_regex(std::string_view regex) {
+    constexpr std::string_view any_case = "(?i)";
+    if (regex.starts_with(any_case)) {
+      found_.any_case = true;
+      regex.remove_prefix(any_case.size());
+    }
+    const auto texts = texts_of_regex(regex);
+    if (!texts) {
+      found_.whole_text = true;
+      return;
+    }
+    for (const std::string& text : *texts) add_word(text);
+  }
+
+  line_reading found_;
+};
+
+}  // namespace
+
+line_reading reading_of(const sampler& s) {
+  if (s.source() == sample_source::line_bytes) return {.whole_text = true};
+  const range_aggregation& range = s.question().range;
+  reading_finder finder;
+  for (const stage& one : range.lines.stages) std::visit(finder, one);
+  finder.add_key(s.key_names());
+  if (range.unwrap) finder.add_unwrapping(*range.unwrap);
+  return std::move(finder).finish();
+}
+
+}  // namespace oklog::logql
