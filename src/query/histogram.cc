@@ -209,7 +209,8 @@ bool time_histogram::full() const {
 }
 
 std::size_t time_histogram::bytes() const {
-  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) + (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0);
+  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) +
+         (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0);
 }
 
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,

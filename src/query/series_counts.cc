@@ -135,7 +135,8 @@ void series_counts::pack(std::string& out) const {
 bool series_counts::unpack(bytes_reader& in) {
   const std::uint64_t refusal = in.take_varint();
   const std::uint64_t unlabelled = in.take_varint();
-  if (refusal > static_cast<std::uint64_t>(series_refusal::long_key) || unlabelled > 1) return false;
+  if (refusal > static_cast<std::uint64_t>(series_refusal::long_key) || unlabelled > 1)
+    return false;
   if (!table_.unpack(in, question_->axis().spans())) return false;
   refusal_ = static_cast<series_refusal>(refusal);
   unlabelled_ = unlabelled == 1;

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/series/series_counter.h"
+
 namespace oklog {
 
 column_counter::column_counter(const time_histogram& empty) : counts_(empty.fresh()) {
+  if (counts_.series() != nullptr) series_ = std::make_unique<series_counter>(*counts_.series());
   if (!counts_.by_fields()) return;
   const grouping& by = *counts_.fields();
   fields_.reserve(by.asked().size());
@@ -16,9 +19,11 @@ column_counter::column_counter(const time_histogram& empty) : counts_(empty.fres
   }
 }
 
+column_counter::~column_counter() = default;
+
 result<bool> column_counter::count(columnar_block& block, const block_columns& ids,
                                    const stream_labels* labels, const line_selection& selected) {
-  if (counts_.series() != nullptr) return false;
+  if (series_) return false;
   divide(ids, labels);
   for (std::size_t name = 0; name < fields_.size(); ++name) {
     TRY_LET(const bool read, read_field(name, block, selected));

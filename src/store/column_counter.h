@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "oklog/query/histogram.h"
@@ -14,10 +15,13 @@
 
 namespace oklog {
 
+class series_counter;
+
 // For one thread at a time.
 class column_counter {
  public:
   explicit column_counter(const time_histogram& empty);
+  ~column_counter();
 
   // Returns false if the text is needed. Then, and after an error, nothing was counted. `labels`
   // may be null. REQUIRES: the selection is exact.
@@ -26,6 +30,8 @@ class column_counter {
 
   // For lines that are counted in other ways. It is not complete: see add_to().
   time_histogram& counts() { return counts_; }
+  // What takes its place for a metric query; else null.
+  series_counter* series() { return series_.get(); }
   // Hands over all that was counted; the counter is of no further use.
   void add_to(time_histogram& total) &&;
   std::size_t bytes() const;  // of memory, roughly
@@ -47,6 +53,7 @@ class column_counter {
   result<bool> read_field(std::size_t name, columnar_block& block, const line_selection& selected);
 
   time_histogram counts_;
+  std::unique_ptr<series_counter> series_;
   std::vector<column_values> fields_;
   column_tally tally_;
   column_calc calc_;

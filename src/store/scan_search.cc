@@ -45,7 +45,12 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   selected_.reset();
   verdicts_ = {};
   find_ = q_.match.get();
+  if (counts_.series() != nullptr && counts_.full()) return scan_found{{}, true};
   if (block.ref.memory) return search_memory(block);
+  if (task_.may_sample_without_text(block)) {
+    TRY_LET(auto found, sample_without_text(block));
+    if (found) return std::move(*found);
+  }
   if (task_.may_use_shapes(block, wanted_)) {
     TRY_LET(const bool counted, count_by_shapes(block.ref));
     if (counted) return scan_found{{}, true, choice_->unlabelled};
@@ -57,8 +62,8 @@ result<scan_found> block_searcher::search(const scan_block& block) {
     if (found) return std::move(*found);
     return search_file(block);
   }
-  const bool ids_only =
-      task_.counting && !task_.counts.reads_lines() && q_.match->everything() && block.alone_in_topic;
+  const bool ids_only = task_.counting && !task_.counts.reads_lines() && q_.match->everything() &&
+                        block.alone_in_topic;
   if (ids_only) return count_columns(block);
   if (task_.counting && task_.counts.by_fields() && q_.match->everything() && q_.where.empty() &&
       block.alone_in_topic) {
@@ -215,8 +220,9 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
                                                                      column_search& search) {
   const block_ref& ref = block.ref;
   const histogram_axis& axis = counts_.axis();
-  const bool counts = task_.counting && counts_.series() == nullptr && q_.match->everything() && block.alone_in_topic &&
-                      ref.sorted && axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
+  const bool counts = task_.counting && counts_.series() == nullptr && q_.match->everything() &&
+                      block.alone_in_topic && ref.sorted &&
+                      axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
   if (!whole || !(counts || (many_runs && q_.where.asks_text())))
@@ -458,7 +464,10 @@ bool scan_task::may_use_shapes(const scan_block& block, const key_range& wanted)
 
 std::size_t scan_task::work_bytes(const scan_block& block) const {
   constexpr std::size_t columns_faster_by = 16;
-  if (counts.series() != nullptr) return block.ref.raw_bytes;
+  constexpr std::size_t samples_faster_by = 4;
+  if (counts.series() != nullptr) {
+    return block.ref.raw_bytes / (may_sample_without_text(block) ? samples_faster_by : 1);
+  }
   const bool shapes =
       q.where.asks_patterns() || (counts.by_fields() && counts.fields()->asks_patterns());
   const bool by_columns = counting && block.ref.columnar && block.alone_in_topic && !shapes &&

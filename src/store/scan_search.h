@@ -76,6 +76,8 @@ struct scan_task {
   bool may_use_columns(const scan_block& block, const key_range& wanted) const;
   // Whether the cached shapes of its lines may (block_shapes.h).
   bool may_use_shapes(const scan_block& block, const key_range& wanted) const;
+  // Whether its ids and columns may be enough for a metric query (series/series_counter.h).
+  bool may_sample_without_text(const scan_block& block) const;
   // How much work the block is, in bytes of text that are searched in the same time.
   std::size_t work_bytes(const scan_block& block) const;
 };
@@ -120,6 +122,10 @@ class block_searcher {
   result<scan_found> count_columns(const scan_block& block);
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
   result<bool> count_by_shapes(const block_ref& ref);
+  result<std::optional<scan_found>> sample_without_text(const scan_block& block);
+  result<> read_checked_columns(const block_ref& ref);
+  result<bool> sample_runs(const block_ref& ref, column_search* search);
+  result<> find_levels(const block_ref& ref, std::vector<line_level>& out);
   std::optional<where_clause::condition_bits> open_for_all_runs() const;
   record_origin origin_of(const id_run& run) const;
   bool count_streams();

@@ -23,8 +23,10 @@ struct question_context {
 using series_question_ptr = std::shared_ptr<const series_question>;
 
 // Error: invalid, as sampler::make() words it.
-result<series_question_ptr> make_series_question(const sample_question& q, question_context context);
-// Reads series_question::text(). Null if that was written by other rules. Error: invalid.
+result<series_question_ptr> make_series_question(const sample_question& q,
+                                                 question_context context);
+// Reads series_question::text(). Null if only the node that asks can find its samples: it has other
+// rules, or a template needs its time zones. Error: invalid.
 result<series_question_ptr> parse_series_question(std::string_view text);
 
 }  // namespace oklog::logql

@@ -92,7 +92,8 @@ result<series_question_ptr> parse_series_question(std::string_view text) {
     context.tenants.emplace_back(take_until(tenants, '|'));
   }
   TRY_LET(const sample_question q, parse_question(text));
-  return make_series_question(q, std::move(context));
+  auto made = make_series_question(q, std::move(context));
+  return made ? *made : nullptr;
 }
 
 }  // namespace oklog::logql

@@ -31,6 +31,7 @@ std::optional<std::vector<std::string>> texts_of_regex(std::string_view regex) {
 class reading_finder {
  public:
   void operator()(const line_filter& filter) {
+    read_line();
     for (const line_filter::choice& choice : filter.any_of) {
       if (choice.ip || filter.is == line_filter::kind::pattern) {
         found_.whole_text = true;
@@ -43,6 +44,7 @@ class reading_finder {
   }
 
   void operator()(const json_stage& stage) {
+    read_line();
     found_.json = true;
     for (const label_pick& pick : stage.picks) {
       found_.json_paths.push_back(pick.path.substr(0, pick.path.find('[')));
@@ -51,6 +53,7 @@ class reading_finder {
   }
 
   void operator()(const logfmt_stage& stage) {
+    read_line();
     found_.logfmt = true;
     if (stage.strict || stage.keep_empty) found_.whole_text = true;
     for (const label_pick& pick : stage.picks) {
@@ -78,8 +81,9 @@ class reading_finder {
   void operator()(const regexp_stage&) { found_.whole_text = true; }
   void operator()(const pattern_stage&) { found_.whole_text = true; }
   void operator()(const unpack_stage&) { found_.whole_text = true; }
-  void operator()(const decolorize_stage&) { found_.whole_text = true; }
-  void operator()(const line_format_stage&) { found_.whole_text = true; }
+  // The pipeline leaves these two out unless a later stage reads the line.
+  void operator()(const decolorize_stage&) { line_changed_ = true; }
+  void operator()(const line_format_stage&) { line_changed_ = true; }
 
   // After the stages. `names`: nothing if any label may be in the key.
   void add_key(const std::optional<std::vector<std::string>>& names) {
@@ -95,8 +99,8 @@ class reading_finder {
   void add_unwrapping(const unwrapping& unwrap) {
     for (const condition& c : unwrap.conditions) (*this)(c);
     const bool only_use = unwrap.convert == unwrapping::conversion::none && !has(unwrap.name) &&
-                          !unwrap.name.ends_with(extracted_suffix) && !unwrap.name.starts_with('_') &&
-                          unwrap.name != detected_level_label;
+                          !unwrap.name.ends_with(extracted_suffix) &&
+                          !unwrap.name.starts_with('_') && unwrap.name != detected_level_label;
     if (only_use) {
       found_.number = unwrap.name;
     } else {
@@ -107,14 +111,15 @@ class reading_finder {
   line_reading finish() && {
     found_.level = found_.level || has(detected_level_label);
     found_.metadata = found_.metadata || !found_.names.empty() || !found_.number.empty();
-    // The details of an error quote the line. A key may also have the name of the error itself.
+    // The details of an error may quote the line.
     if (has(error_details_label)) found_.whole_text = true;
-    if (found_.parses()) add_name(error_label);
     return std::move(found_);
   }
 
  private:
   static constexpr std::string_view extracted_suffix = "_extracted";
+
+  void read_line() { found_.whole_text = found_.whole_text || line_changed_; }
 
   bool has(std::string_view name) const {
     return std::ranges::find(found_.names, name) != found_.names.end();
@@ -158,6 +163,7 @@ class reading_finder {
   }
 
   line_reading found_;
+  bool line_changed_ = false;
 };
 
 }  // namespace

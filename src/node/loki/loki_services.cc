@@ -5,8 +5,11 @@ namespace oklog::node {
 loki_services::loki_services(env::environment env, query_services& queries)
     : env_(env),
       runner_(env, queries.slots),
-      logs_(env, runner_, queries.matches, queries.streams, queries.slots) {}
+      logs_(env, runner_, queries.matches, queries.streams, queries.slots),
+      metrics_(env, runner_, queries.matches, queries.slots.series_budget()) {}
 
-void loki_services::add_routes([[maybe_unused]] http::router& routes) {}
+void loki_services::add_routes(http::router& routes) {
+  api::loki::add_query_routes(routes, logs_, metrics_, env_.clock);
+}
 
 }  // namespace oklog::node

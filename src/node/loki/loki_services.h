@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/loki/log_answers.h"
+#include "node/loki/metric_queries.h"
 #include "node/loki/question_runner.h"
 #include "node/query/query_services.h"
 
@@ -19,6 +20,7 @@ class loki_services {
   env::environment env_;
   question_runner runner_;
   log_answers logs_;
+  metric_queries metrics_;
 };
 
 }  // namespace oklog::node

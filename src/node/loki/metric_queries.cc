@@ -64,9 +64,9 @@ class metric_queries::job {
       range_count& one = ranges_.emplace_back(std::nullopt, time_histogram({}, std::move(asked)));
       const std::vector<std::int64_t>& edges = question.axis.edges;
       if (edges.empty() || edges.back() <= 0) continue;
-      TRY_LET(api::loki::engine_query lines,
-              api::loki::to_engine_query(q_.by, question.range.lines, edges.front(),
-                                         edges.back() - 1));
+      TRY_LET(
+          api::loki::engine_query lines,
+          api::loki::to_engine_query(q_.by, question.range.lines, edges.front(), edges.back() - 1));
       one.lines = std::move(lines.asked);
       one.lines->bare = true;
     }
@@ -117,7 +117,9 @@ class metric_queries::job {
 
   std::vector<std::string> warnings_about(const logql::metric_result& found) const {
     std::vector<std::string> warnings = api::loki::warnings_of(covered_);
-    const auto unlabelled = [](const range_count& one) { return one.counts.series()->unlabelled(); };
+    const auto unlabelled = [](const range_count& one) {
+      return one.counts.series()->unlabelled();
+    };
     if (std::ranges::any_of(ranges_, unlabelled)) {
       warnings.emplace_back("the labels of some lines are unknown: they count with 'topic' alone");
     }

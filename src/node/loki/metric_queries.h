@@ -1,12 +1,12 @@
-// Answers LogQL's metric queries. Each range aggregation is one count of the engine, on this node or
-// in the cluster; the plan then makes the result of their tables. Loop thread only.
+// Answers LogQL's metric queries. Each range aggregation is one count of the engine, on this node
+// or in the cluster; the plan then makes the result of their tables. Loop thread only.
 #pragma once
 
 #include <memory>
 #include <string>
 
 #include "node/loki/question_runner.h"
-#include "node/query/match_reader.h"
+#include "node/query/match_sources.h"
 #include "oklog/api/loki_query_api.h"
 
 namespace oklog::node {
@@ -14,7 +14,7 @@ namespace oklog::node {
 class metric_queries final : public api::loki::metric_service {
  public:
   // `runner` and `matches` outlive it.
-  metric_queries(env::environment env, const question_runner& runner, const match_reader& matches,
+  metric_queries(env::environment env, const question_runner& runner, const match_sources& matches,
                  std::shared_ptr<series_memory> budget)
       : env_(env), runner_(runner), matches_(matches), budget_(std::move(budget)) {}
 
@@ -26,7 +26,7 @@ class metric_queries final : public api::loki::metric_service {
 
   env::environment env_;
   const question_runner& runner_;
-  const match_reader& matches_;
+  const match_sources& matches_;
   std::shared_ptr<series_memory> budget_;
 };
 
