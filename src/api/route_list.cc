@@ -108,6 +108,48 @@ constexpr route_entry for_elastic_clients[] = {
     {put, "/*", write, ingesters, "", elastic_setup},
 };
 
+constexpr std::string_view loki_selection = "query start end since";
+constexpr std::string_view loki_matches = "match[] match start end since";
+constexpr std::string_view loki_fields = "query start end since line_limit limit field_limit";
+constexpr std::string_view loki_unknown =
+    "Any other path: Loki's 404. By it Grafana knows that rules cannot be edited.";
+constexpr route_entry for_loki_browsing[] = {
+    {get | post, "/loki/api/v1/labels", read, stores, loki_selection, "The names of labels."},
+    {get | post, "/loki/api/v1/label", read, stores, loki_selection, "The same."},
+    {get | post, "/loki/api/v1/label/*", read, stores, loki_selection,
+     "`label/NAME/values`: the values of a label."},
+    {get | post, "/loki/api/v1/series", read, stores, loki_matches, "The labels of each stream."},
+    {get | post, "/loki/api/v1/index/stats", read, stores, loki_selection,
+     "How many streams, lines and bytes a selector has."},
+    {get | post, "/loki/api/v1/index/volume", read, stores,
+     "query start end since limit targetLabels aggregateBy", "Bytes by labels."},
+    {get | post, "/loki/api/v1/index/volume_range", read, stores,
+     "query start end since step limit targetLabels aggregateBy", "The same over time."},
+    {get | post, "/loki/api/v1/detected_labels", read, stores, loki_selection,
+     "Labels, and how many values each has."},
+    {get | post, "/loki/api/v1/detected_fields", read, stores, loki_fields,
+     "The fields of the newest matches."},
+    {get | post, "/loki/api/v1/detected_field/*", read, stores, loki_fields,
+     "`detected_field/NAME/values`: the values of one of them."},
+    {get | post, "/loki/api/v1/patterns", read, stores, "query start end since step",
+     "The most frequent patterns of lines, counted over time."},
+    {get | post, "/loki/api/v1/drilldown-limits", read, stores, "",
+     "Limits and features, for Logs Drilldown."},
+    {get | post, "/loki/api/v1/status/buildinfo", read, stores, "",
+     "The version of Loki whose API this is."},
+    {get | post, "/loki/api/v1/format_query", read, stores, "query",
+     "Checks a query, and writes it in the usual form."},
+    {get | post, "/api/prom/label", read, stores, loki_selection, "The older path of `labels`."},
+    {get | post, "/api/prom/label/*", read, stores, loki_selection,
+     "The older path of `label/NAME/values`."},
+    {get | post, "/api/prom/series", read, stores, loki_matches, "The older path of `series`."},
+    {get | post, "/prometheus/api/v1/rules", read, stores, "", "An empty list of rules."},
+    {get | post, "/prometheus/api/v1/alerts", read, stores, "", "An empty list of alerts."},
+    {get | post | del, "/loki/api/v1/*", read, stores, "", loki_unknown},
+    {get | post | del, "/api/prom/*", read, stores, "", loki_unknown},
+    {get | post | del, "/prometheus/api/v1/*", read, stores, "", loki_unknown},
+};
+
 constexpr route_entry for_documents[] = {
     {get, "/documents/*", read, every_node, "history",
      "`/documents/KIND` lists the documents of a kind, `/documents/KIND/NAME` shows one. Kinds: "
@@ -231,6 +273,7 @@ constexpr route_chapter all_routes[] = {
     {"Standing queries, alerts and the fleet", for_documents},
     {"Health and operation", for_operators},
     {"The page", for_page},
+    {"Loki's read API: labels, volumes, fields and patterns", for_loki_browsing},
     {"What Elasticsearch's clients ask first", for_elastic_clients},
     {"Between nodes", between_nodes},
 };

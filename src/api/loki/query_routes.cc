@@ -62,11 +62,7 @@ result<log_question> make_log_question(const request& r, api_version version,
         "only log queries are supported here; metrics need /loki/api/v1/query_range");
   }
   TRY_LET(const paging page, read_paging(r));
-  if (page.limit > lines_max) {
-    return bad_request(
-        "max entries limit per query exceeded, limit > max_entries_limit_per_query (" +
-        std::to_string(page.limit) + " > " + std::to_string(lines_max) + ")");
-  }
+  if (page.limit > lines_max) return too_many_lines(page.limit);
   return log_question{.by = r.by(),
                       .lines = std::move(*lines),
                       .range = range,

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "api/params.h"
+#include "oklog/api/loki_query_api.h"
 #include "oklog/base/ascii.h"
 #include "oklog/http/negotiation.h"
 #include "oklog/http/url.h"
@@ -154,6 +155,11 @@ result<duration> request::step(const time_range& over) const {
         "of the step parameter");
   }
   return given;
+}
+
+error too_many_lines(std::size_t limit) {
+  return bad_request("max entries limit per query exceeded, limit > max_entries_limit_per_query (" +
+                     std::to_string(limit) + " > " + std::to_string(lines_max) + ")");
 }
 
 }  // namespace oklog::api::loki

@@ -45,4 +45,7 @@ class request {
   asker by_;
 };
 
+// The refusal of a limit above lines_max.
+error too_many_lines(std::size_t limit);
+
 }  // namespace oklog::api::loki

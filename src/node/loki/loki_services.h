@@ -1,6 +1,7 @@
 // The parts of a node that answer Loki's read API, wired together.
 #pragma once
 
+#include "node/loki/browse_answers.h"
 #include "node/loki/log_answers.h"
 #include "node/loki/metric_queries.h"
 #include "node/loki/question_runner.h"
@@ -21,6 +22,7 @@ class loki_services {
   question_runner runner_;
   log_answers logs_;
   metric_queries metrics_;
+  browse_answers browsing_;
 };
 
 }  // namespace oklog::node

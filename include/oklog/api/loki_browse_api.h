@@ -1,0 +1,75 @@
+// Loki's routes for finding out what there is: labels, series, volumes, fields and patterns. And
+// those with fixed answers, which clients ask for before they do anything else.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "oklog/api/loki_question.h"
+#include "oklog/env/clock.h"
+#include "oklog/http/router.h"
+#include "oklog/logql/field_summary.h"
+#include "oklog/logql/pattern_sampler.h"
+#include "oklog/logql/stream_list.h"
+
+namespace oklog::api::loki {
+
+// Makes the JSON of an answer. It is called on the pool.
+template <class Found>
+using answer_maker =
+    std::function<std::string(const Found& found, const std::vector<std::string>& warnings)>;
+
+struct streams_question {
+  query asked;
+  std::vector<logql::pipeline> selectors;  // a stream must pass one of them
+  histogram_axis axis;
+  answer_maker<logql::stream_list> answer;
+};
+
+// About the newest lines that pass the stages.
+struct fields_question {
+  engine_query lines;
+  logql::pipeline stages;
+  time_range range;
+  std::size_t line_limit;
+  logql::field_summary summary;  // empty, to be filled
+  answer_maker<logql::field_summary> answer;
+};
+
+struct patterns_over_time {
+  std::vector<logql::counted_pattern> patterns;
+  histogram_axis axis;  // its spans begin at whole seconds
+};
+
+struct patterns_question {
+  engine_query lines;
+  logql::pipeline selector;
+  duration step;
+  answer_maker<patterns_over_time> answer;
+};
+
+// Spans that cover the query's time, and begin at multiples of their width.
+histogram_axis axis_in_steps(const query& q, std::uint64_t width_ms);
+
+// What the routes need of a node. Each call answers through `out`, or returns the error to send.
+// The caller awaits it at once. Loop thread only.
+class browse_service {
+ public:
+  virtual ~browse_service() = default;
+  virtual env::awaitable<result<>> answer_streams(const streams_question& q,
+                                                  http::responder& out) = 0;
+  virtual env::awaitable<result<>> answer_fields(const fields_question& q,
+                                                 http::responder& out) = 0;
+  virtual env::awaitable<result<>> answer_patterns(const patterns_question& q,
+                                                   http::responder& out) = 0;
+};
+
+// `service` and `clock` outlive the router.
+void add_stream_routes(http::router& routes, browse_service& service, const env::clock& clock);
+void add_line_routes(http::router& routes, browse_service& service, const env::clock& clock);
+// `retention`: for how long this store keeps lines.
+void add_fixed_routes(http::router& routes, duration retention, const env::clock& clock);
+
+}  // namespace oklog::api::loki

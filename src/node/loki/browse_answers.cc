@@ -1,0 +1,102 @@
+#include "node/loki/browse_answers.h"
+
+#include "node/loki/pattern_search.h"
+#include "node/query/cost_round.h"
+#include "oklog/api/loki_answer.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+std::vector<std::string> warnings_about_streams(const said_costs& found,
+                                                const logql::stream_list& streams) {
+  std::vector<std::string> warnings = api::loki::warnings_of(found.covered);
+  if (found.streams->cut()) {
+    warnings.push_back("partial: there are too many streams to list (at most " +
+                       std::to_string(listed_streams_max) +
+                       "); select fewer of them, or ask for a shorter range or a longer step");
+  }
+  if (streams.unknown_lines() > 0) {
+    warnings.push_back("the labels of " + std::to_string(streams.unknown_lines()) +
+                       " lines are unknown, so they can only be selected by their topic");
+  }
+  return warnings;
+}
+
+bool is_in_range(const record_view& r, const api::loki::time_range& range) {
+  const wall_time at{duration(logql::time_ns(r.id))};
+  return range.start <= at && at < range.end;
+}
+
+}  // namespace
+
+void browse_answers::add_routes(http::router& routes) {
+  api::loki::add_stream_routes(routes, *this, env_.clock);
+  api::loki::add_line_routes(routes, *this, env_.clock);
+  const duration retention = queries_.local.store().options().log.retention.retain;
+  api::loki::add_fixed_routes(routes, retention, env_.clock);
+}
+
+env::awaitable<result<>> browse_answers::answer_streams(const api::loki::streams_question& q,
+                                                        http::responder& out) {
+  const question_runner::work work = [&](std::size_t memory) { return list_streams(q, memory); };
+  co_return co_await runner_.answer(out, work);
+}
+
+env::awaitable<result<>> browse_answers::answer_fields(const api::loki::fields_question& q,
+                                                       http::responder& out) {
+  const question_runner::work work = [&](std::size_t memory) { return detect_fields(q, memory); };
+  co_return co_await runner_.answer(out, work);
+}
+
+env::awaitable<result<>> browse_answers::answer_patterns(const api::loki::patterns_question& q,
+                                                         http::responder& out) {
+  const question_runner::work work = [&](std::size_t memory) {
+    return search_patterns(env_, queries_.matches, q, memory);
+  };
+  co_return co_await runner_.answer(out, work);
+}
+
+env::awaitable<result<std::string>> browse_answers::list_streams(
+    const api::loki::streams_question& q, std::size_t memory) {
+  const said_costs found =
+      co_await gather_streams(env_, queries_.members, queries_.local, q.asked, q.axis, memory / 2);
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return fail(errc::cancelled, "the search was stopped");
+  const auto render = [&] {
+    const logql::stream_list streams(*found.streams, q.selectors);
+    return q.answer(streams, warnings_about_streams(found, streams));
+  };
+  co_return co_await env::offload(env_.loop, render, env::lane::search);
+}
+
+env::awaitable<result<std::string>> browse_answers::detect_fields(
+    const api::loki::fields_question& q, std::size_t memory) {
+  query newest = q.lines.asked;
+  newest.order = output_order::descending;
+  const auto matches = queries_.matches.read(newest, match_form(), memory);
+  logql::pipeline_run run(q.stages);
+  logql::field_detector detector;
+  logql::field_summary summary = q.summary;
+  std::size_t lines = 0;
+  const std::function<bool()> enough = [&] { return lines >= q.line_limit || summary.full(); };
+  const match_source::taker take = [&] {
+    matches->take_records([&](const record_view& r) {
+      if (enough() || !is_in_range(r, q.range) || !run.run(r)) return !enough();
+      summary.add(detector.of(run));
+      ++lines;
+      return !enough();
+    });
+    return std::string();
+  };
+  CO_TRY(co_await read_matches(*matches, take, env::lane::search, enough));
+  std::vector<std::string> warnings = api::loki::warnings_of(matches->covered());
+  if (summary.full()) {
+    warnings.push_back("partial: the fields are so large that only the newest " +
+                       std::to_string(lines) + " lines were read");
+  }
+  const auto render = [&] { return q.answer(summary, warnings); };
+  co_return co_await env::offload(env_.loop, render);
+}
+
+}  // namespace oklog::node
