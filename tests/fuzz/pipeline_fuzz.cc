@@ -28,7 +28,7 @@ void check_labels(pipeline_run& run) {
       "labels ascend, and each name comes once");
   field_detector detector;
   for (const detected_field& f : detector.of(run)) {
-    require(f.json_path.empty() == (f.parser != field_parser::json), "JSON fields have a path");
+    require(f.json_path.empty() || f.parser == field_parser::json, "only JSON has paths");
   }
 }
 

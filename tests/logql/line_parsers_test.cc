@@ -150,7 +150,7 @@ TEST_CASE("parsers: an error that the query asks about does not fail it") {
 
 TEST_CASE("detected fields: a line is read as JSON, else as logfmt") {
   CHECK(detected_in("", staged_record(R"({"o":{"a.b":1},"app":"x"})", {{"app", "a"}}, "id=7")) ==
-        "id=7 detected_level=unknown o_a_b=1:json/o/a.b app_extracted=x:json/app ");
+        "detected_level=unknown id=7 o_a_b=1:json/o/a.b app_extracted=x:json/app ");
   CHECK(detected_in(R"(| json | label_format made="m")", staged_record("level=warn")) ==
-        "detected_level=warn level=warn:logfmt made=m ");
+        "detected_level=warn level=warn:logfmt made=m:logfmt ");
 }

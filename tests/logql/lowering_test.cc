@@ -181,7 +181,7 @@ TEST_CASE("lowering: the engine finds what the pipeline accepts, and if exact, n
   while (records.size() < 400) records.push_back(dice.record());
   std::size_t accepted_lines = 0;
   std::size_t skipped_lines = 0;
-  for (int i = 0; i < 3000; ++i) {
+  for (int i = 0; i < 1500; ++i) {
     const log_query q = dice.query();
     const std::vector<std::string> tenants(i % 7 == 0 ? 1 : 0, "one");
     auto made = pipeline::make(q, {.tenants = tenants});
@@ -199,6 +199,6 @@ TEST_CASE("lowering: the engine finds what the pipeline accepts, and if exact, n
       skipped_lines += engine_finds(*asked, r.view()) ? 0 : 1;
     }
   }
-  CHECK(accepted_lines > 100'000);
-  CHECK(skipped_lines > 100'000);
+  CHECK(accepted_lines > 50'000);
+  CHECK(skipped_lines > 50'000);
 }

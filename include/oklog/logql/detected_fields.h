@@ -10,14 +10,14 @@
 
 namespace oklog::logql {
 
-// None: the field is metadata, or only the query's own stages make it.
+// The parser that reads the line; none for metadata.
 enum class field_parser : std::uint8_t { none, json, logfmt };
 
 struct detected_field {
   std::string_view name;
   std::string_view value;
   field_parser parser = field_parser::none;
-  std::span<const std::string_view> json_path = {};
+  std::span<const std::string_view> json_path = {};  // empty unless `| json` finds it
 };
 
 // One for each thread.

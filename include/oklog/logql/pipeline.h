@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/logql/line_template.h"
 #include "oklog/logql/stream.h"
 #include "oklog/logql/tree.h"
 #include "oklog/query/level.h"
@@ -43,6 +44,7 @@ struct pipeline_options {
   // X-Scope-OrgID: only streams whose label `tenant` is one of these, or is missing. Empty: all.
   std::vector<std::string> tenants = {};
   std::int64_t now_ns = 0;  // for templates
+  zone_finder zones = {};   // for templates; used only during pipeline::make()
 };
 
 // The detected_level of all lines of a stream that has a label such as `level`. Otherwise empty:

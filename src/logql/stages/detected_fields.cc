@@ -66,7 +66,8 @@ std::span<const detected_field> field_detector::of(pipeline_run& run) {
   for (const line_label& l : given) {
     const bool is_error = l.name == error_label || l.name == error_details_label;
     if (l.type != label_type::parsed || is_error || b.s.labels.find(l.name)) continue;
-    b.fields.push_back({l.name, l.value});
+    // Without a parser, clients would take it for metadata and filter by it too early.
+    b.fields.push_back({l.name, l.value, parser});
   }
   return b.fields;
 }

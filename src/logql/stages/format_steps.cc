@@ -118,13 +118,13 @@ class decolorize_step final : public step {
 
 }  // namespace
 
-result<step_ptr> make_step(const line_format_stage& stage) {
-  auto parsed = line_template::parse(stage.text);
+result<step_ptr> make_step(const line_format_stage& stage, const zone_finder& zones) {
+  auto parsed = line_template::parse(stage.text, zones);
   if (!parsed) return with_context("invalid line template", parsed.error());
   return step_ptr(std::make_unique<line_format_step>(std::move(*parsed)));
 }
 
-result<step_ptr> make_step(const label_format_stage& stage) {
+result<step_ptr> make_step(const label_format_stage& stage, const zone_finder& zones) {
   std::vector<label_format_step::assignment> all;
   all.reserve(stage.assignments.size());
   std::set<std::string_view> names;
@@ -138,7 +138,7 @@ result<step_ptr> make_step(const label_format_stage& stage) {
       all.push_back({a.name, a.source, std::nullopt});
       continue;
     }
-    auto parsed = line_template::parse(a.source);
+    auto parsed = line_template::parse(a.source, zones);
     if (!parsed) return with_context("invalid template for label '" + a.name + "'", parsed.error());
     all.push_back({a.name, {}, std::move(*parsed)});
   }

@@ -76,13 +76,24 @@ std::size_t end_of_line_use(const log_query& q, const pipeline_options& options)
   return end;
 }
 
+result<step_ptr> compile_stage(const stage& s, const zone_finder& zones) {
+  const auto compile = [&zones](const auto& one) {
+    if constexpr (requires { make_step(one, zones); }) {
+      return make_step(one, zones);
+    } else {
+      return make_step(one);
+    }
+  };
+  return std::visit(compile, s);
+}
+
 result<> compile_stages(const log_query& q, const pipeline_options& options,
                         std::vector<step_ptr>& leading_filters, std::vector<step_ptr>& rest) {
   const std::size_t line_used_until = end_of_line_use(q, options);
   bool line_changed = false;
   for (std::size_t i = 0; i < q.stages.size(); ++i) {
     const stage& s = q.stages[i];
-    auto made = std::visit([](const auto& one) { return make_step(one); }, s);
+    auto made = compile_stage(s, options.zones);
     if (!made && is_stage_of<regexp_stage, pattern_stage>(s)) return query_error(made.error().what);
     if (!made) return stage_error(s, made.error().what);
     if (i >= line_used_until && is_stage_of<line_format_stage, decolorize_stage>(s)) continue;

@@ -59,8 +59,8 @@ result<step_ptr> make_step(const pattern_stage& stage);
 result<step_ptr> make_step(const unpack_stage& stage);
 result<step_ptr> make_step(const decolorize_stage& stage);
 result<step_ptr> make_step(const condition& stage);
-result<step_ptr> make_step(const line_format_stage& stage);
-result<step_ptr> make_step(const label_format_stage& stage);
+result<step_ptr> make_step(const line_format_stage& stage, const zone_finder& zones);
+result<step_ptr> make_step(const label_format_stage& stage, const zone_finder& zones);
 result<step_ptr> make_step(const drop_stage& stage);
 result<step_ptr> make_step(const keep_stage& stage);
 step_ptr make_unwrap_step(const unwrapping& stage);  // without its conditions
