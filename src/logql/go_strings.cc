@@ -48,15 +48,14 @@ void append_code_escape(std::string& out, char letter, char32_t code, int digits
   while (digits-- > 0) out += "0123456789abcdef"[(code >> (4 * digits)) & 0xf];
 }
 
-// Controls, spaces other than U+0020, invisible marks and private characters are not.
-bool is_printable_code(char32_t c) {
+}  // namespace
+
+bool is_printable(char32_t c) {
   const auto within = [c](char32_t first, char32_t last) { return c >= first && c <= last; };
   return !(c < 0x20 || within(0x7f, 0xa0) || c == 0xad || within(0x2000, 0x200f) ||
            within(0x2028, 0x202f) || within(0x205f, 0x206f) || c == 0x3000 ||
            within(0xe000, 0xf8ff) || c == 0xfeff || within(0xfffe, 0xffff) || c >= 0xe0000);
 }
-
-}  // namespace
 
 std::size_t literal_size(std::string_view text) {
   const char mark = text.front();
@@ -90,7 +89,7 @@ std::string quote(std::string_view text, char mark, bool ascii) {
       out += {'\\', escape_letters[at]};
     } else if (text.front() == mark) {
       out += {'\\', mark};
-    } else if (c.size > 0 && is_printable_code(c.code) && (!ascii || c.size == 1)) {
+    } else if (c.size > 0 && is_printable(c.code) && (!ascii || c.size == 1)) {
       out += text.substr(0, c.size);
     } else if (c.size <= 1) {
       append_code_escape(out, 'x', static_cast<unsigned char>(text.front()), 2);

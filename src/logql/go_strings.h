@@ -13,6 +13,8 @@ std::size_t literal_size(std::string_view text);
 // The value of a whole literal. Nothing if an escape is invalid.
 std::optional<std::string> unquote(std::string_view literal);
 
+// False for controls, spaces other than U+0020, invisible marks and private characters.
+bool is_printable(char32_t c);
 // Escapes what is not printable or not UTF-8; with `ascii`, also all other non-ASCII characters.
 std::string quote(std::string_view text, char mark = '"', bool ascii = false);
 

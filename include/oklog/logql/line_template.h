@@ -16,6 +16,13 @@
 namespace oklog::logql {
 
 inline constexpr std::size_t template_output_bytes_max = std::size_t{64} * 1024;
+// For one line. A step is a statement, an operand, a round of a loop, or 128 bytes of a string.
+inline constexpr std::size_t template_steps_max = 50'000;
+inline constexpr int template_depth_max = 100;  // of blocks and parentheses
+
+namespace templates {
+struct program;
+}
 
 // Looks up a time zone such as "Europe/Berlin", as env::time_zones::named() does.
 using zone_finder = std::function<result<std::shared_ptr<const time_zone>>(std::string_view name)>;
@@ -37,14 +44,14 @@ class line_template {
   // known. Error: invalid, with the reason.
   static result<line_template> parse(std::string_view text, const zone_finder& zones = {});
 
-  // Appends to `out`. Error: invalid, if a function fails or a limit is exceeded.
+  // Appends to `out`. Error: invalid, if a function fails or a limit is exceeded; `out` is then
+  // unchanged.
   result<> render(const template_input& in, std::string& out) const;
   // The labels that it may read; nothing if that may be any of them.
   std::optional<std::vector<std::string>> label_names() const;
 
  private:
-  struct program;
-  std::shared_ptr<const program> program_;
+  std::shared_ptr<const templates::program> program_;
 };
 
 }  // namespace oklog::logql

@@ -1,0 +1,121 @@
+// Functions whose first two arguments are a regular expression and a string.
+#include "logql/template/characters.h"
+#include "logql/template/function.h"
+#include "oklog/base/text.h"
+
+namespace oklog::logql::templates {
+namespace {
+
+using regex_groups = std::vector<re2::StringPiece>;
+
+// One that is not a literal has to be compiled for each line, which takes many steps.
+result<regex_ptr> regex_argument(const call& c) {
+  if (c.prepared.regex) return *c.prepared.regex;
+  TRY_LET(regex_ptr re, compile_regex(c.text(0)));
+  TRY(c.budget.spend(100 + c.text(0).size() + 2 * static_cast<std::size_t>(re->ProgramSize())));
+  return re;
+}
+
+// Calls `visit` for each match, except for an empty one that directly follows another.
+template <class Visit>
+result<> for_each_match(const call& c, const re2::RE2& re, int groups, const Visit& visit) {
+  const std::string_view text = c.text(1);
+  regex_groups found(static_cast<std::size_t>(groups) + 1);
+  std::size_t previous_end = std::string_view::npos;
+  for (std::size_t from = 0; from <= text.size();) {
+    // Each search may read all the rest.
+    TRY(c.budget.spend(found.size() + (text.size() - from) / 8192));
+    if (!re.Match({text.data(), text.size()}, from, text.size(), re2::RE2::UNANCHORED, found.data(),
+                  groups + 1))
+      break;
+    const auto begin = static_cast<std::size_t>(found[0].data() - text.data());
+    const std::size_t end = begin + found[0].size();
+    if (end != previous_end) {
+      TRY(visit(begin, found));
+    }
+    previous_end = end;
+    from = end > begin
+               ? end
+               : end + std::max<std::size_t>(first_characters(text.substr(end), 1).size(), 1);
+  }
+  return {};
+}
+
+// Takes "name" or "{name}" from what follows a "$". Empty if neither is there.
+std::string_view take_group_name(std::string_view& rest) {
+  const std::size_t brace = rest.starts_with('{') ? 1 : 0;
+  std::size_t end = brace;
+  while (end < rest.size() && (is_alphanumeric(rest[end]) || rest[end] == '_')) ++end;
+  if (end == brace || (brace > 0 && !rest.substr(end).starts_with('}'))) return {};
+  const std::string_view name = rest.substr(brace, end - brace);
+  rest.remove_prefix(end + brace);
+  return name;
+}
+
+std::string_view group_text(const re2::RE2& re, const regex_groups& found, std::string_view name) {
+  std::optional<std::size_t> number;
+  if (name.size() == 1 || name[0] != '0') number = parse_number<std::size_t>(name);
+  if (!number) {
+    const auto named = re.NamedCapturingGroups().find(std::string(name));
+    if (named != re.NamedCapturingGroups().end()) number = static_cast<std::size_t>(named->second);
+  }
+  if (!number || *number >= found.size()) return {};
+  return {found[*number].data(), found[*number].size()};
+}
+
+// $1, ${1} and $name stand for groups, and $$ for a dollar sign.
+result<> expand_groups(std::string& out, std::string_view rest, const re2::RE2& re,
+                       const regex_groups& found) {
+  while (rest.find('$') != std::string_view::npos) {
+    out += take_until(rest, '$');
+    const std::string_view name = take_group_name(rest);
+    if (name.empty() && rest.starts_with('$')) rest.remove_prefix(1);
+    out += name.empty() ? "$" : group_text(re, found, name);
+    TRY(check_string_size(out.size()));
+  }
+  out += rest;
+  return {};
+}
+
+template <bool Expands>
+result<value> replace_matches(const call& c) {
+  TRY_LET(const regex_ptr re, regex_argument(c));
+  const std::string_view text = c.text(1);
+  const std::string_view with = c.text(2);
+  const bool expands = Expands && with.find('$') != std::string_view::npos;
+  std::string out;
+  std::size_t copied = 0;
+  const auto replace = [&](std::size_t begin, const regex_groups& found) -> result<> {
+    TRY(c.budget.spend(with.size() / 128));
+    out += text.substr(copied, begin - copied);
+    copied = begin + found[0].size();
+    if (expands) return expand_groups(out, with, *re, found);
+    out += with;
+    return check_string_size(out.size());
+  };
+  TRY(for_each_match(c, *re, expands ? re->NumberOfCapturingGroups() : 0, replace));
+  return out.append(text.substr(copied));
+}
+
+result<value> count_matches(const call& c) {
+  TRY_LET(const regex_ptr re, regex_argument(c));
+  integer count;
+  TRY(for_each_match(c, *re, 0, [&count](std::size_t, const regex_groups&) {
+    ++count.n;
+    return result<>();
+  }));
+  return count;
+}
+
+}  // namespace
+
+std::span<const function> regex_functions() {
+  static constexpr auto table = std::to_array<function>({
+      {"regexReplaceAll", "rss", replace_matches<true>},
+      {"regexReplaceAllLiteral", "rss", replace_matches<false>},
+      {"count", "rs", count_matches},
+  });
+  return table;
+}
+
+}  // namespace oklog::logql::templates
