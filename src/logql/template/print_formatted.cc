@@ -96,6 +96,7 @@ class format_printer {
       return {};
     }
     style.verb = take_character(rest_);
+    if (style.verb == 'v') style.plus = false;  // %+v differs only for structs
     if (style.verb == '%') {
       out_ += '%';
     } else if (bad_position_ || next_ >= arguments_.size()) {

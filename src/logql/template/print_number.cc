@@ -11,7 +11,7 @@ namespace {
 
 std::string sign_text(bool negative, const print_style& style) {
   if (negative) return "-";
-  if (style.plus && style.verb != 'v') return "+";
+  if (style.plus) return "+";
   return style.space ? " " : "";
 }
 
@@ -35,15 +35,15 @@ std::string digits_in_base(std::uint64_t n, int base) {
 }
 
 std::string code_point_text(std::int64_t n, const print_style& style) {
-  if (style.verb == 'U') {
-    std::string digits = in_capitals(digits_in_base(static_cast<std::uint64_t>(n), 16));
-    fill_with_zeros(digits, std::max<std::size_t>(style.precision.value_or(0), 4));
-    return "U+" + digits;
-  }
   const bool valid = n >= 0 && n <= 0x10ffff && (n < 0xd800 || n >= 0xe000);
   std::string character;
   append_utf8(character, valid ? static_cast<char32_t>(n) : U'\ufffd');
-  return style.verb == 'q' ? quote(character, '\'', style.plus) : character;
+  if (style.verb == 'c') return character;
+  if (style.verb == 'q') return quote(character, '\'', style.plus);
+  std::string digits = in_capitals(digits_in_base(static_cast<std::uint64_t>(n), 16));
+  fill_with_zeros(digits, std::max<std::size_t>(style.precision.value_or(0), 4));
+  const bool shown = style.sharp && valid && is_printable(static_cast<char32_t>(n));
+  return "U+" + digits + (shown ? " '" + character + "'" : "");
 }
 
 // Without a precision, the fewest digits that read back.

@@ -1,7 +1,7 @@
 // Functions whose first two arguments are a regular expression and a string.
+#include "logql/replacement_text.h"
 #include "logql/template/characters.h"
 #include "logql/template/function.h"
-#include "oklog/base/text.h"
 
 namespace oklog::logql::templates {
 namespace {
@@ -41,42 +41,6 @@ result<> for_each_match(const call& c, const re2::RE2& re, int groups, const Vis
   return {};
 }
 
-// Takes "name" or "{name}" from what follows a "$". Empty if neither is there.
-std::string_view take_group_name(std::string_view& rest) {
-  const std::size_t brace = rest.starts_with('{') ? 1 : 0;
-  std::size_t end = brace;
-  while (end < rest.size() && (is_alphanumeric(rest[end]) || rest[end] == '_')) ++end;
-  if (end == brace || (brace > 0 && !rest.substr(end).starts_with('}'))) return {};
-  const std::string_view name = rest.substr(brace, end - brace);
-  rest.remove_prefix(end + brace);
-  return name;
-}
-
-std::string_view group_text(const re2::RE2& re, const regex_groups& found, std::string_view name) {
-  std::optional<std::size_t> number;
-  if (name.size() == 1 || name[0] != '0') number = parse_number<std::size_t>(name);
-  if (!number) {
-    const auto named = re.NamedCapturingGroups().find(std::string(name));
-    if (named != re.NamedCapturingGroups().end()) number = static_cast<std::size_t>(named->second);
-  }
-  if (!number || *number >= found.size()) return {};
-  return {found[*number].data(), found[*number].size()};
-}
-
-// $1, ${1} and $name stand for groups, and $$ for a dollar sign.
-result<> expand_groups(std::string& out, std::string_view rest, const re2::RE2& re,
-                       const regex_groups& found) {
-  while (rest.find('$') != std::string_view::npos) {
-    out += take_until(rest, '$');
-    const std::string_view name = take_group_name(rest);
-    if (name.empty() && rest.starts_with('$')) rest.remove_prefix(1);
-    out += name.empty() ? "$" : group_text(re, found, name);
-    TRY(check_string_size(out.size()));
-  }
-  out += rest;
-  return {};
-}
-
 template <bool Expands>
 result<value> replace_matches(const call& c) {
   TRY_LET(const regex_ptr re, regex_argument(c));
@@ -89,8 +53,11 @@ result<value> replace_matches(const call& c) {
     TRY(c.budget.spend(with.size() / 128));
     out += text.substr(copied, begin - copied);
     copied = begin + found[0].size();
-    if (expands) return expand_groups(out, with, *re, found);
-    out += with;
+    if (expands) {
+      append_replacement(out, with, *re, found, string_bytes_max);
+    } else {
+      out += with;
+    }
     return check_string_size(out.size());
   };
   TRY(for_each_match(c, *re, expands ? re->NumberOfCapturingGroups() : 0, replace));
