@@ -14,25 +14,24 @@ counter_history counter_history::of(const series_cell& cell) {
   return history;
 }
 
-double counter_history::rate(std::int64_t window_last_ms, double window_seconds) const {
+double counter_history::rate(std::int64_t window_last_ms, std::int64_t window_ms) const {
   // The nanoseconds of a line only give it a place among those of its millisecond.
-  const auto seconds_before_end = [&](const timed_value& sample) {
-    const std::int64_t ms = sample.time_ns / 1'000'000;
-    return static_cast<double>(window_last_ms - ms) / 1000;
-  };
-  const double observed = seconds_before_end(first) - seconds_before_end(last);
+  const std::int64_t first_ms = first.time_ns / 1'000'000;
+  const std::int64_t last_ms = last.time_ns / 1'000'000;
+  const auto seconds = [](std::int64_t ms) { return static_cast<double>(ms) / 1000; };
+  const double observed = seconds(last_ms - first_ms);
   if (observed <= 0) return 0;
   const double increase = last.value - first.value + lost;
 
   // Where a further value is overdue, the counter is taken to have begun or ended half-way to it.
   const double usual_gap = observed / (count - 1);
   const auto extended_by = [&](double gap) { return gap < usual_gap * 1.1 ? gap : usual_gap / 2; };
-  double before = extended_by(window_seconds - seconds_before_end(first));
-  const double after = extended_by(seconds_before_end(last));
+  double before = extended_by(seconds(first_ms - (window_last_ms - window_ms)));
+  const double after = extended_by(seconds(window_last_ms - last_ms));
   if (increase > 0 && first.value >= 0) {
     before = std::min(before, observed * (first.value / increase));  // it was never below 0
   }
-  return increase * ((before + observed + after) / observed) / window_seconds;
+  return increase * ((before + observed + after) / observed) / seconds(window_ms);
 }
 
 }  // namespace oklog::logql

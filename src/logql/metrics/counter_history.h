@@ -17,7 +17,7 @@ struct counter_history {
   static counter_history of(const series_cell& cell);
   // The increase per second in a window that has these values, extrapolated towards its edges as
   // Prometheus does it. 0 if all values are of one millisecond.
-  double rate(std::int64_t window_last_ms, double window_seconds) const;
+  double rate(std::int64_t window_last_ms, std::int64_t window_ms) const;
 
   friend counter_history operator+(const counter_history& a, const counter_history& b) {
     const double restart = b.first.value < a.last.value ? a.last.value : 0;

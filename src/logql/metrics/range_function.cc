@@ -97,16 +97,15 @@ class spread_function final : public summary_function<value_spread> {
 
 class counter_function final : public summary_function<counter_history> {
  public:
-  counter_function(const windows& all, double seconds)
-      : summary_function(counter_history::of), windows_(all), seconds_(seconds) {}
+  explicit counter_function(const windows& all)
+      : summary_function(counter_history::of), windows_(all) {}
   double value(const cell_window& window) override {
-    return summary_of(window).rate(windows_.last_ms(window.step), seconds_);
+    return summary_of(window).rate(windows_.last_ms(window.step), windows_.width_ms());
   }
   bool depends_on_step() const override { return true; }
 
  private:
   windows windows_;
-  double seconds_;
 };
 
 class end_function final : public range_function {
@@ -156,7 +155,7 @@ std::unique_ptr<range_function> make_range_function(const range_aggregation& ran
     case stdvar:
       return std::make_unique<spread_function>(range.op == stddev);
     case rate_counter:
-      return std::make_unique<counter_function>(all, seconds);
+      return std::make_unique<counter_function>(all);
   }
   return std::make_unique<total_function>(lines, 1);
 }

@@ -81,7 +81,7 @@ step_range windows::steps_at(std::int64_t ms) const {
 }
 
 std::uint32_t windows::overlap() const {
-  const std::int64_t all = (end_ms_ - begin_ms_ + step_ms_ - 1) / step_ms_;
+  const std::int64_t all = (width_ms() + step_ms_ - 1) / step_ms_;
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(all, 0, steps_));
 }
 

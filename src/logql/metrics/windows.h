@@ -32,6 +32,7 @@ class windows {
   step_range steps_at(std::int64_t ms) const;
   // The most windows that have the same millisecond.
   std::uint32_t overlap() const;
+  std::int64_t width_ms() const { return end_ms_ - begin_ms_; }
   std::int64_t last_ms(std::uint32_t step) const { return end_ms_ + step * step_ms_ - 1; }
 
  private:
