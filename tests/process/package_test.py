@@ -53,7 +53,9 @@ class Package(unittest.TestCase):
         self.assertEqual(self.files["/usr/bin/oklog"][0], "-rwxr-xr-x")
         for path in ("/lib/systemd/system/oklog.service", "/etc/default/oklog", "/usr/share/doc/oklog/README.md",
                      "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright",
-                     "/usr/share/doc/oklog/oklog-cat.c"):
+                     "/usr/share/doc/oklog/oklog-cat.c", "/usr/share/doc/oklog/grafana/datasources/oklog.yaml",
+                     "/usr/share/doc/oklog/grafana/dashboards/oklog.yaml",
+                     "/usr/share/doc/oklog/grafana/dashboards/oklog/cluster.json"):
             self.assertEqual(self.files[path][0], "-rw-r--r--", path)
         self.assertEqual({owner for _, owner, _ in self.files.values()}, {"root/root"})
 
