@@ -28,9 +28,9 @@ struct sample {
 
 class sampler {
  public:
-  // `tenants` and `now_ns`: as in pipeline_options. Error: as pipeline::make's.
+  // `tenants`, `now_ns` and `zones`: as in pipeline_options. Error: as pipeline::make's.
   static result<sampler> make(const sample_question& q, std::vector<std::string> tenants,
-                              std::int64_t now_ns);
+                              std::int64_t now_ns, const zone_finder& zones = {});
 
   const sample_question& question() const;
   const pipeline& stages() const;

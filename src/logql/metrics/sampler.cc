@@ -41,7 +41,7 @@ struct sampler::rules {
 };
 
 result<sampler> sampler::make(const sample_question& q, std::vector<std::string> tenants,
-                              std::int64_t now_ns) {
+                              std::int64_t now_ns, const zone_finder& zones) {
   const sample_source source = source_of_samples(q.range);
   const label_grouping grouping = key_grouping(q);
   pipeline_options options;
@@ -50,7 +50,9 @@ result<sampler> sampler::make(const sample_question& q, std::vector<std::string>
   options.unwrap = q.range.unwrap;
   options.tenants = std::move(tenants);
   options.now_ns = now_ns;
+  options.zones = zones;
   TRY_LET(pipeline stages, pipeline::make(q.range.lines, options));
+  options.zones = {};  // it may not outlive this call
 
   sampler made;
   made.rules_ =
