@@ -21,7 +21,8 @@ inline constexpr std::size_t log_answer_bytes_least = std::size_t{16} << 20;
 
 // A question that was checked, so that it can no longer be refused.
 struct compiled_logs {
-  static result<compiled_logs> make(const api::loki::log_question& q);
+  // On the pool, since it may read time zones from `fs`.
+  static result<compiled_logs> make(const api::loki::log_question& q, env::filesystem& fs);
 
   logql::pipeline stages;
   api::loki::engine_query engine;

@@ -37,6 +37,7 @@ class log_tail final : private answer_writer {
   env::awaitable<void> end(const coverage&, const query_stats&, result<>) override { co_return; }
   void send_keep_alives(bool) override {}  // the WebSocket's pings do that
   packer_maker packer() const override;
+  env::lane packs_on() const override { return env::lane::search; }
   bool heartbeat_due(boot_time now) const override { return now >= heartbeat_at_; }
   std::string heartbeat(boot_time now, const stream_state& is) override;
 

@@ -56,6 +56,8 @@ class answer_writer {
 
   // Makes a record formatter for each thread of a search.
   virtual packer_maker packer() const = 0;
+  // Where a stream runs its packer. One that may take long must not hold up the writing of lines.
+  virtual env::lane packs_on() const { return env::lane::prompt; }
 
   // A stream sends a heartbeat every 5 s, so that its client can tell a dead node from a quiet one.
   // It also reports changes of the coverage.

@@ -130,7 +130,7 @@ class live_streams::stream {
       packer->finish(piece);
       return piece;
     };
-    const result<> sent = co_await send_all(*matches, take, to_);
+    const result<> sent = co_await send_all(*matches, take, to_, to_.packs_on());
     co_await matches->finish();
     if (!sent) co_return sent.error();
     unlabelled_ = unlabelled_ || matches->stats().unlabelled;
@@ -181,7 +181,7 @@ class live_streams::stream {
       std::string piece;
       if (records) {
         const auto match = [&] { piece = pack_matches(*records, *packer); };
-        co_await env::offload(env_.loop, match);
+        co_await env::offload(env_.loop, match, to_.packs_on());
       }
       if (to_.heartbeat_due(env_.clock.boot())) piece += to_.heartbeat(env_.clock.boot(), state());
       if (!piece.empty()) good = co_await to_.write(piece);
