@@ -1,0 +1,29 @@
+// A template, then a line, which is also the label `n`. No input may crash or exceed the output's
+// limit, and labels that the template does not name must not change the output.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+
+#include "logql/sample_template_input.h"
+#include "oklog/base/text.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace oklog::logql;
+  std::string_view input(reinterpret_cast<const char*>(data), size);
+  const auto parsed = line_template::parse(oklog::take_until(input, '\n'), find_sample_zone);
+  if (!parsed) return 0;
+  sample_template_input in;
+  in.labels["n"] = in.text = input;
+  std::string out;
+  const bool done = parsed->render(in, out).has_value();
+  if (out.size() > (done ? template_output_bytes_max : 0)) std::abort();
+
+  const auto names = parsed->label_names();
+  if (!names) return 0;
+  std::erase_if(in.labels,
+                [&](const auto& label) { return std::ranges::count(*names, label.first) == 0; });
+  std::string again;
+  if (parsed->render(in, again).has_value() != done || again != out) std::abort();
+  return 0;
+}
