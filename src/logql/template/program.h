@@ -38,7 +38,7 @@ using block = std::vector<statement>;
 // One `if`, `else if`, `with`, `else with` or `range`.
 struct branch {
   pipe subject;
-  block body = {};
+  block body;
 };
 
 struct statement {
