@@ -230,6 +230,22 @@ TEST_CASE("grammar: OR and colons still use filters, labels and columns", "[stor
   }
 }
 
+TEST_CASE("K28: derived labels choose streams by label and topic, and skip other topics",
+          "[store]") {
+  for (const bool columns : {false, true}) {
+    searched_store store(columns, false);
+    const auto count = [&store](const char* condition) {
+      return store.ask({{"where", condition}, {"count", "1"}});
+    };
+    CHECK(count("_stream.service_name=t1").text == "600\n");
+    CHECK(count("_stream.service_name!=t1").text == "1800\n");
+    CHECK(count("_stream.host=web2").text == count("label.host=web2").text);
+    CHECK(count("_stream.host=web2").stats.unlabelled);
+  }
+  searched_store known(false, true);
+  CHECK(known.ask({{"where", "_stream.topic=t1"}}).stats.blocks_skipped_label == 3);
+}
+
 TEST_CASE("grammar: costs are those of the streams that a search wants by their labels",
           "[store]") {
   searched_store store(false, true);

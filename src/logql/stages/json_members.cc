@@ -18,7 +18,7 @@ bool is_json_space(char c) {
 }
 
 // The first quote or backslash, or `end`.
-inline const char* find_quote_or_backslash(const char* at, const char* end) {
+[[gnu::always_inline]] inline const char* find_quote_or_backslash(const char* at, const char* end) {
 #ifdef __SSE2__
   for (; end - at >= 16; at += 16) {
     const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(at));
@@ -49,12 +49,13 @@ bool json_members::stop(std::string_view fault) {
 }
 
 // False at the end of the text.
-inline bool json_members::skip_space() {
+[[gnu::always_inline]] inline bool json_members::skip_space() {
   while (at_ != end_ && is_json_space(*at_)) ++at_;
   return at_ != end_;
 }
 
-inline bool json_members::take_string(std::string_view& text, bool& escaped) {
+[[gnu::always_inline]] inline bool json_members::take_string(std::string_view& text,
+                                                             bool& escaped) {
   const char* const begin = at_ + 1;
   const char* at = find_quote_or_backslash(begin, end_);
   escaped = false;
@@ -89,7 +90,7 @@ bool json_members::take_nested(json_member& out) {
   return stop(json_ends_early);
 }
 
-inline bool json_members::take_word(json_member& out) {
+[[gnu::always_inline]] inline bool json_members::take_word(json_member& out) {
   const char* const begin = at_;
   const char* at = begin;
   while (at != end_ && *at != ',' && *at != '}' && *at != ']' && !is_json_space(*at)) ++at;
@@ -107,7 +108,7 @@ inline bool json_members::take_word(json_member& out) {
   return true;
 }
 
-inline bool json_members::take_name(json_member& out) {
+[[gnu::always_inline]] inline bool json_members::take_name(json_member& out) {
   if (*at_ != '"') return stop("a name in quotes was expected");
   if (!take_string(out.name, out.name_escaped)) return false;
   if (!skip_space() || *at_ != ':') return stop("a colon was expected after a name");

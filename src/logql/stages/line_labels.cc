@@ -28,7 +28,7 @@ void line_labels::reset(const label_list& stream) {
 
 const label* line_labels::find_in_stream(std::string_view name) const {
   for (const label& l : *stream_) {
-    if (l.name == name) return &l;
+    if (same_name(l.name, name)) return &l;
   }
   return nullptr;
 }
@@ -46,15 +46,20 @@ line_labels::entry* line_labels::find_entry(std::string_view name) {
     return slot != 0 ? &entries_[slot - 1] : nullptr;
   }
   for (entry& e : entries_) {
-    if (e.name == name) return &e;
+    if (same_name(e.name, name)) return &e;
   }
   return nullptr;
 }
 
-// A new entry is removed, and has the type `stream`.
 line_labels::entry& line_labels::entry_for(std::string_view name) {
   if (entry* const known = find_entry(name)) return *known;
-  entries_.push_back({{name, {}, label_type::stream}, true});
+  return append(name);
+}
+
+line_labels::entry& line_labels::append(std::string_view name) {
+  entry& added = entries_.emplace_back();
+  added.name = name;
+  added.removed = true;
   if (entries_.size() > unindexed_entries_max) {
     const bool grows = 2 * entries_.size() > slots_.size();
     if (grows) slots_.assign(std::bit_ceil(4 * entries_.size()), 0);
@@ -62,39 +67,53 @@ line_labels::entry& line_labels::entry_for(std::string_view name) {
       slot_of(entries_[i].name) = static_cast<std::uint32_t>(i + 1);
     }
   }
-  return entries_.back();
+  return added;
 }
 
-void line_labels::put(std::string_view name, std::string_view value, label_type type) {
-  entry& e = entry_for(name);
-  if (e.type == label_type::stream && needed_.lists(name)) ++found_;
-  e = {{e.name, value, type}};
+void line_labels::put(entry& e, std::string_view value, label_type type) {
+  if (e.type == label_type::stream && needed_.lists(e.name)) ++found_;
+  e.value = value;
+  e.type = type;
+  e.removed = e.unread = false;
+}
+
+line_labels::entry* line_labels::entry_for_parsed(std::string_view name) {
+  entry* known = find_entry(name);
+  if (is_taken(name, known)) {
+    name = texts_.joined(name, extracted_suffix);
+    known = find_entry(name);
+  }
+  if (known == nullptr) return &append(texts_.copied(name));
+  return known->type == label_type::parsed ? nullptr : known;
 }
 
 void line_labels::add_metadata(std::string_view name, std::string_view value) {
   const bool taken = find_in_stream(name) != nullptr || is_error_label(name);
-  put(taken ? texts_.joined(name, extracted_suffix) : name, value, label_type::metadata);
+  put(entry_for(taken ? texts_.joined(name, extracted_suffix) : name), value, label_type::metadata);
 }
 
 void line_labels::add_level() {
-  if (find_entry(detected_level_label) != nullptr) return;
+  if (!needed_.has(detected_level_label) || find_entry(detected_level_label) != nullptr) return;
   if (find_in_stream(detected_level_label) != nullptr) return;
-  put(detected_level_label, {}, label_type::metadata);
+  put(append(detected_level_label), {}, label_type::metadata);
   entries_.back().unread = true;
 }
 
-std::string_view line_labels::parsed_name(std::string_view name) {
-  const entry* const e = find_entry(name);
+// `e`: the entry of that name, or null.
+bool line_labels::is_taken(std::string_view name, const entry* e) const {
   const bool in_metadata = e != nullptr && e->type == label_type::metadata && !e->removed;
-  const bool taken = in_metadata || find_in_stream(name) != nullptr || is_error_label(name);
-  return taken ? texts_.joined(name, extracted_suffix) : name;
+  return in_metadata || find_in_stream(name) != nullptr || is_error_label(name);
+}
+
+std::string_view line_labels::parsed_name(std::string_view name) {
+  return is_taken(name, find_entry(name)) ? texts_.joined(name, extracted_suffix) : name;
 }
 
 void line_labels::set(std::string_view name, std::string_view value) {
   if (name == error_details_label) {
     error_details_ = value;
   } else {
-    put(name, value, label_type::parsed);
+    put(entry_for(name), value, label_type::parsed);
   }
 }
 

@@ -27,7 +27,7 @@ class line_labels {
 
   // The name gets extracted_suffix if the stream has it.
   void add_metadata(std::string_view name, std::string_view value);
-  void add_level();  // as metadata, unless there is one
+  void add_level();  // as metadata, if it is needed and there is none
 
   const needed_labels& needed() const { return needed_; }
   // Whether parsers have nothing left to find. A label of the stream never counts as found, so a
@@ -40,11 +40,9 @@ class line_labels {
   template <class Fn>
   bool add_parsed(std::string_view name, Fn&& value) {
     if (name.empty() || !needed_.has(name)) return false;
-    name = parsed_name(name);
-    const entry* const before = find_entry(name);
-    if (before != nullptr && before->type == label_type::parsed) return false;
-    set(texts_.copied(name), value());
-    return true;
+    entry* const e = entry_for_parsed(name);
+    if (e != nullptr) put(*e, value(), label_type::parsed);
+    return e != nullptr;
   }
 
   // Overwrites any label.
@@ -70,9 +68,12 @@ class line_labels {
 
   const label* find_in_stream(std::string_view name) const;
   entry* find_entry(std::string_view name);
+  bool is_taken(std::string_view name, const entry* e) const;
+  entry& append(std::string_view name);  // it is removed, and has the type `stream`
   entry& entry_for(std::string_view name);
+  entry* entry_for_parsed(std::string_view name);  // null if a parser has found it before
   std::uint32_t& slot_of(std::string_view name);
-  void put(std::string_view name, std::string_view value, label_type type);
+  void put(entry& e, std::string_view value, label_type type);
   const line_label& read(entry& e);
 
   const needed_labels& needed_;

@@ -49,9 +49,10 @@ void logfmt_pairs::skip_word() {
 bool logfmt_pairs::next(logfmt_pair& out) {
   while (!rest_.empty() && separates_pairs(rest_.front())) rest_.remove_prefix(1);
   if (rest_.empty()) return false;
-  out = {};
-  out.key = take_bare();
-  if (out.key.empty() || has_bad_characters(out.key)) {
+  out.value = out.fault = {};
+  out.escaped = false;
+  const std::string_view key = out.key = take_bare();
+  if (key.empty() || has_bad_characters(key)) {
     out.fault = "a key was expected";
     skip_word();
     return true;

@@ -21,10 +21,6 @@ void needed_labels::add_all() {
   all_ = true;
 }
 
-bool needed_labels::lists(std::string_view name) const {
-  return std::ranges::find(names_, name) != names_.end();
-}
-
 bool needed_labels::has_prefix(std::string_view prefix) const {
   return all_ ||
          std::ranges::any_of(names_, [&](const std::string& n) { return n.starts_with(prefix); });

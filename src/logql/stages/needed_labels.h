@@ -12,6 +12,11 @@ namespace oklog::logql {
 // Added to a name that the stream or the metadata already has.
 inline constexpr std::string_view extracted_suffix = "_extracted";
 
+// Faster than == for names, most of which differ in length or in their first byte.
+inline bool same_name(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && (a.empty() || (a.front() == b.front() && a == b));
+}
+
 class needed_labels {
  public:
   void add(std::string_view name);
@@ -21,7 +26,12 @@ class needed_labels {
   bool none() const { return !all_ && names_.empty(); }
   std::size_t size() const { return names_.size(); }
   // Whether it was added by name.
-  bool lists(std::string_view name) const;
+  bool lists(std::string_view name) const {
+    for (const std::string& listed : names_) {
+      if (same_name(listed, name)) return true;
+    }
+    return false;
+  }
   bool has(std::string_view name) const { return all_ || lists(name); }
   bool has_prefix(std::string_view prefix) const;
   // A quick test of a key that is not cleaned yet. False: no needed name ends like it.

@@ -30,7 +30,8 @@ void append_key(std::string& name, std::string_view key) {
 }
 
 std::string_view name_of_key(std::string_view key, std::string& room) {
-  if (key.empty() || (!is_digit(key.front()) && std::ranges::all_of(key, stands_in_label_name))) {
+  const auto plain = [](char c) { return stands_in_label_name(c); };
+  if (key.empty() || (!is_digit(key.front()) && std::ranges::all_of(key, plain))) {
     return key;
   }
   room.clear();
@@ -51,7 +52,9 @@ bool has_valid_escapes(std::string_view text) {
 }
 
 bool has_bad_characters(std::string_view text) {
-  if (std::ranges::all_of(text, is_ascii_byte)) return false;
+  char all_bits = 0;
+  for (const char c : text) all_bits = static_cast<char>(all_bits | c);
+  if (is_ascii_byte(all_bits)) return false;
   return !valid_utf8(text) || text.find(replacement_character) != text.npos;
 }
 
