@@ -104,6 +104,10 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog transfer -where 'level>=error' -set token.file=/etc/hook https://hook.example.org/
 )"},
     {"testsvc", "  oklog testsvc -rate 100 | oklog forward localhost:7651\n"},
+    {"mcp",
+     R"(  claude mcp add oklog -- oklog mcp                   tell Claude Code to start it
+  codex mcp add oklog -- oklog mcp -store node-1      the same for Codex, with another node
+)"},
     {"members", "  oklog members -store node-1\n"},
     {"standing",
      R"(  oklog standing add to-es -q ERROR es://search:9200/logs-%Y.%m.%d

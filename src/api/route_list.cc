@@ -50,6 +50,8 @@ constexpr route_entry for_searches[] = {
      "How a search is understood: its terms, and the parameters that say it."},
     {get, "/store/hours", read, stores, "from to",
      "A digest of each hour: programs read again only the hours that have changed."},
+    {post, "/mcp", read, every_node, "",
+     "The Model Context Protocol, for [assistants](../assistants.md)."},
     {get, "/store/", read, stores, "", "Redirects to `/store/query`."},
 };
 

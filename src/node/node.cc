@@ -20,6 +20,7 @@
 #include "oklog/api/elastic_api.h"
 #include "oklog/api/holdings_api.h"
 #include "oklog/api/intake_service.h"
+#include "oklog/api/mcp_api.h"
 #include "oklog/api/roster_api.h"
 #include "oklog/api/search_api.h"
 #include "oklog/api/status_api.h"
@@ -502,6 +503,7 @@ void process::impl::add_routes() {
   });
   add_login_routes(routes_, authorizer_);
   api::add_search_route(routes_);
+  api::add_mcp_route(routes_, in_common_time());
   api::add_status_route(routes_, *status_);
   api::add_members_route(
       routes_, [this] { return members_now(); }, env_.clock);

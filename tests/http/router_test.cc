@@ -74,4 +74,11 @@ TEST_CASE("router: a path may begin with any word that no other route begins wit
   CHECK(routes.find(method::get, "/logs/_bulk").allowed.empty());
   CHECK(routes.find(method::get, "/store/read").allowed.has(method::post));
   CHECK(routes.find(method::post, "/logs/_bulk").found->label() == "/*/_bulk");
+
+  routes.add(route(method::post, "/mcp", scope::read, any()));
+  routes.share("mcp");
+  CHECK(needs(method::post, "/mcp") == scope::read);
+  CHECK(needs(method::post, "/mcp/_bulk") == scope::write);
+  CHECK(needs(method::put, "/mcp") == scope::watch);
+  CHECK(format(routes.find(method::get, "/mcp").allowed) == "POST");
 }

@@ -46,6 +46,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/patterns", scope::read},
     {"/store/labels", scope::read},
     {"/store/search", scope::read},
+    {"/mcp", scope::read},
     {"/store/stream", scope::read},
     {"/ingest/next", scope::internal},
     {"/ingest/waiting", scope::internal},

@@ -1,0 +1,93 @@
+// oklog mcp: a server of the Model Context Protocol on standard input and output. Its tools ask a
+// node like any other command, so the handshake works even while that node is down.
+#include <unistd.h>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/refusal.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/env/real.h"
+#include "oklog/http/client.h"
+#include "oklog/mcp/server.h"
+#include "oklog/mcp/stdio_transport.h"
+
+namespace oklog::cmd {
+namespace {
+
+http::client_options tool_client_options() {
+  http::client_options options;
+  options.head_wait = 2 * mcp::call_time_max;  // the call's own limit ends the wait
+  return options;
+}
+
+class remote_node_link final : public mcp::node_link {
+ public:
+  remote_node_link(env::environment env, std::string base)
+      : client_(env, tool_client_options()), base_(std::move(base)) {}
+
+  env::awaitable<result<http::held_response>> get(std::string target,
+                                                  std::size_t bytes_max) override {
+    auto answer = co_await client_.get(base_ + target);
+    if (!answer) co_return unreachable(answer.error());
+    http::held_response held;
+    held.head = {answer->status(), answer->headers()};
+    while (!held.truncated) {
+      const auto piece = co_await answer->next();
+      if (!piece) co_return unreachable(piece.error());
+      if (!*piece) break;
+      held.truncated = held.body.size() + (*piece)->size() > bytes_max;
+      held.body.append(**piece, 0, bytes_max - held.body.size());
+    }
+    std::string denied = co_await about_access(client_.environment(), held.head.status, held.body);
+    if (!denied.empty()) co_return fail(errc::invalid, std::move(denied));
+    co_return held;
+  }
+
+ private:
+  error unreachable(error e) const {
+    if (e.code == errc::cancelled) return e;
+    e = about_usual_node(std::move(e), base_ + "/");
+    return fail(errc::unavailable, "no answer from the oklog node at " + base_ + ": " + e.what);
+  }
+
+  http::client client_;
+  std::string base_;
+};
+
+env::awaitable<int> serve_assistant(env::environment env, std::string base, env::stream& input) {
+  remote_node_link node(env, std::move(base));
+  // If nobody reads any more, run_while_read() ends the program.
+  mcp::line_writer write = [](std::string_view line) { (void)write_out(line); };
+  const result<> served = co_await mcp::serve_lines(env, input, std::move(write), node);
+  if (served) co_return exit_done;
+  co_return say("mcp", "cannot read standard input: " + served.error().what, exit_error);
+}
+
+}  // namespace
+
+int run_mcp(const std::vector<std::string>& args) {
+  std::string store = "localhost:7650";
+  credentials who;
+  flags f("mcp",
+          "Lets an AI assistant search your logs: a server of the Model Context Protocol on "
+          "standard input and output, which the assistant starts. It only reads, with the rights "
+          "of its token. Nodes serve the same tools over HTTP, at /mcp.");
+  f.add("store", store, "address of the node to ask");
+  declare(f, who);
+  if (auto code = f.parse(args)) return *code;
+  const auto base = store_url(store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  if (::isatty(STDIN_FILENO) == 1) {
+    (void)say("mcp", "waiting for an assistant's messages; see 'oklog help mcp'", exit_done);
+  }
+  const auto input = world.open_input(STDIN_FILENO);
+  return run_while_read(world, serve_assistant(self.env(), *base, *input), end_by);
+}
+
+}  // namespace oklog::cmd

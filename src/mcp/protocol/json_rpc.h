@@ -1,0 +1,48 @@
+// JSON-RPC 2.0, as the Model Context Protocol uses it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/json.h"
+
+namespace oklog::mcp {
+
+enum class rpc_code {
+  parse_error = -32700,
+  invalid_request = -32600,
+  method_not_found = -32601,
+  invalid_params = -32602,
+  header_mismatch = -32020,
+  unsupported_version = -32022,
+};
+
+struct rpc_error {
+  rpc_code code;
+  std::string message;
+  ordered_json data = {};
+};
+
+struct rpc_message {
+  ordered_json id;     // a string or a number; null in a notification
+  std::string method;  // empty in a response
+  json params;
+  std::optional<rpc_error> invalid;
+
+  bool is_request() const { return !id.is_null() && !method.empty(); }
+};
+
+struct rpc_input {
+  std::vector<rpc_message> messages;  // never empty
+  bool batch = false;
+};
+
+// Text that is no JSON, or beyond the limits, gives one invalid message.
+rpc_input parse_rpc(std::string_view text);
+
+std::string rpc_result_text(const ordered_json& id, ordered_json result);
+std::string rpc_error_text(const ordered_json& id, const rpc_error& e);
+
+}  // namespace oklog::mcp
