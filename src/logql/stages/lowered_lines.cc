@@ -99,7 +99,8 @@ bool lowered_lines::append_first(std::span<const choices> needs, parameters& out
 bool lowered_lines::append_to(parameters& out) const {
   // The first may have several choices without being a regex.
   std::vector<choices> needs = needs_;
-  std::ranges::stable_partition(needs, [](const choices& any) { return any.size() > 1; });
+  std::stable_partition(needs.begin(), needs.end(),
+                        [](const choices& any) { return any.size() > 1; });
   std::size_t count = needs.size();
   while (count > 0 && !append_first({needs.data(), count}, out)) count /= 2;
   return exact_ && count == needs.size();
