@@ -28,8 +28,10 @@ struct line_reading {
   std::vector<std::string> names = {};
   // Members of JSON that matter with all that is in them, with dots between nested names.
   std::vector<std::string> json_paths = {};
-  // Unless empty, a label that is read as the sample's value, and used in no other way.
-  std::string number = {};
+  // Unless empty, one more label. Beside whether it is empty, its value is used in only one way: it
+  // becomes the sample's value, or else is copied into its key.
+  std::string passed = {};
+  bool passes_number = false;
 
   bool parses() const { return json || logfmt; }
   bool reads_text() const { return whole_text || parses() || !words.empty(); }

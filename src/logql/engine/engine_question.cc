@@ -63,7 +63,7 @@ class engine_question final : public series_question {
 
  private:
   bool matters(const std::string& name) const {
-    return !sampler_.key_names() || name == reading_.number || name.starts_with("__") ||
+    return !sampler_.key_names() || name == reading_.passed || name.starts_with("__") ||
            std::ranges::find(reading_.names, name) != reading_.names.end();
   }
 

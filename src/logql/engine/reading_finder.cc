@@ -63,7 +63,13 @@ class reading_finder {
   }
 
   void operator()(const condition& c) {
-    if (c.parts.empty()) add_name(c.name);
+    const bool asks_if_empty = c.is == condition::kind::text && c.text.empty() &&
+                               (c.match == match_op::equal || c.match == match_op::not_equal);
+    if (asks_if_empty) {
+      asked_if_empty_.push_back(c.name);
+    } else if (c.parts.empty()) {
+      add_name(c.name);
+    }
     for (const condition& part : c.parts) (*this)(part);
   }
 
@@ -85,32 +91,28 @@ class reading_finder {
   void operator()(const decolorize_stage&) { line_changed_ = true; }
   void operator()(const line_format_stage&) { line_changed_ = true; }
 
-  // After the stages. `names`: nothing if any label may be in the key.
-  void add_key(const std::optional<std::vector<std::string>>& names) {
-    if (names) {
-      for (const std::string& name : *names) add_name(name);
-      return;
+  // After the stages. `key`: the labels in the sample's key; nothing if any label may be.
+  void add_sample(const std::optional<std::vector<std::string>>& key,
+                  const std::optional<unwrapping>& unwrap) {
+    if (!key) {
+      found_.level = found_.metadata = true;
+      if (found_.parses()) found_.whole_text = true;
     }
-    found_.level = found_.metadata = true;
-    if (found_.parses()) found_.whole_text = true;
-  }
-
-  // After the key.
-  void add_unwrapping(const unwrapping& unwrap) {
-    for (const condition& c : unwrap.conditions) (*this)(c);
-    const bool only_use = unwrap.convert == unwrapping::conversion::none && !has(unwrap.name) &&
-                          !unwrap.name.ends_with(extracted_suffix) &&
-                          !unwrap.name.starts_with('_') && unwrap.name != detected_level_label;
-    if (only_use) {
-      found_.number = unwrap.name;
-    } else {
-      add_name(unwrap.name);
-    }
+    if (!unwrap && key && key->size() == 1) return add_passed(key->front());
+    for (const std::string& name : key.value_or(std::vector<std::string>())) add_name(name);
+    if (!unwrap) return;
+    for (const condition& c : unwrap->conditions) (*this)(c);
+    if (unwrap->convert != unwrapping::conversion::none) return add_name(unwrap->name);
+    found_.passes_number = true;
+    add_passed(unwrap->name);
   }
 
   line_reading finish() && {
+    for (const std::string& name : asked_if_empty_) {
+      if (name != found_.passed) add_name(name);
+    }
     found_.level = found_.level || has(detected_level_label);
-    found_.metadata = found_.metadata || !found_.names.empty() || !found_.number.empty();
+    found_.metadata = found_.metadata || !found_.names.empty() || !found_.passed.empty();
     // The details of an error may quote the line.
     if (has(error_details_label)) found_.whole_text = true;
     return std::move(found_);
@@ -134,6 +136,13 @@ class reading_finder {
     if (name.ends_with(extracted_suffix)) {
       add_name(name.substr(0, name.size() - extracted_suffix.size()));
     }
+  }
+
+  void add_passed(const std::string& name) {
+    const bool special =
+        name.ends_with(extracted_suffix) || name.starts_with('_') || name == detected_level_label;
+    if (special || has(name)) return add_name(name);
+    found_.passed = name;
   }
 
   void add_matchers(const label_choice& choice) {
@@ -163,6 +172,7 @@ class reading_finder {
   }
 
   line_reading found_;
+  std::vector<std::string> asked_if_empty_;
   bool line_changed_ = false;
 };
 
@@ -173,8 +183,7 @@ line_reading reading_of(const sampler& s) {
   const range_aggregation& range = s.question().range;
   reading_finder finder;
   for (const stage& one : range.lines.stages) std::visit(finder, one);
-  finder.add_key(s.key_names());
-  if (range.unwrap) finder.add_unwrapping(*range.unwrap);
+  finder.add_sample(s.key_names(), range.unwrap);
   return std::move(finder).finish();
 }
 

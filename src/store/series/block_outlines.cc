@@ -1,5 +1,7 @@
 #include "store/series/block_outlines.h"
 
+#include <algorithm>
+
 #include "oklog/base/bytes.h"
 
 namespace oklog {
@@ -75,7 +77,7 @@ void block_outlines::watch(std::size_t number, std::uint64_t code_limit) {
   }
   if (room == 0) form.plan = nullptr;
   for (const watched_place& w : form.watched) {
-    if (form.plan != nullptr && form.plan->number == w.place) form.sample_value = &w;
+    if (form.plan != nullptr && form.plan->passed == w.place) form.passed = &w;
   }
 }
 
@@ -96,38 +98,58 @@ std::uint64_t block_outlines::move_to(std::uint32_t line) {
   return has_outline ? code * forms_.size() + form_ : no_outline;
 }
 
-std::optional<double> block_outlines::number() const {
-  const watched_place* const w = forms_[form_].sample_value;
-  if (w == nullptr || w->values->code(w->value) != judged_column::replaced) return std::nullopt;
+std::optional<double> block_outlines::passed_number() const {
+  const watched_place* const w = forms_[form_].passed;
+  if (w == nullptr || !passes_number_ || is_kept(*w, false)) return std::nullopt;
   return w->values->number(w->value);
 }
 
-void block_outlines::append_key(std::string& out) {
+// Only a value that every parser takes as it is.
+std::optional<std::string_view> block_outlines::passed_text() {
+  const block_form& form = forms_[form_];
+  if (form.passed == nullptr || passes_number_) return std::nullopt;
+  const std::string_view text = form.passed->values->text(form.passed->value);
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '\\'; };
+  if (text.empty() || text == "null" || !std::ranges::all_of(text, is_plain)) return std::nullopt;
+  if (judge_.judge(form.plan->passed_rule, text) != value_use::replace) return std::nullopt;
+  return text;
+}
+
+bool block_outlines::is_kept(const watched_place& w, bool passes_text) const {
+  if (passes_text && &w == forms_[form_].passed) return false;
+  return w.values->code(w.value) != judged_column::replaced;
+}
+
+void block_outlines::append_key(std::string& out, bool passes_text) {
   put_varint(out, forms_[form_].number);
   for (const watched_place& w : forms_[form_].watched) {
-    if (w.values->code(w.value) == judged_column::replaced) continue;
+    if (!is_kept(w, passes_text)) continue;
     put_varint(out, w.place);
     put_text(out, w.values->text(w.value));
   }
 }
 
-double block_outlines::write(std::string& out, std::size_t variant) {
+std::string block_outlines::write(std::string& out, bool passes_text, bool second_variant) {
   const block_form& form = forms_[form_];
   const std::vector<form_piece>& pieces = lines_.all[form_];
   auto watched = form.watched.begin();
+  std::string passed;
   out.clear();
   for (std::size_t place = 0; place < pieces.size(); ++place) {
     out += pieces[place].literal;
     if (pieces[place].column == form_piece::no_column) break;
+    const std::array<char, 2>& digits = form.plan->places[place].digits;
     const bool is_watched = watched != form.watched.end() && watched->place == place;
-    if (is_watched && watched->values->code(watched->value) != judged_column::replaced) {
+    if (is_watched && is_kept(*watched, passes_text)) {
       out += watched->values->text(watched->value);
+    } else if (form.plan->passed == place) {
+      out += passed = second_variant ? std::string(2, digits[1]) : std::string(1, digits[0]);
     } else {
-      out += form.plan->places[place].digits[form.plan->number == place ? variant : 0];
+      out += digits[0];
     }
     if (is_watched) ++watched;
   }
-  return form.plan->number ? form.plan->places[*form.plan->number].digits[variant] - '0' : 0;
+  return passed;
 }
 
 }  // namespace oklog

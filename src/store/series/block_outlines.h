@@ -22,7 +22,7 @@ class block_outlines {
 
   // `reading` outlives it.
   explicit block_outlines(const line_reading& reading)
-      : judge_(reading), planner_(reading, judge_) {}
+      : passes_number_(reading.passes_number), judge_(reading), planner_(reading, judge_) {}
 
   // Turns to a block, which must stay open. All codes will be below `code_limit`. False if it has
   // too many forms. Errors are those of the block.
@@ -32,12 +32,15 @@ class block_outlines {
   std::uint64_t move_to(std::uint32_t line);
 
   // All that follows is about that line, and REQUIRES that it has an outline.
-  // The value that may be its sample's, if the outline has a digit in its place.
-  std::optional<double> number() const;
+  // The value that may be passed on (line_reading::passed), if the outline has a digit in its
+  // place.
+  std::optional<double> passed_number() const;
+  std::optional<std::string_view> passed_text();  // valid until the next call of any function
   // What tells its outline from those of all blocks.
-  void append_key(std::string& out);
-  // Replaces `out`. `variant` is 0 or 1, and chooses the digit for the number, which it returns.
-  double write(std::string& out, std::size_t variant);
+  void append_key(std::string& out, bool passes_text);
+  // Replaces `out`. Returns what stands in the place of a passed value, which differs in its digit
+  // and in its length between the two variants.
+  std::string write(std::string& out, bool passes_text, bool second_variant);
 
   std::size_t bytes() const { return plan_bytes_; }  // of what it has learned, roughly
 
@@ -53,13 +56,15 @@ class block_outlines {
     std::uint32_t number = 0;         // among those of all blocks
     const form_plan* plan = nullptr;  // null: its lines have no outline
     std::vector<watched_place> watched = {};
-    const watched_place* sample_value = nullptr;
+    const watched_place* passed = nullptr;
   };
 
   block_form find_form(std::span<const columns::form_piece> pieces, const columns::reader& block);
+  bool is_kept(const watched_place& w, bool passes_text) const;
   result<> read_columns(columns::reader& block);
   void watch(std::size_t form, std::uint64_t code_limit);
 
+  const bool passes_number_;
   value_judge judge_;
   form_planner planner_;
   value_dictionary known_forms_;

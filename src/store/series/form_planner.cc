@@ -16,7 +16,7 @@ std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
   columns_ = columns;
   outline_.clear();
   offsets_.clear();
-  numbers_.clear();
+  passed_.clear();
   for (const form_piece& piece : pieces) {
     outline_ += piece.literal;
     if (piece.column == form_piece::no_column) break;
@@ -24,17 +24,26 @@ std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
     offsets_.push_back(outline_.size());
     outline_ += '0';
   }
-  plan_ = {std::vector<form_plan::place>(offsets_.size()), std::nullopt};
+  plan_ = {std::vector<form_plan::place>(offsets_.size())};
   if (!add_words() || (reading_.json && !add_json()) || (reading_.logfmt && !add_logfmt())) {
     return std::nullopt;
   }
-  for (const std::size_t place : numbers_) {
-    value_rule& rule = plan_.places[place].rule;
-    if (numbers_.size() > 1 || !rule.is_number) rule.matters = true;
-    if (!rule.matters) plan_.number = place;
-  }
+  choose_passed();
   if (!choose_digits()) return std::nullopt;
+  if (plan_.passed) {
+    value_rule& rule = plan_.places[*plan_.passed].rule;
+    plan_.passed_rule = rule;
+    (reading_.passes_number ? rule.is_number : rule.matters) = true;
+  }
   return std::move(plan_);
+}
+
+void form_planner::choose_passed() {
+  for (const std::size_t place : passed_) {
+    value_rule& rule = plan_.places[place].rule;
+    rule.matters = rule.matters || passed_.size() > 1;
+    if (!rule.matters) plan_.passed = place;
+  }
 }
 
 bool form_planner::add_words() {
@@ -113,9 +122,9 @@ bool form_planner::add_pair(std::size_t& at) {
 void form_planner::add_named(std::size_t place, std::string_view key, bool whole_value) {
   value_rule& rule = plan_.places[place].rule;
   rule.matters = rule.matters || judge_.names().has_key(key);
-  if (!judge_.names().may_be_number(key)) return;
-  numbers_.push_back(place);
-  rule.is_number = whole_value;
+  if (!judge_.names().may_be_passed(key)) return;
+  passed_.push_back(place);
+  rule.matters = rule.matters || !whole_value;
 }
 
 std::pair<std::size_t, std::size_t> form_planner::places_between(std::size_t begin,

@@ -18,11 +18,14 @@ namespace oklog {
 struct form_plan {
   struct place {
     value_rule rule;
-    // Two digits that may replace its value. A number is tried with both.
+    // Two digits that may replace its value. A passed value is tried with both.
     std::array<char, 2> digits = {};
   };
-  std::vector<place> places;          // one for each piece that has a value
-  std::optional<std::size_t> number;  // the only place that may have the sample's value
+  std::vector<place> places;  // one for each piece that has a value
+  // The only place that may give line_reading::passed, if it gives no other label. Its values are
+  // kept unless they are numbers, but `passed_rule` says which of them could be replaced.
+  std::optional<std::size_t> passed = {};
+  value_rule passed_rule = {};
 };
 
 // For one thread at a time.
@@ -42,6 +45,7 @@ class form_planner {
   bool add_logfmt();
   bool add_pair(std::size_t& at);
   void add_named(std::size_t place, std::string_view key, bool whole_value);
+  void choose_passed();
   bool choose_digits();
   // The places from that byte of the outline up to, but not including, the other.
   std::pair<std::size_t, std::size_t> places_between(std::size_t begin, std::size_t end) const;
@@ -54,7 +58,7 @@ class form_planner {
   std::span<const columns::column_info> columns_;
   std::string outline_;               // with a digit for every value
   std::vector<std::size_t> offsets_;  // of those digits
-  std::vector<std::size_t> numbers_;  // the places that may give the sample's value
+  std::vector<std::size_t> passed_;   // the places that may give line_reading::passed
   form_plan plan_;
 };
 

@@ -16,7 +16,7 @@ struct outline_sample {
   enum class kind : std::uint8_t {
     none,
     value,
-    number,      // the value is that of block_outlines::number()
+    number,      // the value is that of block_outlines::passed_number()
     needs_text,  // each line has to be sampled by itself
   };
   kind is = kind::none;
@@ -37,11 +37,27 @@ class outline_samples {
   std::size_t bytes() const;  // roughly
 
  private:
-  outline_sample ask(record_view line, line_level level, block_outlines* outlines);
+  struct known_sample {
+    outline_sample sample;
+    std::uint32_t key = no_key;  // in key_forms_, if the series depends on a passed text
+  };
+  // The key of a series before and after that text.
+  struct key_form {
+    std::string before;
+    std::string after;
+  };
+  static constexpr std::uint32_t no_key = ~0U;
+
+  known_sample ask(record_view line, line_level level, block_outlines* outlines, bool passes_text);
+  known_sample find_key_form(std::string_view key, std::string_view second_key,
+                             std::string_view second_passed);
 
   series_counts& counts_;
-  value_dictionary keys_;
-  std::vector<outline_sample> samples_;  // of those
+  value_dictionary outlines_;
+  std::vector<known_sample> samples_;  // of those
+  std::vector<key_form> key_forms_;
+  std::size_t key_form_bytes_ = 0;
+  std::string passed_;
   std::string key_;
   std::string text_;
 };

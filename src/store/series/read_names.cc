@@ -17,9 +17,9 @@ std::string letters_and_digits(std::string_view text) {
 
 }  // namespace
 
-read_names::read_names(const line_reading& reading) : has_number_(!reading.number.empty()) {
+read_names::read_names(const line_reading& reading) : has_passed_(!reading.passed.empty()) {
   std::ranges::transform(reading.names, std::back_inserter(names_), name_of);
-  if (has_number_) names_.push_back(name_of(reading.number));
+  if (has_passed_) names_.push_back(name_of(reading.passed));
   std::ranges::transform(reading.json_paths, std::back_inserter(paths_), letters_and_digits);
 }
 
@@ -33,7 +33,7 @@ bool read_names::fits(const name& n, std::string_view key) {
 }
 
 bool read_names::has_key(std::string_view key) const {
-  const auto end = names_.end() - (has_number_ ? 1 : 0);
+  const auto end = names_.end() - (has_passed_ ? 1 : 0);
   return std::any_of(names_.begin(), end, [&](const name& n) { return fits(n, key); });
 }
 
@@ -43,8 +43,8 @@ bool read_names::has_member(std::string_view dotted_name) const {
          std::ranges::any_of(paths_, [&](const std::string& p) { return letters.starts_with(p); });
 }
 
-bool read_names::may_be_number(std::string_view key) const {
-  return has_number_ && fits(names_.back(), key);
+bool read_names::may_be_passed(std::string_view key) const {
+  return has_passed_ && fits(names_.back(), key);
 }
 
 // A key of logfmt has no spaces.

@@ -15,11 +15,11 @@ class read_names {
  public:
   explicit read_names(const line_reading& reading);
 
-  // Not counting the label that is the sample's value.
+  // Not counting line_reading::passed.
   bool has_key(std::string_view key) const;
   bool has_member(std::string_view dotted_name) const;
   // Whether a key may give that label.
-  bool may_be_number(std::string_view key) const;
+  bool may_be_passed(std::string_view key) const;
 
   // Whether `text` has an equals sign that may follow one of all those keys. Any text may stand
   // before it, unless it `begins_line`.
@@ -34,9 +34,9 @@ class read_names {
   static bool fits(const name& n, std::string_view key);
   static bool may_end_with(const name& n, std::string_view text, bool begins_line);
 
-  std::vector<name> names_;  // the number is the last, if there is one
+  std::vector<name> names_;  // the passed one is the last, if there is one
   std::vector<std::string> paths_;
-  bool has_number_;
+  bool has_passed_;
 };
 
 }  // namespace oklog

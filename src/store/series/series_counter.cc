@@ -76,7 +76,7 @@ void series_counter::find_samples(block_outlines* outlines, std::uint64_t stream
         }
         *out = by_code_[code];
       }
-      if (out->is == kind::number) out->value = *outlines->number();
+      if (out->is == kind::number) out->value = *outlines->passed_number();
       if (out->is != kind::needs_text) continue;
       singles_.push_back({&run, offset});
       single_numbers_.push_back(line);
