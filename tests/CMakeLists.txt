@@ -11,7 +11,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(columns oklog_store)  # for its rules of fields
   oklog_test(segment oklog_segment oklog_sim)
   oklog_test(ingest COST 30 oklog_ingest oklog_sim)
-  oklog_test(store PARTS 2 COST 35 oklog_store oklog_sim)
+  oklog_test(store PARTS 2 COST 35 oklog_store oklog_logql oklog_sim)
   oklog_test(grep oklog_grep oklog_sim)
   oklog_test(intake oklog_intake)
   oklog_test(session oklog_session)

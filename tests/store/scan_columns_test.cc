@@ -17,16 +17,6 @@ using test::line_style;
 
 namespace {
 
-class fixed_labels final : public file_labels {
- public:
-  explicit fixed_labels(stream_labels all)
-      : all_(std::make_shared<stream_labels>(std::move(all))) {}
-  result<std::shared_ptr<const stream_labels>> get() const override { return all_; }
-
- private:
-  std::shared_ptr<const stream_labels> all_;
-};
-
 // As another version might have them: its levels are not ours.
 class other_column_rules final : public column_rules {
  public:

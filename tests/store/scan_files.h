@@ -29,6 +29,16 @@ class bytes_file : public env::file {
   std::string bytes_;
 };
 
+class fixed_labels final : public file_labels {
+ public:
+  explicit fixed_labels(stream_labels all)
+      : all_(std::make_shared<stream_labels>(std::move(all))) {}
+  result<std::shared_ptr<const stream_labels>> get() const override { return all_; }
+
+ private:
+  std::shared_ptr<const stream_labels> all_;
+};
+
 // The same blocks, but in one file.
 struct filed {
   bytes_file* file = nullptr;

@@ -1,0 +1,456 @@
+// Samples of metric queries: whatever a scan leaves unread, it gets the table that the sampler
+// makes of the text.
+#include <bit>
+#include <catch2/catch.hpp>
+#include <sstream>
+
+#include "columns/lines.h"
+#include "oklog/base/hash.h"
+#include "oklog/base/text.h"
+#include "oklog/columns/encoder.h"
+#include "oklog/logql/engine_question.h"
+#include "oklog/logql/lowering.h"
+#include "oklog/logql/metric_plan.h"
+#include "oklog/logql/parser.h"
+#include "oklog/logql/sampler.h"
+#include "oklog/query/series_counts.h"
+#include "oklog/query/series_reader.h"
+#include "store/column_rules.h"
+#include "store/scan_files.h"
+
+using namespace oklog;
+using namespace oklog::scan_world;
+using test::line_style;
+
+namespace {
+
+constexpr std::uint64_t series_first_ms = 10'000;
+
+struct series_row {
+  row record;
+  added_part added = {};
+};
+
+// The same blocks as text and with columns.
+struct series_blocks {
+  std::vector<series_row> rows;  // each once
+  stream_labels labels;
+  std::vector<block_ref> text;
+  std::vector<block_ref> columns;
+};
+
+labels_ptr series_labels(std::vector<label> all) {
+  return std::make_shared<const label_set>(std::move(all));
+}
+
+// Some hide what the lines say. Those of stream 4 are unknown.
+stream_labels labels_of_series_streams() {
+  stream_labels all;
+  all.add(0, series_labels({{"app", "shop"}, {"host", "h1"}}));
+  all.add(1, series_labels({{"app", "shop"}, {"host", "h2"}, {"level", "notice"}}));
+  all.add(2, series_labels({{"app", "pay"}, {"status", "7"}, {"a", "5"}, {"duration_ms", "2"}}));
+  all.add(3, series_labels({{"app", "pay"}, {"a.b", "x"}, {"severity", "err"}}));
+  return all;
+}
+
+series_blocks store_series_blocks(const std::vector<std::vector<series_row>>& blocks) {
+  series_blocks stored{.rows = {}, .labels = labels_of_series_streams(), .text = {}, .columns = {}};
+  std::vector<block_ref> refs;
+  refs.reserve(blocks.size());
+  for (const std::vector<series_row>& rows : blocks) {
+    batch records;
+    for (const series_row& r : rows) {
+      record_view view = r.record.view();
+      view.added = r.added;
+      records.add(view);
+    }
+    stored.rows.insert(stored.rows.end(), rows.begin(), rows.end());
+    block_ref& ref = refs.emplace_back(ref_of(records));
+    ref.sorted = true;
+    ref.memory = std::make_shared<const batch>(std::move(records));
+    ref.labels = std::make_shared<fixed_labels>(stored.labels);
+  }
+  column_rules rules;
+  columns::encoder encoder(rules, 1);
+  stored.text = to_file(refs).blocks;
+  stored.columns = to_file(refs, [&](const batch& records) {
+                     std::string frames;
+                     const bool encoded =
+                         encoder.encode(records.text(), frames) == columns::outcome::encoded;
+                     return encoded ? encode_columnar_block(frames, records) : as_text(records);
+                   }).blocks;
+  return stored;
+}
+
+// A block for each text, a line each millisecond, of the first `streams` streams in turn.
+std::vector<std::vector<series_row>> series_rows_of(const std::vector<std::string>& texts,
+                                                    std::uint64_t streams) {
+  std::vector<std::vector<series_row>> blocks;
+  std::uint64_t n = 0;
+  for (std::string_view rest : texts) {
+    std::vector<series_row>& rows = blocks.emplace_back();
+    for (; !rest.empty(); ++n) {
+      const ulid id = ulid::make(series_first_ms + n, n / 2 % streams, n + 1);
+      rows.push_back({{id, "web", std::string(take_until(rest, '\n'))}});
+    }
+  }
+  return blocks;
+}
+
+// Counts how many lines and outlines the sampler is given.
+class watched_question final : public series_question {
+ public:
+  explicit watched_question(logql::series_question_ptr inner) : inner_(std::move(inner)) {}
+  std::size_t calls() const { return calls_; }
+
+  std::string text() const override { return inner_->text(); }
+  const series_axis& axis() const override { return inner_->axis(); }
+  cell_needs needs() const override { return inner_->needs(); }
+  bool may_cut() const override { return inner_->may_cut(); }
+  std::int64_t time_ns(const ulid& id) const override { return inner_->time_ns(id); }
+  const line_reading& reading() const override { return inner_->reading(); }
+  std::optional<stream_traits> traits_of(const record_origin& origin) const override {
+    return inner_->traits_of(origin);
+  }
+  std::unique_ptr<series_sampler> make_sampler() const override {
+    return std::make_unique<watched>(inner_->make_sampler(), calls_);
+  }
+
+ private:
+  struct watched final : series_sampler {
+    watched(std::unique_ptr<series_sampler> of, std::size_t& n) : inner(std::move(of)), calls(n) {}
+    std::optional<series_sample> sample_of(const record_view& r,
+                                           std::optional<line_level> level) override {
+      ++calls;
+      return inner->sample_of(r, level);
+    }
+    std::unique_ptr<series_sampler> inner;
+    std::size_t& calls;
+  };
+  logql::series_question_ptr inner_;
+  mutable std::size_t calls_ = 0;
+};
+
+// Its windows leave gaps, and begin and end inside blocks.
+logql::sample_question sample_question_of(const std::string& text) {
+  const auto parsed = logql::parse(text);
+  REQUIRE(parsed);
+  const auto plan =
+      logql::metric_plan::make(std::get<logql::metric>(*parsed), {10'200, 30'000, 100});
+  REQUIRE(plan);
+  return plan->questions().front();
+}
+
+std::shared_ptr<watched_question> series_question_of(const logql::sample_question& asked) {
+  auto made = logql::make_series_question(asked, {.may_cut = true});
+  REQUIRE(made);
+  return std::make_shared<watched_question>(std::move(*made));
+}
+
+// A table with a failure is of no use, and may lack anything.
+std::string contents_of(const series_table& table) {
+  if (table.first_failure()) return "fails: " + table.first_failure()->key;
+  const series_reader reader(table);
+  std::ostringstream all;
+  std::vector<series_cell> cells;
+  for (std::size_t series = 0; series < reader.size(); ++series) {
+    all << '\n' << reader.key(series) << std::hexfloat;
+    reader.read(series, cells);
+    for (const series_cell& c : cells) {
+      all << ';' << c.span << ' ' << c.count << ' ' << c.sum << ' ' << c.max << ' ' << c.last.value
+          << ' ' << c.last.time_ns;
+      std::vector<std::uint64_t> values(c.values.size());
+      std::ranges::transform(c.values, values.begin(),
+                             [](double v) { return std::bit_cast<std::uint64_t>(v); });
+      std::ranges::sort(values);
+      for (const std::uint64_t value : values) all << ' ' << value;
+    }
+  }
+  return std::to_string(reader.size()) + " series, hash " + std::to_string(xxh3_64(all.str()));
+}
+
+std::string sampled_one_by_one(const logql::sample_question& asked, const series_blocks& stored) {
+  logql::sampler_run sampler(*logql::sampler::make(asked, {}, 0));
+  series_table table(asked.needs);
+  for (const series_row& r : stored.rows) {
+    record_view view = r.record.view();
+    view.labels = stored.labels.find(view.id.stream());
+    view.added = r.added;
+    sampler.add(view, table);
+  }
+  return contents_of(table);
+}
+
+struct scanned_series {
+  time_histogram counts;
+  query_stats stats;
+  std::size_t calls = 0;  // of the sampler
+  std::string contents() const { return contents_of(counts.series()->table()); }
+};
+
+scanned_series scan_series(const logql::sample_question& asked,
+                           const std::vector<block_ref>& blocks,
+                           std::shared_ptr<series_memory> memory = nullptr) {
+  query q = make_query(logql::lower(asked.range.lines, {}).asked);
+  q.labels = true;
+  const auto question = series_question_of(asked);
+  scan s(q, blocks, time_histogram({}, {.series = question, .memory = std::move(memory)}));
+  while (!s.done()) {
+    auto work = s.next_work(2);
+    for (scan_work& piece : work) piece.run();
+    s.absorb(std::move(work));
+  }
+  REQUIRE(s.covered().missing.empty());
+  return {s.take_counts(), s.stats(), question->calls()};
+}
+
+class random_metric_queries {
+ public:
+  random_metric_queries(prng& random, const series_blocks& stored)
+      : random_(random), stored_(stored) {}
+
+  std::string next() {
+    std::string lines = pick({R"({topic="web"})", R"({app=~".+"})", R"({app="shop"})"});
+    for (std::uint64_t n = random_.below(3); n > 0 && random_.chance(1, 2); --n) lines += filter();
+    lines += parser();
+    if (random_.chance(1, 3)) lines += parser();
+    if (random_.chance(1, 3)) lines += later_stage();
+    const std::string no_errors = pick(
+        {" | drop __error__, __error_details__", " | drop __error__", R"( | __error__="")", ""});
+    const std::string by = " by (" + name() + (random_.chance(1, 3) ? ", " + name() : "") + ")";
+    if (random_.chance(2, 3)) {
+      return pick({"sum" + by, "sum" + by, "sum" + by, "sum", ""}) + "(count_over_time(" + lines +
+             no_errors + " [70ms]))";
+    }
+    return pick({"max_over_time(", "last_over_time(", "avg_over_time(",
+                 "quantile_over_time(0.5, "}) +
+           lines + no_errors + " | unwrap " + pick({name(), name(), "duration(took)"}) +
+           pick({R"( | __error__="")", R"( | __error__="")", ""}) + " [170ms])" + by;
+  }
+
+ private:
+  std::string pick(std::initializer_list<std::string> from) {
+    return from.begin()[random_.below(from.size())];
+  }
+
+  std::string name() {
+    if (random_.chance(1, 6)) return "detected_level";
+    if (random_.chance(1, 2)) {
+      return pick({"a", "b", "c", "a_b", "b_c", "a_a", "x_y", "_t", "k1", "s", "pid", "a_extracted",
+                   "__error__"});
+    }
+    return pick({"level", "status", "status_extracted", "path", "user", "msg", "host", "app",
+                 "took", "duration_ms", "res_status", "req_url", "time", "trace_id", "context_b",
+                 "q"});
+  }
+
+  // Any few bytes of a line, so also across the ends of values.
+  std::string word() {
+    const std::string& line = stored_.rows[random_.below(stored_.rows.size())].record.text;
+    std::string bytes = line.substr(random_.below(line.size() + 1), 1 + random_.below(12));
+    std::erase_if(bytes, [](char c) { return c < ' ' || c > '~' || c == '`'; });
+    return bytes;
+  }
+
+  std::string filter() {
+    if (random_.chance(3, 4)) {
+      return pick({" |= `", " != `"}) + word() + (random_.chance(1, 5) ? "` or `" + word() : "") +
+             "`";
+    }
+    std::string regex = pick({"(?i)", ""}) + pick({"", "", "ERROR|", "k|", "a.|"});
+    for (const char c : word()) regex.append(is_alphanumeric(c) ? "" : "\\") += c;
+    return pick({" |~ `", " !~ `"}) + regex + "`";
+  }
+
+  std::string parser() {
+    if (random_.chance(5, 6)) return pick({" | json", " | json", " | logfmt", " | logfmt", ""});
+    return pick({R"( | json c="a.b", s="a[0]")", " | json a, status", R"( | json b="res")",
+                 R"( | logfmt c="a.b", user)", " | logfmt --strict", " | decolorize"});
+  }
+
+  std::string later_stage() {
+    return pick({" | " + name() + R"(!="")", " | " + name() + " > 100",
+                 " | " + name() + R"(=~"1.*")", " | label_format c=" + name(),
+                 " | keep " + name() + ", a, level", " | drop " + name() + R"(="x")",
+                 R"( | line_format "{{.a}}")", filter()});
+  }
+
+  prng& random_;
+  const series_blocks& stored_;
+};
+
+// Names that collide after cleaning, values that look like pairs, and letters that fold oddly.
+std::string confusing_lines(test::line_maker& maker, prng& random) {
+  const std::vector<std::string_view> forms{
+      R"({"a.b":%B,"a_b":%1,"a-b":"%Q","a b":%d})",
+      R"({"a":{"b":"%Q"},"c":[%1,"%Q"],"s":"%Q","status":%B," k1 ":%f,"__error__":"%Q"})",
+      R"({"msg":"%m user=%s%1 %Q","path":"%p?q=%1","duration_ms":"%f","x":"%Qa=%1"})",
+      "{\"msg\":\"%Q\xe2\x84\xaa%Q\",\"s\":\"\xc5\xbf%1\",\"took\":%f,\"a\":-%d}",
+      R"(%T a=%W b="%Q" a.b=%d a_b=%W c= user=u%1 %d took=%fms)",
+      R"(%d=%1 a=%d.%1 status=%c {"a":%d,"b":"%Q"})",
+      R"(%W b=%W a=1 a=%1)",
+      R"({"a":%d} b=%1)"};
+  const std::size_t first = random.below(forms.size());
+  std::string text;
+  for (int i = 0; i < 120; ++i) {
+    text.append(maker.fill(forms[(first + random.below(3)) % forms.size()])) += '\n';
+  }
+  return text;
+}
+
+series_blocks random_series_blocks(prng& random) {
+  test::line_maker maker(random.next());
+  std::vector<std::string> texts;
+  const auto& styles = test::structured_styles;
+  texts.push_back(maker.text(styles[random.below(styles.size())], 20'000));
+  texts.push_back(test::with_ballast(maker.text(line_style::hostile, 5000)));
+  texts.push_back(test::with_ballast(confusing_lines(maker, random)));
+  texts.push_back(maker.text(styles[random.below(styles.size())], 30'000));
+  auto blocks = series_rows_of(texts, 5);
+  for (series_row& r : blocks[random.below(blocks.size())]) {
+    if (!random.chance(1, 3)) continue;
+    const std::string added = maker.fill("level=%l a=%1 ");
+    r.record.text.insert(0, added);
+    r.added = {.begin = 0, .size = static_cast<std::uint32_t>(added.size())};
+  }
+  return store_series_blocks(blocks);
+}
+
+}  // namespace
+
+TEST_CASE("series: a scan gets the table that the sampler makes of each line's text", "[store]") {
+  std::size_t spared = 0;
+  std::size_t answered = 0;
+  constexpr std::uint64_t worlds = 60;
+  constexpr std::size_t questions = 40;
+  for (std::uint64_t seed = 1; seed <= worlds; ++seed) {
+    prng random(seed);
+    const series_blocks stored = random_series_blocks(random);
+    random_metric_queries queries(random, stored);
+    for (std::size_t n = 0; n < questions; ++n) {
+      const std::string text = queries.next();
+      CAPTURE(seed, text);
+      const logql::sample_question asked = sample_question_of(text);
+      const std::string expected = sampled_one_by_one(asked, stored);
+      const scanned_series of_text = scan_series(asked, stored.text);
+      const scanned_series of_columns = scan_series(asked, stored.columns);
+      CHECK(of_text.contents() == expected);
+      CHECK(of_columns.contents() == expected);
+      spared += of_columns.calls < of_text.calls ? 1 : 0;
+      answered += of_text.counts.series()->table().cells() > 0 ? 1 : 0;
+    }
+  }
+  CHECK(spared > worlds * questions / 3);
+  CHECK(answered > worlds * questions / 2);
+}
+
+TEST_CASE("series: usual questions run the pipeline for few of the lines", "[store]") {
+  test::line_maker maker(1);
+  for (const line_style style : {line_style::json, line_style::logfmt}) {
+    const std::vector<std::string> texts{maker.text(style, 600'000), maker.text(style, 600'000)};
+    const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
+    const std::string parsed = style == line_style::json ? "| json" : "| logfmt";
+    const std::string number = style == line_style::json ? "duration_ms" : "status";
+    for (
+        const std::string& text : std::vector<std::string>{
+            R"(sum by (level, detected_level) (count_over_time({app="shop"} | drop __error__ [1s])))",
+            R"(sum by (detected_level) (count_over_time({app="shop"} |= "declined" [1s])))",
+            R"(rate({app="shop"} |~ "(?i)Declined|refreshed" != `"error"` [1s]))",
+            R"(sum by (path) (count_over_time({app="shop"} | json | logfmt
+                | drop __error__, __error_details__ | path!="" [1s])))",
+            R"(sum by (user) (count_over_time({app="shop"} | json | logfmt
+                | drop __error__, __error_details__ | user!="" [1s])))",
+            R"(quantile_over_time(0.95, {app="shop"} )" + parsed + " | unwrap " + number +
+                " [1s]) by (service)"}) {
+      CAPTURE(text, parsed);
+      const logql::sample_question asked = sample_question_of(text);
+      const scanned_series found = scan_series(asked, stored.columns);
+      CHECK(found.contents() == sampled_one_by_one(asked, stored));
+      CHECK(found.counts.series()->table().cells() > 0);
+      CHECK(found.calls < stored.rows.size() / 20);
+    }
+  }
+}
+
+TEST_CASE("series: labels need no text, and levels only the first time", "[store]") {
+  test::line_maker maker(2);
+  const std::vector<std::string> texts(3, maker.text(line_style::plain, 50'000));
+  const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
+  std::uint64_t heads = 0;
+  for (const block_ref& ref : stored.text) heads += ref.header_frame_bytes;
+  const auto by_host = sample_question_of(R"(sum by (host) (rate({app="shop"} [1s])))");
+  CHECK(scan_series(by_host, stored.text).stats.bytes_read == heads);
+
+  // The cache has no room for a text.
+  const auto cache = std::make_shared<text_cache>(20'000);
+  stored.text.front().file->texts = std::make_unique<file_texts>(cache);
+  const auto by_level = sample_question_of(R"(sum by (detected_level) (rate({app="shop"} [1s])))");
+  const std::string expected = sampled_one_by_one(by_level, stored);
+  const scanned_series first = scan_series(by_level, stored.text);
+  const scanned_series again = scan_series(by_level, stored.text);
+  CHECK(first.stats.bytes_read > heads);
+  CHECK(again.stats.bytes_read == heads);
+  CHECK((first.contents() == expected && again.contents() == expected));
+}
+
+TEST_CASE("K1: a record has one sample, that of the copy which knows most about it", "[store]") {
+  test::line_maker maker(3);
+  const std::vector<std::string> texts{maker.text(line_style::json, 100'000)};
+  const series_blocks stored = store_series_blocks(series_rows_of(texts, 4));
+  block_ref unlabelled = stored.text.front();
+  unlabelled.labels = nullptr;
+  const auto asked = sample_question_of(R"(sum by (app, path) (rate({topic="web"} | json [1s])))");
+  const scanned_series found =
+      scan_series(asked, {unlabelled, stored.columns.front(), stored.text.front(), unlabelled});
+  CHECK(found.contents() == sampled_one_by_one(asked, stored));
+  CHECK_FALSE(found.counts.series()->unlabelled());
+  CHECK(scan_series(asked, {unlabelled}).counts.series()->unlabelled());
+  CHECK(scan_series(asked, {unlabelled, unlabelled}).counts.series()->unlabelled());
+}
+
+TEST_CASE("K28: a metric query says when unknown labels keep it from choosing", "[store]") {
+  test::line_maker maker(4);
+  const std::vector<std::string> texts{maker.text(line_style::json, 100'000)};
+  for (const std::uint64_t streams : {4, 5}) {
+    const series_blocks stored = store_series_blocks(series_rows_of(texts, streams));
+    const auto asked = sample_question_of(R"(sum(rate({app="shop"} [1s])))");
+    CHECK(scan_series(asked, stored.columns).stats.unlabelled == (streams == 5));
+  }
+}
+
+TEST_CASE("K23: tables of series share their memory, and only large ones are refused", "[store]") {
+  test::line_maker maker(5);
+  const std::vector<std::string> texts(4, maker.text(line_style::json, 900'000));
+  const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
+  const auto large = sample_question_of(R"(count(rate({app="shop"} | json [1s])))");
+  const auto small = sample_question_of(R"(sum by (host) (rate({app="shop"} [1s])))");
+  const auto refusal = [&](const auto& asked, const std::shared_ptr<series_memory>& memory) {
+    return scan_series(asked, stored.columns, memory).counts.series()->refusal();
+  };
+  const auto memory = std::make_shared<series_memory>(100'000'000);
+  CHECK(refusal(large, memory) == series_refusal::none);
+  CHECK(memory->used() == 0);
+
+  REQUIRE(memory->recharge(0, 100'000'000));  // by other queries
+  CHECK(refusal(large, memory) == series_refusal::no_memory);
+  CHECK(refusal(small, memory) == series_refusal::none);
+  CHECK(memory->used() == 100'000'000);
+}
+
+TEST_CASE("series: another node reads the question back, unless it has other rules", "[store]") {
+  const auto asked = sample_question_of(R"(sum by (a) (rate({app="x"} |= "\n|" [1s] offset 2s)))");
+  const auto made = logql::make_series_question(asked, {{"one", "", "two"}, -5, true});
+  REQUIRE(made);
+  const std::string text = (*made)->text();
+  const auto read = logql::parse_series_question(text);
+  REQUIRE((read && *read));
+  CHECK((*read)->text() == text);
+  CHECK((*read)->axis() == asked.axis);
+  CHECK((*read)->may_cut());
+  const label_set of_third({{"app", "x"}, {"tenant", "three"}});
+  const label_set of_second({{"app", "x"}, {"tenant", "two"}});
+  CHECK_FALSE((*read)->traits_of({"web", &of_third}));
+  CHECK((*read)->traits_of({"web", &of_second}));
+  CHECK(*logql::parse_series_question("9" + text) == nullptr);
+  CHECK_FALSE(logql::parse_series_question(text.substr(0, text.size() - 3)));
+}
