@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/logql/line_template.h"
 #include "oklog/logql/sample_question.h"
 #include "oklog/query/series_question.h"
 
@@ -23,8 +24,8 @@ struct question_context {
 using series_question_ptr = std::shared_ptr<const series_question>;
 
 // Error: invalid, as sampler::make() words it.
-result<series_question_ptr> make_series_question(const sample_question& q,
-                                                 question_context context);
+result<series_question_ptr> make_series_question(const sample_question& q, question_context context,
+                                                 const zone_finder& zones = {});
 // Reads series_question::text(). Null if only the node that asks can find its samples: it has other
 // rules, or a template needs its time zones. Error: invalid.
 result<series_question_ptr> parse_series_question(std::string_view text);

@@ -74,9 +74,9 @@ class engine_question final : public series_question {
 
 }  // namespace
 
-result<series_question_ptr> make_series_question(const sample_question& q,
-                                                 question_context context) {
-  TRY_LET(sampler s, sampler::make(q, context.tenants, context.now_ns));
+result<series_question_ptr> make_series_question(const sample_question& q, question_context context,
+                                                 const zone_finder& zones) {
+  TRY_LET(sampler s, sampler::make(q, context.tenants, context.now_ns, zones));
   return series_question_ptr(std::make_shared<engine_question>(std::move(s), std::move(context)));
 }
 

@@ -6,6 +6,7 @@
 #include "oklog/api/loki_answer.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/env/time_zones.h"
 #include "oklog/logql/engine_question.h"
 #include "oklog/query/series_counts.h"
 
@@ -58,9 +59,13 @@ class metric_queries::job {
     TRY_LET(plan_, logql::metric_plan::make(q_.expression, q_.times));
     const logql::question_context context{q_.by.tenants, q_.by.now.time_since_epoch().count(),
                                           q_.by.accepts_cut};
+    env::time_zones zones(env_.fs);
+    const logql::zone_finder find_zone = [&zones](std::string_view name) {
+      return zones.named(name);
+    };
     for (const logql::sample_question& question : plan_.questions()) {
       count_question asked{.memory = owner_.budget_};
-      TRY_LET(asked.series, logql::make_series_question(question, context));
+      TRY_LET(asked.series, logql::make_series_question(question, context, find_zone));
       range_count& one = ranges_.emplace_back(std::nullopt, time_histogram({}, std::move(asked)));
       const std::vector<std::int64_t>& edges = question.axis.edges;
       if (edges.empty() || edges.back() <= 0) continue;
