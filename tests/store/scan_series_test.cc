@@ -353,7 +353,7 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
     const std::string number = style == line_style::json ? "duration_ms" : "status";
     for (
         const std::string& text : std::vector<std::string>{
-            R"(sum by (level, detected_level) (count_over_time({app="shop"} | drop __error__ [1s])))",
+            R"(sum by (level, detected_level) (count_over_time({app="shop"} [1s])))",
             R"(sum by (detected_level) (count_over_time({app="shop"} |= "declined" [1s])))",
             R"(rate({app="shop"} |~ "(?i)Declined|refreshed" != `"error"` [1s]))",
             R"(sum by (path) (count_over_time({app="shop"} | json | logfmt
