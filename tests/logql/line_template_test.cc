@@ -51,16 +51,19 @@ TEST_CASE("Templates have Go's actions") {
        {"{{range 2}}{{range 5}}x{{break}}{{end}}y{{end}}{{range 0}}a{{else}}b{{end}}", "xyxyb"},
        {R"({{.who | printf "%s-%s" (.n | len | print) | upper}})", "2-ZOÉ"},
        {"{{or .n (div 1 0)}} {{and 0 (div 1 0)}} {{and 1 .who}}", "42 0 Zoé"},
-       {R"({{eq .n "1" "42"}} {{ne 1 1}} {{lt "10" "9"}} {{le 2 2}} {{gt 2.5 2.5}} {{ge (add 1 1) 2}})",
+       {R"({{eq .n "1" "42"}} {{ne 1 1}} {{lt "10" "9"}} {{le 2 2}} {{gt 2.5 2.5}} )"
+        R"({{ge (add 1 1) 2}})",
         "true false true true false true"},
-       {R"({{index . "n"}} {{index .n 0}} {{slice .who 1 2}} {{print 1 2 "a" 3}} {{println "a" "b"}})",
+       {R"({{index . "n"}} {{index .n 0}} {{slice .who 1 2}} {{print 1 2 "a" 3}} )"
+        R"({{println "a" "b"}})",
         "42 52 o 1 2a3 a b\n"}});
 }
 
 TEST_CASE("Templates reach into JSON") {
   check_template_outputs(
       {{"{{fromJson .doc}}", "map[big:1.2345678e+07 in:map[ok:true] list:[1 2.5 x <nil>]]"},
-       {R"({{$d := fromJson .doc}}{{$d.in.ok}} {{int $d.big}} {{index $d "list" 2}} {{slice $d.list 1 3}})",
+       {R"({{$d := fromJson .doc}}{{$d.in.ok}} {{int $d.big}} {{index $d "list" 2}} )"
+        R"({{slice $d.list 1 3}})",
         "true 12345678 x [2.5 x]"},
        {"{{range $i, $e := (fromJson .doc).list}}{{$i}}={{$e}} {{end}}",
         "0=1 1=2.5 2=x 3=<no value> "},
@@ -84,23 +87,28 @@ TEST_CASE("printf in templates has Go's verbs and complaints") {
 TEST_CASE("Templates have functions for strings") {
   check_template_outputs(
       {{R"({{lower "ÀБΣ"}} {{ToUpper "žÿß"}} {{title "a-b c_d é"}})", "àбσ ŽŸß A-B C_d É"},
-       {R"({{trim "\u00a0 a\n"}} {{trimAll "éx" "xéaxé"}} {{trimPrefix "a" "aab"}} {{trimSuffix "b" "abb"}})",
+       {R"({{trim "\u00a0 a\n"}} {{trimAll "éx" "xéaxé"}} {{trimPrefix "a" "aab"}} )"
+        R"({{trimSuffix "b" "abb"}})",
         "a a ab ab"},
-       {R"({{TrimLeft "xax" "x"}} {{TrimRight "xax" "x"}} {{Trim "xx" "x"}}{{TrimPrefix "ab" "a"}} {{TrimSuffix "ab" "b"}})",
+       {R"({{TrimLeft "xax" "x"}} {{TrimRight "xax" "x"}} {{Trim "xx" "x"}})"
+        R"({{TrimPrefix "ab" "a"}} {{TrimSuffix "ab" "b"}})",
         "ax xa b a"},
        {R"({{replace "a" "bb" "aca"}} {{Replace "aaa" "a" "b" 2}} {{replace "" "-" .who}})",
         "bbcbb bba -Z-o-é-"},
        {R"({{contains "o" .who}} {{hasPrefix "o" .who}} {{hasSuffix "é" .who}})",
         "true false true"},
-       {R"({{trunc 2 "abc"}} {{trunc -2 "abc"}} {{trunc -9 "abc"}} {{substr 1 2 "abc"}} {{substr 1 -1 "abc"}})",
+       {R"({{trunc 2 "abc"}} {{trunc -2 "abc"}} {{trunc -9 "abc"}} {{substr 1 2 "abc"}} )"
+        R"({{substr 1 -1 "abc"}})",
         "ab bc abc b bc"},
        {R"({{repeat 2 "ab"}}{{indent 1 "a\nb"}}{{nindent 2 "c"}})", "abab a\n b\n  c"},
        {"{{alignLeft 4 .who}}|{{alignRight 4 .who}}|{{alignLeft 2 .who}}|{{alignRight 2 .who}}",
         "Zoé | Zoé|Zo|oé"},
-       {R"re({{regexReplaceAll "(?P<d>\\d)" .n "${d}$1$$"}} {{regexReplaceAllLiteral "4" .n "$0"}})re",
+       {R"re({{regexReplaceAll "(?P<d>\\d)" .n "${d}$1$$"}} )re"
+        R"re({{regexReplaceAllLiteral "4" .n "$0"}})re",
         "44$22$ $02"},
        {R"({{regexReplaceAll "o*" .who "-"}} {{count "^.|é" .who}} {{count .n "42 42"}})",
         "-Z-é- 2 2"},
+       {R"({{count "." "a\xff"}} {{regexReplaceAll "[^a]" "a\xff" "-"}})", "2 a-"},
        {R"({{html "<'&"}} {{js "'=\n"}} {{urlencode "a b&é"}} {{urldecode "a+%26"}})",
         R"(&lt;&#39;&amp; \'\u003D\u000A a+b%26%C3%A9 a &)"},
        {R"({{b64enc .n}} {{b64dec "NDI="}} {{b64dec "NDI"}} {{b64dec "ND!="}})",
@@ -130,7 +138,8 @@ TEST_CASE("Templates read and write times with Go's layouts") {
       {{"{{__timestamp__}}", "2024-03-05 14:07:09.0123456 +0000 UTC"},
        {R"({{__timestamp__ | date "Monday Jan _2 06, 3:04:05.000PM Z07:00 002"}})",
         "Tuesday Mar  5 24, 2:07:09.012PM Z 065"},
-       {R"({{date "2006" 0}} {{now.Format "15h"}} {{unixEpoch now}} {{unixEpochMillis __timestamp__}})",
+       {R"({{date "2006" 0}} {{now.Format "15h"}} {{unixEpoch now}} )"
+        R"({{unixEpochMillis __timestamp__}})",
         "1970 15h 1709651229 1709647629012"},
        {R"({{unixToTime "19787" | unixEpoch}} {{unixToTime "1709647629012" | unixEpochNanos}})",
         "1709596800 1709647629012000000"},

@@ -1,4 +1,5 @@
-// Functions whose first two arguments are a regular expression and a string.
+// Functions whose first two arguments are a regular expression and a string. Invalid bytes in the
+// string become U+FFFD first, or `.` would not match them.
 #include "logql/replacement_text.h"
 #include "logql/template/characters.h"
 #include "logql/template/function.h"
@@ -18,8 +19,8 @@ result<regex_ptr> regex_argument(const call& c) {
 
 // Calls `visit` for each match, except for an empty one that directly follows another.
 template <class Visit>
-result<> for_each_match(const call& c, const re2::RE2& re, int groups, const Visit& visit) {
-  const std::string_view text = c.text(1);
+result<> for_each_match(const call& c, std::string_view text, const re2::RE2& re, int groups,
+                        const Visit& visit) {
   regex_groups found(static_cast<std::size_t>(groups) + 1);
   std::size_t previous_end = std::string_view::npos;
   for (std::size_t from = 0; from <= text.size();) {
@@ -44,14 +45,14 @@ result<> for_each_match(const call& c, const re2::RE2& re, int groups, const Vis
 template <bool Expands>
 result<value> replace_matches(const call& c) {
   TRY_LET(const regex_ptr re, regex_argument(c));
-  const std::string_view text = c.text(1);
+  const std::string text = with_replacements(c.text(1));
   const std::string_view with = c.text(2);
   const bool expands = Expands && with.find('$') != std::string_view::npos;
   std::string out;
   std::size_t copied = 0;
   const auto replace = [&](std::size_t begin, const regex_groups& found) -> result<> {
     TRY(c.budget.spend(with.size() / 128));
-    out += text.substr(copied, begin - copied);
+    out.append(text, copied, begin - copied);
     copied = begin + found[0].size();
     if (expands) {
       append_replacement(out, with, *re, found, string_bytes_max);
@@ -60,17 +61,18 @@ result<value> replace_matches(const call& c) {
     }
     return check_string_size(out.size());
   };
-  TRY(for_each_match(c, *re, expands ? re->NumberOfCapturingGroups() : 0, replace));
-  return out.append(text.substr(copied));
+  TRY(for_each_match(c, text, *re, expands ? re->NumberOfCapturingGroups() : 0, replace));
+  return out.append(text, copied);
 }
 
 result<value> count_matches(const call& c) {
   TRY_LET(const regex_ptr re, regex_argument(c));
   integer count;
-  TRY(for_each_match(c, *re, 0, [&count](std::size_t, const regex_groups&) {
-    ++count.n;
-    return result<>();
-  }));
+  TRY(for_each_match(c, with_replacements(c.text(1)), *re, 0,
+                     [&count](std::size_t, const regex_groups&) {
+                       ++count.n;
+                       return result<>();
+                     }));
   return count;
 }
 
