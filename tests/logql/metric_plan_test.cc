@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 #include <cmath>
 
+#include "logql/metrics/series_key.h"
 #include "metric_lines.h"
 
 using namespace oklog;
@@ -18,8 +19,8 @@ sample_question only_question(std::string_view query, const evaluation_times& ti
   return plan.questions()[0];
 }
 
-std::string key_with_id(const sample_question& q, std::uint32_t id) {
-  return sampler::make(q, {}, 0).value().key_of({{"id", std::to_string(id)}});
+std::string key_with_id(int id) {
+  return key_of_labels({{"id", std::to_string(id)}});
 }
 
 result<metric_result> evaluate_table(const metric_plan& plan, const series_table& table,
@@ -152,10 +153,9 @@ TEST_CASE("metric plan: too many points to aggregate are refused before any is a
   const metric_plan plan =
       plan_metric(R"(topk(1, count_over_time({a="b"}[1d])))", {0, 10'999, 1}).value();
   const sample_question& q = plan.questions()[0];
-  const sampler keys = sampler::make(q, {}, 0).value();
   series_table table(q.needs);
   for (int id = 0; id < 46'000; ++id) {
-    table.add(table.series_of(keys.key_of({{"id", std::to_string(id)}})), *q.axis.span_of(0), 0, 1);
+    table.add(table.series_of(key_with_id(id)), *q.axis.span_of(0), 0, 1);
   }
   CHECK_THAT(metric_text(evaluate_table(plan, table)), Contains("more than 500000000 points"));
 }
@@ -170,8 +170,8 @@ TEST_CASE("metric plan: long windows slide over 11,000 steps") {
   const metric_plan plan = plan_metric(query, {0, 10'999, 1}).value();
   const sample_question& q = plan.questions()[0];
   series_table table(q.needs);
-  for (std::uint32_t id = 0; id < 3; ++id) {
-    const std::uint32_t number = table.series_of(key_with_id(q, id));
+  for (int id = 0; id < 3; ++id) {
+    const std::uint32_t number = table.series_of(key_with_id(id));
     for (int ms = 0; ms < 11'000; ++ms) table.add(number, *q.axis.span_of(ms), ms, ms);
   }
   const metric_result r = evaluate_table(plan, table).value();

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,10 +38,6 @@ class sampler {
 
   // The labels that decide a line's key, ascending; nothing if any label may.
   const std::optional<std::vector<std::string>>& key_names() const;
-  // The key of a line that has these labels after all stages, and no error. They must be ascending
-  // by name; those that key_names() does not list may be left out.
-  std::string key_of(const label_list& labels) const;
-  void append_key(std::string& out, std::span<const line_label> labels) const;
 
  private:
   friend class sampler_run;

@@ -30,14 +30,6 @@ struct sampler::rules {
   sample_source source;
   label_grouping grouping;
   bool removes_empty;  // as `sum without` does
-
-  template <class Labels>
-  void append_key(std::string& out, const Labels& labels) const {
-    for (const auto& l : labels) {
-      if (removes_empty && l.value.empty()) continue;
-      if (grouping_keeps(grouping, l.name)) append_to_key(out, l.name, l.value);
-    }
-  }
 };
 
 result<sampler> sampler::make(const sample_question& q, std::vector<std::string> tenants,
@@ -85,16 +77,6 @@ const std::optional<std::vector<std::string>>& sampler::key_names() const {
   return rules_->options.labels;
 }
 
-std::string sampler::key_of(const label_list& labels) const {
-  std::string key;
-  rules_->append_key(key, labels);
-  return key;
-}
-
-void sampler::append_key(std::string& out, std::span<const line_label> labels) const {
-  rules_->append_key(out, labels);
-}
-
 sampler_run::sampler_run(sampler s) : sampler_(std::move(s)), run_(sampler_.stages()) {}
 
 std::optional<sample> sampler_run::sample_of(const record_view& r,
@@ -108,7 +90,10 @@ std::optional<sample> sampler_run::sample_of(const record_view& r,
     for (const line_label& l : labels) append_to_key(key_, l.name, l.value);
     return sample{.key = key_, .fails = true};
   }
-  rules.append_key(key_, labels);
+  for (const line_label& l : labels) {
+    if (rules.removes_empty && l.value.empty()) continue;
+    if (grouping_keeps(rules.grouping, l.name)) append_to_key(key_, l.name, l.value);
+  }
   if (rules.source == sample_source::one) return sample{key_, 1};
   if (rules.source == sample_source::unwrapped) return sample{key_, run_.value()};
   return sample{key_, static_cast<double>(run_.line().size())};
