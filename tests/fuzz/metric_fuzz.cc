@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "logql/metrics/sampler.h"
 #include "oklog/base/text.h"
 #include "oklog/logql/metric_plan.h"
 #include "oklog/logql/parser.h"
-#include "oklog/logql/sampler.h"
 
 namespace {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "logql/metrics/sampler.h"
 #include "oklog/logql/metric_plan.h"
 #include "oklog/logql/parser.h"
 #include "oklog/logql/quantities.h"
-#include "oklog/logql/sampler.h"
 
 namespace oklog::logql::testing {
 

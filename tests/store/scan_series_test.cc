@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "columns/lines.h"
+#include "logql/metrics/sampler.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/text.h"
 #include "oklog/columns/encoder.h"
@@ -12,7 +13,6 @@
 #include "oklog/logql/lowering.h"
 #include "oklog/logql/metric_plan.h"
 #include "oklog/logql/parser.h"
-#include "oklog/logql/sampler.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/series_reader.h"
 #include "store/column_rules.h"
@@ -351,17 +351,16 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
     const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
     const std::string parsed = style == line_style::json ? "| json" : "| logfmt";
     const std::string number = style == line_style::json ? "duration_ms" : "status";
-    for (
-        const std::string& text : std::vector<std::string>{
-            R"(sum by (level, detected_level) (count_over_time({app="shop"} [1s])))",
-            R"(sum by (detected_level) (count_over_time({app="shop"} |= "declined" [1s])))",
-            R"(rate({app="shop"} |~ "(?i)Declined|refreshed" != `"error"` [1s]))",
-            R"(sum by (path) (count_over_time({app="shop"} | json | logfmt
+    for (const std::string& text : std::vector<std::string>{
+             R"(sum by (level, detected_level) (count_over_time({app="shop"} [1s])))",
+             R"(sum by (detected_level) (count_over_time({app="shop"} |= "declined" [1s])))",
+             R"(rate({app="shop"} |~ "(?i)Declined|refreshed" != `"error"` [1s]))",
+             R"(sum by (path) (count_over_time({app="shop"} | json | logfmt
                 | drop __error__, __error_details__ | path!="" [1s])))",
-            R"(sum by (user) (count_over_time({app="shop"} | json | logfmt
+             R"(sum by (user) (count_over_time({app="shop"} | json | logfmt
                 | drop __error__, __error_details__ | user!="" [1s])))",
-            R"(quantile_over_time(0.95, {app="shop"} )" + parsed + " | unwrap " + number +
-                " [1s]) by (service)"}) {
+             R"(quantile_over_time(0.95, {app="shop"} )" + parsed + " | unwrap " + number +
+                 " [1s]) by (service)"}) {
       CAPTURE(text, parsed);
       const logql::sample_question asked = sample_question_of(text);
       const scanned_series found = scan_series(asked, stored.columns);

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "logql/engine/reading_finder.h"
+#include "logql/metrics/sampler.h"
 #include "oklog/base/text.h"
-#include "oklog/logql/sampler.h"
 
 namespace oklog::logql {
 

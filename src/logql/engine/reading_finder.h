@@ -1,7 +1,7 @@
 // Finds out on which parts of a line its sample can depend. In doubt, it says on all of them.
 #pragma once
 
-#include "oklog/logql/sampler.h"
+#include "logql/metrics/sampler.h"
 #include "oklog/query/line_reading.h"
 
 namespace oklog::logql {

@@ -1,4 +1,4 @@
-#include "oklog/logql/sampler.h"
+#include "logql/metrics/sampler.h"
 
 #include "logql/metrics/series_key.h"
 
