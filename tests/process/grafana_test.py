@@ -1,0 +1,236 @@
+"""Each action of Grafana's user, with the requests and headers that Grafana sends for it. Grafana itself does not run here."""
+import base64
+import collections
+import concurrent.futures
+import http.client
+import json
+import pathlib
+import re
+import ssl
+import time
+import unittest
+import urllib.parse
+
+import cluster
+import grafana
+import nginx
+import oklog
+from grafana import DRILLDOWN, MS
+from websocket_client import Refused, WebSocket
+
+MINUTE = 60_000 * MS
+END = time.time_ns() // MINUTE * MINUTE - MINUTE
+START = END - 60 * MINUTE
+DAY = 24 * 60 * MINUTE
+SHOP = '{service_name="shop"}'
+
+
+def shop_entry(n):
+    """Three lines share each millisecond, and the first three are two days old."""
+    at = START + MINUTE + n // 3 * 20_000 * MS if n >= 0 else START - 2 * DAY + 30_000 * MS
+    level = "error" if n % 10 == 0 else "info"
+    line = json.dumps({"level": level, "msg": f"order {n} was paid", "user": ("ida", "jon", "kim")[n % 3], "cents": n})
+    return [str(at), line, {"trace_id": f"{n & 0xffff:032x}"}]
+
+
+TODAY = [shop_entry(n) for n in range(300)]
+EARLIER = [shop_entry(n) for n in range(-3, 0)]
+DATABASE = [[str(START + MINUTE + n * 1000 * MS), f"checkpoint {n} is complete"] for n in range(20)]
+
+
+def push(node, topic, labels, entries, headers=None):
+    c = http.client.HTTPConnection(*oklog.place(node.api), timeout=oklog.PATIENCE)
+    try:
+        body = json.dumps({"streams": [{"stream": labels, "values": entries}]})
+        c.request("POST", "/loki/api/v1/push?topic=" + topic, body, {"Content-Type": "application/json", **(headers or {})})
+        answer = c.getresponse()
+        assert answer.status == 204, answer.read()
+    finally:
+        c.close()
+
+
+def fill(node, headers=None):
+    push(node, "web", {"app": "shop", "env": "prod"}, EARLIER + TODAY, headers)
+    push(node, "db", {"app": "postgres", "env": "prod"}, DATABASE, headers)
+
+
+class Actions:
+    """For a test case that has `n`, `source`, and the `services` that it may see."""
+
+    services = ["postgres", "shop"]
+    writer = None
+
+    def tail(self, query, **params):
+        target = f"{self.source.path}/loki/api/v1/tail?" + urllib.parse.urlencode({"query": query, **params})
+        sock = oklog.connect(self.source.address)
+        if self.source.tls:
+            sock = self.source.tls.wrap_socket(sock, server_hostname="127.0.0.1")
+        return WebSocket(self.source.address, target, self.source.headers, sock)
+
+    def open_explore(self):
+        source = self.source
+        self.assertEqual(source.save_and_test(), ["2"])
+        self.assertLessEqual({"app", "env", "service_name", "topic"}, set(source.resource("labels")["data"]))
+        self.assertEqual(source.resource("label/app/values")["data"], self.services)
+        self.assertNotIn("data", source.resource("label/__stream_shard__/values", query=SHOP))
+        self.assertIn("env", source.resource("labels", query='{app="shop"}')["data"])
+        self.assertEqual([s["app"] for s in source.resource("series", **{"match[]": '{env="prod"}'})["data"]], self.services)
+        self.assertEqual(len(source.logs(SHOP, 10, {"X-Query-Tags": "Source=datasample"})), 10)
+        stats = source.resource("index/stats", query=SHOP)
+        self.assertEqual((stats["streams"], stats["entries"]), (1, len(TODAY)))
+
+    def run_a_query(self):
+        rows = self.source.logs(SHOP + ' |= "paid" | json | level="error"')
+        self.assertEqual(self.source.warnings, [])
+        expected = [(int(at) // MS, line, beside["trace_id"]) for at, line, beside in reversed(TODAY[::10])]
+        self.assertEqual([(r.ns // MS, r.line, r.metadata["trace_id"]) for r in rows], expected)
+        self.assertEqual((rows[0].metadata["detected_level"], rows[0].parsed["cents"]), ("error", "290"))
+        self.assertEqual([r.line for r in self.source.logs(f'{SHOP} | trace_id="{7:032x}"')], [TODAY[7][1]])
+        self.assertEqual(grafana.totals(self.source.volume_bars(SHOP), "detected_level"), {"error": 30, "info": 270})
+
+    def look_at_three_days(self):
+        days = [{"start": END - (n + 1) * DAY, "end": END - n * DAY} for n in range(3)]
+        self.assertEqual([len(self.source.logs(SHOP, **day)) for day in days], [len(TODAY), 0, len(EARLIER)])
+        bars = [sum(grafana.totals(self.source.volume_bars(SHOP, **day), "").values()) for day in days]
+        self.assertEqual(bars, [len(TODAY), 0, len(EARLIER)])
+
+    def scroll_and_show_context(self):
+        rows = self.source.scroll(SHOP, 50)
+        self.assertEqual([r.line for r in rows], [entry[1] for entry in reversed(TODAY)])
+        before, after = self.source.context(rows[-151], 3)
+        self.assertEqual([r.line for r in before], [TODAY[n][1] for n in (149, 148, 147)])
+        self.assertEqual([r.line for r in after], [TODAY[n][1] for n in (152, 151)])
+
+    def evaluate_alert_rules(self):
+        self.assertEqual(self.source.alert_rule(f'sum(count_over_time({SHOP} | json | level="error" [1h]))'), [30])
+        self.assertEqual(self.source.alert_rule(f'sum(count_over_time({SHOP} |= "panic" [1h]))'), [])
+        self.assertEqual(self.source.alert_rule(f'sum(count_over_time({SHOP} |= "panic" [1h])) or vector(0)'), [0])
+        status, body = self.source.request("/prometheus/api/v1/rules", {})
+        self.assertEqual((status, json.loads(body)["data"]["groups"]), (200, []))
+        self.assertEqual(self.source.request("/api/prom/rules/test/test", {}), (404, b"404 page not found\n"))
+
+    def drill_down(self):
+        source = self.source
+        self.assertTrue(source.get("drilldown-limits", {}, DRILLDOWN)["pattern_ingester_enabled"])
+        self.assertIn("app", [found["label"] for found in source.resource("detected_labels", DRILLDOWN)["detectedLabels"]])
+        volumes = source.resource("index/volume", DRILLDOWN, query='{service_name=~".+"}', limit=5000)["data"]["result"]
+        self.assertEqual(sorted(v["metric"]["service_name"] for v in volumes), self.services)
+        fields = {f["label"]: f for f in source.resource("detected_fields", DRILLDOWN, query=SHOP)["fields"]}
+        self.assertEqual((fields["cents"]["type"], fields["cents"]["parsers"]), ("int", ["json"]))
+        self.assertIsNone(fields["trace_id"]["parsers"])
+        by_user = (f'sum by (user) (count_over_time({SHOP}  | json | logfmt | drop __error__, __error_details__ '
+                   '| user!="" [5s]))')
+        with concurrent.futures.ThreadPoolExecutor(20) as pool:
+            for matrix in pool.map(lambda _: source.graph(by_user, 5000, DRILLDOWN), range(20)):
+                self.assertEqual(grafana.totals(matrix, "user"), {"ida": 100, "jon": 100, "kim": 100})
+        patterns = source.resource("patterns", DRILLDOWN, query=SHOP, step="5m")["data"]
+        self.assertEqual(sum(count for p in patterns for _, count in p["samples"]), len(TODAY))
+        self.assertEqual(len(source.logs(f'{SHOP} |> {json.dumps(patterns[0]["pattern"])}')), len(TODAY))
+
+    def follow_live(self):
+        with self.tail('{app="shop"} |= "refund"') as live:
+            push(self.n, "web", {"app": "shop", "env": "prod"}, [[str(time.time_ns()), "a refund"]], self.writer)
+            [stream] = live.message()["streams"]
+            self.assertEqual((stream["stream"]["app"], stream["values"][0][1]), ("shop", "a refund"))
+            self.assertEqual(live.close(), 1000)
+
+    def test_each_action(self):
+        for action in (self.open_explore, self.run_a_query, self.look_at_three_days, self.scroll_and_show_context,
+                       self.evaluate_alert_rules, self.drill_down, self.follow_live):
+            with self.subTest(action.__name__):
+                action()
+
+
+class Directly(Actions, oklog.Case):
+    def setUp(self):
+        super().setUp()
+        self.n = self.node().start()
+        self.source = grafana.DataSource(self.n.api, START, END)
+        fill(self.n)
+
+    def test_a_line_keeps_its_time_on_its_way_to_the_store(self):
+        fresh = [row.identity() for row in self.source.logs(SHOP)]
+        oklog.until(self.n.queue_is_empty, "the store to take the lines")
+        self.assertEqual([row.identity() for row in self.source.logs(SHOP)], fresh)
+        self.assertEqual(len({ns for ns, _, _ in fresh}), len(TODAY))
+
+
+class WithATokenOverTls(Actions, oklog.Case):
+    services = ["shop"]
+
+    def setUp(self):
+        super().setUp()
+        access, certs = self.private_file("access"), self.where + "/certs"
+        reader = self.make_token(access, "grafana", "-may", "read", "-topics", "web")
+        self.writer = {"Authorization": "Bearer " + self.make_token(access, "agents", "-may", "write")}
+        self.assertEqual(oklog.run("tls", certs, "127.0.0.1").returncode, 0)
+        self.n = self.node(*oklog.QUICK, "-access", access, "-tls.cert", certs + "/127.0.0.1.crt",
+                           "-tls.key", certs + "/127.0.0.1.key").start()
+        basic = {"Authorization": "Basic " + base64.b64encode(f"grafana:{reader}".encode()).decode()}
+        self.source = grafana.DataSource(self.n.api, START, END, basic, ssl.create_default_context(cafile=certs + "/ca.crt"))
+        fill(self.n, self.writer)
+
+    def test_other_topics_do_not_exist_and_without_a_token_nothing_does(self):
+        for selector in ('{app="postgres"}', '{topic="db"}'):
+            self.assertEqual(self.source.logs(selector), [])
+            self.assertEqual(self.source.volume_bars(selector), [])
+            self.assertEqual(self.source.resource("index/stats", query=selector)["entries"], 0)
+            self.assertEqual(self.source.resource("patterns", query=selector)["data"], [])
+        del self.source.headers["Authorization"]
+        for route in ("labels", "query_range", "index/volume", "detected_fields"):
+            self.assertEqual(self.source.request("/loki/api/v1/" + route, {"query": SHOP})[0], 401, route)
+        with self.assertRaises(Refused) as refused:
+            self.tail(SHOP)
+        self.assertEqual(refused.exception.status, 401)
+
+
+class ThroughAProxy(Actions, oklog.Case):
+    """As the manual configures nginx."""
+
+    def setUp(self):
+        super().setUp()
+        self.n = self.node(*oklog.QUICK).start()
+        manual = (pathlib.Path(__file__).resolve().parents[2] / "docs/grafana.md").read_text(encoding="utf-8")
+        location = re.search(r"```nginx\n(.*?)```", manual, re.S).group(1)
+        self.source = grafana.DataSource(nginx.start(self, location.replace("n1:7650", self.n.api)), START, END, path="/oklog")
+        fill(self.n)
+
+
+class InACluster(Actions, cluster.ClusterCase):
+    def setUp(self):
+        super().setUp()
+        self.nodes = self.three("ingeststore", "ingeststore", "ingeststore")
+        self.see(self.nodes, "alive", "alive", "alive")
+        self.n = self.nodes[1]
+        self.source = grafana.DataSource(self.nodes[0].api, START, END)
+        fill(self.n)
+        oklog.until(self.n.queue_is_empty, "the stores to take the lines")
+        oklog.until(lambda: self.source.logs(SHOP) and not self.source.warnings, "complete answers")
+
+    def panels(self):
+        """For each panel: how many of the shop's lines it has, and whether it warns."""
+        source = grafana.DataSource(self.source.address, START, END)
+        counts = {"logs": lambda: len(source.logs(SHOP)),
+                  "bars": lambda: sum(grafana.totals(source.volume_bars(SHOP), "").values()),
+                  "alert": lambda: sum(source.alert_rule(f"sum(count_over_time({SHOP} | json | cents >= 0 [1h]))")),
+                  "stats": lambda: source.resource("index/stats", query=SHOP)["entries"]}
+        return [(name, count(), bool(source.warnings)) for name, count in counts.items()]
+
+    def test_a_panel_is_right_or_warns_while_nodes_are_lost(self):
+        answers = []
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            for lost in self.nodes[1:]:
+                under_way = [pool.submit(self.panels) for _ in range(12)]
+                under_way[0].result()
+                lost.kill()
+                answers += [panel for asked in under_way for panel in asked.result()]
+        wrong = [panel for panel in answers if panel[1] > len(TODAY) or (panel[1] < len(TODAY) and not panel[2])]
+        self.assertEqual(collections.Counter(wrong), {})
+        self.assertEqual([name for name, _, warns in self.panels() if not warns], [])
+        self.assertEqual(self.source.logs('{app="nobody"}'), [])
+        self.assertRegex(self.source.warnings[0], "^partial: ")
+        self.assertEqual(self.source.save_and_test(), ["2"])
+
+
+if __name__ == "__main__":
+    unittest.main()
