@@ -78,7 +78,8 @@ class DataSource:
 
     def logs(self, query: str, limit: int = 1000, headers: dict[str, str] | None = None, **params: Any) -> list[Row]:
         """The newest first."""
-        asked = {"query": query, "start": self.start, "end": self.end, "limit": limit, "step": "2000ms", **params}
+        asked = {"query": query, "start": self.start, "end": self.end, "limit": limit, **params}
+        asked["step"] = f"{max((asked['end'] - asked['start']) // MS // 1500, 1)}ms"
         streams = self.result("query_range", asked, "streams", headers)
         return sorted((Row(s["stream"], v) for s in streams for v in s["values"]), key=lambda row: -row.ns)
 

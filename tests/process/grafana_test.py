@@ -205,7 +205,10 @@ class InACluster(Actions, cluster.ClusterCase):
         self.source = grafana.DataSource(self.nodes[0].api, START, END)
         fill(self.n)
         oklog.until(self.n.queue_is_empty, "the stores to take the lines")
-        oklog.until(lambda: self.source.logs(SHOP) and not self.source.warnings, "complete answers")
+        try:
+            oklog.until(lambda: self.source.logs(SHOP) and not self.source.warnings, "complete answers")
+        except AssertionError:
+            self.fail(f"no complete answer: {self.source.warnings}")
 
     def panels(self):
         """For each panel: how many of the shop's lines it has, and whether it warns."""
