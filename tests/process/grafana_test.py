@@ -201,14 +201,12 @@ class InACluster(Actions, cluster.ClusterCase):
         super().setUp()
         self.nodes = self.three("ingeststore", "ingeststore", "ingeststore")
         self.see(self.nodes, "alive", "alive", "alive")
+        self.wait_for_labels(self.nodes)
         self.n = self.nodes[1]
         self.source = grafana.DataSource(self.nodes[0].api, START, END)
         fill(self.n)
         oklog.until(self.n.queue_is_empty, "the stores to take the lines")
-        try:
-            oklog.until(lambda: self.source.logs(SHOP) and not self.source.warnings, "complete answers")
-        except AssertionError:
-            self.fail(f"no complete answer: {self.source.warnings}")
+        oklog.until(lambda: self.source.logs(SHOP) and not self.source.warnings, "complete answers")
 
     def panels(self):
         """For each panel: how many of the shop's lines it has, and whether it warns."""

@@ -205,6 +205,9 @@ class Readme(unittest.TestCase):
         self.ports_of_others = {"9000": free_ports(1)[0]}
         self.follow("docs/alerts.md", 6)
 
+    def test_the_five_steps_to_grafana(self):
+        self.follow("docs/grafana.md", 3)
+
     def test_what_is_said_of_outputs_is_so(self):
         self.follow("docs/outputs.md", 8)
 
