@@ -53,7 +53,7 @@ TEST_CASE("tail queue: what a client has no room for is counted, and the first a
     queue.add({tailed_line(ms, std::string(1000, 'x'))}, wall_time());
   }
   CHECK(queue.is_behind());
-  const tail_queue::message first = queue.take(wall_time()).value();
+  const tail_queue::message first = queue.take(from_unix_ms(60'000)).value();
   CHECK(first.lines.size() < 300);
   CHECK(first.dropped.size() == tail_dropped_named_max);
   CHECK(first.dropped_count > tail_dropped_named_max);

@@ -15,7 +15,7 @@ set(of_release access_tour agents alerts c_reader calc cat cli clients closing c
 # What looks for rare faults, beside fire_netns and the simulated histories: scripts/test --all.
 set(long kafka_kill kill_loop rabbitmq_kill rotation_loop)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.
-set(waiting alerts etcd gossip_netns kafka loki outputs transfer)
+set(waiting alerts etcd gossip_netns kafka logql loki outputs transfer)
 # Seconds, of the long ones: which ctest begins first.
 set(cost_lost_node 140)
 set(cost_fire_netns 115)
