@@ -222,6 +222,8 @@ TEST_CASE("K30: alerts and transfers with search= wait until every node knows it
       R"("question":"search=a:b","from":"2026-01-01T00:00:00Z","to":"file:/out.log")";
   CHECK(put("alert/a", alert) == "search_needs_upgrade");
   CHECK(put("transfer/t", transfer) == "search_needs_upgrade");
+  CHECK(put("alert/derived", R"("question":"where=_stream.service_name%3Dshop","more_than":0)") ==
+        "search_needs_upgrade");
   CHECK(put("alert/paused", alert + R"(,"paused":true)") == "ok");
   CHECK(put("alert/words", R"("question":"q=a&i=fold","more_than":0)") == "ok");
   c.kill(1);

@@ -10,7 +10,7 @@ document_keeper::check with_search_check(document_keeper::check check, const new
   return [check = std::move(check), &formats](std::string_view text) -> result<> {
     TRY(check(text));
     TRY_LET(const query q, standing::parse_question(text_in(parse_json(text), "question")));
-    const bool needs_upgrade = q.has_search || q.where.asks_patterns();
+    const bool needs_upgrade = q.has_search || q.where.asks_patterns() || q.where.asks_derived();
     if (!needs_upgrade || document::is_paused(text)) return {};
     const std::vector<ulid> older = formats.outdated(cluster::search_format);
     if (older.empty()) return {};
