@@ -10,6 +10,8 @@ USERS = ["README.md", *(f"docs/{name}.md" for name in NAMES.split())]
 WORDS = 15_000  # in all of them, as wc -w counts, without the last sections
 DETAIL = "\n## In detail\n"  # the last section of a page: for looking up
 DETAIL_WORDS = 6_500
+CLIENTS = ["docs/grafana.md", "docs/assistants.md"]  # for those who read through other programs
+CLIENT_WORDS = 1_500
 CODE = re.compile(r"```.*?```", re.S)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
@@ -38,17 +40,18 @@ def broken(pages: dict[pathlib.Path, str]) -> list[str]:
     return found
 
 
-def too_long(texts: list[str], limit: int) -> list[str]:
+def too_long(texts: list[str], limit: int, names: list[str]) -> list[str]:
     words = sum(len(text.split()) for text in texts)
-    return [f"the pages for users have {words} words, of {limit}: {', '.join(USERS)}"] if words > limit else []
+    return [f"the pages for users have {words} words, of {limit}: {', '.join(names)}"] if words > limit else []
 
 
 def main() -> int:
     pages = {page: page.read_text(encoding="utf-8") for page in [TOP / "README.md", *TOP.glob("docs/**/*.md")]}
     assert broken({TOP / "a.md": "# A b\n[x](#a-b) [y](#c)"}) == ["a.md: #c leads nowhere"]
-    assert too_long(["a b", "c"], 2) and not too_long(["a b", "c"], 3)
+    assert too_long(["a b", "c"], 2, []) and not too_long(["a b", "c"], 3, [])
     manuals, _, details = zip(*(pages[TOP / page].partition(DETAIL) for page in USERS))
-    found = broken(pages) + too_long(list(manuals), WORDS) + too_long(list(details), DETAIL_WORDS)
+    found = broken(pages) + too_long(list(manuals), WORDS, USERS) + too_long(list(details), DETAIL_WORDS, USERS)
+    found += too_long([pages[TOP / page] for page in CLIENTS], CLIENT_WORDS, CLIENTS)
     print("\n".join(found) or f"all links of {len(pages)} pages lead somewhere")
     return 1 if found else 0
 
