@@ -53,15 +53,19 @@ def wait_until_idle(node: Node, seconds: float) -> None:
     raise SystemExit("the node does not come to rest")
 
 
-def take_in(node: Node, path: pathlib.Path, quiet: float) -> tuple[float, int]:
-    """The node's processor seconds and peak memory, up to the end of its last merge."""
-    before = node.cpu_clock()
-    node.forward(path)
+def wait_until_merged(node: Node, quiet: float) -> None:
     files = None
     while files != sorted(node.segments()):  # a long merge changes no names while it runs
         node.rest(quiet)
         files = sorted(node.segments())
         wait_until_idle(node, quiet / 10)
+
+
+def take_in(node: Node, path: pathlib.Path, quiet: float) -> tuple[float, int]:
+    """The node's processor seconds and peak memory, up to the end of its last merge."""
+    before = node.cpu_clock()
+    node.forward(path)
+    wait_until_merged(node, quiet)
     return node.cpu_clock() - before, node.memory("VmHWM")
 
 

@@ -16,6 +16,7 @@ import cluster
 import fleet
 import forward
 import gossip
+import grafana
 import idle
 import ingest
 import inputs
@@ -31,9 +32,9 @@ import tls
 
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
-             "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet}
+             "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
-BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet"}
+BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana"}
 NEED_DATA = {"ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
@@ -52,8 +53,8 @@ def arguments():
     parser.add_argument("--quick", action="store_true", help="simulations: few seeds, short ones, no 10,000 nodes")
     parser.add_argument("--before", type=pathlib.Path, help="asked: an older binary, measured in turn with this one")
     parser.add_argument("--rows", nargs="+", choices=asked_rows.NAMES, help="asked: only these rows")
-    parser.add_argument("--best-of", type=int, default=7, help="asked: runs of each question")
-    parser.add_argument("--data", type=pathlib.Path, help="asked: where its lines are kept between runs (BUILD/bench/data)")
+    parser.add_argument("--best-of", type=int, default=7, help="asked, grafana: runs of each question")
+    parser.add_argument("--data", type=pathlib.Path, help="asked, grafana: where the lines are kept (BUILD/bench/data)")
     parser.add_argument("--json")
     args = parser.parse_args()
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"
