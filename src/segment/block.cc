@@ -111,6 +111,7 @@ result<> check_columns(const block_columns& c, const block_header& h) {
     if (run.count == 0 || run.seq > ulid::seq_max - (run.count - 1))
       return corrupt("a run has invalid ids");
     records += run.count;
+    if (run.ms > h.min.ms() && run.ms < h.max.ms()) continue;  // it is neither end, nor beyond one
     min = std::min(min, ulid::make(run.ms, run.stream, run.seq));
     max = std::max(max, ulid::make(run.ms, run.stream, run.seq + run.count - 1));
   }

@@ -356,23 +356,32 @@ result<std::vector<stream_state>> read_streams(bytes_reader& in, std::uint32_t r
   return streams;
 }
 
+// Where streams take turns, each record has two numbers, and nearly all of them are small.
+[[gnu::always_inline]] inline std::uint64_t take_small_varint(bytes_reader& in) {
+  const auto first = in.take_int<std::uint8_t>();
+  if (first < 0x80) return first;
+  const std::uint64_t rest = in.take_varint();
+  if (rest >> 57 != 0) (void)in.take(in.left() + 1);  // over 64 bits: the reader fails
+  return rest << 7 | (first & 0x7fU);
+}
+
 result<std::vector<merged_run>> read_runs(bytes_reader& in, std::vector<stream_state>& streams,
                                           std::uint32_t records) {
   const std::uint64_t count = in.take_varint();
   if (!in.ok() || count > records || count > in.left()) return bad("wrong number of runs");
-  std::vector<merged_run> runs;
-  runs.reserve(count);
+  std::vector<merged_run> runs(count);
   std::uint64_t total = 0;
   std::uint64_t before = streams.size() - 1;
-  for (std::uint64_t i = 0; i < count; ++i) {
-    const std::uint64_t head = in.take_varint();
+  for (merged_run& run : runs) {
+    const std::uint64_t head = take_small_varint(in);
     const std::uint64_t distance = head >> 3;
     if (distance >= streams.size()) return bad("stream distance out of range");
-    const std::uint64_t stream = (before + 1 + distance) % streams.size();
+    std::uint64_t stream = before + 1 + distance;
+    stream -= stream >= streams.size() ? streams.size() : 0;
     stream_state& s = streams[stream];
     const std::uint64_t topic = (head & flag_topic) != 0 ? in.take_varint() : s.topic;
     const std::int64_t step = (head & flag_sequence) != 0 ? unzigzag(in.take_varint()) : 0;
-    const std::uint64_t size = (head & flag_many) != 0 ? in.take_varint() : 0;
+    const std::uint64_t size = (head & flag_many) != 0 ? take_small_varint(in) : 0;
     if (!in.ok() || topic >= records || size > records) return bad("run out of range");
     const std::uint64_t length = (head & flag_many) != 0 ? size + 2 : 1;
     const std::uint64_t seq = s.next + static_cast<std::uint64_t>(step);
@@ -382,7 +391,7 @@ result<std::vector<merged_run>> read_runs(bytes_reader& in, std::vector<stream_s
       return bad("sequence out of range");
     s.topic = static_cast<std::uint32_t>(topic);
     s.next = seq + length;
-    runs.push_back({static_cast<std::uint32_t>(stream), s.topic, seq, length});
+    run = {static_cast<std::uint32_t>(stream), s.topic, seq, length};
     before = stream;
   }
   if (total != records) return bad("fewer records than the header says");
@@ -408,7 +417,7 @@ class time_reader {
   // One item is a step of time (its first record) or records without one; a step is followed by
   // those that share its time, so both are taken together to keep runs whole.
   bool refill() {
-    const std::uint64_t item = held_ ? item_ : in_.take_varint();
+    const std::uint64_t item = held_ ? item_ : take_small_varint(in_);
     held_ = false;
     if (!in_.ok()) return false;
     if ((item & 1) != 0) {
@@ -418,7 +427,7 @@ class time_reader {
     ms_ += static_cast<std::uint64_t>(unzigzag(item >> 1));
     zeros_ = 1;
     if (!in_.at_end()) {
-      item_ = in_.take_varint();
+      item_ = take_small_varint(in_);
       held_ = (item_ & 1) == 0;
       if (!held_) {
         if (item_ >> 1 > std::numeric_limits<std::uint32_t>::max()) return false;
@@ -455,19 +464,22 @@ result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t recor
     return runs;
   }
   TRY_LET(const std::vector<merged_run> merged, read_runs(in, streams, records));
-  runs.reserve(merged.size());
+  runs.resize(merged.size());
+  std::size_t filled = 0;
   time_reader times(in);
   for (const merged_run& r : merged) {
     for (std::uint64_t done = 0; done < r.count;) {
       std::uint64_t ms = 0;
       const std::uint64_t n = times.next(r.count - done, ms);
       if (n == 0 || ms > ulid::ms_max) return bad("times do not cover the records");
-      runs.push_back(
-          {ms, streams[r.stream].id, r.seq + done, r.topic, static_cast<std::uint32_t>(n)});
+      if (filled == runs.size()) runs.resize(std::min<std::size_t>(2 * filled, records));
+      runs[filled++] = {ms, streams[r.stream].id, r.seq + done, r.topic,
+                        static_cast<std::uint32_t>(n)};
       done += n;
     }
   }
   if (!times.done()) return bad("bytes behind the last time");
+  runs.resize(filled);
   return runs;
 }
 
