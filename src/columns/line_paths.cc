@@ -140,7 +140,14 @@ bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
   std::vector<std::uint16_t> by_run(graph_.runs().size(), unknown);  // for paths of one run
   std::unordered_map<std::string_view, std::uint16_t> by_path;
   out.all.clear();
-  out.of_line.resize(block_.contents().lines);
+  out.of_line.assign(block_.contents().lines, 0);
+  const bool all_alike = !out.of_line.empty() && runs(0, 1).size() == 1 &&
+                         run_uses_[runs(0, 1).front()] == out.of_line.size() &&
+                         runs(0, block_.contents().lines).size() == out.of_line.size();
+  if (all_alike) {
+    out.all.push_back(pieces_of(runs(0, 1)));
+    return true;
+  }
   for (std::uint32_t line = 0; line < out.of_line.size(); ++line) {
     const std::span<const std::uint16_t> path = runs(line, line + 1);
     const std::string_view bytes(reinterpret_cast<const char*>(path.data()), path.size_bytes());

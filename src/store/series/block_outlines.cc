@@ -1,7 +1,5 @@
 #include "store/series/block_outlines.h"
 
-#include <algorithm>
-
 #include "oklog/base/bytes.h"
 
 namespace oklog {
@@ -82,6 +80,10 @@ void block_outlines::watch(std::size_t number, std::uint64_t code_limit) {
 }
 
 std::uint64_t block_outlines::move_to(std::uint32_t line) {
+  if (forms_.size() == 1) {
+    for (const watched_place& w : forms_.front().watched) *w.next += line - next_line_;
+    next_line_ = line;
+  }
   for (; next_line_ < line; ++next_line_) {
     for (const watched_place& w : forms_[lines_.of_line[next_line_]].watched) ++*w.next;
   }
@@ -104,15 +106,11 @@ std::optional<double> block_outlines::passed_number() const {
   return w->values->number(w->value);
 }
 
-// Only a value that every parser takes as it is.
 std::optional<std::string_view> block_outlines::passed_text() {
   const block_form& form = forms_[form_];
   if (form.passed == nullptr || passes_number_) return std::nullopt;
   const std::string_view text = form.passed->values->text(form.passed->value);
-  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '\\'; };
-  if (text.empty() || text == "null" || !std::ranges::all_of(text, is_plain)) return std::nullopt;
-  if (judge_.judge(form.plan->passed_rule, text) != value_use::replace) return std::nullopt;
-  return text;
+  return judge_.can_pass(form.plan->passed_rule, text) ? std::optional(text) : std::nullopt;
 }
 
 bool block_outlines::is_kept(const watched_place& w, bool passes_text) const {

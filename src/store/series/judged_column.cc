@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <numeric>
 #include <optional>
 
 namespace oklog {
@@ -52,6 +53,7 @@ result<> judged_column::read(columns::reader& block, std::uint32_t column, const
   if (range && judge.are_alike(rule, *range)) {
     if (!rule.matters && !rule.is_number) return {};
     if (has_integers(type)) return read_integers(block, column, rule);
+    return keep_texts(block, column);
   }
   return read_texts(block, column, rule, judge);
 }
@@ -97,6 +99,15 @@ result<> judged_column::read_texts(columns::reader& block, std::uint32_t column,
   judge_texts(rule, judge);
   codes_.swap(text_codes_);
   numbers_.swap(text_numbers_);
+  return {};
+}
+
+result<> judged_column::keep_texts(columns::reader& block, std::uint32_t column) {
+  TRY_LET(const auto values, block.texts(column));
+  texts_.assign(values.begin(), values.end());
+  codes_.resize(values.size());
+  std::iota(codes_.begin(), codes_.end(), 1U);
+  code_limit_ = static_cast<std::uint32_t>(values.size()) + 1;
   return {};
 }
 

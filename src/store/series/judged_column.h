@@ -40,6 +40,7 @@ class judged_column {
   result<> read_integers(columns::reader& block, std::uint32_t column, const value_rule& rule);
   result<> read_texts(columns::reader& block, std::uint32_t column, const value_rule& rule,
                       value_judge& judge);
+  result<> keep_texts(columns::reader& block, std::uint32_t column);
   void judge_texts(const value_rule& rule, value_judge& judge);
 
   std::vector<std::uint32_t> codes_;

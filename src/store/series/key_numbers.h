@@ -1,36 +1,69 @@
 // Numbers different integers from 0 up, in the order in which they first appear.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 namespace oklog {
 
 class key_numbers {
  public:
-  // Forgets all keys, and makes room for that many.
-  void reset(std::size_t keys_max) {
-    keys_.clear();
-    slots_.assign(std::bit_ceil(2 * keys_max + 2), 0);
-    shift_ = 64 - std::countr_zero(slots_.size());
+  key_numbers() { clear(); }
+
+  // The next keys are probably as many as these were, so it keeps the room that they needed.
+  void clear() {
+    constexpr std::size_t slots_min = 1024;
+    make_slots(std::bit_ceil(std::max(slots_min, std::size_t{slots_per_key} * size_ + 1)));
+    size_ = 0;
   }
 
-  // A new key gets the number of keys before it. REQUIRES: there is room for it.
+  // A new key gets the number of keys before it.
   std::uint32_t add(std::uint64_t key) {
-    std::size_t at = key * 0x9e3779b97f4a7c15 >> shift_;
-    for (; slots_[at] != 0; at = (at + 1) & (slots_.size() - 1)) {
-      if (keys_[slots_[at] - 1] == key) return slots_[at] - 1;
-    }
-    keys_.push_back(key);
-    slots_[at] = static_cast<std::uint32_t>(keys_.size());
-    return slots_[at] - 1;
+    const slot& first = slots_[home_of(key)];
+    return first.key == key && first.number != unused ? first.number : search(key);
   }
 
  private:
-  std::vector<std::uint64_t> keys_;
-  std::vector<std::uint32_t> slots_;  // a key's number + 1; 0: free
+  static constexpr std::uint32_t unused = ~0U;
+  static constexpr std::uint32_t slots_per_key = 4;
+  struct slot {
+    std::uint64_t key = 0;
+    std::uint32_t number = unused;
+  };
+
+  std::size_t home_of(std::uint64_t key) const { return key * 0x9e3779b97f4a7c15 >> shift_; }
+
+  void make_slots(std::size_t count) {
+    slots_.assign(count, {});
+    shift_ = 64 - std::countr_zero(count);
+  }
+
+  slot& slot_for(std::uint64_t key) {
+    std::size_t at = home_of(key);
+    while (slots_[at].number != unused && slots_[at].key != key)
+      at = (at + 1) & (slots_.size() - 1);
+    return slots_[at];
+  }
+
+  [[gnu::noinline]] std::uint32_t search(std::uint64_t key) {
+    if (std::size_t{slots_per_key} * size_ >= slots_.size()) {
+      const std::vector<slot> old = std::exchange(slots_, {});
+      make_slots(2 * old.size());
+      for (const slot& s : old) {
+        if (s.number != unused) slot_for(s.key) = s;
+      }
+    }
+    slot& found = slot_for(key);
+    if (found.number == unused) found = {key, size_++};
+    return found.number;
+  }
+
+  std::vector<slot> slots_;  // a power of two
+  std::uint32_t size_ = 0;
   int shift_ = 0;
 };
 

@@ -55,7 +55,7 @@ result<bool> series_counter::count(column_search* columns) {
 void series_counter::find_samples(block_outlines* outlines, std::uint64_t stream_codes) {
   using kind = outline_sample::kind;
   by_line_.resize(runs_.lines());
-  codes_.reset(by_line_.size());
+  codes_.clear();
   by_code_.clear();
   singles_.clear();
   single_numbers_.clear();

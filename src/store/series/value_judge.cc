@@ -46,6 +46,26 @@ bool is_safe_logfmt_word(std::string_view value) {
       value, [](char c) { return is_below_space(c) || c == ' ' || c == '"' || c == '='; });
 }
 
+// What the bytes of a text have, found in one pass.
+constexpr std::uint8_t has_space = 1;
+constexpr std::uint8_t has_equals_or_quote = 2;
+constexpr std::uint8_t has_unusual_byte = 4;  // a backslash, or one that is not printable ASCII
+
+std::uint8_t byte_kinds_of(std::string_view text) {
+  static constexpr std::array<std::uint8_t, 256> kinds = [] {
+    std::array<std::uint8_t, 256> all{};
+    for (std::size_t byte = 0; byte < all.size(); ++byte) {
+      if (byte < ' ' || byte > '~' || byte == '\\') all[byte] = has_unusual_byte;
+    }
+    all[' '] = has_space;
+    all['='] = all['"'] = has_equals_or_quote;
+    return all;
+  }();
+  std::uint8_t found = 0;
+  for (const char c : text) found |= kinds[static_cast<unsigned char>(c)];
+  return found;
+}
+
 }  // namespace
 
 bool is_plain_decimal(std::string_view text) {
@@ -92,7 +112,10 @@ bool value_judge::folds_oddly(std::string_view text) const {
   return any_case_ && (text.find(long_s) != text.npos || text.find(kelvin) != text.npos);
 }
 
-bool value_judge::has_forms(value_forms forms, std::string_view value) const {
+bool value_judge::has_forms(value_forms forms, std::string_view value, std::uint8_t kinds) const {
+  if ((kinds & ~has_space) == 0)
+    forms &= static_cast<value_forms>(~(form_in_quotes | form_without_pair));
+  if (kinds == 0) forms &= static_cast<value_forms>(~form_logfmt_word);
   return ((forms & form_in_quotes) == 0 || is_safe_in_quotes(value)) &&
          ((forms & form_json_literal) == 0 || is_safe_json_literal(value)) &&
          ((forms & form_logfmt_word) == 0 || is_safe_logfmt_word(value)) &&
@@ -101,8 +124,18 @@ bool value_judge::has_forms(value_forms forms, std::string_view value) const {
 }
 
 value_use value_judge::judge(const value_rule& rule, std::string_view value) {
+  return judge(rule, value, rule.must_be != 0 ? byte_kinds_of(value) : 0);
+}
+
+bool value_judge::can_pass(const value_rule& rule, std::string_view value) {
+  const std::uint8_t kinds = byte_kinds_of(value);
+  return !value.empty() && value != "null" && (kinds & has_unusual_byte) == 0 &&
+         judge(rule, value, kinds) == value_use::replace;
+}
+
+value_use value_judge::judge(const value_rule& rule, std::string_view value, std::uint8_t kinds) {
   constexpr std::size_t number_bytes_max = 30;  // far from the limits of a double
-  if (!has_forms(rule.must_be, value) || folds_oddly(value)) return value_use::whole_line;
+  if (!has_forms(rule.must_be, value, kinds) || folds_oddly(value)) return value_use::whole_line;
   if (rule.matters) return value_use::keep;
   if (rule.is_number && (value.size() > number_bytes_max || !is_plain_decimal(value))) {
     return value_use::keep;

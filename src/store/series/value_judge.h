@@ -61,11 +61,15 @@ class value_judge {
   bool folds_oddly(std::string_view text) const;
 
   value_use judge(const value_rule& rule, std::string_view value);
+  // Whether it could be replaced, and every parser makes a label of it just as it is written.
+  bool can_pass(const value_rule& rule, std::string_view value);
   // True if the use of each value is `keep` if the rule says that it matters, and else `replace`.
   bool are_alike(const value_rule& rule, const value_range& range) const;
 
  private:
-  bool has_forms(value_forms forms, std::string_view value) const;
+  // `kinds`: which kinds of bytes the value has.
+  value_use judge(const value_rule& rule, std::string_view value, std::uint8_t kinds);
+  bool has_forms(value_forms forms, std::string_view value, std::uint8_t kinds) const;
 
   read_names names_;
   std::vector<word_overlap> words_;

@@ -1,5 +1,6 @@
 #include "store/series/wanted_runs.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace oklog {
@@ -9,9 +10,9 @@ bool wanted_runs::find(const block_columns& ids, const key_range& range) {
   examples_.topics = ids.topics;
   examples_.labels = ids.labels;
   examples_.runs.clear();
-  runs_.clear();
-  runs_.reserve(ids.runs.size());
-  numbers_.reset(ids.runs.size());
+  runs_.resize(std::max(runs_.size(), ids.runs.size()));
+  numbers_.clear();
+  run* out = runs_.data();
   std::uint32_t end = 0;
   for (const id_run& r : ids.runs) {
     const std::uint32_t first_line = std::exchange(end, end + r.count);
@@ -25,8 +26,9 @@ bool wanted_runs::find(const block_columns& ids, const key_range& range) {
     if (span == span_cursor::no_span) continue;
     const std::uint32_t number = numbers_.add(std::uint64_t{r.topic} << stream_bits | r.stream);
     if (number == examples_.runs.size()) examples_.runs.push_back(r);
-    runs_.push_back({&r, first_line, span, number});
+    *out++ = {&r, first_line, span, number};
   }
+  size_ = static_cast<std::size_t>(out - runs_.data());
   return true;
 }
 
@@ -42,13 +44,13 @@ bool wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classe
   }
   // Without a branch, since wanted streams take turns with others at random.
   std::size_t kept = 0;
-  for (const run& r : runs_) {
+  for (const run& r : runs()) {
     runs_[kept] = r;
     kept += streams_[r.stream].kind.has_value() ? 1 : 0;
   }
-  runs_.resize(kept);
+  size_ = kept;
   lines_ = 0;
-  for (const run& r : runs_) lines_ += r.ids->count;
+  for (const run& r : runs()) lines_ += r.ids->count;
   return true;
 }
 

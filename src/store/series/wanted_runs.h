@@ -40,7 +40,7 @@ class wanted_runs {
   // were their labels known (rule K28). `choice` must stay valid.
   bool keep_chosen(const block_choice& choice, stream_classes& classes);
 
-  std::span<const run> runs() const { return runs_; }
+  std::span<const run> runs() const { return {runs_.data(), size_}; }
   std::span<const stream> streams() const { return streams_; }
   std::size_t lines() const { return lines_; }  // of all runs
   record_view record_of(const run& r, std::uint32_t offset, std::string_view text) const;
@@ -49,7 +49,8 @@ class wanted_runs {
   span_cursor spans_;
   key_numbers numbers_;
   block_columns examples_;
-  std::vector<run> runs_;
+  std::vector<run> runs_;  // some may be spare
+  std::size_t size_ = 0;
   std::vector<stream> streams_;
   std::size_t lines_ = 0;
 };
