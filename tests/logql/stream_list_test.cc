@@ -38,7 +38,7 @@ stream_list list_selected(const listed_texts& selectors, std::vector<std::string
   return {some_listed_streams(), any_of};
 }
 
-// `{app="pay"} 99:10 250:20; ...`
+// `{app="pay"} 99:18 250:36; ...`
 std::string volumes_as_text(std::string_view selector, volume_question q = {}) {
   q.selector = *parse_selector(selector);
   if (q.limit == 0) q.limit = 100;
@@ -81,11 +81,12 @@ TEST_CASE("stream list: labels with only ids are not detected, except a few", "[
   CHECK(all.detected_labels() == expected);
 }
 
+// Lines of 10 bytes count as 18, and those of 100 bytes as they are.
 TEST_CASE("volumes: grouped by the selector's labels, the largest first", "[logql]") {
   CHECK(volumes_as_text(R"({app=~".+"})") ==
-        R"(matrix {app="pay"} 99:410 250:20 {app="cart"} 199:80)");
+        R"(matrix {app="pay"} 99:418 250:36 {app="cart"} 199:144)");
   CHECK(volumes_as_text(R"({app=~".+", host!="a"})") ==
-        R"(vector {app="pay", host="b"} 99:400 {app="cart"} 199:80)");
+        R"(vector {app="pay", host="b"} 99:400 {app="cart"} 199:144)");
   CHECK(
       volumes_as_text("{}", {.limit = 1}) ==
       R"(vector {app="pay", host="b", service_name="pay", tenant="blue", topic="default"} 99:400)");
@@ -93,9 +94,9 @@ TEST_CASE("volumes: grouped by the selector's labels, the largest first", "[logq
 
 TEST_CASE("volumes: by other labels, or by their names", "[logql]") {
   CHECK(volumes_as_text(R"({app=~".+"})", {.targets = {"host"}}) ==
-        R"(matrix {host="b"} 99:400 {host="a"} 99:10 250:20)");
+        R"(matrix {host="b"} 99:400 {host="a"} 99:18 250:36)");
   CHECK(volumes_as_text(R"({app="cart"})", {.by_names = true, .limit = 2}) ==
-        R"(vector {app=""} 199:80 {run_id=""} 199:80)");
+        R"(vector {app=""} 199:144 {run_id=""} 199:144)");
   CHECK(volumes_as_text(R"({app="pay"})", {.targets = {"tenant"}, .by_names = true}) ==
         R"(vector {tenant=""} 99:400)");
 }

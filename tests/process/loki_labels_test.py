@@ -32,7 +32,8 @@ def send(node, method, target, body=None, headers=None):
 def push(node, labels, lines, topic="default", headers=None):
     """Each line is (second of the hour, text), and may have metadata."""
     values = [[str((HOUR + second) * 10**9), *rest] for second, *rest in lines]
-    status, body = send(node, "POST", f"{API}push?topic={topic}", json.dumps({"streams": [{"stream": labels, "values": values}]}),
+    status, body = send(node, "POST", f"{API}push?topic={topic}",
+                        json.dumps({"streams": [{"stream": labels, "values": values}]}),
                         {"Content-Type": "application/json", **(headers or {})})
     assert status == 204, (status, body)
 
@@ -107,11 +108,12 @@ class OneNode(oklog.Case):
 
     def test_fields_of_the_newest_lines(self):
         n = self.filled(*SLOW)
-        push(n, {"app": "otel"}, [(5, "charged", {"trace_id": "9b"})])
+        push(n, {"app": "otel"}, [(5, "charged", {"trace_id": "ab"})])
         found = ask(n, "detected_fields", query='{app="pay"}', step="5s")
         fields = {f.pop("label"): f for f in found["fields"]}
         self.assertEqual((sorted(fields), found["limit"]), (["detected_level", "http_status", "level", "msg"], 1000))
-        self.assertEqual(fields["http_status"], {"type": "int", "cardinality": 2, "parsers": ["json"], "jsonPath": ["http", "status"]})
+        self.assertEqual(fields["http_status"],
+                         {"type": "int", "cardinality": 2, "parsers": ["json"], "jsonPath": ["http", "status"]})
         types = {f["label"]: (f["type"], f["parsers"]) for f in ask(n, "detected_fields", query='{app=~"cart|otel"}')["fields"]}
         self.assertEqual([types[name] for name in ("took", "size", "trace_id")],
                          [("duration", ["logfmt"]), ("bytes", ["logfmt"]), ("string", None)])
@@ -148,7 +150,8 @@ class OneNode(oklog.Case):
         self.assertEqual(ask(n, "format_query", query='{a="b"}|="c"'), {"status": "success", "data": '{a="b"} |= "c"'})
         status, body = fetch(n, "format_query", query="{a=")
         self.assertEqual((status, json.loads(body)["status"]), (400, "invalid-query"))
-        for path in ("nosuch", "rules", "rules/a/b", "label/app", "detected_field/a/b", "/api/prom/rules/a", "/prometheus/api/v1/x"):
+        for path in ("nosuch", "rules", "rules/a/b", "label/app", "detected_field/a/b",
+                     "/api/prom/rules/a", "/prometheus/api/v1/x"):
             self.assertEqual(fetch(n, path), (404, "404 page not found\n"), path)
         for path, params, text in (("labels", {"query": '{a="b"} |= "c"'}, "only label matchers"),
                                    ("series", {"match": "{a="}, "parse error"),
@@ -163,7 +166,8 @@ class OneNode(oklog.Case):
             self.assertEqual(status, 400, (path, body))
             self.assertIn(text, body)
         # For Elasticsearch's clients it is still the name of an index.
-        status, body = send(n, "POST", "/prometheus/_bulk", '{"index":{}}\n{"message":"x"}\n', {"Content-Type": "application/x-ndjson"})
+        status, body = send(n, "POST", "/prometheus/_bulk", '{"index":{}}\n{"message":"x"}\n',
+                            {"Content-Type": "application/x-ndjson"})
         self.assertEqual((status, json.loads(body)["errors"]), (200, False))
 
     def test_a_token_sees_only_its_topics_and_a_tenant_only_its_streams(self):
@@ -172,7 +176,7 @@ class OneNode(oklog.Case):
         guest = {"Authorization": "Bearer " + self.make_token(access, "dev", "-may", "read", "-topics", "web")}
         n = self.node("-access", access, *oklog.QUICK).start()
         push(n, {"app": "shown"}, [(1, "visible=1")], "web", admin)
-        push(n, {"app": "secret", "secret": "s"}, [(2, "secret=1")], "secrets", {**admin, "X-Scope-OrgID": "blue"})
+        push(n, {"app": "secret", "secret_label": "s"}, [(2, "secret=1")], "secrets", {**admin, "X-Scope-OrgID": "blue"})
         every = '{service_name=~".+"}'
         for _ in ("received", "stored"):
             for path in ("labels", "label/app/values", "series", "detected_labels", "index/volume", "index/volume_range",

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/loki_question.h"
+#include "oklog/api/loki_query_api.h"
 #include "oklog/env/clock.h"
 #include "oklog/http/router.h"
 #include "oklog/logql/field_summary.h"
@@ -28,12 +28,8 @@ struct streams_question {
   answer_maker<logql::stream_list> answer;
 };
 
-// About the newest lines that pass the stages.
 struct fields_question {
-  engine_query lines;
-  logql::pipeline stages;
-  time_range range;
-  std::size_t line_limit;
+  log_question lines;            // whose fields are wanted
   logql::field_summary summary;  // empty, to be filled
   answer_maker<logql::field_summary> answer;
 };

@@ -17,11 +17,11 @@ result<std::vector<logql::label_matcher>> read_selector(const request& r, select
   return selector;
 }
 
-result<logql::pipeline> pipeline_for(const asker& by, const logql::log_query& lines) {
+result<logql::pipeline> compile_selector(const asker& by,
+                                         const std::vector<logql::label_matcher>& selector) {
   logql::pipeline_options options;
   options.tenants = by.tenants;
-  options.now_ns = by.now.time_since_epoch().count();
-  return logql::pipeline::make(lines, options);
+  return logql::pipeline::make({selector}, options);
 }
 
 result<std::size_t> read_positive(const request& r, std::string_view name, std::size_t fallback) {

@@ -17,7 +17,8 @@ enum class select_all : std::uint8_t { refused, by_braces, also_by_nothing };
 
 // The parameter `query`, which must be a selector without stages.
 result<std::vector<logql::label_matcher>> read_selector(const request& r, select_all all);
-result<logql::pipeline> pipeline_for(const asker& by, const logql::log_query& lines);
+result<logql::pipeline> compile_selector(const asker& by,
+                                         const std::vector<logql::label_matcher>& selector);
 
 // A whole number from 1 on.
 result<std::size_t> read_positive(const request& r, std::string_view name, std::size_t fallback);

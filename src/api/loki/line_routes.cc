@@ -10,8 +10,6 @@ namespace oklog::api::loki {
 namespace {
 
 constexpr std::size_t detected_lines_usually = 100;
-// Records in the last millisecond may lie behind the end of the range.
-constexpr std::size_t detected_lines_spare = 1000;
 constexpr std::size_t detected_fields_usually = 1000;
 constexpr std::string_view field_values_path = "/loki/api/v1/detected_field/";
 
@@ -48,13 +46,7 @@ result<fields_question> read_detected_fields(const request& r, std::string value
   TRY_LET(const logql::expression parsed, logql::parse(r.text("query")));
   const auto* const lines = std::get_if<logql::log_query>(&parsed);
   if (lines == nullptr) return bad_request("only log selector is supported");
-  TRY_LET(logql::pipeline stages, pipeline_for(r.by(), *lines));
-  TRY_LET(engine_query asked, to_engine_query(r.by(), *lines, range));
-  if (asked.exact && lines->stages.empty()) asked.asked.limit = line_limit + detected_lines_spare;
-  return fields_question{std::move(asked),
-                         std::move(stages),
-                         range,
-                         line_limit,
+  return fields_question{{.by = r.by(), .lines = *lines, .range = range, .limit = line_limit},
                          logql::field_summary(limit, std::move(values_of)),
                          std::bind_front(detected_fields_answer, limit)};
 }
@@ -92,7 +84,7 @@ result<patterns_question> read_loki_patterns(const request& r) {
   TRY_LET(const duration step, r.step(range));
   logql::log_query lines;
   TRY_LET(lines.selector, read_selector(r, select_all::refused));
-  TRY_LET(logql::pipeline selector, pipeline_for(r.by(), lines));
+  TRY_LET(logql::pipeline selector, compile_selector(r.by(), lines.selector));
   TRY_LET(engine_query asked, to_engine_query(r.by(), lines, range));
   return patterns_question{std::move(asked), std::move(selector), step, patterns_answer};
 }

@@ -28,7 +28,7 @@ result<streams_question> ask_about_streams(const request& r, const selector_list
   streams_question q;
   q.selectors.reserve(any_of.size());
   for (const auto& selector : any_of) {
-    TRY_LET(logql::pipeline p, pipeline_for(r.by(), {selector}));
+    TRY_LET(logql::pipeline p, compile_selector(r.by(), selector));
     q.selectors.push_back(std::move(p));
   }
   logql::log_query narrowed;

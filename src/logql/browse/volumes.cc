@@ -6,6 +6,15 @@
 namespace oklog::logql {
 namespace {
 
+// The bytes of text. Loki also counts 8 bytes for each line's detected_level. That only matters for
+// short lines, so these get up to 8 bytes more; longer ones stay within a fifth of Loki's figure.
+std::uint64_t volume_bytes(const line_cost& cost) {
+  constexpr std::uint64_t level_bytes = 8;
+  constexpr std::uint64_t short_line_bytes = 32;
+  return std::clamp(cost.lines * short_line_bytes, cost.bytes,
+                    cost.bytes + cost.lines * level_bytes);
+}
+
 struct volume_group {
   std::uint64_t bytes = 0;
   std::map<std::uint32_t, std::uint64_t> by_span;
@@ -32,8 +41,9 @@ volume_groups group_volumes(const stream_list& streams, const volume_question& q
   const auto add = [&groups](label_list key, const stream_costs::spans& spans) {
     volume_group& group = groups[std::move(key)];
     for (const auto& [span, cost] : spans) {
-      group.bytes += cost.bytes;
-      group.by_span[span] += cost.bytes;
+      const std::uint64_t bytes = volume_bytes(cost);
+      group.bytes += bytes;
+      group.by_span[span] += bytes;
     }
   };
   for (const auto& [labels, spans] : streams.all()) {

@@ -1,5 +1,6 @@
 #include "node/loki/browse_answers.h"
 
+#include "node/loki/log_search.h"
 #include "node/loki/pattern_search.h"
 #include "node/query/cost_round.h"
 #include "oklog/api/loki_answer.h"
@@ -7,6 +8,9 @@
 
 namespace oklog::node {
 namespace {
+
+// Records in the last millisecond may lie behind the end of the range.
+constexpr std::size_t detected_lines_spare = 1000;
 
 std::vector<std::string> warnings_about_streams(const said_costs& found,
                                                 const logql::stream_list& streams) {
@@ -72,17 +76,22 @@ env::awaitable<result<std::string>> browse_answers::list_streams(
 
 env::awaitable<result<std::string>> browse_answers::detect_fields(
     const api::loki::fields_question& q, std::size_t memory) {
-  query newest = q.lines.asked;
+  const auto compile = [&] { return compiled_logs::make(q.lines); };
+  CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
+  query newest = compiled.engine.asked;
+  if (compiled.engine.exact && q.lines.lines.stages.empty()) {
+    newest.limit = q.lines.limit + detected_lines_spare;
+  }
   newest.order = output_order::descending;
   const auto matches = queries_.matches.read(newest, match_form(), memory);
-  logql::pipeline_run run(q.stages);
+  logql::pipeline_run run(compiled.stages);
   logql::field_detector detector;
   logql::field_summary summary = q.summary;
   std::size_t lines = 0;
-  const std::function<bool()> enough = [&] { return lines >= q.line_limit || summary.full(); };
+  const std::function<bool()> enough = [&] { return lines >= q.lines.limit || summary.full(); };
   const match_source::taker take = [&] {
     matches->take_records([&](const record_view& r) {
-      if (enough() || !is_in_range(r, q.range) || !run.run(r)) return !enough();
+      if (enough() || !is_in_range(r, q.lines.range) || !run.run(r)) return !enough();
       summary.add(detector.of(run));
       ++lines;
       return !enough();
