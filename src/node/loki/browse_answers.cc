@@ -76,7 +76,7 @@ env::awaitable<result<std::string>> browse_answers::list_streams(
 
 env::awaitable<result<std::string>> browse_answers::detect_fields(
     const api::loki::fields_question& q, std::size_t memory) {
-  const auto compile = [&] { return compiled_logs::make(q.lines); };
+  const auto compile = [&] { return compiled_logs::make(q.lines, env_.fs); };
   CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
   query newest = compiled.engine.asked;
   if (compiled.engine.exact && q.lines.lines.stages.empty()) {
