@@ -371,6 +371,19 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
   }
 }
 
+TEST_CASE("series: a word in any case also matches the Kelvin sign", "[store]") {
+  std::string text;
+  for (int i = 0; i < 100; ++i) {
+    text += i % 10 == 0 ? "{\"state\":\"o\u212a\"}\n" : "{\"state\":\"down\"}\n";
+  }
+  const series_blocks stored = store_series_blocks(series_rows_of({text, text, text}, 1));
+  REQUIRE(stored.columns.back().columnar);
+  const auto asked = sample_question_of(R"(sum(rate({app="shop"} |~ "(?i)ok" [1s])))");
+  const scanned_series found = scan_series(asked, stored.columns);
+  CHECK(found.counts.series()->table().cells() > 0);
+  CHECK(found.contents() == sampled_one_by_one(asked, stored));
+}
+
 TEST_CASE("series: labels need no text, and levels only the first time", "[store]") {
   test::line_maker maker(2);
   const std::vector<std::string> texts(3, maker.text(line_style::plain, 50'000));
