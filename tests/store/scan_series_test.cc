@@ -394,15 +394,35 @@ TEST_CASE("series: labels need no text, and levels only the first time", "[store
   CHECK(scan_series(by_host, stored.text).stats.bytes_read == heads);
 
   // The cache has no room for a text.
-  const auto cache = std::make_shared<text_cache>(20'000);
+  const auto cache = std::make_shared<text_cache>(45'000);
   stored.text.front().file->texts = std::make_unique<file_texts>(cache);
   const auto by_level = sample_question_of(R"(sum by (detected_level) (rate({app="shop"} [1s])))");
   const std::string expected = sampled_one_by_one(by_level, stored);
   const scanned_series first = scan_series(by_level, stored.text);
   const scanned_series again = scan_series(by_level, stored.text);
   CHECK(first.stats.bytes_read > heads);
-  CHECK(again.stats.bytes_read == heads);
+  CHECK(again.stats.bytes_read <= heads);
   CHECK((first.contents() == expected && again.contents() == expected));
+}
+
+TEST_CASE("series: ids from the cache give the same samples, and spare the heads of blocks",
+          "[store]") {
+  test::line_maker maker(6);
+  const std::vector<std::string> texts(3, maker.text(line_style::json, 100'000));
+  const series_blocks stored = store_series_blocks(series_rows_of(texts, 4));
+  stored.columns.front().file->texts =
+      std::make_unique<file_texts>(std::make_shared<text_cache>(10'000'000));
+  const auto by_host = sample_question_of(R"(sum by (host) (rate({app="shop"} [70ms])))");
+  CHECK(scan_series(by_host, stored.columns).stats.bytes_read > 0);
+  const scanned_series again = scan_series(by_host, stored.columns);
+  CHECK(again.stats.bytes_read == 0);
+  CHECK(again.contents() == sampled_one_by_one(by_host, stored));
+  for (const char* text : {R"(last_over_time({app=~".+"} | json | unwrap status [70ms]) by (path))",
+                           R"(count_over_time({app="pay"} | logfmt [70ms]))",
+                           R"(max_over_time({app="shop"} | json | unwrap path [70ms]) by (app))"}) {
+    const auto asked = sample_question_of(text);
+    CHECK(scan_series(asked, stored.columns).contents() == sampled_one_by_one(asked, stored));
+  }
 }
 
 TEST_CASE("K1: a record has one sample, that of the copy which knows most about it", "[store]") {

@@ -2,6 +2,7 @@
 #include "store/scan_ids.h"
 #include "store/scan_search.h"
 #include "store/series/block_levels.h"
+#include "store/series/cached_ids.h"
 #include "store/series/series_counter.h"
 
 namespace oklog {
@@ -19,13 +20,18 @@ result<std::optional<scan_found>> block_searcher::sample_without_text(const scan
   const block_ref& ref = block.ref;
   series_counter& counter = *counter_.series();
   const line_reading& reading = counts_.series()->question().reading();
-  TRY(read_checked_columns(ref));
-  if (!ref.sorted && !strictly_ascending(*columns_)) return std::optional<scan_found>();
-  if (!columns_->added.empty() && (reading.metadata || reading.reads_text())) {
+  const std::optional<block_columns> cached = find_cached_ids(ref);
+  if (!cached) {
+    TRY(read_checked_columns(ref));
+    cache_ids(ref, *columns_);
+  }
+  const block_columns& ids = cached ? *cached : *columns_;
+  if (!ref.sorted && !strictly_ascending(ids)) return std::optional<scan_found>();
+  if (!ids.added.empty() && (reading.metadata || reading.reads_text())) {
     return std::optional<scan_found>();
   }
   const scan_timer timed(task_.clock, stats_.search_time);
-  if (!counter.runs().find(*columns_, wanted_)) return std::optional<scan_found>();
+  if (!counter.runs().find(ids, wanted_)) return std::optional<scan_found>();
   TRY_LET(const block_choice choice, chooser_.choose(ref, counter.runs().examples()));
   if (!counter.choose_streams(choice)) return std::optional<scan_found>();
   if (!counter.runs().runs().empty()) {
