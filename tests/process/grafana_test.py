@@ -163,6 +163,7 @@ class WithATokenOverTls(Actions, oklog.Case):
         access, certs = self.private_file("access"), self.where + "/certs"
         reader = self.make_token(access, "grafana", "-may", "read", "-topics", "web")
         self.writer = {"Authorization": "Bearer " + self.make_token(access, "agents", "-may", "write")}
+        self.admin = self.make_token(access, "ops", "-may", "admin")
         self.assertEqual(oklog.run("tls", certs, "127.0.0.1").returncode, 0)
         self.n = self.node(*oklog.QUICK, "-access", access, "-tls.cert", certs + "/127.0.0.1.crt",
                            "-tls.key", certs + "/127.0.0.1.key").start()
@@ -182,6 +183,13 @@ class WithATokenOverTls(Actions, oklog.Case):
         with self.assertRaises(Refused) as refused:
             self.tail(SHOP)
         self.assertEqual(refused.exception.status, 401)
+
+    def test_the_audit_names_all_topics_that_a_query_could_read(self):
+        self.source.headers["Authorization"] = "Bearer " + self.admin
+        self.assertEqual(len(self.source.logs('{app="postgres"}', topic="web")), len(DATABASE))
+        audit = '{topic="oklog-audit"} | json | what="/loki/api/v1/query_range"'
+        rows = oklog.until(lambda: self.source.logs(audit, end=time.time_ns()), "the audit")
+        self.assertEqual([(row.parsed["who"], json.loads(row.line)["topics"]) for row in rows], [("ops", "*")])
 
 
 class ThroughAProxy(Actions, oklog.Case):

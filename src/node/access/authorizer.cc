@@ -227,8 +227,12 @@ void authorizer::audit_request(const http::request& r, const http::route& to) {
                 std::string(access::name(r.who->by)),
                 addresses_->of(r).ip,
                 {}};
+  // Other routes ignore the parameter, so it says nothing about what they read.
+  const bool takes_topics = r.path.starts_with("/store/");
   for (const http::parameter& p : r.query) {
-    if (p.name == "topic" && r.who->topics.allows(p.value)) d.topics.push_back(p.value);
+    if (takes_topics && p.name == "topic" && r.who->topics.allows(p.value)) {
+      d.topics.push_back(p.value);
+    }
   }
   if (reads && d.topics.empty()) d.topics = r.who->topics.names();
   audit_.note(d);
