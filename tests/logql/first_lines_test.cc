@@ -23,10 +23,9 @@ answer_line line_with_id(std::uint64_t ms, std::uint64_t stream, std::uint64_t s
 answer_lines crowded_lines(prng& random) {
   answer_lines lines(1 + random.below(300));
   const std::uint64_t milliseconds = 1 + random.below(6);
-  std::uint64_t seq = (1 << 20) - 200;  // the fraction of the time starts again on the way
+  std::uint64_t seq = (1 << 20) - 100;  // the fraction of the time starts again on the way
   for (answer_line& line : lines) {
-    seq += 2;
-    line = line_with_id(1000 + random.below(milliseconds), random.below(4), seq,
+    line = line_with_id(1000 + random.below(milliseconds), random.below(4), ++seq,
                         1 + random.below(400));
   }
   return lines;

@@ -18,10 +18,11 @@ inline constexpr std::string_view detected_level_label = "detected_level";
 
 using label_list = std::vector<label>;  // ascending by name, each name once
 
-// The millisecond, plus a fraction that the id's lowest 20 bits give.
+// The millisecond, plus a fraction that the id's lowest 20 bits give. Scaling them instead would
+// give every 22nd line of a burst the time of the line before it.
 constexpr std::int64_t time_ns(const ulid& id) {
   constexpr std::uint64_t per_ms = 1'000'000;
-  return static_cast<std::int64_t>(id.ms() * per_ms + ((id.lo & 0xfffff) * per_ms >> 20));
+  return static_cast<std::int64_t>(id.ms() * per_ms + (id.lo & 0xfffff) % per_ms);
 }
 
 using oklog::clean_name;
