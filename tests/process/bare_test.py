@@ -166,7 +166,7 @@ class Mixed(cluster.ClusterCase):
         newer = self.member("newer", verb="store", peer=older.start()).start()
         self.see([newer], "alive", "alive")
         oklog.send(older.durable, b"paid id=7\n")
-        self.assertEqual(newer.query("paid").returncode, 0)
+        oklog.until(lambda: newer.query("paid").returncode == 0, "the nodes to have met")
         self.assertEqual(newer.query("-bare", "nothing").returncode, 1)
         done = newer.query("-bare", "paid")
         self.assertEqual((done.returncode, done.stdout), (3, b"paid id=7\n"))

@@ -148,6 +148,6 @@ TEST_CASE("added parts: they survive when a damaged segment is rebuilt", "[store
   REQUIRE(store.disk.remove(path));
   REQUIRE(env::write_file(store.disk, "/store", path.substr(path.rfind('/') + 1), bytes));
   REQUIRE(store.world.open(store.disk));
-  CHECK(store.world.log().live().front()->file->path != path);
+  CHECK(store.disk.contents("/store/quarantine" + path.substr(path.rfind('/'))) == bytes);
   CHECK(store.ask() == marked_messages(0, marked_lines));
 }
