@@ -225,8 +225,8 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
                       axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
-  if (!whole || !(counts || (many_runs && q_.where.asks_text())))
-    return std::optional<scan_found>();
+  const bool may_find_none = many_runs && (q_.where.asks_text() || ref.id_parts);
+  if (!whole || !(counts || may_find_none)) return std::optional<scan_found>();
   TRY_LET(columns_, decode_streams(head_));
   TRY_LET(const bool some, choose(ref));
   if (!some || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
