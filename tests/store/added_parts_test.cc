@@ -147,6 +147,7 @@ TEST_CASE("added parts: they survive when a damaged segment is rebuilt", "[store
   bytes[bytes.size() - 30] ^= 1;  // in the footer
   REQUIRE(store.disk.remove(path));
   REQUIRE(env::write_file(store.disk, "/store", path.substr(path.rfind('/') + 1), bytes));
+  store.world.clock.pass(std::chrono::seconds(1));  // or the new segment gets the same name
   REQUIRE(store.world.open(store.disk));
   CHECK(store.disk.contents("/store/quarantine" + path.substr(path.rfind('/'))) == bytes);
   CHECK(store.ask() == marked_messages(0, marked_lines));
