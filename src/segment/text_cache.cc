@@ -14,6 +14,7 @@ constexpr std::size_t kept_overhead_bytes = 512;
 constexpr std::uint64_t behind_block_begin = 1;
 constexpr std::uint64_t shapes_behind_block_begin = 2;
 constexpr std::uint64_t levels_behind_block_begin = 3;
+constexpr std::uint64_t ids_behind_block_begin = 4;
 
 std::size_t kept_bytes(const block_text& b) {
   return b.head.capacity() + b.text.capacity() + kept_overhead_bytes;
@@ -103,6 +104,14 @@ std::shared_ptr<const block_text> file_texts::find_levels(std::uint64_t offset) 
 
 void file_texts::keep_levels(std::uint64_t offset, std::string levels) {
   keep_derived(offset + levels_behind_block_begin, std::move(levels));
+}
+
+std::shared_ptr<const block_text> file_texts::find_ids(std::uint64_t offset) {
+  return look_up(offset + ids_behind_block_begin);
+}
+
+void file_texts::keep_ids(std::uint64_t offset, std::shared_ptr<const block_text> ids) {
+  keep(offset + ids_behind_block_begin, std::move(ids));
 }
 
 void file_texts::distrust() {

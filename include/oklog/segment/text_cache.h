@@ -76,6 +76,9 @@ class file_texts {
   // The same for their levels.
   std::shared_ptr<const block_text> find_levels(std::uint64_t offset);
   void keep_levels(std::uint64_t offset, std::string levels);
+  // The same for their ids, in `head` and `text`.
+  std::shared_ptr<const block_text> find_ids(std::uint64_t offset);
+  void keep_ids(std::uint64_t offset, std::shared_ptr<const block_text> ids);
   // For a damaged or removed file: drops its entries, and caches nothing until trust().
   void distrust();
   void trust() { trusted_ = true; }

@@ -10,9 +10,6 @@ namespace oklog {
 
 namespace {
 
-// No block begins there, and file_texts uses the three offsets before it.
-constexpr std::uint64_t ids_behind_block_begin = 4;
-
 // An entry has the ids of the streams as its head, and one of these for each run as its text.
 struct compact_run {
   std::uint64_t seq;
@@ -32,7 +29,7 @@ bool ids_are_worth_caching(const block_ref& ref, const block_columns& columns) {
 
 std::optional<block_columns> find_cached_ids(const block_ref& ref) {
   if (!ref.file->texts) return std::nullopt;
-  const auto entry = ref.file->texts->find(ref.offset + ids_behind_block_begin);
+  const auto entry = ref.file->texts->find_ids(ref.offset);
   if (!entry) return std::nullopt;
   std::vector<std::uint64_t> streams(entry->head.size() / sizeof(std::uint64_t));
   std::memcpy(streams.data(), entry->head.data(), entry->head.size());
@@ -69,7 +66,7 @@ void cache_ids(const block_ref& ref, const block_columns& columns) {
   }
   entry->head.assign(reinterpret_cast<const char*>(streams.data()),
                      streams.size() * sizeof(std::uint64_t));
-  ref.file->texts->keep(ref.offset + ids_behind_block_begin, std::move(entry));
+  ref.file->texts->keep_ids(ref.offset, std::move(entry));
 }
 
 }  // namespace oklog
