@@ -210,7 +210,7 @@ class Access(Case):
                  ("show_context", {"id": ids["public"], "sources": "all"}), ("search_lines", {"search": "topic=billing"})]
         for tool, arguments in calls:
             self.assertRegex(data_in(self.call(self.n, tool, arguments, self.admin)), "secret|billing", tool)
-        self.assertIn("free_bytes=", self.call(self.n, "cluster_status", {}, self.admin))
+        self.assertEqual(self.call(self.n, "cluster_status", {}, self.admin).count("free_bytes="), 1)
         for server in self.servers(self.n, self.token):
             answers = self.converse(server, *calls, ("cluster_status", {}))
             for answer in answers:

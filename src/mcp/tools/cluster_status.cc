@@ -1,4 +1,5 @@
 // The tool cluster_status, answered by /-/status.
+#include <algorithm>
 #include <cmath>
 #include <set>
 
@@ -36,7 +37,12 @@ std::string member_row(const json& member) {
   if (const std::string oldest = text_in(store, "oldest"); !oldest.empty()) {
     row += " oldest=" + oldest;
   }
-  for (const json& disk : list_in(status, "disks")) append_number(row, "free_bytes", disk, "free");
+  const auto& disks = list_in(status, "disks");
+  const auto is_fuller = [](const json& a, const json& b) {
+    return number_in(a, "free") < number_in(b, "free");
+  };
+  const auto fullest = std::min_element(disks.begin(), disks.end(), is_fuller);
+  if (fullest != disks.end()) append_number(row, "free_bytes", *fullest, "free");
   if (const std::string failure = text_in(member, "error"); !failure.empty()) {
     row += " error=" + quoted_value(failure);
   }
