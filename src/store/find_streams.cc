@@ -91,8 +91,9 @@ stream_finder::wanted_streams stream_finder::streams_of(std::string_view topic_n
     if (const auto name = choose(topic_name, 0, nullptr, nullptr)) streams[0] = {*name, whole};
     return streams;
   }
-  const auto shares = std::ranges::equal_range(table->shares, topic, {}, &stream_share::topic);
-  for (const stream_share& s : shares) {
+  auto at = std::ranges::lower_bound(table->shares, topic, {}, &stream_share::topic);
+  for (; at != table->shares.end() && at->topic == topic; ++at) {
+    const stream_share& s = *at;
     const auto name = choose(topic_name, s.stream, &table->labels, nullptr);
     if (name && s.records > 0) streams[s.stream] = {*name, without_line_feeds(s.records, s.bytes)};
   }

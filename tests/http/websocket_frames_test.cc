@@ -59,7 +59,7 @@ TEST_CASE("websocket frames: messages are unmasked and joined, however they are 
                               {frame_type::text, "caf\xc3\xa9"},
                               {frame_type::binary, large},
                               {frame_type::pong, ""}};
-  for (const std::size_t step : {1, 3, 4096, 100'000}) {
+  for (const std::size_t step : {1U, 3U, 4096U, 100'000U}) {
     CHECK(decode_frames(bytes, step, large.size()) == expected);
   }
 }

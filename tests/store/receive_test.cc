@@ -129,10 +129,10 @@ TEST_CASE("K24: a hostile store's piece is refused, though all its hashes agree 
           "[store]") {
   const partition where{window_of(ulid::lowest(first_ms)), 0};
   batch good, unordered;
-  for (const std::uint64_t seq : {1, 2, 3}) {
+  for (const std::uint64_t seq : {1U, 2U, 3U}) {
     good.add({ulid::make(first_ms + seq, 7, seq), "default", "line", false});
   }
-  for (const std::uint64_t seq : {1, 3, 2}) {
+  for (const std::uint64_t seq : {1U, 3U, 2U}) {
     unordered.add({ulid::make(first_ms + seq, 7, seq), "default", "line", false});
   }
   const auto taken = [&](const batch& records, const std::string& topic, bool other_sum) {

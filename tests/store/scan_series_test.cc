@@ -351,6 +351,8 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
     const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
     const std::string parsed = style == line_style::json ? "| json" : "| logfmt";
     const std::string number = style == line_style::json ? "duration_ms" : "status";
+    std::string quantile = R"(quantile_over_time(0.95, {app="shop"} )";
+    quantile.append(parsed).append(" | unwrap ").append(number).append(" [1s]) by (service)");
     for (const std::string& text : std::vector<std::string>{
              R"(sum by (level, detected_level) (count_over_time({app="shop"} [1s])))",
              R"(sum by (detected_level) (count_over_time({app="shop"} |= "declined" [1s])))",
@@ -359,8 +361,7 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
                 | drop __error__, __error_details__ | path!="" [1s])))",
              R"(sum by (user) (count_over_time({app="shop"} | json | logfmt
                 | drop __error__, __error_details__ | user!="" [1s])))",
-             R"(quantile_over_time(0.95, {app="shop"} )" + parsed + " | unwrap " + number +
-                 " [1s]) by (service)"}) {
+             quantile}) {
       CAPTURE(text, parsed);
       const logql::sample_question asked = sample_question_of(text);
       const scanned_series found = scan_series(asked, stored.columns);
@@ -443,7 +444,7 @@ TEST_CASE("K1: a record has one sample, that of the copy which knows most about 
 TEST_CASE("K28: a metric query says when unknown labels keep it from choosing", "[store]") {
   test::line_maker maker(4);
   const std::vector<std::string> texts{maker.text(line_style::json, 100'000)};
-  for (const std::uint64_t streams : {4, 5}) {
+  for (const std::uint64_t streams : {4U, 5U}) {
     const series_blocks stored = store_series_blocks(series_rows_of(texts, streams));
     const auto asked = sample_question_of(R"(sum(rate({app="shop"} [1s])))");
     CHECK(scan_series(asked, stored.columns).stats.unlabelled == (streams == 5));

@@ -54,7 +54,7 @@ error unknown_argument(const std::vector<tool_parameter>& parameters, std::strin
 
 result<> read_argument(const tool_parameter& p, const json& value, json& into) {
   const std::string name(p.name);
-  if (value.is_null() || value == "") {
+  if (value.is_null() || (value.is_string() && value.get_ref<const std::string&>().empty())) {
     if (p.required) {
       return fail(errc::invalid, "'" + name + "' is required. " + std::string(p.description));
     }

@@ -66,7 +66,8 @@ class metric_queries::job {
     for (const logql::sample_question& question : plan_.questions()) {
       count_question asked{.memory = owner_.budget_};
       TRY_LET(asked.series, logql::make_series_question(question, context, find_zone));
-      range_count& one = ranges_.emplace_back(std::nullopt, time_histogram({}, std::move(asked)));
+      ranges_.push_back({std::nullopt, time_histogram({}, std::move(asked))});
+      range_count& one = ranges_.back();
       const std::vector<std::int64_t>& edges = question.axis.edges;
       if (edges.empty() || edges.back() <= 0) continue;
       TRY_LET(
