@@ -178,15 +178,6 @@ void series_table::add_sample(std::uint32_t at, timed_value sample) {
   if (sample_bytes() > limits_.sample_bytes) give_up(table_limit::sample_bytes);
 }
 
-void series_table::add_many(std::uint32_t series, std::uint32_t span, std::uint64_t samples,
-                            double sum) {
-  ASSERT(needs_.only_sums(), "the question needs each sample");
-  const std::uint32_t at = samples == 0 ? no_cell : cell_of(series, span);
-  if (at == no_cell) return;
-  cells_[at].count += samples;
-  if (needs_.sum) add_to_sum(at, sum);
-}
-
 void series_table::add_failure(std::int64_t time_ns, std::string_view key) {
   if (!failure_ || time_ns < failure_->time_ns ||
       (time_ns == failure_->time_ns && key < failure_->key)) {

@@ -84,9 +84,7 @@ TEST_CASE("series table: sums are exact") {
   const std::uint32_t s = table.series_of("s");
   for (const double value : {1e300, 1.0, 0x1p53, 0.25, -1e300, 1.0, -0x1p53})
     table.add(s, 0, 0, value);
-  table.add_many(s, 0, 10, 40);
-  table.add_many(s, 1, 0, 0);
-  CHECK(series_table_text(table) == "s@0 n=17 sum=42.25 0..0 0>0\n");
+  CHECK(series_table_text(table) == "s@0 n=7 sum=2.25 0..0 0>0\n");
 }
 
 TEST_CASE("series table: the result is the same however samples are divided, sent and merged") {

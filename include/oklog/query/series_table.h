@@ -42,8 +42,7 @@ struct cell_needs {
   // are the same ones on every node, so each of them is complete.
   std::uint32_t series_kept = 0;
 
-  bool only_counts() const { return !sum && only_sums(); }
-  bool only_sums() const { return !extremes && !ends && !samples; }
+  bool only_counts() const { return !sum && !extremes && !ends && !samples; }
   friend bool operator==(const cell_needs&, const cell_needs&) = default;
 };
 
@@ -87,8 +86,6 @@ class series_table {
     ++cells_[at].count;
     if (keeps_values_) add_value(at, {time_ns, value});
   }
-  // Many samples at once. REQUIRES: needs().only_sums(), and `sum` is exact, as one of bytes is.
-  void add_many(std::uint32_t series, std::uint32_t span, std::uint64_t samples, double sum);
   // The earliest one is kept.
   void add_failure(std::int64_t time_ns, std::string_view key);
   // REQUIRES: the same question.

@@ -7,6 +7,7 @@
 #include "oklog/base/hash.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
+#include "oklog/query/grouping.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::mcp {
@@ -40,14 +41,6 @@ void append_without_invisible(std::string& out, std::string_view text) {
   }
 }
 
-std::string_view whole_characters(std::string_view text, std::size_t bytes_max) {
-  std::size_t end = std::min(bytes_max, text.size());
-  while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) {
-    --end;
-  }
-  return text.substr(0, end);
-}
-
 }  // namespace
 
 std::string visible(std::string_view text) {
@@ -61,9 +54,9 @@ std::string visible(std::string_view text) {
 }
 
 shortened_text shortened(std::string_view text, std::size_t bytes_max) {
-  std::string shown = visible(whole_characters(text, bytes_max));
+  std::string shown = visible(cut_value(text, bytes_max));
   if (text.size() <= bytes_max && shown.size() <= bytes_max) return {std::move(shown)};
-  shown.resize(whole_characters(shown, bytes_max).size());
+  shown.resize(cut_value(shown, bytes_max).size());
   return {shown + "... [cut, " + std::to_string(text.size()) + " bytes in all]", true};
 }
 
