@@ -60,6 +60,8 @@ void query_stats::add(const query_stats& other) {
   blocks_cached += other.blocks_cached;
   bytes_read += other.bytes_read;
   filter_bytes_read += other.filter_bytes_read;
+  bucket_requests += other.bucket_requests;
+  bucket_bytes += other.bucket_bytes;
   text_bytes += other.text_bytes;
   records_matched += other.records_matched;
   unlabelled = unlabelled || other.unlabelled;
@@ -159,6 +161,9 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
                  {"cached", s.blocks_cached}};
   j["bytes"] = {
       {"blocks_read", s.bytes_read}, {"filters_read", s.filter_bytes_read}, {"text", s.text_bytes}};
+  if (s.bucket_requests > 0) {
+    j["bucket"] = {{"requests", s.bucket_requests}, {"bytes", s.bucket_bytes}};
+  }
   j["seconds"] = {{"plan", seconds(s.plan_time)},
                   {"read", seconds(s.read_time)},
                   {"decode", seconds(s.decode_time)},
@@ -240,6 +245,9 @@ query_stats stats_of(const json& j) {
   s.bytes_read = count_in(bytes, "blocks_read");
   s.filter_bytes_read = count_in(bytes, "filters_read");
   s.text_bytes = count_in(bytes, "text");
+  const json& bucket = member_in(j, "bucket");
+  s.bucket_requests = count_in(bucket, "requests");
+  s.bucket_bytes = count_in(bucket, "bytes");
   const json& times = member_in(j, "seconds");
   s.plan_time = seconds_in(times, "plan");
   s.read_time = seconds_in(times, "read");

@@ -22,9 +22,13 @@ inline constexpr formats search_format = 4;
 // Alerts on new shapes, and separate limits for saved searches and boards. Never in force: nodes
 // only check that all members have it.
 inline constexpr formats documents_v2_format = 8;
+// Retention by topic: partitions of several classes, with a floor for each.
+inline constexpr formats classes_format = 16;
+// Hours that leave the disks for a bucket (rules B3, B4).
+inline constexpr formats bucket_format = 32;
 // Those that this version reads.
-inline constexpr formats all_formats =
-    labels_format | columns_format | search_format | documents_v2_format;
+inline constexpr formats all_formats = labels_format | columns_format | search_format |
+                                       documents_v2_format | classes_format | bucket_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

@@ -14,6 +14,7 @@
 // HTTP), cancelled. A status of 400 and more is not an error here. Loop thread only.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,6 +33,14 @@ struct client_options {
   std::size_t head_bytes_max = 64 << 10;
   std::size_t kept_max = 16;   // connections that rest until the next request, to as many servers
   unsigned redirects_max = 0;  // followed for GET and HEAD only
+  bool one_server = false;     // all resting connections may lead to the same server
+};
+
+// The body of a request that is too large to be held in memory.
+struct body_source {
+  std::uint64_t bytes = 0;
+  // The piece that begins at that offset; never empty.
+  std::function<env::awaitable<result<std::string>>(std::uint64_t offset)> read;
 };
 
 struct client_request {
@@ -39,6 +48,8 @@ struct client_request {
   std::string url;
   header_list headers;  // Host, Content-Length and Connection are ours
   std::string body;
+  // In place of `body`; then the request is anonymous, and head_wait applies to each piece.
+  std::shared_ptr<const body_source> source;
   bool anonymous = false;  // without the proof of environment::self, as where a redirect leads away
   // A POST that changes nothing: as a GET it is sent again where the server has just closed the
   // connection that had been kept.

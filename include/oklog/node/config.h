@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "oklog/base/time.h"
+#include "oklog/bucket/options.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/packet_guard.h"
 #include "oklog/cluster/rules.h"
@@ -65,6 +66,8 @@ struct store_options {
   std::optional<std::uint64_t> cache_bytes;
   std::size_t search_blocks_max = 100'000;  // of a query, listed at once: some 50 MB
   std::optional<bool> columns;              // nothing: as at the last start, or as the cluster does
+  duration keep_delay = std::chrono::hours(1);  // before a shorter time on disk takes effect
+  bucket::options bucket;
 };
 
 struct gossip_options {
@@ -87,7 +90,7 @@ struct config {
   std::string page_url;                // at which people find the page; empty: this node's own
   std::string addr_file;               // where the addresses in use are written; empty: nowhere
   duration drain_timeout = std::chrono::seconds(10);
-  std::uint64_t disk_reserve = 0;  // bytes kept free; 0: min(5 % of the disk, 1 GiB)
+  std::uint64_t disk_reserve = 0;                 // bytes kept free; 0: min(5 % of the disk, 1 GiB)
   cluster::formats reads = cluster::all_formats;  // tests act as an older version with fewer
   gossip_options gossip;
   access_options access;

@@ -29,6 +29,8 @@ struct query_stats {
   std::uint64_t blocks_cached = 0;          // of these, decoded in memory already
   std::uint64_t bytes_read = 0;             // of blocks, from files
   std::uint64_t filter_bytes_read = 0;
+  std::uint64_t bucket_requests = 0;
+  std::uint64_t bucket_bytes = 0;     // that these have read
   std::uint64_t text_bytes = 0;       // decoded
   std::uint64_t records_matched = 0;  // given out or counted
   bool unlabelled = false;  // records were passed over, since nobody knows their labels (rule K28)

@@ -1,0 +1,99 @@
+// An S3 client for one bucket. Keys are relative to the prefix, and need no escaping.
+//
+// Requests take turns: 16 run at once, up to 64 while all goes well. After 503, 429, a timeout or a
+// broken connection that number is halved, and the request is sent again a few times, after a
+// random pause that doubles. Nothing depends on conditional writes (rule B12).
+//
+// Errors, each with a sentence that names the cause and never a secret:
+//   not_found    there is no such object
+//   invalid      refused for good: keys, rights, region, no such bucket, an archive class, a lock
+//   unavailable  away, slow or throttled, after all attempts
+//   corruption   an answer that is not what was asked for
+//   cancelled
+// Loop thread only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/bucket/options.h"
+#include "oklog/env/env.h"
+
+namespace oklog::bucket {
+
+struct entry {
+  std::string key;
+  std::uint64_t bytes = 0;
+  wall_time modified{};  // by the bucket's clock
+};
+
+struct listing {
+  std::vector<entry> objects;        // ascending by key
+  std::vector<std::string> folders;  // with their last slash
+};
+
+struct list_request {
+  std::string prefix;
+  std::string after = {};  // only keys above this one
+  bool folders = false;    // keys with a further slash are given as folders
+};
+
+struct byte_range {
+  std::uint64_t offset = 0;
+  std::uint64_t size = 0;
+};
+
+struct fetched_range {
+  std::string bytes;  // fewer than were asked for only where the object ends
+  std::uint64_t object_bytes = 0;
+};
+
+// Repeated attempts count, too.
+struct traffic {
+  std::uint64_t requests = 0;
+  std::uint64_t failures = 0;
+  std::uint64_t bytes_read = 0;
+  std::uint64_t bytes_written = 0;
+};
+
+// Whose request it is, such as one query's. Callers that wait for a connection are served in turns.
+struct caller {
+  traffic used;
+};
+
+class client {
+ public:
+  // Nothing is read or sent before the first request.
+  client(env::environment env, client_options options);
+  ~client();
+
+  // `by` may be null; it outlives the call.
+  env::awaitable<result<listing>> list(list_request what, caller* by = nullptr);
+  // A whole object. Error: corruption, if it is larger than `bytes_max`.
+  env::awaitable<result<std::string>> get(std::string key, std::uint64_t bytes_max,
+                                          caller* by = nullptr);
+  // REQUIRES: range.size > 0. A range behind the end gives no bytes, and the object's size.
+  env::awaitable<result<fetched_range>> get(std::string key, byte_range range,
+                                            caller* by = nullptr);
+  env::awaitable<result<>> put(std::string key, std::string body);
+  // The first `bytes` of a file that nobody changes. It is read twice, in pieces, on the pool.
+  env::awaitable<result<>> put(std::string key, env::file& body, std::uint64_t bytes);
+  // Succeeds if there is no such object.
+  env::awaitable<result<>> remove(std::string key);
+
+  const location& where() const;
+  // The bucket's clock, by the Date of its last answer (rule B10). Nothing before the first one.
+  std::optional<wall_time> clock() const;
+  // Why the last request failed, unless it was for a missing object. Empty if it did not.
+  const std::string& trouble() const;
+  const traffic& total() const;
+
+ private:
+  class impl;
+  std::unique_ptr<impl> impl_;
+};
+
+}  // namespace oklog::bucket

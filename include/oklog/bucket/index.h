@@ -1,0 +1,46 @@
+// Keeps what is known about the contents of a bucket up to date, by listings and day lists. Nothing
+// of it is state of its own: it can always be read again. Loop thread only.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "oklog/bucket/cache.h"
+#include "oklog/bucket/client.h"
+#include "oklog/bucket/contents.h"
+
+namespace oklog::bucket {
+
+class index {
+ public:
+  // All outlive it.
+  index(env::environment env, client& from, cache& kept, const timing& times);
+  ~index();
+
+  // Whose objects it lists (rule B11). Forgets all if that is another cluster than before.
+  void set_cluster(const ulid& id);
+  const ulid& cluster() const;
+
+  // Lists days/, weeks/ and the last days of hours/, once a day everything, and reads the day lists
+  // that are new. Calls that overlap share one listing.
+  env::awaitable<result<>> refresh();
+  // Lists that day's objects and lists again, however old it is.
+  env::awaitable<result<>> refresh_day(std::uint64_t day);
+
+  // Null before the first listing.
+  contents_ptr current() const;
+  // Rule B6: current(), if its listing began at most timing::listing_age_max() ago; otherwise null.
+  contents_ptr fresh() const;
+
+ private:
+  class impl;
+  std::unique_ptr<impl> impl_;
+};
+
+// For a reader without a node: the contents of the days that meet these windows, of every cluster
+// below the client's prefix, or of the one whose id is the end of the prefix.
+env::awaitable<result<contents_ptr>> read_contents(env::environment env, client& from,
+                                                   std::uint64_t from_window,
+                                                   std::uint64_t to_window, caller& by);
+
+}  // namespace oklog::bucket

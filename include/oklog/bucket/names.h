@@ -1,0 +1,48 @@
+// The keys of a cluster's objects, all below CLUSTER-ID/ (docs/format.md, "Buckets"). Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "oklog/base/class_floors.h"
+#include "oklog/segment/store_segment.h"
+
+namespace oklog::bucket {
+
+inline constexpr std::uint64_t windows_in_day = 24;
+inline constexpr std::uint64_t days_in_week = 7;
+// Days and weeks are counted from 1970, in UTC.
+inline std::uint64_t day_of(std::uint64_t window) {
+  return window / windows_in_day;
+}
+inline std::uint64_t week_of(std::uint64_t day) {
+  return day / days_in_week;
+}
+
+// Of one partition's object: "hours/2026-12-22T15Z-s000-HASH.zst".
+struct object_name {
+  partition where;
+  ulid hash;
+  friend auto operator<=>(const object_name&, const object_name&) = default;
+};
+// Rule B1: it follows from the lines and their labels alone.
+object_name name_object(const partition& where, const set_digest& records,
+                        const set_digest& labels);
+std::string key_of(const ulid& cluster, const object_name& name);
+std::optional<object_name> parse_object_key(std::string_view key);
+
+// Of the filters of one class in one week: the folder "weeks/2956-HASH/", or
+// "weeks/2956-c90-HASH/".
+struct week_name {
+  std::uint64_t week = 0;
+  retention_class of_class = 0;
+  ulid hash;
+  friend auto operator<=>(const week_name&, const week_name&) = default;
+};
+// With its last slash.
+std::string folder_of(const ulid& cluster, const week_name& name);
+std::optional<week_name> parse_week_folder(std::string_view folder);
+
+}  // namespace oklog::bucket

@@ -1,0 +1,66 @@
+// The flags of a bucket, and the waiting times of its rules (docs/rules.md, B1 to B13).
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "oklog/base/result.h"
+#include "oklog/base/time.h"
+
+namespace oklog::bucket {
+
+// s3://BUCKET/PREFIX
+struct location {
+  std::string bucket;  // empty: there is none
+  std::string prefix;  // without a slash at either end; may be empty
+  friend bool operator==(const location&, const location&) = default;
+};
+bool is_bucket_url(std::string_view text);
+result<location> parse_location(std::string_view url);
+std::string format(const location& where);
+
+struct access_keys {
+  std::string id;
+  std::string secret;
+  std::string token;  // of a session; may be empty
+};
+
+// How to reach a bucket.
+struct client_options {
+  location where;
+  std::string region = "us-east-1";
+  std::string endpoint;    // "https://minio:9000"; empty: AWS
+  bool host_style = true;  // the bucket is part of the host name, not of the path
+  std::string keys_from;   // a file, or "instance"; empty: `keys`
+  access_keys keys;        // from the environment
+  std::string metadata_url = "http://169.254.169.254";  // asked only with "instance"
+};
+
+// Only `hold` has a flag. All nodes of a cluster must have the same.
+struct timing {
+  duration hold = std::chrono::hours(1);          // between seeing an object and deleting its hour
+  duration upload_after = std::chrono::hours(2);  // the end of an hour
+  duration list_after = std::chrono::hours(6);    // the end of a day
+  // Between two uploads of one partition, or two listings of everything; before a replaced object
+  // is deleted, a shorter time takes effect, or a week is built.
+  duration day() const { return hold * 24; }
+  duration turn() const { return hold / 2; }  // each further store waits so much longer
+  duration listing_every() const { return hold / 6; }
+  duration listing_age_max() const { return hold / 2; }  // rule B6
+};
+
+struct options {
+  client_options client;
+  duration keep = std::chrono::hours(24 * 365);  // topics without a rule
+  std::uint64_t query_bytes_max = 10'000'000'000;
+  std::uint64_t cache_bytes = 1'000'000'000;
+  bucket::timing timing;
+
+  bool on() const { return !client.where.bucket.empty(); }
+};
+
+// AWS's list prices, in dollars, for what messages say about costs.
+inline constexpr double price_of_request = 0.0000004;
+inline constexpr double price_of_gb_month = 0.023;
+
+}  // namespace oklog::bucket

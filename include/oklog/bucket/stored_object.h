@@ -1,0 +1,43 @@
+// One partition in the bucket, as its line in a day list describes it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "oklog/bucket/names.h"
+
+namespace oklog::bucket {
+
+struct stored_object {
+  ulid cluster;  // that wrote it: this one, or one that it continues
+  object_name name;
+  // Both may be out of date: the same lines may be uploaded again with other cuts (rule B13).
+  std::uint64_t bytes = 0;
+  std::uint32_t footer_bytes = 0;  // the last so many bytes are enough to open it
+  std::uint64_t raw_bytes = 0;
+  std::uint64_t blocks = 0;
+  set_digest digest;
+  set_digest labels;
+  ulid min;
+  ulid max;
+  std::vector<std::string> topics;  // sorted
+  std::uint64_t lost_records = 0;   // that were damaged on every disk before the upload
+  // False: only a listing has shown it, and nothing is known but cluster, name and bytes.
+  bool listed = false;
+
+  std::string key() const { return key_of(cluster, name); }
+};
+using object_ptr = std::shared_ptr<const stored_object>;
+
+// A week whose head was seen.
+struct stored_week {
+  ulid cluster;
+  week_name name;
+  std::uint64_t head_bytes = 0;
+  std::uint64_t bytes = 0;  // of all its objects
+  wall_time modified{};     // of its head
+};
+
+}  // namespace oklog::bucket
