@@ -109,6 +109,21 @@ constexpr json_struct store_status_json([](auto& f, auto& s) {
   f("lines_a_second", s.lines_a_second);
 });
 
+constexpr json_struct bucket_status_json([](auto& f, auto& b) {
+  f("where", b.where);
+  f.derived("reachable", b.problem.empty());
+  f("problem", b.problem);
+  f("listed_s", b.listed_ago, in_whole_seconds);
+  f("objects", b.objects);
+  f("bytes", b.bytes);
+  f("oldest", b.oldest);
+  f("newest", b.newest);
+  f("dollars_a_month", b.dollars_a_month);
+  f("waiting_partitions", b.waiting_partitions);
+  f("waiting_bytes", b.waiting_bytes);
+  f("waiting_since", b.waiting_since);
+});
+
 constexpr json_struct access_visit_json([](auto& f, auto& v) {
   f("name", v.name);
   f("from", v.from);
@@ -170,6 +185,7 @@ constexpr json_struct node_status_json([](auto& f, auto& s) {
   f("ingest", s.ingest, ingest_status_json);
   f("inputs", s.inputs, input_status_json);
   f("store", s.store, store_status_json);
+  f.optional("bucket", s.bucket, bucket_status_json);
   f("access", s.access, access_status_json);
   f.optional("agent", s.agent, embedded_status_json{});
   f("attention", s.attention, notice_text_json{});
@@ -204,6 +220,7 @@ node_status without_totals(node_status s) {
   s.ingest.reset();
   s.inputs.clear();
   s.store.reset();
+  s.bucket.reset();
   s.access.reset();
   s.agent.clear();
   s.attention.clear();

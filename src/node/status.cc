@@ -175,6 +175,8 @@ api::node_status status_reporter::now() const {
   add_reports_of_parts(s);
   add_notices(s.attention, missing_member_notices(who));
   add_notices(s.attention, absent_factor_notices(who));
+  if (of_.add_bucket) of_.add_bucket(s);
+  if (of_.add_keeping) of_.add_keeping(s);
   return s;
 }
 

@@ -89,6 +89,21 @@ struct store_status {
   double lines_a_second = 0;  // consumed in the last minute
 };
 
+// The bucket, as one store sees it.
+struct bucket_status {
+  std::string where;    // s3://BUCKET/PREFIX
+  std::string problem;  // why it cannot be reached or written to, and what to do; empty: it can
+  std::optional<duration> listed_ago;  // none: not listed yet, so the next five are unknown
+  std::uint64_t objects = 0;
+  std::uint64_t bytes = 0;
+  std::optional<wall_time> oldest;  // the start of that object's hour
+  std::optional<wall_time> newest;
+  double dollars_a_month = 0;            // at AWS's list prices
+  std::uint64_t waiting_partitions = 0;  // of this store: due for upload, and not in the bucket
+  std::uint64_t waiting_bytes = 0;
+  std::optional<wall_time> waiting_since;  // the start of the oldest one's hour
+};
+
 struct member_counts {
   std::uint64_t alive = 0;
   std::uint64_t suspect = 0;
@@ -147,6 +162,7 @@ struct node_status {
   std::string agent;              // the status of the built-in agent, as JSON; empty: there is none
   std::vector<notice> attention;  // empty: all is well, as far as this node can see
   std::vector<notice> notes;      // worth knowing, but nothing is wrong
+  std::optional<bucket_status> bucket;  // none without -bucket
 };
 
 // One entry of ?nodes=1.
