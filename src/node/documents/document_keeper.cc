@@ -197,9 +197,13 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
                                                                  document::title of,
                                                                  document::edition next) {
   co_await wait_until_caught_up();
+  const kind_rules& rules = kinds_.at(of.kind);
   if (!next.deleted) {
     CO_TRY(document::check_object(next.text));
-    const kind_rules& rules = kinds_.at(of.kind);
+  }
+  if (rules.look) {
+    CO_TRY(co_await rules.look(by, of, next));
+  } else if (!next.deleted) {
     CO_TRY(rules.fit(next.text));
     if (rules.for_nodes) {
       CO_TRY(may_reach_machine(by, of, next.text));

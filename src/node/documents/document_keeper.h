@@ -33,6 +33,11 @@ class document_keeper final : public api::document_service,
   // The same, for checks that have to wait for something.
   using judge = std::function<env::awaitable<result<>>(document::title of, std::string text)>;
 
+  // Checks a change, which may be a deletion, and may complete its text. The caller awaits it at
+  // once.
+  using review = std::function<env::awaitable<result<>>(
+      const http::request& by, const document::title& of, document::edition& next)>;
+
   // All outlive it.
   document_keeper(env::environment env, membership& members, authorizer& door,
                   metrics_registry& registry);
@@ -44,6 +49,10 @@ class document_keeper final : public api::document_service,
   // `decide` may be null.
   void add_agents_kind(std::string kind, check fit, judge decide) {
     kinds_[std::move(kind)] = {std::move(fit), std::move(decide), false};
+  }
+  // A kind that is not executed, and whose deletions need checks too.
+  void add_reviewed_kind(std::string kind, review look) {
+    kinds_[std::move(kind)] = {nullptr, nullptr, false, std::move(look)};
   }
   // Saved searches and boards. `upgraded` says whether all nodes know these kinds.
   void add_saved_kinds(std::function<bool()> upgraded);
@@ -80,6 +89,7 @@ class document_keeper final : public api::document_service,
     check fit;
     judge decide;
     bool for_nodes = true;
+    review look = nullptr;  // instead of the others
   };
   using change_fn = std::function<result<bool>(document::shelf&)>;
 
