@@ -20,14 +20,15 @@ struct s3_object {
 };
 
 struct s3_request {
-  std::string method;  // "GET", "PUT", "DELETE", or "LIST"
-  std::string key;     // of a listing: its prefix
-  std::string range;   // the header; may be empty
+  std::string method;     // "GET", "PUT", "DELETE", or "LIST"
+  std::string key;        // of a listing: its prefix
+  std::string range;      // the header; may be empty
+  std::string from = {};  // the client's IP
 };
 
 // May be changed at any time. Its clock is that of its host.
 struct s3_faults {
-  bool away = false;       // connections are refused, and open ones break
+  bool away = false;       // connections are reset: new ones at once, open ones when they are used
   duration delay{};        // before each answer
   double throttled = 0;    // the share of requests that get 503 SlowDown
   double answer_lost = 0;  // ... of PUTs that are stored, but whose connection then breaks
@@ -47,7 +48,8 @@ class s3_server {
   static constexpr const char* key_id = "test";
   static constexpr const char* secret = "test-secret";
 
-  // Adds a host of that name, and serves on it until this is destroyed.
+  // Adds a host of that name, and serves on it until this is destroyed. Destroy it before the
+  // world, and not inside a task. The host may be paused or cut off, but not crashed.
   explicit s3_server(world& w, const std::string& host_name = "bucket");
   ~s3_server();
 
@@ -58,7 +60,7 @@ class s3_server {
   std::map<std::string, s3_object>& objects();
   // All that arrived, oldest first. A test may clear it.
   std::vector<s3_request>& requests();
-  // Called before a request is carried out.
+  // Called when the head of a request has arrived, before it is carried out.
   void on_request(std::function<void(const s3_request&)> told);
   // The most that were being answered at one time.
   std::size_t most_at_once() const;
