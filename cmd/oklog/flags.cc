@@ -148,7 +148,7 @@ void flags::add(const std::string& name, bool& value, const std::string& help) {
 
 void flags::add(const std::string& name, duration& value, const std::string& help) {
   add_parsed(name, format_duration(value), help, [&value](const std::string& text) -> result<> {
-    TRY_LET(value, parse_duration(text));
+    TRY_LET(value, parse_long_duration(text));
     if (value >= duration::zero()) return {};
     return fail(errc::invalid, "\"" + text + "\" is negative");
   });

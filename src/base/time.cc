@@ -15,20 +15,24 @@ struct unit {
   std::string_view name;
   std::int64_t ns;
 };
+constexpr std::int64_t day_ns = 86'400'000'000'000;
+constexpr std::int64_t year_ns = 365 * day_ns;
 // Longer names first, so that "ms" is not read as "m" and a stray "s".
-constexpr std::array<unit, 9> units{{{"ns", 1},
-                                     {"us", 1'000},
-                                     {"\xC2\xB5s", 1'000},
-                                     {"\xCE\xBCs", 1'000},
-                                     {"ms", 1'000'000},
-                                     {"s", 1'000'000'000},
-                                     {"m", 60'000'000'000},
-                                     {"h", 3'600'000'000'000},
-                                     {"d", 86'400'000'000'000}}};
+constexpr std::array<unit, 11> units{{{"ns", 1},
+                                      {"us", 1'000},
+                                      {"\xC2\xB5s", 1'000},
+                                      {"\xCE\xBCs", 1'000},
+                                      {"ms", 1'000'000},
+                                      {"s", 1'000'000'000},
+                                      {"m", 60'000'000'000},
+                                      {"h", 3'600'000'000'000},
+                                      {"d", day_ns},
+                                      {"w", 7 * day_ns},
+                                      {"y", year_ns}}};
 
-error bad_duration(std::string_view text) {
+error bad_duration(std::string_view text, std::string_view examples) {
   return fail(errc::invalid,
-              "\"" + std::string(text) + "\" is not a duration such as 90s, 5m, 1h30m");
+              "\"" + std::string(text) + "\" is not a duration such as " + std::string(examples));
 }
 
 // Exactly `width` digits.
@@ -121,24 +125,21 @@ std::string decimal(std::uint64_t n, std::uint64_t unit_ns) {
   return s;
 }
 
-}  // namespace
-
-result<duration> parse_duration(std::string_view text) {
-  std::string_view s = text;
+std::optional<duration> read_units(std::string_view s, std::int64_t largest_ns) {
   bool negative = false;
   if (!s.empty() && (s.front() == '-' || s.front() == '+')) {
     negative = s.front() == '-';
     s.remove_prefix(1);
   }
   if (s == "0") return duration(0);
-  if (s.empty()) return bad_duration(text);
+  if (s.empty()) return std::nullopt;
   std::int64_t total = 0;
   while (!s.empty()) {
     std::int64_t whole = 0;
     bool any = false;
     if (is_digit(s.front())) {
       auto n = take_number<std::int64_t>(s);
-      if (!n) return bad_duration(text);
+      if (!n) return std::nullopt;
       whole = *n;
       any = true;
     }
@@ -147,10 +148,10 @@ result<duration> parse_duration(std::string_view text) {
       if (auto f = take_fraction(s)) {
         fraction = *f;
       } else if (!any) {
-        return bad_duration(text);
+        return std::nullopt;
       }
     } else if (!any) {
-      return bad_duration(text);
+      return std::nullopt;
     }
     const unit* found = nullptr;
     for (const unit& u : units) {
@@ -159,15 +160,36 @@ result<duration> parse_duration(std::string_view text) {
         break;
       }
     }
-    if (!found) return bad_duration(text);
+    if (!found || found->ns > largest_ns) return std::nullopt;
     s.remove_prefix(found->name.size());
     std::int64_t ns = 0;
-    if (__builtin_mul_overflow(whole, found->ns, &ns)) return bad_duration(text);
-    ns += static_cast<std::int64_t>(
+    if (__builtin_mul_overflow(whole, found->ns, &ns)) return std::nullopt;
+    const auto part = static_cast<std::int64_t>(
         static_cast<double>(fraction) * 1e-9 * static_cast<double>(found->ns) + 0.5);
-    if (__builtin_add_overflow(total, ns, &total)) return bad_duration(text);
+    if (__builtin_add_overflow(ns, part, &ns)) return std::nullopt;
+    if (__builtin_add_overflow(total, ns, &total)) return std::nullopt;
   }
   return duration(negative ? -total : total);
+}
+
+}  // namespace
+
+result<duration> parse_duration(std::string_view text) {
+  if (const auto d = read_units(text, day_ns)) return *d;
+  return bad_duration(text, "90s, 5m, 1h30m");
+}
+
+result<duration> parse_long_duration(std::string_view text) {
+  if (const auto d = read_units(text, year_ns)) return *d;
+  return bad_duration(text, "90s, 5m, 1h30m, 7d, 2w, 1y");
+}
+
+std::string format_long_duration(duration d) {
+  for (auto u = units.rbegin(); u->name != "s" && d != duration::zero(); ++u) {
+    if (u->name == "w" || d.count() % u->ns != 0) continue;
+    return std::to_string(d.count() / u->ns) + std::string(u->name);
+  }
+  return format_duration(d);
 }
 
 std::string format_duration(duration d) {

@@ -42,6 +42,12 @@ result<duration> parse_duration(std::string_view text);
 // As Go prints it: "1h30m0s", "644.901µs", "0s".
 std::string format_duration(duration d);
 
+// For how long things are kept: also w (7 d) and y (365 d). Not for requests or documents that
+// older nodes read.
+result<duration> parse_long_duration(std::string_view text);
+// In the largest of y, d, h and m that divides it: "2y", "90d", "36h".
+std::string format_long_duration(duration d);
+
 // RFC 3339 with a zone, fractions to the nanosecond: "2026-11-20T20:46:46.5+01:00".
 result<wall_time> parse_rfc3339(std::string_view text);
 // UTC, without fraction where it is zero, else with the digits needed (at most nine).
