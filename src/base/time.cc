@@ -15,8 +15,8 @@ struct unit {
   std::string_view name;
   std::int64_t ns;
 };
-constexpr std::int64_t day_ns = 86'400'000'000'000;
-constexpr std::int64_t year_ns = 365 * day_ns;
+constexpr std::int64_t ns_a_day = 86'400'000'000'000;
+constexpr std::int64_t ns_a_year = 365 * ns_a_day;
 // Longer names first, so that "ms" is not read as "m" and a stray "s".
 constexpr std::array<unit, 11> units{{{"ns", 1},
                                       {"us", 1'000},
@@ -26,9 +26,9 @@ constexpr std::array<unit, 11> units{{{"ns", 1},
                                       {"s", 1'000'000'000},
                                       {"m", 60'000'000'000},
                                       {"h", 3'600'000'000'000},
-                                      {"d", day_ns},
-                                      {"w", 7 * day_ns},
-                                      {"y", year_ns}}};
+                                      {"d", ns_a_day},
+                                      {"w", 7 * ns_a_day},
+                                      {"y", ns_a_year}}};
 
 error bad_duration(std::string_view text, std::string_view examples) {
   return fail(errc::invalid,
@@ -175,12 +175,12 @@ std::optional<duration> read_units(std::string_view s, std::int64_t largest_ns) 
 }  // namespace
 
 result<duration> parse_duration(std::string_view text) {
-  if (const auto d = read_units(text, day_ns)) return *d;
+  if (const auto d = read_units(text, ns_a_day)) return *d;
   return bad_duration(text, "90s, 5m, 1h30m");
 }
 
 result<duration> parse_long_duration(std::string_view text) {
-  if (const auto d = read_units(text, year_ns)) return *d;
+  if (const auto d = read_units(text, ns_a_year)) return *d;
   return bad_duration(text, "90s, 5m, 1h30m, 7d, 2w, 1y");
 }
 
