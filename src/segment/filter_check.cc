@@ -15,10 +15,11 @@ filter_check::filter_check(const store_segment& segment)
 result<> filter_check::load(std::vector<std::string>& damage) {
   words_.clear();
   file_window window(*segment_->file->file, segment_->file_bytes);
-  for (std::uint64_t page = 0; page < layout_.pages(); ++page) {
-    const std::uint64_t size = (layout_.words_of_page(page) + 1) * 8;
-    TRY_LET(const std::string_view bytes, window.view(layout_.page_offset(page), size));
-    const result<> sound = layout_.check_page(page, bytes);
+  const checked_pages& pages = layout_.pages();
+  for (std::uint64_t page = 0; page < pages.count(); ++page) {
+    const std::uint64_t size = pages.end_of(page) - pages.begin_of(page);
+    TRY_LET(const std::string_view bytes, window.view(pages.begin_of(page), size));
+    const result<> sound = pages.check(page, bytes);
     if (!sound) damage.push_back(sound.error().what);
     for (std::size_t i = 0; i + 8 < bytes.size(); i += 8) {
       words_.push_back(get_int<std::uint64_t>(bytes.data() + i));

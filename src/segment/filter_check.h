@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "segment/filter_layout.h"
+#include "oklog/segment/filter_layout.h"
 
 namespace oklog {
 

@@ -1,4 +1,4 @@
-#include "segment/filter_layout.h"
+#include "oklog/segment/filter_layout.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,6 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
-#include "oklog/base/hash.h"
 #include "segment/frames.h"
 #include "segment/gram_hash.h"
 
@@ -24,7 +23,7 @@ bool filter_index::readable() const {
 }
 
 filter_layout::filter_layout(const store_footer& footer)
-    : frame_offset_(blocks_end(footer)), seed_(footer.digest.sum.lo) {
+    : pages_{blocks_end(footer) + filter_head_bytes, 0, footer.digest.sum.lo} {
   if (!footer.filters.readable()) return;
   std::vector<std::uint32_t> of_size[filter_log2_max + 1];
   for (std::size_t i = 0; i < footer.blocks.size(); ++i) {
@@ -32,23 +31,9 @@ filter_layout::filter_layout(const store_footer& footer)
   }
   for (unsigned log2 = filter_log2_min; log2 <= filter_log2_max; ++log2) {
     if (of_size[log2].empty()) continue;
-    groups_.push_back({log2, words_ * 64, std::move(of_size[log2])});
-    words_ += (std::uint64_t{groups_.back().blocks.size()} << log2) / 64;
+    groups_.push_back({log2, pages_.words * 64, std::move(of_size[log2])});
+    pages_.words += (std::uint64_t{groups_.back().blocks.size()} << log2) / 64;
   }
-}
-
-result<> filter_layout::check_page(std::uint64_t page, std::string_view bytes) const {
-  const std::size_t body = words_of_page(page) * 8;
-  if (bytes.size() != body + 8) return fail(errc::corruption, "filters: cut short");
-  if (get_int<std::uint64_t>(bytes.data() + body) !=
-      xxh3_64(bytes.substr(0, body), page_seed(page))) {
-    return fail(errc::corruption, "filters: page " + std::to_string(page) + " differs");
-  }
-  return {};
-}
-
-std::uint64_t filter_layout::words_of_page(std::uint64_t page) const {
-  return std::min(page_words, words_ - page * page_words);
 }
 
 // 64 by 64 bits; bit c of word r is column c of row r.
@@ -78,7 +63,7 @@ store_footer& name_filters(store_footer& footer) {
 }  // namespace
 
 filter_frame::filter_frame(store_footer& footer, const std::vector<block_filter>& filters)
-    : layout_(name_filters(footer)), filters_(&filters) {
+    : layout_(name_filters(footer)), filters_(&filters), pages_(layout_.pages()) {
   ASSERT(filters.size() == footer.blocks.size(), "one filter a block");
 }
 
@@ -95,7 +80,7 @@ result<> filter_frame::write(const sink& out) {
   for (const filter_group& group : layout_.groups()) {
     TRY(write_group(group, out));
   }
-  ASSERT(words_ == layout_.words() && page_used_ == 0, "the frame is as large as the footer says");
+  ASSERT(pages_.done(), "the frame is as large as the footer says");
   return {};
 }
 
@@ -116,37 +101,26 @@ result<> filter_frame::write_group(const filter_group& group, const sink& out) {
     for (bit_tile& tile : tiles) transpose(tile);
     for (std::size_t row = 0; row < 64; ++row) {
       for (std::size_t t = 0; t < tiles.size(); ++t) {
-        TRY(put_bits(tiles[t][row], std::min<std::size_t>(64, blocks - t * 64), out));
+        put_bits(tiles[t][row], std::min<std::size_t>(64, blocks - t * 64));
       }
     }
+    TRY(out(pages_.take()));
   }
   return {};
 }
 
 // REQUIRES: bits beyond `count` are 0.
-result<> filter_frame::put_bits(std::uint64_t bits, std::size_t count, const sink& out) {
+void filter_frame::put_bits(std::uint64_t bits, std::size_t count) {
   partial_ |= bits << partial_bits_;
   const std::size_t room = 64 - partial_bits_;
   if (count < room) {
     partial_bits_ += count;
-    return {};
+    return;
   }
   const std::uint64_t word = partial_;
   partial_ = room == 64 ? 0 : bits >> room;
   partial_bits_ = count - room;
-  return put_word(word, out);
-}
-
-result<> filter_frame::put_word(std::uint64_t word, const sink& out) {
-  set_int(page_.data() + page_used_, word);
-  page_used_ += 8;
-  ++words_;
-  if (page_used_ < page_words * 8 && words_ < layout_.words()) return {};
-  const std::string_view body(page_.data(), page_used_);
-  set_int(page_.data() + page_used_, xxh3_64(body, layout_.page_seed(pages_++)));
-  const std::string_view page(page_.data(), page_used_ + 8);
-  page_used_ = 0;
-  return out(page);
+  pages_.put(word);
 }
 
 }  // namespace oklog

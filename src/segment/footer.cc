@@ -9,7 +9,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/file_header.h"
-#include "segment/filter_layout.h"
+#include "oklog/segment/filter_layout.h"
 #include "segment/frames.h"
 #include "segment/gram_hash.h"
 #include "segment/stream_section.h"

@@ -13,6 +13,7 @@
 #include "oklog/base/result.h"
 #include "oklog/record/stream_labels.h"
 #include "oklog/segment/index_cache.h"
+#include "oklog/segment/packing.h"
 
 namespace oklog {
 
@@ -48,10 +49,5 @@ inline std::size_t kept_bytes(std::size_t bytes) {
 inline constexpr std::size_t stream_bytes = 5;
 void put_stream(std::string& out, std::uint64_t stream);
 std::uint64_t take_stream(bytes_reader& in);
-
-// Appends a table, compressed unless it is small.
-void put_packed(std::string& out, std::string_view table);
-// Error: corruption, also if it is larger than `bytes_max`.
-result<std::string> unpack(std::string_view bytes, std::size_t bytes_max);
 
 }  // namespace oklog

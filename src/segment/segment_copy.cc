@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "segment/filter_layout.h"
+#include "oklog/segment/filter_layout.h"
 #include "segment/footer.h"
 
 namespace oklog {

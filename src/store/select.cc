@@ -1,126 +1,15 @@
 #include "oklog/store/select.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "oklog/query/search_filter.h"
-#include "oklog/segment/filter.h"
 #include "oklog/segment/filter_reader.h"
+#include "oklog/store/filter_question.h"
 #include "store/shape_sieve.h"
 
 namespace oklog {
 namespace {
-
-static_assert(needed_bytes_min == gram_bytes, "pieces are asked for gram by gram");
-
-// Asks the filters of one segment.
-class filter_question {
- public:
-  filter_question(const needed& literals, const store_segment& segment)
-      : literals_(literals), segment_(segment), reader_(segment) {}
-
-  // Leaves in `candidates` what may match. An error: everything that is left has to be read.
-  result<> narrow(block_set& candidates) {
-    if (literals_.everything() || candidates.empty() || !reader_.has_filters()) return {};
-    split_by_alphabet(candidates);
-    return keep_possible(literals_, candidates, &filter_reader::keep_blocks_that_may_hold);
-  }
-
-  // Those of `candidates` that can only match within ids.
-  result<block_set> only_within_ids(const block_set& candidates) {
-    block_set with_ids(candidates.blocks());
-    candidates.for_each([&](std::size_t i) {
-      if (segment_.footer.blocks[i].ids.any()) with_ids.add(i);
-    });
-    if (with_ids.empty()) return with_ids;
-    block_set as_text = with_ids;
-    split_by_alphabet(as_text);
-    TRY(keep_possible(literals_, as_text, &filter_reader::keep_blocks_with_grams_of));
-    as_text.for_each([&](std::size_t i) { with_ids.remove(i); });
-    return with_ids;
-  }
-
-  // The same for literals that must all be there.
-  result<> narrow(block_set& candidates, const std::vector<needed_literal>& all) {
-    if (all.empty() || candidates.empty() || !reader_.has_filters()) return {};
-    for (const needed_literal& literal : all) {
-      split_by_alphabet(candidates);
-      TRY_LET(candidates, holders_of(literal, &filter_reader::keep_blocks_that_may_hold));
-    }
-    return {};
-  }
-
-  // For each block, the tests of the search whose words it lacks.
-  result<std::vector<test_bits>> absent_tests(const search_filter& search,
-                                              const block_set& candidates) {
-    std::vector<test_bits> absent(candidates.blocks());
-    for (std::size_t test = 0; test < search.size() && reader_.has_filters(); ++test) {
-      block_set possible = candidates;
-      if (const field_condition* const condition = search.condition(test)) {
-        TRY(narrow(possible, condition->needed()));
-      } else {
-        split_by_alphabet(possible);
-        TRY(keep_possible(*search.needed_by_text(test), possible,
-                          &filter_reader::keep_blocks_that_may_hold));
-      }
-      candidates.for_each([&](std::size_t i) {
-        if (!possible.has(i)) absent[i] |= test_bits{1} << test;
-      });
-    }
-    return absent;
-  }
-
-  std::uint64_t bytes_read() const { return reader_.bytes_read(); }
-
- private:
-  using lookup = result<> (filter_reader::*)(std::string_view, block_set&);
-
-  // A text that is all ASCII may be asked for more (rule K22).
-  void split_by_alphabet(const block_set& candidates) {
-    ascii_ = elsewhere_ = block_set(candidates.blocks());
-    candidates.for_each([&](std::size_t i) {
-      (segment_.footer.blocks[i].header.ascii ? ascii_ : elsewhere_).add(i);
-    });
-  }
-
-  result<block_set> holders_of(const needed_literal& literal, lookup keep) {
-    block_set in_ascii = ascii_;
-    for (const std::string& piece : literal.in_ascii) {
-      TRY((reader_.*keep)(piece, in_ascii));
-    }
-    block_set others = elsewhere_;
-    for (const std::string& piece : literal.elsewhere) {
-      TRY((reader_.*keep)(piece, others));
-    }
-    in_ascii |= others;
-    return in_ascii;
-  }
-
-  // Few combinations of literals occur, so each is put to the tree of the pattern once.
-  result<> keep_possible(const needed& literals, block_set& candidates, lookup keep) {
-    std::vector<block_set> present;  // of each literal: the blocks that may hold it
-    for (const needed_literal& literal : literals.literals()) {
-      TRY_LET(block_set holders, holders_of(literal, keep));
-      present.push_back(std::move(holders));
-    }
-    std::map<std::vector<bool>, bool> answers;
-    std::vector<bool> there(present.size());
-    candidates.for_each([&](std::size_t i) {
-      for (std::size_t k = 0; k < there.size(); ++k) there[k] = present[k].has(i);
-      const auto [at, fresh] = answers.try_emplace(there, false);
-      if (fresh) at->second = literals.may_match(there);
-      if (!at->second) candidates.remove(i);
-    });
-    return {};
-  }
-
-  const needed& literals_;
-  const store_segment& segment_;
-  filter_reader reader_;
-  block_set ascii_{0};
-  block_set elsewhere_{0};
-};
 
 // The blocks that meet the query's time and topics; counts the others.
 block_set meeting_blocks(const query& q, const store_segment& segment, query_stats& stats) {
@@ -227,7 +116,11 @@ result<std::vector<test_bits>> narrow_by_search(const search_filter* search,
                                                 const store_footer& footer,
                                                 filter_question& filters, block_set& candidates) {
   if (search == nullptr || candidates.empty()) return std::vector<test_bits>();
-  TRY_LET(std::vector<test_bits> absent, filters.absent_tests(*search, candidates));
+  std::vector<test_bits> absent(candidates.blocks());
+  for (std::size_t test = 0; test < search->size(); ++test) {
+    TRY_LET(const block_set lacking, filters.lacking_words(*search, test, candidates));
+    lacking.for_each([&](std::size_t i) { absent[i] |= test_bits{1} << test; });
+  }
   candidates.for_each([&](std::size_t i) {
     const std::string& topic = footer.topics[footer.blocks[i].topic];
     if (search->holds(search->narrow(known, topic, absent[i])) == truth::no) candidates.remove(i);
@@ -256,8 +149,9 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   }
   skip_other_topics(streams, f, met, out.stats);
   block_set candidates = met;
-  filter_question filters(literals, *segment);
-  result<> narrowed = filters.narrow(candidates);
+  filter_reader reader(*segment);
+  filter_question filters(reader);
+  result<> narrowed = filters.narrow(candidates, literals);
   const std::size_t before = candidates.count();
   if (narrowed) narrowed = filters.narrow(candidates, q.where.needed(streams.open));
   // Lines without the field may be in what is skipped by it.
@@ -267,14 +161,14 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   if (narrowed) absent = narrow_by_search(q.where.search(), streams.tests, f, filters, candidates);
   if (!absent) narrowed = absent.error();
   result<block_set> within_ids = block_set(f.blocks.size());
-  if (narrowed && parts) within_ids = filters.only_within_ids(candidates);
+  if (narrowed && parts) within_ids = filters.only_within_ids(candidates, literals);
   if (!within_ids) narrowed = within_ids.error();
   if (!narrowed) {
     candidates = met;
     segment->file->doubt();
     out.damaged_filters.push_back(narrowed.error());
   }
-  out.stats.filter_bytes_read += filters.bytes_read();
+  out.stats.filter_bytes_read += reader.bytes_read();
   if (any_met && candidates.empty()) ++out.stats.segments_queried;
   met.for_each([&](std::size_t i) {
     if (candidates.has(i)) {

@@ -49,6 +49,7 @@ class block_set {
   // For those who fill a set 64 blocks at a time. Bits beyond blocks() may be set only in a set
   // that is then made smaller by one that has none.
   std::vector<std::uint64_t>& words() { return words_; }
+  const std::vector<std::uint64_t>& words() const { return words_; }
 
   // REQUIRES: of the same segment.
   block_set& operator&=(const block_set& o) {
@@ -59,6 +60,11 @@ class block_set {
   block_set& operator|=(const block_set& o) {
     ASSERT(blocks_ == o.blocks_, "sets of one segment's blocks");
     for (std::size_t i = 0; i < words_.size(); ++i) words_[i] |= o.words_[i];
+    return *this;
+  }
+  block_set& operator-=(const block_set& o) {
+    ASSERT(blocks_ == o.blocks_, "sets of one segment's blocks");
+    for (std::size_t i = 0; i < words_.size(); ++i) words_[i] &= ~o.words_[i];
     return *this;
   }
   friend bool operator==(const block_set&, const block_set&) = default;

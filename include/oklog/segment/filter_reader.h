@@ -9,46 +9,37 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <unordered_map>
 #include <vector>
 
-#include "oklog/segment/block_set.h"
+#include "oklog/segment/checked_pages.h"
+#include "oklog/segment/filter_lookup.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
 
 class filter_layout;
 struct filter_group;
-struct possible_id;
 
-class filter_reader {
+class filter_reader final : public filter_lookup {
  public:
   // Reads nothing yet. `segment` is borrowed.
   explicit filter_reader(const store_segment& segment);
-  ~filter_reader();
+  ~filter_reader() override;
 
   // False where no block has a filter that this build can read; then everything stays.
   bool has_filters() const;
 
-  // Takes out of `candidates` the blocks that cannot hold `piece`, bytes as they stand in one
-  // record in any ASCII case. Shorter pieces than gram_bytes take out nothing; nor does one with a
-  // line feed. Blocks without a filter stay. REQUIRES: `piece` was folded by fold_ascii(). Errors:
-  // corruption, io. `candidates` may have lost some blocks by then, all of them rightly; the others
-  // are to be read.
-  result<> keep_blocks_that_may_hold(std::string_view piece, block_set& candidates);
-  // The same, but ids do not count: blocks go that can only hold it within an id.
-  result<> keep_blocks_with_grams_of(std::string_view piece, block_set& candidates);
-  // The words of a piece that may lie within an id.
-  static std::vector<std::string> id_parts_of(std::string_view piece);
+  void keep_ascii_blocks(block_set& candidates) const override;
+  void keep_blocks_with_ids(const shapes_test& test, block_set& candidates) const override;
 
   std::uint64_t bytes_read() const { return bytes_read_; }
   std::uint64_t reads() const { return reads_; }
 
  private:
-  using page = std::array<std::uint64_t, 63>;
-  result<> keep_blocks_with(const possible_id& id, block_set& candidates);
-  result<> keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes, block_set& candidates);
+  using page = std::array<std::uint64_t, checked_pages::page_words>;
+  result<> keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes,
+                                 block_set& candidates) override;
   result<> narrow(const filter_group& group, const std::vector<std::uint64_t>& hashes,
                   block_set& candidates);
   result<> read_row(const filter_group& group, std::uint64_t row, block_set& out);

@@ -2,13 +2,13 @@
 // each size of filter. docs/format.md, section "Filters", draws it.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "oklog/segment/checked_pages.h"
 #include "oklog/segment/filter.h"
 #include "oklog/segment/store_segment.h"
 
@@ -16,8 +16,6 @@ namespace oklog {
 
 inline constexpr std::uint16_t filters_version = 1;
 inline constexpr std::uint64_t filter_head_bytes = 16;  // prefix, tag, version, reserved
-inline constexpr std::uint64_t page_words = 63;         // and a word of hash
-inline constexpr std::uint64_t page_bytes = (page_words + 1) * 8;
 
 // Blocks whose filters have equal size. Their matrix has a row a hashed bit, and in it one bit a
 // block, packed without padding.
@@ -34,24 +32,12 @@ class filter_layout {
   explicit filter_layout(const store_footer& footer);
 
   const std::vector<filter_group>& groups() const { return groups_; }
-  std::uint64_t words() const { return words_; }  // of the matrices
-  std::uint64_t pages() const { return (words_ + page_words - 1) / page_words; }
-  std::uint64_t words_of_page(std::uint64_t page) const;
-  // Head, pages and their hashes.
-  std::uint64_t frame_bytes() const { return filter_head_bytes + (words_ + pages()) * 8; }
-  std::uint64_t page_offset(std::uint64_t page) const {
-    return frame_offset_ + filter_head_bytes + page * page_bytes;
-  }
-  // Binds a page to its place and its file.
-  std::uint64_t page_seed(std::uint64_t page) const { return seed_ + page_offset(page); }
-  // Of what was read where the page lies, its hash included. Error: corruption.
-  result<> check_page(std::uint64_t page, std::string_view bytes) const;
+  const checked_pages& pages() const { return pages_; }  // of the matrices
+  std::uint64_t frame_bytes() const { return filter_head_bytes + pages_.bytes(); }
 
  private:
   std::vector<filter_group> groups_;
-  std::uint64_t words_ = 0;
-  std::uint64_t frame_offset_ = 0;
-  std::uint64_t seed_ = 0;
+  checked_pages pages_;
 };
 
 // Where the last block ends.
@@ -67,20 +53,16 @@ class filter_frame {
   // borrowed.
   filter_frame(store_footer& footer, const std::vector<block_filter>& filters);
 
-  // The whole frame, in pieces of about a page. Errors: the sink's.
+  // The whole frame, in pieces. Errors: the sink's.
   result<> write(const sink& out);
 
  private:
   result<> write_group(const filter_group& group, const sink& out);
-  result<> put_bits(std::uint64_t bits, std::size_t count, const sink& out);
-  result<> put_word(std::uint64_t word, const sink& out);
+  void put_bits(std::uint64_t bits, std::size_t count);
 
   filter_layout layout_;
   const std::vector<block_filter>* filters_;
-  std::array<char, page_bytes> page_;
-  std::size_t page_used_ = 0;
-  std::uint64_t pages_ = 0;
-  std::uint64_t words_ = 0;
+  page_writer pages_;
   std::uint64_t partial_ = 0;  // the lowest `partial_bits_` of it are the word that is being filled
   std::size_t partial_bits_ = 0;
 };
