@@ -7,6 +7,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/cluster/abilities.h"
+#include "oklog/cluster/bucket_choice.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/cluster/node_name.h"
 
@@ -47,6 +48,7 @@ std::string_view name(state s) {
 //   5 its ports take TLS                     abilities.h
 //   6 which documents it knows               abilities.h
 //   7 its name                               node_name.h
+//   8 its bucket                             bucket_choice.h
 
 namespace {
 
@@ -159,6 +161,7 @@ constexpr char abilities_tag = 3;  // reads varint, in force varint
 constexpr char ports_tag = 4;      // fast u16, durable u16, bulk u16
 constexpr char tls_tag = 5;        // one byte, 1
 constexpr char documents_tag = 6;  // one byte
+constexpr char bucket_tag = 8;     // place u32, times u16
 
 }  // namespace
 
@@ -209,6 +212,22 @@ std::uint8_t documents_known_by(const member_data& d) {
 
 void set_documents_known(member_data& d, std::uint8_t number) {
   set_field(d, documents_tag, number == 0 ? "" : std::string(1, static_cast<char>(number)));
+}
+
+std::optional<bucket_choice> bucket_choice_of(const member_data& d) {
+  bytes_reader in(field_of(d, bucket_tag));
+  bucket_choice choice;
+  choice.place = in.take_int<std::uint32_t>();
+  choice.times = in.take_int<std::uint16_t>();
+  if (!in.ok()) return std::nullopt;
+  return choice;
+}
+
+void set_bucket_choice(member_data& d, const bucket_choice& choice) {
+  std::string value;
+  put_int(value, choice.place);
+  put_int(value, choice.times);
+  set_field(d, bucket_tag, value);
 }
 
 namespace {

@@ -79,6 +79,9 @@ struct gossip_options {
   std::string keyring;              // a file; empty: plain
   cluster::encrypt_mode encrypt = cluster::encrypt_mode::require;  // where there is a keyring
   cluster::rules rules;
+  // A new node without peers may have lost its disk: it waits so long for the others to find it,
+  // before it begins a cluster of its own.
+  duration alone_after = std::chrono::minutes(10);
 };
 
 struct config {

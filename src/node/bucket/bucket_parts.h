@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 
 #include "node/cluster/membership.h"
@@ -26,6 +27,9 @@ struct bucket_parts {
   // How long this store leaves a job of that name to others: timing::turn() for each store in
   // service that ranks before it.
   std::function<duration(const std::string& job)> turn_for;
+  // The objects that this store made of damaged partitions, and how many records each one lacks. It
+  // keeps its own copy until a day list says so.
+  std::function<std::map<bucket::object_name, std::uint64_t>()> lost_records;
 };
 
 }  // namespace oklog::node

@@ -375,8 +375,6 @@ constexpr duration look_every = std::chrono::seconds(1);
 // first of the stores draws it, another one where that is of an older version.
 constexpr duration settled_after = std::chrono::seconds(2);
 constexpr duration others_turn_after = std::chrono::seconds(6);
-// Who has lost its disk, and has no peers, waits for the others to come.
-constexpr duration alone_after = std::chrono::minutes(10);
 // Where somebody is away for longer than gossip remembers it, it is not looked for at a start.
 constexpr duration looked_for = std::chrono::hours(24);
 constexpr duration say_again_after = std::chrono::hours(1);
@@ -412,7 +410,8 @@ void gossip::draw_cluster_id() {
     const auto& m = *table.at(p).data;
     first = first && (m.id() >= swim_->id() || !has_store(m.data().role));
   }
-  const duration patience = alone ? alone_after : first ? settled_after : others_turn_after;
+  const duration in_company = first ? settled_after : others_turn_after;
+  const duration patience = alone ? options_.alone_after : in_company;
   if (now - settled_since_ < patience) return;
   const auto ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   const std::uint64_t random = env_.random.next();
