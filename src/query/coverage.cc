@@ -62,6 +62,7 @@ void query_stats::add(const query_stats& other) {
   filter_bytes_read += other.filter_bytes_read;
   bucket_requests += other.bucket_requests;
   bucket_bytes += other.bucket_bytes;
+  id_part_blocks += other.id_part_blocks;
   text_bytes += other.text_bytes;
   records_matched += other.records_matched;
   unlabelled = unlabelled || other.unlabelled;
@@ -163,6 +164,7 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
       {"blocks_read", s.bytes_read}, {"filters_read", s.filter_bytes_read}, {"text", s.text_bytes}};
   if (s.bucket_requests > 0) {
     j["bucket"] = {{"requests", s.bucket_requests}, {"bytes", s.bucket_bytes}};
+    if (s.id_part_blocks > 0) j["bucket"]["id_part_blocks"] = s.id_part_blocks;
   }
   j["seconds"] = {{"plan", seconds(s.plan_time)},
                   {"read", seconds(s.read_time)},
@@ -248,6 +250,7 @@ query_stats stats_of(const json& j) {
   const json& bucket = member_in(j, "bucket");
   s.bucket_requests = count_in(bucket, "requests");
   s.bucket_bytes = count_in(bucket, "bytes");
+  s.id_part_blocks = count_in(bucket, "id_part_blocks");
   const json& times = member_in(j, "seconds");
   s.plan_time = seconds_in(times, "plan");
   s.read_time = seconds_in(times, "read");

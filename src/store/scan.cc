@@ -101,9 +101,20 @@ scan_work& scan_work::operator=(scan_work&&) noexcept = default;
 void scan_work::run() {
   block_searcher searcher(*state_->task, state_->wanted, *state_->counter.counter);
   for (const scan_block& block : state_->blocks) {
-    state_->outcomes.push_back({block.number, searcher.search(block)});
+    if (block.ref.records == 0) {
+      state_->outcomes.push_back({block.number, scan_found{{}, true}});
+    } else {
+      state_->outcomes.push_back({block.number, searcher.search(block)});
+    }
   }
   state_->stats = searcher.stats();
+}
+
+std::vector<block_ref*> scan_work::blocks() {
+  std::vector<block_ref*> refs;
+  refs.reserve(state_->blocks.size());
+  for (scan_block& block : state_->blocks) refs.push_back(&block.ref);
+  return refs;
 }
 
 scan::scan(query q, std::vector<block_ref> blocks, scan_options options) {
@@ -213,6 +224,10 @@ std::size_t scan::waiting_bytes() const {
 
 void scan::stop() {
   state_->end();
+}
+
+bool scan::stopped() const {
+  return state_->stopped;
 }
 
 const query_stats& scan::stats() const {

@@ -2,29 +2,47 @@
 // thread only.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 
 #include "oklog/bucket/cache.h"
 #include "oklog/bucket/client.h"
+#include "oklog/env/task_group.h"
 
 namespace oklog::bucket {
 
 class fetcher {
  public:
-  // Both outlive it. `bytes_max`: -bucket.query-max.
-  fetcher(client& from, cache& kept, std::uint64_t bytes_max);
+  // All outlive it. `bytes_max`: -bucket.query-max.
+  fetcher(env::scheduler& loop, client& from, cache& kept, std::uint64_t bytes_max);
 
-  // Any number at once. Errors: those of the client; no_space, once the limit is reached.
+  // Any number at once. Errors: those of the client; ended().
   env::awaitable<result<fetched_range>> get(std::string key, byte_range range);
   // What was read of that object failed its checks: the next get() asks the bucket.
   env::awaitable<void> forget(std::string key);
+
+  // Why every get() fails at once from now on: no_space at the limit, unavailable if the bucket is
+  // away.
+  const std::optional<error>& ended() const { return ended_; }
   const traffic& used() const { return caller_.used; }
 
  private:
+  env::awaitable<result<fetched_range>> ask_bucket(const std::string& key, byte_range range);
+  env::awaitable<void> request(const std::string& key, byte_range range,
+                               result<fetched_range>& out);
+  void note_failure(const error& why, bool others_answered);
+
+  env::scheduler& loop_;
   client& client_;
   cache& cache_;
-  std::uint64_t bytes_max_;
+  const std::uint64_t bytes_max_;
   caller caller_;
+  std::uint64_t bytes_asked_ = 0;
+  std::uint64_t answers_ = 0;
+  unsigned failures_in_a_row_ = 0;
+  std::set<env::task_group*> under_way_;
+  std::optional<error> ended_;
 };
 
 }  // namespace oklog::bucket

@@ -9,10 +9,15 @@
 //
 // At most so many pieces are under way as the lane has threads, and as many wait to be absorbed:
 // queries that run at once take turns piece by piece.
+//
+// Blocks of a bucket are fetched first, for a batch of pieces at a time, so that no thread of the
+// pool waits for the network. While one batch is searched, the next one is on its way.
 #pragma once
 
+#include <deque>
 #include <vector>
 
+#include "oklog/bucket/block_supply.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/store/scan.h"
@@ -21,7 +26,9 @@ namespace oklog::node {
 
 class scan_driver {
  public:
-  scan_driver(env::scheduler& loop, scan& s, env::lane on = env::lane::search);
+  // `from` is null if the blocks are on a disk.
+  scan_driver(env::scheduler& loop, scan& s, env::lane on = env::lane::search,
+              bucket::block_supply* from = nullptr);
 
   // Absorbs what is finished, waiting for at least one piece where any is under way, and begins
   // more. Returns early when cancelled.
@@ -32,6 +39,11 @@ class scan_driver {
  private:
   env::awaitable<void> run_piece(scan_work work);
   void begin_more();
+  std::vector<scan_work> next_piece();
+  void begin_fetch();
+  env::awaitable<void> fetch();
+  void end_fetch();
+  env::awaitable<void> give_up_fetch();
 
   env::scheduler& loop_;
   scan& scan_;
@@ -40,6 +52,13 @@ class scan_driver {
   env::task_group pieces_;
   std::vector<scan_work> finished_;
   unsigned under_way_ = 0;
+
+  bucket::block_supply* const supply_;
+  env::task_group fetches_;
+  std::vector<scan_work> fetching_;
+  std::deque<scan_work> fetched_;
+  std::size_t batch_pieces_ = 0;  // of the last batch
+  std::uint64_t batch_bytes_ = 0;
 };
 
 }  // namespace oklog::node

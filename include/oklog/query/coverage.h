@@ -31,6 +31,7 @@ struct query_stats {
   std::uint64_t filter_bytes_read = 0;
   std::uint64_t bucket_requests = 0;
   std::uint64_t bucket_bytes = 0;     // that these have read
+  std::uint64_t id_part_blocks = 0;   // fetched because filters know only whole ids
   std::uint64_t text_bytes = 0;       // decoded
   std::uint64_t records_matched = 0;  // given out or counted
   bool unlabelled = false;  // records were passed over, since nobody knows their labels (rule K28)

@@ -106,6 +106,8 @@ class scan {
   std::size_t waiting_bytes() const;
   // Nobody wants the rest: pieces under way end within milliseconds.
   void stop();
+  // By stop(), or because its limit was reached.
+  bool stopped() const;
 
   // Before the first work: the segments (files) and the bytes of text in question. Later also what
   // was given out or counted, and the errors. nodes_queried is left to the caller.
@@ -127,6 +129,9 @@ class scan_work {
   scan_work& operator=(scan_work&&) noexcept;
   // On the pool: reads, decodes and searches its blocks. Never fails: errors are in the result.
   void run();
+  // Before run(), each may be replaced by one that has the same records elsewhere. One whose
+  // `records` is set to 0 is skipped; whoever does that reports the gap.
+  std::vector<block_ref*> blocks();
 
  private:
   friend class scan;
