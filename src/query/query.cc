@@ -210,6 +210,7 @@ parameters parameters_for(const query& q, bool hide) {
   parameters params{{"from", format(q.from)}, {"to", format(q.to)}};
   for (const std::string& topic : q.topics) params.emplace_back("topic", topic);
   if (q.without_audit) params.emplace_back("audit", "no");
+  if (q.disks_only) params.emplace_back("bucket", "no");
   const std::vector<std::string> conditions = q.where.texts();
   for (std::size_t i = 0; i < conditions.size(); ++i) {
     const bool hidden = hide && hidden_from_older_nodes(q, q.where[i]);
@@ -269,6 +270,7 @@ result<query> parse_query(const parameters& params, wall_time now) {
   q.labels = flag(params, "labels");
   q.bare = flag(params, "bare");
   q.without_audit = first_of(params, "audit") == "no";
+  q.disks_only = first_of(params, "bucket") && !flag(params, "bucket");
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return with_context("parsing 'extract'", extracted.error());
   q.extracted = std::move(*extracted);

@@ -77,6 +77,9 @@ std::vector<std::pair<std::string, std::string>> response_headers(const query& q
       {"X-Oklog-Duration", format_duration(elapsed)},
       {"X-Oklog-Coverage", std::string(name(covered.state))},
   };
+  if (covered.on_disks_since) {
+    headers.emplace_back("X-Oklog-On-Disks-Since", format_rfc3339(*covered.on_disks_since));
+  }
   for (auto& header : echo_headers(q)) headers.push_back(std::move(header));
   const std::string first = q.patterns.empty() ? std::string() : q.patterns.front();
   if (first.size() <= q_header_bytes_max) {

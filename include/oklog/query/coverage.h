@@ -54,6 +54,8 @@ struct coverage {
   std::vector<std::string> given_up;       // by hand, and no longer missed: sentences
   std::optional<wall_time> since;          // complete from here on: the retention floor
   std::optional<source_coverage> sources;  // none: nothing is claimed of those who write
+  // Set if the range begins earlier, and the node has a bucket: older lines are read from there.
+  std::optional<wall_time> on_disks_since;
   // Of both together: the worse state, the later floor, the sources that claim less; no sentence
   // twice.
   void add(const coverage& other);

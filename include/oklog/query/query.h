@@ -75,6 +75,7 @@ struct query {
   bool mark_continuations = false;          // continuation=mark: '+' instead of SP behind the ULID
   duration window = stream_window_default;  // of a stream: how long it looks for duplicates
   bool without_audit = false;               // audit=no: nothing of audit_topic
+  bool disks_only = false;                  // bucket=no
   bool without_totals = false;  // what it has cost is not said: that would tell of other topics
   std::shared_ptr<const matcher> match;  // of all patterns; never null in a parsed query
 
@@ -104,9 +105,9 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 // where: where.h. extract: extraction.h. regex, i, invert, count, summary, labels, bare: yes where
 // present, unless false, 0 or no. order: asc, desc. limit: from 1. before, after: 0 to
 // context_lines_max; context: stream, all. fields: names with commas between them. audit=no leaves
-// out audit_topic. buckets: 1 to histogram_buckets_max. Other parameters are ignored. `window` that
-// cannot be read is its default, as in Go. Errors: invalid, with the parameter's name, its value
-// (escaped and cut), and what was expected.
+// out audit_topic, bucket=no the bucket. buckets: 1 to histogram_buckets_max. Other parameters are
+// ignored. `window` that cannot be read is its default, as in Go. Errors: invalid, with the
+// parameter's name, its value (escaped and cut), and what was expected.
 result<query> parse_query(const parameters& params, wall_time now);
 // What another node must be told to find the same records: all but how they are shown, counted and
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node

@@ -22,6 +22,7 @@ class judge {
 
   coverage run() {
     for (const std::string& sentence : called_.doubts()) covered_.add_missing(sentence);
+    covered_.add(who_.of_bucket);
     look_at_own_store();
     for (const response_tally::entries* half : {&called_.ingesters(), &called_.stores()}) {
       for (const auto& [id, e] : *half) {

@@ -26,6 +26,9 @@ struct accounting {
   std::uint64_t from_ms = 0;  // the window of the query, unix
   std::uint64_t to_ms = 0;
   bool stores_alone = false;  // what ingesters hold does not matter
+  // The bucket was looked at (rule B6), so hours that have only left the disks are not missing.
+  bool bucket_answered = false;
+  coverage of_bucket = {};  // what it lacks, and since when it has lines
 };
 
 coverage verdict(const response_tally& called, const accounting& who);

@@ -4,6 +4,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/verdict.h"
+#include "node/query/data_searcher.h"
 #include "node/query/store_round.h"
 #include "oklog/query/stream_costs.h"
 
@@ -184,7 +185,7 @@ env::awaitable<said_costs> gather_any_costs(env::environment env, const membersh
                                             std::size_t memory) {
   if (local.alone()) {  // there are no copies to choose from
     const pinned_data all = local.pin_all(what.q, api::breadth::cluster);
-    co_return co_await local.find_costs(what, all, std::move(name));
+    co_return co_await local.searcher().find_costs(what, all, std::move(name));
   }
   cost_round round(env, members, local, memory);
   co_return co_await round.ask(std::move(what), std::move(name));

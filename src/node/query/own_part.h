@@ -1,5 +1,5 @@
 // What this node contributes to an answer of the cluster. Its ingester and its store take part like
-// those of other nodes, but without HTTP. local_data implements this. Loop thread only.
+// those of other nodes, but without HTTP, and so does its bucket. Loop thread only.
 #pragma once
 
 #include <memory>
@@ -29,7 +29,7 @@ class batch_sink {
   virtual void note_reached(const ulid& id) = 0;
 };
 
-// The pinned data of the ingester or of the store.
+// The pinned data of the ingester, of the store, or of the bucket.
 class own_part {
  public:
   virtual ~own_part() = default;
@@ -49,6 +49,8 @@ class own_part {
   virtual env::awaitable<said_costs> give_costs(api::part_ask what, std::string name) = 0;
 };
 
+class bucket_holder;
+
 class own_parts {
  public:
   virtual ~own_parts() = default;
@@ -63,6 +65,8 @@ class own_parts {
   virtual duration round_max() const = 0;
   // Up to when the hosts in question have delivered their lines. Call it before pinning.
   virtual env::awaitable<source_coverage> sources(query q) = 0;
+  // Null if this node has no bucket.
+  virtual bucket_holder* bucket() const = 0;
 };
 
 }  // namespace oklog::node

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/query/data_searcher.h"
 #include "node/query/live_match.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
@@ -214,10 +215,10 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   }
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   if (h == api::half::ingest) first.holds_from_ms = held.unconsumed_from_ms();
-  first.stats = co_await local_.estimate(what.q, held);
+  first.stats = co_await local_.searcher().estimate(what.q, held);
   const auto begun = co_await to.begin(first);
   auto all = result<answer_summary>(first);
-  if (begun) all = co_await local_.send_matches(what, h, held, asked->pass.bytes(), to);
+  if (begun) all = co_await local_.searcher().send_matches(what, h, held, asked->pass.bytes(), to);
   if (!begun || !all) {
     co_await to.give_up();
     co_return;
@@ -234,7 +235,7 @@ env::awaitable<void> peer_queries::answer_near(api::part_ask what, api::half h,
   const answer_summary first{asked->held.covered, {}};
   result<> sent = co_await to.begin(first);
   api::near_answer got;
-  if (sent) got = co_await local_.find_near(what.q, asked->held, asks);
+  if (sent) got = co_await local_.searcher().find_near(what.q, asked->held, asks);
   for (batch& b : got.records) {
     if (sent) sent = co_await to.put(std::move(b));
   }
@@ -250,7 +251,7 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
                                                 http::responder& out) {
   const auto asked = co_await accept(what, h, out);
   if (!asked) co_return;
-  const said_costs said = co_await local_.find_costs(what, asked->held, std::move(name));
+  const said_costs said = co_await local_.searcher().find_costs(what, asked->held, std::move(name));
   std::string body;
   const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get()); };
   co_await env::offload(env_.loop, pack);
@@ -344,7 +345,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
   if (sent && q.from_given) {
     watcher.miss_when_full(true);
     const auto history =
-        co_await local_.send_matches(what, api::half::ingest, p, pass->bytes(), to);
+        co_await local_.searcher().send_matches(what, api::half::ingest, p, pass->bytes(), to);
     if (!history) sent = history.error();
     watcher.miss_when_full(false);
   }

@@ -1,0 +1,54 @@
+// Searches pinned data, and counts and logs what cannot be read of it. Loop thread only; filters,
+// scans and formatting run on the pool.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "node/query/pinned_data.h"
+#include "node/query/span_search.h"
+#include "oklog/base/metrics.h"
+
+namespace oklog::node {
+
+class storer;
+
+class data_searcher {
+ public:
+  // `st` is null if the node has no store.
+  data_searcher(env::environment env, storer* st, metrics_registry& registry);
+
+  // How much would be read, according to the indexes.
+  env::awaitable<query_stats> estimate(const query& q, const pinned_data& p);
+  // Sends all matches, or their hashes. Error: that of the sink, or cancelled.
+  env::awaitable<result<answer_summary>> send_matches(const api::part_ask& what, api::half h,
+                                                      const pinned_data& p, std::size_t memory,
+                                                      batch_sink& to);
+  env::awaitable<api::near_answer> find_near(const query& q, const pinned_data& p,
+                                             const std::vector<neighbour_ask>& asks);
+  env::awaitable<said_costs> find_costs(const api::part_ask& what, const pinned_data& p,
+                                        std::string name);
+
+  // `q`, `p` and `sink` outlive the result. `sink` may be null.
+  std::unique_ptr<block_supply> supply(const query& q, const pinned_data& p,
+                                       std::size_t blocks_at_once, batch_sink* sink);
+  // The most blocks that one search should list at a time (rule K23).
+  std::size_t blocks_at_once() const;
+  // Call it before counting into `counts`.
+  void prepare_for(const time_histogram& counts);
+  scan_options scan_options_for(std::size_t memory);
+  void note_unread(std::vector<std::string> reasons, coverage& covered);
+
+ private:
+  void note_unread(const std::string& why);
+
+  env::environment env_;
+  storer* st_;
+  counter damaged_filters_;
+  counter unread_blocks_;
+  boot_time unread_since_{};  // the start of the second that unread_lines_ counts
+  unsigned unread_lines_ = 0;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,37 @@
+// Sends the matches of one ingester, store or bucket to a merge, on this node or on another. Loop
+// thread only.
+#pragma once
+
+#include <optional>
+
+#include "node/query/own_part.h"
+#include "node/query/span_search.h"
+#include "oklog/store/store_log.h"
+
+namespace oklog::node {
+
+class match_sender {
+ public:
+  // `what`, `stored` and `to` outlive it. `stored`: the snapshot of a store, whose unreadable
+  // blocks others can make up for; otherwise null.
+  match_sender(env::environment env, const api::part_ask& what, supply_maker supply,
+               scan_options options, const store_snapshot* stored, batch_sink& to);
+
+  // All matches, or their hashes, or sums where part_ask::sums allows them. Error: that of the
+  // sink, or cancelled.
+  env::awaitable<result<answer_summary>> send();
+
+ private:
+  env::awaitable<result<std::optional<answer_summary>>> send_sums();
+  env::awaitable<result<>> count_span(span_search& search);
+  env::awaitable<result<>> send_span(span_search& search);
+
+  env::environment env_;
+  const api::part_ask& what_;
+  const supply_maker supply_;
+  const scan_options options_;
+  const store_snapshot* const stored_;
+  batch_sink& to_;
+};
+
+}  // namespace oklog::node

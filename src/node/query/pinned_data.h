@@ -1,0 +1,30 @@
+// A snapshot of what a node has: it stays readable when its records are consumed, compacted or
+// expired.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "oklog/query/coverage.h"
+#include "oklog/store/store_log.h"
+
+namespace oklog::node {
+
+struct pinned_data {
+  std::vector<block_ref> unconsumed;
+  store_snapshot stored;
+  coverage covered;
+
+  // With only these partitions of the store; with all if the list is empty.
+  pinned_data only(const std::vector<partition>& which) const {
+    return {unconsumed, which.empty() ? stored : stored.only(which), covered};
+  }
+  // No unconsumed record is older; ulid::ms_max if there is none.
+  std::uint64_t unconsumed_from_ms() const {
+    std::uint64_t lowest = ulid::ms_max;
+    for (const block_ref& ref : unconsumed) lowest = std::min(lowest, ref.min.ms());
+    return lowest;
+  }
+};
+
+}  // namespace oklog::node
