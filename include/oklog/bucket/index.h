@@ -24,8 +24,12 @@ class index {
   // Lists days/, weeks/ and the last days of hours/, once a day everything, and reads the day lists
   // that are new. Calls that overlap share one listing.
   env::awaitable<result<>> refresh();
-  // Lists that day's objects and lists again, however old it is.
+  // Lists everything now.
+  env::awaitable<result<>> refresh_all();
+  // Lists that day's objects and lists again, however old it is. Call it after changing the day.
   env::awaitable<result<>> refresh_day(std::uint64_t day);
+  // The same for any of contents::clusters().
+  env::awaitable<result<>> refresh_day(ulid cluster, std::uint64_t day);
 
   // Null before the first listing.
   contents_ptr current() const;
@@ -37,10 +41,15 @@ class index {
   std::unique_ptr<impl> impl_;
 };
 
+// If the prefix ends in the id of a cluster, removes that and returns it: keys begin with the id.
+std::optional<ulid> take_cluster(location& where);
+
 // For a reader without a node: the contents of the days that meet these windows, of every cluster
-// below the client's prefix, or of the one whose id is the end of the prefix.
+// below the client's prefix, or of `only` and those that it continues. Errors: those of the client;
+// not_found, if no cluster has written there.
 env::awaitable<result<contents_ptr>> read_contents(env::environment env, client& from,
                                                    std::uint64_t from_window,
-                                                   std::uint64_t to_window, caller& by);
+                                                   std::uint64_t to_window, caller& by,
+                                                   std::optional<ulid> only = {});
 
 }  // namespace oklog::bucket

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "oklog/base/class_floors.h"
+#include "oklog/base/time.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog::bucket {
@@ -21,6 +22,16 @@ inline std::uint64_t week_of(std::uint64_t day) {
   return day / days_in_week;
 }
 
+inline wall_time start_of_window(std::uint64_t window) {
+  return from_unix_ms(static_cast<std::int64_t>(window * window_ms));
+}
+std::string format_day(std::uint64_t day);  // "2026-12-22"
+std::optional<std::uint64_t> parse_day(std::string_view text);
+
+// "CLUSTER-ID/", and the cluster of any key or folder.
+std::string folder_of(const ulid& cluster);
+std::optional<ulid> cluster_of(std::string_view key);
+
 // Of one partition's object: "hours/2026-12-22T15Z-s000-HASH.zst".
 struct object_name {
   partition where;
@@ -32,6 +43,21 @@ object_name name_object(const partition& where, const set_digest& records,
                         const set_digest& labels);
 std::string key_of(const ulid& cluster, const object_name& name);
 std::optional<object_name> parse_object_key(std::string_view key);
+// The last part of its key.
+std::string format(const object_name& name);
+std::optional<object_name> parse_object_name(std::string_view text);
+
+// Of a day list: "days/2026-12-22-HASH.zst".
+struct list_name {
+  std::uint64_t day = 0;
+  ulid hash;
+  friend auto operator<=>(const list_name&, const list_name&) = default;
+};
+std::string key_of(const ulid& cluster, const list_name& name);
+std::optional<list_name> parse_list_key(std::string_view key);
+
+// The HASH in a name.
+ulid name_hash(std::string_view content);
 
 // Of the filters of one class in one week: the folder "weeks/2956-HASH/", or
 // "weeks/2956-c90-HASH/".

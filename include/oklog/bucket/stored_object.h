@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "oklog/bucket/names.h"
+#include "oklog/bucket/shared_topics.h"
 
 namespace oklog::bucket {
 
@@ -22,12 +22,14 @@ struct stored_object {
   set_digest labels;
   ulid min;
   ulid max;
-  std::vector<std::string> topics;  // sorted
-  std::uint64_t lost_records = 0;   // that were damaged on every disk before the upload
+  shared_topics topics;            // sorted
+  std::uint64_t lost_records = 0;  // that were damaged on every disk before the upload
   // False: only a listing has shown it, and nothing is known but cluster, name and bytes.
   bool listed = false;
+  wall_time modified{};  // by the bucket's clock; only from contents::object() and objects_of()
 
   std::string key() const { return key_of(cluster, name); }
+  friend bool operator==(const stored_object&, const stored_object&) = default;
 };
 using object_ptr = std::shared_ptr<const stored_object>;
 
