@@ -132,7 +132,8 @@ class index::impl {
       stored_cluster next;
       if (known != nullptr) next = *known;
       next.id = ids[i];
-      CO_TRY(co_await list_cluster_again(next, i == 0, everything || known == nullptr));
+      const bool all_of_it = everything || known == nullptr;
+      CO_TRY(co_await list_cluster_again(next, i == 0, all_of_it));
       for (const earlier_life& life : next.lives) {
         if (std::find(ids.begin(), ids.end(), life.cluster) == ids.end())
           ids.push_back(life.cluster);
