@@ -18,7 +18,7 @@ wall_time sim_clock::now() const {
 }
 
 boot_time sim_clock::boot() const {
-  return boot_time(boot_takes + time_.now() - booted_);
+  return boot_time(boot_takes + time_.now() - booted_ + host_.leapt);
 }
 
 static duration draw(prng& random, duration low, duration high) {
@@ -169,7 +169,9 @@ void host::crash_before_operation(std::uint64_t n) {
 
 void host::start() {
   ASSERT(!alive(), "start: the host is alive");
-  if (!state_->net->hosts[state_->index].power) state_->booted = state_->net->time.now();
+  if (!state_->net->hosts[state_->index].power) {
+    state_->booted = state_->net->time.now() + state_->leapt;
+  }
   state_->net->power_on(state_->index);
   state_->net->time.trace("start", state_->index);
   state_->begin();
@@ -182,6 +184,12 @@ void host::lose_disk() {
 
 void host::step_wall_clock(duration d) {
   state_->wall_offset += d;
+}
+
+void host::leap_clocks(duration d) {
+  ASSERT(d >= duration::zero(), "leap_clocks: only forward");
+  state_->wall_offset += d;
+  state_->leapt += d;
 }
 
 void host::set_pool_delay(duration lowest, duration highest) {

@@ -166,6 +166,7 @@ struct host_state {
   prng random;
   std::unique_ptr<sim::gate> gate = std::make_unique<sim::gate>();
   duration wall_offset{};
+  duration leapt{};   // by the boot clock, in all lives
   duration booted{};  // when the machine was last switched on
   duration pool_min = std::chrono::microseconds(20);
   duration pool_max = std::chrono::milliseconds(1);

@@ -83,6 +83,9 @@ class host {
   // Moves the wall clock, which otherwise goes at the right speed; `d` may be
   // negative.
   void step_wall_clock(duration d);
+  // Moves the wall clock and the boot clock forward, as if the machine had been suspended for so
+  // long. No virtual time passes, and sleeps do not end earlier.
+  void leap_clocks(duration d);
   // What a piece of work on the pool takes: a slow disk. Drawn uniformly.
   void set_pool_delay(duration lowest, duration highest);
 
