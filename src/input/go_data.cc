@@ -115,7 +115,8 @@ class go_data final : public go_data_input {
                       std::to_string(status_.offset) + " segments are stored, with their times";
     if (old_ > 0) {
       out += "; " + std::to_string(old_) +
-             " are older than what this cluster keeps (-store.segment-retain), and were left out";
+             " are older than what this cluster keeps (`oklog keep`, -store.segment-retain), and "
+             "were left out";
     }
     if (broken_ > 0) out += "; " + std::to_string(broken_) + " could not be read";
     return out;

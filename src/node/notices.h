@@ -25,7 +25,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "now, delete *.trashed and *.released in {path}"},
     {"disk_filling",
      "the disk of {path} will be full in {time} at the current rate; make room, or keep less "
-     "(-store.segment-retain)"},
+     "(`oklog keep`, -store.segment-retain)"},
     {"write_failing",
      "the ingester cannot write to its disk, and keeps retrying; repair the disk before you "
      "restart this node, since some lines may be only in its memory"},
@@ -83,6 +83,55 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"columns_wait_for_store",
      "all stores write text until {id} at {api} has heard that columns are wanted: start it again, "
      "or, if it is not coming back, run `oklog forget {id}`"},
+    // Retention by topic: in the status, then refusals, objections and notes of a plan
+    {"keep_disk_pending",
+     "the topic {topic} will be kept on disk for {to} instead of {from}, starting in about {time}; "
+     "to stop that, run `{command}`"},
+    {"keep_bucket_pending",
+     "the topic {topic} will be kept in the bucket for {to} instead of {from}, starting in about "
+     "{time}; to stop that, run `{command}`"},
+    {"keep_bucket_ending",
+     "the topic {topic} will no longer be kept in the bucket, starting in about {time}; to stop "
+     "that, run `{command}`"},
+    {"keep_waits_for_upgrade",
+     "the rules of `oklog keep` take effect once these nodes are upgraded: {nodes}"},
+    {"keep_rule_unreadable",
+     "this version cannot read the rule {name} of `oklog keep`, so its topic keeps its previous "
+     "times here; upgrade this node, or set the rule again"},
+    {"keep_rules_unsure",
+     "nothing is deleted for its age until this node has heard from the others, or for another "
+     "{time}, because the rules of `oklog keep` may have changed"},
+    {"keep_audit_too_short",
+     "oklog-audit must be kept for at least 30 days, and this would keep it for {time}"},
+    {"keep_too_short",
+     "{time} is too short, because lines are deleted by whole hours; m means minutes, so write "
+     "months as days, such as 90d"},
+    {"keep_no_bucket",
+     "the cluster has no bucket: start its stores with -bucket, or give only a time on disk"},
+    {"keep_bucket_too_short",
+     "the time in the bucket ({bucket}) is shorter than the time on disk ({disk}); both count from "
+     "when a line was written"},
+    {"keep_too_many_rules", "there are {max} rules, which is the limit; remove one first"},
+    {"keep_alert_needs", "the alert {name} looks back {time}"},
+    {"keep_transfer_behind", "the standing query {name} has not sent the last {time} yet"},
+    {"keep_transfer_stopped",
+     "the standing query {name} is not running, and may still need older lines"},
+    {"keep_agent_behind",
+     "the agent on {host} has not delivered the last {time} yet, and lines that arrive too late "
+     "are dropped"},
+    {"keep_more_agents_behind", "{n} more {n|agent is|agents are} behind as well"},
+    {"keep_unseen_topic",
+     "no lines of the topic {topic} are stored; check its spelling with `oklog topics`"},
+    {"keep_leaves_bucket",
+     "the topic {topic} has gone to the bucket so far. It will no longer go there, and its lines "
+     "in the bucket will be deleted, unless they share an hour with topics that stay. To keep "
+     "them, run `{command}`"},
+    {"keep_disk_waits_for_bucket",
+     "lines stay on disk until the bucket has their whole day, which takes up to 31 hours"},
+    {"keep_will_not_fit",
+     "at the current rate this will not fit on the disks; add space, or keep {topic} or other "
+     "topics on disk for less time"},
+    {"keep_not_counted", "not counted: {detail}"},
     // Members
     {"members_suspect", "{n} {n|member does|members do} not answer"},
     {"member_dead",

@@ -193,7 +193,7 @@ bool data_directory::is_housekeeping(const std::string& name) {
   for (const char* ours : {manifest_name, lock_name, quarantine_name, starts_name, "roster.json",
                            "compared.json", "releasing.json", "clock-jumped", "met-stores",
                            "segments", "cluster.json", "documents.json", "documents.json.damaged",
-                           "agents.txt", "standing", "refused", "columns.json"}) {
+                           "agents.txt", "standing", "refused", "columns.json", "keep.json"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }

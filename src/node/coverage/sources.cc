@@ -49,13 +49,13 @@ wall_time time_of(std::uint64_t ms) {
   return from_unix_ms(static_cast<std::int64_t>(ms));
 }
 
-source_coverage::holder shown(const host_holdings& h) {
+}  // namespace
+
+source_coverage::holder holder_of(const host_holdings& h) {
   source_coverage::holder one{excerpt(h.name, host_bytes_max), h.lines, std::nullopt, h.silent};
   if (h.until_ms != 0) one.until = time_of(h.until_ms);
   return one;
 }
-
-}  // namespace
 
 bool asks_all_hosts(const query& q) {
   return !q.asks_topics() && !q.where.asks_labels();
@@ -102,7 +102,7 @@ source_coverage sources_of(const query& q, const std::vector<host_holdings>& hos
   std::stable_sort(behind.begin(), behind.end(),
                    [](const auto* a, const auto* b) { return a->until_ms < b->until_ms; });
   const std::size_t named = std::min(behind.size(), source_coverage::named_max);
-  for (std::size_t i = 0; i < named; ++i) all.holding.push_back(shown(*behind[i]));
+  for (std::size_t i = 0; i < named; ++i) all.holding.push_back(holder_of(*behind[i]));
   all.more = behind.size() - named;
   return all;
 }

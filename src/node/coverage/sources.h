@@ -23,6 +23,8 @@ struct host_holdings {
   bool silent = false;
 };
 
+source_coverage::holder holder_of(const host_holdings& h);
+
 // Whether the query has no condition that could exclude a host.
 bool asks_all_hosts(const query& q);
 // The hosts that may have lines for this query.

@@ -106,6 +106,16 @@ env::awaitable<void> holdings_poller::refresh() {
   }
 }
 
+env::awaitable<std::vector<source_coverage::holder>> holdings_poller::hosts_with(
+    std::string topic) {
+  co_await refresh();
+  query q;
+  q.topics.push_back(std::move(topic));
+  std::vector<source_coverage::holder> all;
+  for (const host_holdings& h : hosts_of(q, book_, env_.clock.boot())) all.push_back(holder_of(h));
+  co_return all;
+}
+
 source_coverage holdings_poller::judge(const query& q) {
   const boot_time now = env_.clock.boot();
   if (!asks_all_hosts(q)) return sources_of(q, hosts_of(q, book_, now), env_.clock.now());

@@ -29,6 +29,8 @@ class holdings_poller {
   // answer delays it by a quarter of a second, and only once. Old reports stay true.
   env::awaitable<void> refresh();
   source_coverage judge(const query& q);
+  // After a refresh: all hosts that may have lines of that topic, whether they lag or not.
+  env::awaitable<std::vector<source_coverage::holder>> hosts_with(std::string topic);
 
   // For other nodes: what agents have reported here. `silent`: also agents that have gone quiet.
   std::string report(bool silent) const;
