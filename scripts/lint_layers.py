@@ -29,7 +29,7 @@ MAY = {
     "fleet": {"base", "record", "document", "query/terminal.h"},
     "standing": {"base", "record", "query", "document"},
     "http": {"base", "env", "access"},
-    "bucket": {"base", "record", "query", "env", "columns", "segment", "store", "grep", "http"},
+    "bucket": {"base", "record", "query", "env", "columns", "segment", "store", "grep", "http", "access/digest.h"},
     "output": {"base", "record", "query", "env", "http", "input/kafka_library.h", "input/kafka_settings.h"},
     "mcp": {"base", "query", "env", "http"},
     "api": {"base", "record", "query", "env", "segment", "ingest", "store", "cluster", "access", "http", "intake",
@@ -77,6 +77,7 @@ ONLY = {
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
     r"<systemd/": lambda f: f.startswith("src/input/journal"),
     r"<(protozero/|snappy)": lambda f: f.startswith("src/intake/"),
+    r"<expat": lambda f: f.startswith("src/bucket/"),
     r"<zlib": lambda f: f.startswith(("src/grep/", "src/output/")),
 }
 OURS = re.compile(r'^\s*#include "(?:oklog/)?([a-z]+)/([a-z0-9_]+\.h)"', re.M)

@@ -13,6 +13,7 @@
 #include "cmd/oklog/forward/local_flags.h"
 #include "cmd/oklog/machine_name.h"
 #include "cmd/oklog/mask_flags.h"
+#include "cmd/oklog/node_bucket_flags.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/access/network.h"
 #include "oklog/base/byte_count.h"
@@ -71,6 +72,7 @@ struct serve_flags {
   std::uint64_t replication_factor = 2;
   std::string cache;
   std::string columns;
+  node_bucket_flags bucket;
   text_rules masks;
   bool ui_local = false;
   bool debug = false;
@@ -181,6 +183,7 @@ void declare_store(serve_flags& s) {
           "read and check every segment this often (0: never)");
   s.f.add_bytes("store.repair-rate", s.config.st.repair_bytes_per_second,
                 "bytes per second at which missing copies are fetched (0: no limit)");
+  s.bucket.declare(s.f, s.config.st.bucket);
   s.f.add("ui.url", s.config.page_url,
           "public address of the page, such as https://logs.example.com, for links in alerts "
           "(default: this node's own address)");
@@ -349,6 +352,9 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   if (auto code = read_masks(s.f, s.masks, s.config.in.log.receive.filter)) return *code;
   if (auto code = check_values(s)) return *code;
   if (auto code = read_addresses(s)) return *code;
+  if (s.config.store) {
+    if (auto code = s.bucket.read(s.f, s.config.tls.ca, s.config.st)) return *code;
+  }
   leave_ports_open(s);
   env::share_one_heap();
   env::real_world world(make_stderr_logger(s.debug ? log_level::debug : log_level::info),
@@ -358,6 +364,7 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   if (s.local) {
     if (auto code = s.local->apply(s.f, *given, s.config, env, local)) return *code;
   }
+  if (auto code = check_key_file(s.f, env.fs, s.config.st.bucket.client)) return *code;
   tell_useless(s, env.log);
   const std::uint64_t files = env::raise_open_files();
   env.log.info("limit of open files", {{"limit", files}});

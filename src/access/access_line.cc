@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/access/rules.h"
 #include "oklog/access/signing_keys.h"
 #include "oklog/access/token.h"

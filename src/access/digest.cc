@@ -1,7 +1,8 @@
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
@@ -13,6 +14,16 @@ bytes32 sha256(std::string_view text) {
   unsigned size = 0;
   const int done = EVP_Digest(text.data(), text.size(), out.data(), &size, EVP_sha256(), nullptr);
   ASSERT(done == 1 && size == out.size(), "SHA-256 gives 32 bytes");
+  return out;
+}
+
+bytes32 hmac_sha256(std::string_view key, std::string_view text) {
+  bytes32 out{};
+  unsigned size = 0;
+  const auto* done =
+      HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
+           reinterpret_cast<const std::uint8_t*>(text.data()), text.size(), out.data(), &size);
+  ASSERT(done != nullptr && size == out.size(), "HMAC-SHA256 gives 32 bytes");
   return out;
 }
 

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <optional>
 
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
 

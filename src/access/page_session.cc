@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
 

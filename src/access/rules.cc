@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "access/access_line.h"
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/access/page_session.h"
 #include "oklog/access/token.h"
 #include "oklog/base/ascii.h"

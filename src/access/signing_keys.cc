@@ -1,26 +1,14 @@
 #include "oklog/access/signing_keys.h"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include <utility>
 
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/base/assert.h"
 
 namespace oklog::access {
 namespace {
-
-bytes32 hmac_sha256(const bytes32& key, std::string_view text) {
-  bytes32 out{};
-  unsigned size = 0;
-  const auto* done =
-      HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-           reinterpret_cast<const std::uint8_t*>(text.data()), text.size(), out.data(), &size);
-  ASSERT(done != nullptr && size == out.size(), "HMAC-SHA256 gives 32 bytes");
-  return out;
-}
 
 void wipe(std::vector<bytes32>& keys) {
   for (bytes32& key : keys) OPENSSL_cleanse(key.data(), key.size());
@@ -30,7 +18,7 @@ void wipe(std::vector<bytes32>& keys) {
 
 signing_keys::signing_keys(std::vector<bytes32> cluster_keys, std::string_view purpose) {
   keys_.reserve(cluster_keys.size());
-  for (const bytes32& key : cluster_keys) keys_.push_back(hmac_sha256(key, purpose));
+  for (const bytes32& key : cluster_keys) keys_.push_back(hmac_sha256(as_text(key), purpose));
   wipe(cluster_keys);
 }
 
@@ -40,12 +28,12 @@ signing_keys::~signing_keys() {
 
 bytes32 signing_keys::sign(std::string_view text) const {
   ASSERT(!keys_.empty(), "a key to sign with");
-  return hmac_sha256(keys_.front(), text);
+  return hmac_sha256(as_text(keys_.front()), text);
 }
 
 bool signing_keys::is_right(std::string_view text, const bytes32& signature) const {
   bool right = false;
-  for (const bytes32& key : keys_) right |= same(hmac_sha256(key, text), signature);
+  for (const bytes32& key : keys_) right |= same(hmac_sha256(as_text(key), text), signature);
   return right;
 }
 

@@ -1,6 +1,6 @@
 #include "oklog/access/token.h"
 
-#include "access/digest.h"
+#include "oklog/access/digest.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/base64.h"
 #include "oklog/base/text.h"

@@ -119,18 +119,17 @@ result<ssl_context_ptr> server_context(const pem_identity& who,
 }
 
 result<ssl_context_ptr> client_context(const std::optional<pem_identity>& who,
-                                       const std::vector<x509_ptr>& authorities) {
+                                       const std::vector<x509_ptr>& authorities, bool and_system) {
   ssl_context_ptr made = basic_context(TLS_client_method());
   SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER, nullptr);
   // Certificates from public authorities are often valid for servers only.
   if (who && X509_check_purpose(who->chain.front().get(), X509_PURPOSE_SSL_CLIENT, 0) == 1) {
     TRY(use_identity(made.get(), *who));
   }
-  if (authorities.empty()) {
-    SSL_CTX_set_default_verify_paths(made.get());
-  } else {
+  if (!authorities.empty()) {
     TRY(trust(made.get(), authorities));
   }
+  if (authorities.empty() || and_system) SSL_CTX_set_default_verify_paths(made.get());
   ERR_clear_error();
   return made;
 }
@@ -161,7 +160,7 @@ result<std::shared_ptr<const tls_keys>> read_tls_keys(const tls_texts& pem) {
     made->own = read_certificate(who->chain.front().get());
     TRY_LET(made->server, server_context(*who, authorities));
   }
-  TRY_LET(made->client, client_context(who, authorities));
+  TRY_LET(made->client, client_context(who, authorities, pem.and_system));
   std::shared_ptr<const tls_keys> keys = std::make_shared<tls_keys>(std::move(made));
   return keys;
 }

@@ -1,6 +1,7 @@
 #include "oklog/http/client.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "http/append_now.h"
 #include "http/codec.h"
@@ -75,7 +76,8 @@ std::string format_head(const client_request& what, const url& where,
   for (const auto& h : what.headers) out += h.name + ": " + h.value + "\r\n";
   if (proof) out += proof->name + ": " + proof->value + "\r\n";
   if (!what.body.empty() || what.method == method::post || what.method == method::put) {
-    out += "Content-Length: " + std::to_string(what.body.size()) + "\r\n";
+    const std::uint64_t bytes = what.source ? what.source->bytes : what.body.size();
+    out += "Content-Length: " + std::to_string(bytes) + "\r\n";
   }
   return out + "\r\n";
 }
@@ -130,11 +132,33 @@ env::awaitable<result<>> read_one_head(exchange& x, std::size_t bytes_max, bool 
 
 env::awaitable<result<>> talk(exchange& x, std::string request, std::size_t head_bytes_max,
                               bool no_body) {
-  CO_TRY(co_await x.stream->write(request));
+  if (!request.empty()) {
+    CO_TRY(co_await x.stream->write(request));
+  }
   do {
     CO_TRY(co_await read_one_head(x, head_bytes_max, no_body));
   } while (x.head.status < 200);
   co_return result<>();
+}
+
+// A server that refuses the request may answer before it has the whole body, and close. Then
+// sending stops, and its answer is what counts.
+env::awaitable<result<>> send_in_pieces(exchange& x, std::string head, const body_source& body,
+                                        duration wait) {
+  std::string piece = std::move(head);
+  for (std::uint64_t sent = 0;; sent += piece.size()) {
+    auto writing = x.stream->write(piece);
+    const auto written =
+        co_await env::with_timeout(x.env.loop, wait, "sending to " + x.origin, std::move(writing));
+    if (written && sent == body.bytes) co_return result<>();
+    const auto early = append_now(*x.stream, x.in);
+    if (early && *early > 0) {
+      x.kept = nullptr;
+      co_return result<>();
+    }
+    if (!written) co_return written;
+    CO_TRY_LET(piece, co_await body.read(sent));
+  }
 }
 
 }  // namespace
@@ -235,7 +259,7 @@ env::awaitable<result<std::string>> client_response::read_all(std::uint64_t byte
 client::client(env::environment env, client_options options)
     : env_(env),
       options_(options),
-      kept_(std::make_shared<kept_connections>(env.clock, options.kept_max)) {}
+      kept_(std::make_shared<kept_connections>(env.clock, options.kept_max, options.one_server)) {}
 client::~client() = default;
 client::client(const client&) = default;
 client::client(client&&) noexcept = default;
@@ -255,11 +279,15 @@ env::awaitable<result<client_response>> client::attempt(const client_request& wh
   x->origin = where.origin();
   x->kept = kept_;
   std::optional<env::proof_header> proof;
-  if (env_.self != nullptr && !what.anonymous) {
+  if (env_.self != nullptr && !what.anonymous && !what.source) {
     const env::outgoing_request said{name(what.method), where.target, what.body};
     proof = env_.self->prove(address_of(where), *x->stream, said);
   }
   std::string request = format_head(what, where, proof) + what.body;
+  if (what.source) {
+    auto sending = send_in_pieces(*x, std::exchange(request, ""), *what.source, options_.head_wait);
+    CO_TRY(co_await std::move(sending));
+  }
   auto talking = talk(*x, std::move(request), options_.head_bytes_max, no_body);
   CO_TRY(co_await env::with_timeout(env_.loop, options_.head_wait, where.authority(),
                                     std::move(talking)));

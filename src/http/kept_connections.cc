@@ -25,7 +25,7 @@ std::unique_ptr<env::stream> kept_connections::take(const std::string& origin) {
 
 void kept_connections::keep(std::string origin, std::unique_ptr<env::stream> stream) {
   drop_old();
-  std::erase_if(all_, [&](const kept& k) { return k.origin == origin; });
+  if (!one_server_) std::erase_if(all_, [&](const kept& k) { return k.origin == origin; });
   if (all_.size() >= most_) all_.pop_front();
   all_.push_back({std::move(origin), std::move(stream), clock_.boot()});
 }

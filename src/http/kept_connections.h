@@ -15,8 +15,9 @@ inline constexpr duration kept_idle_max = std::chrono::seconds(30);
 
 class kept_connections {
  public:
-  // `most`: at least one.
-  kept_connections(const env::clock& clock, std::size_t most) : clock_(clock), most_(most) {}
+  // `most`: at least one. With `one_server` all of them may lead to the same server.
+  kept_connections(const env::clock& clock, std::size_t most, bool one_server = false)
+      : clock_(clock), most_(most), one_server_(one_server) {}
 
   // Null where there is none that can be used.
   std::unique_ptr<env::stream> take(const std::string& origin);
@@ -32,6 +33,7 @@ class kept_connections {
 
   const env::clock& clock_;
   const std::size_t most_;
+  const bool one_server_;
   std::list<kept> all_;  // the last used last
 };
 

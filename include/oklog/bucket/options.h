@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
@@ -29,10 +30,12 @@ struct access_keys {
 struct client_options {
   location where;
   std::string region = "us-east-1";
-  std::string endpoint;    // "https://minio:9000"; empty: AWS
-  bool host_style = true;  // the bucket is part of the host name, not of the path
-  std::string keys_from;   // a file, or "instance"; empty: `keys`
-  access_keys keys;        // from the environment
+  std::string endpoint;             // "https://minio:9000"; empty: AWS
+  bool host_style = true;           // the bucket is part of the host name, not of the path
+  std::string ca;                   // a file with authorities that are trusted beside the system's
+  std::string keys_from;            // a file, or "instance"; empty: `keys`
+  std::string profile = "default";  // of that file
+  access_keys keys;                 // from the environment
   std::string metadata_url = "http://169.254.169.254";  // asked only with "instance"
 };
 

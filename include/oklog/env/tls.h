@@ -19,9 +19,10 @@ namespace oklog::env {
 
 // The contents of PEM files.
 struct tls_texts {
-  std::string cert;  // ours, followed by its chain; empty if we have none
-  std::string key;   // of `cert`
-  std::string ca;    // the authorities that we trust; empty: those that the system trusts
+  std::string cert;         // ours, followed by its chain; empty if we have none
+  std::string key;          // of `cert`
+  std::string ca;           // the authorities that we trust; empty: those that the system trusts
+  bool and_system = false;  // those of the system are trusted beside `ca`
 };
 
 struct certificate {

@@ -10,6 +10,10 @@
 namespace oklog::access {
 
 bytes32 sha256(std::string_view text);
+bytes32 hmac_sha256(std::string_view key, std::string_view text);
+inline std::string_view as_text(const bytes32& bytes) {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
 // In constant time.
 bool same(const bytes32& a, const bytes32& b);
 

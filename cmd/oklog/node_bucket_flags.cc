@@ -1,0 +1,51 @@
+#include "cmd/oklog/node_bucket_flags.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr duration bucket_hold_min = std::chrono::seconds(1);
+constexpr duration bucket_hold_max = std::chrono::hours(24);
+
+std::optional<int> check_bucket_numbers(const flags& f, const node::store_options& store) {
+  const bucket::options& options = store.bucket;
+  if (options.keep <= duration::zero()) return f.wrong("bucket.keep", "must be more than 0");
+  if (options.timing.hold < bucket_hold_min || options.timing.hold > bucket_hold_max) {
+    return f.wrong("bucket.hold", "must be from 1s to 24h");
+  }
+  if (options.query_bytes_max == 0) return f.wrong("bucket.query-max", "must be more than 0");
+  return std::nullopt;
+}
+
+}  // namespace
+
+void node_bucket_flags::declare(flags& f, bucket::options& options) {
+  f.add(
+      "bucket", url_,
+      "s3://BUCKET/PREFIX: upload each hour there, and search it there once it has left the disks");
+  server_.declare(f);
+  f.add("bucket.keep", options.keep,
+        "delete lines from the bucket after this long, unless their topic has a rule (oklog keep)");
+  f.add("bucket.hold", options.timing.hold,
+        "how long an hour must have been in the bucket before it may leave the disks; the same on "
+        "all nodes");
+  f.add_bytes("bucket.query-max", options.query_bytes_max,
+              "stop a query that has read this many bytes from the bucket");
+  f.add_bytes("bucket.cache", options.cache_bytes,
+              "bytes in -store.path for what was read from the bucket (0: none)");
+}
+
+std::optional<int> node_bucket_flags::read(const flags& f, const std::string& ca,
+                                           node::store_options& store) const {
+  if (url_.empty()) {
+    for (const char* name : {"bucket.keep", "bucket.hold", "bucket.query-max", "bucket.cache"}) {
+      if (f.typed(name)) return f.wrong(name, "has no effect without -bucket");
+    }
+    return bucket_flags::refuse_unused(f, "-bucket");
+  }
+  const auto where = bucket::parse_location(url_);
+  if (!where) return f.wrong("bucket", where.error().what);
+  if (auto code = check_bucket_numbers(f, store)) return code;
+  return server_.read(f, *where, ca, store.bucket.client);
+}
+
+}  // namespace oklog::cmd

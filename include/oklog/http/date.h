@@ -1,0 +1,13 @@
+// Dates in headers.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string_view>
+
+namespace oklog::http {
+
+// Accepts the three forms that servers may send. The year may be outside the range of wall_time.
+std::optional<std::chrono::sys_seconds> parse_date(std::string_view text);
+
+}  // namespace oklog::http

@@ -1,0 +1,58 @@
+#include "oklog/bucket/options.h"
+
+#include <algorithm>
+
+#include "oklog/base/ascii.h"
+#include "oklog/base/text.h"
+
+namespace oklog::bucket {
+namespace {
+
+constexpr std::string_view url_scheme = "s3://";
+constexpr std::size_t bucket_name_max = 255;
+constexpr std::size_t prefix_bytes_max = 512;
+
+bool is_plain_name(std::string_view name, std::string_view signs) {
+  const auto plain = [signs](char c) { return is_alphanumeric(c) || signs.find(c) != signs.npos; };
+  return !name.empty() && name != "." && name != ".." && std::ranges::all_of(name, plain);
+}
+
+}  // namespace
+
+bool is_bucket_url(std::string_view text) {
+  return fold_ascii(text.substr(0, url_scheme.size())) == url_scheme;
+}
+
+// The errors do not repeat the text: somebody may have put keys into it.
+result<location> parse_location(std::string_view url) {
+  if (!is_bucket_url(url)) {
+    return fail(errc::invalid,
+                "expected s3://BUCKET/PREFIX; the address of a server other than AWS goes into "
+                "-bucket.endpoint");
+  }
+  std::string_view rest = url.substr(url_scheme.size());
+  if (rest.find('@') != rest.npos) {
+    return fail(errc::invalid, "keys do not belong in the address: use -bucket.keys");
+  }
+  const std::string_view name = take_until(rest, '/');
+  if (!is_plain_name(name, "._-") || name.size() > bucket_name_max) {
+    return fail(errc::invalid,
+                "s3:// must be followed by the name of a bucket: letters, digits, dots and dashes. "
+                "A server's address goes into -bucket.endpoint");
+  }
+  const std::string_view prefix = trim_right(rest, "/");
+  const auto plain = [](std::string_view part) { return is_plain_name(part, "._-="); };
+  const bool valid = prefix.empty() || std::ranges::all_of(split(prefix, '/'), plain);
+  if (!valid || prefix.size() > prefix_bytes_max) {
+    return fail(errc::invalid,
+                "the prefix may have up to 512 letters, digits and . _ - =, with single slashes "
+                "between its parts");
+  }
+  return location{std::string(name), std::string(prefix)};
+}
+
+std::string format(const location& where) {
+  return std::string(url_scheme) + where.bucket + (where.prefix.empty() ? "" : "/") + where.prefix;
+}
+
+}  // namespace oklog::bucket

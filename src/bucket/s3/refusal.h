@@ -1,0 +1,30 @@
+// What an S3 server means by an answer that is no success, and what to do about it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "oklog/bucket/options.h"
+#include "oklog/http/message.h"
+
+namespace oklog::bucket {
+
+enum class operation : std::uint8_t { list, get, put, remove };
+
+enum class remedy : std::uint8_t {
+  none,
+  try_later,  // and with fewer requests at once
+  set_clock,  // sign with the server's time
+  new_keys,   // they may have been replaced
+};
+
+struct refusal {
+  error why;
+  bucket::remedy remedy = remedy::none;
+};
+
+// The sentence contains nothing of `keys`, although the server's answer may.
+refusal read_refusal(operation what, unsigned status, const http::header_list& headers,
+                     std::string_view body, const client_options& options, const access_keys& keys);
+
+}  // namespace oklog::bucket

@@ -1,0 +1,27 @@
+// The two kinds of XML that an S3 server answers with. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "oklog/bucket/client.h"
+
+namespace oklog::bucket {
+
+struct listing_page {
+  listing found;      // with whole keys
+  bool more = false;  // it is not the last page
+  std::string token;  // that asks for the next one; old servers give none
+};
+// Error: corruption.
+result<listing_page> parse_listing(std::string_view xml);
+
+// All are empty if the text is no such document.
+struct error_document {
+  std::string code;
+  std::string message;
+  std::string region;
+};
+error_document parse_error(std::string_view xml);
+
+}  // namespace oklog::bucket

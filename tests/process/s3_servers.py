@@ -1,0 +1,177 @@
+"""Real S3 servers on free loopback ports: s3rver from npm, which checks little, and Ceph's gateway, which checks everything.
+
+    server = s3_servers.S3rver(directory).start()
+    oklog.Node(where, flags=server.node_flags(), env=server.env())
+    ...
+    server.stop()
+"""
+import hashlib
+import os
+import shutil
+import socket
+import subprocess
+import urllib.parse
+import uuid
+import xml.etree.ElementTree as ElementTree
+
+import npm_clients
+import oklog
+
+BUCKET = "logs"
+
+
+def free_port():
+    with socket.socket() as s:
+        s.bind(("127.0.0.1", 0))
+        return s.getsockname()[1]
+
+
+class Server:
+    """What both have in common. Its own requests go through curl, so that they do not depend on oklog's signer."""
+
+    key_id = secret = ""
+
+    def __init__(self, where):
+        self.where = where
+        self.port = free_port()
+        self.processes = []
+        os.makedirs(where, exist_ok=True)
+
+    @property
+    def endpoint(self):
+        return f"http://127.0.0.1:{self.port}"
+
+    def env(self):
+        return {"AWS_ACCESS_KEY_ID": self.key_id, "AWS_SECRET_ACCESS_KEY": self.secret, "AWS_SESSION_TOKEN": "",
+                "AWS_REGION": "us-east-1"}
+
+    def flags(self):
+        return ["-bucket.endpoint", self.endpoint]
+
+    def node_flags(self, prefix="prod"):
+        return ["-bucket", f"s3://{BUCKET}/{prefix}", *self.flags()]
+
+    def spawn(self, *command):
+        with open(os.path.join(self.where, "server.log"), "ab") as log:
+            self.processes.append(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.where))
+
+    def log(self):
+        with open(os.path.join(self.where, "server.log"), errors="replace") as log:
+            return log.read()
+
+    def wait_for(self, condition, what):
+        def ready():
+            if any(p.poll() is not None for p in self.processes):
+                raise AssertionError("the S3 server has ended:\n" + self.log()[-4000:])
+            return condition()
+        oklog.until(ready, what, patience=3 * oklog.PATIENCE)
+
+    def stop(self):
+        for process in reversed(self.processes):
+            process.kill()
+            process.wait()
+        self.processes = []
+
+    def request(self, method, target, body=b""):
+        """Status and body; status 0 if the server does not answer."""
+        sending = ["--data-binary", "@-", "-H", "Content-Type: application/octet-stream"] if method == "PUT" else []
+        done = subprocess.run(["curl", "-s", "--noproxy", "*", "-m", "30", "-X", method, "-w", "%{http_code}", *sending,
+                               "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{self.key_id}:{self.secret}",
+                               "-H", "x-amz-content-sha256: " + hashlib.sha256(body).hexdigest(),
+                               f"{self.endpoint}/{BUCKET}{target}"], input=body, capture_output=True, check=False)
+        return int(done.stdout[-3:]), done.stdout[:-3]
+
+    def keys(self, part=""):
+        """All keys that contain `part`."""
+        found, after = [], ""
+        while True:
+            status, text = self.request("GET", "?list-type=2" + (after and "&start-after=" + urllib.parse.quote(after, safe="")))
+            assert status == 200, text
+            page = ElementTree.fromstring(text)
+            found += [key.text for key in page.iterfind("{*}Contents/{*}Key")]
+            if page.findtext("{*}IsTruncated") != "true":
+                return [key for key in found if part in key]
+            after = found[-1]
+
+    def get(self, key):
+        status, body = self.request("GET", "/" + key)
+        assert status == 200, body
+        return body
+
+    def put(self, key, body):
+        status, said = self.request("PUT", "/" + key, body)
+        assert status == 200, said
+
+    def delete(self, key):
+        status, said = self.request("DELETE", "/" + key)
+        assert status == 204, said
+
+
+class S3rver(Server):
+    """Ignores hashes and conditions. After stop() it starts again with the same objects and port."""
+
+    key_id = secret = "S3RVER"
+
+    def start(self, *flags):
+        npm_clients.install()
+        program = npm_clients.HOME / "node_modules" / "s3rver" / "bin" / "s3rver.js"
+        # It makes the tokens of long listings with DES.
+        self.spawn("node", "--openssl-legacy-provider", str(program), "--silent", "--directory", "objects", "--address", "127.0.0.1",
+                   "--port", str(self.port), "--no-vhost-buckets", *flags, "--configure-bucket", BUCKET)
+        self.wait_for(self.listens, "s3rver")
+        return self
+
+    def listens(self):
+        with socket.socket() as s:
+            return s.connect_ex(("127.0.0.1", self.port)) == 0
+
+
+class Ceph(Server):
+    """One monitor, one OSD in memory, and the gateway."""
+
+    key_id, secret = "test-key-id", "test-secret-key"
+
+    @staticmethod
+    def installed():
+        return all(shutil.which(program) for program in ("radosgw", "ceph-mon", "ceph-osd", "ceph"))
+
+    def run(self, program, *args):
+        done = subprocess.run([program, "-c", self.conf, *args], capture_output=True, text=True, timeout=2 * oklog.PATIENCE,
+                              cwd=self.where, check=False)
+        if done.returncode != 0:
+            raise AssertionError(f"{program} {' '.join(args)}:\n{done.stdout}{done.stderr}")
+
+    def configure(self, cluster, monitor):
+        self.conf = os.path.join(self.where, "ceph.conf")
+        settings = {
+            "fsid": cluster, "mon host": monitor, "public addr": "127.0.0.1", "cluster addr": "127.0.0.1",
+            "ms bind msgr1": "false", "keyring": f"{self.where}/keyring", "run dir": self.where, "admin socket": '""',
+            "log file": '""', "mon cluster log file": "/dev/null", "crash dir": self.where, "mon data": f"{self.where}/mon",
+            "osd data": f"{self.where}/osd", "rgw data": self.where, "mon data avail crit": 0,
+            "osd objectstore": "memstore", "memstore device bytes": 4 << 30, "osd pool default size": 1,
+            "osd pool default pg num": 1, "osd pool default pgp num": 1, "osd crush chooseleaf type": 0,
+            "mon allow pool size one": "true", "paxos propose interval": 0.05,
+            "rgw frontends": f"beast endpoint=127.0.0.1:{self.port}", "rgw thread pool size": 16,
+        }
+        with open(self.conf, "w") as conf:
+            conf.write("[global]\n" + "".join(f"{name} = {value}\n" for name, value in settings.items()))
+
+    def start(self):
+        cluster, osd, monitor = str(uuid.uuid4()), str(uuid.uuid4()), f"[v2:127.0.0.1:{free_port()}]"
+        self.configure(cluster, monitor)
+        everything = ["--cap", "mon", "allow *", "--cap", "osd", "allow *"]
+        self.run("ceph-authtool", "--create-keyring", "keyring", "--gen-key", "-n", "mon.", "--cap", "mon", "allow *")
+        for name in ("client.admin", "osd.0"):
+            self.run("ceph-authtool", "keyring", "--gen-key", "-n", name, *everything)
+        self.run("monmaptool", "--create", "--addv", "a", monitor, "--fsid", cluster, "monmap")
+        self.run("ceph-mon", "--mkfs", "-i", "a", "--monmap", "monmap")
+        self.spawn("ceph-mon", "-c", self.conf, "-f", "-i", "a", "--public-addrv", monitor)
+        self.run("ceph", "osd", "create", osd)
+        os.makedirs(os.path.join(self.where, "osd"))
+        self.run("ceph-osd", "--mkfs", "-i", "0", "--osd-uuid", osd)
+        self.spawn("ceph-osd", "-c", self.conf, "-f", "-i", "0")
+        self.run("radosgw-admin", "user", "create", "--uid", "test", "--display-name", "test", "--access-key", self.key_id,
+                 "--secret", self.secret)
+        self.spawn("radosgw", "-c", self.conf, "-f")
+        self.wait_for(lambda: self.request("PUT", "")[0] == 200, "Ceph's gateway")
+        return self
