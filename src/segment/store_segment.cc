@@ -7,6 +7,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/filter_layout.h"
+#include "oklog/segment/footer_tail.h"
 #include "oklog/segment/names.h"
 #include "segment/footer.h"
 #include "segment/label_sets.h"
@@ -47,6 +48,13 @@ block_ref ref_of(const store_segment& s, const store_block& b) {
   r.text_frame_bytes = b.header.text_frame_bytes;
   r.labels = s.streams;
   return r;
+}
+
+void set_footer(store_segment& s, store_footer footer) {
+  s.footer = std::move(footer);
+  if (!s.footer.streams.there()) return;
+  s.streams =
+      std::make_shared<const segment_streams>(s.file, s.footer.streams, s.footer.topics.size());
 }
 
 }  // namespace
@@ -111,11 +119,25 @@ result<store_segment> open_store_segment(env::filesystem& fs, const std::string&
   TRY_LET(s.file_bytes, s.file->file->size());
   auto footer = load_footer(*s.file->file, s.file_bytes);
   if (!footer) return with_context(s.file->path, footer.error());
-  s.footer = std::move(*footer);
-  if (s.footer.streams.there()) {
-    s.streams =
-        std::make_shared<const segment_streams>(s.file, s.footer.streams, s.footer.topics.size());
-  }
+  set_footer(s, std::move(*footer));
+  return s;
+}
+
+result<std::uint64_t> footer_bytes_of(std::string_view tail, std::uint64_t file_bytes) {
+  if (tail.size() < footer_end_bytes) return fail(errc::corruption, "too short to hold a footer");
+  return footer_frame_size(tail.substr(tail.size() - footer_end_bytes), file_bytes);
+}
+
+result<store_segment> open_by_tail(std::shared_ptr<data_file> file, std::string_view tail,
+                                   std::uint64_t file_bytes) {
+  TRY_LET(const std::uint64_t size, footer_bytes_of(tail, file_bytes));
+  if (size > tail.size()) return corrupt_footer("cut short");
+  TRY_LET(store_footer footer, read_footer(tail.substr(tail.size() - size), file_bytes - size));
+  store_segment s;
+  s.name = file->path.substr(file->path.rfind('/') + 1);
+  s.file_bytes = file_bytes;
+  s.file = std::move(file);
+  set_footer(s, std::move(footer));
   return s;
 }
 

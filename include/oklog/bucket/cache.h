@@ -1,5 +1,6 @@
-// Ranges of objects that were read lately, in files that may be deleted at any time. Failures are
-// counted and logged, and are misses. Loop thread only.
+// Ranges of objects that were read lately, in files that may be deleted at any time. Those that
+// were not used for longest go first; after a restart, the oldest. Failures are counted and logged,
+// and are misses. Loop thread only.
 #pragma once
 
 #include <memory>
@@ -12,16 +13,25 @@ namespace oklog::bucket {
 
 class cache {
  public:
-  // Keeps nothing if `dir` is empty or `bytes_max` is 0. Its directory is read at the first use.
-  cache(env::environment env, std::string dir, std::uint64_t bytes_max);
+  // Keeps nothing if `dir` is empty or `bytes_max` is 0. Its directory is read at the first use. It
+  // leaves a tenth of the disk free, up to 2 GiB, and `reserve` besides.
+  cache(env::environment env, std::string dir, std::uint64_t bytes_max, std::uint64_t reserve = 0);
   ~cache();
 
-  // Exactly the range that was put; a whole object is the range from 0 to its size.
+  // A range that lies within one that was put; a whole object is the range from 0 to its size.
   env::awaitable<std::optional<std::string>> get(std::string key, byte_range range);
-  env::awaitable<void> put(std::string key, std::uint64_t offset, std::string bytes);
+  // The same, with the `object_bytes` that it was put with.
+  env::awaitable<std::optional<fetched_range>> find(std::string key, byte_range range);
+  env::awaitable<void> put(std::string key, std::uint64_t offset, std::string bytes,
+                           std::uint64_t object_bytes = 0);
   // All ranges of that object: they failed their checks, or it was written again.
   env::awaitable<void> forget(std::string key);
-  std::uint64_t bytes() const;
+  // Shrinks if the disk is short of room. put() does that too; call this now and then.
+  env::awaitable<void> give_way();
+
+  std::uint64_t bytes() const;  // on the disk
+  std::uint64_t bytes_max() const;
+  std::uint64_t failures() const;
 
  private:
   class impl;

@@ -22,9 +22,9 @@ class fetcher {
   // What was read of that object failed its checks: the next get() asks the bucket.
   env::awaitable<void> forget(std::string key);
 
-  // Why every get() fails at once from now on: no_space at the limit, unavailable if the bucket is
-  // away.
+  // Why the bucket is not asked any more: no_space at the limit, unavailable if it is away.
   const std::optional<error>& ended() const { return ended_; }
+  std::uint64_t bytes_max() const { return bytes_max_; }
   const traffic& used() const { return caller_.used; }
 
  private:
@@ -40,6 +40,7 @@ class fetcher {
   caller caller_;
   std::uint64_t bytes_asked_ = 0;
   std::uint64_t answers_ = 0;
+  std::uint64_t forgotten_ = 0;
   unsigned failures_in_a_row_ = 0;
   std::set<env::task_group*> under_way_;
   std::optional<error> ended_;

@@ -14,8 +14,10 @@ env::awaitable<result<stored_object>> read_footer(env::environment env, client& 
                                                   object_name name, std::uint64_t bytes);
 
 // The object as a segment, of which only the footer with its tables of streams and shapes can be
-// read. What the cache has is forgotten if it is no valid footer. Errors: the same; the fetcher's.
+// read. What the cache has is forgotten if it is no valid footer. `tables` may be null. Errors: the
+// same; the fetcher's.
 env::awaitable<result<segment_ptr>> open_object(env::environment env, fetcher& from,
-                                                stored_object object);
+                                                stored_object object,
+                                                std::shared_ptr<index_cache> tables = nullptr);
 
 }  // namespace oklog::bucket
