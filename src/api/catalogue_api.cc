@@ -4,6 +4,7 @@
 #include <iterator>
 #include <optional>
 
+#include "api/floor_codecs.h"
 #include "api/json_codecs.h"
 #include "api/params.h"
 #include "api/peer_client.h"
@@ -45,6 +46,9 @@ constexpr json_struct partition_json([](auto& f, auto& p) {
   f("settled", p.settled);
   f.optional("damaged", p.damaged);
   f.optional("releasing", p.releasing);
+  f.optional("topics", p.topics.named);
+  if (f.reading || !p.topics.others) f.added("other_topics", p.topics.others);
+  f.optional("awaits_bucket", p.awaits_bucket);
 });
 
 bool read_segment(const json& j, catalogue_segment& s) {
@@ -57,6 +61,7 @@ bool read_segment(const json& j, catalogue_segment& s) {
 bool read_partition(const json& j, catalogue_detail d, catalogue_partition& p) {
   if (j.contains("labelled")) p.labels.emplace();  // older stores say nothing about labels
   if (!partition_json.read(j, p)) return false;
+  if (p.topics.named.empty() && !p.topics.others) return false;
   if (d == catalogue_detail::partitions) return p.digest.count > 0;
   const auto add = [&p](const json& one) { return read_segment(one, p.segments.emplace_back()); };
   return read_each(j, "segments", add) && p.sound();
@@ -91,6 +96,7 @@ env::awaitable<result<>> handle_catalogue(const store_log& log, env::scheduler& 
 
 std::string to_json(const store_catalogue& c, catalogue_detail d) {
   ordered_json j{{"store", c.store_id}, {"floor", c.floor}, {"partitions", ordered_json::array()}};
+  if (c.by_topic) j["floors"] = topic_floors_codec::write(*c.by_topic);
   ordered_json& partitions = j["partitions"];
   for (const catalogue_partition& p : c.partitions) {
     partitions.push_back(partition_json.write(p));
@@ -113,6 +119,8 @@ result<store_catalogue> parse_catalogue(std::string_view text, catalogue_detail 
   };
   const auto store = parse_ulid(text_in(j, "store"));
   if (!store || !plain_value::read(member_in(j, "floor"), c.floor)) return wrong;
+  const json& floors = member_in(j, "floors");
+  if (j.contains("floors") && !topic_floors_codec::read(floors, c.by_topic.emplace())) return wrong;
   if (!read_each(j, "partitions", add)) return wrong;
   c.store_id = format(*store);
   return c;
@@ -140,6 +148,7 @@ env::awaitable<result<store_catalogue>> catalogue_client::ask(std::string api, s
   CO_TRY_LET(store_catalogue all, co_await ask_up_to(old, api, store, *known));
   CO_TRY_LET(store_catalogue young, co_await ask(api, store, old + 1, all_windows));
   all.floor = young.floor;
+  all.by_topic = std::move(young.by_topic);
   std::move(young.partitions.begin(), young.partitions.end(), std::back_inserter(all.partitions));
   co_return std::move(all);
 }

@@ -1,5 +1,6 @@
 #include "oklog/api/roster_api.h"
 
+#include "api/floor_codecs.h"
 #include "api/json_codecs.h"
 #include "api/params.h"
 #include "api/peer_client.h"
@@ -53,6 +54,11 @@ constexpr json_struct queue_json([](auto& f, auto& e) {
   f("starts", e.queue_starts);
 });
 
+constexpr json_struct removal_floors_json([](auto& f, auto& floors) {
+  f("off_disk", floors.off_disk, topic_floors_codec{});
+  f("discarded", floors.discarded, topic_floors_codec{});
+});
+
 constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f("id", e.id);
   f("epoch", e.epoch);
@@ -74,10 +80,12 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f.optional("reads", e.reads);
   f.optional("retain_ms", e.retain_ms);
   f.optional("columns", e.columns, column_choice_codec{});
+  if (e.removed) f("removed", *e.removed, removal_floors_json);
 });
 
 bool read_store(const json& j, cluster::roster& to) {
   cluster::store_entry e;
+  if (j.contains("removed")) e.removed.emplace();
   if (!store_entry_json.read(j, e)) return false;
   if (!j.contains("introduced")) e.introduced = e.admitted;
   const std::size_t longest = std::max({e.gone.size(), e.clean_knew.size(), e.clean_saw.size()});

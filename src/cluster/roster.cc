@@ -142,9 +142,22 @@ std::vector<ulid> roster::cannot_read(formats what) const {
   return all;
 }
 
+removal_floors roster::floors() const {
+  removal_floors all;
+  for (const auto& [id, s] : stores_) all.raise(s.floors());
+  return all;
+}
+
+// With rules or a bucket the times alone count, so that old lines can be brought in once a topic is
+// kept for longer.
+std::uint64_t roster::refused_below_ms() const {
+  const auto has_rules = [](const store_entry* e) { return e->removed.has_value(); };
+  return std::ranges::any_of(counted(), has_rules) ? 0 : floor_ms();
+}
+
 // Where little is kept less is to spare, and what has just happened is never too old.
 std::uint64_t roster::kept_since(std::uint64_t now_ms) const {
-  std::uint64_t oldest = floor_ms();
+  std::uint64_t oldest = refused_below_ms();
   for (const store_entry* e : counted()) {
     if (e->retain_ms > 0 && e->retain_ms < now_ms) oldest = std::max(oldest, now_ms - e->retain_ms);
   }
@@ -155,7 +168,7 @@ std::uint64_t roster::kept_since(std::uint64_t now_ms) const {
 }
 
 std::uint64_t roster::copies_since(std::uint64_t now_ms) const {
-  std::uint64_t oldest = floor_ms();
+  std::uint64_t oldest = refused_below_ms();
   for (const store_entry* e : counted()) {
     if (e->retain_ms == 0 || e->retain_ms >= now_ms) continue;
     oldest = std::max(oldest, (now_ms - e->retain_ms) / window_ms * window_ms);
@@ -272,9 +285,7 @@ bool roster::forget_old(const ulid& own) {
 
 // What retention has removed, not a clock: so all stores come to the same.
 std::uint64_t roster::floor_ms() const {
-  std::uint64_t floor = 0;
-  for (const auto& [id, s] : stores_) floor = std::max(floor, s.floor);
-  return floor * window_ms;
+  return floors().discarded.lowest() * window_ms;
 }
 
 bool roster::forget_old_losses(const ulid& own) {
@@ -321,7 +332,9 @@ bool roster::put(store_entry e) {
   if (age(e) == age(at->second)) {
     const bool reads = raise(at->second.reads, e.reads);
     const bool columns = raise(at->second.columns, e.columns);
-    return raise(at->second.retain_ms, e.retain_ms) || reads || columns;
+    const bool floors = e.removed && !at->second.removed;
+    if (floors) at->second.removed = std::move(e.removed);
+    return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);

@@ -80,19 +80,47 @@ struct manifest {
   std::uint64_t format = 0;
   std::string kind;
   std::string id;
+  unsigned uses = 0;
 };
+
+constexpr std::array<std::pair<unsigned, const char*>, 3> use_names{
+    {{uses_columns, "columns"}, {uses_classes, "classes"}, {uses_bucket, "bucket"}}};
+
+// Nothing if the list is missing, or names something unknown.
+std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
+  if (format == directory_format_first) return 0;
+  if (format == directory_format_labels) return uses_labels;
+  if (format == directory_format_columns) return uses_labels | uses_columns;
+  if (!listed.is_array()) return std::nullopt;
+  unsigned uses = uses_labels;
+  for (const json& name : listed) {
+    const auto known = std::ranges::find_if(use_names, [&](auto& u) { return name == u.second; });
+    if (known == use_names.end()) return std::nullopt;
+    uses |= known->first;
+  }
+  return uses;
+}
+
+// The lowest that will do, so that as many versions as possible can open the directory.
+unsigned format_for(unsigned uses) {
+  if ((uses & (uses_classes | uses_bucket)) != 0) return directory_format_uses;
+  if ((uses & uses_columns) != 0) return directory_format_columns;
+  return uses == 0 ? directory_format_first : directory_format_labels;
+}
 
 result<manifest> parse_manifest(const std::string& path, const std::string& text) {
   const json object = parse_json(text);
   const error damaged = refuse(path + "/" + manifest_name, "is damaged: restore it from a backup");
-  const manifest m{count_in(object, "format"), text_in(object, "kind"),
-                   text_in(object, "store_id")};
+  manifest m{count_in(object, "format"), text_in(object, "kind"), text_in(object, "store_id")};
   if (m.format > directory_format_last) {
     return refuse(path, "was written by a newer oklog (format " + std::to_string(m.format) +
                             ", this one knows " + std::to_string(directory_format_last) +
                             "): run that version, or upgrade this one");
   }
   if (m.format == 0 || !member_in(object, "kind").is_string() || !parse_ulid(m.id)) return damaged;
+  const auto uses = uses_of(m.format, member_in(object, "uses"));
+  if (!uses) return damaged;
+  m.uses = *uses;
   return m;
 }
 
@@ -101,9 +129,13 @@ error in_use(const std::string& path) {
 }
 
 result<> write_manifest(env::filesystem& fs, const std::string& path, segment_kind kind,
-                        const std::string& id, unsigned format) {
-  const ordered_json object = {
+                        const std::string& id, unsigned uses) {
+  const unsigned format = format_for(uses);
+  ordered_json object = {
       {"format", format}, {"kind", std::string(name_of(kind))}, {"store_id", id}};
+  for (const auto& [bit, name] : use_names) {
+    if (format == directory_format_uses && (uses & bit) != 0) object["uses"].push_back(name);
+  }
   return env::write_file(fs, path, manifest_name, json_text(object) + "\n");
 }
 
@@ -116,7 +148,7 @@ result<> give_identity(env::filesystem& fs, const std::string& path, segment_kin
   // Any other error: a filesystem that locks no directories (NFS); there LOCK must do.
   const auto there = env::read_file(fs, path + "/" + manifest_name, manifest_bytes_max);
   if (there || there.error().code != errc::not_found) return {};
-  return write_manifest(fs, path, kind, new_id, directory_format_first);
+  return write_manifest(fs, path, kind, new_id, 0);
 }
 
 result<std::uint64_t> last_start(env::filesystem& fs, const std::string& path) {
@@ -178,7 +210,7 @@ result<std::unique_ptr<data_directory>> data_directory::open(env::filesystem& fs
   TRY_LET(const manifest mine, parse_manifest(d->path_, standing));
   d->id_ = d->next_id_ = mine.id;
   d->kind_ = kind;
-  d->format_ = static_cast<unsigned>(mine.format);
+  d->uses_ = mine.uses;
   TRY_LET(const std::uint64_t last, last_start(fs, d->path_));
   d->starts_ = last + 1;
   // What a full or a sick disk holds is to be taken off it by a node that runs.
@@ -193,33 +225,45 @@ bool data_directory::is_housekeeping(const std::string& name) {
   for (const char* ours : {manifest_name, lock_name, quarantine_name, starts_name, "roster.json",
                            "compared.json", "releasing.json", "clock-jumped", "met-stores",
                            "segments", "cluster.json", "documents.json", "documents.json.damaged",
+<<<<<<< HEAD
                            "agents.txt", "standing", "refused", "columns.json", "keep.json"}) {
+=======
+                           "agents.txt", "standing", "refused", "columns.json", "bucket-cache"}) {
+>>>>>>> 8ad51e71 (Remove partitions by the times of their topics, or for a bucket)
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
   return false;
 }
 
-result<> data_directory::rewrite(const std::string& id, unsigned format_at_least) {
+result<> data_directory::rewrite(const std::string& id, unsigned also_uses) {
   if (rewriting_.exchange(true)) return fail(errc::busy, path_ + "/oklog.json is being written");
-  const unsigned format = std::max<unsigned>(format_, format_at_least);
-  const auto written = write_manifest(*fs_, path_, kind_, id.empty() ? next_id_ : id, format);
+  const unsigned uses = uses_ | also_uses;
+  const auto written = write_manifest(*fs_, path_, kind_, id.empty() ? next_id_ : id, uses);
   if (written && !id.empty()) next_id_ = id;
-  if (written) format_ = format;
+  if (written) uses_ = uses;
   rewriting_ = false;
   return written;
 }
 
 result<> data_directory::change_id(const std::string& new_id) {
-  return rewrite(new_id, directory_format_first);
+  return rewrite(new_id, 0);
 }
 
 result<> data_directory::allow_labels() {
-  return labels_in_force() ? result<>() : rewrite("", directory_format_labels);
+  return labels_in_force() ? result<>() : rewrite("", uses_labels);
 }
 
 result<> data_directory::allow_columns() {
-  return columns_in_force() ? result<>() : rewrite("", directory_format_columns);
+  return columns_in_force() ? result<>() : rewrite("", uses_labels | uses_columns);
+}
+
+result<> data_directory::allow_classes() {
+  return classes_in_force() ? result<>() : rewrite("", uses_labels | uses_classes);
+}
+
+result<> data_directory::allow_bucket() {
+  return bucket_in_force() ? result<>() : rewrite("", uses_labels | uses_bucket);
 }
 
 result<std::string> free_in_quarantine(env::filesystem& fs, const std::string& path,

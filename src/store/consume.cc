@@ -5,10 +5,12 @@
 #include <deque>
 #include <optional>
 #include <string_view>
+#include <tuple>
 
 #include "oklog/base/assert.h"
 #include "oklog/env/fs.h"
 #include "oklog/record/merge.h"
+#include "oklog/store/removal_plan.h"
 #include "store/piece_writer.h"
 
 namespace oklog {
@@ -81,19 +83,27 @@ struct source_block {
   bool alone = false;
 };
 
+// What the rules say about the new lines of one topic.
+struct topic_terms {
+  std::uint32_t shard = 0;   // with its class
+  std::uint64_t oldest = 0;  // window; older lines are not stored
+};
+
+partition partition_of(const merge_ref& ref, const std::vector<topic_terms>& terms) {
+  return {window_of(ref.id), terms[ref.topic].shard};
+}
+
+// Records are written in this order.
+using write_order = std::tuple<partition, std::string_view, ulid>;
+
 // A block that needs no merge. It is decoded when it is written.
 struct copied_block {
   encoded_block block;
   std::string topic;
   std::size_t input = 0;
+  partition where;
 
-  bool before(const ulid& id, std::string_view its_topic) const {
-    const auto mine = window_of(block.header.min);
-    const auto theirs = window_of(id);
-    if (mine != theirs) return mine < theirs;
-    if (topic != its_topic) return topic < its_topic;
-    return block.header.min < id;
-  }
+  write_order order() const { return {where, topic, block.header.min}; }
 };
 
 // One run of the job. Blocks that lie alone in their range, as those of one busy connection do, are
@@ -101,8 +111,10 @@ struct copied_block {
 class consume_run {
  public:
   consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique,
-              column_maker* maker)
+              column_maker* maker, const keep_rules& rules, wall_time old_by)
       : home_(home),
+        rules_(rules),
+        old_by_(old_by),
         ids_(unique),
         writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker) {}
 
@@ -118,10 +130,15 @@ class consume_run {
   result<bool> keep_whole(const source_block& from, std::string_view bytes);
   result<std::optional<batch>> decode(std::string_view bytes, std::size_t input);
   result<> flush();
-  result<> write(const merged& m, const std::vector<const batch*>& batches);
-  result<> write_copied(std::size_t& next, const ulid& id, std::string_view topic);
+  topic_terms terms_of(std::string_view topic) const;
+  void drop_too_old(merged& m, const std::vector<topic_terms>& terms);
+  result<> write(const merged& m, const std::vector<topic_terms>& terms,
+                 const std::vector<const batch*>& batches);
+  result<> write_copied(copied_block& c);
 
   data_directory& home_;
+  const keep_rules& rules_;
+  wall_time old_by_;
   id_source ids_;
   stream_labels labels_;  // of all inputs
   piece_writer writer_;
@@ -207,7 +224,10 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
   if (!from.alone || from.ref.raw_bytes < copied_block_bytes_min) return false;
   const auto ids = decode_columns(bytes);
   if (!ids || !is_in_store_order(from.ref, *ids)) return false;
-  copied_block copy{{std::string(bytes), {}}, ids->topics.front(), from.input};
+  const topic_terms terms = terms_of(ids->topics.front());
+  const partition where{window_of(from.ref.min), terms.shard};
+  if (where.window < terms.oldest) return false;
+  copied_block copy{{std::string(bytes), {}}, ids->topics.front(), from.input, where};
   TRY_LET(copy.block.header,
           read_block_header(bytes.substr(0, from.ref.header_frame_bytes), from.ref.offset));
   decoded_bytes_ += bytes.size();
@@ -229,26 +249,45 @@ result<std::optional<batch>> consume_run::decode(std::string_view bytes, std::si
   return std::optional(std::move(*records));
 }
 
+topic_terms consume_run::terms_of(std::string_view topic) const {
+  return {shard_in_class(shard_.value_or(0), rules_.class_for(topic)),
+          oldest_window(old_by_, rules_.of(topic).longest())};
+}
+
+void consume_run::drop_too_old(merged& m, const std::vector<topic_terms>& terms) {
+  if (std::ranges::all_of(terms, [](const topic_terms& t) { return t.oldest == 0; })) return;
+  done_.too_old += std::erase_if(m.refs, [&](const merge_ref& ref) {
+    const std::uint64_t window = window_of(ref.id);
+    if (window >= terms[ref.topic].oldest) return false;
+    std::uint64_t& below = done_.too_old_below[std::string(m.topics[ref.topic])];
+    below = std::max(below, window + 1);
+    return true;
+  });
+}
+
 // Merges and writes what is decoded, between what is copied, and frees both.
 result<> consume_run::flush() {
   std::vector<const batch*> batches;
   batches.reserve(decoded_.size());
   for (const batch& b : decoded_) batches.push_back(&b);
   merged m = merge(batches);
+  std::vector<topic_terms> terms;
+  terms.reserve(m.topics.size());
+  for (const auto& topic : m.topics) terms.push_back(terms_of(topic));
+  drop_too_old(m, terms);
   done_.records_out += m.refs.size();
   done_.dropped += m.equal_dropped;
   done_.conflicts += m.conflicts;
-  const auto earlier_window = [](const merge_ref& a, const merge_ref& b) {
-    return window_of(a.id) < window_of(b.id);
+  const auto earlier_partition = [&terms](const merge_ref& a, const merge_ref& b) {
+    return partition_of(a, terms) < partition_of(b, terms);
   };
-  // Nearly always one window; the order within each is kept.
-  if (!std::is_sorted(m.refs.begin(), m.refs.end(), earlier_window)) {
-    std::stable_sort(m.refs.begin(), m.refs.end(), earlier_window);
+  // Nearly always one partition; the order within each is kept.
+  if (!std::is_sorted(m.refs.begin(), m.refs.end(), earlier_partition)) {
+    std::stable_sort(m.refs.begin(), m.refs.end(), earlier_partition);
   }
-  std::sort(copied_.begin(), copied_.end(), [](const copied_block& a, const copied_block& b) {
-    return a.before(b.block.header.min, b.topic);
-  });
-  TRY(write(m, batches));
+  std::sort(copied_.begin(), copied_.end(),
+            [](const copied_block& a, const copied_block& b) { return a.order() < b.order(); });
+  TRY(write(m, terms, batches));
   TRY(writer_.finish());
   decoded_.clear();
   copied_.clear();
@@ -256,32 +295,31 @@ result<> consume_run::flush() {
   return {};
 }
 
-// Writes the copies from `next` on that come before a record of `id` and `topic`.
-result<> consume_run::write_copied(std::size_t& next, const ulid& id, std::string_view topic) {
-  while (next < copied_.size() && copied_[next].before(id, topic)) {
-    copied_block& c = copied_[next++];
-    const partition where{window_of(c.block.header.min), shard_.value_or(0)};
-    TRY_LET(std::optional<batch> records, decode(c.block.bytes, c.input));
-    if (!records) continue;
-    done_.records_out += records->records();
-    decoded_block whole{std::move(c.block), std::move(*records), {}};
-    TRY(writer_.add_block(whole, where));
-    spare_text_ = std::move(whole.records).take_text();
-  }
+result<> consume_run::write_copied(copied_block& c) {
+  TRY_LET(std::optional<batch> records, decode(c.block.bytes, c.input));
+  if (!records) return {};
+  done_.records_out += records->records();
+  decoded_block whole{std::move(c.block), std::move(*records), {}};
+  TRY(writer_.add_block(whole, c.where));
+  spare_text_ = std::move(whole.records).take_text();
   return {};
 }
 
-result<> consume_run::write(const merged& m, const std::vector<const batch*>& batches) {
-  const std::uint32_t shard = shard_.value_or(0);
-  std::size_t next = 0;
+result<> consume_run::write(const merged& m, const std::vector<topic_terms>& terms,
+                            const std::vector<const batch*>& batches) {
+  auto copy = copied_.begin();
   for (std::size_t i = 0; i < m.refs.size(); ++i) {
     const merge_ref& ref = m.refs[i];
     if (i + fetched_ahead < m.refs.size()) fetch_text(m.refs[i + fetched_ahead], batches);
-    TRY(write_copied(next, ref.id, m.topics[ref.topic]));
-    TRY(writer_.add(view(m, ref, batches), partition{window_of(ref.id), shard}));
+    const partition where = partition_of(ref, terms);
+    while (copy != copied_.end() &&
+           copy->order() < write_order(where, m.topics[ref.topic], ref.id)) {
+      TRY(write_copied(*copy++));
+    }
+    TRY(writer_.add(view(m, ref, batches), where));
   }
-  while (next < copied_.size()) {
-    TRY(write_copied(next, ulid_max, "\x7f"));
+  while (copy != copied_.end()) {
+    TRY(write_copied(*copy++));
   }
   return {};
 }
@@ -289,6 +327,9 @@ result<> consume_run::write(const merged& m, const std::vector<const batch*>& ba
 result<> consume_run::finish() {
   if (!labels_.empty()) {
     TRY(home_.allow_labels());
+  }
+  if (!rules_.topics().empty()) {
+    TRY(home_.allow_classes());
   }
   find_lonely_blocks();
   for (const source_block& s : sources_) {
@@ -305,7 +346,8 @@ result<> consume_run::finish() {
   done_.written_bytes = writer_.written_bytes();
   done_.label_conflicts = labels_.conflicts();
   // K8: nothing may have gone missing between what was read and what is on disk.
-  if (published != done_.records_out || done_.records_in != done_.records_out + done_.dropped) {
+  const std::uint64_t left_out = done_.dropped + done_.too_old;
+  if (published != done_.records_out || done_.records_in != done_.records_out + left_out) {
     return fail(errc::corruption, "consume: records in differ from records out and dropped");
   }
   return {};
@@ -335,7 +377,7 @@ void consume_job::run() {
   const auto holders = [this](const partition& where) {
     return write_set(where, placement_.accepting, placement_.factor);
   };
-  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get());
+  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_);
   const auto all = [&]() -> result<> {
     for (consume_input& input : inputs_) {
       TRY(run.take(input));

@@ -44,6 +44,8 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
   consumed_bytes = old_counter(r, "consumed_bytes", "Bytes of the ingest segments consumed.");
   consumed_records = new_counter(r, "consumed_records", "Lines of the ingest segments consumed.");
   consume_failures = new_counter(r, "consume_failures", "Merges of claimed segments that failed.");
+  too_old_records = new_counter(r, "too_old_records",
+                                "Lines not stored because their topic is not kept for so long.");
   damaged_blocks =
       new_counter(r, "damaged_blocks", "Blocks of ingest segments that failed their checks.");
   const metric_labels egress{{"direction", "egress"}};
@@ -94,6 +96,9 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
       new_gauge(r, "missing_segments",
                 "Segments whose files were missing at start-up and have not been replaced yet.");
   foreign_files = new_gauge(r, "foreign_files", "Unknown files in the directory.");
+  partitions_awaiting_bucket =
+      new_gauge(r, "partitions_awaiting_bucket",
+                "Partitions past their time on disk that stay until the bucket has them.");
   retention_frozen =
       new_gauge(r, "retention_frozen", "1 while a jump of the wall clock holds up retention.");
   cache = text_cache_metrics(r);

@@ -1,6 +1,7 @@
 #include "oklog/store/receive.h"
 
 #include "oklog/segment/names.h"
+#include "oklog/store/keep_rules.h"
 
 namespace oklog {
 namespace {
@@ -57,6 +58,9 @@ result<> receive_job::publish(const hash128& hash) {
   }
   if (f.has_columnar_blocks()) {
     TRY(home_->allow_columns());
+  }
+  if (class_of(where_) != 0) {
+    TRY(home_->allow_classes());
   }
   const std::string name = format(store_name{where_, unique_, segment_state::flushed, 0});
   TRY(fs_->rename(dir_ + "/" + temporary_, dir_ + "/" + name));

@@ -50,28 +50,6 @@ duration read_freeze(std::string_view text) {
                               clock_freeze);
 }
 
-std::vector<std::uint64_t> plan_retention(const window_bytes& windows, wall_time old_by,
-                                          wall_time now, const retention_config& config) {
-  std::vector<std::uint64_t> gone;
-  const auto retain_ms = std::chrono::floor<std::chrono::milliseconds>(config.retain).count();
-  const std::int64_t watermark = unix_ms(old_by) - retain_ms;
-  const auto now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(now), 0));
-  const auto ahead = windows.upper_bound(now_ms / window_ms + windows_ahead_max);
-  std::uint64_t left = 0;
-  for (auto at = windows.begin(); at != ahead; ++at) left += at->second;
-  for (auto at = windows.begin(); at != ahead; ++at) {
-    const auto& [window, bytes] = *at;
-    const std::uint64_t end_ms = (window + 1) * window_ms;  // windows fit in 48 bits of ms
-    const bool aged = watermark > 0 && end_ms <= static_cast<std::uint64_t>(watermark);
-    const bool newest = std::next(at) == ahead;
-    const bool over = config.retain_bytes != 0 && left > config.retain_bytes && !newest;
-    if (!aged && !over) continue;
-    gone.push_back(window);
-    left -= bytes;
-  }
-  return gone;
-}
-
 std::vector<std::string> purge_watch::due(const std::vector<std::string>& trashed, wall_time wall,
                                           boot_time boot, duration purge) {
   const duration apart = std::min<duration>(std::chrono::hours(1), purge / 10);

@@ -19,6 +19,7 @@ namespace {
 
 // File ids: the moment, a number for this run of the process, a counter of jobs.
 constexpr std::uint64_t ids_a_job = 1 << 16;
+constexpr duration too_old_said_every = std::chrono::minutes(10);
 
 std::uint64_t run_number(const std::string& store_id, wall_time wall, boot_time boot) {
   std::string bytes = store_id;
@@ -32,6 +33,7 @@ std::uint64_t run_number(const std::string& store_id, wall_time wall, boot_time 
 store_log::store_log(env::filesystem& fs, const env::clock& clock, store_config config,
                      store_metrics& metrics, logger& log)
     : fs_(&fs), clock_(&clock), config_(std::move(config)), metrics_(&metrics), log_(&log) {
+  rules_ = keep_rules({config_.retention.retain, {}}, {});
   if (config_.cache_bytes > 0) {
     cache_ = std::make_shared<text_cache>(config_.cache_bytes, metrics.cache);
   }
@@ -110,7 +112,6 @@ void store_log::insert(segment_ptr segment) {
   ++state.revision;
   state.planned = state.settled = false;
   bytes_ += segment->file_bytes;
-  windows_[segment->footer.partition.window] += segment->file_bytes;
   const std::string name = segment->name;
   state.members[name] = segment;
   live_[name] = std::move(segment);
@@ -124,9 +125,6 @@ void store_log::erase(const std::string& name) {
   damaged_.erase(name);
   if (cache_) found->second->file->texts->distrust();
   const partition where = found->second->footer.partition;
-  const auto window = windows_.find(where.window);
-  window->second -= found->second->file_bytes;
-  if (window->second == 0) windows_.erase(window);
   live_.erase(found);
   const auto home = partitions_.find(where);
   home->second.members.erase(name);
@@ -181,6 +179,9 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
                                      bool in_a_hurry) {
   consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
+  job.rules_ = rules_;
+  // Without rules for topics, ingesters have already refused what is too old.
+  if (!rules_.topics().empty()) job.old_by_ = old_by();
   return job;
 }
 
@@ -212,12 +213,26 @@ result<consumed> store_log::end_consume(consume_job job) {
                  {"blocks", s.damaged_blocks},
                  {"records", s.records}});
   }
+  note_too_old(done);
   metrics_->equal_records_dropped.add(static_cast<double>(done.dropped));
   metrics_->ulid_conflicts.add(static_cast<double>(done.conflicts));
   metrics_->label_conflicts.add(static_cast<double>(done.label_conflicts));
   metrics_->written_bytes.add(static_cast<double>(done.written_bytes));
   show();
   return job.done_;
+}
+
+// Their floors rise: if a topic is later kept for longer, answers must not promise these hours.
+void store_log::note_too_old(const consumed& done) {
+  if (done.too_old == 0) return;
+  for (const auto& [topic, below] : done.too_old_below) remember_removed(below, {{topic}, false});
+  metrics_->too_old_records.add(static_cast<double>(done.too_old));
+  too_old_unsaid_ += done.too_old;
+  if (clock_->boot() < say_too_old_) return;
+  say_too_old_ = clock_->boot() + too_old_said_every;
+  log_->warn(
+      "lines arrived that are older than their topic is kept: they were not stored",
+      {{"lines", std::exchange(too_old_unsaid_, 0)}, {"topic", done.too_old_below.begin()->first}});
 }
 
 segment_ptr store_log::find(const std::string& name) const {
@@ -304,7 +319,7 @@ const catalogue_partition* store_catalogue::find(const partition& where) const {
 }
 
 store_catalogue store_catalogue::up_to(std::uint64_t to) const {
-  store_catalogue some{store_id, floor, {}};
+  store_catalogue some{store_id, floor, {}, by_topic};
   for (const catalogue_partition& p : partitions) {
     if (p.where.window <= to) some.partitions.push_back(p);
   }
@@ -318,7 +333,18 @@ hash128 store_catalogue::fingerprint(std::uint64_t to) const {
     number(h.hi);
     number(h.lo);
   };
+  const auto text = [&](const std::string& s) {
+    number(s.size());
+    bytes += s;
+  };
   number(floor);
+  if (by_topic) {
+    number(by_topic->others());
+    for (const auto& [topic, window] : by_topic->named()) {
+      text(topic);
+      number(window);
+    }
+  }
   for (const catalogue_partition& p : partitions) {
     if (p.where.window > to) break;
     number(p.where.window);
@@ -326,18 +352,18 @@ hash128 store_catalogue::fingerprint(std::uint64_t to) const {
     number(p.digest.count);
     hash(p.digest.sum);
     number(p.bytes);
-    // Without labels it is what older stores make of the same.
+    // Without labels, rules and a bucket it is what older stores make of the same.
     const bool labelled = p.labels && p.labels->count > 0;
     number((p.settled ? 1U : 0U) | (p.damaged ? 2U : 0U) | (p.releasing ? 4U : 0U) |
-           (labelled ? 8U : 0U));
+           (labelled ? 8U : 0U) | (p.awaits_bucket ? 16U : 0U) | (p.topics.others ? 0U : 32U));
+    for (const std::string& topic : p.topics.named) text(topic);
     if (labelled) {
       number(p.labels->count);
       hash(p.labels->sum);
     }
     number(p.segments.size());
     for (const catalogue_segment& s : p.segments) {
-      number(s.name.size());
-      bytes += s.name;
+      text(s.name);
       hash(s.hash);
       number(s.records);
       number(s.bytes);
@@ -359,6 +385,7 @@ std::optional<catalogue_partition> store_log::describe(const partition& where) c
   p.settled = at->second.settled;
   p.releasing = marked_.contains(where);
   p.labels.emplace();
+  p.topics = topics_of(at->second);
   for (const auto& [name, s] : at->second.members) {
     const store_footer& f = s->footer;
     const bool damaged = damaged_.count(name) != 0;
@@ -377,28 +404,104 @@ std::optional<catalogue_partition> store_log::describe(const partition& where) c
 store_catalogue store_log::catalogue(std::uint64_t from, std::uint64_t to) const {
   store_catalogue c;
   c.store_id = store_id();
-  c.floor = floor();
+  topic_floors kept = floors();
+  c.floor = kept.lowest();
+  if (!kept.named().empty()) c.by_topic = std::move(kept);
   for (auto at = partitions_.lower_bound({from, 0}); at != partitions_.end(); ++at) {
     if (at->first.window > to) break;
-    c.partitions.push_back(*describe(at->first));
+    catalogue_partition& p = c.partitions.emplace_back(*describe(at->first));
+    p.awaits_bucket = awaits_bucket(p);
   }
   return c;
 }
 
-std::uint64_t store_log::floor() const {
-  const auto retain = std::chrono::floor<std::chrono::milliseconds>(config_.retention.retain);
-  const std::int64_t watermark = unix_ms(old_by()) - retain.count();
-  const std::uint64_t by_age =
-      watermark > 0 ? static_cast<std::uint64_t>(watermark) / window_ms : 0;
-  return std::max(by_age, removed_below_);
+void store_log::set_keep_rules(keep_rules rules) {
+  rules_ = std::move(rules);
+  rules_given_ = true;
+  for (const auto& [topic, time] : rules_.topics()) {
+    removed_.off_disk.name(topic);
+    removed_.discarded.name(topic);
+    floors_first_ = true;
+  }
 }
 
-bool store_log::has_room_for(std::uint64_t window, std::uint64_t bytes) const {
-  window_bytes windows = windows_;
-  windows[window] += bytes;
-  const auto gone =
-      plan_retention(windows, old_by(), latest(clock_->now(), clock_offset_), config_.retention);
-  return std::find(gone.begin(), gone.end(), window) == gone.end();
+void store_log::set_bucket(const bucket_copies* copies, duration keep) {
+  bucket_ = copies;
+  floors_first_ = floors_first_ || copies != nullptr;
+  if (!rules_given_) rules_ = keep_rules({config_.retention.retain, keep}, {});
+}
+
+bool store_log::awaits_bucket(const catalogue_partition& p) const {
+  return bucket_ != nullptr && terms().for_bucket(p.where.window, p.topics) && !bucket_->has(p);
+}
+
+void store_log::restore_floors(removal_floors written) {
+  removed_ = std::move(written);
+  floors_first_ = true;
+}
+
+void store_log::remember_removed(std::uint64_t below, const topic_set& topics) {
+  removed_.discard(topics, below);
+}
+
+// With rules only what was written down counts: a part of an answer has one `since` for all topics,
+// so it cannot say that one of them has just become too old to be repaired.
+topic_floors store_log::floors() const {
+  return floors_first_ ? removed_.off_disk : promised();
+}
+
+topic_floors store_log::promised() const {
+  const wall_time by = old_by();
+  topic_floors::by_topic named;
+  for (const auto& [topic, floor] : removed_.discarded.named()) {
+    named[topic] = oldest_window(by, rules_.of(topic).longest());
+  }
+  topic_floors all(oldest_window(by, rules_.others().longest()), std::move(named));
+  all.raise(removed_.discarded);
+  return all;
+}
+
+removal_terms store_log::terms() const {
+  return {rules_, bucket_ != nullptr, config_.retention.retain_bytes, old_by(),
+          latest(clock_->now(), clock_offset_)};
+}
+
+topic_set store_log::topics_of(const partition_state& state) const {
+  const topic_floors::by_topic& known = removed_.off_disk.named();
+  if (known.empty()) return {};
+  std::set<std::string_view> named;
+  bool others = false;
+  for (const auto& [name, segment] : state.members) {
+    for (const std::string& topic : segment->footer.topics) {
+      if (known.contains(topic)) {
+        named.insert(topic);
+      } else {
+        others = true;
+      }
+    }
+  }
+  return {{named.begin(), named.end()}, others};
+}
+
+std::vector<held_partition> store_log::held_partitions() const {
+  std::vector<held_partition> all;
+  all.reserve(partitions_.size());
+  for (const auto& [where, state] : partitions_) {
+    all.push_back({where, 0, topics_of(state)});
+    for (const auto& [name, segment] : state.members) all.back().bytes += segment->file_bytes;
+  }
+  return all;
+}
+
+bool store_log::has_room_for(const partition& where, const topic_set& topics,
+                             std::uint64_t bytes) const {
+  const held_partition more{where, bytes, topics};
+  std::vector<held_partition> held;
+  if (config_.retention.retain_bytes != 0) held = held_partitions();
+  held.insert(std::ranges::lower_bound(held, where, {}, &held_partition::where), more);
+  return std::ranges::none_of(due_partitions(std::move(held), terms()), [&](const auto& due) {
+    return due.where == where && due.topics == topics;
+  });
 }
 
 namespace {
@@ -487,22 +590,26 @@ std::vector<segment_ptr> store_log::damaged() const {
   return all;
 }
 
-std::vector<segment_ptr> store_log::sound_members(const partition& where) const {
+std::vector<segment_ptr> store_log::members(const partition& where) const {
   std::vector<segment_ptr> all;
   const auto at = partitions_.find(where);
   if (at == partitions_.end()) return all;
-  for (const auto& [name, segment] : at->second.members) {
-    if (damaged_.count(name) == 0) all.push_back(segment);
-  }
+  for (const auto& [name, segment] : at->second.members) all.push_back(segment);
+  return all;
+}
+
+std::vector<segment_ptr> store_log::sound_members(const partition& where) const {
+  std::vector<segment_ptr> all = members(where);
+  std::erase_if(all, [this](const segment_ptr& s) { return damaged_.contains(s->name); });
   return all;
 }
 
 std::optional<anew_job> store_log::begin_anew(const std::string& name, rebuild what) {
   const auto at = live_.find(name);
   if (writing_anew_ || at == live_.end() || damaged_.count(name) == 0) return std::nullopt;
-  const std::uint64_t window = at->second->footer.partition.window;
-  if (retiring_.contains(window)) return std::nullopt;
-  writing_anew_ = window;
+  const partition where = at->second->footer.partition;
+  if (retiring_.contains(where)) return std::nullopt;
+  writing_anew_ = where;
   return anew_job(*fs_, config_.path, at->second, what, format(unique()));
 }
 
@@ -521,7 +628,7 @@ result<> store_log::end_anew(anew_job job) {
 
 std::optional<damage_job> store_log::begin_set_aside(const std::string& name) {
   const bool retiring =
-      live_.contains(name) && retiring_.contains(live_.at(name)->footer.partition.window);
+      live_.contains(name) && retiring_.contains(live_.at(name)->footer.partition);
   if (mending_ || damaged_.count(name) == 0 || retiring) return std::nullopt;
   mending_ = true;
   return damage_job(*fs_, config_.path, damage_job::kind::set_aside, name);
@@ -639,7 +746,7 @@ std::optional<retention_job> store_log::begin_release(const std::vector<std::str
     const auto at = live_.find(name);
     if (at == live_.end() || !marked_.contains(at->second->footer.partition)) return std::nullopt;
     if (damaged_.contains(name)) return std::nullopt;
-    if (retiring_.contains(at->second->footer.partition.window)) return std::nullopt;
+    if (retiring_.contains(at->second->footer.partition)) return std::nullopt;
     job.trash_.push_back({name, name + "." + std::to_string(now_ms) + ".released"});
   }
   return job;
@@ -795,7 +902,7 @@ result<> store_log::load() {
         }
         break;
       case segment_state::trashed:
-        remember_removed(parsed->partition.window + 1);
+        if (class_of(parsed->partition) == 0) remember_removed(parsed->partition.window + 1);
         trash_[entry.name] = entry.bytes;
         break;
       case segment_state::released:
@@ -845,9 +952,10 @@ void store_log::doubt_clock() {
   const std::uint64_t present = now_ms / window_ms;
   std::optional<std::uint64_t> before;
   bool gap = false;
-  for (auto at = windows_.begin(); at != windows_.upper_bound(present); ++at) {
-    gap = gap || (before && at->first > *before + windows_ahead_max);
-    before = at->first;
+  for (const auto& [where, state] : partitions_) {
+    if (where.window > present) break;
+    gap = gap || (before && where.window > *before + windows_ahead_max);
+    before = where.window;
   }
   gap = gap || (before && present > *before + windows_ahead_max);
   if (gap) doubted_until_ = clock_->boot() + clock_doubt;
@@ -924,7 +1032,7 @@ std::string_view kind_name(compact_kind kind) {
 }  // namespace
 
 // Nobody writes to it any more, as far as can be seen from here: its window is over or an ingester
-// has gone on to a higher shard, and nothing came in for a while.
+// has gone on to a higher shard of its class, and nothing came in for a while.
 bool store_log::at_rest(const partition& where, const partition_state& state) const {
   if (clock_->boot() - state.changed < config_.compact.quiet) return false;
   const std::int64_t now_ms = unix_ms(clock_->now());
@@ -933,7 +1041,8 @@ bool store_log::at_rest(const partition& where, const partition_state& state) co
   // for.
   if (now_ms >= end_ms || end_ms - now_ms > 2 * static_cast<std::int64_t>(window_ms)) return true;
   const auto next = partitions_.upper_bound(where);
-  return next != partitions_.end() && next->first.window == where.window;
+  return next != partitions_.end() && next->first.window == where.window &&
+         class_of(next->first) == class_of(where);
 }
 
 std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t room) {
@@ -944,7 +1053,7 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
   const boot_time now = clock_->boot();
   for (auto& [where, state] : partitions_) {
     if (marked_.contains(where)) continue;  // what was asked about must not change
-    if (state.settled || now < state.not_before || retiring_.count(where.window) != 0) continue;
+    if (state.settled || now < state.not_before || retiring_.contains(where)) continue;
     const bool rest = at_rest(where, state);
     if (state.planned && !rest) continue;
     std::vector<segment_ptr> segments;
@@ -1046,9 +1155,8 @@ void store_log::replace(const compacted& done, bool at_rest) {
   }
 }
 
-// The beginning of time where the clock is not to be trusted: nothing is older.
 wall_time store_log::old_by() const {
-  const bool doubted = frozen_ || clock_->boot() < doubted_until_;
+  const bool doubted = held_ || frozen_ || clock_->boot() < doubted_until_;
   const bool trusted = clock_offset_ && !doubted && !watch_.jumped(clock_->now(), clock_->boot());
   if (!trusted) return {};
   return clock_->now() + std::min(*clock_offset_, duration::zero());
@@ -1082,7 +1190,33 @@ void store_log::note_freeze(retention_job& job) const {
   }
 }
 
-retention_job store_log::begin_retention() {
+removal_plan store_log::plan_retention() const {
+  if (held_ || frozen_ || clock_jumped()) return {{}, {}, 0, removed_};
+  const auto in_bucket = [this](const partition& where) {
+    return bucket_->may_delete(*describe(where)) && bucket_->day_is_listed(where.window);
+  };
+  const removal_terms now = terms();
+  return plan_removal(due_partitions(held_partitions(), now), now, removed_, in_bucket);
+}
+
+bool store_log::raise_floors() {
+  if (!floors_first_) return false;
+  removal_plan plan = plan_retention();
+  removed_ = std::move(plan.floors);
+  return !plan.discarded.empty() || !plan.saved.empty();
+}
+
+// Only the segments of this moment go: they are the ones that were compared (rule B3).
+void store_log::add_trash(retention_job& job, const partition& where, const std::string& suffix) {
+  // Something of it is being written, which must go too: next time.
+  if (compacting_ == where || writing_anew_ == where) return;
+  retiring_.insert(where);
+  for (const auto& [name, segment] : partitions_.at(where).members) {
+    job.trash_.push_back({name, name + suffix});
+  }
+}
+
+retention_job store_log::begin_retention(bool floors_told) {
   const wall_time now = clock_->now();
   const std::uint64_t jumps = watch_.jumps();
   frozen_ = watch_.frozen(now, clock_->boot());
@@ -1094,15 +1228,19 @@ retention_job store_log::begin_retention() {
   retention_job job(*fs_, config_.path);
   note_freeze(job);
   if (frozen_) return job;
-  for (const std::uint64_t window :
-       plan_retention(windows_, old_by(), latest(now, clock_offset_), config_.retention)) {
-    // Something of it is being written, which must go too: next time.
-    const bool written = (compacting_ && compacting_->window == window) || writing_anew_ == window;
-    if (!written) retiring_.insert(window);
+  const removal_plan plan = plan_retention();
+  metrics_->partitions_awaiting_bucket.set(static_cast<double>(plan.waiting));
+  // What has become due since raise_floors() waits for the next pass.
+  const auto announced = [&](const partition& where, const topic_floors& floors) {
+    if (!floors_first_) return true;
+    return floors_told && floors.passed(where.window, topics_of(partitions_.at(where)));
+  };
+  const std::string stamp = "." + std::to_string(unix_ms(now));
+  for (const partition& where : plan.discarded) {
+    if (announced(where, removed_.discarded)) add_trash(job, where, stamp + ".trashed");
   }
-  for (const auto& [name, s] : live_) {
-    if (retiring_.count(s->footer.partition.window) == 0) continue;
-    job.trash_.push_back({name, name + "." + std::to_string(unix_ms(now)) + ".trashed"});
+  for (const partition& where : plan.saved) {
+    if (announced(where, removed_.off_disk)) add_trash(job, where, stamp + ".released");
   }
   std::vector<std::string> names;
   for (const auto& [name, bytes] : trash_) names.push_back(name);
@@ -1110,7 +1248,7 @@ retention_job store_log::begin_retention() {
   // What a list still names must lie somewhere.
   if (listing_) job.purge_.clear();
   job.drop_list_ = !job.purge_.empty() && listed_ < last_trashed_;
-  job.keeps_from_ = floor();
+  job.keeps_from_ = promised().lowest();
   return job;
 }
 
@@ -1125,8 +1263,8 @@ store_log::retained store_log::end_retention(retention_job job) {
   for (const auto& [from, to] : job.trashed_) {
     const auto found = live_.find(from);
     const std::uint64_t bytes = found == live_.end() ? 0 : found->second->file_bytes;
-    if (found != live_.end()) {
-      removed_below_ = std::max(removed_below_, found->second->footer.partition.window + 1);
+    if (found != live_.end() && !floors_first_) {
+      remember_removed(found->second->footer.partition.window + 1);
     }
     erase(from);
     last_trashed_ = change_;

@@ -104,8 +104,8 @@ TEST_CASE("K12: below the oldest window that retention leaves nothing is wanted"
   s.world.clock.pass(std::chrono::hours(11));
   CHECK(s.log().floor() == first_window + 1);
   CHECK(s.log().catalogue().floor == first_window + 1);
-  CHECK_FALSE(s.log().has_room_for(first_window, 1));
-  CHECK(s.log().has_room_for(first_window + 1, 1));
+  CHECK_FALSE(s.log().has_room_for({first_window, 0}, {}, 1));
+  CHECK(s.log().has_room_for({first_window + 1, 0}, {}, 1));
 }
 
 TEST_CASE("K12: a window that went by size is not wanted back", "[store]") {
@@ -123,8 +123,8 @@ TEST_CASE("K12: a window that went by size is not wanted back", "[store]") {
   const std::uint64_t oldest = s.log().catalogue().partitions.front().where.window;
   CHECK(oldest > first_window);
   CHECK(s.log().floor() == oldest);
-  CHECK_FALSE(s.log().has_room_for(oldest - 1, 3000));
-  CHECK(s.log().has_room_for(first_window + 9, 3000));
+  CHECK_FALSE(s.log().has_room_for({oldest - 1, 0}, {}, 3000));
+  CHECK(s.log().has_room_for({first_window + 9, 0}, {}, 3000));
 }
 
 TEST_CASE("catalogue: one that contradicts itself is not sound", "[store]") {

@@ -14,6 +14,21 @@ wall_time hour(std::uint64_t window) {
 }
 using windows = std::vector<std::uint64_t>;
 
+using window_bytes = std::map<std::uint64_t, std::uint64_t>;
+
+// The windows that are due, where each has one partition and no topic has a rule.
+windows plan_retention(const window_bytes& bytes, wall_time old_by, wall_time now,
+                       const retention_config& config) {
+  std::vector<held_partition> held;
+  for (const auto& [window, size] : bytes) held.push_back({{window, 0}, size, {}});
+  const keep_rules rules({config.retain, {}}, {});
+  windows due;
+  for (const auto& p : due_partitions(held, {rules, false, config.retain_bytes, old_by, now})) {
+    due.push_back(p.where.window);
+  }
+  return due;
+}
+
 store_config retaining(duration retain, std::uint64_t bytes, duration purge) {
   store_config c;
   c.retention = {retain, bytes, purge};
@@ -169,7 +184,8 @@ TEST_CASE("R8: nothing is trashed or purged after a jump", "[store]") {
   CHECK(world.log().floor() <= floor);
   const auto done = world.retain();
   CHECK(done.frozen);
-  CHECK(world.log().has_room_for(first_ms / window_ms, 1));  // a copy that lacks some may get it
+  CHECK(world.log().has_room_for({first_ms / window_ms, 0}, {},
+                                 1));  // a copy that lacks some may get it
   CHECK(done.trashed == 0);
   CHECK(world.contents().size() == 50);
   SECTION("nor after a restart, for a day more") {
@@ -251,7 +267,7 @@ TEST_CASE("R8, K12: nothing is old by a clock that is ahead of the other stores'
   }
   CHECK(world.retain().trashed == 0);
   CHECK(world.log().floor() <= window);
-  CHECK(world.log().has_room_for(window, 1));
+  CHECK(world.log().has_room_for({window, 0}, {}, 1));
   world.log().set_clock_offset(0h);
   // Either it was off for days, or its clock is ahead: somebody may put that right.
   CHECK(world.retain().trashed == 0);

@@ -16,10 +16,12 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "oklog/base/topic_floors.h"
 #include "oklog/base/ulid.h"
 #include "oklog/base/window.h"
 #include "oklog/cluster/abilities.h"
@@ -58,7 +60,7 @@ struct store_entry {
   bool introduced = false;
   bool draining = false;
   bool full = false;             // its disk, for as long as others wait before they repair (K7)
-  std::uint64_t floor = 0;       // its retention has removed windows below this one (K12)
+  std::uint64_t floor = 0;       // of all topics, retention has removed windows below this (K12)
   std::string api;               // where it was last, "host:port"
   std::vector<store_life> gone;  // whom it holds for lost; ascending
   std::vector<store_life> clean_knew;  // roster::lost() when its last clean pass began
@@ -72,9 +74,12 @@ struct store_entry {
   ulid queue;
   std::uint64_t queue_starts = 0;  // of that directory: one with fewer is an older copy
   formats reads = 0;               // at rest, since its last start (K30)
-  std::uint64_t retain_ms = 0;     // it removes what is older; 0: it does not say
+  std::uint64_t retain_ms = 0;     // it keeps no topic for longer; 0: it does not say
   column_choice columns = column_choice::none;
+  // Once it has had rules for topics, or a bucket. Before, `floor` says it all.
+  std::optional<removal_floors> removed;
 
+  removal_floors floors() const { return removed.value_or(removal_floors::all_below(floor)); }
   store_life life() const { return {id, epoch}; }
   bool holds_for_gone(const store_life& s) const;
   bool add_gone(const store_life& s);  // false where it was there, or there are too many
@@ -171,6 +176,8 @@ class roster {
   // Those that count, stores and ingesters, and cannot read all of `what`: it may not be written
   // anywhere yet (K30).
   std::vector<ulid> cannot_read(formats what) const;
+  // For each topic the highest of any store, also of those that count no more (K12).
+  removal_floors floors() const;
   // The oldest that every counted store will still have an hour from now, unix ms (K5). Where they
   // keep less than two hours it is half of that, and a minute at least.
   std::uint64_t kept_since(std::uint64_t now_ms) const;
@@ -202,6 +209,7 @@ class roster {
 
  private:
   std::uint64_t floor_ms() const;
+  std::uint64_t refused_below_ms() const;
   bool forget_old_ingesters();
   bool forget_old_losses(const ulid& own);
 

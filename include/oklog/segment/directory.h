@@ -2,7 +2,8 @@
 //
 //   oklog.json     {"format": 1, "kind": "ingest"|"store", "store_id": "<ULID>"}. Format 2: labels
 //                  may lie here, which versions that know only 1 would lose. Format 3: columnar
-//                  blocks, too (rule K30)
+//                  blocks, too. Format 4: labels, and what "uses" lists of "columns", "classes"
+//                  and "bucket" (rule K30)
 //   LOCK           flock
 //   starts         how often it was opened, in decimal: one that is lower than what others remember
 //                  says that the directory was restored from a copy (rule K16)
@@ -31,7 +32,8 @@ namespace oklog {
 inline constexpr unsigned directory_format_first = 1;
 inline constexpr unsigned directory_format_labels = 2;
 inline constexpr unsigned directory_format_columns = 3;
-inline constexpr unsigned directory_format_last = directory_format_columns;
+inline constexpr unsigned directory_format_uses = 4;
+inline constexpr unsigned directory_format_last = directory_format_uses;
 
 // What oklog.json says that a directory is; changes nothing. Errors: not_found (there is none),
 // invalid (damaged, or of a newer format), io.
@@ -47,6 +49,12 @@ result<> move_to_quarantine(env::filesystem& fs, const std::string& path, const 
 // Blocking. The ids of an ingester's segments that lie in the quarantine/ of its directory: what
 // was flushed, and so may have been acknowledged.
 result<std::set<std::string>> lost_in_quarantine(env::filesystem& fs, const std::string& path);
+
+// What may lie in a directory, as bits.
+inline constexpr unsigned uses_labels = 1;
+inline constexpr unsigned uses_columns = 2;
+inline constexpr unsigned uses_classes = 4;
+inline constexpr unsigned uses_bucket = 8;
 
 class data_directory {
  public:
@@ -73,26 +81,32 @@ class data_directory {
 
   // Whether labels, and what else sessions bring, may be written here (rule K30). Once true, for
   // ever. From any thread.
-  bool labels_in_force() const { return format_ >= directory_format_labels; }
+  bool labels_in_force() const { return (uses_ & uses_labels) != 0; }
   // Blocking. Before the first file with labels is published here. Success: the format number that
   // keeps older versions out is on disk. From any thread; error busy: another one is at it.
   result<> allow_labels();
   // The same two for columnar blocks.
-  bool columns_in_force() const { return format_ >= directory_format_columns; }
+  bool columns_in_force() const { return (uses_ & uses_columns) != 0; }
   result<> allow_columns();
+  // For topics that are kept for their own times, and for hours that wait for a bucket. An older
+  // version would delete both too early.
+  bool classes_in_force() const { return (uses_ & uses_classes) != 0; }
+  result<> allow_classes();
+  bool bucket_in_force() const { return (uses_ & uses_bucket) != 0; }
+  result<> allow_bucket();
 
   result<> quarantine(const std::string& name) { return move_to_quarantine(*fs_, path_, name); }
 
  private:
   data_directory() = default;
-  result<> rewrite(const std::string& id, unsigned format_at_least);
+  result<> rewrite(const std::string& id, unsigned also_uses);
   env::filesystem* fs_ = nullptr;
   std::string path_;
   std::string id_;
   std::uint64_t starts_ = 0;
   bool start_counted_ = true;
   segment_kind kind_ = segment_kind::ingest;
-  std::atomic<unsigned> format_ = directory_format_first;
+  std::atomic<unsigned> uses_ = 0;
   std::atomic<bool> rewriting_ = false;  // oklog.json
   std::string next_id_;                  // that stands there
   std::unique_ptr<env::file_lock> lock_;

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/base/topic_floors.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
@@ -37,6 +38,8 @@ struct catalogue_partition {
   bool damaged = false;    // some of it cannot be read there: it is no copy to count on
   bool releasing = false;  // nor this: it is about to go (rule K13). Still listed and read
   std::vector<catalogue_segment> segments;
+  topic_set topics = {};
+  bool awaits_bucket = false;  // it belongs in that store's bucket, which lacks it (rule B4)
 
   // Whether both hold the same records and know the same labels of them, as far as both say.
   bool same_as(const catalogue_partition& other) const;
@@ -53,9 +56,15 @@ struct catalogue_partition {
 
 struct store_catalogue {
   std::string store_id;
-  std::uint64_t floor = 0;  // the oldest window that it keeps; older ones it would throw away (K12)
+  std::uint64_t floor = 0;  // the oldest window that it keeps of any topic (K12)
   std::vector<catalogue_partition> partitions;  // ascending
+  std::optional<topic_floors> by_topic = {};    // if topics have floors of their own
 
+  topic_floors floors() const { return by_topic.value_or(topic_floors(floor)); }
+  // Whether that window is below the floor of each of these topics.
+  bool passed(std::uint64_t window, const topic_set& topics) const {
+    return by_topic ? by_topic->passed(window, topics) : window < floor;
+  }
   std::size_t segments() const;
   // nullptr where there is none.
   const catalogue_partition* find(const partition& where) const;

@@ -8,23 +8,25 @@
 // The labels of all inputs are gathered before the first record is written, since a block may need
 // those that stand in another one (K28).
 //
-// The job checks and decodes every block, sorts by window, topic and ULID, drops equal records
-// (K1), cuts at window boundaries, and publishes each piece by rule C1 where this store is in its
-// write set (K7); what only others are to hold is staged for them. Records in = records out + equal
-// records dropped, verified before anything is said to be done (K8). On an error nothing it wrote
-// remains: fail the claims back.
+// The job checks and decodes every block, sorts by window, class, topic and ULID, drops equal
+// records (K1) and those that are older than their topic is kept, cuts by window and class, and
+// publishes each piece by rule C1 where this store is in its write set (K7); what only others are
+// to hold is staged for them. Records in = records out + records dropped, verified before anything
+// is said to be done (K8). On an error nothing it wrote remains: fail the claims back.
 //
 // Memory: the inputs' bytes, freed one by one as they are decoded, and at most about
 // claim_raw_bytes_max of decoded records; what is beyond goes to further pieces of the same
 // partition, which compaction merges later.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/store/consumer.h"
+#include "oklog/store/keep_rules.h"
 #include "oklog/store/metrics.h"
 #include "oklog/store/placement.h"
 
@@ -68,6 +70,9 @@ struct consumed {
   std::uint64_t conflicts = 0;        // equal ULID, other content: kept
   std::uint64_t label_conflicts = 0;  // streams with a further set of labels: all are kept (K3)
   std::uint64_t written_bytes = 0;
+  std::uint64_t too_old = 0;  // not stored
+  // Their topics, each with the window after the newest of them.
+  std::map<std::string, std::uint64_t, std::less<>> too_old_below;
 };
 
 class consume_job {
@@ -86,6 +91,8 @@ class consume_job {
   ulid unique_;  // names the pieces, counted up; never used twice
   std::vector<consume_input> inputs_;
   std::shared_ptr<column_maker> maker_;  // null: text
+  keep_rules rules_;
+  wall_time old_by_{};
   result<consumed> done_ = fail(errc::cancelled, "consume: not run");
   std::vector<std::shared_ptr<const store_segment>> opened_;
 };

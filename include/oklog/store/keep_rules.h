@@ -25,6 +25,10 @@ inline constexpr unsigned class_shift = 24;
 inline retention_class class_of(const partition& where) {
   return static_cast<retention_class>(where.shard >> class_shift);
 }
+// The top byte of the ingester's shard is ignored: no hour has so many.
+inline std::uint32_t shard_in_class(std::uint32_t shard, retention_class c) {
+  return std::uint32_t{c} << class_shift | (shard & ((1U << class_shift) - 1));
+}
 // The class of a topic that has a rule of its own: a power of two of hours for each time. Never 0.
 retention_class class_of(const keep_time& rule);
 

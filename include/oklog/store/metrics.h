@@ -22,7 +22,8 @@ struct store_metrics {
   counter consumed_bytes;     // of their files
   counter consumed_records;   // in them
   counter consume_failures;
-  counter damaged_blocks;  // in ingest segments that were consumed without them (K10)
+  counter too_old_records;  // not stored: older than their topic is kept
+  counter damaged_blocks;   // in ingest segments that were consumed without them (K10)
   counter replicated_segments_egress;
   counter replicated_bytes_egress;
   counter replicated_segments_ingress;
@@ -51,9 +52,10 @@ struct store_metrics {
   gauge quarantined_files;  // every answer is partial while there are any (K20)
   gauge compared_files;     // in quarantine, too, but nothing lacks them
   gauge missing_segments;
-  gauge damaged_segments;  // live ones that could not be read in full
-  gauge foreign_files;     // not ours, left alone (D13)
-  gauge retention_frozen;  // 1 after a jump of the wall clock
+  gauge damaged_segments;            // live ones that could not be read in full
+  gauge foreign_files;               // not ours, left alone (D13)
+  gauge partitions_awaiting_bucket;  // due, and kept until the bucket has them (B3)
+  gauge retention_frozen;            // 1 after a jump of the wall clock
   text_cache_metrics cache;
 
  private:

@@ -1,12 +1,7 @@
-// Retention: whole windows go to the trash by age and by size, and from the trash after a grace
-// period. A plan (pure) and a job.
-//
-// By age: a window is past retention when its end, and so every ULID in it, is older than `retain`
-// by the wall clock (R8). By size: the oldest windows while the live files exceed `retain_bytes`;
-// never the newest window. What a clock that was ahead has stamped with a time to come (by more
-// than a day) neither goes nor counts until then: else all that is new would go in its place. Trash
-// is named <file>.<unix ms>.trashed and purged when that time is older than `purge`, and was so in
-// two passes at least min(1 h, purge / 10) of boot time apart.
+// Retention: partitions go to the trash (removal_plan.h says which), and from the trash after a
+// grace period. Trash is named <file>.<unix ms>.trashed, or .released if the bucket has it. It is
+// purged when that time is older than `purge`, and was so in two passes at least
+// min(1 h, purge / 10) of boot time apart.
 //
 // A jump of the wall clock against the boot clock by more than an hour between two passes freezes
 // both for a day of boot time, or until the clock has jumped back: the people who watch the gauge
@@ -66,12 +61,6 @@ class clock_watch {
 inline wall_time latest(wall_time now, const std::optional<duration>& offset) {
   return now + std::max(offset.value_or(duration::zero()), duration::zero());
 }
-
-using window_bytes = std::map<std::uint64_t, std::uint64_t>;  // window -> bytes in it
-inline constexpr std::uint64_t windows_ahead_max = 24;
-// The windows to trash, oldest first. `old_by`: the clock that tells what is old.
-std::vector<std::uint64_t> plan_retention(const window_bytes& windows, wall_time old_by,
-                                          wall_time now, const retention_config& config);
 
 // Remembers since when each trashed file has been due.
 class purge_watch {

@@ -17,6 +17,7 @@
 #include "oklog/env/clock.h"
 #include "oklog/env/fs.h"
 #include "oklog/segment/directory.h"
+#include "oklog/store/bucket_copies.h"
 #include "oklog/store/catalogue.h"
 #include "oklog/store/compact.h"
 #include "oklog/store/consume.h"
@@ -24,6 +25,7 @@
 #include "oklog/store/metrics.h"
 #include "oklog/store/receive.h"
 #include "oklog/store/release.h"
+#include "oklog/store/removal_plan.h"
 #include "oklog/store/retention.h"
 #include "oklog/store/segment_list.h"
 
@@ -113,14 +115,34 @@ class store_log {
   store_catalogue catalogue(std::uint64_t from = 0, std::uint64_t to = ~0ULL) const;
   std::optional<catalogue_partition> describe(const partition& where) const;
   data_directory& directory() { return *directory_; }
-  // The oldest window that retention leaves. What is older is not to be copied here (K12).
-  std::uint64_t floor() const;
-  // Retention has removed windows below this one: what it took stays gone, whatever the clock says.
-  std::uint64_t removed_below() const { return removed_below_; }
-  // What was known of that before the store was opened.
-  void remember_removed(std::uint64_t below) { removed_below_ = std::max(removed_below_, below); }
-  // Whether retention would leave that window with so much more in it.
-  bool has_room_for(std::uint64_t window, std::uint64_t bytes) const;
+
+  // The rules in force. Until the first call all topics are kept for retention_config::retain.
+  void set_keep_rules(keep_rules rules);
+  const keep_rules& rules() const { return rules_; }
+  // From now on, what belongs in the bucket leaves the disk only once it is there (rule B3).
+  // `copies` lives until the next call; null: there is no bucket. `keep` is the time in the bucket
+  // until set_keep_rules() is called.
+  void set_bucket(const bucket_copies* copies, duration keep = {});
+  bool has_bucket() const { return bucket_ != nullptr; }
+  // Whether that partition, of any store, belongs in this one's bucket and is not there (rule B4).
+  bool awaits_bucket(const catalogue_partition& p) const;
+
+  // What retention has removed. That stays gone, whatever the clock says later.
+  const removal_floors& removed() const { return removed_; }
+  // True for good once there were rules for topics, or a bucket. The names in the trash cannot tell
+  // what was removed then, so floors are written down before anything goes.
+  bool floors_come_first() const { return floors_first_; }
+  // What was written down then, before the store was opened.
+  void restore_floors(removal_floors written);
+  // These topics may be gone for good below that window.
+  void remember_removed(std::uint64_t below, const topic_set& topics = {});
+  // What is older is not to be copied here, unless it awaits the bucket (K12).
+  topic_floors floors() const;
+  std::uint64_t floor() const { return floors().lowest(); }
+  // Below these nothing is promised, neither here nor in the bucket.
+  topic_floors promised() const;
+  // Whether retention would leave that partition with so much more in it.
+  bool has_room_for(const partition& where, const topic_set& topics, std::uint64_t bytes) const;
 
   // Whether a live segment is that piece (K9), as far as is known without damage.
   bool has_piece(const partition& where, const hash128& hash) const;
@@ -149,7 +171,9 @@ class store_log {
   // Success: what was wanted is in a sound live segment. Error: corruption, where blocks are bad;
   // io; no_space. Nothing has changed then.
   result<> end_anew(anew_job job);
-  // The live segments of a partition that are not known to be damaged.
+  // The live segments of a partition, by name.
+  std::vector<segment_ptr> members(const partition& where) const;
+  // Those of them that are not known to be damaged.
   std::vector<segment_ptr> sound_members(const partition& where) const;
   // A damaged segment goes to quarantine/. REQUIRES: every record of it is in sound live segments.
   // Nothing while another damage_job is under way, or where it is not live or not damaged.
@@ -188,8 +212,18 @@ class store_log {
   // Other stores' clocks less ours: nothing counts as old that is not old by both (R8). Nothing:
   // there are others, and none was heard yet; then nothing is old. 0 where it was never said.
   void set_clock_offset(std::optional<duration> offset) { clock_offset_ = offset; }
-  // One at once; a pass every minute or so, and one before the end where clock_jumped().
-  retention_job begin_retention();
+  // The clock by which things are too old; the beginning of time while it is not to be trusted, or
+  // retention is held.
+  wall_time old_by() const;
+  // While held, nothing is removed or left unstored: the rules may not be known yet.
+  void hold_retention(bool on) { held_ = on; }
+  bool retention_held() const { return held_; }
+  // If floors_come_first(), the first step of a pass: raises the floors for what is to go. True if
+  // anything is: removed() must then be written down and told before begin_retention() (rule B4).
+  bool raise_floors();
+  // One at once; a pass every minute or so, and one before the end where clock_jumped(). Without
+  // `floors_told` it only purges.
+  retention_job begin_retention(bool floors_told = true);
   struct retained {
     std::size_t trashed = 0;
     std::size_t purged = 0;
@@ -230,7 +264,12 @@ class store_log {
   void distrust_clock();
   void doubt_clock();
   void note_freeze(retention_job& job) const;
-  wall_time old_by() const;  // the clock by which things are too old
+  removal_terms terms() const;
+  topic_set topics_of(const partition_state& state) const;
+  std::vector<held_partition> held_partitions() const;
+  removal_plan plan_retention() const;
+  void add_trash(retention_job& job, const partition& where, const std::string& suffix);
+  void note_too_old(const consumed& done);
   ulid unique();
   std::shared_ptr<column_maker> lend(std::shared_ptr<column_maker>& idle);
   void take_back(std::shared_ptr<column_maker> maker, std::shared_ptr<column_maker>& idle);
@@ -245,7 +284,6 @@ class store_log {
   std::map<std::string, segment_ptr> staged_;   // pieces for others
   std::map<std::string, std::uint64_t> trash_;  // name -> bytes
   std::map<partition, partition_state> partitions_;
-  window_bytes windows_;                        // of live segments
   std::map<std::string, std::string> damaged_;  // name -> why; all are live
   std::set<std::string> noted_damaged_;         // on disk
   boot_time note_again_{};                      // not before
@@ -262,10 +300,10 @@ class store_log {
   std::set<partition> marked_;
   std::optional<partition> compacting_;
   std::uint64_t compacting_revision_ = 0;
-  std::uint64_t merges_ = 0;                   // at rest
-  bool merges_wait_ = false;                   // for room on the disk, which was said
-  std::optional<std::uint64_t> writing_anew_;  // of which window
-  std::set<std::uint64_t> retiring_;           // windows that a retention job is moving
+  std::uint64_t merges_ = 0;  // at rest
+  bool merges_wait_ = false;  // for room on the disk, which was said
+  std::optional<partition> writing_anew_;
+  std::set<partition> retiring_;  // that a retention job is moving
   std::uint64_t bytes_ = 0;
   std::size_t quarantined_ = 0;
   std::size_t unreadable_ = 0;
@@ -281,7 +319,14 @@ class store_log {
   duration noted_freeze_{};    // in the directory; 0: no file says so
   bool mending_ = false;       // a damage_job is under way
   bool marking_ = false;       // a mark_job is
-  std::uint64_t removed_below_ = 0;
+  keep_rules rules_;
+  bool rules_given_ = false;
+  const bucket_copies* bucket_ = nullptr;
+  bool held_ = false;
+  removal_floors removed_;
+  bool floors_first_ = false;
+  std::uint64_t too_old_unsaid_ = 0;  // records, since the log last said so
+  boot_time say_too_old_{};           // not before
   bool writes_columns_ = false;
   // Between jobs, so that they remember what they learned of each topic.
   std::shared_ptr<column_maker> consume_maker_;

@@ -1,6 +1,7 @@
 #include "node/cluster/new_formats.h"
 
 #include <algorithm>
+#include <array>
 
 #include "oklog/env/repeat.h"
 
@@ -8,6 +9,39 @@ namespace oklog::node {
 namespace {
 
 constexpr duration formats_look_every = std::chrono::seconds(1);
+
+struct format_switch {
+  cluster::formats what;
+  result<> (data_directory::*allow)();
+  const char* failed;
+  const char* begun;
+  const char* older_version;  // what it does wrong
+};
+
+constexpr std::array<format_switch, 4> format_switches{{
+    {cluster::labels_format, &data_directory::allow_labels,
+     "cannot enable labels in the data directory: they are not kept yet",
+     "labels are kept from here on, and sessions are accepted: older versions can no longer open "
+     "this node's data",
+     "would lose the labels"},
+    {cluster::columns_format, &data_directory::allow_columns,
+     "cannot enable columns in the data directory: lines stay text",
+     "columns are enabled: older versions can no longer open this node's data",
+     "cannot read the columns"},
+    {cluster::classes_format, &data_directory::allow_classes,
+     "cannot enable retention by topic in the data directory: the rules are not in force yet",
+     "retention by topic is enabled: older versions can no longer open this node's data",
+     "would delete too early some of the topics"},
+    {cluster::bucket_format, &data_directory::allow_bucket,
+     "cannot enable the bucket in the data directory: nothing is uploaded yet",
+     "the bucket is enabled: older versions can no longer open this node's data",
+     "would not wait for the bucket before it deletes hours"},
+}};
+
+// The first of these formats.
+const format_switch& switch_of(cluster::formats some) {
+  return *std::ranges::find_if(format_switches, [some](auto& s) { return (s.what & some) != 0; });
+}
 
 bool has_in_force(const cluster::member& m, cluster::formats what) {
   return cluster::keeps_up(abilities_of(m.data).in_force, what);
@@ -17,7 +51,9 @@ bool has_in_force(const cluster::member& m, cluster::formats what) {
 
 cluster::formats formats_in_force(const data_directory& directory) {
   return (directory.labels_in_force() ? cluster::labels_format : 0) |
-         (directory.columns_in_force() ? cluster::columns_format : 0);
+         (directory.columns_in_force() ? cluster::columns_format : 0) |
+         (directory.classes_in_force() ? cluster::classes_format : 0) |
+         (directory.bucket_in_force() ? cluster::bucket_format : 0);
 }
 
 new_formats::new_formats(env::environment env, const membership& members,
@@ -31,6 +67,12 @@ cluster::formats new_formats::in_force() const {
   cluster::formats all = 0;
   for (const data_directory* d : directories_) all |= formats_in_force(*d);
   return all;
+}
+
+bool new_formats::enabled(cluster::formats what) const {
+  return std::ranges::all_of(directories_, [what](const data_directory* d) {
+    return cluster::keeps_up(formats_in_force(*d), what);
+  });
 }
 
 bool new_formats::knows_all() const {
@@ -55,6 +97,17 @@ bool new_formats::may_begin_columns() const {
   if (other_stores_have_columns() && !has_outdated_store()) return true;
   return knows_all() && all_want_columns(keeper_->roster()) &&
          outdated(cluster::columns_format).empty();
+}
+
+// One store that has begun is enough: its pieces may arrive here at any moment.
+bool new_formats::may_begin_wanted(cluster::formats what) const {
+  if (cluster::keeps_up(in_force(), what)) return true;
+  if (!keeps_up(members_.self(), what) || !enabled(cluster::labels_format)) return false;
+  const auto has_begun = [what](const cluster::member& m) {
+    return in_service(m) && has_in_force(m, what);
+  };
+  if (std::ranges::any_of(members_.others(), has_begun)) return true;
+  return cluster::keeps_up(wanted_, what) && knows_all() && outdated(what).empty();
 }
 
 // One is not enough, as it is for labels: it may have taken itself for a new cluster.
@@ -86,25 +139,24 @@ std::vector<ulid> new_formats::outdated(cluster::formats what) const {
 }
 
 env::awaitable<void> new_formats::look() {
-  const auto lacks = [this](cluster::formats what) {
-    return std::ranges::any_of(directories_, [what](const data_directory* d) {
-      return !cluster::keeps_up(formats_in_force(*d), what);
-    });
-  };
+  const auto lacks = [this](cluster::formats what) { return !enabled(what); };
   if (lacks(cluster::labels_format) && may_begin_labels()) co_await begin(cluster::labels_format);
   if (lacks(cluster::columns_format) && may_begin_columns()) {
     co_await begin(cluster::columns_format);
+  }
+  for (const format_switch& s : std::span(format_switches).last(2)) {
+    if (lacks(s.what) && may_begin_wanted(s.what)) co_await begin(s.what);
   }
   // A merge or a copy may have raised the format, too.
   if (begun_ && !lacks(cluster::labels_format)) begun_(in_force());
 }
 
 env::awaitable<void> new_formats::begin(cluster::formats what) {
-  const bool labels = what == cluster::labels_format;
+  const format_switch& how = switch_of(what);
   const bool before = cluster::keeps_up(in_force(), what);
-  const auto raise = [this, labels]() -> result<> {
+  const auto raise = [this, &how]() -> result<> {
     for (data_directory* d : directories_) {
-      TRY(labels ? d->allow_labels() : d->allow_columns());
+      TRY((d->*how.allow)());
     }
     return {};
   };
@@ -112,16 +164,12 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
   if (!raised) {
     // Busy: a merge, a copy or another look is raising it.
     if (raised.error().code == errc::busy || std::exchange(failing_, true)) co_return;
-    env_.log.error(labels ? "cannot enable labels in the data directory: they are not kept yet"
-                          : "cannot enable columns in the data directory: lines stay text",
-                   {{"err", raised.error().what}});
+    env_.log.error(how.failed, {{"err", raised.error().what}});
     co_return;
   }
   failing_ = false;
   if (before) co_return;
-  env_.log.info(labels ? "labels are kept from here on, and sessions are accepted: older versions "
-                         "can no longer open this node's data"
-                       : "columns are enabled: older versions can no longer open this node's data");
+  env_.log.info(how.begun);
 }
 
 env::awaitable<void> new_formats::run() {
@@ -199,8 +247,7 @@ std::vector<std::string> new_formats::shut_out() const {
   std::vector<std::string> all;
   for (const cluster::member& m : members_.others()) {
     if (!is_shut_out(m)) continue;
-    const char* why =
-        keeps_up(m, cluster::labels_format) ? "cannot read the columns" : "would lose the labels";
+    const char* why = switch_of(in_force() & ~abilities_of(m.data).reads).older_version;
     all.push_back(name_of(m.id) + " runs an older version, which " + why +
                   " that are kept here, so it gets no records; upgrade it");
   }

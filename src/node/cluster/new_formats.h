@@ -31,6 +31,10 @@ class new_formats {
 
   // The formats that are enabled here, to be gossiped.
   cluster::formats in_force() const;
+  // Asks for classes_format or bucket_format, which are enabled only once somebody needs them.
+  void want(cluster::formats what) { wanted_ |= what; }
+  // Whether all members could read it, and this node's directories keep older versions out.
+  bool enabled(cluster::formats what) const;
   // Called at each look() once the formats are enabled.
   void on_begin(std::function<void(cluster::formats)> told) { begun_ = std::move(told); }
   // Enables the formats if that is allowed. After a disk error the next call tries again.
@@ -55,6 +59,7 @@ class new_formats {
   env::awaitable<void> look_and_warn();
   bool may_begin_labels() const;
   bool may_begin_columns() const;
+  bool may_begin_wanted(cluster::formats what) const;
   bool other_stores_have_columns() const;
   bool has_outdated_store() const;
   env::awaitable<void> begin(cluster::formats what);
@@ -69,6 +74,7 @@ class new_formats {
   directories directories_;
   std::function<void(cluster::formats)> begun_;
   std::set<ulid> warned_;
+  cluster::formats wanted_ = 0;
   bool failing_ = false;
 };
 

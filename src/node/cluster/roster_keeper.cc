@@ -300,9 +300,19 @@ env::awaitable<void> roster_keeper::set_columns(cluster::column_choice choice) {
   if (!restored_) co_await keep([this](cluster::roster& r) { return take_news(r); });
 }
 
-env::awaitable<result<>> roster_keeper::raise_floor(std::uint64_t window) {
-  co_return co_await change_self(
-      [&](cluster::store_entry& e) { e.floor = std::max(e.floor, window); });
+env::awaitable<result<>> roster_keeper::write_floors() {
+  co_return co_await change_self(options_.describe_retention);
+}
+
+env::awaitable<result<>> roster_keeper::tell_all() {
+  result<> told;
+  const std::vector<cluster::member> others = other_stores();
+  for (const cluster::member& m : others) {
+    const std::string api = format(m.data.api());
+    const auto taken = co_await push(m.id, api);
+    if (!taken) told = with_context(api, taken.error());
+  }
+  co_return told;
 }
 
 env::awaitable<result<>> roster_keeper::hold_for_gone(ulid id) {
@@ -447,13 +457,11 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   e.damaged_start = std::max(e.damaged_start, damaged_start_);
   e.factor = m.data.replication_factor;
   e.api = format(m.data.api());
-  e.floor = std::max(e.floor, options_.removed_below());
+  options_.describe_retention(e);
   e.queue = queue_empty_ ? ulid{} : queue_;
   e.queue_starts = queue_empty_ ? 0 : queue_starts_;
   e.reads = abilities_of(m.data).reads;
   e.columns = columns_;
-  const auto retain = std::chrono::floor<std::chrono::milliseconds>(options_.retain);
-  e.retain_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(retain.count(), 0));
   const bool all_met = members_.unmet_peers().empty() && nobody_listens() && knows_all(r);
   // Who has known nobody may be given peers later, which hold what it never heard of.
   const bool begins_anew = knows_nobody(r, e.id) && !members_.unmet_peers().empty();

@@ -50,11 +50,11 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   struct options {
     std::string dir;  // the store's
     ulid own;
-    std::uint64_t starts = 0;                      // of that directory
-    bool damaged = false;                          // files of unknown content lie in the way (K20)
-    duration absence{};                            // after so long a store is held for gone
-    std::function<std::uint64_t()> removed_below;  // windows, by retention
-    duration retain{};                             // what is older goes; 0: nothing does
+    std::uint64_t starts = 0;  // of that directory
+    bool damaged = false;      // files of unknown content lie in the way (K20)
+    duration absence{};        // after so long a store is held for gone
+    // Fills in what retention keeps and has removed: retain_ms, floor, removed.
+    std::function<void(cluster::store_entry&)> describe_retention;
   };
   // `members` outlives it.
   roster_keeper(env::environment env, membership& members, options o, metrics_registry& registry);
@@ -112,8 +112,10 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   // the second cannot write, that is logged, and run() tries again.
   void open_columns(cluster::column_choice choice) { columns_ = choice; }
   env::awaitable<void> set_columns(cluster::column_choice choice);
-  // What is older than that window may be gone for good.
-  env::awaitable<result<>> raise_floor(std::uint64_t window);
+  // Success: the store's floors of this moment are on disk.
+  env::awaitable<result<>> write_floors();
+  // Sends the roster to every other store in service. Error: one of them did not take it.
+  env::awaitable<result<>> tell_all();
   // By hand: that store will not come back, and is not waited for before its copies are made anew.
   // Success: on disk. Errors: not_found, io.
   env::awaitable<result<>> hold_for_gone(ulid id);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "node/cluster/membership.h"
+#include "node/coverage/query_floors.h"
 #include "oklog/query/query.h"
 #include "oklog/segment/store_segment.h"
 
@@ -49,10 +50,8 @@ class judge {
   // What one store has let go of for its age, or for want of room, others may never have had, or
   // count as proved (rule K12): also where that store says nothing now.
   void look_at_floors() {
-    std::uint64_t floor_ms = 0;
-    for (const auto& [id, e] : who_.roster.stores()) {
-      floor_ms = std::max(floor_ms, e.floor * window_ms);
-    }
+    const auto floor_of = who_.bucket_answered ? discarded_below : off_disk_below;
+    const std::uint64_t floor_ms = floor_of(who_.roster, who_.asked) * window_ms;
     if (who_.from_ms >= floor_ms) return;
     const wall_time since = from_unix_ms(static_cast<std::int64_t>(floor_ms));
     covered_.since = std::max(covered_.since.value_or(since), since);

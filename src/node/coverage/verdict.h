@@ -15,6 +15,10 @@
 #include "oklog/cluster/member.h"
 #include "oklog/cluster/roster.h"
 
+namespace oklog {
+struct query;
+}
+
 namespace oklog::node {
 
 struct accounting {
@@ -25,7 +29,8 @@ struct accounting {
   boot_time boot;             // the same moment
   std::uint64_t from_ms = 0;  // the window of the query, unix
   std::uint64_t to_ms = 0;
-  bool stores_alone = false;  // what ingesters hold does not matter
+  bool stores_alone = false;     // what ingesters hold does not matter
+  const query* asked = nullptr;  // only the floors of its topics count; null: those of all
   // The bucket was looked at (rule B6), so hours that have only left the disks are not missing.
   bool bucket_answered = false;
   coverage of_bucket = {};  // what it lacks, and since when it has lines

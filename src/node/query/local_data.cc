@@ -77,7 +77,7 @@ void local_data::add_store(ulid from, ulid to, pinned_data& p) const {
   p.stored = st_->log().snapshot(from, to);
   add_gaps(*st_, from.ms(), to.ms(), p.covered);
   if (!in_) add_twin(members_, env_.clock.boot(), p.covered);
-  const std::uint64_t floor_ms = st_->log().floor() * window_ms;
+  const std::uint64_t floor_ms = st_->log().promised().lowest() * window_ms;
   if (from.ms() < floor_ms) p.covered.since = wall_time(std::chrono::milliseconds(floor_ms));
 }
 

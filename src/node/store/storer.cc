@@ -13,6 +13,19 @@ namespace {
 constexpr duration compact_every = std::chrono::seconds(1);
 constexpr duration retain_every = std::chrono::minutes(1);
 constexpr duration clock_wait = std::chrono::seconds(5);  // for another store's
+// A store that cannot take a roster, perhaps for a full disk, must not fill the others' disks too.
+constexpr duration telling_patience = std::chrono::minutes(10);
+
+void describe_retention(const store_log& log, cluster::store_entry& e) {
+  const auto longest =
+      std::chrono::floor<std::chrono::milliseconds>(log.rules().longest().longest());
+  const auto retain_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(longest.count(), 0));
+  // Until the rules are known again after a start, ingesters go on taking what they took before.
+  const bool unsure = log.retention_held() && e.removed;
+  e.retain_ms = unsure ? std::max(e.retain_ms, retain_ms) : retain_ms;
+  e.floor = std::max(e.floor, log.removed().off_disk.lowest());
+  if (log.floors_come_first()) e.removed = log.removed();
+}
 
 }  // namespace
 
@@ -43,18 +56,19 @@ env::awaitable<result<>> storer::open() {
   });
   if (!opened) co_return with_context("-store.path " + options_.log.path, opened.error());
   log_ = std::move(*opened);
-  roster_keeper::options kept{options_.log.path,
-                              parse_ulid(log_->store_id()).value(),
-                              log_->starts(),
-                              log_->lacks_something(),
-                              options_.repair_after,
-                              [this] { return log_->removed_below(); },
-                              options_.log.retention.retain};
+  roster_keeper::options kept{
+      options_.log.path,     parse_ulid(log_->store_id()).value(),
+      log_->starts(),        log_->lacks_something(),
+      options_.repair_after, [this](cluster::store_entry& e) { describe_retention(*log_, e); }};
   roster_ = std::make_unique<roster_keeper>(env_, members_, std::move(kept), registry_);
   holders_ = std::make_unique<holders>(
       env_, members_, *roster_, [this] { return disk_.store_full(); }, registry_);
   CO_TRY(co_await roster_->open());
-  log_->remember_removed(roster_->self().floor);
+  if (const auto& written = roster_->self().removed) {
+    log_->restore_floors(*written);
+  } else {
+    log_->remember_removed(roster_->self().floor);
+  }
   log_->set_clock_offset(roster_->sure_clock_offset());
   co_return result<>{};
 }
@@ -119,9 +133,33 @@ env::awaitable<void> storer::retention_loop() {
 }
 
 env::awaitable<void> storer::retain() {
-  auto job = log_->begin_retention();
+  bool told = false;
+  if (log_->raise_floors()) told = co_await tell_floors();
+  auto job = log_->begin_retention(told);
   co_await env::offload(env_.loop, [&job] { job.run(); });
   (void)log_->end_retention(std::move(job));
+}
+
+// Rule B4. False: nothing may go yet.
+env::awaitable<bool> storer::tell_floors() {
+  const auto written = co_await roster_->write_floors();
+  if (!written) {
+    env_.log.error("cannot write the roster: old hours stay on the disk until that succeeds",
+                   {{"err", written.error().what}});
+    co_return false;
+  }
+  const auto told = co_await roster_->tell_all();
+  if (told) {
+    untold_since_.reset();
+    co_return true;
+  }
+  const boot_time now = env_.clock.boot();
+  if (!untold_since_) {
+    untold_since_ = now;
+    env_.log.warn("cannot tell another store which hours are removed here: they stay for now",
+                  {{"err", told.error().what}, {"for", format_duration(telling_patience)}});
+  }
+  co_return now - *untold_since_ >= telling_patience;
 }
 
 // Consuming: carries out what the consumer (store/consumer.h) decides, and tells it what became of
@@ -315,6 +353,13 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     co_return;
   }
   for (const piece& p : done->pieces) merged_pieces_.push_back(p.name);
+  result<> noted;
+  if (done->too_old > 0) noted = co_await roster_->write_floors();
+  if (!noted) {
+    env_.log.error("cannot write the roster", {{"err", noted.error().what}});
+    feed(consumer::in::merge_failed{});
+    co_return;
+  }
   for (const consumed_segment& s : done->segments) {
     if (s.damaged_blocks == 0) continue;
     damaged_.insert(s.what);

@@ -52,6 +52,7 @@ class storer {
   env::awaitable<void> list_segments(bool last);
   env::awaitable<void> retention_loop();
   env::awaitable<void> retain();
+  env::awaitable<bool> tell_floors();
 
   // The consumer's outputs, carried out; each feeds its answer back.
   env::awaitable<void> carry_out(consumer::output what);
@@ -100,6 +101,7 @@ class storer {
   std::vector<consumer::output> to_do_;
   boot_time wake_at_{};
   env::event news_;
+  std::optional<boot_time> untold_since_;  // another store has not taken the floors
   bool stopping_ = false;
   bool emptied_ = false;
 };

@@ -12,12 +12,13 @@ clean_pass::clean_pass(const store_catalogue& own, std::vector<cluster::store_li
 
 void clean_pass::look(const store_catalogue& own,
                       const std::vector<const store_catalogue*>& others) {
-  std::uint64_t floor = own.floor;
-  for (const store_catalogue* o : others) floor = std::max(floor, o->floor);
+  topic_floors floors = own.floors();
+  for (const store_catalogue* o : others) floors.raise(o->floors());
   std::erase_if(open_, [&](const partition& where) {
     const catalogue_partition* held = own.find(where);
-    // Released, which others have confirmed, or older than what the cluster keeps (rule K12).
-    if (held == nullptr || where.window < floor) return true;
+    if (held == nullptr) return true;  // released, which others have confirmed
+    // Older than what the cluster keeps on its disks (rules K12, B4).
+    if (!held->awaits_bucket && floors.passed(where.window, held->topics)) return true;
     const auto holds = [&](const store_catalogue* o) {
       const catalogue_partition* theirs = o->find(where);
       return theirs != nullptr && theirs->counts() && theirs->same_as(*held);

@@ -149,7 +149,17 @@ env::awaitable<api::holding> copy_remover::ask_digest(std::string store,
   if (!api) co_return api::holding::no;
   const set_digest labels = own.labels.value_or(set_digest{});
   const auto said = co_await client_.ask_digest(*api, store, own.where, own.digest, labels);
-  co_return said ? *said : api::holding::no;
+  if (!said) co_return api::holding::no;
+  // What the bucket lacks is too old for nobody (rule B4).
+  if (log_.awaits_bucket(own)) co_return *said == api::holding::expired ? api::holding::no : *said;
+  const bool too_old = *said == api::holding::no && is_too_old_for(store, own);
+  co_return too_old ? api::holding::expired : *said;
+}
+
+// The question names no topics, so the other store can only say what is too old for all of them.
+bool copy_remover::is_too_old_for(const std::string& store, const catalogue_partition& p) const {
+  const cluster::store_entry* e = roster_.roster().store(parse_ulid(store).value());
+  return e != nullptr && e->removed && e->removed->discarded.passed(p.where.window, p.topics);
 }
 
 env::awaitable<bool> copy_remover::mark(partition where, bool on) {
@@ -176,7 +186,7 @@ env::awaitable<void> copy_remover::let_go(partition where, std::vector<std::stri
     });
     there = co_await who_hold(*own, ranked, true) == c.given;
   }
-  if (there && c.given.too_old) there = co_await raise_floor(where.window + 1);
+  if (there && c.given.too_old) there = co_await raise_floor(own->held);
   if (!there) {
     put_off(where);
     (void)co_await mark(where, false);
@@ -202,9 +212,9 @@ env::awaitable<void> copy_remover::let_go(partition where, std::vector<std::stri
 
 // That an hour was too old for others is their clocks' word of this moment. Once it has cost a
 // copy, every answer has to say so, whatever their clocks say later (rule K12).
-env::awaitable<bool> copy_remover::raise_floor(std::uint64_t window) {
-  const auto told = co_await roster_.raise_floor(window);
-  if (told) log_.remember_removed(window);
+env::awaitable<bool> copy_remover::raise_floor(const catalogue_partition& p) {
+  log_.remember_removed(p.where.window + 1, p.topics);
+  const auto told = co_await roster_.write_floors();
   co_return told.has_value();
 }
 
@@ -220,7 +230,7 @@ bool copy_remover::may_confirm(const partition& where) const {
 
 api::holding copy_remover::has_digest(const partition& where, const set_digest& digest,
                                       const set_digest& labels) const {
-  if (!stores_.draining() && where.window < log_.floor()) return api::holding::expired;
+  if (!stores_.draining() && where.window < log_.promised().lowest()) return api::holding::expired;
   const auto own = log_.describe(where);
   if (!may_confirm(where) || !own || own->damaged) return api::holding::no;
   // Records that it counts twice only raise its number: with fewer it lacks some.

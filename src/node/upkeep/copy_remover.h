@@ -69,7 +69,8 @@ class copy_remover final : public api::confirm_service {
   env::awaitable<void> look_at(catalogue_partition p, std::vector<std::string> ranked);
   env::awaitable<void> let_go(partition where, std::vector<std::string> ranked);
   // False where it cannot be written down.
-  env::awaitable<bool> raise_floor(std::uint64_t window);
+  env::awaitable<bool> raise_floor(const catalogue_partition& p);
+  bool is_too_old_for(const std::string& store, const catalogue_partition& p) const;
   env::awaitable<bool> mark(partition where, bool on);
   // Nothing where there is none, or some of it is damaged.
   std::optional<own_copy> sound_copy(const partition& where) const;

@@ -138,6 +138,7 @@ env::awaitable<void> repairer::plan(repair_view& view) {
   view.old = std::move(old_);
   view.homes = stores_.homes();
   view.full = stores_.full();
+  view.awaited = awaited(view);
   view.waits = std::move(plan_.waits);
   // Of two passes: what is wanted was listed in both.
   auto gaps = gaps_.take();
@@ -225,11 +226,30 @@ env::awaitable<std::vector<store_view>> repairer::ask_others() {
   co_return std::move(views);
 }
 
+// Only this store's bucket counts: it would not keep what awaits another one.
+std::set<partition> repairer::awaited(const repair_view& view) const {
+  std::set<partition> all;
+  for (const catalogue_partition& p : view.own.partitions) {
+    if (p.awaits_bucket) all.insert(p.where);
+  }
+  for (const store_view& s : view.others) {
+    for (const catalogue_partition& p : s.held.partitions) {
+      if (log_.awaits_bucket(p)) all.insert(p.where);
+    }
+  }
+  return all;
+}
+
+// Whether retention would leave that piece here (rules K12, B4).
+bool repairer::would_keep(const repair_task& task, const catalogue_segment& piece) const {
+  return task.awaits_bucket || (!log_.floors().passed(task.where.window, task.topics) &&
+                                log_.has_room_for(task.where, task.topics, piece.bytes));
+}
+
 bool repairer::has_room_for(const repair_task& task) const {
   return std::any_of(task.copies.begin(), task.copies.end(), [&](const repair_copy& from) {
-    return std::any_of(from.segments.begin(), from.segments.end(), [&](const auto& s) {
-      return log_.has_room_for(task.where.window, s.bytes);
-    });
+    return std::any_of(from.segments.begin(), from.segments.end(),
+                       [&](const auto& s) { return would_keep(task, s); });
   });
 }
 
@@ -239,7 +259,7 @@ env::awaitable<void> repairer::mend(repair_task task) {
   std::uint64_t wanted = 0;
   const auto idle = [&](const repair_copy& from, const catalogue_segment& s) {
     return still_here(task.where, s) || pauses(from, s) || log_.has_piece(task.where, s.hash) ||
-           !log_.has_room_for(task.where.window, s.bytes);
+           !would_keep(task, s);
   };
   for (const repair_copy& from : task.copies) {
     for (const catalogue_segment& s : from.segments) wanted += idle(from, s) ? 0 : 1;
@@ -271,8 +291,7 @@ env::awaitable<void> repairer::mend(repair_task task) {
 env::awaitable<repairer::outcome> repairer::take(partition where, const repair_copy& from,
                                                  const catalogue_segment& piece, progress& done) {
   const bool stopped = co_await env::is_cancelled();
-  const bool room = !disk_.store_full() && log_.has_room_for(where.window, piece.bytes);
-  if (stopped || !room || where.window < log_.floor()) co_return outcome::passed_over;
+  if (stopped || disk_.store_full()) co_return outcome::passed_over;
   const auto copied = co_await fetch(where, from, piece);
   if (copied) {
     note_fetched(piece.hash);
@@ -357,7 +376,8 @@ out_of_reach find_out_of_reach(const std::map<std::string, store_catalogue>& abs
   };
   for (const auto& [store, catalogue] : absent) {
     for (const catalogue_partition& p : catalogue.partitions) {
-      if (p.where.window < there.own.floor || held(p.where)) continue;
+      const bool too_old = !p.awaits_bucket && there.own.passed(p.where.window, p.topics);
+      if (too_old || held(p.where)) continue;
       std::uint64_t& records = missed[p.where];
       records = std::max(records, p.digest.count);
     }

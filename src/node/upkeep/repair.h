@@ -84,6 +84,8 @@ class repairer {
   env::awaitable<bool> judge_quarantine();
   void remember(repair_view view);
   // False where retention would throw away again all that is wanted.
+  std::set<partition> awaited(const repair_view& view) const;
+  bool would_keep(const repair_task& task, const catalogue_segment& piece) const;
   bool has_room_for(const repair_task& task) const;
   env::awaitable<void> mend(repair_task task);
   env::awaitable<outcome> take(partition where, const repair_copy& from,

@@ -41,9 +41,7 @@ class planner {
     for (const store_view& s : v_.others) {
       for (const catalogue_partition& p : s.held.partitions) all.insert(p.where);
     }
-    for (auto at = all.rbegin(); at != all.rend(); ++at) {
-      if (at->window >= v_.own.floor) look_at(*at);
-    }
+    for (auto at = all.rbegin(); at != all.rend(); ++at) look_at(*at);
     return std::move(plan_);
   }
 
@@ -58,16 +56,31 @@ class planner {
     std::stable_sort(copies_.begin(), copies_.end(), [](const listed& a, const listed& b) {
       return a.held->digest.count > b.held->digest.count;
     });
+    awaited_ = v_.awaited.contains(where);
+    topics_ = topics_of_copies();
+    if (has_let_go(v_.own, where)) return;
     ++plan_.partitions;
     if (holders(where) < v_.factor) plan_.under_replicated.insert(where);
     homes_ = home_set(where);
     if (!names(homes_, v_.own.store_id)) return;
-    repair_task task{where, {}};
+    repair_task task{where, {}, topics_, awaited_};
     for (const listed& copy : copies_) {
       repair_copy wanted{copy.by->held.store_id, copy.by->api, wanted_of(copy)};
       if (!wanted.segments.empty()) task.copies.push_back(std::move(wanted));
     }
     if (!task.copies.empty()) plan_.tasks.push_back(std::move(task));
+  }
+
+  topic_set topics_of_copies() const {
+    topic_set all{{}, false};
+    if (own_ != nullptr) all = own_->topics;
+    for (const listed& c : copies_) all.add(c.held->topics);
+    return all;
+  }
+
+  // Whether that store would throw the partition away (rules K12, B4).
+  bool has_let_go(const store_catalogue& store, const partition& where) const {
+    return !awaited_ && store.passed(where.window, topics_);
   }
 
   // The first by rank, but those that have no room for what they lack of it (rule K7).
@@ -95,7 +108,7 @@ class planner {
   // (copy_proof.h). A damaged copy is none, nor is one that is about to go.
   unsigned holders(const partition& where) const {
     unsigned expired = 0;  // they would throw it away
-    for (const store_view& s : v_.others) expired += s.held.floor > where.window ? 1 : 0;
+    for (const store_view& s : v_.others) expired += has_let_go(s.held, where) ? 1 : 0;
     std::vector<const catalogue_partition*> all;
     bool at_rest = true;
     if (own_ != nullptr && own_->counts()) {
@@ -103,7 +116,7 @@ class planner {
       at_rest = own_->settled && unchanged(v_, v_.own.store_id, *own_);
     }
     for (const listed& c : copies_) {
-      if (c.by->held.floor > where.window || !c.held->counts()) continue;
+      if (has_let_go(c.by->held, where) || !c.held->counts()) continue;
       all.push_back(c.held);
       at_rest = at_rest && c.held->settled && unchanged(v_, c.by->held.store_id, *c.held);
     }
@@ -192,6 +205,8 @@ class planner {
   repair_plan plan_;
   const catalogue_partition* own_ = nullptr;
   std::vector<listed> copies_;
+  topic_set topics_;
+  bool awaited_ = false;
   std::vector<std::string> homes_;
 };
 

@@ -62,6 +62,8 @@ struct repair_copy {
 struct repair_task {
   partition where;
   std::vector<repair_copy> copies;  // the one with the most records first
+  topic_set topics = {};            // of all copies
+  bool awaits_bucket = false;
 };
 
 struct repair_plan {
@@ -84,6 +86,8 @@ struct repair_view {
   unsigned patience = 60;
   std::map<std::string, unsigned> waits;  // of the plan before
   std::map<partition, known_gaps::ranges> gaps;
+  // Those of which this store's bucket lacks some copy: no floor hides them (rule B4).
+  std::set<partition> awaited;
 };
 
 repair_plan plan_repair(const repair_view& view);

@@ -1,0 +1,170 @@
+#include "oklog/store/removal_plan.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace oklog {
+namespace {
+
+// Calls `fn` with a set of one for each floor that these topics have.
+template <class Fn>
+void for_each_floor(const topic_set& topics, Fn fn) {
+  for (const std::string& topic : topics.named) fn(topic_set{{topic}, false});
+  if (topics.others) fn(topic_set{});
+}
+
+topic_set all_topics_of(const topic_floors& floors) {
+  topic_set all;
+  for (const auto& [topic, floor] : floors.named()) all.named.push_back(topic);
+  return all;
+}
+
+// Partitions of one window that are kept equally long go together.
+struct removal_group {
+  std::uint64_t window = 0;
+  duration disk{};
+  friend auto operator<=>(const removal_group&, const removal_group&) = default;
+
+  double share_used(wall_time now) const {
+    const auto end_ms = static_cast<std::int64_t>((window + 1) * window_ms);
+    const auto time_ms = std::chrono::ceil<std::chrono::milliseconds>(disk).count();
+    return static_cast<double>(unix_ms(now) - end_ms) /
+           static_cast<double>(std::max<std::int64_t>(time_ms, 1));
+  }
+};
+using removal_groups = std::map<removal_group, std::uint64_t>;  // with their bytes
+
+// Takes groups out of `staying` until the rest fits.
+void make_fit(removal_groups& staying, std::uint64_t newest, const removal_terms& terms) {
+  std::uint64_t left = 0;
+  std::vector<removal_group> order;
+  for (const auto& [group, bytes] : staying) {
+    left += bytes;
+    if (group.window != newest) order.push_back(group);
+  }
+  if (terms.retain_bytes == 0 || left <= terms.retain_bytes) return;
+  std::stable_sort(order.begin(), order.end(), [&terms](const auto& a, const auto& b) {
+    return a.share_used(terms.now) > b.share_used(terms.now);
+  });
+  for (const removal_group& group : order) {
+    if (left <= terms.retain_bytes) break;
+    left -= staying.extract(group).mapped();
+  }
+}
+
+// For each floor, the first hour at or above it that waits for the bucket (rule B4).
+class waiting_hours {
+ public:
+  void add(const held_partition& p, const removal_terms& terms, const topic_floors& floors) {
+    for_each_floor(p.topics, [&](const topic_set& one) {
+      const std::uint64_t window = p.where.window;
+      if (!terms.for_bucket(window, one) || floors.passed(window, one)) return;
+      first_.emplace(one.named, window);
+    });
+  }
+  bool hold_back(const held_partition& p) const {
+    bool held = false;
+    for_each_floor(p.topics, [&](const topic_set& one) {
+      const auto at = first_.find(one.named);
+      held = held || (at != first_.end() && at->second <= p.where.window);
+    });
+    return held;
+  }
+
+ private:
+  std::map<std::vector<std::string>, std::uint64_t> first_;
+};
+
+// The floors of topics that had no lines follow, but never beyond an hour that really existed: a
+// clock that is far ahead must not leave a floor in the future.
+void raise_by_age(removal_floors& floors, std::uint64_t at_most, const removal_terms& terms) {
+  for_each_floor(all_topics_of(floors.off_disk), [&](const topic_set& one) {
+    const keep_time time = keep_time_of(one, terms.rules);
+    const duration kept = terms.has_bucket ? time.longest() : time.disk;
+    floors.discard(one, std::min(at_most, oldest_window(terms.old_by, kept)));
+  });
+}
+
+// A topic whose rule was deleted needs its own floors until the shared ones have reached them.
+void forget_unruled(removal_floors& floors, const keep_rules& rules) {
+  for (const std::string& topic : all_topics_of(floors.off_disk).named) {
+    const bool reached = floors.off_disk.of(topic) <= floors.off_disk.others() &&
+                         floors.discarded.of(topic) <= floors.discarded.others();
+    if (!reached || rules.topics().contains(topic)) continue;
+    floors.off_disk.forget(topic);
+    floors.discarded.forget(topic);
+  }
+}
+
+}  // namespace
+
+std::uint64_t oldest_window(wall_time old_by, duration age) {
+  const std::int64_t watermark =
+      unix_ms(old_by) - std::chrono::floor<std::chrono::milliseconds>(age).count();
+  return watermark > 0 ? static_cast<std::uint64_t>(watermark) / window_ms : 0;
+}
+
+keep_time keep_time_of(const topic_set& topics, const keep_rules& rules) {
+  const keep_time named = rules.longest_of(topics.named);
+  if (!topics.others) return named;
+  return {std::max(named.disk, rules.others().disk), std::max(named.bucket, rules.others().bucket)};
+}
+
+bool removal_terms::for_bucket(std::uint64_t window, const topic_set& topics) const {
+  if (!has_bucket) return false;
+  const duration kept = keep_time_of(topics, rules).bucket;
+  return kept > duration::zero() && window >= oldest_window(old_by, kept);
+}
+
+std::vector<held_partition> due_partitions(std::vector<held_partition> held,
+                                           const removal_terms& terms) {
+  const std::uint64_t last = oldest_window(terms.now, {}) + windows_ahead_max;
+  std::erase_if(held, [last](const held_partition& p) { return p.where.window > last; });
+  if (held.empty()) return held;
+  const auto group_of = [&terms](const held_partition& p) {
+    return removal_group{p.where.window, keep_time_of(p.topics, terms.rules).disk};
+  };
+  removal_groups staying;
+  for (const held_partition& p : held) {
+    const removal_group group = group_of(p);
+    if (group.window >= oldest_window(terms.old_by, group.disk)) staying[group] += p.bytes;
+  }
+  make_fit(staying, held.back().where.window, terms);
+  std::erase_if(held, [&](const held_partition& p) { return staying.contains(group_of(p)); });
+  return held;
+}
+
+removal_plan plan_removal(const std::vector<held_partition>& due, const removal_terms& terms,
+                          const removal_floors& floors,
+                          const std::function<bool(const partition&)>& in_bucket) {
+  removal_plan plan;
+  plan.floors = floors;
+  std::uint64_t reached = 0;
+  waiting_hours waiting;
+  std::vector<const held_partition*> ready;
+  for (const held_partition& p : due) {
+    if (!terms.for_bucket(p.where.window, p.topics)) {
+      plan.discarded.push_back(p.where);
+      plan.floors.discard(p.topics, p.where.window + 1);
+      reached = p.where.window + 1;
+    } else if (in_bucket(p.where)) {
+      ready.push_back(&p);
+    } else {
+      waiting.add(p, terms, floors.off_disk);
+    }
+  }
+  for (const held_partition* p : ready) {
+    if (waiting.hold_back(*p)) continue;
+    plan.saved.push_back(p->where);
+    plan.floors.off_disk.raise(p->topics, p->where.window + 1);
+    reached = std::max(reached, p->where.window + 1);
+  }
+  plan.waiting = due.size() - plan.discarded.size() - plan.saved.size();
+  if (reached == 0) return plan;
+  raise_by_age(plan.floors, reached, terms);
+  forget_unruled(plan.floors, terms.rules);
+  return plan;
+}
+
+}  // namespace oklog
