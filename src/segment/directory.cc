@@ -225,11 +225,8 @@ bool data_directory::is_housekeeping(const std::string& name) {
   for (const char* ours : {manifest_name, lock_name, quarantine_name, starts_name, "roster.json",
                            "compared.json", "releasing.json", "clock-jumped", "met-stores",
                            "segments", "cluster.json", "documents.json", "documents.json.damaged",
-<<<<<<< HEAD
-                           "agents.txt", "standing", "refused", "columns.json", "keep.json"}) {
-=======
-                           "agents.txt", "standing", "refused", "columns.json", "bucket-cache"}) {
->>>>>>> 8ad51e71 (Remove partitions by the times of their topics, or for a bucket)
+                           "agents.txt", "standing", "refused", "columns.json", "keep.json",
+                           "bucket-cache"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
