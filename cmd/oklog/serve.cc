@@ -354,6 +354,9 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   if (auto code = read_addresses(s)) return *code;
   if (s.config.store) {
     if (auto code = s.bucket.read(s.f, s.config.tls.ca, s.config.st)) return *code;
+    // Nothing is uploaded before the cluster has an id.
+    duration& alone = s.config.gossip.alone_after;
+    alone = std::min(alone, s.config.st.bucket.timing.listing_every());
   }
   leave_ports_open(s);
   env::share_one_heap();

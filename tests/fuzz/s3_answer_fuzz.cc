@@ -1,0 +1,20 @@
+// What an S3 server answers, and a file of keys.
+#include "bucket/s3/refusal.h"
+#include "bucket/s3/xml_answers.h"
+#include "oklog/base/assert.h"
+#include "oklog/bucket/key_file.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace oklog;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  if (const auto page = bucket::parse_listing(text)) {
+    for (const bucket::entry& object : page->found.objects) ASSERT(!object.key.empty(), "a key");
+  }
+  const bucket::access_keys keys{"KEY-ID", "hush-hush", ""};
+  const std::string said = read_refusal(bucket::operation::get, 400, {}, text, {}, keys).why.what;
+  ASSERT(said.find(keys.secret) == said.npos && said.find('\n') == said.npos,
+         "one line, no secret");
+  const auto read = bucket::parse_key_file(text, "default");
+  ASSERT(!read || (!read->id.empty() && !read->secret.empty()), "both keys or an error");
+  return 0;
+}
