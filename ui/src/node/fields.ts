@@ -48,7 +48,7 @@ function readValues(j: unknown): Value[] {
 
 // The labels of the hours that these times touch, from the indexes alone.
 export async function labelNames(times: Record<string, string>, stopped: AbortSignal): Promise<string[]> {
-  const { json } = await getJson(`../store/labels?${new URLSearchParams(times)}`, { stopped });
+  const { json } = await getJson(`../store/labels?${new URLSearchParams({ ...times, bucket: "no" })}`, { stopped });
   return list(json, "labels").map((label) => text(label, "name"));
 }
 
@@ -57,7 +57,7 @@ const labelValuesMax = 100;
 // The values of a label, largest first, counted from the indexes alone. Older nodes return none.
 export async function labelValues(label: string, from = "24h"): Promise<Value[]> {
   try {
-    const response = await askNode(`../store/labels?${new URLSearchParams({ from, label })}`, { cache: "no-store" });
+    const response = await askNode(`../store/labels?${new URLSearchParams({ from, label, bucket: "no" })}`, { cache: "no-store" });
     return readValues(await response.json()).slice(0, labelValuesMax);
   } catch {
     return [];

@@ -1,7 +1,7 @@
 // The cluster's status: that of each node, collected by the node that serves the page.
 
 import { readInputs, type Input } from "./inputs.ts";
-import { count, list, part, text, texts } from "./json.ts";
+import { count, list, part, text, texts, time } from "./json.ts";
 import type { Notice } from "./said.ts";
 
 export type Level = "well" | "warning" | "error";
@@ -35,6 +35,15 @@ export interface NodeState {
   disks: Disk[];
 }
 
+export interface BucketState {
+  where: string;
+  listed: boolean; // false: its size is not known yet
+  bytes: number;
+  oldest: number; // ms
+  dollars: number; // a month
+  waiting: number; // bytes that are not uploaded yet
+}
+
 export interface ClusterState {
   level: Level;
   alive?: number;
@@ -45,6 +54,7 @@ export interface ClusterState {
   notes: Notice[]; // worth knowing, nothing is wrong
   nodes: NodeState[];
   inputs: Input[];
+  bucket?: BucketState;
 }
 
 const startingS = 60; // a node that has just started may not be ready
@@ -79,6 +89,19 @@ export function readStatus(j: unknown): ClusterState {
     notes: merged(statuses, "notes", "note_codes"),
     nodes: nodes.filter((n) => n.name !== ""),
     inputs: readInputs(statuses),
+    bucket: readBucket(statuses.map((s) => part(s, "bucket")).filter(Boolean)),
+  };
+}
+
+// As the store with the newest listing sees it.
+function readBucket(ofStores: unknown[]): BucketState | undefined {
+  const age = (b: unknown) => count(b, "listed_s") ?? Infinity;
+  const b = ofStores.reduce((newest, next) => (age(next) < age(newest) ? next : newest), ofStores[0]);
+  if (!b) return undefined;
+  return {
+    where: text(b, "where"), listed: age(b) < Infinity, bytes: count(b, "bytes") ?? 0, oldest: time(b, "oldest"),
+    dollars: count(b, "dollars_a_month") ?? 0,
+    waiting: Math.max(...ofStores.map((s) => count(s, "waiting_bytes") ?? 0)),
   };
 }
 

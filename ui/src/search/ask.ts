@@ -15,6 +15,9 @@ const apiDuration: Record<Window, string> = {
   "7d": "168h",
 };
 
+// Reading a bucket takes time and money, so what the page asks by itself stays on the disks.
+export const disksOnly = { bucket: "no" };
+
 // `more` adds parameters, or overrides the search's own, such as `from`.
 export function ask(route: Route, s: Search, more: Record<string, string> = {}): string {
   const p = new URLSearchParams(route === "stream" ? {} : timesOf(s));

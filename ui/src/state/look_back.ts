@@ -1,9 +1,10 @@
-// When a search finds nothing in its time range: looks for the newest matches before that range.
+// When a search finds nothing in its time range: looks for the newest matches before that range. It goes on into a
+// bucket only when it is asked to.
 
 import { signal } from "@preact/signals";
 import { collectInto, readAnswer, textBytes, type Sink } from "../node/answer.ts";
-import type { LogRecord } from "../node/record.ts";
-import { ask } from "../search/ask.ts";
+import type { Coverage, LogRecord } from "../node/record.ts";
+import { ask, disksOnly } from "../search/ask.ts";
 import type { Search } from "../search/search.ts";
 
 // `reached` (ms): from then on, nothing matches.
@@ -11,6 +12,7 @@ export type Looked =
   | { state: "looking"; reached: number }
   | { state: "found"; lines: readonly LogRecord[] } // the newest last
   | { state: "none" }
+  | { state: "bucket"; reached: number } // the disks end there
   | { state: "paused"; reached: number; restBytes?: number }; // out of time, interrupted, or the node failed
 
 const hourMs = 3_600_000;
@@ -23,6 +25,7 @@ export class LookBack {
   readonly looked = signal<Looked>({ state: "none" });
   private running = new AbortController();
   private reached: number;
+  private inBucket = false;
 
   // `from` (ms): the start of the range that had no matches. `closed`: another search has replaced this one.
   constructor(
@@ -42,6 +45,7 @@ export class LookBack {
   // Continues from where it was, until `patienceMs` are over if they are given.
   async run(patienceMs?: number): Promise<void> {
     this.running = new AbortController();
+    this.inBucket ||= this.looked.value.state === "bucket";
     const timer = patienceMs === undefined ? undefined : setTimeout(() => this.pause(), patienceMs);
     const looked = await this.steps(this.running.signal);
     clearTimeout(timer);
@@ -56,11 +60,15 @@ export class LookBack {
       if (start >= this.reached) continue;
       this.looked.value = { state: "looking", reached: this.reached };
       const lines: LogRecord[] = [];
-      let partial = false;
-      const sink: Sink = { ...collectInto(lines), coverage: (c) => (partial = c.state === "partial") };
+      let covered: Coverage | undefined;
+      const sink: Sink = { ...collectInto(lines), coverage: (c) => (covered = c) };
       const outcome = await this.node.read(this.address(start), stopped, sink);
       if (lines.length > 0) return { state: "found", lines: lines.reverse() };
-      if (outcome.kind !== "done" || partial) return { state: "paused", reached: this.reached };
+      if (outcome.kind !== "done" || covered?.state === "partial") return { state: "paused", reached: this.reached };
+      if (!this.inBucket && covered?.onDisksSince !== undefined) {
+        this.reached = Math.min(this.reached, covered.onDisksSince);
+        return { state: "bucket", reached: this.reached };
+      }
       this.reached = start;
     }
     return { state: "none" };
@@ -68,6 +76,6 @@ export class LookBack {
 
   private address(start: number): string {
     const [from, to] = [new Date(start).toISOString(), new Date(this.reached - 1).toISOString()];
-    return ask("query", this.search, { from, to, order: "desc", limit: String(linesMax) });
+    return ask("query", this.search, { from, to, order: "desc", limit: String(linesMax), ...(!this.inBucket && disksOnly) });
   }
 }

@@ -3,7 +3,7 @@
 import { sleep } from "../base/wait.ts";
 import { collectInto, readAnswer } from "../node/answer.ts";
 import type { LogRecord } from "../node/record.ts";
-import { ask } from "../search/ask.ts";
+import { ask, disksOnly } from "../search/ask.ts";
 import { chipsOf, isWord, labelOf, typedChip, withChips, type Chip } from "../search/chips.ts";
 import { topicIs } from "../search/condition.ts";
 import type { Search } from "../search/search.ts";
@@ -125,7 +125,7 @@ export async function whyNothing(s: Search, parsed: ParsedSearch, stopped: Abort
   void sleep(patienceMs, stopped).then(() => attempts.abort());
   const finds: Finds = async (variant) => {
     const found: LogRecord[] = [];
-    if (!attempts.signal.aborted) await read(ask("query", variant, { limit: "1" }), attempts.signal, collectInto(found));
+    if (!attempts.signal.aborted) await read(ask("query", variant, { limit: "1", ...disksOnly }), attempts.signal, collectInto(found));
     return found.length > 0;
   };
   const v = new Variants(s, parsed);

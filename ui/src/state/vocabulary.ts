@@ -3,7 +3,7 @@
 import { signal, type ReadonlySignal } from "@preact/signals";
 import { getJson } from "../node/ask.ts";
 import { list, text } from "../node/json.ts";
-import { ask } from "../search/ask.ts";
+import { ask, disksOnly } from "../search/ask.ts";
 import type { Vocabulary } from "../search/completion.ts";
 import { emptySearch, type Search } from "../search/search.ts";
 
@@ -25,8 +25,8 @@ export async function loadVocabulary({ window, from, to }: Search): Promise<void
   const all: Search = { ...emptySearch, window, from, to };
   const load = async (url: string) => (await getJson(url)).json;
   const [sample, ...ofLabels] = await Promise.all([
-    load(ask("fields", all)),
-    ...labels.map((label) => load(ask("labels", all, { label }))),
+    load(ask("fields", all, disksOnly)),
+    ...labels.map((label) => load(ask("labels", all, { label, ...disksOnly }))),
   ]);
   if (loaded !== mine) return;
   const found = new Map([["level", levels]]);

@@ -16,6 +16,8 @@ export function bytes(n: number): string {
   return scaled(n, [" B", " kB", " MB", " GB", " TB", " PB"]);
 }
 
+export const dollars = (n: number): string => (n > 0 && n < 0.005 ? "< $0.01" : `$${n.toFixed(2)}`);
+
 // 12,345 as "12.3k".
 export function rounded(n: number): string {
   return scaled(n < 10 ? n : Math.round(n), ["", "k", "M", "G"]);

@@ -4,6 +4,7 @@ import { agentsZh } from "./agents_zh.ts";
 import { boxZh } from "./box_zh.ts";
 import { rowsZh } from "./rows_zh.ts";
 import { chartsZh } from "./charts_zh.ts";
+import { keepZh } from "./keep_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
@@ -12,6 +13,7 @@ export const zh: Record<string, string> = {
   ...agentsZh,
   ...rowsZh,
   ...chartsZh,
+  ...keepZh,
 
   // The bar.
   "Search": "搜索",

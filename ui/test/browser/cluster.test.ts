@@ -169,3 +169,17 @@ test("words: on the page in Chinese no English is left", async () => {
   }
   await w.close();
 });
+
+test("cluster: it says what lies on the disks and in the bucket, by the newest listing", async () => {
+  const store = { consuming: true, bytes: 20e9, oldest: "2026-11-14T12:00:00Z" };
+  const bucket = { where: "s3://acme/prod", oldest: "2026-01-02T12:00:00Z", dollars_a_month: 25.3 };
+  const nodes = [
+    member("01KAHX4Z5S", node("01KAHX4Z5S", { store, bucket: { ...bucket, listed_s: 500, bytes: 1e12, waiting_bytes: 130e6 } })),
+    member("01KAHX4ZFM", node("01KAHX4ZFM", { store, bucket: { ...bucket, listed_s: 20, bytes: 1.1e12 } })),
+  ];
+  mock.status = { ...node("01KAHX4Z5S"), nodes };
+  const w = await Watched.open(browser, home);
+  await w.page.locator("#members").click();
+  await w.text("#storage", /^On disks 40 GB since 2026-11-1.In the bucket s3:..acme.prod · 1.1 TB since 2026-01-0. · .25.30 a month · 130 MB to upload$/);
+  await w.close();
+});

@@ -12,6 +12,7 @@ interface Node {
   match?: number; // ms
   slowBefore?: number; // a search of earlier times lasts until it is stopped
   partial?: boolean;
+  onDisksSince?: number; // older lines are in a bucket
 }
 
 function lookerAt(node: Node) {
@@ -29,8 +30,10 @@ function lookerAt(node: Node) {
       return { kind: "stopped" };
     }
     const time = node.match ?? NaN;
-    if (time >= start && time <= end) sink.records([{ ulid: "", time, topic: "", line: "it", continuation: false }]);
-    sink.coverage({ state: node.partial ? "partial" : "full", missing: [] });
+    const disksEnd = start < (node.onDisksSince ?? 0) ? node.onDisksSince : undefined;
+    const first = p.get("bucket") === "no" ? (disksEnd ?? start) : start;
+    if (time >= first && time <= end) sink.records([{ ulid: "", time, topic: "", line: "it", continuation: false }]);
+    sink.coverage({ state: node.partial ? "partial" : "full", missing: [], onDisksSince: disksEnd });
     return { kind: "done" };
   };
   const looker = new LookBack(emptySearch, from, new AbortController().signal, { read, textBytes: async () => 12e9 });
@@ -65,4 +68,12 @@ test("look back: a partial answer does not show that nothing matches", async () 
   const { looker } = lookerAt({ partial: true });
   await looker.run(unaskedMs);
   assert.deepEqual(looker.looked.value, { state: "paused", reached: from, restBytes: 12e9 });
+});
+
+test("look back: it stops where the disks end, and searches the bucket only when asked to", async () => {
+  const { looker } = lookerAt({ match: from - 6 * day, onDisksSince: from - 5 * day });
+  await looker.run(unaskedMs);
+  assert.deepEqual(looker.looked.value, { state: "bucket", reached: from - 5 * day });
+  await looker.run();
+  assert.equal(looker.looked.value.state, "found");
 });

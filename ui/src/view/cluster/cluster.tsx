@@ -39,6 +39,7 @@ const Agents = later(async () => (await import("../agents/panel.tsx")).AgentsPan
 const Standing = later(async () => (await import("../standing/panel.tsx")).StandingPanel);
 const Saved = later(async () => (await import("../saved/panel.tsx")).SavedPanel);
 const Pin = later(async () => (await import("../boards/pin.tsx")).PinPanel);
+const Keep = later(async () => (await import("../keep/panel.tsx")).KeepPanel);
 
 const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   cluster: [text("Cluster"), Health],
@@ -46,6 +47,7 @@ const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   standing: [text("Alerts and forwarding"), Standing],
   boards: [text("Boards and saved searches"), Saved],
   pin: [text("Pin to a board"), Pin],
+  keep: [text("Retention by topic"), Keep],
   settings: [text("Settings"), Settings],
   keys: [text("Keys"), Keys],
 };

@@ -10,6 +10,7 @@ import { counted, joined, t, text } from "../../words/words.ts";
 import { LargestTopics } from "./fill.tsx";
 import { LogSources } from "./inputs.tsx";
 import { Nodes } from "./nodes.tsx";
+import { Storage } from "./storage.tsx";
 import { levelNames } from "./tools.tsx";
 
 const coverages: Record<string, string> = {
@@ -51,6 +52,7 @@ export function Health(): JSX.Element {
       {notes.map((sentence) => <p class="quiet">{said(sentence)}</p>)}
       <Nodes nodes={nodes} />
       <LogSources inputs={inputs} />
+      <Storage {...known} />
       <LargestTopics />
     </div>
   );

@@ -34,6 +34,8 @@ function Outcome({ results }: { results: Results }): JSX.Element | null {
       return <Found lines={looked.lines} results={results} />;
     case "looking":
       return <p>{t("Looking before {time} …", { time: dayAndMinute(looked.reached) })}</p>;
+    case "bucket":
+      return <Button onClick={() => void looker.run()}>{t("Nothing on the disks since {time}. Search the bucket", { time: dayAndMinute(looked.reached) })}</Button>;
     case "paused": {
       const values = { time: dayAndMinute(looked.reached), size: bytes(looked.restBytes ?? 0) };
       return (

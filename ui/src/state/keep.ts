@@ -1,0 +1,30 @@
+// What the panel of retention loads and changes.
+
+import { sleep } from "../base/wait.ts";
+import type { SaveResult } from "../node/documents.ts";
+import { askKeeping, askPlan, saveKeeping, type Change, type Keeping, type Plan } from "../node/keep.ts";
+import type { Notice } from "../node/said.ts";
+import { changes, withAdminToken } from "./changes.ts";
+import { useLoaded } from "./loaded.ts";
+
+const typingMs = 300;
+
+// Undefined while it loads.
+export const useKeeping = (): { keeping?: Keeping } | undefined =>
+  useLoaded(async (stale) => ({ keeping: await askKeeping(stale) }), [changes.value]);
+
+// Undefined until the node has answered for this very change.
+export function usePlan(change: Change, again: unknown): { plan?: Plan; why?: Notice } | undefined {
+  const asked = JSON.stringify(change);
+  const load = async (stale: AbortSignal) => {
+    await sleep(typingMs, stale);
+    const said = stale.aborted ? undefined : await askPlan(change, stale);
+    return { asked, ...(said && "notes" in said ? { plan: said } : { why: said }) };
+  };
+  const last = useLoaded(load, [asked, again]);
+  return last?.asked === asked ? last : undefined;
+}
+
+export function changeKeeping(change: Change, anyway: boolean): Promise<SaveResult> {
+  return withAdminToken((token) => saveKeeping(change, anyway, token), async () => {});
+}

@@ -1,0 +1,74 @@
+// The times of one topic. What they would save or cost is shown before they can be saved.
+
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { SaveResult } from "../../node/documents.ts";
+import { changeTo, type Change, type Keeping, type Plan } from "../../node/keep.ts";
+import { said } from "../../node/said.ts";
+import { dateAndTime } from "../../search/clock.ts";
+import { changeKeeping, usePlan } from "../../state/keep.ts";
+import { bytes, dollars, lasting } from "../../words/quantities.ts";
+import { t } from "../../words/words.ts";
+import { Button, Form, TextInput } from "../controls.tsx";
+import { Refusal } from "../standing/token.tsx";
+
+export function KeepForm({ first, keeping, close }: { first: Change; keeping: Keeping; close: () => void }): JSX.Element {
+  const [change, setChange] = useState(first);
+  const [written, setWritten] = useState<SaveResult>();
+  const { topic } = change;
+  const answer = usePlan(change, written?.kind === "conflict" && written);
+  const plan = answer?.plan;
+  const anyway = Boolean(plan?.objections.length);
+  const shown = change.disk === undefined ? changeTo(topic, keeping.usual) : change;
+  const bind = (key: "disk" | "bucket") => ({ id: `keep-${key}`, value: shown[key] ?? "", set: (to: string) => setChange({ ...shown, [key]: to }) });
+  const removable = change.disk !== undefined && keeping.topics.some((known) => known.topic === topic && known.rule);
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => heading.current!.focus(), []);
+  const save = async () => {
+    const done = await changeKeeping(change, anyway);
+    if (done.kind === "done") close();
+    else setWritten(done);
+  };
+  return (
+    <Form class="standing-form" submit={save}>
+      <h3 ref={heading} tabIndex={-1}>{topic}</h3>
+      <label for="keep-disk">{t("On disks")}</label>
+      <TextInput required placeholder="36h, 7d, 2w" {...bind("disk")} />
+      {keeping.hasBucket && <label for="keep-bucket">{t("In the bucket")}</label>}
+      {keeping.hasBucket && <TextInput placeholder={t("never; or 90d, 2y")} {...bind("bucket")} />}
+      <div class="preview" role="status">
+        {plan && <Effects {...plan} />}
+        {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
+      </div>
+      <div class="decide">
+        <Refusal written={written} />
+        <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan || Boolean(plan.refusal)}>
+          {anyway ? t("Save anyway") : t("Save")}
+        </button>
+        {removable && <Button onClick={() => setChange({ topic })}>{t("Use the default")}</Button>}
+        <Button onClick={close}>{t("Cancel")}</Button>
+      </div>
+    </Form>
+  );
+}
+
+function Effects(plan: Plan): JSX.Element {
+  if (plan.refusal) return <p class="error">{said(plan.refusal)}</p>;
+  const change = (both: number[], show: (n: number) => string) => both.map(show).join(" → ");
+  const inBucket = { size: change(plan.bucketBytes, bytes), cost: change(plan.dollars, dollars) };
+  const sentences = [
+    plan.measured && t("Disks, with all copies and the trash: {size}", { size: change(plan.diskBytes, bytes) }),
+    plan.bucketBytes.some(Boolean) && t("Bucket: {size}, {cost} a month", inBucket),
+    plan.delayS > 0 && t("A shorter time takes effect in {time}, and can be undone until then.", { time: lasting(plan.delayS) }),
+    plan.overdueBytes > 0 && t("Then {size} go to the trash.", { size: bytes(plan.overdueBytes) }),
+    plan.sharedBytes > 0 &&
+      t("{size} of older lines share their hours with other topics, and stay until {time}.", { size: bytes(plan.sharedBytes), time: dateAndTime(plan.storedUntil) }),
+    ...plan.notes.map((note) => said(note)),
+  ];
+  return (
+    <>
+      {sentences.map((sentence) => sentence && <p>{sentence}</p>)}
+      {plan.objections.map((objection) => <p class="error">{said(objection)}</p>)}
+    </>
+  );
+}

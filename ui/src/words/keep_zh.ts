@@ -1,0 +1,28 @@
+// 简体中文: retention and the bucket.
+
+export const keepZh: Record<string, string> = {
+  "Retention": "保留期限",
+  "Retention by topic": "按主题设置保留期限",
+  "Retention by topic is not available on this node.": "此节点不支持按主题设置保留期限。",
+  "Kept for": "保留",
+  "On disks": "磁盘",
+  "In the bucket": "存储桶",
+  "{time} on disks": "磁盘 {time}",
+  "{time} in the bucket": "存储桶 {time}",
+  "{to} on disks in {time}": "{time}后磁盘改为 {to}",
+  "{to} in the bucket in {time}": "{time}后存储桶改为 {to}",
+  "{size} since {date}": "{size}，始于 {date}",
+  "{size} to upload": "{size} 待上传",
+  "{cost} a month": "每月 {cost}",
+  "Topics without a rule: {times}": "没有规则的主题：{times}",
+  "Rules take effect once these nodes are upgraded: {nodes}": "这些节点升级后规则才会生效：{nodes}",
+  "never; or 90d, 2y": "不上传；或 90d、2y",
+  "Save anyway": "仍然保存",
+  "Use the default": "使用默认值",
+  "Disks, with all copies and the trash: {size}": "磁盘（含所有副本和回收区）：{size}",
+  "Bucket: {size}, {cost} a month": "存储桶：{size}，每月 {cost}",
+  "A shorter time takes effect in {time}, and can be undone until then.": "缩短的期限将在 {time}后生效，在此之前可以撤销。",
+  "Then {size} go to the trash.": "届时 {size} 将移入回收区。",
+  "{size} of older lines share their hours with other topics, and stay until {time}.": "{size} 的旧日志与其他主题存放在一起，会保留到 {time}。",
+  "Nothing on the disks since {time}. Search the bucket": "磁盘上自 {time} 起没有匹配。搜索存储桶",
+};

@@ -1,0 +1,43 @@
+// Retention by topic at a real node.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+import { launch, Watched } from "./chromium.ts";
+import { Oklog } from "./oklog.ts";
+
+const program = process.env.OKLOG_BIN;
+const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";
+const button = (w: Watched, name: string) => w.page.getByRole("button", { name, exact: true });
+
+test("retention at a node: a shorter time shows what it saves, waits for an hour, and can be undone", { skip }, async (t) => {
+  const node = await Oklog.start(program!, undefined, ["-ingest.segment-flush-age", "100ms", "-store.segment-target-age", "100ms"]);
+  t.after(() => node.stop());
+  const browser = await launch();
+  t.after(() => browser.close());
+  const oklog = (verb: string, ...args: string[]) => execFileSync(program!, [verb, "-store", node.api, ...args], { encoding: "utf8" });
+  await node.forward("debug a line that nobody needs tomorrow\n".repeat(1000));
+  for (let n = 0; !oklog("keep").includes("debug"); n++) assert.ok(n < 500, "the store has the lines");
+
+  const w = await Watched.open(browser, node.page);
+  await w.page.locator("#members").click();
+  await button(w, "Retention by topic").click();
+  await w.text("dialog", /Topics without a rule: 7d on disks/);
+  await button(w, "debug").click();
+  await w.page.getByLabel("On disks").fill("soon");
+  await w.text("dialog .preview .error", /soon/);
+  assert.equal(await button(w, "Save").isDisabled(), true);
+  await w.page.getByLabel("On disks").fill("1d");
+  await w.text("dialog .preview", /Disks, with all copies and the trash: .+ → .+A shorter time takes effect in 60 min/);
+  await w.screenshot("keep-form");
+  await button(w, "Save").click();
+  await w.text("dialog tbody tr", /^debug7d on disks1d on disks in (59|60) minUndo/);
+  await w.screenshot("keep");
+  assert.match(oklog("status"), /oklog keep debug -remove/);
+
+  await button(w, "Undo").click();
+  await button(w, "Save").click();
+  await w.text("dialog tbody tr", /^debug7d on disks\d/);
+  assert.doesNotMatch(oklog("status"), /oklog keep debug/);
+  await w.close();
+});
