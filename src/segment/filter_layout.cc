@@ -63,11 +63,14 @@ store_footer& name_filters(store_footer& footer) {
 }  // namespace
 
 filter_frame::filter_frame(store_footer& footer, const std::vector<block_filter>& filters)
-    : layout_(name_filters(footer)), filters_(&filters), pages_(layout_.pages()) {
+    : matrices_(footer), filters_(&filters) {
   ASSERT(filters.size() == footer.blocks.size(), "one filter a block");
 }
 
-result<> filter_frame::write(const sink& out) {
+matrix_writer::matrix_writer(store_footer& footer)
+    : layout_(name_filters(footer)), pages_(layout_.pages()) {}
+
+std::string matrix_writer::head() const {
   const std::uint64_t size = layout_.frame_bytes() - frame_prefix_bytes;
   ASSERT(size <= std::numeric_limits<std::uint32_t>::max(), "filters under 4 GiB");
   std::string head;
@@ -76,11 +79,15 @@ result<> filter_frame::write(const sink& out) {
   head.append(filters_tag);
   put_int(head, filters_version);
   put_int(head, std::uint16_t{0});
-  TRY(out(head));
-  for (const filter_group& group : layout_.groups()) {
+  return head;
+}
+
+result<> filter_frame::write(const sink& out) {
+  TRY(out(matrices_.head()));
+  for (const filter_group& group : matrices_.layout().groups()) {
     TRY(write_group(group, out));
   }
-  ASSERT(pages_.done(), "the frame is as large as the footer says");
+  ASSERT(matrices_.done(), "the frame is as large as the footer says");
   return {};
 }
 
@@ -101,16 +108,15 @@ result<> filter_frame::write_group(const filter_group& group, const sink& out) {
     for (bit_tile& tile : tiles) transpose(tile);
     for (std::size_t row = 0; row < 64; ++row) {
       for (std::size_t t = 0; t < tiles.size(); ++t) {
-        put_bits(tiles[t][row], std::min<std::size_t>(64, blocks - t * 64));
+        matrices_.put_bits(tiles[t][row], std::min<std::size_t>(64, blocks - t * 64));
       }
     }
-    TRY(out(pages_.take()));
+    TRY(out(matrices_.take()));
   }
   return {};
 }
 
-// REQUIRES: bits beyond `count` are 0.
-void filter_frame::put_bits(std::uint64_t bits, std::size_t count) {
+void matrix_writer::put_bits(std::uint64_t bits, std::size_t count) {
   partial_ |= bits << partial_bits_;
   const std::size_t room = 64 - partial_bits_;
   if (count < room) {

@@ -43,8 +43,28 @@ class filter_layout {
 // Where the last block ends.
 std::uint64_t blocks_end(const store_footer& footer);
 
-// Writes the frame that holds a segment's filters: turns bitmaps, one a block, into matrices with
-// one row a hashed bit, and cuts those into checked pages.
+// Makes the frame of a segment's filters from the bits of its matrices.
+class matrix_writer {
+ public:
+  // Names the filters in `footer`, whose blocks and digest are complete.
+  explicit matrix_writer(store_footer& footer);
+
+  const filter_layout& layout() const { return layout_; }
+  std::string head() const;
+  // REQUIRES: count <= 64, and the bits beyond it are 0.
+  void put_bits(std::uint64_t bits, std::size_t count);
+  // The pages that were completed since the last call.
+  std::string take() { return pages_.take(); }
+  bool done() const { return pages_.done(); }
+
+ private:
+  filter_layout layout_;
+  page_writer pages_;
+  std::uint64_t partial_ = 0;  // the lowest `partial_bits_` of it are the word that is being filled
+  std::size_t partial_bits_ = 0;
+};
+
+// Writes that frame from bitmaps, one a block: turns them into matrices with one row a hashed bit.
 class filter_frame {
  public:
   using sink = std::function<result<>(std::string_view)>;
@@ -58,13 +78,9 @@ class filter_frame {
 
  private:
   result<> write_group(const filter_group& group, const sink& out);
-  void put_bits(std::uint64_t bits, std::size_t count);
 
-  filter_layout layout_;
+  matrix_writer matrices_;
   const std::vector<block_filter>* filters_;
-  page_writer pages_;
-  std::uint64_t partial_ = 0;  // the lowest `partial_bits_` of it are the word that is being filled
-  std::size_t partial_bits_ = 0;
 };
 
 }  // namespace oklog

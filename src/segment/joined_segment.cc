@@ -1,0 +1,226 @@
+#include "oklog/segment/joined_segment.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <tuple>
+
+#include "oklog/base/assert.h"
+#include "oklog/segment/file_header.h"
+#include "segment/file_window.h"
+#include "segment/footer.h"
+#include "segment/joined_filters.h"
+#include "segment/stream_section.h"
+
+namespace oklog {
+namespace {
+
+struct block_of_part {
+  std::size_t part = 0;
+  std::size_t number = 0;
+  const store_block* block = nullptr;
+  const std::string* topic = nullptr;
+};
+
+// In the order of the joined file. Those of one part keep theirs.
+std::vector<block_of_part> blocks_of_parts(const segment_parts& parts) {
+  std::vector<block_of_part> all;
+  for (std::size_t part = 0; part < parts.size(); ++part) {
+    const store_footer& f = parts[part]->footer;
+    for (std::size_t i = 0; i < f.blocks.size(); ++i) {
+      all.push_back({part, i, &f.blocks[i], &f.topics[f.blocks[i].topic]});
+    }
+  }
+  std::stable_sort(all.begin(), all.end(), [](const block_of_part& a, const block_of_part& b) {
+    return std::tie(*a.topic, a.block->header.min) < std::tie(*b.topic, b.block->header.min);
+  });
+  return all;
+}
+
+// Without filters, streams and the file's hash.
+store_footer joined_footer(const segment_parts& parts, const std::vector<block_of_part>& blocks) {
+  store_footer f;
+  f.partition = parts.front()->footer.partition;
+  std::set<std::string> writers;
+  for (const auto& part : parts) {
+    writers.insert(part->footer.write_set.begin(), part->footer.write_set.end());
+    f.digest.add(part->footer.digest);
+    f.raw_bytes += part->footer.raw_bytes;
+    f.min = std::min(f.min, part->footer.min);
+    f.max = std::max(f.max, part->footer.max);
+  }
+  f.write_set.assign(writers.begin(), writers.end());
+  std::uint64_t offset = file_header_bytes;
+  for (const block_of_part& from : blocks) {
+    if (f.topics.empty() || f.topics.back() != *from.topic) f.topics.push_back(*from.topic);
+    store_block& b = f.blocks.emplace_back(*from.block);
+    b.offset = offset;
+    b.topic = static_cast<std::uint32_t>(f.topics.size() - 1);
+    if (!parts[from.part]->footer.filters.readable()) {
+      b.filter_log2 = 0;
+      b.ids = {};
+    }
+    offset += b.header.bytes();
+  }
+  return f;
+}
+
+// A part that knows no labels has no table, so its blocks are asked.
+result<stream_table> streams_of_part(const store_segment& part) {
+  if (part.streams) {
+    TRY_LET(const auto table, part.streams->table());
+    return *table;
+  }
+  share_list shares;
+  for (std::size_t i = 0; i < part.footer.blocks.size(); ++i) {
+    TRY_LET(const batch records, load_block(part.block(i)));
+    shares.add(part.footer.blocks[i].topic, shares_of(records));
+  }
+  return stream_table{shares.all(), {}};
+}
+
+result<written_streams> joined_streams(const segment_parts& parts,
+                                       const std::vector<std::string>& topics) {
+  const auto has_table = [](const auto& part) { return part->streams != nullptr; };
+  if (std::ranges::none_of(parts, has_table)) return written_streams{};
+  stream_labels labels;
+  std::vector<std::vector<stream_share>> by_topic(topics.size());
+  for (const auto& part : parts) {
+    TRY_LET(const stream_table table, streams_of_part(*part));
+    labels.add(table.labels);
+    for (const stream_share& share : table.shares) {
+      const auto topic = std::ranges::lower_bound(topics, part->footer.topics[share.topic]);
+      by_topic[static_cast<std::size_t>(topic - topics.begin())].push_back(share);
+    }
+  }
+  share_list shares;
+  for (std::uint32_t topic = 0; topic < by_topic.size(); ++topic) {
+    shares.add(topic, by_topic[topic]);
+  }
+  return put_stream_table(shares.all(), labels);
+}
+
+class joined_file final : public env::file {
+ public:
+  joined_file(segment_parts parts, std::vector<block_of_part> blocks, store_footer footer,
+              written_streams streams)
+      : parts_(std::move(parts)),
+        blocks_(std::move(blocks)),
+        footer_(std::move(footer)),
+        streams_(std::move(streams.bytes)) {
+    footer_.streams = streams.index;
+    rewind();
+    bytes_ = footer_offset() + put_footer(footer_, footer_offset(), streams_).size();
+  }
+
+  result<std::size_t> read_at(std::uint64_t offset, char* out, std::size_t size) override {
+    if (offset < piece_offset_) rewind();
+    std::size_t done = 0;
+    while (done < size && offset + done < bytes_) {
+      const std::uint64_t within = offset + done - piece_offset_;
+      if (within < piece_.size()) {
+        done += piece_.copy(out + done, size - done, within);
+      } else if (const auto made = next_piece(); !made) {
+        rewind();
+        return made.error();
+      }
+    }
+    return done;
+  }
+  result<std::uint64_t> size() override { return bytes_; }
+  result<> append(std::string_view /*bytes*/) override { return read_only(); }
+  result<> sync() override { return read_only(); }
+  result<> truncate(std::uint64_t /*size*/) override { return read_only(); }
+  result<> preallocate(std::uint64_t /*bytes*/) override { return read_only(); }
+
+ private:
+  static error read_only() { return fail(errc::invalid, "a joined segment can only be read"); }
+
+  std::uint64_t footer_offset() const { return blocks_end(footer_) + footer_.filters.frame_bytes; }
+
+  void rewind() {
+    piece_ = file_header(segment_kind::store);
+    piece_offset_ = 0;
+    next_block_ = 0;
+    hash_ = hash128_stream();
+    const auto has_filter = [](const store_block& b) { return b.filter_log2 != 0; };
+    if (std::ranges::none_of(footer_.blocks, has_filter)) return;
+    std::vector<std::size_t> part_of;
+    part_of.reserve(blocks_.size());
+    for (const block_of_part& b : blocks_) part_of.push_back(b.part);
+    filters_.emplace(parts_, footer_, part_of);
+  }
+
+  // A block, some pages of the filters, or the footer.
+  result<> next_piece() {
+    hash_.update(piece_);
+    piece_offset_ += piece_.size();
+    if (next_block_ < blocks_.size()) {
+      const block_of_part& b = blocks_[next_block_++];
+      TRY(read_block(parts_[b.part]->block(b.number), piece_));
+      place_block(piece_, piece_offset_, 0);
+      return {};
+    }
+    piece_.clear();
+    if (filters_ && !filters_->done()) return filters_->append_piece(piece_);
+    footer_.file_hash = hash_.digest();
+    piece_ = put_footer(footer_, piece_offset_, streams_);
+    ASSERT(piece_offset_ + piece_.size() == bytes_, "the file is as large as was promised");
+    return {};
+  }
+
+  segment_parts parts_;
+  std::vector<block_of_part> blocks_;
+  store_footer footer_;
+  std::string streams_;
+  std::uint64_t bytes_ = 0;
+  std::string piece_;
+  std::uint64_t piece_offset_ = 0;
+  std::size_t next_block_ = 0;
+  std::optional<joined_filters> filters_;
+  hash128_stream hash_;  // of all before piece_
+};
+
+}  // namespace
+
+bool can_join(const segment_parts& parts) {
+  const std::vector<block_of_part> blocks = blocks_of_parts(parts);
+  const auto meet = [](const block_of_part& a, const block_of_part& b) {
+    return a.part != b.part && *a.topic == *b.topic && b.block->header.min <= a.block->header.max;
+  };
+  return std::adjacent_find(blocks.begin(), blocks.end(), meet) == blocks.end();
+}
+
+result<joined_segment> join_segments(segment_parts parts) {
+  ASSERT(!parts.empty() && can_join(parts), "only segments that do not overlap are joined");
+  std::vector<block_of_part> blocks = blocks_of_parts(parts);
+  store_footer footer = joined_footer(parts, blocks);
+  TRY_LET(written_streams streams, joined_streams(parts, footer.topics));
+  joined_segment joined;
+  joined.digest = footer.digest;
+  joined.labels = streams.index.labels;
+  joined.file = std::make_unique<joined_file>(std::move(parts), std::move(blocks),
+                                              std::move(footer), std::move(streams));
+  TRY_LET(joined.bytes, joined.file->size());
+  return joined;
+}
+
+result<> check_file_hash(const store_segment& segment) {
+  constexpr std::uint64_t read_bytes = std::uint64_t{1024} * 1024;
+  const store_footer& f = segment.footer;
+  const std::uint64_t end = blocks_end(f) + f.filters.frame_bytes;
+  file_window window(*segment.file->file, end);
+  hash128_stream hash;
+  for (std::uint64_t at = 0; at < end; at += read_bytes) {
+    TRY_LET(const std::string_view bytes, window.view(at, read_bytes));
+    hash.update(bytes);
+  }
+  if (hash.digest() != f.file_hash) return fail(errc::corruption, "the whole file's hash differs");
+  TRY_LET(const store_footer on_disk, load_footer(*segment.file->file, segment.file_bytes));
+  if (on_disk.piece_hash() != f.piece_hash()) {
+    return fail(errc::corruption, "the footer has changed since it was opened");
+  }
+  return {};
+}
+
+}  // namespace oklog
