@@ -11,12 +11,6 @@ namespace {
 
 using notice_list = std::vector<api::notice>;
 
-std::string in_words(duration d) {
-  const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(d).count();
-  if (minutes >= 120) return std::to_string(minutes / 60) + " hours";
-  return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
-}
-
 // Paths are shown as they were given to the node, so that they can be typed where it runs.
 std::string store_path(const api::node_status& s) {
   return s.disks.empty() ? "-store.path" : s.disks.back().path;
@@ -75,6 +69,12 @@ void add_disks(const std::vector<api::disk_status>& disks, notice_list& out) {
 }
 
 }  // namespace
+
+std::string in_words(duration d) {
+  const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(d).count();
+  if (minutes >= 120) return std::to_string(minutes / 60) + " hours";
+  return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
+}
 
 api::notice too_few_stores(std::uint64_t alive, std::uint64_t wanted) {
   return make_notice("too_few_stores",

@@ -13,6 +13,9 @@ namespace oklog::node {
 // A disk that will be full within this time gets a warning.
 inline constexpr duration full_soon = std::chrono::hours(24);
 
+// "5 minutes", "30 hours"
+std::string in_words(duration d);
+
 api::notice too_few_stores(std::uint64_t alive, std::uint64_t wanted);
 // How long an ingester can buffer lines while nothing is consumed.
 api::notice room_left(const std::string& node, duration full_in);

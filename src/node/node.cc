@@ -94,9 +94,13 @@ env::awaitable<result<>> process::impl::open() {
   formats_->on_begin([this](cluster::formats all) { gossip_.set_in_force(all); });
   if (ingester_) ingester_->on_no_sessions([this] { return formats_->not_yet(); });
   co_await open_columns();
+  co_await disk_.look();
+  if (storer_ && config_.st.bucket.on()) {
+    bucket_ =
+        std::make_unique<bucket_services>(env_, *storer_, members_, *formats_, disk_, registry_);
+  }
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
-  co_await disk_.look();
   const std::string& home = storer_ ? config_.st.log.path : config_.in.path;
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
@@ -276,6 +280,7 @@ env::awaitable<result<>> process::impl::start() {
     loops_.spawn(storer_->roster().run());
     storer_->start(loops_, ingester_ ? own_address(api_->local()) : "");
     upkeep_->start(loops_);
+    if (bucket_) bucket_->start(loops_);
   }
   co_return result<>{};
 }
@@ -436,6 +441,7 @@ void process::impl::make_upkeep() {
   parts.standing = [this] { return job_scheduler_->attention(); };
   parts.fleet = [this] { return fleet_->attention(); };
   if (columns_) parts.columns = [this] { return column_notes(); };
+  if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
   parts.local = agent_.get();
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);
@@ -539,6 +545,7 @@ void process::impl::add_routes() {
     api::add_catalogue_routes(routes_, storer_->log(), env_.loop);
     verifier_ = std::make_unique<verifier>(env_, storer_->log());
     api::add_verify_route(routes_, *verifier_);
+    if (bucket_) bucket_->add_routes(routes_);
     api::add_confirm_route(routes_, upkeep_->confirming());
     api::add_drain_route(routes_, [this](bool on) { return storer_->roster().set_draining(on); });
     api::add_cluster_route(routes_, "/store/_clusterstate", who);
@@ -564,6 +571,7 @@ cluster::member process::impl::self() const {
   set_abilities(m.data, {config_.reads, formats_->in_force()});
   set_line_ports(m.data, line_ports_of(addresses_));
   set_documents_known(m.data, cluster::documents_known);
+  if (bucket_) bucket_->describe(m.data);
   m.data.starts = storer_ ? storer_->log().starts() : ingester_->log().directory().starts();
   return m;
 }

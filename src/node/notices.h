@@ -72,6 +72,50 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drained",
      "the store is drained: it holds nothing, and can be stopped; `oklog drain -cancel {id}` puts "
      "it back into service"},
+    // The bucket: reaching it, and uploading
+    {"bucket_away",
+     "the bucket {url} cannot be reached: {reason}. Old hours stay on the disks meanwhile, and "
+     "answers that need the bucket are partial"},
+    {"bucket_refuses",
+     "the bucket {url} cannot be used: {reason}. Old hours stay on the disks meanwhile, and "
+     "answers that need the bucket are partial"},
+    {"bucket_not_listable",
+     "the bucket {url} can be written to, but not listed: allow s3:ListBucket for its key. Until "
+     "then nothing is uploaded, old hours stay on the disks, and answers that need the bucket are "
+     "partial"},
+    {"bucket_read_only",
+     "the bucket {url} can be searched, but not written to: {reason}. Old hours stay on the disks "
+     "meanwhile"},
+    {"bucket_room_left",
+     "while no hours can leave for the bucket, the disk of {path} has room for {time} at the "
+     "current rate; after that, senders wait"},
+    {"bucket_clock_differs",
+     "the clocks of the bucket and of this node differ by {time}; requests still work, and the "
+     "earlier clock decides what is old. Correct the one that is wrong"},
+    {"bucket_missing_on_store",
+     "the store {id} at {api} has no bucket, so it deletes old hours whether or not the bucket has "
+     "them, and cannot search it; start it with -bucket {url}"},
+    {"bucket_differs_on_store",
+     "the store {id} at {api} has another bucket than {url}; use the same -bucket on all stores"},
+    {"bucket_times_differ",
+     "the store {id} at {api} has another -bucket.keep or -bucket.hold than this one, and the "
+     "shorter time may delete objects; use the same on all stores"},
+    {"bucket_waits_for_upgrade",
+     "nothing is uploaded, and old hours stay on the disks, until these nodes are upgraded: "
+     "{nodes}"},
+    {"bucket_waits_for_cluster",
+     "nothing is uploaded until the cluster has an id and knows all its members; a new node that "
+     "is alone waits up to 10 minutes for others"},
+    {"bucket_uploading",
+     "{n} {n|partition is|partitions are} waiting for upload to the bucket ({mb} MB), the oldest "
+     "from {oldest}"},
+    {"bucket_uploads_behind",
+     "{n} {n|partition is|partitions are} past {n|its|their} time on disk but not in the bucket "
+     "yet, and {n|stays|stay} here until then; the oldest that waits is from {oldest}. If this "
+     "lasts, check the node's log and its connection to the bucket"},
+    {"bucket_upload_failing",
+     "the partition {partition} cannot be uploaded, or its object cannot be read back: {reason}. "
+     "It stays on disk, and is tried again"},
     // Columns
     {"columns_would_save",
      "storing structured lines as columns would save about {percent} % of the disk space: start "

@@ -7,6 +7,7 @@
 
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
+#include "node/bucket/bucket_services.h"
 #include "node/cluster/common_clock.h"
 #include "node/cluster/gossip.h"
 #include "node/cluster/membership.h"
@@ -144,6 +145,7 @@ class process::impl {
   std::unique_ptr<new_formats> formats_;
   std::unique_ptr<column_switch> columns_;     // where there is a store
   std::unique_ptr<column_forecast> forecast_;  // likewise
+  std::unique_ptr<bucket_services> bucket_;    // null without -bucket
   std::unique_ptr<document_keeper> documents_;
   std::unique_ptr<fleet_manager> fleet_;
   std::unique_ptr<journal_service> notes_;  // where there is a store

@@ -54,6 +54,8 @@ class new_formats {
   bool knows_all() const;
   // The nodes that cannot read `what`, including live members that are not in the roster yet.
   std::vector<ulid> outdated(cluster::formats what) const;
+  // With its address, if that is known.
+  std::string name_of(const ulid& id) const;
 
  private:
   env::awaitable<void> look_and_warn();
@@ -65,7 +67,6 @@ class new_formats {
   env::awaitable<void> begin(cluster::formats what);
   std::vector<std::string> waits_for(const std::vector<ulid>& nodes, const std::string& what) const;
   bool is_shut_out(const cluster::member& m) const;
-  std::string name_of(const ulid& id) const;
   void warn_of_outdated();
 
   env::environment env_;

@@ -1,0 +1,116 @@
+#include "node/bucket/bucket_services.h"
+
+#include "node/bucket/bucket_report.h"
+#include "node/bucket/turns.h"
+#include "oklog/env/repeat.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration bucket_metrics_every = std::chrono::seconds(5);
+
+// The store's disk is the last one.
+std::uint64_t store_reserve(const disk_watch& disk) {
+  return disk.paths().empty() ? 0 : disk.paths().back().reserve;
+}
+
+}  // namespace
+
+class bucket_services::impl {
+ public:
+  impl(env::environment env, storer& store, const membership& members, new_formats& formats,
+       const disk_watch& disk, metrics_registry& registry)
+      : options_(store.options().bucket),
+        formats_(formats),
+        client_(env, options_.client),
+        cache_(env, store.options().log.path + "/bucket-cache", options_.cache_bytes,
+               store_reserve(disk)),
+        index_(env, client_, cache_, options_.timing),
+        ledger_(env.clock, index_, options_.timing),
+        parts_{env,
+               options_,
+               client_,
+               cache_,
+               index_,
+               store,
+               members,
+               registry,
+               [this] { return may_write(); },
+               [this](const std::string& job) { return turn_for(job); },
+               [this] { return ledger_.lost_records(); }},
+        watch_(parts_),
+        uploader_(parts_, ledger_, watch_),
+        report_(parts_, watch_, uploader_, formats, disk) {
+    store.log().set_bucket(&ledger_, options_.keep);
+    formats.want(cluster::bucket_format);
+  }
+  ~impl() { parts_.store.log().set_bucket(nullptr); }
+
+  const bucket_parts& parts() const { return parts_; }
+
+  void add_routes(http::router& /*routes*/) {}
+
+  void start(env::task_group& tasks) {
+    tasks.spawn(watch_.run());
+    tasks.spawn(uploader_.run());
+    tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
+  }
+
+  void add_status(api::node_status& s) const { report_.add_status(s); }
+
+ private:
+  bool may_write() const {
+    const ulid cluster = identity_of(parts_.members.self().data).cluster;
+    return cluster != ulid{} && cluster == index_.cluster() &&
+           parts_.store.roster().self().admitted && formats_.enabled(cluster::bucket_format);
+  }
+
+  duration turn_for(const std::string& job) const {
+    return options_.timing.turn() * rank_for_job(parts_.members, job);
+  }
+
+  env::awaitable<void> tidy() {
+    co_await cache_.give_way();
+    report_.update_metrics();
+  }
+
+  const bucket::options& options_;
+  const new_formats& formats_;
+  bucket::client client_;
+  bucket::cache cache_;
+  bucket::index index_;
+  copy_ledger ledger_;
+  bucket_parts parts_;
+  bucket_watch watch_;
+  uploader uploader_;
+  bucket_report report_;
+};
+
+bucket_services::bucket_services(env::environment env, storer& store, const membership& members,
+                                 new_formats& formats, const disk_watch& disk,
+                                 metrics_registry& registry)
+    : impl_(std::make_unique<impl>(env, store, members, formats, disk, registry)) {}
+
+bucket_services::~bucket_services() = default;
+
+const bucket_parts& bucket_services::parts() const {
+  return impl_->parts();
+}
+
+void bucket_services::describe(cluster::member_data& self) const {
+  set_bucket_choice(self, choice_of(parts().options));
+}
+
+void bucket_services::add_routes(http::router& routes) {
+  impl_->add_routes(routes);
+}
+
+void bucket_services::start(env::task_group& tasks) {
+  impl_->start(tasks);
+}
+
+void bucket_services::add_status(api::node_status& s) const {
+  impl_->add_status(s);
+}
+
+}  // namespace oklog::node
