@@ -26,18 +26,24 @@ class comparison {
       report_.quarantined += s.said.begun.quarantined;
       if (s.said.end) report_.unread += s.said.end->unread;
       if (!s.held) continue;
-      floor_ = std::max(floor_, s.held->floor);
+      floors_.raise(s.held->floors());
       for (const catalogue_partition& p : s.held->partitions) all[p.where].push_back({&s, &p});
     }
     if (!in_.away.empty()) report_.everybody = false;
     for (const auto& [where, holders] : all) {
-      // What one store's retention has taken is nobody's loss (rule K12).
-      if (where.window >= floor_) look_at(where, holders);
+      if (std::ranges::any_of(holders, [this](const holder& h) { return is_kept(*h.held); })) {
+        look_at(where, holders);
+      }
     }
     return std::move(report_);
   }
 
  private:
+  // What one store's retention has taken is nobody's loss (rule K12), unless the bucket lacks it.
+  bool is_kept(const catalogue_partition& p) const {
+    return p.awaits_bucket || !floors_.passed(p.where.window, p.topics);
+  }
+
   void look_at(const partition& where, const std::vector<holder>& holders) {
     ++report_.partitions;
     const bool at_rest = std::all_of(holders.begin(), holders.end(), [](const holder& h) {
@@ -75,7 +81,7 @@ class comparison {
 
   const verify_input& in_;
   verify_report report_;
-  std::uint64_t floor_ = 0;
+  topic_floors floors_;
 };
 
 constexpr std::size_t shown_max = 20;  // partitions of one kind; all stand in the JSON

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/floor_codecs.h"
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
 #include "api/peer_client.h"
@@ -90,6 +91,7 @@ constexpr json_struct hour_json([](auto& f, auto& h) {
 // Without the summary.
 constexpr json_struct hours_json([](auto& f, auto& all) {
   f("floor", all.floor);
+  f.optional("floors", all.by_topic, topic_floors_codec{});
   f("hours", all.hours, hour_json);
 });
 

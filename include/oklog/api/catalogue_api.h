@@ -13,7 +13,11 @@
 // known has "labelled":0 alone; where that is missing, the store is older and does not say.
 // A segment of which some cannot be read there, and its partition, has "damaged":true besides; a
 // partition that the store is letting go of "releasing":true.
-// Partitions ascend. Rendering and reading are work for the pool.
+// If topics have floors of their own (rule K12), there is
+// "floors":{"others":N,"topics":{"<topic>":N}}, and `floor` is the lowest. A partition then lists
+// those of them that it holds in "topics", and has "other_topics":false if that is all.
+// "awaits_bucket":true: the bucket lacks it (rule B4). Partitions ascend. Rendering and reading are
+// work for the pool.
 #pragma once
 
 #include <optional>

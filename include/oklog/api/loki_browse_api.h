@@ -65,7 +65,8 @@ class browse_service {
 // `service` and `clock` outlive the router.
 void add_stream_routes(http::router& routes, browse_service& service, const env::clock& clock);
 void add_line_routes(http::router& routes, browse_service& service, const env::clock& clock);
-// `retention`: for how long this store keeps lines.
-void add_fixed_routes(http::router& routes, duration retention, const env::clock& clock);
+// `retention`: the longest time for which this store keeps any topic, at the moment.
+void add_fixed_routes(http::router& routes, std::function<duration()> retention,
+                      const env::clock& clock);
 
 }  // namespace oklog::api::loki

@@ -14,7 +14,8 @@
 //   {"floor":N,"hours":[{"hour":N,"digest":"<hex>"} ...],"answer":{...}}
 //
 // Hours are counted from 1970. `answer` is a summary (query/coverage.h). What ingesters hold does
-// not count before a store has it, seconds later.
+// not count before a store has it, seconds later. Hours in the bucket count like those on disk. If
+// topics have floors of their own, these are in "floors" (catalogue_api.h); `floor` is the lowest.
 //
 // The answer to the others is a row of frames (part_frames.h): begun, blocks, `covers` (what the
 // answer lacks by now; of a stream every 5 s, also where nothing has come), end. A stream leaves
@@ -31,6 +32,7 @@
 
 #include "oklog/api/part_frames.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/topic_floors.h"
 #include "oklog/http/client.h"
 #include "oklog/http/router.h"
 #include "oklog/query/coverage.h"
@@ -76,6 +78,7 @@ struct hour_digests {
   std::vector<hour_digest> hours;  // ascending; only hours with records
   std::uint64_t floor = 0;         // earlier hours have been deleted
   coverage covered;                // if partial, hours may have records that were not seen
+  std::optional<topic_floors> by_topic = {};
 };
 // The same errors, and corruption.
 env::awaitable<result<hour_digests>> ask_hours(http::client by, std::string node,

@@ -19,6 +19,8 @@
 //                            found damaged files at a start "damaged_start":N, one that knew of
 //                            such starts "clean_saw":[{"id":"<ULID>","start":N}]; "reads":N are
 //                            the formats that it reads (cluster/abilities.h), "retain_ms":N
+//                            the longest time of any topic; with rules for topics or a bucket
+//                            "removed":{"off_disk":FLOORS,"discarded":FLOORS} (catalogue_api.h)
 //    "ingesters":[{"id":"<ULID>","starts":N,"handed_over":false,"incarnation":N,
 //     "low_water":{"starts":N,"uptime_ms":N,"ms":N},"given_up":N,"given_up_ms":N,
 //     "api":"host:port"}],   one that is away has "away_ms":N besides, and where a store had just

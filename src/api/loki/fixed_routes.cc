@@ -57,6 +57,12 @@ env::awaitable<result<>> send_fixed_json(const std::string& body, const request&
   return out.send_json(200, body, http::json_headers::utf8_no_store);
 }
 
+env::awaitable<result<>> handle_drilldown_limits(const std::function<duration()>& retention,
+                                                 const request&, http::responder& out) {
+  return out.send_json(200, json_text(drilldown_limits(retention())) + "\n",
+                       http::json_headers::utf8_no_store);
+}
+
 env::awaitable<result<>> handle_format_query(const request& r, http::responder& out) {
   const result<logql::expression> parsed = logql::parse(r.text("query"));
   ordered_json j{{"status", parsed ? "success" : "invalid-query"}};
@@ -71,11 +77,13 @@ env::awaitable<result<>> refuse_unknown_page(const http::request&, http::respond
 
 }  // namespace
 
-void add_fixed_routes(http::router& routes, duration retention, const env::clock& clock) {
+void add_fixed_routes(http::router& routes, std::function<duration()> retention,
+                      const env::clock& clock) {
   const auto add = [&](std::string_view path, const ordered_json& body) {
     add_read_route(routes, path, clock, send_fixed_json, json_text(body) + "\n");
   };
-  add("/loki/api/v1/drilldown-limits", drilldown_limits(retention));
+  add_read_route(routes, "/loki/api/v1/drilldown-limits", clock, handle_drilldown_limits,
+                 std::move(retention));
   add("/loki/api/v1/status/buildinfo", loki_build_info());
   add("/prometheus/api/v1/rules", empty_ruler_list("groups"));
   add("/prometheus/api/v1/alerts", empty_ruler_list("alerts"));

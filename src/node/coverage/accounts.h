@@ -4,10 +4,11 @@
 #include "node/cluster/membership.h"
 #include "node/coverage/verdict.h"
 #include "oklog/env/env.h"
+#include "oklog/query/query.h"
 
 namespace oklog::node {
 
-// `known`: by this node's store, and maybe by others. The window in ms, unix.
+// `known`: by this node's store, and maybe by others. The window in ms, unix. For all topics.
 inline accounting account_now(const env::environment& env, const membership& members,
                               cluster::roster known, std::uint64_t from_ms, std::uint64_t to_ms) {
   accounting who;
@@ -27,6 +28,14 @@ inline accounting account_now(const env::environment& env, const membership& mem
   who.boot = env.clock.boot();
   who.from_ms = from_ms;
   who.to_ms = to_ms;
+  return who;
+}
+
+// For the window and the topics of `q`, which outlives the result.
+inline accounting account_now(const env::environment& env, const membership& members,
+                              cluster::roster known, const query& q) {
+  accounting who = account_now(env, members, std::move(known), q.from.ms(), q.to.ms());
+  who.asked = &q;
   return who;
 }
 

@@ -37,7 +37,9 @@ bool is_in_range(const record_view& r, const api::loki::time_range& range) {
 void browse_answers::add_routes(http::router& routes) {
   api::loki::add_stream_routes(routes, *this, env_.clock);
   api::loki::add_line_routes(routes, *this, env_.clock);
-  const duration retention = queries_.local.store().options().log.retention.retain;
+  const auto retention = [this] {
+    return queries_.local.store().log().rules().longest().longest();
+  };
   api::loki::add_fixed_routes(routes, retention, env_.clock);
 }
 

@@ -209,7 +209,7 @@ env::awaitable<void> cluster_answer::finish() {
 }
 
 coverage cluster_answer::answered() const {
-  return verdict(roll_, account_now(env_, members_, round_.roster(), q_.from.ms(), q_.to.ms()));
+  return verdict(roll_, account_now(env_, members_, round_.roster(), q_));
 }
 
 bool cluster_answer::unlabelled() const {

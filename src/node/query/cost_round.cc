@@ -60,8 +60,7 @@ env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name)
   co_await stores_.ask(q.from, q.to, own_, memory_, members_asked_max, roll_, silent_);
   co_await ask_stores();
   said_costs all{std::move(costs_), {}};
-  all.covered =
-      verdict(roll_, account_now(env_, members_, stores_.roster(), q.from.ms(), q.to.ms()));
+  all.covered = verdict(roll_, account_now(env_, members_, stores_.roster(), q));
   if (what_.streams) {
     all.streams = std::make_shared<stream_costs>();
     const auto merge = [&] {

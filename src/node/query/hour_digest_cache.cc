@@ -28,23 +28,30 @@ void append_set(std::string& bytes, const held_set& s) {
   }
 }
 
-std::uint64_t highest_floor(const std::vector<const store_catalogue*>& stores) {
-  std::uint64_t floor = 0;
-  for (const store_catalogue* s : stores) floor = std::max(floor, s->floor);
-  return floor;
+// Below these floors hours are gone for good. The floors in catalogues also pass hours that have
+// only moved to the bucket.
+topic_floors final_floors(const membership& members, const cluster::roster& known,
+                          const std::vector<const store_catalogue*>& stores) {
+  const auto has_bucket = [](const cluster::member& m) {
+    return cluster::keeps_up(abilities_of(m.data).in_force, cluster::bucket_format);
+  };
+  if (std::ranges::any_of(members.all(), has_bucket)) return known.floors().discarded;
+  topic_floors floors;
+  for (const store_catalogue* s : stores) floors.raise(s->floors());
+  return floors;
 }
 
 api::hour_digests cut_hours(const api::hour_digests& all, std::uint64_t first, std::uint64_t last) {
-  api::hour_digests some{{}, all.floor, all.covered};
+  api::hour_digests some{{}, all.floor, all.covered, all.by_topic};
   for (const api::hour_digest& h : all.hours) {
     if (h.hour >= first && h.hour <= last) some.hours.push_back(h);
   }
   return some;
 }
 
-// For each hour from the highest floor on, the hash of its distinct partitions. Runs on the pool.
-std::vector<api::hour_digest> digest_hours(const std::vector<const store_catalogue*>& stores) {
-  const std::uint64_t floor = highest_floor(stores);
+// For each hour from the floor on, the hash of its distinct partitions. Runs on the pool.
+std::vector<api::hour_digest> digest_hours(const std::vector<const store_catalogue*>& stores,
+                                           std::uint64_t floor) {
   std::set<held_set> all;  // by hour first
   for (const store_catalogue* s : stores) {
     for (const catalogue_partition& p : s->partitions) {
@@ -124,8 +131,10 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   accounting who = account_now(env_, members_, own_.roster(), from.ms(), to.ms());
   who.stores_alone = true;
   r.found.covered = verdict(roll, who);
-  r.found.floor = highest_floor(held);
-  const auto digest = [&] { r.found.hours = digest_hours(held); };
+  topic_floors floors = final_floors(members_, who.roster, held);
+  r.found.floor = floors.lowest();
+  if (!floors.named().empty()) r.found.by_topic = std::move(floors);
+  const auto digest = [&] { r.found.hours = digest_hours(held, r.found.floor); };
   co_await env::offload(env_.loop, digest);
 }
 

@@ -94,9 +94,7 @@ class live_streams::stream {
   // Without asking any other node, so that the headers wait for nothing.
   coverage expected_coverage() const {
     const local_data& local = owner_.local_;
-    if (breadth_ == api::breadth::cluster) {
-      return local.expected_coverage_from(q_.from_given ? std::optional(q_.from) : std::nullopt);
-    }
+    if (breadth_ == api::breadth::cluster) return local.expected_coverage_from(q_);
     return q_.from_given ? local.pin_all(q_, breadth_).covered : coverage();
   }
 

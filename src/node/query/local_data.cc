@@ -5,10 +5,19 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
+#include "node/coverage/query_floors.h"
 #include "node/query/data_searcher.h"
 #include "oklog/store/context.h"
 
 namespace oklog::node {
+namespace {
+
+void note_floor(coverage& covered, const ulid& from, std::uint64_t floor) {
+  const std::uint64_t floor_ms = floor * window_ms;
+  if (from.ms() < floor_ms) covered.since = wall_time(std::chrono::milliseconds(floor_ms));
+}
+
+}  // namespace
 
 local_data::local_data(env::environment env, ingester* in, storer* st, const membership& members,
                        metrics_registry& registry)
@@ -77,8 +86,8 @@ void local_data::add_store(ulid from, ulid to, pinned_data& p) const {
   p.stored = st_->log().snapshot(from, to);
   add_gaps(*st_, from.ms(), to.ms(), p.covered);
   if (!in_) add_twin(members_, env_.clock.boot(), p.covered);
-  const std::uint64_t floor_ms = st_->log().promised().lowest() * window_ms;
-  if (from.ms() < floor_ms) p.covered.since = wall_time(std::chrono::milliseconds(floor_ms));
+  // The node that asked adds the floors of its topics, from the roster.
+  note_floor(p.covered, from, st_->log().promised().lowest());
 }
 
 pinned_data local_data::pin_ingester(ulid from, ulid to) const {
@@ -98,19 +107,25 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
   const auto [from, to] = context_range(q);
   pinned_data p = pin_ingester(from, to);
   add_store(from, to, p);
+  if (st_) {
+    topic_floors on_disk = st_->log().promised();
+    on_disk.raise(st_->log().floors());
+    note_floor(p.covered, from, highest_floor(on_disk, &q));
+  }
   if (b == api::breadth::cluster) add_doubt(p.covered);
   return p;
 }
 
-coverage local_data::expected_coverage_from(std::optional<ulid> from) const {
-  if (!from || st_ == nullptr) {
+coverage local_data::expected_coverage_from(const query& q) const {
+  if (!q.from_given || st_ == nullptr) {
     coverage c;
     add_doubt(c);
     return c;
   }
   const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
-  return expected_coverage(account_now(env_, members_, roster(), from->ms(), now_ms), members_,
-                           *st_, in_);
+  accounting who = account_now(env_, members_, roster(), q);
+  who.to_ms = now_ms;
+  return expected_coverage(who, members_, *st_, in_);
 }
 
 // --- matches for a client of this node

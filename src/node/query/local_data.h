@@ -39,8 +39,8 @@ class local_data final : public own_parts {
   pinned_data pin_store(ulid from, ulid to) const;
   // Both, with the time around the query's that its context needs.
   pinned_data pin_all(const query& q, api::breadth b) const;
-  // What an answer of the cluster would cover from that time on, as far as is known without asking.
-  coverage expected_coverage_from(std::optional<ulid> from) const;
+  // What an answer of the cluster would cover from q.from on, as far as is known without asking.
+  coverage expected_coverage_from(const query& q) const;
 
   std::shared_ptr<own_part> pin(api::half h, ulid from, ulid to, std::size_t memory) override;
   const cluster::roster& roster() const override;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/coverage/query_floors.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/window.h"
 #include "oklog/env/repeat.h"
@@ -114,6 +115,9 @@ env::awaitable<result<api::hour_digests>> matches::ask_for_digests() {
                                      last / window_ms));
   digests_lack_.clear();
   if (all.covered.state == coverage_state::partial) digests_lack_ = all.covered.missing;
+  // What was sent of other topics' older hours need not be remembered, so they are not read either.
+  if (all.by_topic) all.floor = lowest_floor(*all.by_topic, what_.question);
+  std::erase_if(all.hours, [&all](const api::hour_digest& h) { return h.hour < all.floor; });
   progress_.forget_before(all.floor);
   std::erase_if(open_, [&all](const auto& o) { return o.first < all.floor; });
   co_return std::move(all);
