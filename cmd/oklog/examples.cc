@@ -117,6 +117,10 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
 )"},
     {"status", "  oklog status || mail -s 'oklog needs attention' ops@example.org\n"},
     {"verify", "  oklog verify -fast\n"},
+    {"bucket",
+     "  oklog bucket\n"
+     "  oklog bucket adopt 01KAHX3V5Q8ZP4M2T7RB6N9CWD   after all nodes were lost\n"
+     "  oklog bucket accept-loss\n"},
     {"drain",
      "  oklog drain n3             a name that `oklog members` shows\n"
      "  oklog drain 01KAHX3V5Q     or the beginning of an id\n"},

@@ -54,6 +54,7 @@ constexpr verb verbs[] = {
     {"drain", "move what a store holds to the other stores, before you stop it", run_drain},
     {"forget", "remove a node that is permanently lost", run_forget},
     {"verify", "read everything that is stored, and compare the copies", run_verify},
+    {"bucket", "show what the bucket holds; continue a lost cluster from it", run_bucket},
     {"tls", "create certificates for the nodes of a cluster", run_tls},
     {"segment", "show and check data files", run_segment},
     {"cat", "print the lines in data files, without a node", run_cat},

@@ -25,6 +25,7 @@ int run_tail(const std::vector<std::string>& args);
 int run_topics(const std::vector<std::string>& args);
 int run_stream(const std::vector<std::string>& args);
 int run_testsvc(const std::vector<std::string>& args);
+int run_bucket(const std::vector<std::string>& args);
 int run_forget(const std::vector<std::string>& args);
 int run_members(const std::vector<std::string>& args);
 int run_status(const std::vector<std::string>& args);

@@ -194,6 +194,12 @@ constexpr route_entry for_operators[] = {
      "The store takes no new data, and drops what other stores have copies of."},
     {post, "/-/forget", admin, every_node, "name accept-loss",
      "Gives up a store that will not return, so that its copies are replaced."},
+    {get, "/-/bucket", watch, stores, "",
+     "What the bucket holds and has lost, and other clusters in it, as `oklog bucket` shows it."},
+    {post, "/-/bucket/adopt", admin, stores, "id",
+     "This cluster continues one whose nodes are lost: it reads its objects, and expires them."},
+    {post, "/-/bucket/accept-loss", admin, stores, "",
+     "Gives up what the bucket has lost, so that answers are no longer partial."},
     {post, "/store/_verify", admin, stores, "rate",
      "Reads all data of this store and reports damage, as `oklog verify` does."},
 };

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "oklog/base/json.h"
+#include "oklog/bucket/index.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::bucket {
@@ -277,10 +278,9 @@ env::awaitable<result<>> cluster_lister::list_lives() {
   CO_TRY_LET(const listing found, co_await list("lives/", "", false));
   std::vector<earlier_life> lives;
   for (const entry& e : found.objects) {
-    const auto id = parse_ulid(std::string_view(e.key).substr(e.key.rfind('/') + 1));
+    const auto id = parse_life_key(e.key);
     if (!id || lives.size() == clusters_max) continue;
     earlier_life life{*id, e.modified};
-    if (key_of(known_.id, life) != e.key) continue;
     const auto old = std::find_if(known_.lives.begin(), known_.lives.end(),
                                   [&](const earlier_life& l) { return l.cluster == life.cluster; });
     if (old != known_.lives.end()) {

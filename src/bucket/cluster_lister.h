@@ -27,9 +27,6 @@ env::awaitable<result<>> for_each_at_once(
     env::scheduler& loop, std::size_t count,
     std::function<env::awaitable<result<>>(std::size_t)> step);
 
-// The ids below the client's prefix.
-env::awaitable<result<std::vector<ulid>>> list_clusters(client& from, caller* by);
-
 class cluster_lister {
  public:
   // All outlive it; `kept` and `by` may be null. After an error `known` is good for nothing.

@@ -58,24 +58,31 @@ struct topics_codec {
   }
 };
 
-// {"0":"2026-12-22T15:00:00Z"}
-struct since_codec {
-  static ordered_json write(const class_floors& floors) {
-    ordered_json out = ordered_json::object();
-    for (const auto& [of_class, window] : floors.all()) {
-      out[std::to_string(of_class)] = format_rfc3339(start_of_window(window));
-    }
-    return out;
+struct window_codec {
+  static ordered_json write(std::uint64_t window) {
+    return format_rfc3339(start_of_window(window));
   }
-  static bool read(const json& from, class_floors& to) {
-    if (!from.is_object()) return false;
-    for (auto at = from.begin(); at != from.end(); ++at) {
-      const auto of_class = parse_number<retention_class>(at.key());
-      wall_time time;
-      if (!of_class || !plain_value::read(*at, time) || unix_ms(time) < 0) return false;
-      to.raise(*of_class, static_cast<std::uint64_t>(unix_ms(time)) / window_ms);
-    }
-    return true;
+  static bool read(const json& from, std::uint64_t& to) {
+    wall_time time;
+    if (!plain_value::read(from, time) || unix_ms(time) < 0) return false;
+    to = static_cast<std::uint64_t>(unix_ms(time)) / window_ms;
+    return day_of(to) <= list_day_max;
+  }
+};
+constexpr window_codec as_window;
+
+struct since_codec {
+  static constexpr json_elements<window_codec> windows{as_window};
+  static ordered_json write(const topic_floors& floors) {
+    return {{"others", windows.write(floors.others())}, {"topics", windows.write(floors.named())}};
+  }
+  static bool read(const json& from, topic_floors& to) {
+    std::uint64_t others = 0;
+    topic_floors::by_topic named;
+    const bool valid = windows.read(member_in(from, "others"), others) &&
+                       windows.read(member_in(from, "topics"), named);
+    to = topic_floors(others, std::move(named));
+    return valid;
   }
 };
 

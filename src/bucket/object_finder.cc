@@ -1,9 +1,6 @@
 #include "bucket/object_finder.h"
 
 #include <algorithm>
-#include <set>
-
-#include "oklog/store/keep_rules.h"
 
 namespace oklog::bucket {
 
@@ -143,20 +140,25 @@ void object_finder::note_restores(const stored_cluster& cluster) {
   }
 }
 
-// Only the classes in which the wanted topics were seen count; all, if they were seen in none.
-void object_finder::note_since(const stored_cluster& cluster, const class_floors& since) {
-  const auto matters = [&](const auto& floor) { return floor.second > what_.from; };
-  if (std::none_of(since.all().begin(), since.all().end(), matters)) return;
-  std::set<retention_class> classes;
+// The floor of the other topics counts unless only topics with a floor of their own seem wanted.
+void object_finder::note_since(const stored_cluster& cluster, const topic_floors& since) {
+  bool wants_others = true;
+  for (const auto& [topic, window] : since.named()) {
+    if (what_.topic && !what_.topic(topic)) continue;
+    since_ = std::max(since_, window);
+    wants_others = !what_.topic;
+  }
+  if (since.others() <= std::max(since_, what_.from)) return;
+  const auto is_other = [&](const std::string& topic) {
+    return !since.named().contains(topic) && what_.topic(topic);
+  };
   for (const auto& [number, day] : cluster.days) {
-    if (!day->named || !what_.topic) continue;
-    for (const list_entry& entry : day->named->entries) {
-      if (wants(entry.object)) classes.insert(class_of(entry.object.name.where));
+    for (std::size_t i = 0; !wants_others && day->named && i < day->named->entries.size(); ++i) {
+      const shared_topics& topics = day->named->entries[i].object.topics;
+      wants_others = std::any_of(topics.begin(), topics.end(), is_other);
     }
   }
-  for (const auto& [of_class, window] : since.all()) {
-    if (classes.empty() || classes.contains(of_class)) since_ = std::max(since_, window);
-  }
+  if (wants_others) since_ = since.others();
 }
 
 void object_finder::write_sentences() {

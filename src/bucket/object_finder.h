@@ -32,7 +32,7 @@ class object_finder {
   void add_object(object_ptr object);
   void miss_lists(const stored_cluster& cluster, std::uint64_t from_day, std::uint64_t before_day);
   void note_restores(const stored_cluster& cluster);
-  void note_since(const stored_cluster& cluster, const class_floors& since);
+  void note_since(const stored_cluster& cluster, const topic_floors& since);
   void write_sentences();
   bool wants(const object_name& name) const;
   bool wants(const stored_object& object);

@@ -15,6 +15,7 @@
 #include "node/store/storer.h"
 #include "oklog/access/token.h"
 #include "oklog/api/admin_api.h"
+#include "oklog/api/bucket_api.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/document_exchange_api.h"
 #include "oklog/api/elastic_api.h"
@@ -546,6 +547,7 @@ void process::impl::add_routes() {
     verifier_ = std::make_unique<verifier>(env_, storer_->log());
     api::add_verify_route(routes_, *verifier_);
     if (bucket_) bucket_->add_routes(routes_);
+    api::add_bucket_routes(routes_, bucket_ ? &bucket_->admin() : nullptr);
     api::add_confirm_route(routes_, upkeep_->confirming());
     api::add_drain_route(routes_, [this](bool on) { return storer_->roster().set_draining(on); });
     api::add_cluster_route(routes_, "/store/_clusterstate", who);

@@ -176,6 +176,43 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "at the current rate this will not fit on the disks; add space, or keep {topic} or other "
      "topics on disk for less time"},
     {"keep_not_counted", "not counted: {detail}"},
+    // What the bucket holds
+    {"bucket_objects_lost",
+     "the bucket has lost {n} {n|object|objects} ({names}), so answers about {n|that hour|those "
+     "hours} are partial. Does a lifecycle rule of the bucket delete objects? Remove it: oklog "
+     "deletes them at their age. Hours that a disk still has are uploaded again; put the others "
+     "back, or run `oklog bucket accept-loss`"},
+    {"bucket_objects_changed",
+     "{n} {n|object|objects} in the bucket {n|is|are} damaged ({names}). Hours that a disk still "
+     "has are uploaded again; put the others back, or run `oklog bucket accept-loss`"},
+    {"bucket_objects_incomplete",
+     "{n} {n|object|objects} in the bucket {n|lacks|lack} lines that were damaged on every disk "
+     "({names}), so answers about {n|that hour|those hours} are partial until you run `oklog "
+     "bucket accept-loss`"},
+    {"bucket_lists_lost",
+     "the bucket has lost the day list of {n} {n|day|days} ({names}), and perhaps objects with it, "
+     "so answers about {n|that day|those days} are partial. Does a lifecycle rule of the bucket "
+     "delete objects? Remove it, then run `oklog bucket accept-loss`"},
+    {"bucket_list_unreadable",
+     "the bucket's day list of {day} cannot be read, so answers about that day are partial, and "
+     "its hours stay on the disks: {reason}"},
+    {"bucket_lists_failing",
+     "the bucket's day lists cannot be brought up to date, so hours may stay on the disks, or in "
+     "the bucket, for longer than they should: {reason}"},
+    {"bucket_deletions_refused",
+     "{n} old {n|object|objects} could not be deleted from the bucket, such as {name}: {reason}. "
+     "Check the key's rights and the bucket's object lock; the deletion is tried again every day"},
+    {"bucket_time_shortened",
+     "lines in the bucket will be kept for {to} instead of {from}, starting at {when}, when {n} "
+     "{n|object is|objects are} deleted for good; if that is a mistake, set -bucket.keep or `oklog "
+     "keep` back before then"},
+    {"bucket_adopted_cluster_runs",
+     "cluster {id} was adopted, but is still writing to the bucket, so this cluster only reads its "
+     "objects; stop its nodes, or undo the adoption by deleting {key} from the bucket"},
+    {"bucket_has_other_clusters",
+     "the bucket also holds lines of {n} other {n|cluster|clusters} ({ids}), which this one "
+     "neither reads nor deletes; if this cluster replaces one whose nodes are lost, run `oklog "
+     "bucket adopt ID`"},
     // Members
     {"members_suspect", "{n} {n|member does|members do} not answer"},
     {"member_dead",

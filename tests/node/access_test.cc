@@ -98,6 +98,9 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/ingest/_holdings", scope::internal},
     {"/-/drain", scope::admin},
     {"/-/forget", scope::admin},
+    {"/-/bucket", scope::watch},
+    {"/-/bucket/adopt", scope::admin},
+    {"/-/bucket/accept-loss", scope::admin},
     // Loki's read API.
     {"/loki/api/v1/query_range", scope::read},
     {"/loki/api/v1/query", scope::read},

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/base/topic_floors.h"
 #include "oklog/bucket/stored_object.h"
 
 namespace oklog::bucket {
@@ -39,7 +40,7 @@ struct list_entry {
 struct list_origin {
   std::uint64_t first_day = ~0ULL;   // every day from this one on got a list
   std::uint64_t expired_before = 0;  // a day: earlier lists were deleted for their age
-  class_floors since;                // earlier hours left the disks before the first list
+  topic_floors since;                // earlier hours left the disks without going to the bucket
 
   // The first day that must have a list.
   std::uint64_t begin() const { return std::max(first_day, expired_before); }

@@ -41,6 +41,9 @@ class index {
   std::unique_ptr<impl> impl_;
 };
 
+// The ids below the client's prefix.
+env::awaitable<result<std::vector<ulid>>> list_clusters(client& from, caller* by = nullptr);
+
 // If the prefix ends in the id of a cluster, removes that and returns it: keys begin with the id.
 std::optional<ulid> take_cluster(location& where);
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "oklog/base/class_floors.h"
 #include "oklog/base/time.h"
 #include "oklog/segment/store_segment.h"
+#include "oklog/store/keep_rules.h"
 
 namespace oklog::bucket {
 

@@ -17,6 +17,8 @@ struct earlier_life {
   bool restored = true;
 };
 std::string key_of(const ulid& cluster, const earlier_life& life);
+// The cluster that is continued.
+std::optional<ulid> parse_life_key(std::string_view key);
 std::string life_text(const earlier_life& life);
 
 struct stored_cluster {

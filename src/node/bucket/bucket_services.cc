@@ -1,6 +1,7 @@
 #include "node/bucket/bucket_services.h"
 
 #include "node/bucket/bucket_report.h"
+#include "node/bucket/list_keeper.h"
 #include "node/bucket/turns.h"
 #include "oklog/env/repeat.h"
 
@@ -47,16 +48,21 @@ class bucket_services::impl {
   ~impl() { parts_.store.log().set_bucket(nullptr); }
 
   const bucket_parts& parts() const { return parts_; }
+  api::bucket_admin& admin() { return lists_; }
 
   void add_routes(http::router& /*routes*/) {}
 
   void start(env::task_group& tasks) {
     tasks.spawn(watch_.run());
     tasks.spawn(uploader_.run());
+    tasks.spawn(lists_.run());
     tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
   }
 
-  void add_status(api::node_status& s) const { report_.add_status(s); }
+  void add_status(api::node_status& s) const {
+    report_.add_status(s);
+    lists_.add_status(s);
+  }
 
  private:
   bool may_write() const {
@@ -84,6 +90,7 @@ class bucket_services::impl {
   bucket_watch watch_;
   uploader uploader_;
   bucket_report report_;
+  list_keeper lists_{parts_};
 };
 
 bucket_services::bucket_services(env::environment env, storer& store, const membership& members,
@@ -95,6 +102,10 @@ bucket_services::~bucket_services() = default;
 
 const bucket_parts& bucket_services::parts() const {
   return impl_->parts();
+}
+
+api::bucket_admin& bucket_services::admin() {
+  return impl_->admin();
 }
 
 void bucket_services::describe(cluster::member_data& self) const {

@@ -6,6 +6,7 @@
 
 #include "node/bucket/bucket_parts.h"
 #include "node/cluster/new_formats.h"
+#include "oklog/api/bucket_api.h"
 #include "oklog/api/status_api.h"
 #include "oklog/http/router.h"
 
@@ -20,6 +21,7 @@ class bucket_services {
   ~bucket_services();
 
   const bucket_parts& parts() const;
+  api::bucket_admin& admin();
   // Adds what the other members must know about this store's bucket.
   void describe(cluster::member_data& self) const;
   void add_routes(http::router& routes);

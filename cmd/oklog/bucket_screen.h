@@ -1,0 +1,14 @@
+// What `oklog bucket` prints. Pure.
+#pragma once
+
+#include <string>
+
+#include "oklog/api/bucket_api.h"
+
+namespace oklog::cmd {
+
+std::string bucket_text(const api::bucket_report& report);
+std::string adoption_text(const api::bucket_report& report, const ulid& old);
+std::string accepted_losses_text(const api::bucket_losses& losses);
+
+}  // namespace oklog::cmd

@@ -1,0 +1,17 @@
+// The proof of rule B9.
+#pragma once
+
+#include <vector>
+
+#include "oklog/bucket/client.h"
+#include "oklog/bucket/stored_object.h"
+#include "oklog/store/compact.h"
+
+namespace oklog::bucket {
+
+// Whether these segments hold every record of the object, with its labels. Reads the object about a
+// megabyte at a time. Errors: those of the client; corruption and io, of either side.
+env::awaitable<result<bool>> is_contained(env::environment env, client& from, stored_object object,
+                                          std::vector<segment_ptr> segments);
+
+}  // namespace oklog::bucket
