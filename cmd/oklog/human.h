@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/size_text.h"
+
 namespace oklog::cmd {
 
-std::string bytes_text(std::uint64_t bytes);  // "812 B", "1.4 GB": powers of 1000
-std::string count_text(std::uint64_t n);      // "999", "12.3 k", "4.1 M"
-std::string with_commas(std::uint64_t n);     // "1,208"
-std::string age_text(std::int64_t seconds);   // "42s", "3m5s", "7h12m", "12d4h"
+std::string with_commas(std::uint64_t n);    // "1,208"
+std::string age_text(std::int64_t seconds);  // "42s", "3m5s", "7h12m", "12d4h"
 // Of `width` characters, so much of which is full: "[####......]". `share` from 0 to 1.
 std::string bar(double share, std::size_t width);
 

@@ -41,4 +41,13 @@ std::shared_ptr<data_file> as_data_file(std::string key, std::unique_ptr<fetched
   return data;
 }
 
+probed_segment::probed_segment(const store_segment& original, std::vector<byte_range>& misses) {
+  auto owned = std::make_unique<fetched_file>(original.file_bytes, &misses);
+  file = owned.get();
+  file->fall_back_on(original.file);
+  auto copy = std::make_shared<store_segment>(original);
+  copy->file = as_data_file(original.file->path, std::move(owned));
+  segment = std::move(copy);
+}
+
 }  // namespace oklog::bucket

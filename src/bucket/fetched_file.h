@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "oklog/bucket/client.h"
-#include "oklog/segment/block_ref.h"
+#include "oklog/segment/store_segment.h"
 
 namespace oklog::bucket {
 
@@ -40,5 +40,13 @@ class fetched_file final : public env::file {
 };
 
 std::shared_ptr<data_file> as_data_file(std::string key, std::unique_ptr<fetched_file> file);
+
+// A copy of a segment to which ranges can be added, and whose failed reads go to `misses`.
+struct probed_segment {
+  probed_segment(const store_segment& original, std::vector<byte_range>& misses);
+
+  std::shared_ptr<const store_segment> segment;
+  fetched_file* file = nullptr;  // the segment's
+};
 
 }  // namespace oklog::bucket

@@ -10,6 +10,8 @@ namespace {
 
 // Of one reader: 2 MiB. What is beyond is read again.
 constexpr std::size_t cached_pages_max = 4096;
+// So many rows that are not fetched yet are asked for at first, later as many as there are.
+constexpr std::size_t unknown_rows_min = 4;
 
 }  // namespace
 
@@ -56,10 +58,14 @@ result<> filter_reader::narrow(const filter_group& group, const std::vector<std:
   }
   block_set row(group.blocks.size());
   const std::uint64_t mask = (std::uint64_t{1} << group.log2_bits) - 1;
+  std::size_t known = 0;
+  std::size_t unknown = 0;
   for (const std::uint64_t hash : hashes) {
-    if (live.empty()) break;
-    TRY(read_row(group, hash & mask, row));
-    live &= row;
+    if (live.empty() || unknown >= std::max(unknown_rows_min, known)) break;
+    const result<> read = read_row(group, hash & mask, row);
+    if (!read && read.error().code != errc::busy) return read.error();
+    if (read) live &= row;
+    ++(read ? known : unknown);
   }
   if (all) candidates = std::move(live);
   for (std::size_t i = 0; !all && i < group.blocks.size(); ++i) {

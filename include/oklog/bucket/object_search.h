@@ -59,8 +59,8 @@ class object_search final : public block_supply {
   std::uint64_t batch_bytes() const override;
   env::awaitable<void> fetch(std::vector<block_ref*> blocks) override;
 
-  // The lines around matches, in all objects that it was given, whatever the query's time. May be
-  // called while a span is scanned.
+  // The lines around matches, in all objects that it was given, whatever the query's time. One
+  // call at a time, which may be made while a span is scanned.
   env::awaitable<found_neighbours> find_near(std::vector<neighbour_ask> asks,
                                              std::size_t bytes_max);
   // As cost_finder and stream_finder. They read footers, and blocks only at the ends of the range.

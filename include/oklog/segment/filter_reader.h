@@ -3,6 +3,9 @@
 // A gram costs one small read for each size of filter in the segment, whatever the number of
 // blocks. What is read is checked: damage is an error, and never hides a line. Blocking; one thread
 // at a time.
+//
+// A read that fails with errc::busy is of a bucket, and not fetched yet. That row excludes nothing,
+// and a few more are tried, so that the caller learns what to fetch before it asks again.
 #pragma once
 
 #include <array>

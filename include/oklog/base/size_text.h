@@ -1,0 +1,12 @@
+// Large numbers as people read them at a glance.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace oklog {
+
+std::string bytes_text(std::uint64_t bytes);  // "812 B", "1.4 GB": powers of 1000
+std::string count_text(std::uint64_t n);      // "999", "12.3 k", "4.1 M"
+
+}  // namespace oklog
