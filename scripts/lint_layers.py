@@ -53,7 +53,7 @@ ROOMS = {
         "upkeep": {"cluster", "disk", "store"},
         "bucket": {"cluster", "disk", "store"},
         "coverage": {"cluster", "ingest", "store"},
-        "query": {"cluster", "ingest", "store", "coverage"},
+        "query": {"cluster", "ingest", "store", "coverage", "bucket"},
         "loki": {"cluster", "ingest", "store", "coverage", "query"},
         "forward": {"access", "cluster"},
         "documents": {"access", "cluster"},

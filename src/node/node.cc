@@ -9,6 +9,7 @@
 #include "node/ingest/ingester.h"
 #include "node/memory_limits.h"
 #include "node/process_impl.h"
+#include "node/query/bucket_holder.h"
 #include "node/standing/alert_job.h"
 #include "node/standing/search_check.h"
 #include "node/standing/transfer_job.h"
@@ -102,6 +103,7 @@ env::awaitable<result<>> process::impl::open() {
   }
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
+  if (bucket_) queries_->local.use_bucket(std::make_shared<bucket_holder>(bucket_->parts()));
   const std::string& home = storer_ ? config_.st.log.path : config_.in.path;
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
@@ -443,6 +445,7 @@ void process::impl::make_upkeep() {
   parts.fleet = [this] { return fleet_->attention(); };
   if (columns_) parts.columns = [this] { return column_notes(); };
   if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
+  parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);

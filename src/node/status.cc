@@ -10,6 +10,7 @@
 #include "node/coverage/prediction.h"
 #include "node/forward/own_agent.h"
 #include "node/notices.h"
+#include "node/query/bucket_holder.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -229,7 +230,9 @@ accounting status_reporter::accounts() const {
   const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   const cluster::roster none;
   const cluster::roster& known = of_.st != nullptr ? of_.st->roster().roster() : none;
-  return account_now(env_, *of_.members, known, 0, now_ms);
+  accounting who = account_now(env_, *of_.members, known, 0, now_ms);
+  if (of_.bucket != nullptr) of_.bucket->predict(who);
+  return who;
 }
 
 void status_reporter::log_shortage() const {

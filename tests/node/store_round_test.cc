@@ -58,10 +58,11 @@ struct asking : node::own_parts {
   std::optional<hash128> roster_hash() const override { return std::nullopt; }
   duration round_max() const override { return node::store_options().round_max(); }
   awaitable<source_coverage> sources(query) override { co_return source_coverage(); }
+  node::bucket_holder* bucket() const override { return nullptr; }
   void ask() {
     env::environment there = c[0].env;
     const env::environment mine{clock, there.fs, there.net, there.loop, there.random, there.log};
-    round.emplace(node::client_for_query(mine), c[0].members, false);
+    round.emplace(node::client_for_query(mine), c[0].members, false, nullptr);
     c.world.run(round->ask(ulid_min, ulid_max, *this, 1 << 20, 256, roll, silent));
   }
 

@@ -5,10 +5,23 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
+#include "node/query/bucket_visit.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 
 namespace oklog::node {
+namespace {
+
+std::unique_ptr<bucket_visit> visit_for(const own_parts& own, const query& q,
+                                        const match_form& form) {
+  if (own.bucket() == nullptr) return nullptr;
+  const bool newest_first = form.counts == nullptr && q.order == output_order::descending;
+  // Those who take records may stop whenever they have enough.
+  const bool may_end_early = newest_first && (q.limit != no_limit || form.as_records());
+  return std::make_unique<bucket_visit>(*own.bucket(), q, may_end_early);
+}
+
+}  // namespace
 
 cluster_answer::cluster_answer(env::environment env, const membership& members, query q,
                                match_form form, std::size_t memory, own_parts& own)
@@ -19,7 +32,8 @@ cluster_answer::cluster_answer(env::environment env, const membership& members, 
       form_(std::move(form)),
       memory_(memory / 2),
       own_(own),
-      round_(peers_, members, q_.needs_labels()),
+      bucket_(visit_for(own, q_, form_)),
+      round_(peers_, members, q_.needs_labels(), bucket_.get()),
       news_(env.loop),
       room_(env.loop),
       tasks_(env.loop) {
@@ -77,13 +91,17 @@ env::awaitable<void> cluster_answer::ask_stores() {
   const std::size_t ingesters = sources_.size();
   const std::size_t most = ingesters < members_asked_max ? members_asked_max - ingesters : 0;
   co_await round_.ask(from, to, own_, memory_ / 2, most, roll_, silent_);
-  for (const store_round::store& s : round_.stores()) answered_.insert(s.member);
+  for (const store_round::store& s : round_.stores()) {
+    if (!s.bucket) answered_.insert(s.member);
+  }
   const auto sums = sums_to_ask();
   // A search for words is better spread over all stores, and few of its lines travel.
   if (sums && q_.match->everything()) round_.plan().keep_hours_together();
   query_plan::shares shares = round_.plan().reading();
   if (sums) start_sums(shares, *sums);
   start_shares(shares, first_id());
+  // Holds the merge where the bucket's gaps begin to matter, even if it has nothing to read.
+  if (bucket_ && bucket_->gate()) start_share(round_.stores().size() - 1, {}, *bucket_->gate());
   co_await until_begun();
 }
 
@@ -148,7 +166,22 @@ env::awaitable<result<std::string>> cluster_answer::step(const taker& take, env:
   settle();
   const bool took = form_.as_records() ? merge_->records() > before : !piece.empty();
   idle_ = !took && !context_busy_ && !context_waits();
+  if (idle_ && bucket_ && !merge_->done()) wake_dormant();
   co_return std::move(piece);
+}
+
+// Wakes those that the merge waits for. Sources are dormant only in descending order.
+void cluster_answer::wake_dormant() {
+  ulid newest = ulid_min;  // that may still come
+  for (std::size_t n = 0; n < sources_.size(); ++n) {
+    if (!sources_[n]->settled) newest = std::max(newest, reached(n));
+  }
+  for (const source_ptr& s : sources_) {
+    if (!s->dormant || s->start < newest) continue;
+    s->dormant = false;
+    bucket_->arrive_at(s->start);
+    room_.notify();
+  }
 }
 
 std::string cluster_answer::take_output() {
@@ -209,7 +242,9 @@ env::awaitable<void> cluster_answer::finish() {
 }
 
 coverage cluster_answer::answered() const {
-  return verdict(roll_, account_now(env_, members_, round_.roster(), q_));
+  accounting who = account_now(env_, members_, round_.roster(), q_);
+  if (bucket_) bucket_->add_to(who);
+  return verdict(roll_, who);
 }
 
 bool cluster_answer::unlabelled() const {
@@ -238,6 +273,7 @@ query_stats cluster_answer::stats() const {
   for (const source_ptr& s : sources_) all.add(s->summary.stats);
   all.records_matched = finished_ ? merge_->records() : 0;
   all.unlabelled = unlabelled();
+  if (bucket_) bucket_->add_to(all);
   all.nodes_queried = answered_.size() + (answered_.contains(members_.self().id) ? 0 : 1);
   return all;
 }
@@ -385,6 +421,12 @@ void cluster_answer::tend_unread(std::size_t number) {
     for (const api::unread_part& part : parts) roll_.ingester_failed(format(s->member), part.why);
     return;
   }
+  if (round_.stores()[s->store].bucket) {
+    coverage lacking;
+    for (const api::unread_part& part : parts) lacking.add_missing(part.why);
+    bucket_->note(lacking);
+    return;
+  }
   if (s->unread_parts > unread_parts_max) {
     // One question to each of the others, not one for each partition of a disk that is dying.
     roll_.store_failed(format(s->member), parts.front().why);
@@ -468,6 +510,7 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
   }
   std::sort(s->ask.partitions.begin(), s->ask.partitions.end());
   s->start = begin_of(copies, start_at);
+  s->dormant = from.bucket && bucket_->may_end_early();
   s->store = store;
   s->copies = std::move(copies);
   start(std::move(s));
@@ -548,9 +591,9 @@ std::pair<ulid, ulid> span_of(const query& q, const std::vector<neighbour_ask>& 
 }  // namespace
 
 struct cluster_answer::near_round {
-  near_round(const http::client& by, const membership& members, bool labels,
+  near_round(const http::client& by, const membership& members, bool labels, bucket_visit* bucket,
              const store_round& first)
-      : stores(by, members, labels, &first) {}
+      : stores(by, members, labels, bucket, &first) {}
   std::vector<neighbour_ask> asks;
   bool may_ask_less = false;
   bool too_much = false;
@@ -581,7 +624,7 @@ env::awaitable<void> cluster_answer::fetch_context() {
 // Returns false if a source's response was cut short and fewer can be asked for. If fewer cannot,
 // that source counts as incomplete.
 env::awaitable<bool> cluster_answer::fetch_near() {
-  near_round r(peers_, members_, q_.needs_labels(), round_);
+  near_round r(peers_, members_, q_.needs_labels(), bucket_.get(), round_);
   r.asks = context_->asks(near_at_once_);
   near_.begin_round(r.asks);
   const auto span = span_of(q_, r.asks);
@@ -604,7 +647,7 @@ void cluster_answer::miss_those_that_left(const near_round& r) {
     const std::string id = format(s.member);
     const auto called = roll_.stores().find(id);
     const bool failed = called != roll_.stores().end() && !called->second.fully();
-    if (failed || std::any_of(now.begin(), now.end(), same)) continue;
+    if (s.bucket || failed || std::any_of(now.begin(), now.end(), same)) continue;
     roll_.store_failed(id, "it left the cluster before the lines around the matches were read");
   }
 }
@@ -804,6 +847,11 @@ env::awaitable<result<>> cluster_answer::read_own(answer_source& s) {
   s.holds_from_ms = s.own->holds_from_ms();
   s.begun = true;
   note_news();
+  while (s.dormant) {
+    co_await room_.wait();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "the answer has ended");
+  }
   own_sink to(*this, s);
   CO_TRY_LET(s.summary, co_await s.own->give(s.ask, to));
   co_return result<>{};

@@ -11,6 +11,9 @@
 // For a count, a store that reads all copies of an hour counts it by itself, up to the oldest
 // record that any ingester still holds: nobody else gives any of those records.
 //
+// The bucket is one more store, for old hours. If the newest lines come first and may be enough,
+// its sources stay dormant until the merge has given out everything newer.
+//
 // Each source may have only its share of the memory waiting here, but at least one block. The rest
 // waits at the source.
 #pragma once
@@ -53,6 +56,7 @@ struct answer_source {
   // Of a store: its number in the round, and the copies of the plan that it is to give.
   std::size_t store = 0;
   std::vector<std::size_t> copies;
+  bool dormant = false;  // it reads nothing until the merge needs it
 
   // What it has sent.
   answer_summary summary;  // the newest
@@ -124,6 +128,7 @@ class cluster_answer final : public match_source {
   void settle();
   bool context_waits() const { return context_ && context_->waits(); }
   bool unlabelled() const;
+  void wake_dormant();
 
   void start(source_ptr s);
   env::awaitable<void> run(source_ptr s);
@@ -179,6 +184,7 @@ class cluster_answer final : public match_source {
   response_tally roll_;
   silent_members silent_;
   std::set<ulid> answered_;
+  std::unique_ptr<bucket_visit> bucket_;  // null if the node has none
   store_round round_;
   std::vector<source_ptr> sources_;  // numbers as in the merge
   std::optional<answer_merge> merge_;

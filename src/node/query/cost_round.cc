@@ -4,6 +4,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/verdict.h"
+#include "node/query/bucket_visit.h"
 #include "node/query/data_searcher.h"
 #include "node/query/store_round.h"
 #include "oklog/query/stream_costs.h"
@@ -21,7 +22,9 @@ class cost_round {
         members_(members),
         own_(own),
         memory_(memory),
-        stores_(peers_, members, true) {}
+        bucket_(own.bucket() ? std::make_unique<bucket_visit>(*own.bucket(), what_.q, false)
+                             : nullptr),
+        stores_(peers_, members, true, bucket_.get()) {}
 
   env::awaitable<said_costs> ask(api::part_ask what, std::string name);
 
@@ -47,6 +50,7 @@ class cost_round {
   std::vector<std::shared_ptr<stream_costs>> streams_;  // of each answer
   response_tally roll_;
   silent_members silent_;
+  std::unique_ptr<bucket_visit> bucket_;  // null if the node has none
   store_round stores_;
 };
 
@@ -60,7 +64,9 @@ env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name)
   co_await stores_.ask(q.from, q.to, own_, memory_, members_asked_max, roll_, silent_);
   co_await ask_stores();
   said_costs all{std::move(costs_), {}};
-  all.covered = verdict(roll_, account_now(env_, members_, stores_.roster(), q));
+  accounting who = account_now(env_, members_, stores_.roster(), q);
+  if (bucket_) bucket_->add_to(who);
+  all.covered = verdict(roll_, who);
   if (what_.streams) {
     all.streams = std::make_shared<stream_costs>();
     const auto merge = [&] {
@@ -182,7 +188,8 @@ env::awaitable<void> cost_round::ask_store(share& s) {
 env::awaitable<said_costs> gather_any_costs(env::environment env, const membership& members,
                                             local_data& local, api::part_ask what, std::string name,
                                             std::size_t memory) {
-  if (local.alone()) {  // there are no copies to choose from
+  const bool needs_bucket = local.bucket() != nullptr && local.bucket()->is_needed_for(what.q);
+  if (local.alone() && !needs_bucket) {  // there are no copies to choose from
     const pinned_data all = local.pin_all(what.q, api::breadth::cluster);
     co_return co_await local.searcher().find_costs(what, all, std::move(name));
   }

@@ -31,8 +31,8 @@ class data_searcher {
                                         std::string name);
 
   // `q`, `p` and `sink` outlive the result. `sink` may be null.
-  std::unique_ptr<block_supply> supply(const query& q, const pinned_data& p,
-                                       std::size_t blocks_at_once, batch_sink* sink);
+  std::unique_ptr<span_supply> supply(const query& q, const pinned_data& p,
+                                      std::size_t blocks_at_once, batch_sink* sink);
   // The most blocks that one search should list at a time (rule K23).
   std::size_t blocks_at_once() const;
   // Call it before counting into `counts`.

@@ -80,7 +80,7 @@ disk_supply::disk_supply(env::environment env, const query& q, const pinned_data
       on_damaged_filters_(std::move(on_damaged_filters)),
       parts_(cut_time(q, p.stored.segments, blocks_at_once)) {}
 
-env::awaitable<std::optional<block_supply::span>> disk_supply::next() {
+env::awaitable<std::optional<span_supply::span>> disk_supply::next() {
   const time_part& part = parts_[next_++];
   query some = q_;
   some.from = part.from;

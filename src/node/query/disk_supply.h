@@ -4,14 +4,14 @@
 #include <functional>
 #include <vector>
 
-#include "node/query/block_supply.h"
 #include "node/query/own_part.h"
 #include "node/query/pinned_data.h"
+#include "node/query/span_supply.h"
 #include "oklog/store/time_parts.h"
 
 namespace oklog::node {
 
-class disk_supply final : public block_supply {
+class disk_supply final : public span_supply {
  public:
   using damage_report = std::function<void(const error&)>;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/query/bucket_holder.h"
 #include "node/query/given_records.h"
 #include "node/query/live_followers.h"
 #include "node/query/live_match.h"
@@ -75,7 +76,7 @@ class live_streams::stream {
   env::awaitable<result<>> begin(admission::pass pass) {
     const admission::pass slot = std::move(pass);  // released when this returns
     const wall_time begun = env_.clock.now();      // the clock may be set while others are asked
-    const coverage expected = expected_coverage();
+    const coverage expected = expected_coverage(q_);
     query_stats stats;
     stats.nodes_queried = 1;
     CO_TRY(co_await to_.begin(expected, stats, duration::zero()));
@@ -92,15 +93,27 @@ class live_streams::stream {
   }
 
   // Without asking any other node, so that the headers wait for nothing.
-  coverage expected_coverage() const {
+  coverage expected_coverage(const query& q) const {
     const local_data& local = owner_.local_;
-    if (breadth_ == api::breadth::cluster) return local.expected_coverage_from(q_);
-    return q_.from_given ? local.pin_all(q_, breadth_).covered : coverage();
+    if (breadth_ == api::breadth::cluster) return local.expected_coverage_from(q);
+    return q.from_given ? local.pin_all(q, breadth_).covered : coverage();
+  }
+
+  // Once the history is sent, the stream no longer depends on the bucket, however old its start is.
+  coverage coverage_after_history() const {
+    const bucket_holder* const bucket = owner_.local_.bucket();
+    const auto on_disks = bucket ? bucket->note_for_disks(q_).on_disks_since : std::nullopt;
+    if (!on_disks) return expected_coverage(q_);
+    query recent = q_;
+    recent.from = ulid::lowest(static_cast<std::uint64_t>(unix_ms(*on_disks)));
+    coverage all = expected_coverage(recent);
+    all.add(old_history_);
+    return all;
   }
 
   stream_state state() const {
     stream_state is;
-    is.covered = expected_coverage();
+    is.covered = coverage_after_history();
     if (others_) {
       others_->add_missing(is.covered);
       others_->add_late(is);
@@ -132,7 +145,14 @@ class live_streams::stream {
     co_await matches->finish();
     if (!sent) co_return sent.error();
     unlabelled_ = unlabelled_ || matches->stats().unlabelled;
-    co_return matches->answered().state != coverage_state::partial;
+    coverage answered = matches->answered();
+    const bool complete = answered.state != coverage_state::partial;
+    if (complete) {
+      answered.state = coverage_state::full;
+      answered.missing.clear();
+    }
+    if (answered.on_disks_since) old_history_.add(answered);
+    co_return complete;
   }
 
   // Queries for the lines that the stream has missed, because an ingester was unreachable or the
@@ -204,6 +224,7 @@ class live_streams::stream {
   live_watcher watcher_;
   std::optional<live_followers> others_;  // none for a stream of this node alone
   given_records sent_;
+  coverage old_history_;            // of a history that reached into the bucket
   bool unlabelled_ = false;         // lines were left out because their labels are unknown
   std::optional<ulid> retry_from_;  // a catch-up from here on was incomplete
   boot_time retry_at_{};

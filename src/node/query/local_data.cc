@@ -6,6 +6,7 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/query_floors.h"
+#include "node/query/bucket_holder.h"
 #include "node/query/data_searcher.h"
 #include "oklog/store/context.h"
 
@@ -61,6 +62,7 @@ bool local_data::alone() const {
 // Context crosses the borders between time parts, so a direct read has to list all blocks at once.
 // cluster_answer instead fetches the neighbours of a few matches at a time.
 bool local_data::can_read_directly(const query& q) const {
+  if (bucket_ && bucket_->is_needed_for(q)) return false;
   if (!st_ || !q.context.wanted() || q.count_only) return true;
   std::size_t blocks = 0;
   for (const segment_ptr& s : st_->log().snapshot(q.from, q.to).segments) {
@@ -113,6 +115,7 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
     note_floor(p.covered, from, highest_floor(on_disk, &q));
   }
   if (b == api::breadth::cluster) add_doubt(p.covered);
+  if (bucket_) p.covered.add(bucket_->note_for_disks(q));
   return p;
 }
 
@@ -125,6 +128,7 @@ coverage local_data::expected_coverage_from(const query& q) const {
   const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   accounting who = account_now(env_, members_, roster(), q);
   who.to_ms = now_ms;
+  if (bucket_) bucket_->predict(who);
   return expected_coverage(who, members_, *st_, in_);
 }
 

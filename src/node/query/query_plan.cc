@@ -29,6 +29,7 @@ query_plan::query_plan(const std::vector<listed_store>& stores, bool labels)
   for (std::size_t i = 0; i < stores.size(); ++i) {
     ids_.push_back(stores[i].id);
     own_.push_back(stores[i].own);
+    if (stores[i].bucket) bucket_ = i;
     for (const catalogue_partition& p : stores[i].held.partitions) {
       const set_digest known_labels = labels ? p.labels.value_or(set_digest()) : set_digest();
       const copy_key key{p.where, p.digest.count, p.digest.sum, known_labels.count,
@@ -44,7 +45,7 @@ query_plan::query_plan(const std::vector<listed_store>& stores, bool labels)
   // In order of time, as they will be read: the stores take turns.
   for (const auto& [key, n] : known) {
     plan_copy& copy = copies_[n];
-    copy.reader = choose(copy, stores.size())->store;
+    copy.reader = choose(copy, stores.size(), true)->store;
     load_[copy.reader] += copy.bytes;
   }
   if (labels) mark_undecided();
@@ -69,17 +70,17 @@ double query_plan::cost(std::size_t store, std::uint64_t bytes) const {
 
 // The least troubled, then the least laden; of equals the one that the copy's rank names, so that
 // small queries of one hour do not all go to the same store.
-plan_copy::holder* query_plan::choose(plan_copy& copy, std::size_t but) {
+plan_copy::holder* query_plan::choose(plan_copy& copy, std::size_t but, bool or_bucket) {
   plan_copy::holder* best = nullptr;
   const auto better = [&](const plan_copy::holder& a, const plan_copy::holder& b) {
     const auto rank = [&](const plan_copy::holder& h) {
-      return std::tuple(h.is, troubles_[h.store], cost(h.store, copy.bytes),
+      return std::tuple(h.store == bucket_, h.is, troubles_[h.store], cost(h.store, copy.bytes),
                         ~rendezvous_weight(copy.where, ids_[h.store]), h.store);
     };
     return rank(a) < rank(b);
   };
   for (plan_copy::holder& h : copy.holders) {
-    if (h.store == but || !may_be_asked(h)) continue;
+    if (h.store == but || !may_be_asked(h) || (h.store == bucket_ && !or_bucket)) continue;
     if (best == nullptr || better(h, *best)) best = &h;
   }
   return best;
@@ -103,7 +104,7 @@ void query_plan::keep_hours_together() {
         return held == nullptr || *held != n;
       });
     }
-    const plan_copy::holder* const chosen = choose(hour, ids_.size());
+    const plan_copy::holder* const chosen = choose(hour, ids_.size(), false);
     for (const std::size_t n : copies) {
       if (chosen != nullptr) copies_[n].reader = chosen->store;
       load_[copies_[n].reader] += copies_[n].bytes;
@@ -139,7 +140,7 @@ bool query_plan::replaceable(std::size_t store, const std::vector<std::size_t>& 
   return std::any_of(copies.begin(), copies.end(), [&](std::size_t n) {
     const auto& holders = copies_[n].holders;
     return std::any_of(holders.begin(), holders.end(), [&](const plan_copy::holder& h) {
-      return h.store != store && may_be_asked(h);
+      return h.store != store && h.store != bucket_ && may_be_asked(h);
     });
   });
 }
@@ -157,7 +158,7 @@ query_plan::shares query_plan::replace(std::size_t store, trouble what,
       h.is = what == trouble::failed ? copy_standing::failed
                                      : (again ? copy_standing::slow_again : copy_standing::slow);
     }
-    plan_copy::holder* const next = choose(copy, store);
+    plan_copy::holder* const next = choose(copy, store, what == trouble::failed);
     if (next == nullptr) {
       left.push_back(n);
       continue;

@@ -6,11 +6,13 @@
 // The work is spread by bytes, the same way each time; this node's own copies cost less, since they
 // cross no network. A store that does not give what it was to read is replaced, copy by copy, by
 // another that holds an equal one: first by those that have given no cause for doubt, then by those
-// that were only slow, once more. Pure.
+// that were only slow, once more. The bucket ranks behind all disks: it reads what no store has,
+// and what is left when stores have failed, but never takes over from one that is only slow. Pure.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +25,7 @@ struct listed_store {
   std::string id;
   store_catalogue held;
   bool own = false;
+  bool bucket = false;
 };
 
 // Of one partition, what all of these stores hold alike.
@@ -64,7 +67,7 @@ class query_plan {
   // Takes the hours that it has all copies of out of a share, ascending. No other share has any of
   // their records.
   std::vector<std::vector<std::size_t>> take_whole_hours(std::vector<std::size_t>& share) const;
-  // Whether another store would take any of these copies over from that one.
+  // Whether another disk would take any of these copies over from that one.
   bool replaceable(std::size_t store, const std::vector<std::size_t>& copies) const;
   // `store` does not give these copies: who reads them instead. `left` gets those that nobody else
   // holds, or is left to ask for.
@@ -76,13 +79,14 @@ class query_plan {
  private:
   void mark_undecided();
   std::map<std::uint64_t, std::vector<std::size_t>> copies_by_hour() const;
-  plan_copy::holder* choose(plan_copy& copy, std::size_t but);
+  plan_copy::holder* choose(plan_copy& copy, std::size_t but, bool or_bucket);
   double cost(std::size_t store, std::uint64_t bytes) const;
 
   std::vector<plan_copy> copies_;
   std::vector<std::map<partition, std::size_t>> held_;  // by store: where -> copy
   std::vector<std::string> ids_;
   std::vector<bool> own_;
+  std::optional<std::size_t> bucket_;    // its number among the stores
   std::vector<std::uint64_t> load_;      // bytes given to each store to read
   std::vector<std::uint64_t> troubles_;  // of each store
 };

@@ -2,7 +2,7 @@
 
 namespace oklog::node {
 
-span_search::span_search(env::environment env, const query& q, std::unique_ptr<block_supply> supply,
+span_search::span_search(env::environment env, const query& q, std::unique_ptr<span_supply> supply,
                          scan_options options, const time_histogram* counts, batch_sink* sink)
     : env_(env),
       q_(q),
@@ -14,7 +14,7 @@ span_search::span_search(env::environment env, const query& q, std::unique_ptr<b
 env::awaitable<result<>> span_search::begin_span() {
   // The merge has to know how far we are, even if the filters rule out every span.
   if (sink_ != nullptr && counts_ == nullptr && reached_) sink_->note_reached(*reached_);
-  std::optional<block_supply::span> next = co_await supply_->next();
+  std::optional<span_supply::span> next = co_await supply_->next();
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return fail(errc::cancelled, "the client has disconnected");
   query some = q_;

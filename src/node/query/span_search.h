@@ -1,4 +1,4 @@
-// One search, with a scan for each span of its block_supply. Loop thread only.
+// One search, with a scan for each span of its span_supply. Loop thread only.
 //
 //   while (!search.done()) {
 //     CO_TRY(co_await search.begin_span());
@@ -11,8 +11,8 @@
 #include <memory>
 #include <optional>
 
-#include "node/query/block_supply.h"
 #include "node/query/own_part.h"
+#include "node/query/span_supply.h"
 
 namespace oklog::node {
 
@@ -20,7 +20,7 @@ class span_search {
  public:
   // `q` outlives it. `counts`: not null if the matches are only counted. `sink` is told how far the
   // search is, and may be null.
-  span_search(env::environment env, const query& q, std::unique_ptr<block_supply> supply,
+  span_search(env::environment env, const query& q, std::unique_ptr<span_supply> supply,
               scan_options options, const time_histogram* counts, batch_sink* sink);
 
   bool done() const { return !scan_ && (at_limit_ || supply_->done()); }
@@ -42,7 +42,7 @@ class span_search {
  private:
   env::environment env_;
   const query& q_;
-  const std::unique_ptr<block_supply> supply_;
+  const std::unique_ptr<span_supply> supply_;
   const scan_options options_;
   const time_histogram* const counts_;
   batch_sink* const sink_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/query/bucket_visit.h"
 #include "oklog/api/part_api.h"
 
 namespace oklog::node {
@@ -63,14 +64,29 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
     if (called == roll.stores().end() || !called->second.fully()) continue;
     roll.store_failed(format(id), "it left the cluster while the query was starting");
   }
-  std::vector<listed_store> listed;
-  for (const store& s : stores_) listed.push_back({s.id, s.held(), s.own != nullptr});
-  plan_ = query_plan(listed, labels_);
   roster_ = own.roster();
   for (const store& s : stores_) {
     // Of its own store this node knows best.
     if (s.pin && (*s.pin)->roster) roster_.merge(*(*s.pin)->roster, members_.self().id);
   }
+  if (bucket_ != nullptr) co_await pin_bucket(from, to, memory);
+  std::vector<listed_store> listed;
+  for (const store& s : stores_) listed.push_back({s.id, s.held(), s.own != nullptr, s.bucket});
+  plan_ = query_plan(listed, labels_);
+}
+
+// In the tally it has the id 0. No roster counts that, so if it fails the answer is partial.
+env::awaitable<void> store_round::pin_bucket(ulid from, ulid to, std::size_t memory) {
+  std::vector<const store_catalogue*> disks;
+  disks.reserve(stores_.size());
+  for (const store& s : stores_) disks.push_back(&s.held());
+  store pinned;
+  pinned.own = co_await bucket_->pin(from, to, roster_, std::move(disks), memory);
+  if (!pinned.own) co_return;
+  pinned.id = pinned.own->held().store_id;
+  pinned.who = "the bucket";
+  pinned.settled = pinned.bucket = true;
+  stores_.push_back(std::move(pinned));
 }
 
 env::awaitable<void> store_round::ask_all(ulid from, ulid to, std::size_t stores_max,

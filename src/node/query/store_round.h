@@ -1,5 +1,6 @@
 // All stores, asked once to pin what they hold of a span of time, and the plan of who reads what of
-// it (rules K17, K18). The pins are held as long as this is. Loop thread only.
+// it (rules K17, K18). The bucket is pinned last (B6), and counts as one more store. The pins are
+// held as long as this is. Loop thread only.
 #pragma once
 
 #include <map>
@@ -49,6 +50,8 @@ http::client client_for_query(env::environment env);
 // Members that did not answer, and why. They are not asked again for the same query.
 using silent_members = std::map<ulid, std::string>;
 
+class bucket_visit;
+
 class store_round {
  public:
   struct store {
@@ -61,18 +64,21 @@ class store_round {
     bool settled = false;              // pinned, or failed
     std::uint64_t heard = 0;           // signs of life
     std::uint64_t heard_before = 0;
-    unsigned quiet = 0;  // looks without one
+    unsigned quiet = 0;   // looks without one
+    bool bucket = false;  // no member: `own` reads the bucket
     const store_catalogue& held() const { return own ? own->held() : (*pin)->held; }
   };
 
   // `labels`: copies that know different labels count as different. `first`: an earlier round of
-  // the same query that still holds its pins, or null; the new pins are attached to those.
-  store_round(http::client peers, const membership& members, bool labels,
+  // the same query that still holds its pins, or null; the new pins are attached to those. `bucket`
+  // is null if the node has none.
+  store_round(http::client peers, const membership& members, bool labels, bucket_visit* bucket,
               const store_round* first = nullptr)
       : env_(peers.environment()),
         peers_(std::move(peers)),
         members_(members),
         labels_(labels),
+        bucket_(bucket),
         first_(first),
         news_(env_.loop) {}
 
@@ -100,12 +106,14 @@ class store_round {
                              const response_tally& roll) const;
   env::awaitable<void> pin_one(cluster::member m, ulid from, ulid to, store& into,
                                response_tally& roll, silent_members& silent);
+  env::awaitable<void> pin_bucket(ulid from, ulid to, std::size_t memory);
   std::string token_of(const std::string& id) const;
 
   env::environment env_;
   http::client peers_;
   const membership& members_;
   const bool labels_;
+  bucket_visit* const bucket_;
   const store_round* first_;
   env::event news_;
   std::vector<store> stores_;

@@ -11,7 +11,7 @@
 
 namespace oklog::node {
 
-class block_supply {
+class span_supply {
  public:
   struct span {
     ulid from;
@@ -19,7 +19,7 @@ class block_supply {
     std::vector<block_ref> blocks;
   };
 
-  virtual ~block_supply() = default;
+  virtual ~span_supply() = default;
   // Whether it knows that no span is left.
   virtual bool done() const = 0;
   // In the query's order. Nothing if no span was left after all. REQUIRES: !done().
@@ -31,6 +31,6 @@ class block_supply {
 };
 
 // The query outlives the result.
-using supply_maker = std::function<std::unique_ptr<block_supply>(const query&)>;
+using supply_maker = std::function<std::unique_ptr<span_supply>(const query&)>;
 
 }  // namespace oklog::node

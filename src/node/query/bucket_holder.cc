@@ -1,0 +1,150 @@
+#include "node/query/bucket_holder.h"
+
+#include <algorithm>
+
+#include "oklog/store/context.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration look_for_listing_every = std::chrono::milliseconds(20);
+
+// If so, every floor is known.
+bool all_stores_pinned(const bucket_question& what) {
+  return std::ranges::all_of(what.roster.counted(), [&what](const cluster::store_entry* e) {
+    const std::string id = format(e->id);
+    return std::ranges::any_of(what.disks,
+                               [&id](const auto* held) { return held->store_id == id; });
+  });
+}
+
+bool is_on_a_disk(const bucket::stored_object& object, const bucket_question& what) {
+  return std::ranges::any_of(what.disks, [&object](const store_catalogue* held) {
+    const catalogue_partition* const p = held->find(object.name.where);
+    return p != nullptr && is_copy_of(object, *p);
+  });
+}
+
+}  // namespace
+
+bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& p) {
+  return p.labels && bucket::name_object(p.where, p.digest, *p.labels) == object.name;
+}
+
+bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& who) const {
+  // A cluster has no objects before it has an id.
+  if (parts_.index.cluster() == ulid()) return {};
+  const bucket::contents_ptr known = parts_.index.current();
+  const auto now_ms = std::max<std::int64_t>(unix_ms(parts_.env.clock.now()), 0);
+  return bucket_reach::of(asked, who, parts_.store.log().rules(),
+                          known ? known->adopted_before() : 0,
+                          static_cast<std::uint64_t>(now_ms) / window_ms);
+}
+
+std::string bucket_holder::why_unlisted() const {
+  std::string why = "old lines may be missing: this node ";
+  why += parts_.index.current() ? "has not been able to list the bucket for over " +
+                                      format_duration(parts_.options.timing.listing_age_max())
+                                : "has not listed the bucket since it started";
+  const std::string& trouble = parts_.client.trouble();
+  return trouble.empty() ? why + "; try again shortly" : why + ": " + trouble;
+}
+
+bucket_findings bucket_holder::find(const bucket_question& what) const {
+  const bucket_reach reach = reach_of(what.asked, what.roster);
+  bucket_findings found;
+  if (what.from < reach.disks_from) {
+    found.span.on_disks_since = bucket::start_of_window(reach.disks_from);
+  }
+  const bool fresh = parts_.index.fresh() != nullptr;
+  found.gaps_before = fresh ? reach.disks_from : reach.moved_before;
+  if (found.gaps_before > 0 && !all_stores_pinned(what)) found.gaps_before = reach.read_before;
+  // Without a recent listing the bucket is probably away, and is left alone if possible.
+  const std::uint64_t read_before = fresh ? reach.read_before : found.gaps_before;
+  const bool disks_only = what.asked != nullptr && what.asked->disks_only;
+  found.consulted = what.from < read_before && !disks_only;
+  if (!found.consulted) {
+    found.span.since = found.span.on_disks_since;
+    return found;
+  }
+  if (!fresh) found.gaps.add_missing(why_unlisted());
+  found.contents = parts_.index.current();
+  if (!found.contents) return found;
+
+  bucket::wanted_hours wanted{what.from, std::min(what.to, read_before - 1)};
+  if (what.asked != nullptr) {
+    wanted.topic = [&what](std::string_view topic) { return what.asked->wants_topic(topic); };
+  }
+  wanted.listed_before = reach.moved_before;
+  bucket::found_objects all = found.contents->find(wanted);
+  found.objects = std::move(all.objects);
+  if (all.covered.since && found.span.on_disks_since) {
+    found.span.since = std::min(all.covered.since, found.span.on_disks_since);
+  }
+  // The gaps of an old listing may have been closed since.
+  if (!fresh || (all.covered.missing.empty() && all.covered.given_up.empty())) return found;
+  wanted.on_disk = [&what](const bucket::stored_object& o) { return is_on_a_disk(o, what); };
+  found.gaps = found.contents->find(wanted).covered;
+  found.gaps.since.reset();
+  return found;
+}
+
+env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uint64_t window,
+                                                        const cluster::roster& who) const {
+  if (parts_.index.current() || q.disks_only || window >= reach_of(&q, who).moved_before) co_return;
+  const boot_time until = parts_.env.clock.boot() + first_listing_wait;
+  bool stopped = false;
+  while (!stopped && !parts_.index.current() && parts_.client.trouble().empty() &&
+         parts_.env.clock.boot() < until) {
+    co_await parts_.env.loop.sleep(look_for_listing_every);
+    stopped = co_await env::is_cancelled();
+  }
+}
+
+bool bucket_holder::has_expired(const bucket::stored_object& object) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
+  if (cluster == nullptr) return false;
+  const std::uint64_t number = bucket::day_of(object.name.where.window);
+  if (number < cluster->origin().expired_before) return true;
+  const bucket::day_ptr day = cluster->day(number);
+  const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr;
+  return entry != nullptr && entry->state == bucket::object_state::expired;
+}
+
+bool bucket_holder::is_needed_for(const query& q) const {
+  return !q.disks_only && window_of(context_range(q).first) <
+                              reach_of(&q, parts_.store.roster().roster()).disks_from;
+}
+
+coverage bucket_holder::note_for_disks(const query& q) const {
+  const std::uint64_t floor = reach_of(&q, parts_.store.roster().roster()).disks_from;
+  coverage c;
+  if (window_of(q.from) < floor) c.since = c.on_disks_since = bucket::start_of_window(floor);
+  return c;
+}
+
+// Nobody has said what the disks have, so only the hours that have left them are judged.
+void bucket_holder::predict(accounting& who) const {
+  const std::uint64_t from = who.from_ms / window_ms;
+  const std::uint64_t floor = reach_of(who.asked, who.roster).disks_from;
+  if (from >= floor) return;
+  const bucket_findings found =
+      find({who.asked, from, std::min(who.to_ms / window_ms, floor - 1), who.roster});
+  who.bucket_answered = found.consulted;
+  who.of_bucket = found.span;
+  who.of_bucket.add(shown_gaps(who.asked, found.gaps));
+}
+
+coverage shown_gaps(const query* asked, coverage gaps) {
+  if (asked == nullptr || !asked->without_totals) return gaps;
+  if (!gaps.missing.empty()) {
+    gaps.missing = {
+        "some old lines cannot be read from the bucket; an operator can see why with `oklog "
+        "status`"};
+  }
+  if (!gaps.given_up.empty()) gaps.given_up = {"some old lines in the bucket were lost for good"};
+  return gaps;
+}
+
+}  // namespace oklog::node
