@@ -96,7 +96,6 @@ env::awaitable<result<>> handle_catalogue(const store_log& log, env::scheduler& 
 
 std::string to_json(const store_catalogue& c, catalogue_detail d) {
   ordered_json j{{"store", c.store_id}, {"floor", c.floor}, {"partitions", ordered_json::array()}};
-  if (c.by_topic) j["floors"] = topic_floors_codec::write(*c.by_topic);
   ordered_json& partitions = j["partitions"];
   for (const catalogue_partition& p : c.partitions) {
     partitions.push_back(partition_json.write(p));
@@ -104,6 +103,7 @@ std::string to_json(const store_catalogue& c, catalogue_detail d) {
     ordered_json& segments = partitions.back()["segments"] = ordered_json::array();
     for (const catalogue_segment& s : p.segments) segments.push_back(segment_json.write(s));
   }
+  if (c.by_topic) j["floors"] = topic_floors_codec::write(*c.by_topic);
   return json_text(j) + "\n";
 }
 

@@ -5,6 +5,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/store/keep_rules.h"
 
 namespace oklog {
 
@@ -15,7 +16,8 @@ constexpr std::uint64_t rendezvous_seed = 0x6f6b6c6f67;
 std::uint64_t rendezvous_weight(const partition& where, const std::string& store_id) {
   std::string bytes;
   put_int(bytes, where.window);
-  put_int(bytes, where.shard);
+  // The classes of a shard lie together, so that one store can count an hour by itself.
+  put_int(bytes, shard_in_class(where.shard, 0));
   bytes += store_id;
   return xxh3_64(bytes, rendezvous_seed);
 }

@@ -446,8 +446,17 @@ void store_log::remember_removed(std::uint64_t below, const topic_set& topics) {
 
 // With rules only what was written down counts: a part of an answer has one `since` for all topics,
 // so it cannot say that one of them has just become too old to be repaired.
+// After a time was made longer, hours below a floor may come in again, and need their copies too.
 topic_floors store_log::floors() const {
-  return floors_first_ ? removed_.off_disk : promised();
+  if (!floors_first_) return promised();
+  const wall_time by = old_by();
+  if (config_.retention.retain_bytes != 0 || by == wall_time{}) return removed_.off_disk;
+  topic_floors::by_topic named = removed_.off_disk.named();
+  for (auto& [topic, floor] : named) {
+    floor = std::min(floor, oldest_window(by, rules_.of(topic).disk));
+  }
+  const std::uint64_t others = oldest_window(by, rules_.others().disk);
+  return topic_floors(std::min(removed_.off_disk.others(), others), std::move(named));
 }
 
 topic_floors store_log::promised() const {
@@ -472,13 +481,15 @@ topic_set store_log::topics_of(const partition_state& state) const {
   std::set<std::string_view> named;
   bool others = false;
   for (const auto& [name, segment] : state.members) {
-    for (const std::string& topic : segment->footer.topics) {
-      if (known.contains(topic)) {
-        named.insert(topic);
-      } else {
-        others = true;
-      }
+    // A segment may have thousands of topics, and every query asks.
+    const std::vector<std::string>& topics = segment->footer.topics;
+    std::size_t found = 0;
+    for (const auto& [topic, floor] : known) {
+      if (!std::ranges::binary_search(topics, topic)) continue;
+      named.insert(topic);
+      ++found;
     }
+    others = others || found < topics.size();
   }
   return {{named.begin(), named.end()}, others};
 }

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "oklog/base/class_floors.h"
 #include "oklog/base/time.h"
 #include "oklog/segment/store_segment.h"
 
@@ -21,6 +20,8 @@ struct keep_time {
   friend bool operator==(const keep_time&, const keep_time&) = default;
 };
 
+// The top byte of a partition's shard. 0: topics without a rule, and all that was stored earlier.
+using retention_class = std::uint8_t;
 inline constexpr unsigned class_shift = 24;
 inline retention_class class_of(const partition& where) {
   return static_cast<retention_class>(where.shard >> class_shift);

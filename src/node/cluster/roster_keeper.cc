@@ -304,12 +304,18 @@ env::awaitable<result<>> roster_keeper::write_floors() {
   co_return co_await change_self(options_.describe_retention);
 }
 
+// It pulls first, like every exchange: what the other remembers may show a restored copy (K16).
 env::awaitable<result<>> roster_keeper::tell_all() {
+  CO_TRY(on_disk());
   result<> told;
   const std::vector<cluster::member> others = other_stores();
   for (const cluster::member& m : others) {
     const std::string api = format(m.data.api());
-    const auto taken = co_await push(m.id, api);
+    const auto same = co_await pull(m.id, api);
+    if (restored_) co_return fail(errc::conflict, doubt());
+    result<> taken;
+    if (!same) taken = same.error();
+    if (same && !*same) taken = co_await push(m.id, api);
     if (!taken) told = with_context(api, taken.error());
   }
   co_return told;

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "node/coverage/accounts.h"
+#include "node/query/bucket_holder.h"
 #include "node/query/store_round.h"
 #include "oklog/base/bytes.h"
 
@@ -20,6 +21,33 @@ held_set held_set_of(const catalogue_partition& p) {
   return {p.where, p.digest.count, p.digest.sum, labels.count, labels.sum};
 }
 
+// The same as for its copy on a disk, so that moving to the bucket changes no digest. Until a list
+// describes it, only its name is known.
+held_set held_set_of(const bucket::stored_object& o) {
+  if (!o.listed) return {o.name.where, 0, hash128{o.name.hash.hi, o.name.hash.lo}, 0, hash128{}};
+  return {o.name.where, o.digest.count, o.digest.sum, o.labels.count, o.labels.sum};
+}
+
+// The objects of these hours that no disk has. Notes in `who` if there may be more.
+std::vector<bucket::object_ptr> only_in_bucket(const bucket_holder& holder,
+                                               const std::vector<const store_catalogue*>& stores,
+                                               accounting& who) {
+  bucket_findings found =
+      holder.find({nullptr, who.from_ms / window_ms, who.to_ms / window_ms, who.roster, stores});
+  who.bucket_answered = found.consulted;
+  // Guests get the digests too, and must not see the names of objects.
+  if (found.gaps.state == coverage_state::partial) {
+    who.of_bucket.add_missing("old hours in the bucket may be missing: see `oklog status`");
+  }
+  std::erase_if(found.objects, [&stores](const bucket::object_ptr& object) {
+    return std::ranges::any_of(stores, [&object](const store_catalogue* held) {
+      const catalogue_partition* p = held->find(object->name.where);
+      return p != nullptr && is_copy_of(*object, *p);
+    });
+  });
+  return std::move(found.objects);
+}
+
 void append_set(std::string& bytes, const held_set& s) {
   const auto& [where, count, sum, labelled, labels] = s;
   for (const std::uint64_t n :
@@ -28,14 +56,15 @@ void append_set(std::string& bytes, const held_set& s) {
   }
 }
 
-// Below these floors hours are gone for good. The floors in catalogues also pass hours that have
-// only moved to the bucket.
+// Below these floors hours are gone for good. With rules or a bucket the floors in catalogues will
+// not do: they go down when a time is made longer, and pass hours that have moved to the bucket.
 topic_floors final_floors(const membership& members, const cluster::roster& known,
                           const std::vector<const store_catalogue*>& stores) {
-  const auto has_bucket = [](const cluster::member& m) {
-    return cluster::keeps_up(abilities_of(m.data).in_force, cluster::bucket_format);
+  const auto has_begun = [](const cluster::member& m) {
+    return (abilities_of(m.data).in_force & (cluster::classes_format | cluster::bucket_format)) !=
+           0;
   };
-  if (std::ranges::any_of(members.all(), has_bucket)) return known.floors().discarded;
+  if (std::ranges::any_of(members.all(), has_begun)) return known.floors().discarded;
   topic_floors floors;
   for (const store_catalogue* s : stores) floors.raise(s->floors());
   return floors;
@@ -51,12 +80,16 @@ api::hour_digests cut_hours(const api::hour_digests& all, std::uint64_t first, s
 
 // For each hour from the floor on, the hash of its distinct partitions. Runs on the pool.
 std::vector<api::hour_digest> digest_hours(const std::vector<const store_catalogue*>& stores,
+                                           const std::vector<bucket::object_ptr>& objects,
                                            std::uint64_t floor) {
   std::set<held_set> all;  // by hour first
   for (const store_catalogue* s : stores) {
     for (const catalogue_partition& p : s->partitions) {
       if (p.where.window >= floor) all.insert(held_set_of(p));
     }
+  }
+  for (const bucket::object_ptr& object : objects) {
+    if (object->name.where.window >= floor) all.insert(held_set_of(*object));
   }
   std::vector<api::hour_digest> hours;
   std::string bytes;
@@ -130,11 +163,13 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   co_await ask_stores(roll, held);
   accounting who = account_now(env_, members_, own_.roster(), from.ms(), to.ms());
   who.stores_alone = true;
+  std::vector<bucket::object_ptr> objects;
+  if (const bucket_holder* holder = own_.bucket()) objects = only_in_bucket(*holder, held, who);
   r.found.covered = verdict(roll, who);
   topic_floors floors = final_floors(members_, who.roster, held);
   r.found.floor = floors.lowest();
   if (!floors.named().empty()) r.found.by_topic = std::move(floors);
-  const auto digest = [&] { r.found.hours = digest_hours(held, r.found.floor); };
+  const auto digest = [&] { r.found.hours = digest_hours(held, objects, r.found.floor); };
   co_await env::offload(env_.loop, digest);
 }
 

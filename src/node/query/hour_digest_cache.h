@@ -1,5 +1,5 @@
-// A digest of each hour of the cluster, made from the catalogues of all stores. It changes when a
-// record is added anywhere, but not when an equal copy is made. Loop thread only.
+// A digest of each hour of the cluster, made from the catalogues of all stores and from the bucket.
+// It changes when a record is added anywhere, but not when an equal copy is made. Loop thread only.
 //
 // Standing queries ask for it all the time. One round of all stores serves every caller within a
 // second, and covers all hours that were asked for in the last minute.

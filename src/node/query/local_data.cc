@@ -111,7 +111,7 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
   add_store(from, to, p);
   if (st_) {
     topic_floors on_disk = st_->log().promised();
-    on_disk.raise(st_->log().floors());
+    on_disk.raise(st_->log().removed().off_disk);
     note_floor(p.covered, from, highest_floor(on_disk, &q));
   }
   if (b == api::breadth::cluster) add_doubt(p.covered);
