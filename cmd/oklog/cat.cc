@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <csignal>
 
+#include "cmd/oklog/bucket_flags.h"
+#include "cmd/oklog/cat/object_input.h"
 #include "cmd/oklog/cat/segment_files.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/printer.h"
@@ -32,8 +34,25 @@ class segment_printer {
       return true;
     }
     const auto input = open(f);
-    if (input) return print_blocks(f.name, **input);
-    report(input.error().what);
+    if (!input) {
+      report(input.error().what);
+      return true;
+    }
+    return print_blocks(
+        f.name, [&input](char* out, std::size_t size) { return (*input)->read(out, size); });
+  }
+
+  // The same for a bucket. If that is away, its further objects are not tried.
+  bool print(const std::string& url, object_input& objects) {
+    const auto keys = objects.keys();
+    if (!keys) report(url + ": " + keys.error().what);
+    for (std::size_t i = 0; keys && i < keys->size(); ++i) {
+      const std::string& key = (*keys)[i];
+      if (!print_blocks(objects.url_of(key), objects.open(key))) return false;
+      if (!objects.away() || i + 1 == keys->size()) continue;
+      report(url + ": " + std::to_string(keys->size() - i - 1) + " more object(s) were not read");
+      break;
+    }
     return true;
   }
 
@@ -61,8 +80,8 @@ class segment_printer {
     return grep::make_file_input(std::move(file));
   }
 
-  bool print_blocks(const std::string& name, grep::byte_input& input) {
-    block_stream blocks([&input](char* out, std::size_t size) { return input.read(out, size); });
+  bool print_blocks(const std::string& name, read_ahead::source input) {
+    block_stream blocks(std::move(input));
     while (true) {
       const auto block = blocks.next();
       if (output_unread()) return false;  // a pipe ends early then, which is no damage
@@ -104,17 +123,52 @@ class segment_printer {
   bool troubled_ = false;
 };
 
+struct cat_bucket_flags {
+  bucket_flags access;
+  std::string ca;
+};
+
+int cat_objects(env::real_world& world, const flags& f, const cat_bucket_flags& how,
+                const std::vector<std::string>& urls, segment_printer& printer) {
+  for (const std::string& url : urls) {
+    const auto where = bucket::parse_location(url);
+    if (!where) return say("cat", where.error().what, exit_usage);
+    bucket::client_options options;
+    if (auto code = how.access.read(f, *where, how.ca, options)) return *code;
+    if (auto code = check_key_file(f, world.env().fs, options)) return *code;
+    object_input objects(world, std::move(options));
+    if (!printer.print(url, objects)) return exit_done;
+  }
+  return printer.exit_code();
+}
+
+int cat_files(const flags& f, const std::vector<std::string>& names, segment_printer& printer) {
+  if (auto code = bucket_flags::refuse_unused(f, "s3://...")) return *code;
+  if (f.typed("tls.ca")) return f.wrong("tls.ca", "has no effect without s3://...");
+  const auto files = find_files(names);
+  if (!files) return say("cat", files.error().what, exit_error);
+  for (const named_file& file : *files) {
+    if (!printer.print(file)) return exit_done;
+  }
+  return printer.exit_code();
+}
+
 }  // namespace
 
 int run_cat(const std::vector<std::string>& args) {
   std::vector<std::string> names;
   bool as_text = false;
+  cat_bucket_flags of_bucket;
   flags f("cat",
-          "Prints the lines in data files (segments) or data directories; - is standard input. It "
-          "needs no node, and continues after damage. Lines come as they are stored: unlike "
-          "'oklog query -files DIRECTORY' it neither sorts them nor drops duplicates. Exit code 3 "
-          "if something could not be read, 2 if nothing could.",
+          "Prints the lines in data files (segments) or data directories, or in an object or a "
+          "folder of a bucket (s3://...); - is standard input. It needs no node, and continues "
+          "after damage. Lines come as they are stored: unlike 'oklog query -files DIRECTORY' it "
+          "neither sorts them nor drops duplicates. Exit code 3 if something could not be read, 2 "
+          "if nothing could.",
           "[flags] FILE...");
+  of_bucket.access.declare(f);
+  f.add("tls.ca", of_bucket.ca,
+        "file with the certificate of a private authority, for an https:// bucket");
   f.own_variables();
   f.add("text", as_text,
         "write one compressed file without columns, in which zstdcat finds every line");
@@ -127,16 +181,16 @@ int run_cat(const std::vector<std::string>& args) {
   if (as_text && terminal) {
     return f.wrong("text", "writes compressed data, which is not for a terminal: add > NEW.zst");
   }
-  const auto files = find_files(names);
-  if (!files) return say("cat", files.error().what, exit_error);
+  const auto urls = std::ranges::count_if(names, bucket::is_bucket_url);
+  if (urls > 0 && urls < std::ssize(names)) {
+    return say("cat", "name either files or objects in a bucket, not both", exit_usage);
+  }
   (void)std::signal(SIGPIPE, SIG_IGN);  // `| head` is no failure
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const cat_output lines = terminal ? cat_output::safe_lines : cat_output::lines;
   segment_printer printer(world.env(), as_text ? cat_output::text_blocks : lines);
-  for (const named_file& file : *files) {
-    if (!printer.print(file)) return exit_done;
-  }
-  return printer.exit_code();
+  if (urls > 0) return cat_objects(world, f, of_bucket, names, printer);
+  return cat_files(f, names, printer);
 }
 
 }  // namespace oklog::cmd

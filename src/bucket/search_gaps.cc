@@ -41,12 +41,6 @@ std::string gap_sentence(const stored_object& first, const stored_object& last, 
 
 }  // namespace
 
-id_range ids_of(const stored_object& object) {
-  if (object.listed) return {object.min, object.max};
-  const std::uint64_t ms = object.name.where.window * window_ms;
-  return {ulid::lowest(ms), ulid::highest(ms + window_ms - 1)};
-}
-
 void search_gaps::add_unreadable(const object_ptr& object, const error& why) {
   unreadable_.try_emplace({object->name, object->cluster}, unreadable{object, why});
 }

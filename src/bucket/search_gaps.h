@@ -8,18 +8,10 @@
 #include <vector>
 
 #include "oklog/bucket/client.h"
-#include "oklog/bucket/stored_object.h"
+#include "oklog/bucket/id_range.h"
 #include "oklog/query/query.h"
 
 namespace oklog::bucket {
-
-// Both ends are included.
-struct id_range {
-  ulid min;
-  ulid max;
-};
-// Its whole hour, unless a list says more.
-id_range ids_of(const stored_object& object);
 
 class search_gaps {
  public:

@@ -23,29 +23,7 @@
 #include "oklog/store/store_log.h"
 
 namespace oklog::cmd {
-
-// A query over what an archive holds, in this process: the answer a node would send.
-struct archive_answer {
-  query_stats stats;
-  coverage covered;
-};
-
-// Hands the answer's bytes to `take`, as they would come over the wire, until it returns false. Or
-// counts the matches, where `counts` is given.
-env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, const archive& a,
-                                            std::function<bool(std::string_view)> take,
-                                            time_histogram* counts = nullptr);
-
 namespace {
-
-result<archive> open_all(env::filesystem& fs, const std::vector<named_file>& directories) {
-  archive all;
-  for (const named_file& d : directories) {
-    TRY_LET(archive one, open_archive(fs, d.path));
-    all.add(std::move(one));
-  }
-  return all;
-}
 
 // Through the parameters of HTTP, so that both kinds of query mean the same.
 result<query> query_of(const query_options& o, const question& q, wall_time now) {
@@ -55,27 +33,24 @@ result<query> query_of(const query_options& o, const question& q, wall_time now)
 }
 
 int verdict(const query_options& o, const archive_answer& a, bool found, duration took) {
-  if (o.verbose || o.explain) {
-    std::fputs(explain_table(to_json(a.covered, a.stats), took).c_str(), stderr);
-  }
-  const int code = found ? exit_done : exit_failed;
-  if (a.covered.state != coverage_state::partial) return code;
+  explain_summary(o, to_json(a.covered, a.stats), took);
   say_coverage(a.covered);
-  return o.allow_partial ? code : exit_partial;
+  if (a.covered.state == coverage_state::partial && !o.allow_partial) return exit_partial;
+  return found ? exit_done : exit_failed;
 }
 
 // As print_last(): where asks_twice().
-env::awaitable<int> print_last_of(env::environment e, const query_options& o, const archive& a,
+env::awaitable<int> print_last_of(env::environment e, const query_options& o, archive_source& a,
                                   wall_time now, boot_time begun) {
   auto q = query_of(o, finding_question(o), now);
   if (!q) co_return complain(q.error().what);
   last_lines last(!o.context_wanted().wanted());
   line_cutter lines;
-  const auto keep = [&](std::string_view bytes) {
+  const answer_taker keep = [&](std::string_view bytes) {
     lines.feed(bytes, [&](std::string_view line) { last.add(line); });
     return true;
   };
-  archive_answer answer = co_await scan_archive(e, *q, a, keep);
+  archive_answer answer = co_await a.search(*q, keep, nullptr);
   answer_printer to(o);
   if (last.kept() || last.empty()) {
     const bool read = last.for_each_reversed([&](std::string_view line) { return to.line(line); });
@@ -84,25 +59,18 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, co
   }
   auto again = query_of(o, showing_question(o, last.lowest(), last.highest()), now);
   if (!again) co_return complain(again.error().what);
-  const auto print = [&](std::string_view bytes) { return to.feed(bytes); };
+  const answer_taker print = [&](std::string_view bytes) { return to.feed(bytes); };
   const coverage found = std::move(answer.covered);
-  answer = co_await scan_archive(e, *again, a, print);
+  answer = co_await a.search(*again, print, nullptr);
   answer.covered.add(found);
   if (!to.finish()) co_return exit_done;
   co_return verdict(o, answer, to.found(), e.clock.boot() - begun);
 }
 
 // Only so long as there are lines: spans without end would be too many.
-result<time_histogram> histogram_within(const query_options& o, const query& q, const archive& a,
-                                        wall_time now) {
-  ulid first = ulid_max;
-  ulid last = ulid_min;
-  const auto meet = [&](const ulid& min, const ulid& max) {
-    first = std::min(first, min);
-    last = std::max(last, max);
-  };
-  for (const segment_ptr& s : a.segments) meet(s->footer.min, s->footer.max);
-  for (const block_ref& b : a.blocks) meet(b.min, b.max);
+result<time_histogram> histogram_within(const query_options& o, const query& q,
+                                        const archive_source& a, wall_time now) {
+  auto [first, last] = a.ids();
   // A rate is per second of the range that was asked for.
   if (o.table.every.empty() && o.from_given) first = q.from;
   if (o.table.every.empty() && q.to != ulid_max) last = q.asked_to();
@@ -110,13 +78,12 @@ result<time_histogram> histogram_within(const query_options& o, const query& q, 
 }
 
 env::awaitable<int> count_archive(env::environment e, const query_options& o, query q,
-                                  const archive& a) {
-  const boot_time begun = e.clock.boot();
+                                  archive_source& a, boot_time begun) {
   auto counts = histogram_within(o, q, a, e.clock.now());
   if (!counts) co_return complain(counts.error().what);
   q.labels = true;
-  const auto none = [](std::string_view) { return true; };
-  const archive_answer answer = co_await scan_archive(e, q, a, none, &*counts);
+  const answer_taker none = [](std::string_view) { return true; };
+  const archive_answer answer = co_await a.search(q, none, &*counts);
   const auto printed = print_counted(o, answer_of(o, *counts, answer.covered));
   if (const int* code = std::get_if<int>(&printed)) co_return *code;
   co_return verdict(o, answer, std::get<printed_counts>(printed).found, e.clock.boot() - begun);
@@ -124,38 +91,42 @@ env::awaitable<int> count_archive(env::environment e, const query_options& o, qu
 
 }  // namespace
 
-env::awaitable<int> query_archives(env::environment e, const flags& f, query_options o,
-                                   std::vector<named_file> directories) {
-  (void)env::raise_open_files();  // each segment is one
+env::awaitable<int> query_archive(env::environment e, const flags& f, query_options o,
+                                  archive_source& source) {
   const boot_time begun = e.clock.boot();
   const wall_time now = e.clock.now();
-  // What a directory holds is old: all of it, where no time is given.
+  // What an archive holds is old: all of it, where no time is given.
   if (!o.from_given) o.from = since_ever;
   if (!f.given("to")) o.to = format(ulid_max);
   auto q = query_of(o, question_of(o), now);
   if (!q) co_return complain(q.error().what);
-  const auto a = open_all(e.fs, directories);
-  if (!a) co_return complain("-files: " + a.error().what);
+  const result<> opened = co_await source.open(*q);
+  if (!opened) co_return complain("-files: " + opened.error().what);
   int code = exit_error;
   if (o.table.counts()) {
-    code = co_await count_archive(e, o, *q, *a);
+    code = co_await count_archive(e, o, *q, source, begun);
     co_return code;
   }
   if (asks_twice(o)) {
-    code = co_await print_last_of(e, o, *a, now, begun);
+    code = co_await print_last_of(e, o, source, now, begun);
     co_return code;
   }
   answer_printer to(o);
   bool read = true;
-  const auto print = [&](std::string_view bytes) { return read = to.feed(bytes); };
-  const archive_answer answer = co_await scan_archive(e, *q, *a, print);
+  const answer_taker print = [&](std::string_view bytes) { return read = to.feed(bytes); };
+  const archive_answer answer = co_await source.search(*q, print, nullptr);
   if (!read || !to.finish()) co_return exit_done;
   co_return verdict(o, answer, to.found(), e.clock.boot() - begun);
 }
 
-namespace {
+bool send_output(scan& from, const answer_taker& take) {
+  while (from.has_output()) {
+    if (!take(from.take_output())) return false;
+  }
+  return true;
+}
 
-using taker = std::function<bool(std::string_view)>;
+namespace {
 
 // Adds the unconsumed blocks that meet the range.
 void add_unconsumed(const archive& a, const ulid& from, const ulid& to,
@@ -172,16 +143,8 @@ std::vector<block_ref> blocks_around(const archive& a, const query& q) {
   return all;
 }
 
-// What the scan has ready. Blocking. False where no more is wanted.
-bool send_plainly(scan& s, const taker& take) {
-  while (s.has_output()) {
-    if (!take(s.take_output())) return false;
-  }
-  return true;
-}
-
-// The same as groups with the lines around them; reads neighbours from files.
-bool send_with_context(scan& s, context_writer& around, const taker& take) {
+// As send_output(), in groups with the lines around them; reads neighbours from files.
+bool send_with_context(scan& s, context_writer& around, const answer_taker& take) {
   for (bool more = true; more || s.has_output();) {
     std::string out;
     more = around.take_from(s, out);
@@ -190,11 +153,8 @@ bool send_with_context(scan& s, context_writer& around, const taker& take) {
   return true;
 }
 
-}  // namespace
-
 env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, const archive& a,
-                                            std::function<bool(std::string_view)> take,
-                                            time_histogram* counts) {
+                                            const answer_taker& take, time_histogram* counts) {
   const boot_time begun = e.clock.boot();
   selection chosen = select_blocks(q, needed::of(*q.match), a.segments);
   add_unconsumed(a, q.from, q.to, chosen.blocks);
@@ -211,7 +171,7 @@ env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, 
   bool wanted = true;
   while (wanted && !s.done()) {
     co_await driver.advance();
-    wanted = around ? send_with_context(s, *around, take) : send_plainly(s, take);
+    wanted = around ? send_with_context(s, *around, take) : send_output(s, take);
     wanted = wanted && !output_unread() && !s.counts().full();
   }
   if (!wanted) s.stop();
@@ -226,6 +186,49 @@ env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, 
     for (std::string& why : around->take_failures()) answer.covered.add_missing(std::move(why));
   }
   co_return answer;
+}
+
+class directory_source final : public archive_source {
+ public:
+  directory_source(env::environment e, std::vector<named_file> directories)
+      : env_(e), directories_(std::move(directories)) {}
+
+  env::awaitable<result<>> open(const query&) override {
+    (void)env::raise_open_files();  // each segment is one
+    for (const named_file& d : directories_) {
+      CO_TRY_LET(archive one, open_archive(env_.fs, d.path));
+      all_.add(std::move(one));
+    }
+    co_return result<>{};
+  }
+
+  std::pair<ulid, ulid> ids() const override {
+    std::pair ends(ulid_max, ulid_min);
+    const auto meet = [&ends](const ulid& min, const ulid& max) {
+      ends = {std::min(ends.first, min), std::max(ends.second, max)};
+    };
+    for (const segment_ptr& s : all_.segments) meet(s->footer.min, s->footer.max);
+    for (const block_ref& b : all_.blocks) meet(b.min, b.max);
+    return ends;
+  }
+
+  env::awaitable<archive_answer> search(const query& q, const answer_taker& take,
+                                        time_histogram* counts) override {
+    return scan_archive(env_, q, all_, take, counts);
+  }
+
+ private:
+  env::environment env_;
+  std::vector<named_file> directories_;
+  archive all_;
+};
+
+}  // namespace
+
+env::awaitable<int> query_archives(env::environment e, const flags& f, query_options o,
+                                   std::vector<named_file> directories) {
+  directory_source source(e, std::move(directories));
+  co_return co_await query_archive(e, f, std::move(o), source);
 }
 
 }  // namespace oklog::cmd

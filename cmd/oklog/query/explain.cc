@@ -9,6 +9,7 @@
 //    └ read             2           ▏
 //       cached          1  of these                      only if any
 //   bytes        50.2 KiB  of blocks, 1.1 MiB of filters; 512 KiB of text of 1.0 GiB
+//   bucket          1,042  request(s), which read 34.3 MiB      only if any
 //   time           1.2 ms  plan 0.8, read 0.1, decode 0.2, search 0.1, merge 0.0 ms of all threads
 //   records            12  coverage full
 #include "cmd/oklog/query/explain.h"
@@ -154,10 +155,19 @@ void explain_head(const query_session& s, const http::client_request& asked,
 }
 
 void explain_end(const query_session& s, const http::client_response& r, duration took) {
-  if (!s.options.verbose && !s.options.explain) return;
-  const auto summary = http::find(r.trailers(), "X-Oklog-Summary");
-  end_progress();
-  std::fputs(explain_table(summary.value_or(""), took).c_str(), stderr);
+  explain_summary(s.options, http::find(r.trailers(), "X-Oklog-Summary").value_or(""), took);
+}
+
+void explain_summary(const query_options& o, std::string_view summary, duration took) {
+  if (o.verbose || o.explain) {
+    end_progress();
+    std::fputs(explain_table(summary, took).c_str(), stderr);
+  }
+  const auto said = parse_summary(summary);
+  if (!said || said->stats.id_part_blocks == 0) return;
+  (void)complain("the word may be part of an id, and filters know only whole ids, so " +
+                 with_commas(said->stats.id_part_blocks) +
+                 " block(s) were read from the bucket; a whole id is found much faster");
 }
 
 std::string explain_table(std::string_view summary, duration took) {
@@ -169,6 +179,10 @@ std::string explain_table(std::string_view summary, duration took) {
              "of blocks and " + short_bytes(n.real("bytes", "filters_read")) + " of filters; " +
                  short_bytes(n.real("bytes", "text")) + " of text searched, of " +
                  short_bytes(n.real(nullptr, "data_set_bytes")));
+  if (const std::uint64_t requests = n.whole("bucket", "requests"); requests > 0) {
+    out += row("bucket", with_commas(requests),
+               "request(s), which read " + short_bytes(n.real("bucket", "bytes")));
+  }
   std::string stages;
   for (const char* stage : {"plan", "read", "decode", "search", "merge"}) {
     stages +=

@@ -6,6 +6,7 @@
 
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/archive.h"
+#include "cmd/oklog/query/bucket_archive.h"
 #include "cmd/oklog/query/counts.h"
 #include "cmd/oklog/query/file_grep.h"
 #include "cmd/oklog/query/file_output.h"
@@ -138,6 +139,7 @@ void pass_over(std::vector<named_file>& files, bool (*which)(const named_file&),
 }  // namespace
 
 int run_query_files(env::real_world& world, const flags& f, const query_options& o) {
+  if (o.reads_bucket()) return run_query_bucket(world, f, o);
   std::vector<std::string> arguments = o.files;
   arguments.insert(arguments.end(), o.more_files.begin(), o.more_files.end());
   auto files = find_files(arguments);

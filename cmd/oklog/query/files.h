@@ -1,5 +1,5 @@
-// oklog query -files: the same search in files that are no store's: plain, gzip and zstd text, and
-// the data directories of a node that does not run.
+// oklog query -files: the same search in files that are no store's: plain, gzip and zstd text, the
+// data directories of a node that does not run, and buckets.
 #pragma once
 
 #include "cmd/oklog/query/options.h"

@@ -206,7 +206,25 @@ std::vector<std::string> take_words(std::vector<std::string>& bare, std::size_t 
   return words;
 }
 
+std::optional<int> check_bucket(const flags& f, const query_options& o) {
+  if (!o.reads_bucket()) {
+    if (const auto url = std::ranges::find_if(o.more_files, bucket::is_bucket_url);
+        url != o.more_files.end() && !names_file(*url)) {
+      return say(f.verb().c_str(), "to search a bucket: -files " + excerpt(*url), exit_usage);
+    }
+    if (f.typed("bucket.query-max")) {
+      return f.wrong("bucket.query-max",
+                     "has no effect without -files s3://...: a node has its own");
+    }
+    return bucket_flags::refuse_unused(f, "-files s3://...");
+  }
+  return first_wrong(f, {{o.files.size() + o.more_files.size() > 1, "files",
+                          "searches one bucket, and nothing beside it"},
+                         {o.bucket_query_max == 0, "bucket.query-max", "must be more than 0"}});
+}
+
 std::optional<int> check_files(const flags& f, const query_options& o) {
+  if (auto code = check_bucket(f, o)) return code;
   if (const std::string stray = about_stray_words(f, o); !stray.empty()) {
     return say(f.verb().c_str(), stray, exit_usage);
   }
@@ -227,6 +245,10 @@ std::string table_flags::functions() const {
   std::string all;
   for (const std::string& some : calc) all.append(all.empty() ? "" : ",").append(some);
   return all;
+}
+
+bool query_options::reads_bucket() const {
+  return std::ranges::any_of(files, bucket::is_bucket_url);
 }
 
 context_lines query_options::context_wanted() const {
@@ -260,7 +282,11 @@ void declare(flags& f, query_options& o) {
   f.add("f", o.follow, "then follow new lines, until Ctrl-C");
   f.add("files", o.files,
         "search files instead: plain, .gz, .zst, - (standard input), or a stopped node's data "
-        "directory (repeatable, globs); the same as naming them after WORD");
+        "directory (repeatable, globs); the same as naming them after WORD. Or a bucket, without "
+        "any node: s3://BUCKET/PREFIX");
+  o.bucket_access.declare(f);
+  f.add_bytes("bucket.query-max", o.bucket_query_max,
+              "with -files s3://...: stop after reading this many bytes from the bucket");
   f.add_positional(o.more_files);
   f.add("allow-partial", o.allow_partial, "exit with 0 or 1 even if the answer is partial");
   f.add("stats", o.stats, "print statistics instead of lines (implies -v)");
@@ -278,7 +304,10 @@ void complete(const flags& f, query_options& o) {
   const bool asks =
       f.typed("and") || f.typed("not") || f.typed("where") || f.typed("search") || o.table.counts();
   const bool files = (asks || o.file_alone) && are_files(bare);
-  if (!f.typed("q") && before_files > 0 && !files) {
+  if (o.reads_bucket() && !f.typed("q") && !bare.empty()) {
+    o.words = std::exchange(bare, {});
+    look_for_all(o.pattern, o.words);
+  } else if (!f.typed("q") && before_files > 0 && !files) {
     o.words = take_words(bare, before_files);
     look_for_all(o.pattern, o.words);
   }

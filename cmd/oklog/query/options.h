@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/oklog/bucket_flags.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/pattern_flags.h"
@@ -48,8 +49,10 @@ struct query_options {
   std::vector<std::string> files;
   std::vector<std::string> more_files;  // the bare arguments
   std::vector<std::string> words;       // the bare arguments that are search words
-  bool file_alone = false;              // for `tail`: a single word may be a file
-  bool previous = false;                // for `logs`: containers before their restart
+  bucket_flags bucket_access;           // for -files s3://...
+  std::uint64_t bucket_query_max = bucket::options().query_bytes_max;
+  bool file_alone = false;  // for `tail`: a single word may be a file
+  bool previous = false;    // for `logs`: containers before their restart
   bool from_given = false;
   bool count = false;
   bool follow = false;
@@ -62,6 +65,8 @@ struct query_options {
   bool explain = false;
 
   context_lines context_wanted() const;
+  // Whether -files names a bucket. A bare word never does: it may be what is searched for.
+  bool reads_bucket() const;
   bool descending() const { return order == "desc"; }
 };
 

@@ -1,0 +1,137 @@
+#include "cmd/oklog/query/bucket_archive.h"
+
+#include <algorithm>
+
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/archive.h"
+#include "cmd/oklog/query/bucket_scan.h"
+#include "cmd/oklog/query/request.h"
+#include "oklog/bucket/id_range.h"
+#include "oklog/bucket/index.h"
+#include "oklog/query/terminal.h"
+#include "oklog/store/context.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr std::size_t bucket_search_memory = std::size_t{128} * 1024 * 1024;
+
+class bucket_source final : public archive_source {
+ public:
+  bucket_source(env::environment e, const bucket::client_options& options,
+                std::optional<ulid> cluster, const query_options& o)
+      : env_(e),
+        client_(e, options),
+        no_cache_(e, "", 0),
+        fetcher_(e.loop, client_, no_cache_, o.bucket_query_max),
+        cluster_(cluster),
+        from_given_(o.from_given) {}
+
+  env::awaitable<result<>> open(const query& q) override {
+    const auto [from, to] = context_range(q);
+    bucket::caller by;
+    const auto contents =
+        co_await bucket::read_contents(env_, client_, window_of(from), window_of(to), by, cluster_);
+    if (!contents) co_return with_context(format(client_.where()), contents.error());
+    bucket::wanted_hours wanted{window_of(from), window_of(to)};
+    wanted.topic = [&q](std::string_view topic) { return q.wants_topic(topic); };
+    objects_ = (*contents)->find(wanted).objects;
+    weeks_ = (*contents)->weeks();
+    wanted.from = window_of(q.from);
+    wanted.to = window_of(q.to);
+    const bucket::found_objects found = (*contents)->find(wanted);
+    covered_ = found.covered;
+    if (!from_given_) covered_.since.reset();  // nobody asked for what is gone
+    if (found.until) {
+      (void)complain("the bucket is complete up to " + format_rfc3339(*found.until) +
+                     "; later lines may be only on the nodes");
+    }
+    co_return result<>{};
+  }
+
+  std::pair<ulid, ulid> ids() const override {
+    std::pair all(ulid_max, ulid_min);
+    for (const bucket::object_ptr& object : objects_) {
+      const bucket::id_range some = ids_of(*object);
+      all = {std::min(all.first, some.min), std::max(all.second, some.max)};
+    }
+    return all;
+  }
+
+  env::awaitable<archive_answer> search(const query& q, const answer_taker& take,
+                                        time_histogram* counts) override {
+    bucket::object_search objects(env_, fetcher_, q, objects_, weeks_, bucket_search_memory);
+    const answer_taker take_and_note = [&](std::string_view bytes) {
+      quiet_ = false;
+      return take(bytes);
+    };
+    bucket_scan scanning(env_, objects, q, take_and_note, counts);
+    archive_answer answer = co_await scanning.run();
+    answer.covered.add(covered_);
+    answer.stats.bucket_requests = client_.total().requests;
+    answer.stats.bucket_bytes = client_.total().bytes_read;
+    co_return std::move(answer);
+  }
+
+  // In each second without a line. Runs until it is cancelled.
+  env::awaitable<void> show_traffic() {
+    const boot_time begun = env_.clock.boot();
+    while (true) {
+      quiet_ = true;
+      co_await env_.loop.sleep(std::chrono::seconds(1));
+      const bool ended = co_await env::is_cancelled();
+      if (ended) co_return;
+      if (!quiet_) continue;
+      const auto took = std::chrono::round<std::chrono::seconds>(env_.clock.boot() - begun);
+      show_progress("searching, " + format_duration(took) + ", " +
+                    with_commas(client_.total().requests) + " requests, " +
+                    bytes_text(client_.total().bytes_read) + " (Ctrl-C stops)");
+    }
+  }
+
+ private:
+  env::environment env_;
+  bucket::client client_;
+  bucket::cache no_cache_;
+  bucket::fetcher fetcher_;
+  const std::optional<ulid> cluster_;
+  const bool from_given_;
+  std::vector<bucket::object_ptr> objects_;
+  std::vector<bucket::stored_week> weeks_;
+  coverage covered_;
+  bool quiet_ = true;
+};
+
+env::awaitable<int> query_bucket(env::environment e, const flags& f, const query_options& o,
+                                 bucket::client_options options) {
+  const std::optional<ulid> cluster = bucket::take_cluster(options.where);
+  bucket_source source(e, options, cluster, o);
+  env::task_group beside(e.loop);
+  if (stderr_is_terminal()) beside.spawn(source.show_traffic());
+  const int code = co_await query_archive(e, f, o, source);
+  beside.stop();
+  co_await beside.join();
+  end_progress();
+  co_return code;
+}
+
+}  // namespace
+
+int run_query_bucket(env::real_world& world, const flags& f, const query_options& o) {
+  const auto where = bucket::parse_location(o.files.front());
+  if (!where) return f.wrong("files", where.error().what);
+  if (where->prefix.ends_with(".zst")) {
+    return f.wrong("files",
+                   "takes the address that the nodes have as -bucket, such as s3://acme-logs/prod; "
+                   "to print one object: oklog cat " +
+                       format(*where));
+  }
+  bucket::client_options options;
+  if (auto code = o.bucket_access.read(f, *where, o.who.ca, options)) return *code;
+  if (auto code = check_key_file(f, world.env().fs, options)) return *code;
+  return run_while_read(world, query_bucket(world.env(), f, o, std::move(options)), end_by);
+}
+
+}  // namespace oklog::cmd
