@@ -16,6 +16,14 @@ std::optional<int> check_bucket_numbers(const flags& f, const node::store_option
   return std::nullopt;
 }
 
+// An upload waits for the cluster's id, and for its partition to come to rest. A short -bucket.hold
+// shortens these waits, too.
+void fit_to_hold(node::config& config) {
+  const duration longest = config.st.bucket.timing.listing_every();
+  config.gossip.alone_after = std::min(config.gossip.alone_after, longest);
+  config.st.log.compact.quiet = std::min(config.st.log.compact.quiet, longest);
+}
+
 }  // namespace
 
 void node_bucket_flags::declare(flags& f, bucket::options& options) {
@@ -34,8 +42,7 @@ void node_bucket_flags::declare(flags& f, bucket::options& options) {
               "bytes in -store.path for what was read from the bucket (0: none)");
 }
 
-std::optional<int> node_bucket_flags::read(const flags& f, const std::string& ca,
-                                           node::store_options& store) const {
+std::optional<int> node_bucket_flags::read(const flags& f, node::config& config) const {
   if (url_.empty()) {
     for (const char* name : {"bucket.keep", "bucket.hold", "bucket.query-max", "bucket.cache"}) {
       if (f.typed(name)) return f.wrong(name, "has no effect without -bucket");
@@ -44,8 +51,9 @@ std::optional<int> node_bucket_flags::read(const flags& f, const std::string& ca
   }
   const auto where = bucket::parse_location(url_);
   if (!where) return f.wrong("bucket", where.error().what);
-  if (auto code = check_bucket_numbers(f, store)) return code;
-  return server_.read(f, *where, ca, store.bucket.client);
+  if (auto code = check_bucket_numbers(f, config.st)) return code;
+  fit_to_hold(config);
+  return server_.read(f, *where, config.tls.ca, config.st.bucket.client);
 }
 
 }  // namespace oklog::cmd

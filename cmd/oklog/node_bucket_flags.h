@@ -13,8 +13,8 @@ class node_bucket_flags {
  public:
   // `options` outlives the parsing.
   void declare(flags& f, bucket::options& options);
-  // Completes `store.bucket`. On failure it prints the error, and returns the exit code.
-  std::optional<int> read(const flags& f, const std::string& ca, node::store_options& store) const;
+  // Completes `config`. On failure it prints the error, and returns the exit code.
+  std::optional<int> read(const flags& f, node::config& config) const;
 
  private:
   std::string url_;

@@ -352,12 +352,7 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   if (auto code = read_masks(s.f, s.masks, s.config.in.log.receive.filter)) return *code;
   if (auto code = check_values(s)) return *code;
   if (auto code = read_addresses(s)) return *code;
-  if (s.config.store) {
-    if (auto code = s.bucket.read(s.f, s.config.tls.ca, s.config.st)) return *code;
-    // Nothing is uploaded before the cluster has an id.
-    duration& alone = s.config.gossip.alone_after;
-    alone = std::min(alone, s.config.st.bucket.timing.listing_every());
-  }
+  if (auto code = s.config.store ? s.bucket.read(s.f, s.config) : std::nullopt) return *code;
   leave_ports_open(s);
   env::share_one_heap();
   env::real_world world(make_stderr_logger(s.debug ? log_level::debug : log_level::info),

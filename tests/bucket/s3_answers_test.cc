@@ -9,9 +9,11 @@ using namespace oklog;
 namespace {
 
 constexpr std::string_view example_listing = R"(<?xml version="1.0" encoding="UTF-8"?>
-<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><Name>logs</Name><Prefix>p/</Prefix>
+<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
+<Name>logs</Name><Prefix>p/</Prefix>
 <IsTruncated>true</IsTruncated><NextContinuationToken>1u/x=</NextContinuationToken>
-<Contents><Key>p/a&amp;b</Key><LastModified>2026-12-22T15:04:05.000Z</LastModified><Size>42</Size></Contents>
+<Contents><Key>p/a&amp;b</Key>
+<LastModified>2026-12-22T15:04:05.000Z</LastModified><Size>42</Size></Contents>
 <CommonPrefixes><Prefix>p/c/</Prefix></CommonPrefixes></ListBucketResult>)";
 
 bucket::refusal refusal_for(unsigned status, const std::string& inside,

@@ -9,13 +9,13 @@ target_link_libraries(session_bytes PRIVATE oklog_session)
 # The release tree runs all of them. The debug tree (scripts/test --all) leaves out those about time
 # or load, and those that only look at scripts, documents, flags and output: sanitizers find nothing
 # there and take three times as long.
-set(of_release access_tour agents alerts c_reader calc cat cli clients closing column_switch coming_from commands config_file counts dashboards elastic etcd fields fire_netns fleet_crowd fluent gossip_netns grafana grep journald kafka
+set(of_release access_tour agents alerts bucket bucket_ceph c_reader calc cat cli clients closing column_switch coming_from commands config_file counts dashboards elastic etcd fields fire_netns fleet_crowd fluent gossip_netns grafana grep journald kafka
   kafka_kill kill_loop lines logql loki loki_labels lost_node make_token manifests mcp monitoring names numbered otlp outputs outputs_page outputs_web own_log package
   patterns proxy rabbitmq rabbitmq_kill readme released rotation_loop search shell_manual sources syslog tokens transfer transfer_kill where)
 # What looks for rare faults, beside fire_netns and the simulated histories: scripts/test --all.
-set(long kafka_kill kill_loop rabbitmq_kill rotation_loop)
+set(long bucket_ceph kafka_kill kill_loop rabbitmq_kill rotation_loop)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.
-set(waiting alerts etcd gossip_netns kafka logql loki outputs transfer)
+set(waiting alerts bucket etcd gossip_netns kafka logql loki outputs transfer)
 # Seconds, of the long ones: which ctest begins first.
 set(cost_lost_node 140)
 set(cost_fire_netns 115)
@@ -23,6 +23,7 @@ set(cost_kill_loop 105)
 set(cost_rabbitmq_kill 120)
 set(cost_rotation_loop 120)
 set(cost_rabbitmq 60)
+set(cost_bucket 60)
 set(cost_kafka 45)
 set(cost_alerts 40)
 set(cost_coming_from 40)

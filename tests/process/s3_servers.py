@@ -116,8 +116,9 @@ class S3rver(Server):
         npm_clients.install()
         program = npm_clients.HOME / "node_modules" / "s3rver" / "bin" / "s3rver.js"
         # It makes the tokens of long listings with DES.
-        self.spawn("node", "--openssl-legacy-provider", str(program), "--silent", "--directory", "objects", "--address", "127.0.0.1",
-                   "--port", str(self.port), "--no-vhost-buckets", *flags, "--configure-bucket", BUCKET)
+        self.spawn("node", "--openssl-legacy-provider", str(program), "--silent", "--directory", "objects",
+                   "--address", "127.0.0.1", "--port", str(self.port), "--no-vhost-buckets", *flags,
+                   "--configure-bucket", BUCKET)
         self.wait_for(self.listens, "s3rver")
         return self
 

@@ -1,0 +1,241 @@
+"""Nodes with a real S3 server: s3rver here, Ceph's gateway in bucket_ceph_test.py.
+
+    OKLOG_RELEASED=/path/to/an/older/oklog bucket_test.py Mixed       with a node of that version
+"""
+import datetime
+import glob
+import hashlib
+import http.server
+import json
+import os
+import subprocess
+import threading
+import unittest
+
+import member
+import oklog
+import s3_servers
+
+DAYS = range(4, 20)  # ago
+FAST = (*oklog.QUICK, "-bucket.hold", "1s")
+LONG_AGO = ("-from", "720h")
+
+
+def trace(day, n):
+    return hashlib.md5(f"{day} {n}".encode()).hexdigest()
+
+
+def old_lines():
+    """Fifty lines in one hour of each day, oldest first."""
+    noon = datetime.datetime.now(datetime.timezone.utc).replace(hour=12, minute=0, second=0, microsecond=0)
+    return "".join(
+        json.dumps({"time": (noon - datetime.timedelta(days=day, seconds=-n)).isoformat(), "status": 500 if n == 7 else 200,
+                    "trace": trace(day, n)}) + "\n" for day in reversed(DAYS) for n in range(50)).encode()
+
+
+def on_disk(node):
+    return glob.glob(os.path.join(node.where, "store", "*.flushed"))
+
+
+class WithServer(member.Case):
+    kind = s3_servers.S3rver
+
+    def setUp(self):
+        super().setUp()
+        self.server = self.kind(os.path.join(self.where, "s3"))
+        self.addCleanup(self.server.stop)
+        self.text = old_lines()
+
+    def node_with_bucket(self, name, *flags, env=None):
+        where = os.path.join(self.where, name)
+        os.makedirs(where, exist_ok=True)
+        return self.node(*FAST, *self.server.node_flags(), *flags, where=where, env={**self.server.env(), **(env or {})}).start()
+
+    def send_old_lines(self, node):
+        done = oklog.run("forward", "-time", "line", self.private_file("old.log", self.text.decode()), "tcp://" + node.durable)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def finds_all(self, node):
+        def whole():
+            done = node.query(*LONG_AGO, "trace")
+            self.assertTrue(done.returncode != 0 or done.stdout == self.text or b"older than" in done.stderr, done.stderr)
+            return done.returncode == 0 and done.stdout == self.text
+        oklog.until(whole, "every old line, in a complete answer")
+
+    def status_says(self, node, text):
+        oklog.until(lambda: text in oklog.run("status", "-store", node.api).stdout, f"a status with {text}")
+
+    def without_node(self, *args):
+        return oklog.run("query", *LONG_AGO, "-files", "s3://logs/prod", *self.server.flags(), *args, env=self.server.env())
+
+
+class WholeWay(WithServer):
+    def test_hours_go_to_the_bucket_are_found_there_and_survive_all_nodes(self):
+        self.server.start()
+        node = self.node_with_bucket("first", "-store.segment-retain", "48h")
+        self.send_old_lines(node)
+        oklog.until(lambda: len(self.server.keys("/hours/")) == len(DAYS) and not on_disk(node), "the hours to leave the disk")
+        self.finds_all(node)
+        self.assertEqual(node.lines(*LONG_AGO, "-count", "-where", "status=500"), b"%d\n" % len(DAYS))
+        self.assertEqual(self.without_node("trace").stdout, self.text)
+
+        first = self.server.keys("/hours/")[0]
+        printed = oklog.run("cat", *self.server.flags(), "s3://logs/" + first, env=self.server.env()).stdout
+        self.assertEqual(printed.count(b"trace"), 50)
+        self.assertIn(trace(DAYS[-1], 0).encode(), printed)
+        packed = self.server.get(self.server.keys("/days/")[0])
+        day_list = subprocess.run(["zstdcat"], input=packed, capture_output=True, check=True)
+        self.assertTrue(all(json.loads(line) for line in day_list.stdout.splitlines()))
+
+        oklog.until(lambda: self.server.keys("/head"), "a week")
+        found = self.without_node("-explain", trace(15, 3))
+        self.assertEqual((found.returncode, found.stdout.count(b"\n")), (0, 1), found.stderr)
+        self.assertRegex(found.stderr, rb"\d+ requests")
+        self.assertEqual(oklog.run("verify", "-store", node.api, "-bucket").returncode, 0)
+
+        node.kill()
+        old_id = first.split("/")[1]
+        heir = self.node_with_bucket("second")
+        self.status_says(heir, old_id.encode())
+        oklog.until(lambda: oklog.run("bucket", "adopt", "-store", heir.api, old_id).returncode == 0, "the adoption")
+        self.finds_all(heir)
+
+    def test_a_lost_object_makes_answers_about_its_day_partial(self):
+        self.server.start()
+        node = self.node_with_bucket("node", "-store.segment-retain", "48h", "-bucket.cache", "0")
+        self.send_old_lines(node)
+        oklog.until(lambda: len(self.server.keys("/hours/")) == len(DAYS) and not on_disk(node), "the hours to leave the disk")
+        self.server.delete(self.server.keys("/hours/")[0])
+        self.assertEqual(node.query(*LONG_AGO, "trace").returncode, 3)
+        self.assertEqual(self.without_node("trace").returncode, 3)
+        self.assertEqual(node.query("-from", "240h", "trace").returncode, 0)
+        self.status_says(node, b"lifecycle")
+
+
+class Away(WithServer):
+    def test_recent_searches_stay_complete_and_disks_keep_their_hours(self):
+        node = self.node_with_bucket("node", "-store.segment-retain", "48h")
+        self.send_old_lines(node)
+        node.forward(b"a recent line\n")
+        self.status_says(node, b"cannot reach " + self.server.endpoint.encode())
+        done = node.query("recent")
+        self.assertEqual((done.returncode, done.stdout), (0, b"a recent line\n"), done.stderr)
+        self.assertEqual(node.query(*LONG_AGO, "trace").stdout, self.text)
+        self.server.start()
+        oklog.until(lambda: len(on_disk(node)) == 1, "the old hours to leave the disk")
+        self.server.stop()
+        oklog.until(lambda: node.query(*LONG_AGO, trace(9, 9)).returncode == 3, "a partial answer")
+        self.assertEqual(node.query("recent").returncode, 0)
+
+
+class MetadataService(http.server.BaseHTTPRequestHandler):
+    """A mock of EC2's, on loopback."""
+
+    def answer(self, text):
+        self.server.asked.append(self.path)
+        self.send_response(200 if text else 401)
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    def do_PUT(self):
+        self.answer("pass" if self.headers["X-aws-ec2-metadata-token-ttl-seconds"] else "")
+
+    def do_GET(self):
+        keys = json.dumps({"AccessKeyId": "S3RVER", "SecretAccessKey": "S3RVER", "Token": ""})
+        said = keys if self.path.endswith("/logs") else "logs\n"
+        self.answer(said if self.headers["X-aws-ec2-metadata-token"] == "pass" else "")
+
+    def log_message(self, *_):
+        pass
+
+
+class Keys(WithServer):
+    def test_wrong_keys_are_named_but_never_shown(self):
+        self.server.start()
+        keys = self.private_file("keys", "[default]\naws_access_key_id = hush-id\naws_secret_access_key = hush-secret\n"
+                                         "aws_session_token = hush-token\n")
+        node = self.node_with_bucket("node", "-bucket.keys", keys, "-debug")
+        self.status_says(node, b"does not know the access key")
+        refused = self.without_node("-bucket.keys", keys, "trace")
+        self.assertIn(b"does not know the access key", refused.stderr)
+        with open(f"/proc/{node.process.pid}/cmdline", "rb") as f:
+            shown = [f.read(), node.log().encode(), refused.stderr]
+        shown += [node.get(route)[2] for route in ("/metrics", "/-/status", "/-/keep")]
+        self.assertEqual([text for text in shown if b"hush" in text], [])
+
+    def test_the_metadata_service_is_asked_only_on_request(self):
+        self.server.start()
+        mock = http.server.ThreadingHTTPServer(("127.0.0.1", 0), MetadataService)
+        mock.asked = []
+        threading.Thread(target=mock.serve_forever, daemon=True).start()
+        self.addCleanup(mock.server_close)
+        self.addCleanup(mock.shutdown)
+        env = {"AWS_EC2_METADATA_SERVICE_ENDPOINT": f"http://127.0.0.1:{mock.server_port}", "AWS_ACCESS_KEY_ID": ""}
+        refused = oklog.run("query", "-files", "s3://logs/prod", *self.server.flags(), "x", env=env)
+        self.assertEqual((refused.returncode, mock.asked), (2, []))
+        self.assertIn(b"-bucket.keys instance", refused.stderr)
+        self.send_old_lines(self.node_with_bucket("node", "-bucket.keys", "instance", env=env))
+        oklog.until(lambda: self.server.keys("/hours/"), "an upload")
+        self.assertEqual(len(mock.asked), 3)
+
+    def test_a_private_authority_is_trusted_with_tls_ca(self):
+        certs = os.path.join(self.where, "certs")
+        self.assertEqual(oklog.run("tls", certs, "localhost").returncode, 0)
+        self.server.start("--key", f"{certs}/localhost.key", "--cert", f"{certs}/localhost.crt")
+        self.server.flags = lambda: ["-bucket.endpoint", f"https://localhost:{self.server.port}"]
+        self.assertIn(b"-tls.ca", self.without_node("trace").stderr)
+        self.send_old_lines(self.node_with_bucket("node", "-tls.ca", f"{certs}/ca.crt"))
+        oklog.until(lambda: self.without_node("-tls.ca", f"{certs}/ca.crt", "trace").stdout == self.text, "the lines, over TLS")
+
+
+class Flags(oklog.Case):
+    def test_what_cannot_work_is_refused_at_the_start(self):
+        here = ("-bucket", "s3://logs", "-bucket.endpoint", "http://127.0.0.1:1")
+        open_file = self.private_file("keys", "aws_access_key_id = a\naws_secret_access_key = b\n")
+        os.chmod(open_file, 0o644)
+        os.chmod(self.where, 0o755)
+        for flags, why in ((("-bucket.keep", "1y"), b"no effect without -bucket"),
+                           (("-bucket.region", "eu-west-1"), b"no effect without -bucket"),
+                           (("-bucket", "https://minio/logs"), b"-bucket.endpoint"),
+                           (here, b"AWS_ACCESS_KEY_ID"),
+                           ((*here, "-bucket.style", "virtual"), b"host or path"),
+                           ((*here, "-bucket.keys", open_file), b"chmod 600")):
+            done = oklog.run("store", "-store.path", os.path.join(self.where, "store"), *flags, env={"AWS_ACCESS_KEY_ID": ""})
+            self.assertEqual(done.returncode, 2, flags)
+            self.assertIn(why, done.stderr)
+
+
+@unittest.skipUnless(os.environ.get("OKLOG_RELEASED"), "OKLOG_RELEASED does not name an older version")
+class Mixed(WithServer):
+    def test_uploads_and_rules_wait_for_an_older_node(self):
+        self.server.start()
+        with_bucket = (*FAST, *self.server.node_flags(), "-store.segment-retain", "720h")
+        nodes = [self.member(os.path.join(self.where, f"n{n}"), n, 2, flags=with_bucket) for n in range(2)]
+        older, newer = nodes
+        older.binary, older.flags = os.environ["OKLOG_RELEASED"], [*oklog.QUICK, "-store.segment-retain", "720h"]
+        for node in nodes:
+            os.makedirs(node.where)
+            node.env = self.server.env()
+            self.addCleanup(node.kill)
+            node.start()
+        self.see(nodes, 2)
+        newer.forward(b"a line\n")
+        self.status_says(newer, b"upgrade")
+        self.assertIn(older.ip.encode(), oklog.run("keep", "-store", newer.api).stdout)
+        oklog.run("keep", "-store", newer.api, "default", "-disk", "90d", "-bucket", "2y")
+        self.drained(nodes)
+        self.assertEqual(newer.lines("line"), b"a line\n")
+        self.assertEqual(self.server.keys(), [])
+
+        self.assertEqual(older.stop(), 0)
+        older.binary, older.flags = oklog.BIN, list(with_bucket)
+        older.start()
+        oklog.until(lambda: json.loads(newer.get("/-/keep")[2])["in_force"], "rules to take effect")
+        self.send_old_lines(newer)
+        oklog.until(lambda: len(self.server.keys("/hours/")) >= len(DAYS), "uploads")
+        self.finds_all(older)
+
+
+if __name__ == "__main__":
+    unittest.main()
