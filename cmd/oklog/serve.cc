@@ -172,11 +172,14 @@ void declare_store(serve_flags& s) {
                 "kept for compatibility: has no effect");
   s.f.add("store.segment-replication-factor", s.replication_factor,
           "number of stores that keep each record");
-  s.f.add("store.segment-retain", log.retention.retain, "delete records after this long");
+  s.f.add("store.segment-retain", log.retention.retain,
+          "delete records after this long, unless their topic has a rule (`oklog keep`)");
   s.f.add_bytes("store.segment-retain-size", log.retention.retain_bytes,
                 "delete the oldest hours when segments exceed this many bytes (0: no limit)");
   s.f.add("store.segment-purge", log.retention.purge,
           "keep deleted segments in the trash for this long");
+  s.f.add("store.keep-delay", s.config.st.keep_delay,
+          "wait this long before a shorter time on disk from `oklog keep` takes effect");
   s.f.add("store.repair-after", s.config.st.repair_after,
           "replace the copies of a store that has been away for this long");
   s.f.add("store.scrub-every", s.config.st.scrub_every,

@@ -110,6 +110,10 @@ env::awaitable<result<>> process::impl::open() {
   CO_TRY(co_await std::move(opening));
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
+  if (storer_) {
+    rules_ = std::make_unique<rule_keeper>(env_, members_, *formats_, *documents_, *storer_);
+    co_await rules_->open();
+  }
   fleet_ = std::make_unique<fleet_manager>(env_, members_, *documents_, authorizer_, registry_);
   co_await fleet_->open(home);
   co_return co_await authorizer_.open();
@@ -257,6 +261,7 @@ env::awaitable<result<>> process::impl::start() {
   co_await formats_->look();  // a node that is alone has them from its first line on
   if (columns_) co_await columns_->look();
   add_kinds();
+  add_keeping();
   make_upkeep();
   add_routes();
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
@@ -281,6 +286,8 @@ env::awaitable<result<>> process::impl::start() {
   if (storer_) {
     storer_->roster().on_restored([this] { loops_.spawn(take_new_id()); });
     loops_.spawn(storer_->roster().run());
+    rules_->refresh();
+    loops_.spawn(rules_->run());
     storer_->start(loops_, ingester_ ? own_address(api_->local()) : "");
     upkeep_->start(loops_);
     if (bucket_) bucket_->start(loops_);
@@ -450,6 +457,7 @@ void process::impl::make_upkeep() {
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);
     parts.st = storer_.get();
+    parts.add_keeping = [this](api::node_status& s) { rules_->add_status(s); };
     parts.repair = &upkeep_->repair();
     parts.factor = config_.st.replication_factor;
   }
@@ -502,6 +510,20 @@ void process::impl::add_kinds() {
     return documents_->may_reach_machine(by, {"alert", ""}, by.body);
   };
   api::add_alert_route(routes_, may_test, alert_tester(env_, alerts));
+}
+
+void process::impl::add_keeping() {
+  if (!cluster::keeps_up(config_.reads, cluster::classes_format)) return;
+  const auto hosts_with = [this](std::string topic) {
+    return queries_->local.holdings().hosts_with(std::move(topic));
+  };
+  keep_answers::parts parts{members_, *documents_, *standing_, hosts_with};
+  parts.rules = rules_.get();
+  parts.store = storer_.get();
+  parts.disk = &disk_;
+  if (bucket_) parts.bucket = &bucket_->parts().index;
+  keeping_ = std::make_unique<keep_answers>(in_common_time(), std::move(parts));
+  api::add_keep_routes(routes_, *keeping_);
 }
 
 void process::impl::add_routes() {

@@ -20,6 +20,7 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"
+#include "node/keep/keep_answers.h"
 #include "node/loki/loki_services.h"
 #include "node/query/query_services.h"
 #include "node/standing/journal_service.h"
@@ -107,6 +108,7 @@ class process::impl {
   void make_upkeep();
   void add_routes();
   void add_kinds();
+  void add_keeping();
   std::string page_address() const;
   api::members_view members_now() const;
   env::awaitable<void> take_new_id();
@@ -152,6 +154,8 @@ class process::impl {
   std::unique_ptr<job_scheduler> job_scheduler_;
   std::unique_ptr<standing_round> standing_;
   std::unique_ptr<query_services> queries_;
+  std::unique_ptr<rule_keeper> rules_;  // where there is a store
+  std::unique_ptr<keep_answers> keeping_;
   std::unique_ptr<loki_services> loki_;  // where there is a store
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;

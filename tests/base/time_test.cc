@@ -21,6 +21,19 @@ TEST_CASE("duration: nonsense and overflow are refused", "[base]") {
   }
 }
 
+TEST_CASE("duration: times of keeping also have weeks and years, which older nodes cannot read",
+          "[base]") {
+  CHECK(*parse_long_duration("2w") == 14 * 24h);
+  CHECK(*parse_long_duration("1y12h") == 365 * 24h + 12h);
+  CHECK(*parse_long_duration("90s") == 90s);
+  for (const char* bad : {"", "y", "293y", "292.9y", "1mo"}) CHECK_FALSE(parse_long_duration(bad));
+  CHECK_FALSE(parse_duration("2w"));
+  CHECK_FALSE(parse_duration("1y"));
+  for (const char* text : {"2y", "14d", "36h", "90m", "45s", "1m30s", "0s"}) {
+    CHECK(format_long_duration(*parse_long_duration(text)) == text);
+  }
+}
+
 TEST_CASE("duration: printed as Go prints it", "[base]") {
   CHECK(format_duration(0s) == "0s");
   CHECK(format_duration(644901ns) == "644.901\xC2\xB5s");

@@ -302,7 +302,7 @@ TEST_CASE("status: what wants attention is said in plain sentences, the most urg
       "the clock has jumped, so nothing is deleted by age or size for another 5 hours; if the "
       "clock is right, stop the node, delete data/full/clock-jumped, and start it again",
       "the disk of data/ingest will be full in 3 hours at the current rate; make room, or keep "
-      "less (-store.segment-retain)",
+      "less (`oklog keep`, -store.segment-retain)",
       "1 member does not answer"};
   CHECK(warnings_in(s) == expected);
   s.store->consuming = false;

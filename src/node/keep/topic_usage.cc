@@ -1,0 +1,141 @@
+#include "node/keep/topic_usage.h"
+
+#include <algorithm>
+#include <map>
+
+#include "oklog/store/removal_plan.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration rate_measured_over = std::chrono::hours(7 * 24);
+
+using usage_by_topic = std::map<std::string, api::topic_usage>;
+
+wall_time start_of_window(std::uint64_t window) {
+  return from_unix_ms(static_cast<std::int64_t>(window * window_ms));
+}
+
+// Lines that a wrong clock has dated far ahead say nothing about rates or ends.
+bool is_far_ahead(const partition& where, wall_time now) {
+  return where.window > static_cast<std::uint64_t>(unix_ms(now)) / window_ms + windows_ahead_max;
+}
+
+std::uint64_t share_of_bytes(std::uint64_t bytes, std::uint64_t part, std::uint64_t whole) {
+  if (part == whole) return bytes;
+  return static_cast<std::uint64_t>(static_cast<double>(bytes) * static_cast<double>(part) /
+                                    static_cast<double>(whole));
+}
+
+struct topic_in_file {
+  std::uint64_t bytes = 0;
+  ulid min = ulid_max;
+};
+
+// One for each of the footer's topics. Filters and the footer are shared out, too.
+std::vector<topic_in_file> topics_in_file(const store_segment& segment) {
+  std::vector<topic_in_file> topics(segment.footer.topics.size());
+  std::uint64_t all = 0;
+  for (const store_block& b : segment.footer.blocks) {
+    topics[b.topic].bytes += b.header.bytes();
+    topics[b.topic].min = std::min(topics[b.topic].min, b.header.min);
+    all += b.header.bytes();
+  }
+  for (topic_in_file& t : topics) t.bytes = share_of_bytes(segment.file_bytes, t.bytes, all);
+  return topics;
+}
+
+void add_segment_usage(usage_by_topic& usage, const store_segment& segment, wall_time now) {
+  const partition& where = segment.footer.partition;
+  const bool ahead = is_far_ahead(where, now);
+  const wall_time hour = ahead ? now : start_of_window(where.window);
+  const std::vector<topic_in_file> topics = topics_in_file(segment);
+  for (std::size_t i = 0; i < topics.size(); ++i) {
+    api::topic_usage& u = usage[segment.footer.topics[i]];
+    u.disk_bytes += topics[i].bytes;
+    keep_older(u.disk_since, hour);
+    if (ahead || hour < now - rate_measured_over || topics[i].min == ulid_max) continue;
+    u.recent_bytes += topics[i].bytes;
+    keep_older(u.recent_since, from_unix_ms(static_cast<std::int64_t>(topics[i].min.ms())));
+  }
+}
+
+void add_object_usage(usage_by_topic& usage, const bucket::stored_object& object) {
+  const auto weight = [&usage](const std::string& topic) { return usage[topic].recent_bytes + 1; };
+  std::uint64_t all = 0;
+  for (const std::string& topic : object.topics) all += weight(topic);
+  for (const std::string& topic : object.topics) {
+    api::topic_usage& u = usage[topic];
+    u.bucket_bytes += share_of_bytes(object.bytes, weight(topic), all);
+    keep_older(u.bucket_since, start_of_window(window_of(object.min)));
+  }
+}
+
+struct partition_shares {
+  std::uint64_t own_bytes = 0;  // of the topic in question
+  std::uint64_t other_bytes = 0;
+  duration others_kept{};  // the longest time on disk of the other topics
+};
+
+std::map<partition, partition_shares> shares_of_partitions(const std::vector<segment_ptr>& segments,
+                                                           const keep_rules& rules,
+                                                           const std::string& topic) {
+  std::map<partition, partition_shares> all;
+  for (const segment_ptr& segment : segments) {
+    partition_shares& shares = all[segment->footer.partition];
+    const std::vector<topic_in_file> topics = topics_in_file(*segment);
+    for (std::size_t i = 0; i < topics.size(); ++i) {
+      const std::string& name = segment->footer.topics[i];
+      if (name == topic) {
+        shares.own_bytes += topics[i].bytes;
+      } else {
+        shares.other_bytes += topics[i].bytes;
+        shares.others_kept = std::max(shares.others_kept, rules.of(name).disk);
+      }
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+void keep_older(std::optional<wall_time>& oldest, const std::optional<wall_time>& time) {
+  if (time && (!oldest || *time < *oldest)) oldest = time;
+}
+
+std::vector<api::topic_usage> measure_topics(const std::vector<segment_ptr>& segments,
+                                             const std::vector<bucket::object_ptr>& objects,
+                                             wall_time now) {
+  usage_by_topic usage;
+  for (const segment_ptr& segment : segments) add_segment_usage(usage, *segment, now);
+  for (const bucket::object_ptr& object : objects) add_object_usage(usage, *object);
+  std::vector<api::topic_usage> all;
+  all.reserve(usage.size());
+  for (auto& [topic, u] : usage) {
+    u.topic = topic;
+    all.push_back(std::move(u));
+  }
+  return all;
+}
+
+api::stored_lines forecast_stored(const std::vector<segment_ptr>& segments, const keep_rules& rules,
+                                  const std::string& topic, duration disk, wall_time now) {
+  api::stored_lines stored;
+  for (const auto& [where, shares] : shares_of_partitions(segments, rules, topic)) {
+    if (shares.own_bytes == 0 || is_far_ahead(where, now)) continue;
+    const duration before = std::max(rules.of(topic).disk, shares.others_kept);
+    const duration after = std::max(disk, shares.others_kept);
+    const wall_time goes = start_of_window(where.window + 1) + after;
+    stored.bytes += shares.own_bytes;
+    stored.until = std::max(stored.until.value_or(goes), goes);
+    if (after < before && goes <= now) {
+      stored.overdue_bytes += shares.own_bytes + shares.other_bytes;
+    } else if (after > disk) {
+      stored.shared_bytes += shares.own_bytes;
+    }
+    if (after > before) stored.held_bytes += shares.other_bytes;
+  }
+  return stored;
+}
+
+}  // namespace oklog::node
