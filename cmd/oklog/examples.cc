@@ -124,6 +124,13 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
     {"drain",
      "  oklog drain n3             a name that `oklog members` shows\n"
      "  oklog drain 01KAHX3V5Q     or the beginning of an id\n"},
+    {"keep",
+     R"(  oklog keep                              all topics: their times, sizes and oldest lines
+  oklog keep debug -disk 1d               a day on disk, and never in the bucket
+  oklog keep audit -disk 7d -bucket 2y    a week on disk, and two years in the bucket
+  oklog keep web -disk 90d -dry-run       what would that cost?
+  oklog keep debug -remove                like all other topics again
+)"},
     {"forget",
      "  oklog forget n3             a name that `oklog members` shows\n"
      "  oklog forget 01KAHX3V5Q     or the beginning of an id\n"},

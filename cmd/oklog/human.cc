@@ -1,6 +1,7 @@
 #include "cmd/oklog/human.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 
 #include "oklog/base/text.h"
@@ -18,6 +19,19 @@ std::string age_text(std::int64_t s) {
   if (s < 3600) return std::to_string(s / 60) + "m" + std::to_string(s % 60) + "s";
   if (s < 86400) return std::to_string(s / 3600) + "h" + std::to_string(s % 3600 / 60) + "m";
   return std::to_string(s / 86400) + "d" + std::to_string(s % 86400 / 3600) + "h";
+}
+
+std::string dollars_text(double dollars) {
+  const auto cents = static_cast<std::uint64_t>(std::llround(std::clamp(dollars, 0.0, 1e15) * 100));
+  if (cents == 0) return dollars > 0 ? "under $0.01" : "$0";
+  if (cents >= 10'000) return "$" + with_commas((cents + 50) / 100);
+  return "$" + std::to_string(cents / 100) + "." + std::to_string(100 + cents % 100).substr(1);
+}
+
+std::string hour_text(const std::optional<wall_time>& time) {
+  if (!time) return "";
+  const std::string text = format_rfc3339(*time);
+  return text.substr(0, 10) + " " + text.substr(11, 5) + " UTC";
 }
 
 std::string bar(double share, std::size_t width) {

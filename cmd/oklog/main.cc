@@ -48,6 +48,7 @@ constexpr verb verbs[] = {
     {"agents", "show the agents on all machines, and change what they read", run_agents},
     {"alert", "notify you when there are too many matching lines, or too few", run_alert},
     {"standing", "let the cluster forward matching lines continuously", run_standing},
+    {"keep", "show or set how long each topic is kept, on disk and in the bucket", run_keep},
     {"status", "show the cluster's health, and what to do about problems", run_status},
     {"health", "the same as status", run_status},
     {"members", "show which nodes belong to the cluster", run_members},

@@ -15,13 +15,6 @@ namespace {
 constexpr std::size_t name_shown = 10;  // characters of an id
 constexpr std::size_t bar_width = 10;
 
-// With the zone, since people take a time without one for local.
-std::string hour(const std::optional<wall_time>& time) {
-  if (!time) return "";
-  const std::string text = format_rfc3339(*time);
-  return text.substr(0, 10) + " " + text.substr(11, 5) + " UTC";
-}
-
 struct totals {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
@@ -170,7 +163,7 @@ std::string held_text(const totals& t) {
   std::string out = count_text(t.records) + " records and " + bytes_text(t.bytes) +
                     " in all copies, of " + std::to_string(t.partitions) +
                     (t.partitions == 1 ? " partition" : " partitions") +
-                    (t.oldest ? ", since " + hour(t.oldest) : "");
+                    (t.oldest ? ", since " + hour_text(t.oldest) : "");
   if (t.missing_stores > 0) {
     out += t.missing_stores == 1
                ? "; not counted: what 1 missing store holds"
@@ -183,7 +176,7 @@ std::string held_text(const totals& t) {
 std::string copies_text(const totals& t) {
   if (t.lacking > 0) {
     return count_text(t.lacking) + (t.lacking == 1 ? " partition lacks" : " partitions lack") +
-           " copies, the oldest from " + hour(t.oldest_lacking);
+           " copies, the oldest from " + hour_text(t.oldest_lacking);
   }
   return t.missing_stores >= t.factor
              ? "what only the missing stores hold cannot be read until they are back"
@@ -279,12 +272,13 @@ std::string status_screen(const cluster_status& s) {
   std::string out = std::to_string(answered) + " of " + std::to_string(s.answers.size()) +
                     " members in service answered; " + std::to_string(t.factor) +
                     (t.factor == 1 ? " copy" : " copies") + " of everything wanted\n";
-  out += held_text(t);
+  const std::string buckets = bucket_screen(nodes);
+  out += buckets.empty() ? held_text(t) : "on the disks: " + held_text(t) + buckets;
   out += copies_text(t);
   out += t.waiting_segments == 0
              ? "; nothing waits to be consumed\n"
              : "; " + bytes_text(t.waiting_bytes) + " wait to be consumed, the oldest of " +
-                   hour(t.oldest_waiting) + "\n";
+                   hour_text(t.oldest_waiting) + "\n";
   out += answers_text(s, worst_coverage(nodes)) + "\n";
   out += "\n" + node_table(s, nodes) + "\n";
   const std::string inputs = input_screen(nodes);

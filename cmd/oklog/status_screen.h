@@ -25,7 +25,9 @@ std::vector<std::string> attention_of(const cluster_status& s);
 ordered_json status_json(const cluster_status& s);
 std::string status_screen(const cluster_status& s);
 
-// Two parts of that screen, each for all nodes together, and empty if there is nothing to show.
+// Parts of that screen, each for all nodes together, and empty if there is nothing to show.
+// What lies in the bucket, since when, what it costs, and what waits for upload.
+std::string bucket_screen(const node_statuses& nodes);
 // A row for each input that was busy or refused lines recently, and the quiet ones in one line.
 std::string input_screen(const node_statuses& nodes);
 // What is left to do before the open line can be removed, and senders over their limit.
