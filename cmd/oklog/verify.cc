@@ -10,7 +10,7 @@
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
-#include "cmd/oklog/verify_report.h"
+#include "cmd/oklog/verify_bucket.h"
 #include "oklog/api/catalogue_api.h"
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
@@ -24,6 +24,7 @@ struct verify_options {
   std::uint64_t rate = api::verify_rate;
   bool fast = false;
   bool json = false;
+  bool bucket = false;
   credentials who;
 };
 
@@ -93,9 +94,16 @@ env::awaitable<int> verify(env::environment env, const verify_options& o, std::s
   verify_input in = stores_of(*members);
   const bool lone = co_await is_lone(env, in);
   if (lone) in.factor = 1;
+  co_await compare_bucket(env, in);
+  if (o.bucket && !in.bucket) {
+    co_return say("verify", "-bucket: no store that answers has a bucket", exit_error);
+  }
+  const std::uint64_t rate = o.fast ? 0 : o.rate;
+  if (o.bucket) co_await read_bucket(env, in, rate);
+  co_await mend_bucket(env, in);
   std::vector<env::awaitable<void>> asked;
   for (verified_store& s : in.stores) {
-    asked.push_back(verify_one(env, s, o.fast ? 0 : o.rate, in));
+    asked.push_back(verify_one(env, s, rate, in));
   }
   co_await env::all(env.loop, std::move(asked));
   std::vector<env::awaitable<void>> listed;
@@ -112,12 +120,15 @@ int run_verify(const std::vector<std::string>& args) {
   verify_options o;
   flags f("verify",
           "Makes every store of the cluster read and check everything it holds, then compares the "
-          "copies. Damaged segments are replaced from other stores. Exit codes: 0 sound; 1 damage, "
+          "copies. Damaged segments are replaced from other stores. A bucket's listing is compared "
+          "with its day lists. Exit codes: 0 sound; 1 damage, "
           "differences or missing copies; 3 not every store answered.");
   f.add("store", o.store, "address of any node; all stores are asked");
   declare(f, o.who);
   f.add_bytes("rate", o.rate, "how many bytes each store may read per second");
   f.add("fast", o.fast, "read as fast as possible");
+  f.add("bucket", o.bucket,
+        "also read and check every object in the bucket, after naming the price of that");
   f.add("json", o.json, "print the whole report as JSON");
   if (auto code = f.parse(args)) return *code;
   if (o.rate < api::verify_rate_min)

@@ -29,6 +29,10 @@ class comparison {
       floors_.raise(s.held->floors());
       for (const catalogue_partition& p : s.held->partitions) all[p.where].push_back({&s, &p});
     }
+    if (in_.bucket) {
+      if (!in_.bucket->failure.empty()) report_.everybody = false;
+      report_.damaged += in_.bucket->said.damaged.size();
+    }
     if (!in_.away.empty()) report_.everybody = false;
     for (const auto& [where, holders] : all) {
       if (std::ranges::any_of(holders, [this](const holder& h) { return is_kept(*h.held); })) {
@@ -118,7 +122,34 @@ ordered_json list_json(const std::vector<copy_difference>& all) {
   return out;
 }
 
-std::string verdict(const verify_report& r) {
+std::string bucket_text(const verified_store& s, bool read) {
+  std::string out = "the bucket  ";
+  if (s.said.begun.store.empty()) return out + "could not be checked: " + s.failure + "\n";
+  out += number(s.said.begun.segments, "object", "objects") + " compared with the day lists; ";
+  out += read ? number(s.said.done.bytes, "byte", "bytes") + " read" : "-bucket also reads them";
+  out += (s.failure.empty() ? "" : ": " + s.failure) + "\n";
+  for (const api::verify_damage& d : s.said.damaged) {
+    out += "  DAMAGED  " + d.segment + "\n";
+    for (const std::string& what : d.what) out += "    " + what + "\n";
+  }
+  return out;
+}
+
+ordered_json bucket_json(const verified_store& s, bool read) {
+  ordered_json damaged = ordered_json::array();
+  for (const api::verify_damage& d : s.said.damaged) {
+    damaged.push_back({{"object", d.segment}, {"partition", d.partition}, {"damage", d.what}});
+  }
+  return {{"store", s.name},
+          {"error", s.failure},
+          {"objects", s.said.begun.segments},
+          {"bytes", s.said.begun.bytes},
+          {"read", read},
+          {"bytes_read", s.said.done.bytes},
+          {"damaged", std::move(damaged)}};
+}
+
+std::string verdict(const verify_input& in, const verify_report& r) {
   switch (exit_code(r)) {
     case exit_done:
       return "sound: every copy was read, and the copies that can be compared are equal\n";
@@ -126,6 +157,9 @@ std::string verdict(const verify_report& r) {
       if (!r.under_replicated.empty()) {
         return number(r.under_replicated.size(), "partition has", "partitions have") +
                " too few copies, and not every store answered\n";
+      }
+      if (in.bucket && !in.bucket->failure.empty()) {
+        return "nothing is wrong with what was read, but the bucket could not be checked in full\n";
       }
       return "nothing is wrong with what was read, but not every store answered\n";
     default:
@@ -166,12 +200,13 @@ std::string report_text(const verify_input& in, const verify_report& r) {
     }
   }
   for (const std::string& name : in.away) out += name + "  is not running\n";
+  if (in.bucket) out += bucket_text(*in.bucket, in.bucket_read);
   list(out, "DIFFERS", r.differing);
   list(out, "TOO FEW COPIES", r.under_replicated);
   out += number(r.partitions, "partition", "partitions") + " (" + std::to_string(r.changing) +
          " still being written or merged); " + number(r.surplus, "surplus copy", "surplus copies") +
          "\n";
-  return out + verdict(r);
+  return out + verdict(in, r);
 }
 
 ordered_json report_json(const verify_input& in, const verify_report& r) {
@@ -201,6 +236,7 @@ ordered_json report_json(const verify_input& in, const verify_report& r) {
   j["under_replicated"] = list_json(r.under_replicated);
   j["away"] = in.away;
   j["stores"] = std::move(stores);
+  if (in.bucket) j["bucket"] = bucket_json(*in.bucket, in.bucket_read);
   return j;
 }
 

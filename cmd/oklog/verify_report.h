@@ -28,6 +28,9 @@ struct verify_input {
   std::vector<verified_store> stores;  // in service
   std::vector<std::string> away;       // stores that are not, and may hold copies
   unsigned factor = 1;
+  // What one of them found in the bucket; nothing if none has one.
+  std::optional<verified_store> bucket;
+  bool bucket_read = false;  // every object, and not only its listing
 };
 
 struct copy_difference {

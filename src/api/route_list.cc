@@ -207,6 +207,8 @@ constexpr route_entry for_operators[] = {
      "Gives up what the bucket has lost, so that answers are no longer partial."},
     {post, "/store/_verify", admin, stores, "rate",
      "Reads all data of this store and reports damage, as `oklog verify` does."},
+    {post, "/store/_verify_bucket", admin, stores, "read rate object",
+     "Compares the bucket with its day lists, and with `read=1` reads every object."},
 };
 
 constexpr route_entry for_page[] = {

@@ -3,6 +3,7 @@
 #include "api/json_codecs.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
+#include "oklog/http/url.h"
 
 namespace oklog::api {
 namespace {
@@ -32,13 +33,58 @@ constexpr json_struct verify_end_json([](auto& f, auto& e) {
   f("unread", e.unread);
 });
 
-env::awaitable<result<>> handle_verify(verify_service& service, const http::request& r,
-                                       http::responder& out) {
+result<std::uint64_t> verify_rate_of(const http::request& r) {
   const auto rate = number_param<std::uint64_t>(r, "rate", verify_rate);
   if (!rate || (*rate != 0 && *rate < verify_rate_min)) {
-    co_return bad_request("parsing 'rate': bytes a second, at least 65536, or 0 were expected");
+    return bad_request("parsing 'rate': bytes a second, at least 65536, or 0 were expected");
   }
-  co_await service.answer_verify(*rate, out);
+  return *rate;
+}
+
+env::awaitable<result<>> handle_verify(verify_service& service, const http::request& r,
+                                       http::responder& out) {
+  CO_TRY_LET(const std::uint64_t rate, verify_rate_of(r));
+  co_await service.answer_verify(rate, out);
+  co_return result<>{};
+}
+
+env::awaitable<result<>> handle_bucket_verify(bucket_verify_service* service,
+                                              const http::request& r, http::responder& out) {
+  if (service == nullptr) co_return fail(errc::not_found, "this store has no bucket");
+  bucket_check what;
+  CO_TRY_LET(what.rate, verify_rate_of(r));
+  const auto read = number_param<unsigned>(r, "read", 0);
+  if (!read || *read > 1) co_return bad_request("parsing 'read': 0 or 1 was expected");
+  what.read = *read == 1;
+  what.object = r.param("object").value_or("");
+  co_await service->answer_verify(std::move(what), out);
+  co_return result<>{};
+}
+
+env::awaitable<result<>> follow_verify(env::environment env, std::string url, verify_answer& into,
+                                       std::function<void()> progress) {
+  http::client client(env, peer_timeouts(std::chrono::seconds(10), verify_gap));
+  CO_TRY_LET(auto response, co_await client.post(url, ""));
+  if (response.status() != 200) {
+    if (response.status() == 404) co_return fail(errc::not_found, "it answered with status 404");
+    const errc code = response.status() == 429 ? errc::busy : errc::unavailable;
+    co_return fail(code, "it answered with status " + std::to_string(response.status()));
+  }
+  std::string waiting;
+  while (true) {
+    CO_TRY_LET(auto piece, co_await response.next());
+    if (!piece) break;
+    waiting += *piece;
+    for (std::size_t end = waiting.find('\n'); end != waiting.npos; end = waiting.find('\n')) {
+      const bool known = read_line(std::string_view(waiting).substr(0, end), into);
+      if (!known) co_return fail(errc::corruption, "it answered with something else");
+      waiting.erase(0, end + 1);
+      progress();
+    }
+    if (waiting.size() > verify_line_max) co_return fail(errc::corruption, "a line is too long");
+  }
+  if (!into.error.empty()) co_return fail(errc::unavailable, into.error);
+  if (!into.end) co_return fail(errc::closed, "its answer broke off");
   co_return result<>{};
 }
 
@@ -60,6 +106,10 @@ std::string to_line(const verify_end& e) {
   return json_text(verify_end_json.write(e)) + "\n";
 }
 
+std::string to_line(const error& e) {
+  return json_text(json{{"error", e.what}}) + "\n";
+}
+
 // Missing and invalid members count as empty: another version may have written the line.
 bool read_line(std::string_view line, verify_answer& into) {
   const json j = parse_json(line);
@@ -71,6 +121,10 @@ bool read_line(std::string_view line, verify_answer& into) {
     (void)verify_damage_json.read(j, into.damaged.emplace_back());
     return true;
   }
+  if (j.contains("error")) {
+    into.error = text_in(j, "error");
+    return !into.error.empty();
+  }
   if (!j.contains("done_bytes")) return false;
   (void)verify_progress_json.read(j, into.done = {});
   if (j.contains("end")) (void)verify_end_json.read(j, into.end.emplace());
@@ -81,30 +135,24 @@ void add_verify_route(http::router& routes, verify_service& service) {
   add_route(routes, http::method::post, "/store/_verify", handle_verify, std::ref(service));
 }
 
+void add_bucket_verify_route(http::router& routes, bucket_verify_service* service) {
+  add_route(routes, http::method::post, "/store/_verify_bucket", handle_bucket_verify, service);
+}
+
 env::awaitable<result<>> ask_verify(env::environment env, std::string address, std::uint64_t rate,
                                     verify_answer& into, std::function<void()> progress) {
-  http::client client(env, peer_timeouts(std::chrono::seconds(10), verify_gap));
-  const std::string url = http::url_of(address, "/store/_verify?rate=") + std::to_string(rate);
-  CO_TRY_LET(auto response, co_await client.post(url, ""));
-  if (response.status() != 200) {
-    const errc code = response.status() == 429 ? errc::busy : errc::unavailable;
-    co_return fail(code, "it answered with status " + std::to_string(response.status()));
-  }
-  std::string waiting;
-  while (true) {
-    CO_TRY_LET(auto piece, co_await response.next());
-    if (!piece) break;
-    waiting += *piece;
-    for (std::size_t end = waiting.find('\n'); end != waiting.npos; end = waiting.find('\n')) {
-      const bool known = read_line(std::string_view(waiting).substr(0, end), into);
-      if (!known) co_return fail(errc::corruption, "it answered with something else");
-      waiting.erase(0, end + 1);
-      progress();
-    }
-    if (waiting.size() > verify_line_max) co_return fail(errc::corruption, "a line is too long");
-  }
-  if (!into.end) co_return fail(errc::closed, "its answer broke off");
-  co_return result<>{};
+  std::string url = http::url_of(address, "/store/_verify?rate=") + std::to_string(rate);
+  co_return co_await follow_verify(env, std::move(url), into, std::move(progress));
+}
+
+env::awaitable<result<>> ask_bucket_verify(env::environment env, std::string address,
+                                           bucket_check what, verify_answer& into,
+                                           std::function<void()> progress) {
+  std::string url = http::url_of(address, "/store/_verify_bucket?rate=");
+  url += std::to_string(what.rate);
+  if (what.read) url += "&read=1";
+  if (!what.object.empty()) url += "&object=" + http::percent_encode(what.object);
+  co_return co_await follow_verify(env, std::move(url), into, std::move(progress));
 }
 
 }  // namespace oklog::api

@@ -571,6 +571,7 @@ void process::impl::add_routes() {
     api::add_catalogue_routes(routes_, storer_->log(), env_.loop);
     verifier_ = std::make_unique<verifier>(env_, storer_->log());
     api::add_verify_route(routes_, *verifier_);
+    api::add_bucket_verify_route(routes_, bucket_ ? &bucket_->verifier() : nullptr);
     if (bucket_) bucket_->add_routes(routes_);
     api::add_bucket_routes(routes_, bucket_ ? &bucket_->admin() : nullptr);
     api::add_confirm_route(routes_, upkeep_->confirming());

@@ -72,6 +72,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/_stream", scope::internal},
     {"/store/_clusterstate", scope::internal},
     {"/store/_verify", scope::admin},
+    {"/store/_verify_bucket", scope::admin},
     {"/documents/", scope::read},
     {"/documents/", scope::admin},
     {"/documents/search/", scope::read},

@@ -10,6 +10,12 @@
 //        `unread`: segments that the disk would not give. A body without its last line broke off.
 //
 // What is found is noted by the store as well, and replaced from others.
+//
+//   POST /store/_verify_bucket[?read=1][&rate=BYTES][&object=KEY]   compares the bucket's listing
+//        with its day lists; with `read` it also reads every object. With `object` it reads only
+//        that one, and only if this store has its lines. 404: the store has no bucket. The same
+//        lines, with objects for segments; {"error":"..."} is the last one if the bucket has
+//        failed.
 #pragma once
 
 #include <cstdint>
@@ -28,6 +34,7 @@ namespace oklog::api {
 inline constexpr std::uint64_t verify_rate = 50ULL * 1024 * 1024;  // bytes a second
 inline constexpr std::uint64_t verify_rate_min = 64ULL * 1024;     // it is never silent for long
 inline constexpr std::size_t verify_line_max = 1024 * 1024;
+inline constexpr std::uint64_t verify_piece_bytes = 4ULL * 1024 * 1024;  // of an object, at a time
 inline constexpr duration verify_gap = std::chrono::seconds(30);  // without a line: it broke off
 
 struct verify_begun {
@@ -55,6 +62,7 @@ std::string to_line(const verify_begun& e);
 std::string to_line(const verify_progress& e);
 std::string to_line(const verify_damage& e);
 std::string to_line(const verify_end& e);
+std::string to_line(const error& e);
 
 class verify_service {
  public:
@@ -64,12 +72,26 @@ class verify_service {
 // `service` outlives the router.
 void add_verify_route(http::router& routes, verify_service& service);
 
+struct bucket_check {
+  bool read = false;
+  std::uint64_t rate = verify_rate;
+  std::string object = {};  // a key; empty: all
+};
+class bucket_verify_service {
+ public:
+  virtual ~bucket_verify_service() = default;
+  virtual env::awaitable<void> answer_verify(bucket_check what, http::responder& out) = 0;
+};
+// `service` outlives the router; null: the store has no bucket.
+void add_bucket_verify_route(http::router& routes, bucket_verify_service* service);
+
 // What one store said; `end` is missing where it broke off.
 struct verify_answer {
   verify_begun begun;
   verify_progress done;
   std::vector<verify_damage> damaged;
   std::optional<verify_end> end;
+  std::string error;  // why it gave up
 };
 // Takes one line. False where it is none of ours.
 bool read_line(std::string_view line, verify_answer& into);
@@ -78,5 +100,9 @@ bool read_line(std::string_view line, verify_answer& into);
 // each line. Errors: unavailable, timeout, closed, corruption, cancelled.
 env::awaitable<result<>> ask_verify(env::environment env, std::string address, std::uint64_t rate,
                                     verify_answer& into, std::function<void()> progress);
+// The same for its bucket. Error: also not_found, if it has none.
+env::awaitable<result<>> ask_bucket_verify(env::environment env, std::string address,
+                                           bucket_check what, verify_answer& into,
+                                           std::function<void()> progress);
 
 }  // namespace oklog::api

@@ -73,6 +73,20 @@ groups:
         annotations:
           summary: A clock is wrong
           description: "{{ $labels.instance }} deletes nothing, since its clock has jumped."
+      - alert: OklogBucketUnusable
+        expr: oklog_bucket_usable == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The bucket cannot be used
+          description: "{{ $labels.instance }} cannot list its bucket or write to it; oklog status says why."
+      - alert: OklogBucketBehind
+        expr: oklog_store_partitions_awaiting_bucket > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: Old hours wait for the bucket
+          description: "{{ $labels.instance }} keeps {{ $value }} partitions beyond their time, until the bucket has them."
       - alert: OklogStandingBehind
         expr: oklog_standing_behind_seconds > 600
         for: 10m

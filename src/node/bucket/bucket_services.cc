@@ -2,6 +2,7 @@
 
 #include "node/bucket/bucket_report.h"
 #include "node/bucket/list_keeper.h"
+#include "node/bucket/bucket_verifier.h"
 #include "node/bucket/turns.h"
 #include "oklog/env/repeat.h"
 
@@ -39,6 +40,7 @@ class bucket_services::impl {
                [this] { return may_write(); },
                [this](const std::string& job) { return turn_for(job); },
                [this] { return ledger_.lost_records(); }},
+        verifier_(parts_, ledger_),
         watch_(parts_),
         uploader_(parts_, ledger_, watch_),
         report_(parts_, watch_, uploader_, formats, disk) {
@@ -49,6 +51,7 @@ class bucket_services::impl {
 
   const bucket_parts& parts() const { return parts_; }
   api::bucket_admin& admin() { return lists_; }
+  bucket_verifier& verifier() { return verifier_; }
 
   void add_routes(http::router& /*routes*/) {}
 
@@ -87,6 +90,7 @@ class bucket_services::impl {
   bucket::index index_;
   copy_ledger ledger_;
   bucket_parts parts_;
+  bucket_verifier verifier_;
   bucket_watch watch_;
   uploader uploader_;
   bucket_report report_;
@@ -106,6 +110,10 @@ const bucket_parts& bucket_services::parts() const {
 
 api::bucket_admin& bucket_services::admin() {
   return impl_->admin();
+}
+
+api::bucket_verify_service& bucket_services::verifier() {
+  return impl_->verifier();
 }
 
 void bucket_services::describe(cluster::member_data& self) const {

@@ -8,6 +8,7 @@
 #include "node/cluster/new_formats.h"
 #include "oklog/api/bucket_api.h"
 #include "oklog/api/status_api.h"
+#include "oklog/api/verify_api.h"
 #include "oklog/http/router.h"
 
 namespace oklog::node {
@@ -24,6 +25,7 @@ class bucket_services {
   api::bucket_admin& admin();
   // Adds what the other members must know about this store's bucket.
   void describe(cluster::member_data& self) const;
+  api::bucket_verify_service& verifier();
   void add_routes(http::router& routes);
   // REQUIRES: this node is a member.
   void start(env::task_group& tasks);

@@ -1,0 +1,48 @@
+// Checks the bucket because somebody asks (api/verify_api.h). An object is read in pieces, and
+// compared with the hash in its footer. One that is lost or damaged is uploaded again, if this
+// store has its lines. Loop thread only.
+#pragma once
+
+#include <string>
+
+#include "node/bucket/bucket_parts.h"
+#include "node/bucket/copy_ledger.h"
+#include "node/disk/pace.h"
+#include "oklog/api/verify_api.h"
+
+namespace oklog::node {
+
+class bucket_verifier final : public api::bucket_verify_service {
+ public:
+  // Both outlive it.
+  bucket_verifier(const bucket_parts& parts, copy_ledger& ledger)
+      : parts_(parts), ledger_(ledger) {}
+
+  // One at a time.
+  env::awaitable<void> answer_verify(api::bucket_check what, http::responder& out) override;
+
+ private:
+  struct run {
+    api::bucket_check what;
+    pace tempo;
+    env::event ended;
+    api::verify_end so_far = {};
+    std::string unsent = {};  // lines
+    bool over = false;
+  };
+  env::awaitable<void> report(run& r, http::responder& out);
+  env::awaitable<void> work(run& r);
+  env::awaitable<result<>> check_all(run& r);
+  env::awaitable<result<>> check_one(run& r);
+  void compare_lists(run& r, const bucket::contents& known);
+  env::awaitable<result<>> check(run& r, const bucket::stored_object& object, bool whole);
+  env::awaitable<result<>> read_object(run& r, const bucket::stored_object& object, bool whole);
+  bool has_lines_of(const bucket::stored_object& object) const;
+  void add_fault(run& r, const bucket::stored_object& object, const error& why);
+
+  const bucket_parts& parts_;
+  copy_ledger& ledger_;
+  bool running_ = false;
+};
+
+}  // namespace oklog::node
