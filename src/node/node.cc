@@ -572,7 +572,6 @@ void process::impl::add_routes() {
     verifier_ = std::make_unique<verifier>(env_, storer_->log());
     api::add_verify_route(routes_, *verifier_);
     api::add_bucket_verify_route(routes_, bucket_ ? &bucket_->verifier() : nullptr);
-    if (bucket_) bucket_->add_routes(routes_);
     api::add_bucket_routes(routes_, bucket_ ? &bucket_->admin() : nullptr);
     api::add_confirm_route(routes_, upkeep_->confirming());
     api::add_drain_route(routes_, [this](bool on) { return storer_->roster().set_draining(on); });

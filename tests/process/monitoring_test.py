@@ -1,5 +1,6 @@
 """The dashboard and the alert rules of the package, with a real Prometheus: every expression has data."""
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -8,10 +9,12 @@ import subprocess
 import tempfile
 import time
 import unittest
+import unittest.mock
 import urllib.parse
 import urllib.request
 
 import oklog
+import s3_servers
 from cluster import ClusterCase
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -109,7 +112,10 @@ class Monitoring(ClusterCase):
         certificates = self.where + "/certificates"
         self.assertEqual(oklog.run("tls", certificates, "localhost").returncode, 0)
         pair = ("-tls.cert", certificates + "/localhost.crt", "-tls.key", certificates + "/localhost.key")
-        node = self.member("n1", *pair).start()
+        bucket = s3_servers.S3rver(self.where + "/s3").start()
+        self.addCleanup(bucket.stop)
+        with unittest.mock.patch.dict(os.environ, bucket.env()):
+            node = self.member("n1", *pair, *bucket.node_flags()).start()
         added = oklog.run("standing", "add", "tea", "-store", node.api, "-q", "tea", f"file:{self.where}/tea.log")
         self.assertEqual(added.returncode, 0, added.stderr)
         prometheus = self.start_prometheus([node.api])

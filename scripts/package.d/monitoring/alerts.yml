@@ -78,15 +78,15 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: The bucket cannot be used
+          summary: The bucket fails
           description: "{{ $labels.instance }} cannot list its bucket or write to it; oklog status says why."
       - alert: OklogBucketBehind
-        expr: oklog_store_partitions_awaiting_bucket > 0
-        for: 1d
+        expr: oklog_bucket_waiting_partitions > 0
+        for: 12h
         labels: {severity: warning}
         annotations:
-          summary: Old hours wait for the bucket
-          description: "{{ $labels.instance }} keeps {{ $value }} partitions beyond their time, until the bucket has them."
+          summary: The bucket fails
+          description: "{{ $labels.instance }} has been behind with its uploads for 12 hours: {{ $value }} partitions wait."
       - alert: OklogStandingBehind
         expr: oklog_standing_behind_seconds > 600
         for: 10m

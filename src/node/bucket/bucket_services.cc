@@ -1,8 +1,8 @@
 #include "node/bucket/bucket_services.h"
 
 #include "node/bucket/bucket_report.h"
-#include "node/bucket/list_keeper.h"
 #include "node/bucket/bucket_verifier.h"
+#include "node/bucket/list_keeper.h"
 #include "node/bucket/turns.h"
 #include "oklog/env/repeat.h"
 
@@ -52,8 +52,6 @@ class bucket_services::impl {
   const bucket_parts& parts() const { return parts_; }
   api::bucket_admin& admin() { return lists_; }
   bucket_verifier& verifier() { return verifier_; }
-
-  void add_routes(http::router& /*routes*/) {}
 
   void start(env::task_group& tasks) {
     tasks.spawn(watch_.run());
@@ -118,10 +116,6 @@ api::bucket_verify_service& bucket_services::verifier() {
 
 void bucket_services::describe(cluster::member_data& self) const {
   set_bucket_choice(self, choice_of(parts().options));
-}
-
-void bucket_services::add_routes(http::router& routes) {
-  impl_->add_routes(routes);
 }
 
 void bucket_services::start(env::task_group& tasks) {

@@ -9,7 +9,6 @@
 #include "oklog/api/bucket_api.h"
 #include "oklog/api/status_api.h"
 #include "oklog/api/verify_api.h"
-#include "oklog/http/router.h"
 
 namespace oklog::node {
 
@@ -26,7 +25,6 @@ class bucket_services {
   // Adds what the other members must know about this store's bucket.
   void describe(cluster::member_data& self) const;
   api::bucket_verify_service& verifier();
-  void add_routes(http::router& routes);
   // REQUIRES: this node is a member.
   void start(env::task_group& tasks);
   // Sets `bucket`, and adds warnings and notes.
