@@ -123,6 +123,7 @@ std::optional<std::string> read_time_ago(std::string_view text) {
   if (unit.ends_with(" ago")) unit.resize(unit.size() - 4);
   if (unit.size() > 2 && unit.ends_with('s')) unit.pop_back();
   if (unit == "w" || unit == "week") return std::to_string(count * 7) + "d";
+  if (unit == "y" || unit == "year") return std::to_string(std::int64_t{count} * 365) + "d";
   if (unit == "d") return std::to_string(count) + "d";
   for (const auto& [name, letter] : units) {
     if (unit == name) return std::to_string(count) + std::string(letter);

@@ -85,13 +85,16 @@ class Server:
         """All keys that contain `part`."""
         found, after = [], ""
         while True:
-            status, text = self.request("GET", "?list-type=2" + (after and "&start-after=" + urllib.parse.quote(after, safe="")))
-            assert status == 200, text
-            page = ElementTree.fromstring(text)
+            page = ElementTree.fromstring(oklog.until(lambda: self.page_after(after), "a listing"))
             found += [key.text for key in page.iterfind("{*}Contents/{*}Key")]
             if page.findtext("{*}IsTruncated") != "true":
                 return [key for key in found if part in key]
             after = found[-1]
+
+    def page_after(self, key):
+        """Nothing after a failure: s3rver has one whenever an object changes during the listing."""
+        status, text = self.request("GET", "?list-type=2" + (key and "&start-after=" + urllib.parse.quote(key, safe="")))
+        return text if status == 200 else None
 
     def get(self, key):
         status, body = self.request("GET", "/" + key)
