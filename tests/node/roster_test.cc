@@ -224,9 +224,9 @@ TEST_CASE("roster: an ingester that went unseen is known to be away after a day"
   in.id = {1, 2};
   REQUIRE(known.put(in));
   host.disk().plant_file("data/store/roster.json", api::to_json(known));
-  node::roster_keeper keeper(
-      host.env(), members, {"data/store", self.id, 1, false, 1min, [] { return std::uint64_t{0}; }},
-      registry);
+  node::roster_keeper keeper(host.env(), members,
+                             {"data/store", self.id, 1, false, 1min, [](cluster::store_entry&) {}},
+                             registry);
   REQUIRE(world.run(keeper.open()));
   const auto away = [&] {
     world.run(keeper.begin());
