@@ -29,6 +29,11 @@ class sparse_columns {
   void add_to(block_set& others) const {
     for (const word& w : words_) others.words()[w.at] |= w.bits;
   }
+  void narrow(block_set& others) const {
+    block_set these(others.blocks());
+    add_to(these);
+    others &= these;
+  }
 
   std::size_t count() const {
     std::size_t all = 0;

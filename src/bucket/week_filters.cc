@@ -16,12 +16,16 @@ constexpr std::size_t idle_rows_max = 24;
 constexpr std::size_t sample_columns_min = 32;
 // To read a block, and the footer of its object.
 constexpr std::size_t requests_of_block = 2;
-constexpr std::size_t probe_bytes_min = std::size_t{4} << 20;
+constexpr std::size_t probe_bytes_min = std::size_t{2} << 20;
 
 }  // namespace
 
-week_filters::week_filters(const week_layout& layout)
-    : layout_(layout), ascii_(layout.columns()), left_(layout.columns()) {
+week_filters::week_filters(const week_layout& layout, const week_id_table& ids)
+    : layout_(layout),
+      ids_(ids),
+      ascii_(layout.columns()),
+      ids_listed_(layout.columns()),
+      left_(layout.columns()) {
   const auto note = [this](const block_run& run, std::uint64_t, std::uint64_t column) {
     if (run.ascii) set_bits(ascii_.words().data(), column, run.blocks);
     if (!run.ids.any()) return;
@@ -29,7 +33,11 @@ week_filters::week_filters(const week_layout& layout)
     if (at == with_ids_.end()) at = with_ids_.emplace(at, run.ids, sparse_columns());
     at->second.add_range(column, run.blocks);
   };
-  for (const column_group& group : layout.groups()) layout.for_each_run(group, note);
+  for (const column_group& group : layout.groups()) {
+    layout.for_each_run(group, note);
+    if (!layout.head().objects[group.object].ids_listed) continue;
+    set_bits(ids_listed_.words().data(), group.first_column, group.blocks);
+  }
 }
 
 void week_filters::keep_blocks_with_ids(const shapes_test& test, block_set& candidates) const {
@@ -46,12 +54,22 @@ result<> week_filters::keep_blocks_with_bits(const std::vector<std::uint64_t>& h
   const auto [at, fresh] = probes_.try_emplace(hashes);
   probe& p = at->second;
   if (fresh) p.unread = hashes;
-  if (p.passing) {
-    block_set passing(candidates.blocks());
-    p.passing->add_to(passing);
-    candidates &= passing;
-  }
+  if (p.passing) p.passing->narrow(candidates);
   p.wanted = std::max(p.wanted, candidates.count());
+  return {};
+}
+
+result<> week_filters::keep_blocks_with_id(std::string_view id, block_set& candidates) {
+  block_set listed = candidates;
+  listed &= ids_listed_;
+  if (listed.empty()) return filter_lookup::keep_blocks_with_id(id, candidates);
+  id_probe& p = id_probes_[ids_.key_of(id)];
+  if (p.asked && !p.passing) return filter_lookup::keep_blocks_with_id(id, candidates);
+  p.wanted = !p.asked;
+  candidates -= listed;
+  TRY(filter_lookup::keep_blocks_with_id(id, candidates));
+  if (p.passing) p.passing->narrow(listed);
+  candidates |= listed;
   return {};
 }
 
@@ -79,15 +97,33 @@ std::size_t week_filters::rows_for(probe& p, std::size_t left) const {
                    p.passing ? further_rows_max : first_rows_max});
 }
 
-std::vector<std::uint64_t> week_filters::plan(const block_set& left) {
+week_filters::reads week_filters::plan(const block_set& left) {
   left_ = left;
-  planned_.clear();
   probe_bytes_ = 0;
   const std::size_t columns = left.count();
+  reads next{plan_rows(columns), plan_ids()};
+  if (next.size() == 0 || next.size() > requests_of_block * columns || full()) return {};
+  find_groups_left();
+  return next;
+}
+
+std::vector<std::uint64_t> week_filters::plan_ids() {
+  std::vector<std::uint64_t> keys;
+  for (auto& [key, p] : id_probes_) {
+    if (p.passing) probe_bytes_ += p.passing->bytes();
+    if (!std::exchange(p.wanted, false)) continue;
+    p.asked = true;
+    keys.push_back(key);
+  }
+  return keys;
+}
+
+std::vector<std::uint64_t> week_filters::plan_rows(std::size_t left) {
+  planned_.clear();
   std::vector<std::uint64_t> hashes;
   for (auto& [all, p] : probes_) {
     learn_from_last_rows(p);
-    p.planned_rows = rows_for(p, columns);
+    p.planned_rows = rows_for(p, left);
     if (p.passing) probe_bytes_ += p.passing->bytes();
     const auto end = p.unread.begin() + static_cast<std::ptrdiff_t>(p.planned_rows);
     for (auto hash = p.unread.begin(); hash != end; ++hash) {
@@ -97,8 +133,6 @@ std::vector<std::uint64_t> week_filters::plan(const block_set& left) {
     }
     p.unread.erase(p.unread.begin(), end);
   }
-  if (hashes.empty() || hashes.size() > requests_of_block * columns || full()) return {};
-  find_groups_left();
   return hashes;
 }
 
@@ -163,6 +197,12 @@ result<> week_filters::take(std::uint64_t hash, std::string_view bytes) {
     probe_bytes_ += p->passing->bytes();
   }
   return {};
+}
+
+void week_filters::take_id(std::uint64_t key, const std::vector<std::uint32_t>& columns) {
+  block_set found(layout_.columns());
+  for (const std::uint32_t column : columns) found.add(column);
+  probe_bytes_ += id_probes_.at(key).passing.emplace(found).bytes();
 }
 
 }  // namespace oklog::bucket

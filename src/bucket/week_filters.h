@@ -1,8 +1,9 @@
 // The filters of a week, as far as their rows have been read. A row that is not known excludes
 // nothing, so a query can be put to them at any time, and they note which rows it would need next.
 //
-//   while (narrow `left` by the query, and rows = filters.plan(left) is not empty)
-//     for each row: filters.take(row, left, the bytes of filters.range_of(row))
+//   while (narrow `left` by the query, and filters.plan(left) is not empty)
+//     for each row: filters.take(row, the bytes of filters.range_of(row))
+//     for each id: filters.take_id(id, what the table of ids says)
 //
 // Pure; one thread at a time.
 #pragma once
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "bucket/sparse_columns.h"
+#include "bucket/week_id_table.h"
 #include "bucket/week_layout.h"
 #include "oklog/bucket/client.h"
 #include "oklog/segment/filter_lookup.h"
@@ -21,19 +23,27 @@ namespace oklog::bucket {
 
 class week_filters final : public filter_lookup {
  public:
-  // `layout` is borrowed.
-  explicit week_filters(const week_layout& layout);
+  struct reads {
+    std::vector<std::uint64_t> rows;  // their hashes
+    std::vector<std::uint64_t> ids;   // their keys
+    std::size_t size() const { return rows.size() + ids.size(); }
+  };
+
+  // Both are borrowed.
+  week_filters(const week_layout& layout, const week_id_table& ids);
 
   void keep_ascii_blocks(block_set& candidates) const override { candidates &= ascii_; }
   void keep_blocks_with_ids(const shapes_test& test, block_set& candidates) const override;
+  result<> keep_blocks_with_id(std::string_view id, block_set& candidates) override;
 
-  // The hashes whose rows are worth reading next; none if it is cheaper to read the blocks that are
-  // left. The calls below are about these hashes and columns.
-  std::vector<std::uint64_t> plan(const block_set& left);
+  // What is worth reading next; nothing if it is cheaper to read the blocks that are left. The
+  // calls below are about these reads and columns.
+  reads plan(const block_set& left);
   std::uint64_t part_of(std::uint64_t hash) const;
   byte_range range_of(std::uint64_t hash) const;
   // Error: corruption.
   result<> take(std::uint64_t hash, std::string_view bytes);
+  void take_id(std::uint64_t key, const std::vector<std::uint32_t>& columns);
   // No more rows should be taken: too many texts are in too many blocks.
   bool full() const;
 
@@ -48,6 +58,11 @@ class week_filters final : public filter_lookup {
     std::size_t planned_rows = 0;
     std::size_t planned_for = 0;  // columns that passed before these
   };
+  struct id_probe {
+    bool wanted = false;
+    bool asked = false;
+    std::optional<sparse_columns> passing;  // nothing, although asked: it is left to the rows
+  };
   struct page_span {
     std::uint64_t row_bit;  // where the row begins in its part
     std::uint64_t first;
@@ -58,13 +73,18 @@ class week_filters final : public filter_lookup {
                                  block_set& candidates) override;
   static void learn_from_last_rows(probe& p);
   std::size_t rows_for(probe& p, std::size_t left) const;
+  std::vector<std::uint64_t> plan_rows(std::size_t left);
+  std::vector<std::uint64_t> plan_ids();
   void find_groups_left();
   page_span pages_with(std::uint64_t hash) const;
 
   const week_layout& layout_;
+  const week_id_table& ids_;
   block_set ascii_;
+  block_set ids_listed_;
   std::vector<std::pair<id_shapes, sparse_columns>> with_ids_;
   std::map<std::vector<std::uint64_t>, probe> probes_;
+  std::map<std::uint64_t, id_probe> id_probes_;  // by key
   std::size_t probe_bytes_ = 0;
   block_set left_;
   std::size_t first_group_ = 0;  // that has columns left

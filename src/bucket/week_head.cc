@@ -1,6 +1,7 @@
 #include "bucket/week_head.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
@@ -12,7 +13,6 @@ namespace {
 
 constexpr std::string_view week_tag = "OKWH";
 constexpr std::uint16_t week_version = 1;
-constexpr std::uint64_t windows_in_week = windows_in_day * days_in_week;
 constexpr unsigned run_log2_bits_max = 24;
 
 // The bits of a run's first byte.
@@ -21,8 +21,16 @@ constexpr unsigned run_ascii = 0x20;
 constexpr unsigned run_uuids = 0x40;
 constexpr unsigned run_hex_ids = 0x80;
 
+constexpr unsigned object_labels_known = 1;
+constexpr unsigned object_ids_listed = 2;
+constexpr unsigned log2_id_slots_max = 28;
+
 error corrupt_head(std::string_view what) {
   return fail(errc::corruption, "the head of a week: " + std::string(what));
+}
+
+std::string two_digits_of(std::uint64_t part) {
+  return (part < 10 ? "0" : "") + std::to_string(part);
 }
 
 ulid hash_of_table(std::string_view table) {
@@ -46,7 +54,8 @@ void put_week_object(std::string& out, const week_object& object) {
   put_int(out, object.name.hash.lo);
   put_int(out, object.file_hash.hi);
   put_int(out, object.file_hash.lo);
-  put_int(out, static_cast<std::uint8_t>(object.labels_known ? 1 : 0));
+  put_int(out, static_cast<std::uint8_t>((object.labels_known ? object_labels_known : 0) |
+                                         (object.ids_listed ? object_ids_listed : 0)));
   put_text(out, object.label_names);
   put_varint(out, object.runs.size());
   for (const block_run& run : object.runs) put_run(out, run);
@@ -61,6 +70,7 @@ class week_table_parser {
     head_.of_class = in_.take_int<std::uint8_t>();
     head_.log2_rows = in_.take_int<std::uint8_t>();
     head_.log2_parts = in_.take_int<std::uint8_t>();
+    TRY(take_id_sizes());
     const std::uint64_t objects = in_.take_varint();
     if (head_.log2_rows < week_log2_rows_min || head_.log2_rows > week_log2_rows_max ||
         head_.log2_parts > week_log2_parts_max || objects > week_objects_max) {
@@ -78,6 +88,19 @@ class week_table_parser {
   }
 
  private:
+  result<> take_id_sizes() {
+    head_.log2_id_slots = in_.take_int<std::uint8_t>();
+    const auto parts = in_.take_int<std::uint8_t>();
+    const unsigned log2_parts_max = std::min<unsigned>(head_.log2_id_slots, week_log2_parts_max);
+    if (head_.log2_id_slots > log2_id_slots_max || std::popcount(parts) > 1 ||
+        parts > 1U << log2_parts_max) {
+      return corrupt_head("invalid sizes of its table of ids");
+    }
+    head_.ids_in_part.resize(parts);
+    for (std::uint32_t& ids : head_.ids_in_part) ids = in_.take_int<std::uint32_t>();
+    return {};
+  }
+
   result<week_object> take_object() {
     week_object object;
     const auto hour = in_.take_int<std::uint8_t>();
@@ -87,15 +110,17 @@ class week_table_parser {
     object.name.hash.lo = in_.take_int<std::uint64_t>();
     object.file_hash.hi = in_.take_int<std::uint64_t>();
     object.file_hash.lo = in_.take_int<std::uint64_t>();
-    const auto known = in_.take_int<std::uint8_t>();
+    const auto flags = in_.take_int<std::uint8_t>();
     const std::string_view names = take_text(in_);
     const std::uint64_t runs = in_.take_varint();
-    if (!in_.ok() || hour >= windows_in_week || known > 1 ||
+    if (!in_.ok() || hour >= windows_in_week || flags > (object_labels_known | object_ids_listed) ||
         names.size() > week_label_names_bytes_max || runs == 0 || runs > week_runs_max - runs_) {
       return corrupt_head("an invalid object");
     }
     runs_ += runs;
-    object.labels_known = known == 1;
+    object.labels_known = (flags & object_labels_known) != 0;
+    object.ids_listed = (flags & object_ids_listed) != 0;
+    if (object.ids_listed && head_.ids_in_part.empty()) return corrupt_head("it has no ids");
     object.label_names = names;
     while (object.runs.size() < runs) {
       TRY_LET(const block_run run, take_run());
@@ -154,6 +179,9 @@ std::string encode_week_table(const week_head& head) {
   put_int(table, head.of_class);
   put_int(table, head.log2_rows);
   put_int(table, head.log2_parts);
+  put_int(table, head.log2_id_slots);
+  put_int(table, static_cast<std::uint8_t>(head.ids_in_part.size()));
+  for (const std::uint32_t ids : head.ids_in_part) put_int(table, ids);
   put_varint(table, head.objects.size());
   for (const week_object& object : head.objects) put_week_object(table, object);
   return table;
@@ -177,7 +205,7 @@ result<week_head> parse_week_head(std::string_view bytes, const week_name& name)
   const auto version = in.take_int<std::uint16_t>();
   if (!in.ok() || tag != week_tag || version == 0) return corrupt_head("it is something else");
   if (version > week_version) {
-    return fail(errc::invalid, "a newer version of oklog wrote this week: upgrade this one");
+    return fail(errc::conflict, "a newer version of oklog wrote this week: upgrade this one");
   }
   const auto table = unpack(in.take(in.left()), week_head_bytes_max);
   if (!table || hash_of_table(*table) != name.hash) return corrupt_head("its hash differs");
@@ -193,7 +221,11 @@ std::string week_head_key(const ulid& cluster, const week_name& name) {
 }
 
 std::string week_part_key(const ulid& cluster, const week_name& name, std::uint64_t part) {
-  return folder_of(cluster, name) + (part < 10 ? "0" : "") + std::to_string(part);
+  return folder_of(cluster, name) + two_digits_of(part);
+}
+
+std::string week_ids_key(const ulid& cluster, const week_name& name, std::uint64_t part) {
+  return folder_of(cluster, name) + "ids-" + two_digits_of(part);
 }
 
 }  // namespace oklog::bucket

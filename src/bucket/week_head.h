@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "oklog/bucket/names.h"
+#include "oklog/bucket/week_plan.h"
 
 namespace oklog::bucket {
 
@@ -32,6 +32,7 @@ struct block_run {
 struct week_object {
   object_name name;
   hash128 file_hash;
+  bool ids_listed = false;    // the table of ids has all ids of its blocks
   bool labels_known = false;  // of all its records; `label_names` is then complete
   std::string label_names;    // with a space between them
   std::vector<block_run> runs;
@@ -46,7 +47,9 @@ struct week_head {
   retention_class of_class = 0;
   std::uint8_t log2_rows = week_log2_rows_min;
   std::uint8_t log2_parts = 0;
-  std::vector<week_object> objects;  // ascending by name
+  std::uint8_t log2_id_slots = 0;
+  std::vector<std::uint32_t> ids_in_part;  // a power of two of them; none: no table of ids
+  std::vector<week_object> objects;        // ascending by name
   friend bool operator==(const week_head&, const week_head&) = default;
 };
 
@@ -55,7 +58,7 @@ struct encoded_head {
   std::string bytes;
 };
 encoded_head encode_week_head(const week_head& head);
-// Errors: corruption, also if it is not the head of that name; invalid, if it is of a newer
+// Errors: corruption, also if it is not the head of that name; conflict, if it is of a newer
 // version.
 result<week_head> parse_week_head(std::string_view bytes, const week_name& name);
 
@@ -65,5 +68,6 @@ result<week_head> parse_week_table(std::string_view table);
 
 std::string week_head_key(const ulid& cluster, const week_name& name);
 std::string week_part_key(const ulid& cluster, const week_name& name, std::uint64_t part);
+std::string week_ids_key(const ulid& cluster, const week_name& name, std::uint64_t part);
 
 }  // namespace oklog::bucket

@@ -1,15 +1,16 @@
 #include "oklog/bucket/week_sieve.h"
 
+#include "bucket/cluster_lister.h"
 #include "bucket/read_week_head.h"
 #include "bucket/week_filters.h"
 #include "bucket/week_question.h"
-#include "oklog/env/task_group.h"
 #include "oklog/query/csv_columns.h"
 
 namespace oklog::bucket {
 namespace {
 
-constexpr std::size_t week_rows_at_once = 16;
+// A slot is larger only if it has an id that is in very many blocks. The rows are cheaper then.
+constexpr std::uint64_t slot_entries_max = 1 << 16;
 
 // Of blocks without any text.
 class empty_filters final : public filter_lookup {
@@ -37,7 +38,8 @@ class week_search {
         week_(week),
         q_(q),
         layout_(head, week.name),
-        filters_(layout_),
+        ids_(head, week.name, layout_.columns()),
+        filters_(layout_, ids_),
         question_(q, filters_,
                   [this](const std::string& name, block_set& of) { keep_unlabelled(name, of); }),
         left_(columns_of([this](const week_object& object) { return in_time(object); })) {}
@@ -45,16 +47,10 @@ class week_search {
   env::awaitable<result<std::map<object_name, sieved_object>>> run() {
     while (true) {
       CO_TRY(co_await env::offload(
-          env_.loop, [this] { return plan_rows(); }, env::lane::search));
-      if (rows_.empty()) break;
-      std::vector<env::awaitable<void>> readers;
-      while (readers.size() < std::min(rows_.size(), week_rows_at_once)) {
-        readers.push_back(read_rows());
-      }
-      co_await env::all(env_.loop, std::move(readers));
-      if (failure_) co_return *failure_;
-      const bool cancelled = co_await env::is_cancelled();
-      if (cancelled) co_return fail(errc::cancelled, "the search of a week was stopped");
+          env_.loop, [this] { return plan_reads(); }, env::lane::search));
+      if (reads_.size() == 0) break;
+      const auto read_one = [this](std::size_t i) { return read(i); };
+      CO_TRY(co_await for_each_at_once(env_.loop, reads_.size(), read_one));
     }
     co_return co_await env::offload(
         env_.loop, [this] { return blocks_left(); }, env::lane::search);
@@ -81,28 +77,49 @@ class week_search {
     });
   }
 
-  result<> plan_rows() {
+  result<> plan_reads() {
     TRY(question_.narrow(left_));
-    rows_ = filters_.plan(left_);
-    next_row_ = 0;
+    reads_ = filters_.plan(left_);
     return {};
   }
 
-  env::awaitable<void> read_rows() {
-    while (next_row_ < rows_.size() && !failure_ && !filters_.full()) {
-      const result<> read = co_await read_row(rows_[next_row_++]);
-      if (!read && !failure_) failure_ = read.error();
+  env::awaitable<result<>> read(std::size_t index) {
+    if (filters_.full()) co_return result<>();
+    std::string key;
+    result<> done;
+    if (index < reads_.ids.size()) {
+      const std::uint64_t id = reads_.ids[index];
+      key = week_ids_key(week_.cluster, week_.name, ids_.part_of(id));
+      done = co_await read_id(key, id);
+    } else {
+      const std::uint64_t hash = reads_.rows[index - reads_.ids.size()];
+      key = week_part_key(week_.cluster, week_.name, filters_.part_of(hash));
+      done = co_await read_row(key, hash);
     }
+    if (done || done.error().code != errc::corruption) co_return done;
+    co_await from_.forget(key);
+    co_return with_context(key, done.error());
   }
 
-  env::awaitable<result<>> read_row(std::uint64_t hash) {
-    const std::string key = week_part_key(week_.cluster, week_.name, filters_.part_of(hash));
+  env::awaitable<result<>> read_row(const std::string& key, std::uint64_t hash) {
     const byte_range range = filters_.range_of(hash);
     CO_TRY_LET(const fetched_range got, co_await from_.get(key, range));
-    const result<> taken = filters_.take(hash, got.bytes);
-    if (taken) co_return taken;
-    co_await from_.forget(key);
-    co_return with_context(key, taken.error());
+    co_return filters_.take(hash, got.bytes);
+  }
+
+  env::awaitable<result<>> read_id(const std::string& key, std::uint64_t id) {
+    byte_range range = ids_.directory_range(id);
+    CO_TRY_LET(const fetched_range directory, co_await from_.get(key, range));
+    CO_TRY_LET(const entry_span span, ids_.span_of(id, directory.bytes));
+    if (span.end - span.begin > slot_entries_max) co_return result<>();
+    std::vector<std::uint32_t> columns;
+    if (span.begin < span.end) {
+      range = ids_.entries_range(id, span);
+      CO_TRY_LET(const fetched_range entries, co_await from_.get(key, range));
+      CO_TRY_LET(columns, ids_.columns_with(id, span, entries.bytes));
+    }
+    filters_.take_id(id, columns);
+    co_return result<>();
   }
 
   std::map<object_name, sieved_object> blocks_left() const {
@@ -134,12 +151,11 @@ class week_search {
   const stored_week& week_;
   const query& q_;
   week_layout layout_;
+  week_id_table ids_;
   week_filters filters_;
   week_question question_;
-  block_set left_;                   // the columns that may match
-  std::vector<std::uint64_t> rows_;  // the hashes of those that are being read
-  std::size_t next_row_ = 0;
-  std::optional<error> failure_;
+  block_set left_;             // the columns that may match
+  week_filters::reads reads_;  // that are under way
 };
 
 }  // namespace

@@ -116,6 +116,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"bucket_upload_failing",
      "the partition {partition} cannot be uploaded, or its object cannot be read back: {reason}. "
      "It stays on disk, and is tried again"},
+    {"bucket_week_failing",
+     "the filters of the week from {from} cannot be put together in the bucket: {reason}. No lines "
+     "are lost, but searches of that week take more requests; it is tried again"},
     // Columns
     {"columns_would_save",
      "storing structured lines as columns would save about {percent} % of the disk space: start "

@@ -59,10 +59,14 @@ result<> filter_lookup::keep_blocks_with(const possible_id& id, block_set& candi
   keep_blocks_with_ids([&id](const id_shapes& ids) { return id.may_be_part_of(ids); }, longer);
   candidates |= longer;
   if (!id.is_whole()) return {};
-  const auto bits = id_hashes(id.word);
-  TRY(keep_blocks_with_bits({bits.begin(), bits.end()}, marked));
+  TRY(keep_blocks_with_id(id.word, marked));
   candidates |= marked;
   return {};
+}
+
+result<> filter_lookup::keep_blocks_with_id(std::string_view id, block_set& candidates) {
+  const auto bits = id_hashes(id);
+  return keep_blocks_with_bits({bits.begin(), bits.end()}, candidates);
 }
 
 result<> filter_lookup::keep_blocks_with_grams_of(std::string_view piece, block_set& candidates) {

@@ -37,6 +37,9 @@ class filter_lookup {
   // Those stay whose filters leave out ids, of shapes that pass the test.
   virtual void keep_blocks_with_ids(const shapes_test& test, block_set& candidates) const = 0;
 
+  // Of blocks that have ids, those must stay which have this one.
+  virtual result<> keep_blocks_with_id(std::string_view id, block_set& candidates);
+
  private:
   // Blocks whose filters have the bit of every hash must stay; others may. There is at least one
   // hash, and the most telling ones come first.

@@ -4,6 +4,7 @@
 #include "node/bucket/bucket_verifier.h"
 #include "node/bucket/list_keeper.h"
 #include "node/bucket/turns.h"
+#include "node/bucket/week_keeper.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -16,6 +17,10 @@ std::uint64_t store_reserve(const disk_watch& disk) {
   return disk.paths().empty() ? 0 : disk.paths().back().reserve;
 }
 
+std::string cache_dir_of(const storer& store) {
+  return store.options().log.path + "/bucket-cache";
+}
+
 }  // namespace
 
 class bucket_services::impl {
@@ -25,8 +30,7 @@ class bucket_services::impl {
       : options_(store.options().bucket),
         formats_(formats),
         client_(env, options_.client),
-        cache_(env, store.options().log.path + "/bucket-cache", options_.cache_bytes,
-               store_reserve(disk)),
+        cache_(env, cache_dir_of(store), options_.cache_bytes, store_reserve(disk)),
         index_(env, client_, cache_, options_.timing),
         ledger_(env.clock, index_, options_.timing),
         parts_{env,
@@ -43,7 +47,8 @@ class bucket_services::impl {
         verifier_(parts_, ledger_),
         watch_(parts_),
         uploader_(parts_, ledger_, watch_),
-        report_(parts_, watch_, uploader_, formats, disk) {
+        report_(parts_, watch_, uploader_, formats, disk),
+        weeks_(parts_, disk, cache_dir_of(store)) {
     store.log().set_bucket(&ledger_, options_.keep);
     formats.want(cluster::bucket_format);
   }
@@ -57,12 +62,14 @@ class bucket_services::impl {
     tasks.spawn(watch_.run());
     tasks.spawn(uploader_.run());
     tasks.spawn(lists_.run());
+    tasks.spawn(weeks_.run());
     tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
   }
 
   void add_status(api::node_status& s) const {
     report_.add_status(s);
     lists_.add_status(s);
+    if (auto notice = weeks_.attention()) s.attention.push_back(std::move(*notice));
   }
 
  private:
@@ -92,6 +99,7 @@ class bucket_services::impl {
   bucket_watch watch_;
   uploader uploader_;
   bucket_report report_;
+  week_keeper weeks_;
   list_keeper lists_{parts_};
 };
 
