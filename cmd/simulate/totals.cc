@@ -20,6 +20,24 @@ constexpr std::uint64_t outcome::*counters[] = {
     &outcome::orders_written, &outcome::orders_followed, &outcome::column_histories,
     &outcome::columnar_blocks};
 
+using history::keeping_figures;
+
+constexpr std::pair<const char*, std::uint64_t keeping_figures::*> keeping_counters[] = {
+    {"histories with rules or a bucket", &keeping_figures::histories},
+    {"rules saved", &keeping_figures::rules},
+    {"files of topics with a rule", &keeping_figures::class_files},
+    {"files deleted for their age", &keeping_figures::aged},
+    {"files that left for the bucket", &keeping_figures::moved},
+    {"requests to the bucket", &keeping_figures::requests},
+    {"objects uploaded", &keeping_figures::uploaded},
+    {"objects listed", &keeping_figures::listed},
+    {"objects replaced", &keeping_figures::replaced},
+    {"objects expired", &keeping_figures::expired},
+    {"objects lost", &keeping_figures::lost},
+    {"weeks built", &keeping_figures::weeks},
+    {"answers with lines from the bucket", &keeping_figures::searched},
+    {"clusters adopted", &keeping_figures::adoptions}};
+
 }  // namespace
 
 void totals::add(const outcome& o) {
@@ -40,6 +58,8 @@ void totals::add(const totals& other) {
   sum.simulated += other.sum.simulated;
   sum.until_quiet += other.sum.until_quiet;
   for (const auto counter : counters) sum.*counter += other.sum.*counter;
+  for (const auto& [what, counter] : keeping_counters)
+    sum.keeping.*counter += other.sum.keeping.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -48,6 +68,7 @@ std::string totals::line() const {
   out << histories << ' ' << failed << ' ' << left << ' ' << slowest_quiet.count() << ' '
       << sum.simulated.count() << ' ' << sum.until_quiet.count();
   for (const auto counter : counters) out << ' ' << sum.*counter;
+  for (const auto& [what, counter] : keeping_counters) out << ' ' << sum.keeping.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -65,6 +86,7 @@ bool totals::read(const std::string& line) {
   sum.simulated = duration(simulated);
   sum.until_quiet = duration(quiet);
   for (const auto counter : counters) in >> sum.*counter;
+  for (const auto& [what, counter] : keeping_counters) in >> sum.keeping.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -104,6 +126,11 @@ void totals::print(double real) const {
   }
   if (s.column_histories > 0) {
     std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
+  }
+  for (const auto& [what, counter] : keeping_counters) {
+    const std::uint64_t times = s.keeping.*counter;
+    const char* const never = times == 0 ? " (never happened)" : "";
+    if (s.keeping.histories > 0) std::printf("  %s: %" PRIu64 "%s\n", what, times, never);
   }
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  refused by disks, and told: %" PRIu64 "\n  faults:",

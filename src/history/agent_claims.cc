@@ -41,9 +41,7 @@ agent_claims::agent_claims(sim::world& world, fleet& nodes, const agents& writer
 std::int64_t agent_claims::clock_errors_ms() const {
   std::int64_t most = uncorrected_ms;
   for (const duration d : plan_.skews) most = std::max<std::int64_t>(most, std::abs(d / 1ms));
-  const bool jumps = std::any_of(plan_.events.begin(), plan_.events.end(),
-                                 [](const fault_event& e) { return e.what == fault::jump; });
-  return most + (jumps ? jump_ms_max : 0);
+  return most + (plan_.has(fault::jump) ? jump_ms_max : 0);
 }
 
 std::string agent_claims::broken_by(std::size_t machine, const coverage& says,

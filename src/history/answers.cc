@@ -27,16 +27,12 @@ struct wanted_records {
   bool all_known = true;        // every record of the line has been seen
 };
 
-bool in_range(const question& q, const answer_claim& says, const ulid& id) {
-  const auto ms = static_cast<std::int64_t>(id.ms());
-  return id >= q.from && id <= q.to && ms >= says.since_ms;
-}
-
 wanted_records wanted(const question& q, const answer_claim& says, duration asked,
                       const sent_line& line) {
   wanted_records w;
+  const std::int64_t from_ms = says.owes_from_ms(line);
   for (const auto& r : line.records) {
-    if (!in_range(q, says, r.id)) continue;
+    if (r.id < q.from || r.id > q.to || static_cast<std::int64_t>(r.id.ms()) < from_ms) continue;
     ++w.sure;
     if (r.committed && *r.committed <= asked) w.committed.push_back(r.id);
   }
@@ -55,7 +51,7 @@ std::size_t most_in_range(const question& q, const sent_line& line) {
 // Whether at least one record of the line must be in range, wherever its records are.
 bool surely_in_range(const question& q, const answer_claim& says, const sent_line& line) {
   const bool all_time = q.from == ulid_min && q.to == ulid_max;
-  if (all_time && line.not_before_ms >= says.since_ms) return true;
+  if (all_time && line.not_before_ms >= says.owes_from_ms(line)) return true;
   // All of its records are known, and all are in the range.
   const wanted_records w = wanted(q, says, duration::max(), line);
   return w.all_known && w.sure == line.times_sent && w.sure > 0;
@@ -66,6 +62,11 @@ bool before(const question& q, const ulid& a, const ulid& b) {
 }
 
 }  // namespace
+
+std::int64_t answer_claim::owes_from_ms(const sent_line& line) const {
+  const auto kept = kept_from_ms.find(line.topic);
+  return kept == kept_from_ms.end() ? since_ms : std::min(since_ms, kept->second);
+}
 
 bool question::wants(const sent_line& line) const {
   if (!topic.empty() && line.topic != topic) return false;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,9 @@ struct answer_claim {
   history::claim coverage = claim::nothing;
   std::int64_t since_ms = 0;  // complete from here on
   bool gives_up = false;      // names what was given up by hand
+  // Topics that the answer owes from an earlier time on, since their lines must still be kept.
+  std::map<std::string, std::int64_t> kept_from_ms = {};
+  std::int64_t owes_from_ms(const sent_line& line) const;
 };
 
 struct answer_line {

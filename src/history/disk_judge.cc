@@ -29,8 +29,18 @@ std::string id_of(sim::disk& d, const std::string& dir) {
 }
 
 disk_judge::disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book,
+                       keep_times& times, bucket_judge& objects, keeping_figures& figures,
                        std::function<void(std::string)> wrong)
-    : world_(world), nodes_(nodes), plan_(p), book_(book), wrong_(std::move(wrong)) {}
+    : world_(world),
+      nodes_(nodes),
+      plan_(p),
+      book_(book),
+      times_(times),
+      objects_(objects),
+      figures_(figures),
+      wrong_(std::move(wrong)) {
+  objects.on_first_write = [this](std::size_t i) { check_all_are_able(i, "writes to the bucket"); };
+}
 
 void disk_judge::watch(std::size_t i) {
   nodes_.host(i).disk().watch_names(
@@ -49,8 +59,7 @@ void disk_judge::drop_file(holdings& h, const std::string& name) {
 // A store that has lost its disk and reaches nobody may take itself for a new cluster.
 void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_t blocks) {
   columnar_blocks_ += blocks;
-  const auto wipes = [](const fault_event& e) { return e.what == fault::wipe; };
-  const bool may_be_new = plan_.older.empty() || std::ranges::any_of(plan_.events, wipes);
+  const bool may_be_new = plan_.older.empty() || plan_.keeps || plan_.has(fault::wipe);
   if (!may_be_new && !nodes_.columns_asked_for()) {
     wrong_("K33: " + name + " of " + text_of(i) + " has columns that nobody asked for");
   }
@@ -79,6 +88,8 @@ disk_judge::holdings& disk_judge::refresh(std::size_t i) {
     if (content->columnar_blocks > 0) note_columns(i, name, content->columnar_blocks);
     stored_file& file = h.files[name];
     file.where = content->where;
+    file.topics = content->topics;
+    if (class_of(file.where) != 0) note_class(i, name);
     for (const file_record& r : content->records) {
       file.records.push_back(r.id);
       ++h.copies[r.id];
@@ -145,7 +156,7 @@ std::size_t disk_judge::stores_that_had(const ulid& id, const std::vector<const 
 // By the clock of whichever store may have held it, also one that was wrong and is right again:
 // what went by it does not come back.
 bool disk_judge::expired_somewhere(const ulid& id) {
-  return window_expired(window_of(id));
+  return plan_.keeps ? past_time(id) : window_expired(window_of(id));
 }
 
 bool disk_judge::window_expired(std::uint64_t window) {
@@ -174,7 +185,8 @@ unsigned disk_judge::copies_wanted() {
   return retired ? least : plan_.factor;
 }
 
-bool disk_judge::expired(std::size_t i, const ulid& id) const {
+bool disk_judge::expired(std::size_t i, const ulid& id) {
+  if (plan_.keeps) return past_time(id);
   return nodes_.host(i).env().clock.now() - end_of(window_of(id)) >
          plan_.settings.st.log.retention.retain;
 }
@@ -221,8 +233,15 @@ void disk_judge::on_ingest_commit(std::size_t i, const std::string& name, bool r
   const unsigned wanted = lone ? 1 : copies_wanted();
   std::optional<std::set<ulid>> still_here;
   for (const file_record& r : content->records) {
+    if (plan_.keeps && times_.past_time(r.topic, r.id.ms())) {
+      // Stores acknowledge such lines, and drop them.
+      const auto line = book_.identify(r.text);
+      if (line && book_.seen(*line, r.id)) book_.drop(r.id);
+      continue;
+    }
     if (expired_somewhere(r.id)) continue;
-    const std::size_t had = stores_that_had(r.id, now);
+    // A store that was quick may have deleted its copy already.
+    const std::size_t had = left_for_bucket_.contains(r.id) ? wanted : stores_that_had(r.id, now);
     if (had < wanted && !still_here) still_here = queued_beside(i, name);
     if (had < wanted && still_here->contains(r.id)) continue;
     if (had < wanted) {
@@ -264,6 +283,8 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
   drop_file(h, name);
   std::vector<const holdings*> now;
   unsigned wanted = 0;
+  bool moved = false;
+  objects_.refresh();
   for (const ulid& id : records) {
     if (h.copies.contains(id)) continue;
     if (now.empty()) {
@@ -275,10 +296,18 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     const bool old = to.ends_with(".released") ? expired_somewhere(id) : expired(i, id);
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
     if (!to.empty() && (old || enough)) continue;
-    wrong_("R7: " + text_of(i) + " removes " + name + ", and with it " + format(id) +
-           (to.empty() ? ", which none of its other files has" : ", which is not too old"));
+    if (!to.empty() && may_leave_for_bucket(id)) {
+      left_for_bucket_.insert(id);
+      moved = true;
+      continue;
+    }
+    std::string why = ", which is not too old";
+    if (to.empty()) why = ", which none of its other files has";
+    if (!to.empty() && plan_.bucket) why += ", or not yet safe in the bucket (B3)";
+    wrong_("R7: " + text_of(i) + " removes " + name + ", and with it " + format(id) + why);
     return;
   }
+  if (plan_.keeps && to.ends_with(".trashed")) ++(moved ? figures_.moved : figures_.aged);
 }
 
 bool disk_judge::record_elsewhere(const ulid& id, std::size_t but) {
@@ -293,7 +322,7 @@ bool disk_judge::record_elsewhere(const ulid& id, std::size_t but) {
 bool disk_judge::elsewhere(std::uint64_t line, std::size_t but) {
   for (std::size_t k = 0; k < book_[line].records.size(); ++k) {
     const ulid id = book_[line].records[k].id;
-    if (record_elsewhere(id, but)) return true;
+    if (record_elsewhere(id, but) || left_for_bucket_.contains(id)) return true;
   }
   return false;
 }
@@ -301,7 +330,8 @@ bool disk_judge::elsewhere(std::uint64_t line, std::size_t but) {
 // By its records where they are known: one that was sent before the hour ended may be of the next.
 bool disk_judge::too_old(const sent_line& l) {
   if (l.records.empty()) {
-    return expired_somewhere(ulid::lowest(static_cast<std::uint64_t>(l.not_before_ms)));
+    const auto ms = static_cast<std::uint64_t>(l.not_before_ms);
+    return plan_.keeps ? times_.past_time(l.topic, ms) : expired_somewhere(ulid::lowest(ms));
   }
   return std::all_of(l.records.begin(), l.records.end(),
                      [&](const auto& r) { return expired_somewhere(r.id); });
@@ -332,7 +362,9 @@ bool disk_judge::may_lose(std::size_t i) {
   const holdings& h = refresh(i);
   // What others have in their queues is not lost, but it is simpler to wait until it is handed
   // over.
+  objects_.refresh();
   for (const auto& [id, copies] : h.copies) {
+    if (left_for_bucket_.contains(id) && objects_.has_listed(id)) continue;
     if (!record_elsewhere(id, i)) return false;
   }
   return true;
@@ -556,7 +588,7 @@ std::string disk_judge::damage_left() {
   for (const auto& [file, was] : flipped_) {
     const auto& [i, name] = file;
     // What others have thrown away for its age cannot be made good any more.
-    if (nodes_.gone(i) || window_expired(parse_store_name(name)->partition.window)) continue;
+    if (nodes_.gone(i) || unwatched(parse_store_name(name)->partition)) continue;
     const auto bytes = nodes_.host(i).stored().contents(store_dir + "/" + name);
     if (bytes && xxh3_128(*bytes) != was.sound)
       return text_of(i) + " still has the damaged " + name;
@@ -571,7 +603,7 @@ std::string disk_judge::surplus_left() {
     for (const auto& [name, file] : refresh(i).files) holders[file.where][i] = name;
   }
   for (const auto& [where, stores] : holders) {
-    if (stores.size() <= plan_.factor || window_expired(where.window)) continue;
+    if (stores.size() <= plan_.factor || unwatched(where)) continue;
     std::string who;
     for (const auto& [i, name] : stores) who += " " + text_of(i) + " (" + name + ")";
     return std::to_string(stores.size()) + " stores hold " + format(where) + " instead of " +
@@ -581,12 +613,15 @@ std::string disk_judge::surplus_left() {
 }
 
 std::string disk_judge::deficit_left() {
+  objects_.refresh();
   const std::vector<const holdings*> all = refresh_all();
   const std::size_t wanted = std::min<std::size_t>(plan_.factor, all.size());
   for (const holdings* h : all) {
     for (const auto& [name, file] : h->files) {
-      if (window_expired(file.where.window)) continue;
+      if (!plan_.keeps && window_expired(file.where.window)) continue;
       for (const ulid& id : file.records) {
+        // Rule B4: all else is repaired, however old it is.
+        if (plan_.keeps && (past_time(id) || may_leave_for_bucket(id))) continue;
         const auto has = [&id](const holdings* other) { return other->copies.contains(id); };
         const auto copies = static_cast<std::size_t>(std::count_if(all.begin(), all.end(), has));
         if (copies >= wanted) continue;

@@ -6,6 +6,8 @@
 //       ids, have it on disk
 //   R7  a store removes a file only when its other files hold the same records, retention is over,
 //       or it is damaged
+//   B3  or its time on disk is over, and a listed object has held its records for long enough
+//   K30 no file has a class, and nothing is uploaded, while an older node counts
 //
 // A disk may be lost, or a bit flipped, only where another copy of everything promised is left:
 // that is asked before.
@@ -17,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "history/bucket_judge.h"
 #include "history/fleet.h"
 #include "history/ledger.h"
 #include "oklog/base/hash.h"
@@ -42,7 +45,8 @@ std::string id_of(sim::disk& d, const std::string& dir);
 class disk_judge {
  public:
   // `wrong` is told of each violation.
-  disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book,
+  disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book, keep_times& times,
+             bucket_judge& objects, keeping_figures& figures,
              std::function<void(std::string)> wrong);
 
   // A machine's disk begins another life.
@@ -82,6 +86,14 @@ class disk_judge {
   // A record that fewer stores have on disk than copies are wanted; empty: there is none.
   std::string deficit_left();
 
+  // Whether copies of that partition may be missing or differ, for its age.
+  bool unwatched(const partition& where);
+  // Something that should be uploaded, listed or deleted by now; empty: there is nothing.
+  std::string overdue();
+  bool only_in_bucket(const ulid& id);
+  // All disks are about to burn: only what the bucket has is still owed.
+  void note_fire();
+
   // Whether all other stores know that this ingester is there: one that left in order, and handed
   // everything over, is missed by nobody until they hear that it is back.
   bool heard(std::size_t i);
@@ -107,6 +119,7 @@ class disk_judge {
  private:
   struct stored_file {
     partition where;
+    std::vector<std::string> topics;
     std::vector<ulid> records;
   };
   // What one store has on disk, for sure.
@@ -122,7 +135,12 @@ class disk_judge {
   void on_name(std::size_t i, const std::string& from, const std::string& to);
   void on_ingest_commit(std::size_t i, const std::string& name, bool removed);
   void on_store_removal(std::size_t i, const std::string& name, const std::string& to);
-  bool expired(std::size_t i, const ulid& id) const;
+  bool expired(std::size_t i, const ulid& id);
+  bool past_time(const ulid& id);
+  bool may_leave_for_bucket(const ulid& id);
+  void note_class(std::size_t i, const std::string& name);
+  void check_all_are_able(std::size_t i, const std::string& what);
+  std::map<partition, stored_file> partitions_of(std::size_t i);
   bool expired_somewhere(const ulid& id);
   bool window_expired(std::uint64_t window);
   void note_clocks();
@@ -153,6 +171,9 @@ class disk_judge {
   fleet& nodes_;
   const plan& plan_;
   ledger& book_;
+  keep_times& times_;
+  bucket_judge& objects_;
+  keeping_figures& figures_;
   std::function<void(std::string)> wrong_;
   std::map<std::size_t, holdings> holdings_;
   struct read_roster {
@@ -170,6 +191,7 @@ class disk_judge {
   // By segments of queues: lines of which they had the only copy, when a bit of it flipped.
   std::map<std::string, std::set<std::uint64_t>> rotten_;
   std::map<std::size_t, std::set<std::uint64_t>> lost_with_;  // by ingesters: with earlier disks
+  std::set<ulid> left_for_bucket_;  // records that some store has deleted for that reason
   wall_time newest_clock_;
   std::uint64_t commits_ = 0;
   std::uint64_t columnar_blocks_ = 0;

@@ -5,73 +5,53 @@
 namespace oklog::history {
 
 std::string_view name(fault f) {
-  switch (f) {
-    case fault::loss:
-      return "loss";
-    case fault::latency:
-      return "latency";
-    case fault::cut:
-      return "cut";
-    case fault::partition:
-      return "partition";
-    case fault::clog:
-      return "clog";
-    case fault::reset:
-      return "reset";
-    case fault::slow_disk:
-      return "slow-disk";
-    case fault::full_disk:
-      return "full-disk";
-    case fault::sync_errors:
-      return "sync-errors";
-    case fault::io_errors:
-      return "io-errors";
-    case fault::kill:
-      return "kill";
-    case fault::crash:
-      return "crash";
-    case fault::torn:
-      return "torn";
-    case fault::stop:
-      return "stop";
-    case fault::pause:
-      return "pause";
-    case fault::wipe:
-      return "wipe";
-    case fault::gone:
-      return "gone";
-    case fault::join:
-      return "join";
-    case fault::skew:
-      return "skew";
-    case fault::jump:
-      return "jump";
-    case fault::flip:
-      return "flip";
-    case fault::retention:
-      return "retention";
-    case fault::factors:
-      return "factors";
-    case fault::bad_reads:
-      return "bad-reads";
-    case fault::forget:
-      return "forget";
-    case fault::outage:
-      return "outage";
-    case fault::lost_queue:
-      return "lost-queue";
-    case fault::flip_queue:
-      return "flip-queue";
-    case fault::drain:
-      return "drain";
-    case fault::forwarder_kill:
-      return "forwarder-kill";
-    case fault::forwarder_crash:
-      return "forwarder-crash";
-    case fault::forwarder_pause:
-      return "forwarder-pause";
-  }
-  return "?";
+  // In the order of the enum.
+  static constexpr std::string_view names[] = {"loss",
+                                               "latency",
+                                               "cut",
+                                               "partition",
+                                               "clog",
+                                               "reset",
+                                               "slow-disk",
+                                               "full-disk",
+                                               "sync-errors",
+                                               "io-errors",
+                                               "kill",
+                                               "crash",
+                                               "torn",
+                                               "stop",
+                                               "pause",
+                                               "wipe",
+                                               "gone",
+                                               "join",
+                                               "skew",
+                                               "jump",
+                                               "flip",
+                                               "retention",
+                                               "factors",
+                                               "bad-reads",
+                                               "forget",
+                                               "outage",
+                                               "lost-queue",
+                                               "flip-queue",
+                                               "drain",
+                                               "forwarder-kill",
+                                               "forwarder-crash",
+                                               "forwarder-pause",
+                                               "leap",
+                                               "rules",
+                                               "clock-ahead",
+                                               "bucket-away",
+                                               "bucket-slow",
+                                               "bucket-throttled",
+                                               "bucket-loses",
+                                               "bucket-clock",
+                                               "bucket-deaf",
+                                               "bucket-mute",
+                                               "bucket-halves",
+                                               "bucket-lags"};
+  static_assert(std::size(names) == std::size(all_faults));
+  return names[static_cast<std::size_t>(f)];
 }
 
 std::optional<fault> parse_fault(std::string_view text) {

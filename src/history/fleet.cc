@@ -4,6 +4,7 @@
 
 #include "oklog/access/token.h"
 #include "oklog/base/prng.h"
+#include "oklog/bucket/names.h"
 #include "oklog/sim/tls_random.h"
 
 namespace oklog::history {
@@ -19,6 +20,10 @@ fleet::fleet(sim::world& world, const plan& p)
     : world_(world), plan_(p), client_(&world.add_host("client")), living_(world.loop()) {
   if (p.closed) admission_.emplace(p.seed, p.tls);
   for (const cluster::role r : p.roles) add(r);
+  if (!p.bucket) return;
+  bucket_.emplace(world);
+  bucket_->host().step_wall_clock(p.wall_begins);
+  if (p.seed % 4 == 0) bucket_->faults().page_keys = 20;
 }
 
 void fleet::shut_down() {
@@ -36,7 +41,7 @@ void fleet::shut_down() {
 std::size_t fleet::add(cluster::role role) {
   const std::size_t i = machines_.size();
   sim::host& h = world_.add_host("n" + std::to_string(i));
-  h.step_wall_clock(plan_.wall_begins);
+  h.step_wall_clock(plan_.wall_begins + leapt_);
   if (!plan_.skews.empty()) h.step_wall_clock(plan_.skews[i % plan_.skews.size()]);
   h.kill();  // no process yet
   machine m{&h, role, nullptr};
@@ -64,8 +69,16 @@ node::config fleet::config_of(std::size_t i) {
   c.st.replication_factor = static_cast<std::uint8_t>(factor(i));
   c.ingest = cluster::has_ingest(m.role);
   c.store = cluster::has_store(m.role);
+  if (bucket_ && c.store && !older(i)) {
+    bucket::client_options& client = c.st.bucket.client;
+    client.where = {sim::s3_server::bucket, std::string(bucket_prefix)};
+    client.endpoint = bucket_->endpoint();
+    client.host_style = false;
+    client.keys = {sim::s3_server::key_id, sim::s3_server::secret, ""};
+  }
   if (older(i)) {
-    c.reads = cluster::labels_format;
+    const cluster::formats of_keeping = cluster::classes_format | cluster::bucket_format;
+    c.reads = plan_.keeps ? cluster::all_formats & ~of_keeping : cluster::labels_format;
   } else if (plan_.columns && c.store) {
     c.st.columns = columns_flag(i);
     columns_asked_for_ |= c.st.columns.value_or(false);
@@ -161,6 +174,31 @@ bool fleet::stop_all() {
   const bool in_time = world_.run_until(ended, stop_patience);
   return in_time &&
          std::all_of(lives.begin(), lives.end(), [](const auto& l) { return *l->code == 0; });
+}
+
+void fleet::burn() {
+  for (std::size_t i = 0; i < machines_.size(); ++i) {
+    crash(i);
+    host(i).lose_disk();
+    machines_[i].gone = false;
+  }
+}
+
+void fleet::leap(duration d) {
+  leapt_ += d;
+  client_->leap_clocks(d);
+  if (bucket_) bucket_->host().leap_clocks(d);
+  for (const machine& m : machines_) m.host->leap_clocks(d);
+  client_->env().log.info("leap", {{"by", format_duration(d)}, {"to", format_rfc3339(now())}});
+}
+
+bool fleet::overdue(std::uint64_t window, duration d) const {
+  return now() - bucket::start_of_window(window + 1) > d + std::chrono::hours(1);
+}
+
+bool fleet::list_overdue(std::uint64_t window) const {
+  const std::uint64_t last = (bucket::day_of(window) + 1) * bucket::windows_in_day - 1;
+  return overdue(last, plan_.settings.st.bucket.timing.list_after);
 }
 
 env::environment fleet::person() {

@@ -16,6 +16,7 @@
 #include "oklog/http/client.h"
 #include "oklog/node/config.h"
 #include "oklog/node/node.h"
+#include "oklog/sim/s3_server.h"
 #include "oklog/sim/world.h"
 
 namespace oklog::history {
@@ -44,6 +45,8 @@ class admission final : public env::caller {
   std::map<std::string, env::tls_pair> certified_;  // machines, by name
 };
 
+inline constexpr std::string_view bucket_prefix = "prod";
+
 // What came back of a question over HTTP.
 struct reply {
   unsigned status = 0;  // 0: none came, or not to its end
@@ -64,7 +67,7 @@ class fleet {
   cluster::role role(std::size_t i) const { return machines_[i].role; }
   // The copies that its next or present process is set to.
   unsigned factor(std::size_t i) const;
-  // Its last process was of a version that cannot read columns.
+  // Its last process was of an older version (plan::older).
   bool older(std::size_t i) const { return plan_.older.contains(i) && machines_[i].starts <= 1; }
   // Whether any store has been started with -store.columns on.
   bool columns_asked_for() const { return columns_asked_for_; }
@@ -93,6 +96,20 @@ class fleet {
   void start_all();
   // Stops all processes in order. False where one of them does not end, or fails.
   bool stop_all();
+
+  // All disks are lost. Machines that were gone are there again for the next start.
+  void burn();
+
+  // REQUIRES: the plan has one.
+  sim::s3_server& bucket() { return *bucket_; }
+  // The right time. Only in histories with rules or a bucket.
+  wall_time now() const { return client_->env().clock.now() + plan_.wall_begins; }
+  // All machines were suspended for so long.
+  void leap(duration d);
+  // Whether that hour has been over for longer than `d`, and nodes have had an hour to notice.
+  bool overdue(std::uint64_t window, duration d) const;
+  // The same for the list of its day.
+  bool list_overdue(std::uint64_t window) const;
 
   std::string url(std::size_t i, const std::string& target) const;
   // Asks from the client's machine, for at most `limit`.
@@ -130,6 +147,8 @@ class fleet {
   sim::host* client_;
   std::vector<machine> machines_;
   std::optional<admission> admission_;  // where the cluster is closed
+  std::optional<sim::s3_server> bucket_;
+  duration leapt_{};
   bool columns_asked_for_ = false;
   env::task_group living_;
 };

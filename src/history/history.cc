@@ -5,6 +5,7 @@
 #include "history/agent_claims.h"
 #include "history/disk_judge.h"
 #include "history/fleet.h"
+#include "history/keeping_trouble.h"
 #include "history/late_lines.h"
 #include "history/load.h"
 #include "history/managers.h"
@@ -34,6 +35,10 @@ constexpr duration senders_patience = 20s;
 constexpr duration managers_patience = 5min;
 // What another ingester may have is dated anew once others have refused it for five minutes.
 constexpr duration agents_patience = 8min;
+// With rules or a bucket: so often retention has its turn, before another hour is skipped.
+constexpr duration keeping_round = 70s;
+constexpr int keeping_rounds = 10;
+constexpr duration rules_patience = 3min;
 
 class history {
  public:
@@ -42,18 +47,20 @@ class history {
         world_(p.seed),
         nodes_(world_, p),
         agents_(world_, nodes_, p, book_),
-        claims_(world_, nodes_, agents_, p, book_,
-                [this](std::string what) { wrong(std::move(what)); }),
-        managers_(world_, nodes_, agents_, p, [this](std::string what) { wrong(std::move(what)); }),
+        claims_(world_, nodes_, agents_, p, book_, tell()),
+        managers_(world_, nodes_, agents_, p, tell()),
         refusals_(world_),
-        disks_(world_, nodes_, p, book_, [this](std::string what) { wrong(std::move(what)); }),
+        times_(nodes_, p),
+        objects_(world_, nodes_, p, book_, times_, out_.keeping, tell()),
+        operator_(world_, nodes_, objects_, times_, p, out_.keeping, tell()),
+        keeping_trouble_(world_, nodes_, objects_, operator_, p),
+        disks_(world_, nodes_, p, book_, times_, objects_, out_.keeping, tell()),
         load_(world_, nodes_, disks_, p, book_),
         late_(world_, nodes_, disks_, p, book_),
-        questions_(world_, nodes_, disks_, p, book_,
-                   [this](std::string what) { wrong(std::move(what)); }),
+        questions_(world_, nodes_, disks_, p, book_, times_, tell()),
         trouble_(world_, nodes_, agents_, disks_, p),
-        quiet_(world_, nodes_, disks_, questions_, p),
-        transfers_(world_, nodes_, p, book_, [this](std::string what) { wrong(std::move(what)); }),
+        quiet_(world_, nodes_, disks_, objects_, questions_, p),
+        transfers_(world_, nodes_, p, book_, tell()),
         senders_(world_.loop()),
         people_(world_.loop()),
         curious_(world_.loop()) {
@@ -76,7 +83,9 @@ class history {
     begin();
     if (well()) go_wrong();
     if (well()) calm_down();
+    if (well() && plan_.keeps) let_days_pass();
     if (well()) live_on();
+    if (well() && plan_.fire) burn_and_adopt();
     if (well() && !agents_.stop_all()) wrong("a forwarder did not stop in order");
     if (well() && !nodes_.stop_all()) wrong("a node did not stop in order");
     return summary();
@@ -88,6 +97,9 @@ class history {
     if (!well()) return;
     out_.failure = std::move(what);
     out_.failed_at = world_.elapsed();
+  }
+  std::function<void(std::string)> tell() {
+    return [this](std::string what) { wrong(std::move(what)); };
   }
   // Ends early where something is found to be wrong.
   bool run_until(const std::function<bool()>& done, duration limit) {
@@ -110,6 +122,10 @@ class history {
   void let_the_hour_end();
   bool comes_to_rest();
   void calm_down();
+  void set_bucket_away(bool away);
+  void wait_for_operator();
+  void let_days_pass();
+  void burn_and_adopt();
   void obey_all();
   void give_all();
   void live_on();
@@ -127,6 +143,10 @@ class history {
   agent_claims claims_;
   managers managers_;
   refusals refusals_;
+  keep_times times_;
+  bucket_judge objects_;
+  keeping_operator operator_;
+  keeping_trouble keeping_trouble_;
   disk_judge disks_;
   load load_;
   late_lines late_;
@@ -161,6 +181,10 @@ void history::go_wrong() {
   people_.spawn(transfers_.serve());
   people_.spawn(transfers_.write_documents());
   people_.spawn(transfers_.look_for_ever(look_every));
+  if (plan_.keeps) {
+    people_.spawn(keeping_trouble_.run());
+    people_.spawn(operator_.work_for_ever());
+  }
   agents_.start();
   if (plan_.managed) {
     people_.spawn(managers_.write_for_ever());
@@ -176,6 +200,7 @@ void history::go_wrong() {
 // until it is, also by the one that is behind. It is the hour of the clock that was ever ahead
 // most, since records were taken in by it. Stores have to see that no clock has jumped.
 void history::let_the_hour_end() {
+  if (plan_.keeps) return nodes_.leap(70min);
   const duration newest = disks_.newest_clock().time_since_epoch();
   const duration end = newest - newest % duration(1h) + 1h;
   while (well()) {
@@ -196,6 +221,12 @@ void history::let_the_hour_end() {
 // look that finds an answer wanting. They come to rest with their hour: then there is another look.
 bool history::comes_to_rest() {
   const auto reached = [this] { return quiet_.reached(); };
+  for (int round = 0; plan_.keeps && round < keeping_rounds; ++round) {
+    if (run_until(reached, keeping_round)) return true;
+    if (!well()) return false;
+    let_the_hour_end();
+  }
+  if (plan_.keeps) return run_until(reached, keeping_round);
   for (int hour = 0; plan_.closed && hour < audited_hours; ++hour) {
     if (run_until(reached, audited_patience)) return true;
     if (!well()) return false;
@@ -206,6 +237,9 @@ bool history::comes_to_rest() {
 
 void history::calm_down() {
   trouble_.heal();
+  keeping_trouble_.heal();
+  operator_.heal();
+  if (plan_.bucket_returns_last) set_bucket_away(true);
   transfers_.heal();
   curious_.stop();
   agents_.heal();
@@ -226,6 +260,46 @@ void history::calm_down() {
   }
   out_.until_quiet = world_.elapsed() - healed;
   give_all();
+}
+
+void history::set_bucket_away(bool away) {
+  quiet_.set_bucket_away(away);
+  away ? nodes_.bucket().host().pause() : nodes_.bucket().host().resume();
+}
+
+void history::wait_for_operator() {
+  if (!run_until([this] { return operator_.undone().empty(); }, rules_patience)) {
+    wrong(operator_.undone());
+  }
+}
+
+// After more than a day every node trusts its clock again, and shorter times have taken effect.
+// Then all that is due must get done.
+void history::let_days_pass() {
+  if (plan_.bucket) set_bucket_away(false);
+  wait_for_operator();
+  if (plan_.has(fault::clock_ahead)) run_until([] { return false; }, between_steps);
+  objects_.add_neighbour();
+  nodes_.leap(26h + 1h * static_cast<int>(world_.random().below(72)));
+  quiet_.expect_all_due();
+  quiet_.begin_again();
+  if (well() && !comes_to_rest()) wrong("no quiet after days have passed: " + quiet_.why_not());
+}
+
+// The rules come first: without them the new cluster would delete old lines too early.
+void history::burn_and_adopt() {
+  std::string old_cluster;
+  for (std::size_t i = 0; old_cluster.empty(); ++i) old_cluster = objects_.cluster_of(i);
+  objects_.accept_losses();
+  disks_.note_fire();
+  nodes_.burn();
+  quiet_.note_new_cluster();
+  nodes_.start_all();
+  operator_.write_rules_again();
+  wait_for_operator();
+  operator_.adopt(old_cluster);
+  wait_for_operator();
+  if (well()) let_days_pass();
 }
 
 void history::obey_all() {
@@ -320,6 +394,8 @@ outcome history::summary() {
   out_.orders_followed = managers_.figures().followed;
   out_.column_histories = plan_.columns ? 1 : 0;
   out_.columnar_blocks = disks_.columnar_blocks();
+  out_.keeping.histories = plan_.keeps ? 1 : 0;
+  out_.keeping.searched = a.from_bucket;
   out_.faults = trouble_.happened();
   return out_;
 }

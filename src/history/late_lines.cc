@@ -43,7 +43,7 @@ std::optional<std::size_t> late_lines::some_ingester(prng& random) const {
 
 env::awaitable<result<>> late_lines::send_block(std::size_t ingester,
                                                 std::vector<std::uint64_t> lines,
-                                                std::uint64_t stream, std::uint64_t days) {
+                                                std::uint64_t stream, std::uint64_t age_ms) {
   const env::endpoint to{nodes_.host(ingester).ip(), 7652};
   CO_TRY_LET(const auto connection, co_await nodes_.person().net.connect(to));
   session::client talk({session::promise::durable, session::encoding::blocks, "", {}});
@@ -52,7 +52,8 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester,
   CO_TRY(co_await connection->write(out));
   CO_TRY(co_await hear_until(*connection, talk, [&talk] { return talk.welcomed(); }));
 
-  const std::uint64_t ms = talk.host()->time_ms - days * day_ms;
+  const auto right_ms = static_cast<std::uint64_t>(unix_ms(nodes_.now()));
+  const std::uint64_t ms = (plan_.keeps ? right_ms : talk.host()->time_ms) - age_ms;
   batch records;
   std::uint64_t seq = 0;
   for (const std::uint64_t n : lines) {
@@ -70,22 +71,41 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester,
   co_return co_await hear_until(*connection, talk, [&talk] { return talk.answered() == 1; });
 }
 
+// Some lines are too old for their topic. Many come for an hour that was uploaded before, or has
+// left the disks.
+std::uint64_t late_lines::draw_age_ms(prng& random) {
+  if (!plan_.keeps) return (1 + random.below(late_days_max)) * day_ms;
+  const auto now_ms = static_cast<std::uint64_t>(unix_ms(nodes_.now()));
+  if (!favourite_windows_.empty() && random.chance(3, 5)) {
+    const std::uint64_t window = favourite_windows_[random.below(favourite_windows_.size())];
+    return now_ms - window * window_ms - random.below(window_ms);
+  }
+  const std::uint64_t days = random.chance(1, 2) ? 3 : plan_.bucket ? 14 : 6;
+  const std::uint64_t age_ms = window_ms + random.below(days * day_ms);
+  if (favourite_windows_.size() < 6) favourite_windows_.push_back((now_ms - age_ms) / window_ms);
+  return age_ms;
+}
+
 env::awaitable<void> late_lines::send_for_ever() {
   prng random(plan_.seed * 65'537 + 1);
   while (!stopping_) {
-    co_await world_.loop().sleep(std::chrono::milliseconds(200 + random.below(6000)));
+    // Most come early, so that their hours have time to move.
+    const bool early = plan_.keeps && world_.elapsed() < 15s;
+    const std::uint64_t pause_ms = 200 + random.below(early ? 1000 : plan_.keeps ? 15'000 : 6000);
+    co_await world_.loop().sleep(std::chrono::milliseconds(pause_ms));
     const bool stopped = co_await env::is_cancelled();
     if (stopped || stopping_) break;
     const auto ingester = some_ingester(random);
     if (!ingester) continue;
+    std::string topic = plan_.topics ? "t1" : "default";
+    if (plan_.keeps) topic = "t" + std::to_string(random.below(3));
     std::vector<std::uint64_t> lines;
     for (std::uint64_t n = 1 + random.below(5); n > 0; --n) {
-      lines.push_back(book_.add(0, plan_.topics ? "t1" : "default", load::word(random.next())));
+      lines.push_back(book_.add(0, topic, load::word(random.next())));
     }
     const std::vector<std::uint64_t> sent = lines;
     const std::uint64_t stream = random.next() & ulid::stream_max;
-    const std::uint64_t days = 1 + random.below(late_days_max);
-    auto sending = send_block(*ingester, std::move(lines), stream, days);
+    auto sending = send_block(*ingester, std::move(lines), stream, draw_age_ms(random));
     const auto done =
         co_await env::with_timeout(world_.loop(), session_patience, "sending", std::move(sending));
     if (!done) continue;

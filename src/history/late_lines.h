@@ -23,13 +23,15 @@ class late_lines {
  private:
   std::optional<std::size_t> some_ingester(prng& random) const;
   env::awaitable<result<>> send_block(std::size_t ingester, std::vector<std::uint64_t> lines,
-                                      std::uint64_t stream, std::uint64_t days);
+                                      std::uint64_t stream, std::uint64_t age_ms);
+  std::uint64_t draw_age_ms(prng& random);
 
   sim::world& world_;
   fleet& nodes_;
   disk_judge& disks_;
   const plan& plan_;
   ledger& book_;
+  std::vector<std::uint64_t> favourite_windows_;  // that get lines again and again
   bool stopping_ = false;
 };
 

@@ -68,6 +68,7 @@ result<> ledger::seen(std::uint64_t number, const ulid& id) {
                                       " times and has one record more: " + format(id));
   }
   l.records.push_back({id, std::nullopt});
+  numbers_[id] = number;
   return {};
 }
 
@@ -98,6 +99,24 @@ void ledger::release_lost() {
     if (lines_[n].lost) lost.insert(n);
   }
   release_lost(lost);
+}
+
+void ledger::give_up(const ulid& id) {
+  release_lost({numbers_.at(id)});
+  drop(id);
+}
+
+void ledger::drop(const ulid& id) {
+  sent_line& l = lines_[numbers_.at(id)];
+  l.released = true;
+  for (sent_line::record& r : l.records) {
+    if (r.id == id) r.committed.reset();
+  }
+}
+
+const sent_line* ledger::line_of(const ulid& id) const {
+  const auto at = numbers_.find(id);
+  return at == numbers_.end() ? nullptr : &lines_[at->second];
 }
 
 result<std::uint64_t> ledger::identify(std::string_view text) const {

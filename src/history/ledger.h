@@ -68,6 +68,10 @@ class ledger {
   void lose(std::uint64_t number) { lines_[number].lost = true; }
   void release_lost(const std::set<std::uint64_t>& lines);
   void release_lost();  // all
+  // A record was lost, and an operator has accepted that: answers must say so.
+  void give_up(const ulid& id);
+  // A record may be gone without a word.
+  void drop(const ulid& id);
 
   std::size_t size() const { return lines_.size(); }
   const sent_line& operator[](std::uint64_t number) const { return lines_[number]; }
@@ -77,6 +81,8 @@ class ledger {
 
   // The line that a record's text is. Error: corruption, where nobody ever sent it.
   result<std::uint64_t> identify(std::string_view text) const;
+  // Null if nobody has seen that record.
+  const sent_line* line_of(const ulid& id) const;
   // Whether what was promised by `when` says that some record of the line is to be found.
   bool owed(std::uint64_t number, duration when) const;
   // Whether answers owe it: of what nobody has heard they can say nothing.
@@ -86,7 +92,8 @@ class ledger {
 
  private:
   std::vector<sent_line> lines_;
-  std::set<std::size_t> unheard_;  // ingesters
+  std::map<ulid, std::uint64_t> numbers_;  // of the lines of records
+  std::set<std::size_t> unheard_;          // ingesters
   std::uint64_t times_sent_ = 0;
   std::uint64_t kept_lines_ = 0;
   std::uint64_t released_ = 0;

@@ -41,9 +41,7 @@ const std::string& load::word(std::uint64_t which) {
 
 load::load(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, ledger& book)
     : world_(world), nodes_(nodes), disks_(disks), plan_(p), book_(book) {
-  const bool jumps = std::any_of(p.events.begin(), p.events.end(),
-                                 [](const fault_event& e) { return e.what == fault::jump; });
-  if (jumps) clocks_jump_by_ = clocks_jump_by;
+  if (p.has(fault::jump)) clocks_jump_by_ = clocks_jump_by;
 }
 
 // Mostly JSON, and some batches of logfmt.

@@ -56,6 +56,18 @@ constexpr habit habits[] = {
     {fault::forwarder_kill, 60, 6, 10ms, 10s},
     {fault::forwarder_crash, 40, 3, 1s, 20s},
     {fault::forwarder_pause, 40, 3, 1s, 40s},
+    {fault::leap, 90, 4, 0s, 0s},
+    {fault::rules, 50, 3, 0s, 0s},
+    {fault::clock_ahead, 15, 1, 5s, 3min},
+    {fault::bucket_away, 40, 3, 1s, 90s},
+    {fault::bucket_slow, 30, 2, 5s, 60s},
+    {fault::bucket_throttled, 30, 2, 5s, 60s},
+    {fault::bucket_loses, 30, 4, 0s, 0s},
+    {fault::bucket_clock, 20, 1, 10s, 3min},
+    {fault::bucket_deaf, 20, 1, 30s, 3min},
+    {fault::bucket_mute, 25, 2, 5s, 60s},
+    {fault::bucket_halves, 20, 2, 5s, 60s},
+    {fault::bucket_lags, 20, 1, 30s, 3min},
 };
 
 prng prng_for(std::uint64_t seed, std::uint64_t what) {
@@ -63,7 +75,8 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
-  const std::uint64_t drawn = one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
+  const std::uint64_t drawn =
+      p.keeps ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
   const std::uint64_t nodes = o.nodes != 0 ? o.nodes : drawn;
   const auto factor = static_cast<unsigned>(one_of(random, {1, 2, 2, 2, 2, 2, 3, 3}));
   p.factor = o.factor != 0 ? o.factor : factor;
@@ -123,7 +136,7 @@ void draw_weather(plan& p) {
   prng clock = prng_for(p.seed, 3);
   const duration hour_ends_in = between(clock, 5s, p.trouble);
   p.wall_begins = clock.chance(1, 2) ? 1h - hour_ends_in : between(clock, 10min, 50min);
-  if (p.faults.contains(fault::retention)) {
+  if (p.faults.contains(fault::retention) && !p.keeps) {
     prng random = prng_for(p.seed, 4);
     // The hour ends soon, and a little later what was written in it is too old.
     if (random.chance(1, 4)) {
@@ -148,9 +161,9 @@ constexpr std::uint64_t first_closed = 3'000'000;
 
 void draw_access(plan& p) {
   prng random = prng_for(p.seed, 9);
-  p.closed = p.seed >= first_closed && random.chance(1, 2);
+  p.closed = p.seed >= first_closed && random.chance(1, p.keeps ? 8 : 2);
   // Standing queries ask so often that TLS takes most of a history's time.
-  p.tls = p.closed && random.chance(1, p.standing > 0 ? 8 : 2);
+  p.tls = p.closed && !p.keeps && random.chance(1, p.standing > 0 ? 8 : 2);
 }
 
 // From this seed on there are standing queries.
@@ -161,6 +174,9 @@ constexpr std::uint64_t first_managed = 5'000'000;
 
 // From this one on stores switch between text and columns, in place of that.
 constexpr std::uint64_t first_columns = 6'000'000;
+
+// From this one on topics have rules, and most clusters have a bucket, in place of that.
+constexpr std::uint64_t first_keeping = 7'000'000;
 
 // Nobody dies or is taken for dead of these.
 constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
@@ -180,31 +196,67 @@ void draw_standing(plan& p) {
   });
 }
 
-// Versions and flags change at a start, so nodes are restarted: the older ones early. The first
-// node is among these, since all others meet it before they take the cluster for a new one.
+// Versions and flags change at a start, so nodes are restarted.
+void add_restart(prng& random, plan& p, std::size_t node, duration latest) {
+  fault_event e{fault::stop, between(random, 1s, latest), between(random, 100ms, 3s)};
+  e.where = node;
+  if (p.faults.contains(fault::stop)) p.events.push_back(e);
+}
+
+// They are upgraded early. The first node is among them, since all others meet it before they take
+// the cluster for a new one.
+void draw_older(prng& random, plan& p) {
+  for (std::size_t i = 0; i < p.roles.size(); ++i) {
+    if (i > 0 && random.chance(1, 2)) continue;
+    p.older.insert(i);
+    add_restart(random, p, i, p.trouble / 3);
+  }
+}
+
 void draw_columns(plan& p) {
+  if (p.keeps) return;
   p.columns = p.seed >= first_columns;
   if (!p.columns) {
     p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
     return;
   }
   prng random = prng_for(p.seed, 11);
-  const auto restart = [&](std::size_t node, duration latest) {
-    fault_event e{fault::stop, between(random, 1s, latest), between(random, 100ms, 3s)};
-    e.where = node;
-    if (p.faults.contains(fault::stop)) p.events.push_back(e);
-  };
-  const bool upgraded = random.chance(1, 2);
-  for (std::size_t i = 0; upgraded && i < p.roles.size(); ++i) {
-    if (i > 0 && random.chance(1, 2)) continue;
-    p.older.insert(i);
-    restart(i, p.trouble / 3);
+  if (random.chance(1, 2)) draw_older(random, p);
+  for (int i = 0; i < 3; ++i) add_restart(random, p, random.below(p.roles.size()), p.trouble);
+}
+
+// Hours and days keep their length, so times of keeping are a few days; only waiting is shortened.
+void draw_keeping(plan& p) {
+  if (!p.keeps) return;
+  prng random = prng_for(p.seed, 12);
+  p.bucket = random.chance(5, 6);
+  p.bucket_returns_last = random.chance(1, 4) && p.bucket && p.faults.contains(fault::bucket_away);
+  p.fire = random.chance(1, 5) && p.bucket;
+  p.columns = random.chance(1, 8);
+  p.late = true;
+  p.agents = 0;
+  p.senders = 2;
+  p.records_per_second = 3;
+  p.ask_every += 2s;
+  p.wall_begins += 1h * static_cast<int>(random.below(168));
+  node::store_options& store = p.settings.st;
+  store.log.retention.retain = 1h * static_cast<int>(30 + random.below(43));
+  store.keep_delay = between(random, 20s, 60s);
+  store.bucket.keep = 24h * static_cast<int>(7 + random.below(9));
+  store.bucket.timing.hold = between(random, 12s, 24s);
+  store.bucket.cache_bytes = one_of(random, {0, 20'000, 1'000'000'000});
+  const bool ruled = random.chance(3, 4) || !p.bucket;
+  for (std::uint64_t topic = 0; topic < 2; ++topic) {
+    const fault_event e{fault::rules, 0s, 0s, topic, 0, random.next()};
+    if (ruled && p.faults.contains(fault::rules)) p.events.push_back(e);
   }
-  for (int i = 0; i < 3; ++i) restart(random.below(p.roles.size()), p.trouble);
+  if (random.chance(1, 5)) draw_older(random, p);
 }
 
 void draw_events(plan& p) {
   for (const habit& h : habits) {
+    if ((is_of_keeping(h.what) && !p.keeps) || (h.what >= fault::bucket_away && !p.bucket))
+      continue;
     prng random = prng_for(p.seed, 100 + static_cast<std::uint64_t>(h.what));
     if (!p.faults.contains(h.what) || !random.chance(h.percent, 100)) continue;
     const std::uint64_t times = 1 + random.below(h.most);
@@ -226,17 +278,22 @@ void add_line(std::string& out, const std::string& what, const std::string& valu
 
 }  // namespace
 
+bool plan::has(fault f) const {
+  return std::ranges::any_of(events, [f](const fault_event& e) { return e.what == f; });
+}
+
 plan draw_plan(const plan_options& o) {
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
+  p.keeps = p.seed >= first_keeping;
   draw_standing(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
-  p.trouble = between(random, 60s, 120s);
+  p.trouble = between(random, 60s, 120s) * (p.keeps ? 2 : 1);
   if (o.trouble > 0s) p.trouble = o.trouble;
   p.senders = static_cast<unsigned>(2 + random.below(4));
-  p.topics = random.chance(1, 2);
+  p.topics = random.chance(1, 2) || p.keeps;
   p.ask_every = between(random, 500ms, 4s);
   draw_settings(random, p);
   prng search = prng_for(o.seed, 7);
@@ -252,6 +309,7 @@ plan draw_plan(const plan_options& o) {
   draw_peers(p);
   draw_access(p);
   draw_columns(p);
+  draw_keeping(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {
@@ -277,12 +335,17 @@ std::string describe(const plan& p) {
   add_line(out, "senders", std::to_string(p.senders));
   add_line(out, "forwarders that follow files", std::to_string(p.agents));
   if (p.managed) add_line(out, "what they follow", "stands in documents");
-  if (p.columns) {
-    std::string older;
-    for (const std::size_t i : p.older) older += " n" + std::to_string(i);
-    add_line(out, "columns",
-             older.empty() ? "all nodes read them" : "not read at first by" + older);
+  std::string older;
+  for (const std::size_t i : p.older) older += " n" + std::to_string(i);
+  if (!older.empty()) add_line(out, "of an older version at first", older.substr(1));
+  if (p.columns) add_line(out, "columns", "switched on and off");
+  if (p.bucket) {
+    const bucket::options& b = p.settings.st.bucket;
+    add_line(out, "bucket keeps", format_duration(b.keep));
+    add_line(out, "bucket hold", format_duration(b.timing.hold));
   }
+  if (p.bucket_returns_last) add_line(out, "after the trouble", "the bucket is away");
+  if (p.fire) add_line(out, "in the end", "all nodes burn");
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));
   add_line(out, "flush after", format_duration(p.settings.in.log.flush_age));

@@ -32,6 +32,13 @@ std::string numbered(std::uint64_t line) {
   return std::string(7 - std::min<std::size_t>(7, digits.size()), '0') + digits;
 }
 
+result<> check_answer(const question& q, const answer_claim& says, duration asked,
+                      const std::string& body, ledger& book) {
+  TRY_LET(const auto lines, read_lines(body));
+  TRY(check_sound(q, lines, book));
+  return check_complete(q, says, asked, lines, book);
+}
+
 }  // namespace
 
 void answer_figures::add(const answer_figures& other) {
@@ -42,17 +49,20 @@ void answer_figures::add(const answer_figures& other) {
   none += other.none;
   streams += other.streams;
   records += other.records;
+  from_bucket += other.from_bucket;
 }
 
 questions::questions(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p,
-                     ledger& book, std::function<void(std::string)> wrong)
+                     ledger& book, keep_times& times, std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
       disks_(disks),
       plan_(p),
       book_(book),
+      times_(times),
       wrong_(std::move(wrong)),
-      random_(p.seed ^ 0x71756572) {}
+      random_(p.seed ^ 0x71756572),
+      first_day_ms_(unix_ms(std::chrono::floor<std::chrono::days>(nodes.now()))) {}
 
 std::optional<std::size_t> questions::some_store() {
   std::vector<std::size_t> all;
@@ -61,6 +71,14 @@ std::optional<std::size_t> questions::some_store() {
   }
   if (all.empty()) return std::nullopt;
   return all[random_.below(all.size())];
+}
+
+// From an hour to a week, up to 20 days ago; often for one line, which filters and weeks find.
+void questions::draw_old_range(question& q) {
+  const auto from = static_cast<std::uint64_t>(unix_ms(nodes_.now())) - random_.below(20 * day_ms);
+  q.from = ulid::lowest(from);
+  q.to = ulid::highest(from + random_.below(2 * window_ms << random_.below(8)));
+  if (book_.size() > 0 && random_.chance(1, 4)) q.needle = numbered(random_.below(book_.size()));
 }
 
 question questions::draw_question() {
@@ -74,6 +92,7 @@ question questions::draw_question() {
     q.from = ulid::lowest(now - days * day_ms - back);
     q.to = ulid::highest(now - days * day_ms - random_.below(back + 1));
   }
+  if (plan_.keeps && random_.chance(1, 2)) draw_old_range(q);
   q.descending = random_.chance(1, 3);
   if (random_.chance(1, 4)) q.limit = 1 + random_.below(40);
   if (plan_.topics && random_.chance(1, 4)) q.topic = "t" + std::to_string(random_.below(3));
@@ -105,13 +124,50 @@ answer_claim questions::claim_of(const reply& r) {
     const auto since = parse_rfc3339(summary["since"].get<std::string>());
     if (since) says.since_ms = unix_ms(*since);
   }
-  // Nothing is too old before its time is over, by whatever clock.
-  const duration age = disks_.newest_clock() - from_unix_ms(says.since_ms);
-  if (age < plan_.settings.st.log.retention.retain) {
-    wrong_("an answer leaves out what is not too old: " + summary.dump());
-  }
+  check_since(says, summary.dump());
   says.gives_up = summary.is_object() && summary.contains("given_up");
   return says;
+}
+
+// Nothing is too old before its time is over, by whatever clock.
+void questions::check_since(answer_claim& says, const std::string& summary) {
+  std::int64_t latest_ms = unix_ms(disks_.newest_clock() - plan_.settings.st.log.retention.retain);
+  if (plan_.keeps) {
+    latest_ms = says.kept_from_ms[unruled_topic] = times_.of(unruled_topic).gone;
+    for (const std::string& topic : ruled_topics) {
+      latest_ms = std::max(latest_ms, says.kept_from_ms[topic] = times_.of(topic).gone);
+    }
+    // A bucket begins with its first day list, which is of the day before the history at the
+    // latest.
+    if (plan_.bucket) latest_ms = std::max(latest_ms, first_day_ms_);
+  }
+  if (says.since_ms > latest_ms) wrong_("an answer leaves out what is not too old: " + summary);
+}
+
+void questions::note_bucket(const question& q, const reply& r) {
+  if (!plan_.bucket) return;
+  const bool asked = parse_json(trailer(r, "X-Oklog-Summary")).contains("bucket");
+  const bool recent = static_cast<std::int64_t>(q.from.ms()) >= times_.recent_from_ms();
+  if (asked && recent && !plan_.fire) {
+    wrong_("B7: a question about recent lines went to the bucket: " + parameters(q));
+  }
+  const auto lines = read_lines(r.body);
+  const auto moved = [this](const answer_line& l) { return disks_.only_in_bucket(l.id); };
+  if (lines && std::ranges::any_of(*lines, moved)) ++figures_.from_bucket;
+}
+
+env::awaitable<std::string> questions::ask_recent(std::size_t node) {
+  question q;
+  q.from = ulid::lowest(static_cast<std::uint64_t>(times_.recent_from_ms()));
+  const duration asked = begin();
+  const std::string target = "/store/query?" + parameters(q);
+  // Too short for waiting for a bucket that is silent.
+  const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), 2s);
+  if (r.status != 200) co_return "no answer";
+  judge(node, target, r, check_answer(q, claim_of(r), asked, r.body, book_));
+  note_bucket(q, r);
+  if (trailer(r, "X-Oklog-Coverage") == "full") co_return "";
+  co_return trailer(r, "X-Oklog-Summary");
 }
 
 // What is owed by now: who was unheard of may be known to all.
@@ -132,13 +188,6 @@ void questions::judge(std::size_t node, const std::string& target, const reply& 
          "; its summary: " + trailer(r, "X-Oklog-Summary"));
 }
 
-static result<> check_answer(const question& q, const answer_claim& says, duration asked,
-                             const std::string& body, ledger& book) {
-  TRY_LET(const auto lines, read_lines(body));
-  TRY(check_sound(q, lines, book));
-  return check_complete(q, says, asked, lines, book);
-}
-
 // Clocks may be ahead of the one who is asked, also when it answers.
 bool questions::now_is_everything(std::size_t node) {
   const wall_time now = nodes_.host(node).env().clock.now();
@@ -155,6 +204,7 @@ env::awaitable<void> questions::ask_lines(std::size_t node, question q) {
   if (r.status != 200) co_return;
   if (ends_now && !(all && now_is_everything(node))) says.coverage = claim::partial;
   judge(node, target, r, check_answer(q, says, asked, r.body, book_));
+  note_bucket(q, r);
 }
 
 env::awaitable<void> questions::ask_count(std::size_t node, question q) {
@@ -244,8 +294,11 @@ env::awaitable<questions::whole_answer> questions::ask_everything(std::size_t no
   const auto lines = read_lines(r.body);
   if (!lines) co_return whole;
   for (const answer_line& l : *lines) {
-    if (const auto n = book_.identify(l.text)) whole.lines.push_back(*n);
+    const auto n = book_.identify(l.text);
+    if (!n || (plan_.keeps && times_.past_time(book_[*n].topic, l.id.ms()))) continue;
+    whole.lines.push_back(*n);
   }
+  note_bucket(everything, r);
   figures_.records = std::max<std::uint64_t>(figures_.records, whole.lines.size());
   co_return whole;
 }

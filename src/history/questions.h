@@ -20,13 +20,14 @@ struct answer_figures {
   std::uint64_t none = 0;  // no answer, or not to its end
   std::uint64_t streams = 0;
   std::uint64_t records = 0;
+  std::uint64_t from_bucket = 0;  // answers with lines that no disk has
   void add(const answer_figures& other);
 };
 
 class questions {
  public:
   questions(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, ledger& book,
-            std::function<void(std::string)> wrong);
+            keep_times& times, std::function<void(std::string)> wrong);
 
   // Until its task is stopped.
   env::awaitable<void> ask_for_ever();
@@ -37,9 +38,12 @@ class questions {
     answer_claim says;
     bool full = false;
     std::string summary;
-    std::vector<std::uint64_t> lines;  // by number, as they came
+    std::vector<std::uint64_t> lines;  // by number, as they came; without those past their time
   };
   env::awaitable<whole_answer> ask_everything(std::size_t node);
+  // Asks for the lines that the bucket has no part in. Returns why the answer is not full; empty if
+  // it is.
+  env::awaitable<std::string> ask_recent(std::size_t node);
   // Reads a stream for so long; the numbers of the lines that came.
   env::awaitable<std::vector<std::uint64_t>> read_stream(std::size_t node, duration for_so_long,
                                                          std::string parameters = "");
@@ -55,6 +59,9 @@ class questions {
   env::awaitable<void> ask_histogram(std::size_t node, question q);
   env::awaitable<void> ask_context(std::size_t node);
   question draw_question();
+  void draw_old_range(question& q);
+  void check_since(answer_claim& says, const std::string& summary);
+  void note_bucket(const question& q, const reply& r);
   std::optional<std::size_t> some_store();
   answer_claim claim_of(const reply& r);
   duration begin();
@@ -67,8 +74,10 @@ class questions {
   disk_judge& disks_;
   const plan& plan_;
   ledger& book_;
+  keep_times& times_;
   std::function<void(std::string)> wrong_;
   prng random_;
+  std::int64_t first_day_ms_;  // when the day began on which the history begins
   answer_figures figures_;
 };
 

@@ -24,8 +24,9 @@ double metric(const std::string& text, const std::string& name) {
 
 }  // namespace
 
-quiet::quiet(sim::world& world, fleet& nodes, disk_judge& disks, questions& asker, const plan& p)
-    : world_(world), nodes_(nodes), disks_(disks), asker_(asker), plan_(p) {}
+quiet::quiet(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects,
+             questions& asker, const plan& p)
+    : world_(world), nodes_(nodes), disks_(disks), objects_(objects), asker_(asker), plan_(p) {}
 
 env::awaitable<void> quiet::look_for_ever(duration every) {
   while (true) {
@@ -93,11 +94,9 @@ std::string quiet::look_at_disks() {
   std::string left = disks_.damage_left();
   if (left.empty()) left = disks_.surplus_left();
   // Where a directory could not be synced once, a name may be seen by all and not be on disk.
-  const auto syncs_fail = [](const fault_event& e) {
-    return e.what == fault::io_errors || e.what == fault::sync_errors;
-  };
-  const bool sure = std::none_of(plan_.events.begin(), plan_.events.end(), syncs_fail);
-  return left.empty() && sure ? disks_.deficit_left() : left;
+  const bool sure = !plan_.has(fault::io_errors) && !plan_.has(fault::sync_errors);
+  if (left.empty() && sure) left = disks_.deficit_left();
+  return left.empty() && all_due_ ? disks_.overdue() : left;
 }
 
 env::awaitable<void> quiet::tell_to_forget() {
@@ -192,7 +191,7 @@ std::string quiet::compare(const std::vector<store_catalogue>& all) const {
     for (const catalogue_partition& p : c.partitions) partitions.insert(p.where);
   }
   for (const partition& where : partitions) {
-    if (where.window < floor) continue;
+    if (plan_.keeps ? disks_.unwatched(where) : where.window < floor) continue;
     const catalogue_partition* largest = nullptr;
     for (const store_catalogue& c : all) {
       const catalogue_partition* p = c.find(where);
@@ -218,7 +217,14 @@ env::awaitable<std::string> quiet::look_at_answers() {
   bool any = false;
   for (const std::size_t i : present()) {
     if (!cluster::has_store(nodes_.role(i))) continue;
+    if (bucket_away_) {
+      const std::string why = co_await asker_.ask_recent(i);
+      if (why.empty()) continue;
+      co_return label(i) + " does not answer in full about recent lines: " + why;
+    }
     auto whole = co_await asker_.ask_everything(i);
+    // Damage in the bucket is found only by reading it, so nobody has accepted it.
+    if (objects_.has_damage() && whole.says.coverage != claim::nothing) continue;
     if (!whole.full) {
       co_return label(i) + " does not answer in full: " + whole.summary;
     }

@@ -18,7 +18,8 @@ namespace oklog::history {
 
 class quiet {
  public:
-  quiet(sim::world& world, fleet& nodes, disk_judge& disks, questions& asker, const plan& p);
+  quiet(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects, questions& asker,
+        const plan& p);
 
   env::awaitable<void> look_for_ever(duration every);
   // Members whose disks are lost: an operator says so, at every node, until all have heard it.
@@ -27,6 +28,12 @@ class quiet {
   // Of the stores that were told to drain one goes on, and is empty in the end, where enough others
   // are left; the rest are told to stay.
   void end_drains(const std::set<std::size_t>& told);
+
+  // While the bucket is away only answers about recent lines must be full.
+  void set_bucket_away(bool away) { bucket_away_ = away; }
+  // From now on nothing may be overdue: uploads, day lists, deletions.
+  void expect_all_due() { all_due_ = true; }
+  void note_new_cluster() { drains_.reset(); }
 
   bool acquainted() const { return acquainted_; }
   bool reached() const { return reached_; }
@@ -50,6 +57,7 @@ class quiet {
   sim::world& world_;
   fleet& nodes_;
   disk_judge& disks_;
+  bucket_judge& objects_;
   questions& asker_;
   const plan& plan_;
   std::set<std::string> to_forget_;
@@ -57,6 +65,8 @@ class quiet {
   std::map<std::size_t, bool> to_drain_;                     // or to stay, who has not heard it
   std::optional<std::size_t> drains_;
   bool at_rest_ = false;  // asked whether it is quiet, not only whether all know each other
+  bool bucket_away_ = false;
+  bool all_due_ = false;
   bool acquainted_ = false;
   bool reached_ = false;
   std::uint64_t looks_ = 0;

@@ -17,7 +17,8 @@ void add_records(const std::vector<block_ref>& blocks, file_content& out) {
     }
     out.columnar_blocks += b.columnar ? 1 : 0;
     loaded->for_each([&out](const record_view& r) {
-      if (r.topic != audit_topic) out.records.push_back({r.id, std::string(r.text)});
+      if (r.topic != audit_topic)
+        out.records.push_back({r.id, std::string(r.topic), std::string(r.text)});
     });
   }
 }
@@ -31,6 +32,7 @@ std::optional<file_content> read_store_file(const std::string& name, std::string
   if (!segment) return std::nullopt;
   file_content out;
   out.where = segment->footer.partition;
+  out.topics = segment->footer.topics;
   add_records(segment->blocks(ulid_min, ulid_max), out);
   return out;
 }

@@ -12,12 +12,14 @@ namespace oklog::history {
 
 struct file_record {
   ulid id;
+  std::string topic;
   std::string text;
 };
 
 // Nothing where the footer cannot be read; blocks that are damaged are left out.
 struct file_content {
-  partition where;  // of a store's
+  partition where;                   // of a store's
+  std::vector<std::string> topics;   // of a store's
   std::vector<file_record> records;  // that somebody sent: without the audit
   bool damaged = false;
   std::size_t columnar_blocks = 0;

@@ -112,10 +112,7 @@ void trouble::begin(const fault_event& e) {
         return agents_.pause(e.where % agents_.size(), e.lasts);
       }
       return agents_.die(e.where % agents_.size(), e.what == fault::forwarder_crash, e.lasts);
-    case fault::loss:
-    case fault::skew:
-    case fault::retention:
-    case fault::factors:
+    default:  // no events, or those of keeping_trouble
       return;
   }
 }

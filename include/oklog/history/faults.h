@@ -46,7 +46,24 @@ enum class fault {
   forwarder_kill,   // of one that follows files
   forwarder_crash,  // its machine loses its power
   forwarder_pause,  // it does not run for some time, while its programs write
+  // Only where topics have rules, or there is a bucket:
+  leap,              // all machines are suspended for hours or days
+  rules,             // an operator changes how long a topic is kept
+  clock_ahead,       // a wall clock is ahead by weeks, or by a year
+  bucket_away,       // it resets or refuses connections, or is silent
+  bucket_slow,       // each answer takes up to 40 s
+  bucket_throttled,  // some requests get 503
+  bucket_loses,      // an object, a day list or a part of a week vanishes, or a bit of it flips
+  bucket_clock,      // is wrong by minutes or days
+  bucket_deaf,       // it checks no hashes
+  bucket_mute,       // it stores an object, and its answer is lost
+  bucket_halves,     // it stores half of an object, and says that all is well
+  bucket_lags,       // its listings are out of date
 };
+inline bool is_of_keeping(fault f) {
+  return f >= fault::leap;
+}
+
 inline constexpr fault all_faults[] = {fault::loss,
                                        fault::latency,
                                        fault::cut,
@@ -78,7 +95,19 @@ inline constexpr fault all_faults[] = {fault::loss,
                                        fault::drain,
                                        fault::forwarder_kill,
                                        fault::forwarder_crash,
-                                       fault::forwarder_pause};
+                                       fault::forwarder_pause,
+                                       fault::leap,
+                                       fault::rules,
+                                       fault::clock_ahead,
+                                       fault::bucket_away,
+                                       fault::bucket_slow,
+                                       fault::bucket_throttled,
+                                       fault::bucket_loses,
+                                       fault::bucket_clock,
+                                       fault::bucket_deaf,
+                                       fault::bucket_mute,
+                                       fault::bucket_halves,
+                                       fault::bucket_lags};
 
 std::string_view name(fault f);
 std::optional<fault> parse_fault(std::string_view name);

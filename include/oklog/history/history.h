@@ -11,6 +11,24 @@
 
 namespace oklog::history {
 
+// What has happened in histories with rules or a bucket.
+struct keeping_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t rules = 0;        // that were saved
+  std::uint64_t class_files = 0;  // on disks, of topics with a rule
+  std::uint64_t aged = 0;         // files that were deleted from disks for good
+  std::uint64_t requests = 0;     // to the bucket
+  std::uint64_t uploaded = 0;     // objects, as are the following
+  std::uint64_t listed = 0;
+  std::uint64_t replaced = 0;
+  std::uint64_t expired = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t weeks = 0;
+  std::uint64_t moved = 0;     // files that were deleted from disks since the bucket has them
+  std::uint64_t searched = 0;  // answers with lines that only the bucket has
+  std::uint64_t adoptions = 0;
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -32,12 +50,13 @@ struct outcome {
   std::uint64_t refusals = 0;  // by disks, each told of in a log
   std::uint64_t given = 0;     // records, by standing queries
   std::uint64_t given_again = 0;
-  std::uint64_t given_elsewhere = 0;  // times that another node went on with one
-  std::uint64_t claims = 0;           // of answers, that all of a machine's lines are there
-  std::uint64_t orders_written = 0;   // versions of documents about agents
-  std::uint64_t orders_followed = 0;  // of these, by some agent
+  std::uint64_t given_elsewhere = 0;   // times that another node went on with one
+  std::uint64_t claims = 0;            // of answers, that all of a machine's lines are there
+  std::uint64_t orders_written = 0;    // versions of documents about agents
+  std::uint64_t orders_followed = 0;   // of these, by some agent
   std::uint64_t column_histories = 0;  // 1 if the plan has columns
   std::uint64_t columnar_blocks = 0;   // that the judge has read on the stores' disks
+  keeping_figures keeping;
   std::map<fault, std::uint64_t> faults;
 };
 

@@ -37,7 +37,14 @@ struct plan {
   std::vector<duration> skews;  // by node, in turn
   // Senders write JSON and logfmt, and stores are started with -store.columns on, off, or neither.
   bool columns = false;
-  std::set<std::size_t> older;  // nodes that cannot read columns until their second start
+  // Nodes that cannot read columns until their second start; with `keeps`, that know neither rules
+  // nor buckets until then.
+  std::set<std::size_t> older;
+  // Topics are kept for different times, or in a bucket; time leaps, and lines are up to weeks old.
+  bool keeps = false;
+  bool bucket = false;
+  bool bucket_returns_last = false;  // it is away until the disks have come to rest
+  bool fire = false;                 // in the end all nodes burn, and new ones adopt the bucket
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
@@ -49,6 +56,8 @@ struct plan {
   bool calm = false;                // no fault may have them give anything twice
   duration ask_every;               // on average
   std::vector<fault_event> events;  // ascending
+
+  bool has(fault f) const;  // among its events
 };
 
 struct plan_options {
