@@ -37,6 +37,14 @@ else()
            COMMAND simulate cluster --no-progress --jobs 2 --seed 6000001 --count 12 --nodes 3 --seconds 60 --minutes 1)
   set_tests_properties(cluster.columns PROPERTIES PROCESSORS 4 COST 20
                        FAIL_REGULAR_EXPRESSION "columnar blocks on the disks: 0")
+  # From this one on topics have rules, and most clusters have a bucket.
+  add_test(NAME cluster.bucket
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 100 --minutes 3)
+  add_test(NAME cluster.bucket.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000101 --count 900 --minutes 20)
+  set_tests_properties(cluster.bucket cluster.bucket.more PROPERTIES PROCESSORS 4 COST 100 TIMEOUT 1500
+                       FAIL_REGULAR_EXPRESSION "never happened")
+  set_tests_properties(cluster.bucket.more PROPERTIES COST 600 LABELS long)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")

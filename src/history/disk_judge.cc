@@ -63,10 +63,20 @@ void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_
   if (!may_be_new && !nodes_.columns_asked_for()) {
     wrong_("K33: " + name + " of " + text_of(i) + " has columns that nobody asked for");
   }
-  const auto manifest = nodes_.host(i).stored().synced_contents(store_dir + "/oklog.json");
-  if (manifest && count_in(parse_json(*manifest), "format") < directory_format_columns) {
-    wrong_("K30: " + name + " of " + text_of(i) + " has columns, and older versions may open it");
-  }
+  check_directory_uses(i, name, "columns");
+}
+
+// Format 3 stands for columns; later ones list what they use.
+void disk_judge::check_directory_uses(std::size_t i, const std::string& name,
+                                      const std::string& what) {
+  const auto text = nodes_.host(i).stored().synced_contents(store_dir + "/oklog.json");
+  if (!text) return;
+  const json manifest = parse_json(*text);
+  std::vector<std::string> uses = texts_in(manifest, "uses");
+  if (count_in(manifest, "format") == directory_format_columns) uses.emplace_back("columns");
+  if (std::ranges::find(uses, what) != uses.end()) return;
+  wrong_("K30: " + name + " of " + text_of(i) + " has " + what +
+         ", and older versions may open it");
 }
 
 disk_judge::holdings& disk_judge::refresh(std::size_t i) {
@@ -307,7 +317,8 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     wrong_("R7: " + text_of(i) + " removes " + name + ", and with it " + format(id) + why);
     return;
   }
-  if (plan_.keeps && to.ends_with(".trashed")) ++(moved ? figures_.moved : figures_.aged);
+  if (moved) ++figures_.moved;
+  if (plan_.keeps && to.ends_with(".trashed")) ++figures_.aged;
 }
 
 bool disk_judge::record_elsewhere(const ulid& id, std::size_t but) {

@@ -131,6 +131,7 @@ class disk_judge {
   };
   void drop_file(holdings& h, const std::string& name);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
+  void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
   holdings& refresh(std::size_t i);
   void on_name(std::size_t i, const std::string& from, const std::string& to);
   void on_ingest_commit(std::size_t i, const std::string& name, bool removed);

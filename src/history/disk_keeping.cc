@@ -34,6 +34,7 @@ void disk_judge::check_all_are_able(std::size_t i, const std::string& what) {
 
 void disk_judge::note_class(std::size_t i, const std::string& name) {
   if (figures_.class_files++ == 0 || nodes_.older(i)) check_all_are_able(i, "has " + name);
+  check_directory_uses(i, name, "classes");
 }
 
 std::map<partition, disk_judge::stored_file> disk_judge::partitions_of(std::size_t i) {
