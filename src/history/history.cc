@@ -286,7 +286,7 @@ void history::let_days_pass() {
   if (well() && !comes_to_rest()) wrong("no quiet after days have passed: " + quiet_.why_not());
 }
 
-// The rules come first: without them the new cluster would delete old lines too early.
+// The rules have burned, too. Old lines must be safe before they are written again.
 void history::burn_and_adopt() {
   std::string old_cluster;
   for (std::size_t i = 0; old_cluster.empty(); ++i) old_cluster = objects_.cluster_of(i);
@@ -295,10 +295,13 @@ void history::burn_and_adopt() {
   nodes_.burn();
   quiet_.note_new_cluster();
   nodes_.start_all();
-  operator_.write_rules_again();
-  wait_for_operator();
   operator_.adopt(old_cluster);
   wait_for_operator();
+  for (int i = 0; i < 3; ++i) {
+    nodes_.leap(70min);
+    run_until([] { return false; }, plan_.settings.st.bucket.timing.hold / 2);
+  }
+  operator_.write_rules_again();
   if (well()) let_days_pass();
 }
 

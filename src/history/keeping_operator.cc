@@ -156,7 +156,7 @@ env::awaitable<void> keeping_operator::accept_losses(std::size_t node) {
 
 env::awaitable<void> keeping_operator::ask_to_adopt(std::size_t node) {
   objects_.adopted(to_adopt_);
-  const std::string url = nodes_.url(node, "/-/bucket/adopt?cluster=" + to_adopt_);
+  const std::string url = nodes_.url(node, "/-/bucket/adopt?id=" + to_adopt_);
   const reply r = co_await nodes_.ask(http::method::post, url, operator_patience);
   last_refusal_ = std::to_string(r.status) + " " + r.body;
   if (r.status != 200) co_return;
