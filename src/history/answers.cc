@@ -65,7 +65,7 @@ bool before(const question& q, const ulid& a, const ulid& b) {
 
 std::int64_t answer_claim::owes_from_ms(const sent_line& line) const {
   const auto kept = kept_from_ms.find(line.topic);
-  return kept == kept_from_ms.end() ? since_ms : std::min(since_ms, kept->second);
+  return kept == kept_from_ms.end() || line.given_up ? since_ms : std::min(since_ms, kept->second);
 }
 
 bool question::wants(const sent_line& line) const {
