@@ -157,7 +157,8 @@ class joined_file final : public env::file {
     piece_offset_ += piece_.size();
     if (next_block_ < blocks_.size()) {
       const block_of_part& b = blocks_[next_block_++];
-      TRY(read_block(parts_[b.part]->block(b.number), piece_));
+      TRY_LET(const std::string_view bytes, read_block(parts_[b.part]->block(b.number), piece_));
+      piece_.resize(bytes.size());
       place_block(piece_, piece_offset_, 0);
       return {};
     }
