@@ -12,6 +12,8 @@ DETAIL = "\n## In detail\n"  # the last section of a page: for looking up
 DETAIL_WORDS = 6_500
 CLIENTS = ["docs/grafana.md", "docs/assistants.md"]  # for those who read through other programs
 CLIENT_WORDS = 1_500
+KEEPING = ["docs/keeping.md"]
+KEEPING_WORDS = 1_400
 CODE = re.compile(r"```.*?```", re.S)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
@@ -52,6 +54,7 @@ def main() -> int:
     manuals, _, details = zip(*(pages[TOP / page].partition(DETAIL) for page in USERS))
     found = broken(pages) + too_long(list(manuals), WORDS, USERS) + too_long(list(details), DETAIL_WORDS, USERS)
     found += too_long([pages[TOP / page] for page in CLIENTS], CLIENT_WORDS, CLIENTS)
+    found += too_long([pages[TOP / page] for page in KEEPING], KEEPING_WORDS, KEEPING)
     print("\n".join(found) or f"all links of {len(pages)} pages lead somewhere")
     return 1 if found else 0
 

@@ -110,6 +110,7 @@ TEST_CASE("times: as logs and date print them", "[cmd]") {
       {"today 9:30", "2026-12-19T08:30:00Z"},
       {"2:30pm", "2026-12-19T13:30:00Z"},
       {"5 minutes ago", "5m"},
+      {"2y", "730d"},
       {"2 hours", "2h"},
       {"1 week ago", "7d"}};
   for (const auto& [typed, read] : rows) {

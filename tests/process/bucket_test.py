@@ -76,7 +76,7 @@ class WholeWay(WithServer):
         self.send_old_lines(node)
         oklog.until(lambda: len(self.server.keys("/hours/")) == len(DAYS) and not on_disk(node), "the hours to leave the disk")
         self.finds_all(node)
-        self.assertEqual(node.lines(*LONG_AGO, "-count", "-where", "status=500"), b"%d\n" % len(DAYS))
+        self.assertEqual(node.lines(*LONG_AGO, "-c", "-where", "status=500"), b"%d\n" % len(DAYS))
         self.assertEqual(self.without_node("trace").stdout, self.text)
 
         first = self.server.keys("/hours/")[0]

@@ -1,5 +1,5 @@
-"""The tours of docs/{start,query,outputs,alerts,fleet,cluster,operating}.md, each followed line by line in one shell: each
-"$ command" must print what stands under it.
+"""The tours of docs/{start,query,outputs,alerts,fleet,cluster,operating,keeping}.md, each followed line by line in one
+shell: each "$ command" must print what stands under it.
 
 Blocks behind "<!-- tour -->" count. "..." stands for any text within a line; a line of "..." alone for any lines.
 Only ports are changed: the node is told by OKLOG_* variables to take free ones, and 7650, 7651, 7652 in the
@@ -18,6 +18,8 @@ import threading
 import time
 import unittest
 import urllib.request
+
+import s3_servers
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 TOUR = r"<!-- {} -->\n```console\n(.*?)```"
@@ -216,6 +218,13 @@ class Readme(unittest.TestCase):
 
     def test_what_is_said_of_the_fleet_is_so(self):
         self.follow("docs/fleet.md")
+
+    def test_the_way_from_a_week_on_disks_to_years_in_a_bucket(self):
+        server = s3_servers.S3rver(os.path.join(self.where, "s3"))
+        self.addCleanup(server.stop)
+        self.ports_of_others = {"localhost:9000": f"127.0.0.1:{server.start().port}"}
+        self.assertIsNone(self.shell.run("export OKLOG_BUCKET_HOLD=1s", lambda _: True))
+        self.follow("docs/keeping.md")
 
     def follow(self, document, least=15):
         steps = read_tour((TOP / document).read_text())
