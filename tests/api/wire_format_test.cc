@@ -37,7 +37,9 @@ TEST_CASE("wire format: a roster", "[api]") {
       R"("admitted":true,"introduced":false,"draining":true,"full":true,"floor":48,"api":"a:1",)"
       R"("gone":[{"id":"$3","epoch":9}],"clean_knew":[{"id":"$3","epoch":8}],"damaged_start":3,)"
       R"("clean_saw":[{"id":"$2","start":7}],"queue":{"id":"$2","starts":2},"reads":5,)"
-      R"("retain_ms":6},{"id":"$2","epoch":1,"revision":0,"starts":0,"factor":1,"proved":1,)"
+      R"("retain_ms":6,"removed":{"off_disk":{"others":50,"topics":{"audit":48}},)"
+      R"("discarded":{"others":20,"topics":{}}}},)"
+      R"({"id":"$2","epoch":1,"revision":0,"starts":0,"factor":1,"proved":1,)"
       R"("admitted":false,"introduced":false,"draining":false,"floor":0,"api":"","gone":[],)"
       R"("clean_knew":[]}],"ingesters":[{"id":"$1","starts":4,"handed_over":true,)"
       R"("incarnation":9,"away_ms":13,"queue_starts":2,)"
@@ -75,6 +77,29 @@ TEST_CASE("wire format: a catalogue", "[api]") {
                          R"("bytes":90,"min":"$1","max":"$2","damaged":true},{"name":"b",)"
                          R"("hash":"#1","records":1,"bytes":9,"min":"$1","max":"$1"}]}]})"
                          "\n"));
+}
+
+TEST_CASE("wire format: a catalogue with floors by topic", "[api]") {
+  const std::string text = filled_in(
+      R"({"store":"$1","floor":3,"partitions":[{"window":8,"shard":100663296,"count":2,"sum":"#1",)"
+      R"("bytes":90,"settled":true,"topics":["debug"],"other_topics":false,"awaits_bucket":true}],)"
+      R"("floors":{"others":3,"topics":{"debug":7}}})"
+      "\n");
+  constexpr auto detail = api::catalogue_detail::partitions;
+  store_catalogue read = api::parse_catalogue(text, detail).value();
+  CHECK(api::to_json(read, detail) == text);
+  // An unchanged fingerprint would hide each of these changes from the other stores.
+  std::set<hash128> seen{read.fingerprint()};
+  read.by_topic->raise("debug", 8);
+  CHECK(seen.insert(read.fingerprint()).second);
+  read.partitions[0].awaits_bucket = false;
+  CHECK(seen.insert(read.fingerprint()).second);
+  read.partitions[0].topics.named = {"other"};
+  CHECK(seen.insert(read.fingerprint()).second);
+
+  std::string wrong = text;
+  wrong.replace(wrong.find(R"("debug":7)"), 7, R"("de ug")");
+  CHECK_FALSE(api::parse_catalogue(wrong, detail));
 }
 
 TEST_CASE("wire format: the state of standing queries", "[api]") {

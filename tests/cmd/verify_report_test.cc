@@ -145,3 +145,18 @@ TEST_CASE("K12: below the newest floor nothing is compared", "[cmd]") {
   CHECK(exit_code(r) == 0);
   CHECK(r.partitions == 1);
 }
+
+TEST_CASE("K12, B4: below the floor, what a topic or the bucket still needs is compared", "[cmd]") {
+  verify_input in = two_equal();
+  in.stores[1].held->partitions.erase(in.stores[1].held->partitions.begin());
+  in.stores[1].held->by_topic = topic_floors(11, {{"audit", 5}});
+  CHECK(compare(in).under_replicated.empty());
+  catalogue_partition& lonely = in.stores[0].held->partitions.front();
+  SECTION("a topic") {
+    lonely.topics.named = {"audit"};
+  }
+  SECTION("the bucket") {
+    lonely.awaits_bucket = true;
+  }
+  CHECK(compare(in).under_replicated.size() == 1);
+}

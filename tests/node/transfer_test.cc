@@ -5,8 +5,9 @@
 #include <catch2/catch.hpp>
 #include <map>
 
+#include "node/bucket_cluster.h"
+#include "node/some_nodes.h"
 #include "node/standing/journal_files.h"
-#include "node/whole_nodes.h"
 #include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
@@ -284,4 +285,53 @@ TEST_CASE("transfer: with an end it ends, and says who was missing", "[node]") {
     CHECK(t.other->lines.size() >= 2);
     CHECK_FALSE(t.loop().read().missing.empty());
   }
+}
+
+TEST_CASE("K12: a transfer neither skips nor repeats when one class of an hour expires", "[node]") {
+  some_nodes c(1);
+  store_log& log = c[0].storer->log();
+  log.set_keep_rules({{168h, {}}, {{"debug", {24h, {}}}}});
+  const std::uint64_t old_ms = static_cast<std::uint64_t>(unix_ms(c.client.env().clock.now() - 9h));
+  c.put_into_store(0, test::lines(old_ms, 0, 10, "web", 1));
+  c.put_into_store(0, test::lines(old_ms, 10, 10, "debug", 2));
+  c.consume();
+  running_transfer t(c.world, c.client, c.url(0), 100h);
+  t.start();
+  c.world.run_for(30s);
+  CHECK(t.other->lines.size() == 20);
+  log.set_keep_rules({{168h, {}}, {{"debug", {1h, {}}}}});
+  c.world.run_for(2min);
+  REQUIRE(log.segments() == 1);
+  c.put_into_store(0, test::lines(old_ms, 20, 10, "web", 3));
+  c.world.run_for(1min);
+  CHECK(t.other->lines.size() == 30);
+  CHECK(repeated(*t.other) == 0);
+}
+
+TEST_CASE("B4: a transfer neither skips nor repeats when hours move to the bucket", "[node]") {
+  bucket_cluster c(1);
+  c.start_cluster();
+  const auto move = [&c](std::uint64_t ago, const std::string& word) {
+    c.send_hour(0, c.hour() - ago, 10, word);
+    REQUIRE(c.soon([&] { return !c.hours_on_disk(0).empty(); }));
+    REQUIRE(c.soon([&] { return c.hours_on_disk(0).empty(); }, 20min));
+  };
+  move(70, "before");
+  running_transfer t(c.world, c.host(0), "http://" + c.host(0).ip() + ":7650", 100h);
+  t.start();
+  c.world.run_for(30s);
+  CHECK(t.other->lines.size() == 10);
+  move(60, "meanwhile");
+  CHECK(t.other->lines.size() == 20);
+  // Moving changes no digest, so nothing is read again.
+  const std::size_t reads = c.requests("GET", "hours/");
+  c.world.run_for(1min);
+  CHECK(c.requests("GET", "hours/") == reads);
+
+  t.stop();
+  move(60, "late");
+  t.start();
+  c.world.run_for(1min);
+  CHECK(t.other->lines.size() == 30);
+  CHECK(repeated(*t.other) == 0);
 }

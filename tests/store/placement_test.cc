@@ -20,6 +20,12 @@ TEST_CASE("K7: weights are a constant of the protocol", "[store]") {
   CHECK(rendezvous_weight({480'000, 3}, "01ARZ3NDEKTSV4RRFFQ69G5FAV") == 0xe5fc848f8b2405ebULL);
 }
 
+TEST_CASE("K7: all classes of a shard have the same stores", "[store]") {
+  for (std::uint64_t window = 0; window < 20; ++window) {
+    CHECK(rank_stores({window, 0x96000003}, five) == rank_stores({window, 3}, five));
+  }
+}
+
 TEST_CASE("K7: a store that refuses is passed over and moves nobody else", "[store]") {
   for (std::uint64_t window = 0; window < 200; ++window) {
     const partition where{window, 0};

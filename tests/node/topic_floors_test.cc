@@ -1,0 +1,224 @@
+// Several stores whose topics are kept for different times, or whose hours move to a bucket: what
+// they repair, prove and promise.
+#include <nlohmann/json.hpp>
+
+#include "node/some_nodes.h"
+#include "store/fake_bucket_copies.h"
+
+namespace oklog::node_test {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration a_day = 24h;
+constexpr const char* repaired_segments = "oklog_store_repaired_segments_total";
+
+class keeping_stores : public some_nodes {
+ public:
+  explicit keeping_stores(std::size_t n)
+      : some_nodes(std::vector<cluster::role>(n, cluster::role::store)),
+        present(static_cast<std::uint64_t>(unix_ms(client.env().clock.now())) / window_ms) {
+    want_copies(*this, 2);
+    world.run_for(10s);
+  }
+  ~keeping_stores() {
+    for (std::size_t i = 0; i < size(); ++i) log(i).set_bucket(nullptr);
+  }
+
+  store_log& log(std::size_t i) { return (*this)[i].storer->log(); }
+  void rule(const keep_rules::by_topic& topics) {
+    for (std::size_t i = 0; i < size(); ++i) log(i).set_keep_rules({{7 * a_day, {}}, topics});
+  }
+  void use_bucket(std::size_t i) { log(i).set_bucket(&bucket, 365 * a_day); }
+  // Retention and repair run from now on.
+  void look_after(std::size_t i) {
+    consume_at(i);
+    repair_at(i);
+  }
+  void look_after_all() {
+    for (std::size_t i = 0; i < size(); ++i) look_after(i);
+  }
+  // Ten lines of each topic, into these stores.
+  void put(const std::vector<std::size_t>& stores, std::uint64_t hours_ago,
+           const std::vector<std::string>& topics) {
+    test::plain_records all;
+    for (const std::string& topic : topics) {
+      const auto some = test::lines((present - hours_ago) * window_ms, 0, 10, topic, ++streams_);
+      all.insert(all.end(), some.begin(), some.end());
+    }
+    for (const std::size_t i : stores) put_into_store(i, all);
+  }
+  bool holds(std::size_t i, std::uint64_t hours_ago) {
+    return !log(i).catalogue(present - hours_ago, present - hours_ago).partitions.empty();
+  }
+  // For how many hours before the test an answer is complete.
+  std::uint64_t complete_for(std::size_t i, const std::string& parameters) {
+    const auto said = nlohmann::json::parse(query(i, parameters).trailer("X-Oklog-Summary"));
+    const wall_time since = parse_rfc3339(said.at("since").get<std::string>()).value();
+    return present - static_cast<std::uint64_t>(unix_ms(since)) / window_ms;
+  }
+
+  const std::uint64_t present;
+  test::fake_bucket_copies bucket;
+
+ private:
+  std::uint64_t streams_ = 0;
+};
+
+}  // namespace
+
+TEST_CASE("K12, R10: since counts only the topics in question, whatever became of their rules",
+          "[node]") {
+  keeping_stores c(GENERATE(1, 2));
+  const std::size_t last = c.size() - 1;
+  c.put({0, last}, 300, {"web", "audit"});
+  c.put({0, last}, 200, {"web"});
+  c.put({0, last}, 30, {"debug"});
+  c.rule({{"audit", {90 * a_day, {}}}, {"debug", {a_day, {}}}});
+  c.look_after_all();
+  c.world.run_for(2min);
+  CHECK(c.complete_for(last, "topic=audit") == 90 * 24);
+  CHECK(lines_in(c.same("topic=audit")) == 10);
+  CHECK(c.complete_for(last, "topic=web") == 7 * 24);
+  CHECK(c.complete_for(last, "topic=web&topic=audit") == 7 * 24);
+  CHECK(c.complete_for(last, "where=topic!=debug") == 7 * 24);
+  CHECK(c.complete_for(last, "topic=debug") <= 29);
+  CHECK(c.complete_for(last, "") <= 29);
+
+  c.rule({{"debug", {30 * a_day, {}}}});
+  c.world.run_for(2min);
+  CHECK(c.complete_for(last, "topic=debug") == 29);
+  CHECK(c.complete_for(last, "topic=audit") < 300);
+  CHECK(c.same("topic=audit").empty());
+  c.rule({});
+  c.world.run_for(2min);
+  CHECK(c.complete_for(last, "topic=debug") == 29);
+  CHECK(c.complete_for(last, "topic=web") == 7 * 24);
+}
+
+TEST_CASE("K12: an old hour that is kept for one of its topics is repaired, once", "[node]") {
+  keeping_stores c(2);
+  c.put({0, 1}, 200, {"web"});
+  c.put({0}, 300, {"web", "audit"});
+  c.put({0}, 301, {"web"});
+  c.put({1}, 302, {"web"});  // goes at its age, and comes back with the audit lines
+  c.put({0}, 302, {"web", "audit"});
+  c.rule({{"audit", {90 * a_day, {}}}});
+  c.look_after_all();
+  c.world.run_for(5min);
+  CHECK(digests_of(c, 0) == digests_of(c, 1));
+  CHECK(digests_of(c, 1).size() == 2);
+  const double copied = c.number(0, repaired_segments) + c.number(1, repaired_segments);
+  c.world.run_for(5min);
+  CHECK(c.number(0, repaired_segments) + c.number(1, repaired_segments) == copied);
+  die(c, 0);
+  CHECK(lines_in(c.query(1, "topic=audit").body) == 20);
+}
+
+TEST_CASE("K12: what one store removed for its size is not copied back", "[node]") {
+  keeping_stores c(2);
+  c.rule({{"debug", {a_day, {}}}});
+  c.put({0, 1}, 20, {"debug", "web"});
+  c.put({0}, 19, {"debug", "web"});
+  c.log(1).remember_removed(c.present - 18, {{"debug"}, false});
+  c.log(1).hold_retention(true);  // as with a limit on size, the floors alone count
+  c.look_after_all();
+  c.world.run_for(5min);
+  CHECK(digests_of(c, 0).size() == 4);
+  CHECK(digests_of(c, 1).size() == 3);
+  CHECK(c.number(0, "oklog_store_under_replicated_partitions") == 0);
+}
+
+TEST_CASE("K1: lines that two stores put into different classes are found once", "[node]") {
+  keeping_stores c(2);
+  c.log(1).set_keep_rules({{7 * a_day, {}}, {{"debug", {a_day, {}}}}});
+  c.put({0, 1}, 5, {"debug", "web"});
+  CHECK(lines_in(c.same("topic=debug")) == 10);
+  c.rule({{"debug", {a_day, {}}}});
+  c.look_after_all();
+  c.world.run_for(10min);
+  CHECK(digests_of(c, 0) == digests_of(c, 1));
+  CHECK(lines_in(c.same("")) == 20);
+  CHECK(c.same("count=1") == "20\n");
+}
+
+TEST_CASE("B4: the other stores know the floor before an hour leaves the disk", "[node]") {
+  keeping_stores c(2);
+  c.use_bucket(0);
+  c.put({0}, 200, {"web"});
+  c.bucket.upload(c.log(0), c.present - 200);
+  c.stop_rosters();
+  c.world.net().block("node0", "node1");
+  c.consume_at(0);
+  c.world.run_for(3min);
+  CHECK(c.holds(0, 200));
+  CHECK(c.logged(0, "cannot tell another store"));
+  SECTION("it can be reached again") {
+    c.world.net().heal();
+    REQUIRE(c.world.run_until([&] { return !c.holds(0, 200); }, 3min));
+    const removal_floors known = c[1].storer->roster().roster().floors();
+    CHECK(known.off_disk.of("web") == c.present - 199);
+    CHECK(known.discarded.of("web") < c.present - 200);
+  }
+  SECTION("it is not waited for for ever") {
+    CHECK(c.world.run_until([&] { return !c.holds(0, 200); }, 12min));
+  }
+}
+
+TEST_CASE("B4: below the floor, repair and proofs leave out only what the bucket has", "[node]") {
+  keeping_stores c(2);
+  for (const std::size_t i : {0, 1}) c.use_bucket(i);
+  c.put({0, 1}, 200, {"web"});
+  c.bucket.upload(c.log(0), c.present - 200);
+  c.consume_at(1);
+  REQUIRE(c.world.run_until([&] { return !c.holds(1, 200); }, 3min));
+  c.put({0}, 250, {"late"});
+  c.repair_at(0);
+  c.world.run_for(3min);
+  CHECK(c.number(0, "oklog_store_under_replicated_partitions") == 1);
+  CHECK(c[0].storer->roster().self().proved == 1);
+
+  c.repair_at(1);
+  c.world.run_for(5min);
+  CHECK(c.holds(1, 250));
+  CHECK_FALSE(c.holds(1, 200));
+  CHECK(c.number(1, repaired_segments) == 1);
+  CHECK(c[0].storer->roster().self().proved == 2);
+}
+
+TEST_CASE("B4: a store without a bucket does not copy what awaits another's", "[node]") {
+  keeping_stores c(2);
+  c.use_bucket(0);
+  c.put({0, 1}, 200, {"web"});
+  c.look_after_all();
+  c.world.run_for(10min);
+  CHECK(c.holds(0, 200));
+  CHECK_FALSE(c.holds(1, 200));
+  CHECK(c.number(1, repaired_segments) == 0);
+}
+
+TEST_CASE("B4, K13: a store that drains keeps what neither the bucket nor others have", "[node]") {
+  keeping_stores c(3);
+  c.use_bucket(0);
+  c.put({0}, 200, {"web"});
+  REQUIRE(c.world.run(c[0].storer->roster().set_draining(true)));
+  c.look_after_all();
+  c.release_at(0);
+  c.world.run_for(10min);
+  CHECK(c.holds(0, 200));
+}
+
+TEST_CASE("K13: a drain ends although one topic's hour is too old for the others", "[node]") {
+  keeping_stores c(3);
+  c.put({0, 1, 2}, 30, {"debug"});
+  c.rule({{"debug", {a_day, {}}}});
+  c.log(0).set_keep_rules({{7 * a_day, {}}, {{"debug", {2 * a_day, {}}}}});
+  REQUIRE(c.world.run(c[0].storer->roster().set_draining(true)));
+  c.look_after_all();
+  c.release_at(0);
+  CHECK(c.world.run_until([&] { return !c.holds(0, 30); }, 20min));
+  CHECK(c.log(0).removed().discarded.of("debug") == c.present - 29);
+  CHECK(c.log(0).removed().discarded.of("web") == 0);
+}
+
+}  // namespace oklog::node_test

@@ -1,0 +1,357 @@
+// One store whose topics are kept for different times, and one whose hours move to a bucket.
+#include "oklog/base/json.h"
+#include "oklog/base/prng.h"
+#include "store/fake_bucket_copies.h"
+#include "store/store_world.h"
+
+namespace oklog::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::uint64_t present = first_ms / window_ms;
+constexpr duration one_day = 24h;
+constexpr duration one_week = 7 * one_day;
+constexpr duration one_year = 365 * one_day;
+
+keep_rules week_and(keep_rules::by_topic topics, duration in_bucket = {}) {
+  return {{one_week, in_bucket}, std::move(topics)};
+}
+
+store_config limited_to(std::uint64_t bytes) {
+  store_config c;
+  c.retention.retain_bytes = bytes;
+  return c;
+}
+
+class keeping_store : public store_world {
+ public:
+  explicit keeping_store(store_config config = {}) : store_world(std::move(config)) {
+    REQUIRE(open(disk));
+  }
+
+  // Ten lines of each topic, in the hour that began so many hours before the test.
+  consumed put(std::uint64_t hours_ago, const std::vector<std::string>& topics) {
+    plain_records all;
+    for (const std::string& topic : topics) {
+      const auto some = lines((present - hours_ago) * window_ms, 0, 10, topic, ++streams_);
+      all.insert(all.end(), some.begin(), some.end());
+    }
+    return consume(all).value();
+  }
+  // A whole pass, as a node makes it.
+  void pass() {
+    (void)log().raise_floors();
+    CHECK(retain().errors.empty());
+  }
+  // The hours, before the test, that have lines of that topic.
+  std::set<std::uint64_t> hours_of(std::string_view topic) {
+    std::set<std::uint64_t> all;
+    for (const plain_record& r : contents()) {
+      if (r.topic == topic) all.insert(present - window_of(r.id));
+    }
+    return all;
+  }
+
+  sim::disk disk;
+  fake_bucket_copies bucket;
+
+ private:
+  std::uint64_t streams_ = 0;
+};
+using hours_ago = std::set<std::uint64_t>;
+
+}  // namespace
+
+TEST_CASE("K8: consuming cuts by class as by hour, whole blocks and merged ones", "[store]") {
+  const keep_rules rules = week_and({{"audit", {90 * one_day, {}}}, {"debug", {one_day, {}}}});
+  const std::vector<std::string> topics{"api", "audit", "db", "debug", "web"};
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    keeping_store s;
+    s.log().set_keep_rules(rules);
+    prng random(seed);
+    plain_records all;
+    std::uint64_t ms = first_ms - 1500;
+    // A hundred long lines of one topic are a block that is copied whole.
+    for (std::uint64_t block = 0; block < 30; ++block) {
+      const bool whole = random.next() % 4 == 0;
+      std::string topic = topics[random.next() % topics.size()];
+      for (int i = 0; i < 100; ++i) {
+        if (!whole) topic = topics[random.next() % topics.size()];
+        const std::size_t bytes = whole ? block_bytes_target / 110 : 5;
+        all.push_back({ulid::make(ms++, 7, all.size()), topic, std::string(bytes, 'x')});
+      }
+    }
+    const consumed done = s.consume(all, 3).value();
+    CHECK(s.contents() == sorted(all));
+    CHECK(done.pieces.size() == 6);  // two hours of three classes
+    s.verify_segments();
+    for (const segment_ptr& segment : s.log().live()) {
+      for (const std::string& topic : segment->footer.topics) {
+        CHECK(segment->footer.partition.shard == shard_in_class(3, rules.class_for(topic)));
+      }
+    }
+    REQUIRE(s.open(s.disk));
+    CHECK(s.contents() == sorted(all));
+  }
+}
+
+TEST_CASE("K30: the first class raises the format, and does not bring columns", "[store]") {
+  keeping_store s;
+  s.put(1, {"debug"});
+  CHECK(parse_json(*s.disk.contents("/store/oklog.json"))["format"] == 1);
+  s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}));
+  s.put(1, {"debug"});
+  const json manifest = parse_json(*s.disk.contents("/store/oklog.json"));
+  CHECK(manifest["format"] == 4);
+  CHECK(manifest["uses"] == json::array({"classes"}));
+  REQUIRE(s.open(s.disk));
+  CHECK(s.log().directory().classes_in_force());
+  CHECK_FALSE(s.log().directory().columns_in_force());
+  REQUIRE(s.log().directory().allow_columns());
+  REQUIRE(s.open(s.disk));
+  CHECK(s.log().directory().classes_in_force());
+  CHECK(s.log().directory().columns_in_force());
+}
+
+TEST_CASE("K6: another class of the same hour does not put a shard to rest", "[store]") {
+  keeping_store s;
+  s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}));
+  for (int i = 0; i < 2; ++i) s.put(0, {"web", "debug"});
+  s.clock.pass(30min);
+  s.compact_all();
+  CHECK_FALSE(s.log().describe({present, 0})->settled);
+  REQUIRE(s.consume(lines(first_ms, 0, 1, "web", 99), 1));
+  s.compact_all();
+  CHECK(s.log().describe({present, 0})->settled);
+}
+
+TEST_CASE("K12: a partition goes when the longest time of its topics is over", "[store]") {
+  keeping_store s;
+  s.put(160, {"web", "audit"});
+  s.put(159, {"web"});
+  s.put(20, {"web", "debug"});
+  s.log().set_keep_rules(week_and({{"audit", {90 * one_day, {}}}, {"debug", {one_day, {}}}}));
+  s.put(19, {"web", "debug", "audit"});
+  s.clock.pass(20h);
+  s.pass();
+  CHECK(s.hours_of("audit") == hours_ago{160, 19});
+  CHECK(s.hours_of("web") == hours_ago{160, 20, 19});  // 160 does not hold 159 back
+  CHECK(s.hours_of("debug") == hours_ago{20});         // with the hour in which it lies
+
+  const topic_floors floors = s.log().removed().discarded;
+  CHECK(floors.of("debug") == present - 18);
+  CHECK(floors.of("web") == present - 148);
+  CHECK(floors.of("audit") < present - 160);
+  const store_catalogue held = s.log().catalogue();
+  CHECK(held.floor == floors.of("audit"));
+  CHECK_FALSE(held.passed(present - 160, held.partitions.front().topics));
+  CHECK(held.passed(present - 160, {}));
+}
+
+TEST_CASE("R10: a floor stays when its rule is made longer, or deleted", "[store]") {
+  keeping_store s;
+  s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}));
+  s.put(20, {"debug"});
+  s.put(10, {"web"});
+  s.clock.pass(10h);
+  s.pass();
+  s.log().set_keep_rules(week_and({{"debug", {30 * one_day, {}}}}));
+  CHECK(s.log().promised().of("debug") == present - 19);
+  // What comes in below it is kept, and so needs its copies.
+  CHECK(s.log().floors().of("debug") < present - 100);
+
+  s.log().set_keep_rules(week_and({}));
+  s.put(157, {"web"});
+  s.clock.pass(2h);
+  s.pass();
+  CHECK(s.log().promised().of("debug") == present - 19);
+  CHECK(s.log().promised().of("web") == present - 156);
+  s.clock.pass(one_week);
+  s.pass();
+  CHECK(s.log().removed().discarded == topic_floors(present - 9));
+}
+
+TEST_CASE("K12: a rule that comes too late does not promise what is gone", "[store]") {
+  keeping_store s;
+  s.put(170, {"audit"});
+  s.pass();
+  s.log().set_keep_rules(week_and({{"audit", {90 * one_day, {}}}}));
+  CHECK(s.log().promised().of("audit") == present - 169);
+}
+
+TEST_CASE("K12: with rules nothing goes before its floor is told, or while they are unknown",
+          "[store]") {
+  keeping_store s;
+  s.put(30, {"debug"});
+  s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}));
+  CHECK(s.retain().trashed == 0);
+  s.log().hold_retention(true);
+  CHECK_FALSE(s.log().raise_floors());
+  CHECK(s.put(40, {"debug"}).too_old == 0);
+  s.log().hold_retention(false);
+  REQUIRE(s.log().raise_floors());
+  retention_job untold = s.log().begin_retention(false);
+  untold.run();
+  CHECK(s.log().end_retention(std::move(untold)).trashed == 0);
+  CHECK(s.retain().trashed == 2);
+}
+
+TEST_CASE("K8: a line older than its topic is kept is counted, and not stored", "[store]") {
+  keeping_store s;
+  s.log().set_keep_rules(week_and({{"audit", {90 * one_day, {}}}, {"debug", {one_day, {}}}}));
+  const consumed some = s.put(25, {"web", "debug", "audit"});
+  CHECK(some.records_in == 30);
+  CHECK(some.records_out == 20);
+  CHECK(some.too_old == 10);
+  CHECK(s.put(24, {"debug"}).too_old == 0);
+  CHECK(s.put(200, {"web", "debug"}).pieces.empty());
+  plain_records whole_block = lines((present - 26) * window_ms, 0, 100, "debug", 99);
+  for (plain_record& r : whole_block) r.text.resize(block_bytes_target / 110, 'x');
+  CHECK(s.consume(whole_block).value().too_old == 100);
+  CHECK(s.hours_of("debug") == hours_ago{24});
+  CHECK(s.log().removed().discarded.of("debug") == present - 24);
+  CHECK(s.log().removed().discarded.of("web") == present - 199);
+  CHECK(s.log().removed().discarded.of("audit") == 0);
+}
+
+TEST_CASE("D31: by size the largest share of its time goes first, not the oldest", "[store]") {
+  const keep_rules rules = week_and({{"audit", {90 * one_day, {}}}, {"debug", {one_day, {}}}});
+  const auto held = [](std::uint64_t ago, const std::string& topic) {
+    return held_partition{{present - ago, 0}, 10, {{topic}, false}};
+  };
+  const std::vector<held_partition> all{held(500, "audit"), held(20, "debug"), held(10, "debug"),
+                                        held(2, "debug"), held(1, "audit")};
+  const auto due = [&](std::uint64_t bytes) {
+    const wall_time now = false_clock().wall;
+    hours_ago found;
+    for (const auto& p : due_partitions(all, {rules, false, bytes, now, now})) {
+      found.insert(present - p.where.window);
+    }
+    return found;
+  };
+  CHECK(due(40) == hours_ago{20});
+  CHECK(due(30) == hours_ago{20, 10});
+  CHECK(due(20) == hours_ago{500, 20, 10});
+  CHECK(due(1) == hours_ago{500, 20, 10, 2});
+}
+
+TEST_CASE("B4: the floor passes hours in order, once the bucket has them and a list", "[store]") {
+  keeping_store s;
+  s.log().set_bucket(&s.bucket, one_year);
+  for (const std::uint64_t ago : {172, 171, 170, 100}) s.put(ago, {"web"});
+  for (const std::uint64_t ago : {172, 170, 100}) s.bucket.upload(s.log(), present - ago);
+  s.bucket.days_listed = false;
+  s.pass();
+  CHECK(s.hours_of("web").size() == 4);
+  CHECK(s.bucket.asked.size() == 3);
+  CHECK(s.log().floor() == 0);
+
+  s.bucket.days_listed = true;
+  s.pass();
+  CHECK(s.hours_of("web") == hours_ago{171, 170, 100});
+  CHECK(s.log().floor() == present - 171);
+  s.bucket.upload(s.log(), present - 171);
+  s.pass();
+  CHECK(s.hours_of("web") == hours_ago{100});
+  CHECK(s.log().floor() == present - 169);
+  CHECK(s.log().promised().of("web") == present - 365 * 24);
+  // The trash must not make the next start think that they are gone for good.
+  REQUIRE(s.open(s.disk));
+  CHECK(s.log().removed().discarded.highest() == 0);
+}
+
+TEST_CASE("B3 history 8: a line that comes between the look and the deletion stays", "[store]") {
+  keeping_store s;
+  s.log().set_bucket(&s.bucket, one_year);
+  s.put(170, {"web"});
+  s.bucket.upload(s.log(), present - 170);
+  REQUIRE(s.log().raise_floors());
+  SECTION("while the floor is being told") {
+    s.put(170, {"late"});
+    CHECK(s.retain().trashed == 0);
+  }
+  SECTION("while the files are being renamed") {
+    retention_job job = s.log().begin_retention();
+    s.put(170, {"late"});
+    job.run();
+    CHECK(s.log().end_retention(std::move(job)).trashed == 1);
+    CHECK(s.hours_of("web").empty());
+  }
+  s.pass();
+  CHECK(s.hours_of("late") == hours_ago{170});
+  CHECK(s.log().catalogue().partitions.front().awaits_bucket);
+
+  // Below the floor it holds nothing back.
+  s.put(169, {"web"});
+  s.bucket.upload(s.log(), present - 169);
+  s.pass();
+  CHECK_FALSE(s.hours_of("web").contains(169));
+  s.bucket.upload(s.log(), present - 170);
+  s.pass();
+  CHECK(s.contents().empty());
+}
+
+TEST_CASE("B3: what never goes to the bucket, or is past its time there, just goes", "[store]") {
+  keeping_store s;
+  s.put(400 * 24, {"web"});
+  s.put(170, {"web", "debug"});
+  s.log().set_bucket(&s.bucket);
+  s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}, one_year));
+  s.put(20, {"debug"});
+  s.clock.pass(10h);
+  s.pass();
+  CHECK(s.hours_of("web") == hours_ago{170});
+  CHECK(s.hours_of("debug") == hours_ago{170});
+  CHECK(s.bucket.asked == std::set<partition>{{present - 170, 0}});
+}
+
+TEST_CASE("B3: the limit on size waits for the bucket, and takes nothing else", "[store]") {
+  keeping_store sample;
+  const std::uint64_t each = sample.put(1, {"web"}).written_bytes;
+  keeping_store s(limited_to(each * 5 / 2));
+  s.log().set_bucket(&s.bucket);
+  s.log().set_keep_rules(week_and({{"own", {90 * one_day, {}}}}, one_year));
+  s.put(50, {"own"});
+  s.put(40, {"web"});
+  s.put(1, {"web"});
+  s.pass();
+  CHECK(s.log().segments() == 3);
+  s.bucket.upload(s.log(), present - 40);
+  s.pass();
+  CHECK(s.hours_of("web") == hours_ago{1});
+  CHECK(s.hours_of("own") == hours_ago{50});
+  CHECK(s.log().floors().of("web") == present - 39);
+  CHECK(s.log().promised().of("web") < present - 40);
+}
+
+TEST_CASE("B4 history 39: a line dated 2099 stays on disk, and holds nothing back", "[store]") {
+  keeping_store s(limited_to(1));
+  s.log().set_bucket(&s.bucket, one_year);
+  const plain_records ahead = lines(4'070'908'800'000, 0, 1);
+  REQUIRE(s.consume(ahead));
+  for (const std::uint64_t ago : {171, 170}) {
+    s.put(ago, {"web"});
+    s.bucket.upload(s.log(), present - ago);
+  }
+  s.pass();
+  CHECK(s.contents() == ahead);
+  CHECK(s.bucket.asked.size() == 2);
+  CHECK(s.log().floor() == present - 169);
+}
+
+TEST_CASE("K12: floors of two stores merge topic by topic", "[store]") {
+  topic_floors a(10, {{"audit", 2}, {"debug", 20}});
+  const topic_floors b(7, {{"audit", 3}, {"mail", 1}});
+  topic_floors other_way = b;
+  other_way.raise(a);
+  a.raise(b);
+  CHECK(a == topic_floors(10, {{"audit", 3}, {"debug", 20}, {"mail", 10}}));
+  CHECK(a == other_way);
+  CHECK(a.passed(2, {{"audit"}, true}));
+  CHECK_FALSE(a.passed(3, {{"audit"}, true}));
+  CHECK(a.passed(19, {{"debug"}, false}));
+  CHECK_FALSE(a.passed(19, {{"debug"}, true}));
+}
+
+}  // namespace oklog::test
