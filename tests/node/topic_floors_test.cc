@@ -2,6 +2,7 @@
 // they repair, prove and promise.
 #include <nlohmann/json.hpp>
 
+#include "node/coverage/query_floors.h"
 #include "node/some_nodes.h"
 #include "store/fake_bucket_copies.h"
 
@@ -66,6 +67,38 @@ class keeping_stores : public some_nodes {
 };
 
 }  // namespace
+
+TEST_CASE("K12, B7: the floors of a question are those of its topics, over all stores", "[node]") {
+  cluster::store_entry older;
+  older.id = {1, 1};
+  older.floor = 5;
+  cluster::store_entry newer;
+  newer.id = {2, 2};
+  newer.removed = {topic_floors(30, {{"audit", 2}, {"debug", 90}}),
+                   topic_floors(10, {{"audit", 2}, {"debug", 90}})};
+  cluster::roster both;
+  REQUIRE((both.put(older) && both.put(newer)));
+  const auto floors_of = [&both](std::vector<std::string> topics) {
+    query q;
+    q.topics = std::move(topics);
+    return std::vector{node::off_disk_below(both, &q), node::discarded_below(both, &q),
+                       node::moved_below(both, &q), node::lowest_floor(both.floors().discarded, q)};
+  };
+  using windows = std::vector<std::uint64_t>;
+  CHECK(floors_of({"audit"}) == windows{5, 5, 0, 5});
+  CHECK(floors_of({"debug"}) == windows{90, 90, 0, 90});
+  CHECK(floors_of({"web"}) == windows{30, 10, 30, 10});
+  CHECK(floors_of({}) == windows{90, 90, 30, 5});
+
+  // An older store passes an entry on without what it does not know.
+  cluster::store_entry stripped = newer;
+  stripped.removed.reset();
+  cluster::roster heard;
+  REQUIRE(heard.put(stripped));
+  CHECK(heard.put(newer));
+  CHECK_FALSE(heard.put(stripped));
+  CHECK(heard.floors() == newer.floors());
+}
 
 TEST_CASE("K12, R10: since counts only the topics in question, whatever became of their rules",
           "[node]") {

@@ -125,7 +125,8 @@ env::awaitable<void> storer::retention_loop() {
     const auto offset = roster_->sure_clock_offset();
     log_->set_clock_offset(offset);
     co_await retain();
-    const duration rest = offset && !log_->retention_held() ? retain_every : clock_wait;
+    duration rest = offset && !log_->retention_held() ? retain_every : clock_wait;
+    if (log_->has_bucket()) rest = std::min(rest, options_.bucket.timing.hold);
     co_await env_.loop.sleep(rest);
   }
   // The next process cannot see it: that it must wait is written down.
