@@ -65,6 +65,8 @@ env::awaitable<void> bucket_scan::scan_span(bucket::search_span span) {
     } else {
       wanted_ = send_output(*s, take_);
     }
+    const bool cancelled = co_await env::is_cancelled();
+    wanted_ = wanted_ && !cancelled;
   }
   if (!s->done()) s->stop();
   co_await driver.finish();
