@@ -101,13 +101,14 @@ TEST_CASE_METHOD(cache_bench, "cache: its files may be deleted while it is in us
 TEST_CASE_METHOD(cache_bench, "cache: it leaves a tenth of the disk free, and gives way to lines") {
   host.disk().set_capacity(1'000'000);
   restart(10'000'000);
+  const std::string whole_pages(12 * cached_page - bucket::cache_trailer_bytes, 'x');
   std::vector<env::awaitable<void>> all;
   for (std::uint64_t i = 0; i < 40; ++i) {
-    all.push_back(kept->put("a", i * 50'000, std::string(50'000, 'x')));
+    all.push_back(kept->put("a", i * 50'000, whole_pages));
   }
   world.run(env::all(world.loop(), std::move(all)));
   CHECK(host.disk().used() <= 900'000);
-  for (std::uint64_t i = 0; i < 40; ++i) put("b", i * 50'000, std::string(50'000, 'x'));
+  for (std::uint64_t i = 0; i < 40; ++i) put("b", i * 50'000, whole_pages);
   CHECK(host.disk().used() <= 900'000);
   CHECK(host.disk().used() >= 750'000);
   host.disk().plant_file("/lines", std::string(100'000, 'x'));
