@@ -1,6 +1,7 @@
 #include "bucket/block_picker.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "bucket/fetched_file.h"
 #include "oklog/segment/filter_layout.h"
@@ -91,6 +92,9 @@ env::awaitable<picked_object> block_picker::pick(object_ptr object, const sieved
       segment = chosen.error();
     } else if (attempt == 0) {
       segment = co_await reader_.reopen(*object);
+    } else if (!std::exchange(met_damaged_filters_, true)) {
+      reader_.env().log.warn("cannot read the filters of an object; searching all of its blocks",
+                             {{"err", chosen.error().what}});
     }
   }
   reader_.note_gap(object, ids_of(*object), segment.error());

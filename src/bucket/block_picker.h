@@ -47,6 +47,7 @@ class block_picker {
   object_reader& reader_;
   const query& q_;
   const needed literals_;
+  bool met_damaged_filters_ = false;  // only the first are logged
 };
 
 }  // namespace oklog::bucket

@@ -12,6 +12,8 @@ namespace {
 // Twice the default reserve of a node, which takes no lines once that is used.
 constexpr std::uint64_t cache_leaves_one_in = 10;
 constexpr std::uint64_t cache_leaves_at_most = std::uint64_t{2} << 30;
+// Its files must not hold up those of arriving lines.
+constexpr env::lane cache_lane = env::lane::search;
 constexpr duration cache_logs_every = std::chrono::minutes(1);
 
 }  // namespace
@@ -31,7 +33,7 @@ class cache::impl {
     const auto hit = table_.use(xxh3_128(key), range);
     if (!hit) co_return std::nullopt;
     const auto read = [&] { return read_range(*hit, range); };
-    result<fetched_range> found = co_await env::offload(env_.loop, read);
+    result<fetched_range> found = co_await env::offload(env_.loop, read, cache_lane);
     if (found) co_return std::move(*found);
     note_failure(with_context(path_of(hit->name), found.error()));
     table_.remove(hit->name);
@@ -56,7 +58,7 @@ class cache::impl {
     co_await remove_files(table_.shrink_to(allowed));
     if (!fits) co_return;
     const auto write = [&] { return write_range(name, std::move(range)); };
-    const result<> written = co_await env::offload(env_.loop, write);
+    const result<> written = co_await env::offload(env_.loop, write, cache_lane);
     unwritten_bytes_ -= needed;
     written_bytes_ += needed;
     if (written && table_.set_written(name)) co_return;
@@ -99,7 +101,7 @@ class cache::impl {
   env::awaitable<void> load() {
     stage_ = stage::loading;
     const auto list = [this] { return read_table(); };
-    result<cache_table> found = co_await env::offload(env_.loop, list);
+    result<cache_table> found = co_await env::offload(env_.loop, list, cache_lane);
     if (found) table_ = std::move(*found);
     if (!found) note_failure(found.error());
     stage_ = stage::open;
@@ -134,7 +136,7 @@ class cache::impl {
       return env_.fs.space(dir_);
     };
     const std::uint64_t written_before = written_bytes_;
-    const result<env::disk_space> space = co_await env::offload(env_.loop, measure);
+    const result<env::disk_space> space = co_await env::offload(env_.loop, measure, cache_lane);
     if (!space) {
       note_failure(space.error());
       co_return 0;
@@ -175,7 +177,7 @@ class cache::impl {
       }
       return all;
     };
-    const result<> removed = co_await env::offload(env_.loop, remove);
+    const result<> removed = co_await env::offload(env_.loop, remove, cache_lane);
     if (!removed) note_failure(removed.error());
   }
 

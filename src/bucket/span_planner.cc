@@ -13,11 +13,15 @@ namespace {
 constexpr std::size_t round_growth = 4;
 constexpr std::size_t first_round_without_limit = 16;  // of weeks, and of objects
 constexpr std::size_t round_objects_max = 512;
-constexpr std::uint64_t sieve_memory = std::uint64_t{512} * 1024;  // of one week, about
-constexpr std::uint64_t listed_block_memory = 1024;                // in a span and its scan
+constexpr std::uint64_t listed_block_memory = 1024;  // in a span and its scan
 
 std::uint64_t week_of_window(std::uint64_t window) {
   return week_of(day_of(window));
+}
+
+// A search holds some dozen of a week's 2^17 rows.
+std::uint64_t sieve_memory(const stored_week& week) {
+  return week.head_bytes * 8 + week.bytes / 2048;
 }
 
 query_stats stats_of_excluded(const stored_object& object) {
@@ -57,12 +61,12 @@ env::awaitable<void> span_planner::sieve_more() {
     sieved_ = waiting_.size();
     co_return;
   }
-  struct week_job {
+  struct sieve_job {
     stored_week week;
     std::size_t begin;  // of its objects
     std::size_t end;
   };
-  std::vector<week_job> jobs;
+  std::vector<sieve_job> jobs;
   for (std::size_t n = 0; n < weeks_at_once_ && sieved_ < waiting_.size(); ++n) {
     const std::size_t begin = sieved_;
     const std::uint64_t week = week_of_window(waiting_[begin].window());
@@ -72,7 +76,9 @@ env::awaitable<void> span_planner::sieve_more() {
     for (const stored_week& w : weeks_of(begin, sieved_)) jobs.push_back({w, begin, sieved_});
   }
   weeks_at_once_ = std::min(weeks_at_once_ * round_growth, tasks_at_once_max);
-  const std::vector<std::uint64_t> sizes(jobs.size(), sieve_memory);
+  std::vector<std::uint64_t> sizes;
+  sizes.reserve(jobs.size());
+  for (const sieve_job& job : jobs) sizes.push_back(sieve_memory(job.week));
   const numbered_task task = [&](std::size_t i) {
     return sieve(jobs[i].week, jobs[i].begin, jobs[i].end);
   };

@@ -188,6 +188,7 @@ TEST_CASE_METHOD(object_bench, "search: damaged filters hide no line") {
   const std::uint64_t bytes = segments[0]->footer.filters.frame_bytes;
   stored(objects[0]).bytes.replace(last.offset + last.header.bytes(), bytes, bytes, '\0');
   CHECK(finds_all({{"q", id_in_line(0, 7, 99)}}));
+  CHECK_THAT(host.log().at(0).text, Contains("cannot read the filters"));
 }
 
 TEST_CASE_METHOD(object_bench, "B8: hundreds of missing and archived objects make two sentences") {

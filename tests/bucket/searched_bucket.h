@@ -8,6 +8,7 @@
 #include "bucket/filled_bucket.h"
 #include "bucket/sim_bucket.h"
 #include "oklog/bucket/object_search.h"
+#include "oklog/bucket/week_builder.h"
 #include "oklog/store/context.h"
 #include "oklog/store/scan.h"
 #include "oklog/store/select.h"
@@ -70,6 +71,22 @@ class searched_bucket {
     REQUIRE(store.consume({ingest_bytes(records, 0, 1900, labels)}));
     for (const segment_ptr& s : store.log().live()) {
       note(filled.put_file(*scratch.contents(s->file->path)));
+    }
+  }
+  // Of all objects so far.
+  void build_weeks() {
+    std::map<std::uint64_t, std::vector<bucket::object_ptr>> by_week;
+    for (const bucket::object_ptr& object : objects) {
+      by_week[bucket::week_of(bucket::day_of(object->name.where.window))].push_back(object);
+    }
+    for (auto& [week, some] : by_week) {
+      std::ranges::sort(some, {}, &bucket::stored_object::name);
+      const auto built = world.run(bucket::build_week(host.env(), client, filled_cluster,
+                                                      {week, 0, some}, {"/work", 1ULL << 40}));
+      REQUIRE(built);
+      const std::string head = bucket::folder_of(filled_cluster, built->name) + "head";
+      const std::uint64_t head_bytes = server.objects().at(filled.whole_key(head)).bytes.size();
+      weeks.push_back({filled_cluster, built->name, head_bytes, built->bytes});
     }
   }
   sim::s3_object& stored(const bucket::object_ptr& object) {

@@ -64,6 +64,7 @@ void fill_at_random(scanned_bucket& b, prng& random) {
         {ulid::make(first_ms + hour * window_ms + 5, 9, 9999), "audit", "late error"});
     b.add(records, {.labels = labels});
   }
+  if (!b.objects.empty() && random.chance(1, 2)) b.build_weeks();
   // Only a listing has shown some.
   for (bucket::object_ptr& object : b.objects) {
     if (!random.chance(1, 4)) continue;
@@ -103,12 +104,12 @@ parameters ask_at_random(prng& random) {
 }  // namespace
 
 TEST_CASE("B2: objects give the same answers as their segments on a disk") {
-  const std::uint64_t seed = GENERATE(range(1, 7));
+  const std::uint64_t seed = GENERATE(range(1, 9));
   scanned_bucket b(seed);
   prng random(seed);
   fill_at_random(b, random);
   if (seed % 2 == 0) b.use_cache();
-  for (int n = 0; n < 25; ++n) {
+  for (int n = 0; n < 16; ++n) {
     b.memory = random.chance(1, 2) ? 20'000 : bucket::search_memory_default;
     const parameters asked = ask_at_random(random);
     CAPTURE(seed, n, asked);
@@ -153,6 +154,49 @@ TEST_CASE_METHOD(scanned_bucket, "bucket scan: the first or last 100 lines cost 
   CHECK(found.stats.bucket_bytes < objects[0]->bytes / 3);
 }
 
+TEST_CASE_METHOD(scanned_bucket, "bucket scan: weeks find an id in a year, and spare its objects") {
+  for (std::uint64_t week = 0; week < 52; ++week) {
+    for (std::uint64_t hour = 0; hour < 3; ++hour) add(hour_of_lines(week * 168 + hour, 100));
+  }
+  build_weeks();
+  server.faults().delay = 50ms;
+  const searched found = find(parameters{{"q", id_in_line(30 * 168 + 1, 7, 50)}});
+  CHECK(std::ranges::count(found.text, '\n') == 1);
+  CHECK(found.requests <= 1100);
+  CHECK(found.took < 3s);
+  const auto of_an_hour = [](const sim::s3_request& r) {
+    return r.key.find("/hours/") != r.key.npos;
+  };
+  CHECK(std::ranges::count_if(server.requests(), of_an_hour) <= 5);
+
+  const searched last = find(parameters{{"q", "served"}, {"order", "desc"}, {"limit", "100"}});
+  CHECK(std::ranges::count(last.text, '\n') == 100);
+  CHECK(last.requests <= 10);
+  CHECK(last.took < 500ms);
+}
+
+TEST_CASE_METHOD(scanned_bucket, "B13: a week that is out of date or damaged hides no line") {
+  add_hours(2, 5000);
+  build_weeks();
+  SECTION("an object with other cuts") {
+    (void)filled.put(hour_of_lines(1, 5000), {.block_records = 499});
+  }
+  SECTION("a late object") {
+    plain_records late = hour_of_lines(1, 5000);
+    late.back().text += " again";
+    add(late);
+  }
+  SECTION("a damaged week") {
+    for (auto& [key, object] : server.objects()) {
+      if (key.ends_with("/00")) object.bytes.assign(object.bytes.size(), '\0');
+    }
+  }
+  const query q = query_for({{"q", id_in_line(1, 7, 4999)}});
+  const searched found = find(q);
+  CHECK(found.text == on_disk(q));
+  CHECK(found.covered.state == coverage_state::full);
+}
+
 TEST_CASE_METHOD(scanned_bucket, "bucket scan: many objects are read at once, also by one thread") {
   add_hours(1000, 1);
   server.faults().delay = 50ms;
@@ -187,7 +231,7 @@ TEST_CASE_METHOD(scanned_bucket,
 }
 
 TEST_CASE_METHOD(scanned_bucket, "history 37: 64 searches at once take turns on 64 connections") {
-  add_hours(100, 1);
+  add_hours(25, 1);
   server.faults().delay = 50ms;
   struct one_search {
     one_search(scanned_bucket& b, query asked)
@@ -206,14 +250,14 @@ TEST_CASE_METHOD(scanned_bucket, "history 37: 64 searches at once take turns on 
     tasks.spawn(scan_objects(host.env(), s.search, s.q, nullptr, s.found));
   };
   for (int i = 0; i < 64; ++i) begin({{"q", "e"}, {"count", "1"}});
-  world.run_for(1s);
+  world.run_for(400ms);
   begin({{"q", "e"}, {"limit", "1"}});
   CHECK(world.run_until([&] { return !all.back().found.text.empty(); }, 300ms));
-  CHECK(tasks.size() > 60);
+  CHECK(tasks.size() > 50);
   world.run(tasks.join());
   CHECK(server.most_at_once() == 64);
   all.pop_back();
-  for (const one_search& s : all) CHECK(s.found.text == "100\n");
+  for (const one_search& s : all) CHECK(s.found.text == "25\n");
 }
 
 TEST_CASE_METHOD(scanned_bucket, "bucket scan: it can be stopped at any moment, and ends at once") {

@@ -79,6 +79,8 @@ env::awaitable<void> bucket_scan::scan_span(bucket::search_span span) {
 env::awaitable<bool> bucket_scan::send_with_context(scan& from) {
   for (bool more = true; more || from.has_output() || around_->waits();) {
     if (around_->waits()) co_await fetch_context();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return false;
     std::string out;
     more = around_->take_from(from, out);
     if (!out.empty() && !take_(out)) co_return false;
@@ -93,7 +95,8 @@ env::awaitable<void> bucket_scan::fetch_context() {
        records = std::max(records / 2, least)) {
     const std::vector<neighbour_ask> asks = around_->asks(records);
     const bucket::found_neighbours found = co_await objects_.find_near(asks, context_bytes_at_once);
-    if (found.cut && records > least) continue;
+    const bool cancelled = co_await env::is_cancelled();
+    if (found.cut && records > least && !cancelled) continue;
     context_cut_ = context_cut_ || found.cut;
     near_.begin_round(asks);
     near_.learn(found.records);
