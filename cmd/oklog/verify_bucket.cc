@@ -14,13 +14,6 @@ namespace {
 
 constexpr double price_of_gb_sent_out = 0.09;
 
-std::string dollars_text(double dollars) {
-  if (dollars < 0.01) return "less than a cent";
-  const auto cents = static_cast<std::uint64_t>(dollars * 100 + 0.5);
-  return "$" + with_commas(cents / 100) + (cents % 100 < 10 ? ".0" : ".") +
-         std::to_string(cents % 100);
-}
-
 void show_bucket_read(const api::verify_answer& said) {
   const std::uint64_t all = std::max(said.begun.bytes, said.done.bytes);
   if (all == 0) return;
