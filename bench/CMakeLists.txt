@@ -6,6 +6,9 @@ add_executable(make_structured make_structured.cc)
 target_include_directories(make_structured PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(make_structured PRIVATE oklog_base)
 
+add_executable(date_lines date_lines.cc)
+target_link_libraries(date_lines PRIVATE oklog_segment)
+
 add_executable(fields_speed fields.cc)
 target_link_libraries(fields_speed PRIVATE oklog_query)
 
