@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "node/bucket_cluster.h"
+#include "oklog/bucket/week_plan.h"
 
 namespace oklog::node_test {
 namespace {
