@@ -48,7 +48,7 @@ std::map<partition, disk_judge::stored_file> disk_judge::partitions_of(std::size
   return all;
 }
 
-// Hours that a clock far ahead has dated never come to rest.
+// Hours that a clock far ahead has dated never come to rest, nor does the audit of leaps.
 bool disk_judge::unwatched(const partition& where) {
   if (!plan_.keeps) return window_expired(where.window);
   const std::uint64_t ms = where.window * window_ms;
@@ -58,7 +58,8 @@ bool disk_judge::unwatched(const partition& where) {
   const auto passed = [&](const std::string& topic) { return times_.past_disk_time(topic, ms); };
   for (const auto& [i, h] : holdings_) {
     for (const auto& [name, file] : h.files) {
-      if (file.where == where && !std::ranges::all_of(file.topics, passed)) return false;
+      if (file.where != where || file.records.empty()) continue;
+      if (!std::ranges::all_of(file.topics, passed)) return false;
     }
   }
   return true;

@@ -35,9 +35,9 @@ constexpr duration senders_patience = 20s;
 constexpr duration managers_patience = 5min;
 // What another ingester may have is dated anew once others have refused it for five minutes.
 constexpr duration agents_patience = 8min;
-// With rules or a bucket: so often retention has its turn, before another hour is skipped.
-constexpr duration keeping_round = 70s;
-constexpr int keeping_rounds = 10;
+// With rules or a bucket: another hour is skipped after so long, until there is quiet.
+constexpr duration keeping_round = 30s;
+constexpr int keeping_rounds = 15;
 constexpr duration rules_patience = 3min;
 
 class history {
@@ -156,7 +156,7 @@ class history {
   transfers transfers_;
   env::task_group senders_;
   env::task_group people_;
-  env::task_group curious_;  // in a closed cluster those who only ask
+  env::task_group curious_;  // those who only ask, where they have to stop early
 };
 
 // Nobody sends before all know each other: a store that has never known another one consumes alone,
@@ -173,7 +173,7 @@ void history::begin() {
 void history::go_wrong() {
   for (unsigned i = 0; i < plan_.senders; ++i) senders_.spawn(load_.send_for_ever(i));
   if (plan_.late) senders_.spawn(late_.send_for_ever());
-  env::task_group& asking = plan_.closed ? curious_ : people_;
+  env::task_group& asking = plan_.closed || plan_.fire ? curious_ : people_;
   asking.spawn(questions_.ask_for_ever());
   asking.spawn(questions_.stream_for_ever());
   asking.spawn(claims_.ask_for_ever());
@@ -241,7 +241,7 @@ void history::calm_down() {
   operator_.heal();
   if (plan_.bucket_returns_last) set_bucket_away(true);
   transfers_.heal();
-  curious_.stop();
+  if (plan_.closed) curious_.stop();
   agents_.heal();
   if (plan_.managed) obey_all();
   people_.spawn(agents_.look_for_ever(look_every));
@@ -288,6 +288,8 @@ void history::let_days_pass() {
 
 // The rules have burned, too. Old lines must be safe before they are written again.
 void history::burn_and_adopt() {
+  curious_.stop();
+  run_until([this] { return curious_.size() == 0; }, senders_patience);
   std::string old_cluster;
   for (std::size_t i = 0; old_cluster.empty(); ++i) old_cluster = objects_.cluster_of(i);
   objects_.accept_losses();
@@ -301,6 +303,7 @@ void history::burn_and_adopt() {
     nodes_.leap(70min);
     run_until([] { return false; }, plan_.settings.st.bucket.timing.hold / 2);
   }
+  if (!plan_.closed) people_.spawn(questions_.ask_for_ever());
   operator_.write_rules_again();
   if (well()) let_days_pass();
 }

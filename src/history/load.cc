@@ -103,7 +103,9 @@ env::awaitable<result<>> load::send_lines(std::size_t ingester, std::vector<std:
   for (std::size_t at = 0; at < lines.size();) {
     std::string bytes;
     const std::size_t end = std::min(lines.size(), at + 1 + random.below(lines.size()));
-    const wall_time now = nodes_.host(ingester).env().clock.now();
+    wall_time now = nodes_.host(ingester).env().clock.now();
+    // A node whose clock is far ahead dates lines by the others' clocks.
+    if (plan_.keeps) now = std::min(now, nodes_.now() - clocks_jump_by);
     for (; at < end; ++at) {
       bytes += wire(lines[at]);
       book_.sent(lines[at], ingester, unix_ms(now - clocks_jump_by_));

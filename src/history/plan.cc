@@ -290,7 +290,7 @@ plan draw_plan(const plan_options& o) {
   draw_standing(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
-  p.trouble = between(random, 60s, 120s) * (p.keeps ? 2 : 1);
+  p.trouble = between(random, 60s, 120s) + (p.keeps ? 30s : 0s);
   if (o.trouble > 0s) p.trouble = o.trouble;
   p.senders = static_cast<unsigned>(2 + random.below(4));
   p.topics = random.chance(1, 2) || p.keeps;

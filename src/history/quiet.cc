@@ -37,6 +37,7 @@ env::awaitable<void> quiet::look_for_ever(duration every) {
     const std::uint64_t look_number = ++looks_;
     std::string found = co_await look();
     if (look_number != looks_) continue;
+    if (plan_.keeps && found != why_not_) nodes_.person().log.info("look", {{"found", found}});
     why_not_ = std::move(found);
     if (why_not_.empty()) (at_rest_ ? reached_ : acquainted_) = true;
   }
