@@ -54,10 +54,15 @@ std::string pending_lines(const api::kept_topic& t) {
   if (t.pending.empty()) return "";
   std::string text = printable(t.topic) + ":";
   for (const api::pending_time& next : t.pending) {
-    if (text.back() != ':') text += ",";
-    text += " " + bucket_time_text(next.to);
-    text += next.where == "disk" ? " on disk" : " in the bucket";
-    text += " takes effect in " + wait_text(next.in);
+    text += text.back() == ':' ? " " : "; ";
+    if (next.to == duration::zero()) {
+      text += "it leaves the bucket in ";
+    } else {
+      text += format_long_duration(next.to);
+      text +=
+          next.where == "disk" ? " on disk takes effect in " : " in the bucket takes effect in ";
+    }
+    text += wait_text(next.in);
   }
   return wrapped(text + ". To stop that:") + "  " + printable(t.undo) + "\n";
 }
@@ -105,10 +110,11 @@ std::string cost_lines(const api::keep_plan& plan) {
   const api::keep_cost& before = plan.cost_before;
   const api::keep_cost& after = plan.cost_after;
   if (before.bucket_bytes == 0 && after.bucket_bytes == 0) return out;
-  std::string price = dollars_text(after.dollars_a_month) + " a month at list prices";
+  std::string price = dollars_text(after.dollars_a_month) + " a month";
   if (dollars_text(after.dollars_a_month) != dollars_text(before.dollars_a_month)) {
     price += " instead of " + dollars_text(before.dollars_a_month);
   }
+  price += ", at list prices";
   return out + wrapped(size_change(before.bucket_bytes, after.bucket_bytes) + "; " + price,
                        "  bucket:  ");
 }
