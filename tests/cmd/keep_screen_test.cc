@@ -1,0 +1,137 @@
+// oklog keep, and the bucket in oklog status, drawn.
+#include "cmd/oklog/keep_screen.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/status_screen.h"
+
+namespace oklog::cmd {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration screen_day = 24h;
+constexpr std::uint64_t screen_gb = 1'000'000'000;
+constexpr wall_time screen_since{std::chrono::sys_days(std::chrono::year(2026) / 3 / 1) + 15h};
+
+api::keep_list list_to_draw() {
+  api::keep_list list;
+  list.others = {7 * screen_day, {}};
+  api::kept_topic t;
+  t.topic = "debug";
+  t.in_force = list.others;
+  t.disk_bytes = 14 * screen_gb;
+  t.disk_since = screen_since;
+  t.bytes_a_day = 2 * screen_gb;
+  list.topics.push_back(t);
+  return list;
+}
+
+api::keep_plan plan_to_draw() {
+  api::keep_plan p;
+  p.topic = "debug";
+  p.before = {7 * screen_day, 365 * screen_day};
+  p.after = {screen_day, {}};
+  p.bytes_a_day = 2 * screen_gb;
+  p.measured = 7 * screen_day;
+  p.cost_before = {16 * screen_gb, 365 * screen_gb, 8.4};
+  p.cost_after = {4 * screen_gb, 0, 0};
+  p.trash = screen_day;
+  p.disk_free_bytes = 80 * screen_gb;
+  p.delay = {1h, screen_day};
+  p.stored = {14 * screen_gb, screen_since, screen_gb, 12 * screen_gb, 0};
+  return p;
+}
+
+TEST_CASE("keep: the list shows times, sizes and how to stop what is pending", "[cmd]") {
+  api::keep_list list = list_to_draw();
+  list.bucket = "s3://logs/prod";
+  list.others.bucket = 365 * screen_day;
+  api::kept_topic& t = list.topics[0];
+  t.in_force = list.others;
+  t.rule = keep_time{screen_day, {}};
+  t.pending = {{"disk", screen_day, 57min + 10s}, {"bucket", {}, 23h + 57min}};
+  t.undo = "oklog keep debug -remove";
+  t.bucket_bytes = 100 * screen_gb;
+  t.bucket_since = screen_since - 59 * screen_day;
+  t.dollars_a_month = 2.3;
+  CHECK(keep_list_screen(api::parse_keep_list(to_json(list)).value()) ==
+        R"(TOPIC  RULE  A DAY   ON DISK   SIZE     SINCE                 IN BUCKET    SIZE    SINCE
+debug  own   2.0 GB  7d -> 1d  14.0 GB  2026-03-01 15:00 UTC  1y -> never  100 GB  2026-01-01
+
+Topics without a rule are kept for 7d on disk and 1y in the bucket (-store.segment-retain,
+-bucket.keep). Sizes on disk count all copies.
+These topics have 100 GB in s3://logs/prod, which costs $2.30 a month at list prices.
+debug: 1d on disk takes effect in 57m; it leaves the bucket in 1d. To stop that:
+  oklog keep debug -remove
+)");
+}
+
+TEST_CASE("keep: the list names who must be upgraded or is not counted, safely", "[cmd]") {
+  api::keep_list list = list_to_draw();
+  list.topics[0].rule = keep_time{screen_day, {}};
+  list.waits_for = {"01AAA at 10.0.0.7:7650"};
+  list.missing = {"store 01BBB did not answer\x1b[2J"};
+  const std::string screen = keep_list_screen(list);
+  CHECK_THAT(screen, Catch::Contains("upgraded:\n  01AAA at 10.0.0.7:7650\n") &&
+                         Catch::Contains("debug will then be kept for 1d on disk.") &&
+                         Catch::Contains("! not counted: store 01BBB") &&
+                         !Catch::Contains("\x1b") && !Catch::Contains("IN BUCKET"));
+}
+
+TEST_CASE("keep: a plan says what is saved, when older lines go, and when it begins", "[cmd]") {
+  std::string screen = keep_plan_screen(api::parse_keep_plan(to_json(plan_to_draw())).value());
+  std::ranges::replace(screen, '\n', ' ');
+  const auto both_blank = [](char a, char b) { return a == ' ' && b == ' '; };
+  screen.erase(std::unique(screen.begin(), screen.end(), both_blank), screen.end());
+  CHECK(screen ==
+        "debug would be kept for 1d on disk and never in the bucket, instead of 7d on disk and 1y "
+        "in the bucket. "
+        "rate: 2.0 GB a day in all copies, measured over the last 7d "
+        "disks: 4.0 GB instead of 16.0 GB, which saves 12.0 GB, counting 1d in the trash; 80.0 GB "
+        "are free "
+        "bucket: 0 B instead of 365 GB, which saves 365 GB; $0 a month instead of $8.40, at list "
+        "prices "
+        "stored: 14.0 GB on the disks now, the last of it until 2026-03-01 15:00 UTC. 1.0 GB go to "
+        "the trash when this takes effect. 12.0 GB share their hours with topics that are kept "
+        "longer, and stay as long as those. "
+        "when: the shorter time on disk takes effect in 1h, that in the bucket in 1d ");
+}
+
+TEST_CASE("keep: -anyway overrides objections, but no refusal", "[cmd]") {
+  api::keep_plan p = plan_to_draw();
+  CHECK(keep_obstacles(p, false).empty());
+  p.objections.push_back({"the alert odd looks back 7d"});
+  CHECK_THAT(keep_obstacles(p, false),
+             Catch::Contains("  - the alert odd looks back 7d\n") && Catch::Contains("-anyway"));
+  CHECK(keep_obstacles(p, true).empty());
+  p.refusal = api::notice{"the cluster has no bucket"};
+  CHECK(keep_obstacles(p, true) == "the cluster has no bucket");
+}
+
+TEST_CASE("status: a bucket is shown once, as the store with the latest listing sees it", "[cmd]") {
+  node_statuses nodes(3);
+  CHECK(bucket_screen(nodes).empty());
+  api::bucket_status b;
+  b.where = "s3://logs/prod";
+  b.waiting_partitions = 2;
+  b.waiting_bytes = 260'000'000;
+  b.waiting_since = screen_since + 24h;
+  nodes[0].bucket = b;
+  CHECK(bucket_screen(nodes).starts_with("in the bucket s3://logs/prod: not known yet\n"));
+  nodes[1].bucket = {b.where, "", 20s, 8760, 1200 * screen_gb, screen_since, {}, 27.6, 0, 0, {}};
+  nodes[2].bucket = {b.where, "", 500s, 8759, 1100 * screen_gb, screen_since, {}, 25, 0, 0, {}};
+  for (api::node_status& n : nodes) n = api::read_status(parse_json(to_json(n)));
+  CHECK(bucket_screen(nodes) ==
+        "in the bucket s3://logs/prod: 1.2 TB in 8,760 objects, since 2026-03-01 15:00 UTC; $27.60 "
+        "a month at list prices\n"
+        "waiting for upload: 260 MB on one store, the oldest from 2026-03-02 15:00 UTC\n");
+  CHECK(dollars_text(0.004) == "under $0.01");
+  CHECK(dollars_text(1.05) == "$1.05");
+  CHECK(dollars_text(1207.6) == "$1,208");
+}
+
+}  // namespace
+}  // namespace oklog::cmd

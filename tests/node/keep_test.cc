@@ -1,0 +1,298 @@
+// Retention by topic in whole nodes: rules are set over HTTP, and hours leave the disks.
+#include "node/bucket_cluster.h"
+#include "node/rights.h"
+
+namespace oklog::node_test {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Two days on disk; a shorter time takes effect after two minutes.
+class keep_cluster : public bucket_cluster {
+ public:
+  static constexpr duration delay = 2min;
+  struct reply {
+    unsigned status = 0;
+    std::string body;
+    nlohmann::json json() const { return nlohmann::json::parse(body); }
+  };
+
+  explicit keep_cluster(std::size_t count, bool with_bucket = false) : bucket_cluster(count) {
+    for (node::config& c : config) {
+      c.st.keep_delay = delay;
+      if (!with_bucket) c.st.bucket.client = {};
+    }
+  }
+
+  reply ask(std::size_t i, http::method how, const std::string& target,
+            http::header_list headers = {}, const std::string& body = "") {
+    http::client_request what;
+    what.method = how;
+    what.url = "http://" + host(i).ip() + ":7650" + target;
+    what.headers = std::move(headers);
+    what.body = body;
+    return world.run(asking(std::move(what)));
+  }
+  reply set(std::size_t i, const std::string& parameters) {
+    return ask(i, http::method::put, "/-/keep?" + parameters);
+  }
+  // A store that starts after a day without lines distrusts its clock, and deletes nothing.
+  void send_recent_lines() { send_hour(0, hour() - 10, 1); }
+  bool has_hour(std::size_t i, std::uint64_t ago) {
+    return hours_on_disk(i).contains(hour() - ago);
+  }
+  nlohmann::json list(std::size_t i) {
+    world.run_for(1s);
+    return ask(i, http::method::get, "/-/keep").json();
+  }
+  nlohmann::json topic(std::size_t i, const std::string& name) {
+    const nlohmann::json all = list(i);
+    for (const auto& t : all["topics"]) {
+      if (t["topic"] == name) return t;
+    }
+    return {};
+  }
+  duration disk_time(std::size_t i, const std::string& name) {
+    return 1s * topic(i, name)["in_force"]["disk_s"].get<std::int64_t>();
+  }
+
+ private:
+  awaitable<reply> asking(http::client_request what) {
+    http::client client(client_env());
+    auto answer = co_await client.send(std::move(what));
+    if (!answer) co_return reply{0, answer.error().what};
+    auto body = co_await answer->read_all(1 << 24);
+    co_return reply{answer->status(), body ? *body : body.error().what};
+  }
+};
+
+TEST_CASE("keep: a shorter time deletes its topic on all stores, after the delay", "[node]") {
+  keep_cluster c(2);
+  c.start_cluster();
+  const std::uint64_t now = c.hour();
+  c.send_hour(0, now - 30, 100, "line", "debug");
+  c.send_hour(0, now - 29, 100, "line", "web");
+  const auto dry = c.ask(1, http::method::get, "/-/keep/plan?topic=debug&disk=1d").json();
+  CHECK(dry["saved"] == false);
+  CHECK(dry["overdue_bytes"] == c.topic(0, "debug")["disk_bytes"]);
+  CHECK(dry["overdue_bytes"] > 0);
+  CHECK(c.topic(0, "debug")["rule"].is_null());
+
+  REQUIRE(c.set(1, "topic=debug&disk=1d").json()["saved"] == true);
+  CHECK(c.says(0,
+               "debug will be kept on disk for 1d instead of 2d, starting in about 2m; to stop "
+               "that, run `oklog keep debug -remove`"));
+  c.world.run_for(keep_cluster::delay - 5s);
+  CHECK(c.hours_on_disk(0).size() == 2);
+  CHECK(c.hours_on_disk(1).size() == 2);
+  const std::set<std::uint64_t> web{now - 29};
+  CHECK(c.soon([&] { return c.hours_on_disk(0) == web && c.hours_on_disk(1) == web; }));
+  CHECK_FALSE(c.says(0, "debug"));
+  CHECK(c.topic(1, "debug")["disk_bytes"] == 0);
+}
+
+TEST_CASE("keep: the command that the status names stops a shorter time", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "debug");
+  REQUIRE(c.set(0, "topic=debug&disk=1h").status == 200);
+  CHECK(c.topic(0, "debug")["undo"] == "oklog keep debug -remove");
+  c.world.run_for(1min);
+  REQUIRE(c.ask(0, http::method::del, "/-/keep?topic=debug").status == 200);
+  CHECK_FALSE(c.says(0, "debug"));
+  c.world.run_for(4min);
+  CHECK(c.hours_on_disk(0).size() == 1);
+  CHECK(c.ask(0, http::method::del, "/-/keep?topic=debug").status == 404);
+}
+
+TEST_CASE("B10: neither a restart nor a clock that is ahead shortens the delay", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  REQUIRE(c.set(0, "topic=debug&disk=1d").status == 200);
+  c.world.run_for(1min);
+  REQUIRE(c.stop(0) == 0);
+  c.host(0).step_wall_clock(30min);
+  REQUIRE(c.start(0));
+  c.world.run_for(45s);
+  CHECK(c.disk_time(0, "debug") == 48h);
+  c.world.run_for(20s);
+  CHECK(c.disk_time(0, "debug") == 24h);
+  c.kill(0);
+  REQUIRE(c.start(0));
+  CHECK(c.disk_time(0, "debug") == 24h);  // nor does the delay begin again
+}
+
+TEST_CASE("keep: a node has its rules before it first deletes, even without its ledger", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "audit");
+  c.send_hour(0, c.hour() - 29, 100, "line", "web");
+  c.send_recent_lines();
+  REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  CHECK(c.get(0, "/loki/api/v1/drilldown-limits").find(R"("90d")") != std::string::npos);
+  REQUIRE(c.stop(0) == 0);
+  const bool damaged = GENERATE(false, true);
+  if (damaged) c.host(0).disk().plant_file(c.config[0].st.log.path + "/keep.json", "{");
+  c.config[0].st.log.retention.retain = 24h;
+  REQUIRE(c.start(0));
+  c.world.run_for(3min);
+  CHECK(c.has_hour(0, 30));
+  CHECK_FALSE(c.has_hour(0, 29));
+  CHECK(c.logged(0, "cannot read which rules") == damaged);
+}
+
+TEST_CASE("keep: a node that was away does not delete by the rules that it knew", "[node]") {
+  keep_cluster c(2);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "debug");
+  c.send_recent_lines();
+  REQUIRE(c.set(0, "topic=debug&disk=1d").status == 200);
+  c.world.run_for(100s);
+  REQUIRE(c.stop(1) == 0);
+  REQUIRE(c.ask(0, http::method::del, "/-/keep?topic=debug").status == 200);
+  c.cut({0}, {1});
+  REQUIRE(c.start(1));
+  c.world.run_for(65s);
+  CHECK(c.says(1, "until this node has heard from the others"));
+  CHECK(c.disk_time(1, "debug") == 48h);
+  SECTION("it hears from them") {
+    c.world.net().heal();
+    CHECK(c.soon([&] { return !c.says(1, "oklog keep"); }, 50s));
+    c.world.run_for(2min);
+    CHECK(c.has_hour(1, 30));
+  }
+  SECTION("it waits only so long") {
+    CHECK(c.soon([&] { return c.disk_time(1, "debug") == 24h; }, 2min));
+  }
+}
+
+TEST_CASE("keep: a new store takes over rules without their delays", "[node]") {
+  keep_cluster c(2);
+  c.config[0].st.replication_factor = c.config[1].st.replication_factor = 1;
+  REQUIRE(c.start(0));
+  c.world.run_for(10s);
+  REQUIRE(c.set(0, "topic=debug&disk=1d").status == 200);
+  c.world.run_for(keep_cluster::delay + 5s);
+  REQUIRE(c.start(1));
+  c.world.run_for(15s);
+  CHECK(c.disk_time(1, "debug") == 24h);
+}
+
+TEST_CASE("K30: rules wait for a node that lacks the ability, and it is named", "[node]") {
+  keep_cluster c(2);
+  c.config[1].reads = cluster::all_formats & ~(cluster::classes_format | cluster::bucket_format);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "debug");
+  c.send_recent_lines();
+  const auto plan = c.set(0, "topic=debug&disk=1d").json();
+  CHECK(plan["saved"] == true);
+  CHECK(plan["notes"][0]["code"] == "keep_waits_for_upgrade");
+  c.world.run_for(keep_cluster::delay + 90s);
+  const std::string old = c.id(1);
+  CHECK(c.list(0)["in_force"] == false);
+  CHECK(c.list(0)["waits_for"][0].get<std::string>().starts_with(old));
+  CHECK(c.says(0, "take effect once these nodes are upgraded: " + old));
+  REQUIRE(c.stop(1) == 0);
+  c.world.run_for(10s);
+  CHECK(c.list(0)["in_force"] == false);  // it still counts
+  c.config[1].reads = cluster::all_formats;
+  REQUIRE(c.start(1));
+  CHECK(c.soon([&] { return c.says(0, "debug will be kept on disk for 1d"); }, 1min));
+  CHECK(c.has_hour(0, 30));
+  CHECK(c.soon([&] { return !c.has_hour(0, 30) && !c.has_hour(1, 30); }));
+}
+
+TEST_CASE("keep: the routes of documents make the same checks, on a node without a store too",
+          "[node]") {
+  keep_cluster c(2);
+  c.config[0].st.replication_factor = 1;
+  c.config[1].store = false;
+  c.start_cluster();
+  const auto put = [&c](const std::string& target, const std::string& text) {
+    return c.ask(1, http::method::put, "/documents/" + target, {{"If-None-Match", "*"}}, text);
+  };
+  REQUIRE(put("alert/odd", R"({"question":"topic=debug","new":"2d"})").status == 200);
+  const std::string debug = R"({"topic":"debug","disk":"1d"})";
+  CHECK_THAT(put("keep/debug", debug).body, Catch::Contains("the alert odd looks back 2d"));
+  const auto objected = c.set(1, "topic=debug&disk=1d");
+  CHECK(objected.status == 409);
+  CHECK(objected.json()["objections"][0]["values"]["name"] == "odd");
+  CHECK(put("keep/other", debug).status == 400);
+  CHECK(put("keep/web", R"({"topic":"web","disk":"1d","bucket":"1y"})").status == 400);
+  CHECK(put("keep/oklog-audit?anyway=1", R"({"topic":"oklog-audit","disk":"29d"})").status == 400);
+  CHECK(c.list(1)["topics"].empty());
+
+  CHECK(put("keep/debug?anyway=1", debug).status == 200);
+  CHECK(c.topic(1, "debug")["pending"][0]["to_s"] == 86'400);
+  const auto audit = put("keep/oklog-audit", R"({"topic":"oklog-audit","disk":"30d"})").json();
+  const auto deleted = c.ask(1, http::method::del, "/documents/keep/oklog-audit",
+                             {{"If-Match", audit["version"].get<std::string>()}});
+  CHECK_THAT(deleted.body, Catch::Contains("at least 30 days"));
+}
+
+TEST_CASE("keep: an agent that has older lines to deliver is named", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  const std::int64_t now = unix_ms(c.client_env().clock.now());
+  session_peer agent(c.world, c.client_env(), {c.host(0).ip(), 7652});
+  REQUIRE(agent.say(std::string(greet_with_blocks) +
+                    "HELD agent=a host=laptop at=" + std::to_string(now) +
+                    " until=" + std::to_string(now - 107'000'000) + " lines=12 topics=debug\n"));
+  c.world.run_for(1s);
+  CHECK_THAT(c.set(0, "topic=debug&disk=1d").body,
+             Catch::Contains("the agent on laptop has not delivered the last 30h"));
+  CHECK(c.set(0, "topic=web&disk=1d").status == 200);
+  CHECK(c.set(0, "topic=debug&disk=1d&anyway=1").status == 200);
+}
+
+TEST_CASE("keep: admins change rules, which is audited, and readers see only their topics",
+          "[node]") {
+  keep_cluster c(1);
+  c.config[0].access.file = "access";
+  c.host(0).disk().plant_file("access", by_token("ops admin *", 1) + by_token("ann read *", 2) +
+                                            by_token("guest read web", 3));
+  REQUIRE(c.start(0));
+  const auto put = [&c](const std::string& topic, std::uint8_t who) {
+    return c.ask(0, http::method::put, "/-/keep?disk=90d&topic=" + topic, bearer(who)).status;
+  };
+  const auto topics = [&c](std::uint8_t who) {
+    const auto all = c.ask(0, http::method::get, "/-/keep", bearer(who)).json();
+    std::string names;
+    for (const auto& t : all["topics"]) names += t["topic"].get<std::string>() + " ";
+    return names;
+  };
+  CHECK(put("web", 2) == 403);
+  for (const char* topic : {"web", "pay", "oklog-audit"}) CHECK(put(topic, 1) == 200);
+  CHECK(topics(1) == "oklog-audit pay web ");
+  CHECK(topics(2) == "pay web ");
+  CHECK(topics(3) == "web ");
+  CHECK(c.ask(0, http::method::get, "/-/keep/plan?topic=web&disk=1d", bearer(2)).status == 200);
+  CHECK(c.ask(0, http::method::get, "/-/keep/plan?topic=web&disk=1d", bearer(3)).status == 403);
+  c.world.run_for(5s);
+  const std::string audited =
+      c.ask(0, http::method::get, "/store/query?topic=oklog-audit&q=pay&from=1h&to=now", bearer(1))
+          .body;
+  CHECK_THAT(audited, Catch::Contains("/-/keep?disk=90d&topic=pay") &&
+                          Catch::Contains("keep pay: version 1.") && Catch::Contains("ops"));
+}
+
+TEST_CASE("B10: a topic leaves the bucket a day of waiting after its rule says so", "[node]") {
+  keep_cluster c(1, true);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 40, 100, "line", "debug");
+  c.send_hour(0, c.hour() - 39, 100, "line", "web");
+  REQUIRE(c.soon([&] { return c.topic(0, "debug")["bucket_bytes"] > 0; }));
+  CHECK(c.topic(0, "debug")["bucket_since"] == "2025-12-30T08:00:00Z");
+  REQUIRE(c.soon([&] { return c.keys("hours/").size() == 2; }));
+  const auto plan = c.set(0, "topic=debug&disk=1d").json();
+  CHECK(plan["notes"][0]["code"] == "keep_leaves_bucket");
+  CHECK(plan["bucket_delay_s"] == 24 * 30);
+  c.world.run_for(24 * bucket_cluster::hold - 10s);
+  CHECK(c.says(0, "run `oklog keep debug -disk 1d -bucket 1y`"));
+  CHECK(c.keys("hours/").size() == 2);
+  CHECK(c.soon([&] { return c.keys("hours/").size() == 1; }, 30min));
+  CHECK(c.topic(0, "web")["bucket_bytes"] > 0);
+}
+
+}  // namespace
+}  // namespace oklog::node_test

@@ -1,0 +1,106 @@
+"""oklog keep: each topic is kept for its own time."""
+import datetime
+import json
+import os
+import unittest
+import urllib.request
+
+import oklog
+
+DELAY = ("-store.keep-delay", "2s")
+
+
+class Keep(oklog.Case):
+    def start(self, *flags, env=None):
+        self.n = self.node(*oklog.QUICK, *flags, env=env).start()
+
+    def keep(self, *args, code=0, env=None):
+        """What it prints on stdout and stderr, with line breaks and indents as single spaces."""
+        done = oklog.run("keep", "-store", self.n.api, *args, env=env)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return " ".join((done.stdout + done.stderr).decode().split())
+
+    def topics(self):
+        return {t["topic"]: t for t in json.loads(self.keep("-json"))["topics"]}
+
+    def send(self, topic, hours_ago):
+        at = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=hours_ago)
+        body = "".join(f"{at:%Y-%m-%dT%H:%M:%SZ} {topic} line {i}\n" for i in range(1000)).encode()
+        urllib.request.urlopen(f"http://{self.n.api}/ingest/lines?topic={topic}&time=line", body, oklog.PATIENCE).close()
+        oklog.until(lambda: self.topics().get(topic, {}).get("disk_bytes"), f"{topic} is stored")
+
+    def status(self):
+        return oklog.run("status", "-store", self.n.api).stdout.decode()
+
+    def test_one_topic_goes_early_and_another_outlives_the_default(self):
+        self.start(*DELAY)
+        # A node that starts after a day without lines distrusts its clock, and deletes nothing.
+        for topic, hours_ago in (("web", 10), ("debug", 30), ("audit", 50), ("other", 60)):
+            self.send(topic, hours_ago)
+        dry = self.keep("debug", "-disk", "1d", "-dry-run")
+        self.assertIn("debug would be kept for 1d on disk, instead of 7d on disk.", dry)
+        self.assertRegex(dry, r"which saves [\d.]+ k?B, counting 1d in the trash")
+        self.assertIsNone(self.topics()["debug"]["rule"])
+        self.assertIn("when: at once", self.keep("audit", "-disk", "2w"))
+        self.assertIn("takes effect in 2s", self.keep("debug", "-disk", "1d"))
+        oklog.until(lambda: not self.topics()["debug"]["pending"], "the delay is over")
+        # A start begins with a pass of retention.
+        self.assertEqual(self.n.stop(), 0)
+        self.n.flags += ["-store.segment-retain", "2d"]
+        self.n.start()
+        oklog.until(lambda: "other" not in self.topics(), "the oldest hour is deleted")
+        found = {line.split()[1] for line in self.n.lines("-from", "200h").splitlines()}
+        self.assertEqual(found, {b"web", b"audit"})
+        self.assertRegex(self.keep(), r"audit own .* 14d .* debug own - 1d - - web default .* 2d ")
+
+    def test_the_status_names_the_command_that_stops_a_shorter_time(self):
+        self.start()
+        self.assertIn("no lines of the topic debug are stored", self.keep("debug", "-disk", "36h"))
+        self.assertIn("debug own - 7d -> 36h", self.keep("debug"))
+        self.assertIn("for 36h instead of 7d, starting in about 1h; to stop that, run `oklog keep debug -remove`", self.status())
+        self.assertIn("debug will follow the default", self.keep("debug", "-remove"))
+        self.assertNotIn("debug", self.status())
+        self.assertIn("the topic debug has no rule", self.keep("debug", "-remove", code=1))
+
+    def test_an_alert_that_needs_the_topic_for_longer_is_named(self):
+        self.start()
+        added = oklog.run("alert", "add", "odd", "-store", self.n.api, "-topic", "debug", "-new", "3d")
+        self.assertEqual(added.returncode, 0, added.stderr)
+        self.assertIn("- the alert odd looks back 3d Nothing was changed.", self.keep("debug", "-disk", "1d", code=1))
+        self.assertFalse(json.loads(oklog.run("keep", "-store", self.n.api, "debug", "-disk", "1d", "-json").stdout)["saved"])
+        self.assertEqual(self.topics(), {})
+        self.assertIn("! the alert odd looks back 3d", self.keep("debug", "-disk", "1d", "-anyway"))
+        self.assertEqual(self.topics()["debug"]["rule"], {"disk_s": 86400, "bucket_s": 0})
+
+    def test_mistakes_are_refused_with_their_reason(self):
+        self.start()
+        for args, code, why in (("web -disk 7d -bucket 2y", 1, "the cluster has no bucket"),
+                                ("web -disk 6m", 1, "m means minutes"),
+                                ("oklog-audit -disk 4w -anyway", 1, "at least 30 days"),
+                                ("web", 1, "neither lines nor a rule"),
+                                ("web -disk 3months", 2, "is not a time such as 36h"),
+                                ("web -bucket 2y", 2, "needs -disk too"),
+                                ("web -remove -disk 1d", 2, "takes no times"),
+                                ("web -dry-run", 2, "nothing to change"),
+                                ("-disk 1d", 2, "name the topic"),
+                                ("a.b -disk 1d", 2, "is not a topic")):
+            self.assertIn(why, self.keep(*args.split(), code=code))
+        # The variable of the nodes' bucket is not this command's time in the bucket.
+        self.assertIn("No lines are stored", self.keep(env={"OKLOG_BUCKET": "s3://logs/prod"}))
+        self.assertFalse(os.path.exists(os.path.join(self.where, "store", "keep.json")))
+
+    def test_a_reader_cannot_change_rules(self):
+        access = self.private_file("access")
+        admin = {"OKLOG_TOKEN": self.make_token(access, "ops", "-may", "admin")}
+        reader = {"OKLOG_TOKEN": self.make_token(access, "ann", "-may", "read", "-topics", "web")}
+        self.start("-access", access)
+        self.assertIn("admin", self.keep("web", "-disk", "90d", code=2, env=reader))
+        for topic in ("web", "payments"):
+            self.keep(topic, "-disk", "90d", env=admin)
+        listed = self.keep(env=reader)
+        self.assertIn("web own - 90d", listed)
+        self.assertNotIn("payments", listed)
+
+
+if __name__ == "__main__":
+    unittest.main()
