@@ -49,7 +49,7 @@ env::awaitable<result<cost_table>> ask_costs(env::environment env, std::string b
 
 env::awaitable<std::string> about_unknown_label(env::environment env, std::string base,
                                                 std::vector<std::string> names) {
-  std::vector<http::parameter> ever{{"from", "1970-01-01T00:00:00Z"}};
+  std::vector<http::parameter> ever{{"from", "1970-01-01T00:00:00Z"}, {"bucket", "no"}};
   auto asking = ask_costs(env, std::move(base), "", std::move(ever));
   const auto known =
       co_await env::with_timeout(env.loop, hint_patience, "a hint", std::move(asking));
@@ -58,7 +58,8 @@ env::awaitable<std::string> about_unknown_label(env::environment env, std::strin
   for (const std::string& name : names) {
     const auto is = [&name](const cost_row& r) { return r.name == name; };
     if (std::any_of(rows.begin(), rows.end(), is)) continue;
-    std::string text = "no line has a label \"" + excerpt(name) + "\"";
+    std::string text = known->covered.on_disks_since ? "no line on the disks" : "no line";
+    text += " has a label \"" + excerpt(name) + "\"";
     for (std::size_t i = 0; i < std::min(rows.size(), names_shown_max); ++i) {
       text += (i == 0 ? "; there are: " : ", ") + excerpt(rows[i].name);
     }

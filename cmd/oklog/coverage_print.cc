@@ -45,6 +45,15 @@ void say_coverage(const coverage& c) {
   }
 }
 
+void say_bucket_left_out(const char* verb, coverage& c, std::string_view advice) {
+  if (!c.on_disks_since) return;
+  std::string text = "lines from before " + format_rfc3339(*c.on_disks_since) +
+                     " are in the bucket, which was not searched";
+  if (!advice.empty()) text.append("; ").append(advice);
+  (void)say(verb, text, exit_done);
+  if (c.since <= c.on_disks_since) c.since.reset();
+}
+
 void say_sources(const coverage& c, wall_time now) {
   if (!c.sources || (!c.sources->lags() && !stderr_is_terminal())) return;
   const std::string text = sources_text(*c.sources, now);

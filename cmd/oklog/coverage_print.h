@@ -17,6 +17,8 @@ std::string listed(std::string text, const std::vector<std::string>& sentences);
 
 // Nothing where it is full.
 void say_coverage(const coverage& c);
+// For an answer from the disks alone. Removes `since` if it says no more than that.
+void say_bucket_left_out(const char* verb, coverage& c, std::string_view advice = "");
 // Up to when it has what was written: for people, and where some hosts still hold lines.
 void say_sources(const coverage& c, wall_time now);
 

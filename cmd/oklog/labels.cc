@@ -26,6 +26,7 @@ struct labels_options {
   std::vector<std::string> search;
   std::vector<std::string> names;
   credentials who;
+  bool disks_only = false;  // no range was given
 
   std::string name() const { return names.empty() ? "" : names.front(); }
 };
@@ -59,8 +60,10 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
                   ") have unknown labels: they were stored before labels were kept",
               exit_done);
   }
-  if (said->covered.state == coverage_state::partial) {
-    say_coverage(said->covered);
+  coverage covered = said->covered;
+  if (o.disks_only) say_bucket_left_out("labels", covered, "-from includes them");
+  if (covered.state == coverage_state::partial) {
+    say_coverage(covered);
     co_return exit_partial;
   }
   if (!said->rows.empty()) co_return exit_done;
@@ -142,7 +145,12 @@ int run_labels(const std::vector<std::string>& args) {
   if (const auto q = parse_query(params, now); !q) {
     return say("labels", q.error().what, exit_usage);
   }
-  if (f.given("from") || f.given("to")) say_hours(begin, end, now);
+  o.disks_only = !f.given("from") && !f.given("to");
+  if (o.disks_only) {
+    asked.push_back({"bucket", "no"});
+  } else {
+    say_hours(begin, end, now);
+  }
   return run_while_read(world, list_labels(self.env(), o, *base, std::move(asked)), end_by);
 }
 

@@ -187,6 +187,7 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& pattern : extract) p.push_back({"extract", pattern});
   if (shows_origins()) p.push_back({"labels", "1"});
   if (bare) p.push_back({"bare", "1"});
+  if (disks_only) p.push_back({"bucket", "no"});
   if (!cells.empty()) p.push_back({"fields", cells});
   if (json()) p.push_back({"format", "json"});
   p.push_back({"continuation", "mark"});
@@ -207,6 +208,10 @@ void declare_question(flags& f, pattern_flags& p) {
         "only lines whose field or label meets this condition: status=502, 'status>=500', "
         "'took>250ms', 'level>=warn', host!=web1, 'path~^/api/' (a regular expression), user (the "
         "field exists), '!user'; repeatable, all must hold");
+}
+
+void declare_disks_only(flags& f, pattern_flags& p) {
+  f.add("disks-only", p.disks_only, "search only what the nodes have on disk, not their bucket");
 }
 
 void declare(flags& f, pattern_flags& p) {

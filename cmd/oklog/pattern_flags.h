@@ -33,6 +33,7 @@ struct pattern_flags {
   bool invert = false;
   bool names = false;  // -H
   bool bare = false;
+  bool disks_only = false;
   // Set for a table with -bare: the node fills these cells, since only it sees the whole text.
   std::string cells;
 
@@ -53,6 +54,7 @@ struct pattern_flags {
 void declare(flags& f, pattern_flags& p);
 // Only the flags that select lines, for commands that print none.
 void declare_question(flags& f, pattern_flags& p);
+void declare_disks_only(flags& f, pattern_flags& p);
 // As for grep, each line of a pattern is a pattern of its own: no record holds a line feed.
 void split_patterns(pattern_flags& p);
 // Moves as much of -search as possible into the other flags, which nodes of all versions know.

@@ -67,6 +67,7 @@ std::string novelty_note(const ordered_json& novelty, std::uint64_t patterns) {
   }
   const std::string reason = text_in(novelty, "reason");
   if (reason == "partial") return note + "some earlier lines cannot be read now (see oklog status)";
+  if (reason == "disks_only") return note + "the older lines in the bucket were not searched";
   if (reason == "too_many_shapes") return note + "earlier lines have too many shapes to tell";
   return note + "time ran out before all earlier lines were read; asking again may get further";
 }

@@ -72,6 +72,7 @@ void declare_patterns(flags& f, query_options& asked, patterns_options& o) {
   f.add("from", asked.from, "start of the range, as for query");
   f.add("to", asked.to, "end of the range");
   declare_question(f, asked.pattern);
+  declare_disks_only(f, asked.pattern);
   f.add("new-since", o.new_since,
         "only patterns that did not occur before: a time as for -from, a value of the field "
         "version, or any NAME=VALUE, which stands for the time of its first line");

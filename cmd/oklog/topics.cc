@@ -57,7 +57,7 @@ env::awaitable<void> add_bytes(env::environment env, std::string base,
 }
 
 env::awaitable<int> list_topics(env::environment env, std::string base,
-                                std::vector<http::parameter> asked, bool bytes) {
+                                std::vector<http::parameter> asked, bool bytes, bool disks_only) {
   const std::string url = base + "/store/histogram?" + http::format_query(asked);
   const auto said = co_await get_json(env, url);
   if (!said) co_return say("topics", said.error().what, exit_error);
@@ -76,7 +76,8 @@ env::awaitable<int> list_topics(env::environment env, std::string base,
               exit_done);
   }
   const auto answer = said->json.find("answer");
-  const auto summary = parse_summary(answer == said->json.end() ? "" : answer->dump());
+  auto summary = parse_summary(answer == said->json.end() ? "" : answer->dump());
+  if (summary && disks_only) say_bucket_left_out("topics", summary->covered, "-from includes them");
   if (summary && summary->covered.state == coverage_state::partial) {
     say_coverage(summary->covered);
     co_return exit_partial;
@@ -109,10 +110,12 @@ int run_topics(const std::vector<std::string>& args) {
   if (auto code = self.begin(f, *base)) return *code;
   const wall_time now = world.env().clock.now();
   const std::string begin = typed_time(from, false, now).text;
-  const std::vector<http::parameter> asked{
+  std::vector<http::parameter> asked{
       {"from", begin}, {"to", typed_end(to, begin, now).text}, {"buckets", "1"}, {"summary", "1"}};
+  const bool disks_only = !f.given("from") && !f.given("to");
+  if (disks_only) asked.push_back({"bucket", "no"});
   const bool shown = bytes || ::isatty(STDOUT_FILENO) == 1;  // scripts expect two columns
-  return run_while_read(world, list_topics(self.env(), *base, asked, shown), end_by);
+  return run_while_read(world, list_topics(self.env(), *base, asked, shown, disks_only), end_by);
 }
 
 }  // namespace oklog::cmd

@@ -10,11 +10,13 @@ using enum http::scope;
 using enum answered_by;
 
 constexpr std::string_view query_parameters =
-    "from to search case q regex i invert and not topic where extract order limit before after "
+    "from to bucket search case q regex i invert and not topic where extract order limit before "
+    "after "
     "context format "
     "fields labels bare count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from search case q regex i invert and not topic where extract labels bare format fields "
+    "from bucket search case q regex i invert and not topic where extract labels bare format "
+    "fields "
     "summary "
     "continuation "
     "window";
@@ -22,30 +24,34 @@ constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},
     {get, "/store/histogram", read, stores,
-     "from to search case q regex i invert and not topic where extract buckets every zone by limit "
+     "from to bucket search case q regex i invert and not topic where extract buckets every zone "
+     "by limit "
      "progress "
      "summary",
      "How many lines match, over time."},
     {get, "/store/fields", read, stores,
-     "from to search case q regex i invert and not topic where extract name by limit sample "
+     "from to bucket search case q regex i invert and not topic where extract name by limit sample "
      "progress",
      "Which fields matching lines have, or how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
-     "from to search case q regex i invert and not topic where extract calc by every zone buckets "
+     "from to bucket search case q regex i invert and not topic where extract calc by every zone "
+     "buckets "
      "limit "
      "progress summary",
      "Sums, averages, percentiles and other numbers from the fields of matching lines."},
     {get, "/store/patterns", read, stores,
-     "from to search case q regex i invert and not topic where extract sort new_since buckets "
+     "from to bucket search case q regex i invert and not topic where extract sort new_since "
+     "buckets "
      "limit progress summary",
      "Matching lines grouped by their shapes, or only the groups that are new."},
-    {get, "/store/labels", read, stores, "from to search topic where label",
+    {get, "/store/labels", read, stores, "from to bucket search topic where label",
      "Labels and topics, with the number of lines and bytes of each."},
     {get | post, "/store/records", read, stores,
-     "from to search case q regex i invert and not topic where limit",
+     "from to bucket search case q regex i invert and not topic where limit",
      "Matches in binary form, with ids, topics and labels, for programs."},
     {get | post, "/store/records/follow", read, stores,
-     "from search case q regex i invert and not topic where", "The same, as records come in."},
+     "from bucket search case q regex i invert and not topic where",
+     "The same, as records come in."},
     {get, "/store/search", read, every_node, "search case",
      "How a search is understood: its terms, and the parameters that say it."},
     {get, "/store/hours", read, stores, "from to",

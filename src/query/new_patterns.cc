@@ -68,6 +68,11 @@ void new_patterns::learn(const shape_table& earlier, doubt lacking) {
   if (doubt_ == doubt::none) checked_from_ = asked_from_;
 }
 
+void new_patterns::leave_out_bucket(const ulid& on_disks_from) {
+  if (doubt_ == doubt::none) doubt_ = doubt::disks_only;
+  checked_from_ = std::max(checked_from_, std::min(on_disks_from, q_.from));
+}
+
 void new_patterns::seek_rows() {
   std::vector<std::string> texts;
   texts.reserve(rows_.size());

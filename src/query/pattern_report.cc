@@ -69,9 +69,10 @@ ordered_json novelty_json(const new_patterns& found) {
   if (why == doubt::none) return j;
   j["checked_from"] = format_ulid_time(found.checked_from());
   j["checked_from_ms"] = found.checked_from().ms();
-  j["reason"] = why == doubt::time_limit ? "time_limit"
-                : why == doubt::partial  ? "partial"
-                                         : "too_many_shapes";
+  j["reason"] = why == doubt::time_limit   ? "time_limit"
+                : why == doubt::disks_only ? "disks_only"
+                : why == doubt::partial    ? "partial"
+                                           : "too_many_shapes";
   return j;
 }
 

@@ -62,6 +62,7 @@ env::awaitable<result<bool>> counts_some(http::client& client, std::string url) 
 // Whether there is a match for these patterns and topics; nothing where nobody says so in time.
 env::awaitable<std::optional<bool>> asks_for_some(query_session& s, pattern_flags p) {
   p.output = "text";
+  p.disks_only = s.options.pattern.disks_only;
   std::vector<http::parameter> asked{{"from", s.options.from}, {"to", s.options.to}};
   p.append_to(asked);
   asked.push_back({"count", "1"});

@@ -236,6 +236,7 @@ std::optional<int> check_files(const flags& f, const query_options& o) {
   }
   return first_wrong(
       f, {{o.follow, "f", "follows a store, not files: tail -F FILE | oklog query WORD -"},
+          {o.pattern.disks_only, "disks-only", "is for asking a node, not for -files"},
           {o.stats || o.nocopy, "files", "cannot be combined with -stats or -nocopy"}});
 }
 
@@ -266,6 +267,7 @@ void declare(flags& f, query_options& o) {
         "start of the range: 5m (ago), 14:03, yesterday, \"2026-12-19 14:03\", RFC 3339, ULID");
   f.add("to", o.to, "end of the range, in the same forms");
   declare(f, o.pattern);
+  declare_disks_only(f, o.pattern);
   f.add("extract", o.pattern.extract,
         "make a field of each named group of this regular expression, for -calc, -by, -top, -where "
         "and -fields: 'took (?P<ms>\\d+)ms' (repeatable)");

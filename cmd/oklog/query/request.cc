@@ -214,6 +214,7 @@ int verdict(const query_session& s, const coverage& covered, bool found) {
   const int code = found ? exit_done : exit_failed;
   coverage said = covered;
   if (o.last && !o.from_given) said.since.reset();  // nobody asked for what is gone
+  if (o.pattern.disks_only) say_bucket_left_out("query", said);
   say_coverage(said);
   say_sources(said, s.env.clock.now());
   const bool cut = !covered.missing.empty() && covered.missing.back() == no_end;

@@ -17,7 +17,7 @@ namespace oklog {
 class new_patterns {
  public:
   // Why it is not certain that the remaining patterns are new.
-  enum class doubt { none, time_limit, partial, too_many_shapes };
+  enum class doubt { none, time_limit, partial, too_many_shapes, disks_only };
 
   // `recent` has the shapes of the matches of `q`.
   new_patterns(query q, shape_table recent);
@@ -26,6 +26,8 @@ class new_patterns {
   std::optional<query> next_query() const;
   // The answer to that query. `lacking`: why it may lack shapes.
   void learn(const shape_table& earlier, doubt lacking);
+  // After the last answer: the lines before that id are in a bucket, which was not searched.
+  void leave_out_bucket(const ulid& on_disks_from);
 
   // Those that have not been found in earlier lines.
   const std::vector<shape_row>& rows() const { return rows_; }

@@ -48,6 +48,7 @@ void note_certainty(const json& novelty, tool_answer& out) {
   }
   const std::string reason = text_in(novelty, "reason");
   const char* const why = reason == "partial"           ? "some cannot be read now"
+                          : reason == "disks_only"      ? "older ones are in the bucket"
                           : reason == "too_many_shapes" ? "they have too many patterns"
                                                         : "time ran out";
   out.note("They are probably new: earlier lines were checked only back to " +

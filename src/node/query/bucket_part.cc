@@ -39,6 +39,21 @@ void add_object(catalogue_partition& all, const catalogue_partition& one) {
   all.labels->count = labelled ? records : std::min(all.labels->count, records - 1);
 }
 
+// Error: cancelled; `said` then has what was found until then.
+env::awaitable<result<>> costs_of_objects(bucket::object_search& search,
+                                          std::optional<histogram_axis> streams, std::string name,
+                                          said_costs& said) {
+  if (streams) {
+    stream_costs found = co_await search.find_streams(*streams);
+    said.streams = std::make_shared<stream_costs>(std::move(found));
+  } else {
+    said.costs = co_await search.find_costs(std::move(name));
+  }
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return fail(errc::cancelled, "the search was stopped");
+  co_return result<>{};
+}
+
 }  // namespace
 
 bucket_part::bucket_part(bucket_visit& visit, std::vector<bucket::object_ptr> objects,
@@ -119,12 +134,10 @@ void bucket_part::keep_newest(std::vector<bucket::object_ptr>& objects) {
   const std::uint64_t last_left_out =
       objects[objects.size() - objects_for_costs_max - 1]->name.where.window;
   std::erase_if(objects, [&](const auto& o) { return o->name.where.window <= last_left_out; });
-  coverage cut;
-  cut.add_missing("lines before " + format_rfc3339(bucket::start_of_window(last_left_out + 1)) +
-                  " are not counted: labels are read from at most " +
-                  std::to_string(objects_for_costs_max) +
-                  " objects of the bucket at a time, so ask for a shorter range");
-  visit_.note(cut);
+  visit_.note_missing("lines before " + format_rfc3339(bucket::start_of_window(last_left_out + 1)) +
+                      " are not counted: labels are read from at most " +
+                      std::to_string(objects_for_costs_max) +
+                      " objects of the bucket at a time, so ask for a shorter range");
 }
 
 env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::string name) {
@@ -132,12 +145,10 @@ env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::stri
   keep_newest(objects);
   const auto counted = search(what.q, std::move(objects));
   said_costs said;
-  if (what.streams) {
-    stream_costs streams = co_await counted->find_streams(*what.streams);
-    said.streams = std::make_shared<stream_costs>(std::move(streams));
-  } else {
-    said.costs = co_await counted->find_costs(std::move(name));
-  }
+  auto finding = costs_of_objects(*counted, what.streams, std::move(name), said);
+  const result<> found = co_await env::with_timeout(visit_.parts().env.loop, bucket_costs_wait,
+                                                    "the bucket", std::move(finding));
+  if (!found) visit_.note_missing("the labels of old lines may be missing: " + found.error().what);
   co_await visit_.excuse_expired(*counted);
   visit_.note(counted->covered());
   co_return std::move(said);

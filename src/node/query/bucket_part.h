@@ -14,6 +14,8 @@ namespace oklog::node {
 
 // Labels are counted from the footer of each object: in the newest so many of one question.
 inline constexpr std::size_t objects_for_costs_max = 1000;
+// Their answer has no keep-alives, and commands wait ten seconds for it.
+inline constexpr duration bucket_costs_wait = std::chrono::seconds(7);
 
 class bucket_part final : public own_part {
  public:

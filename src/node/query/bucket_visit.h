@@ -36,6 +36,7 @@ class bucket_visit {
   const bucket_parts& parts() const { return holder_.parts(); }
   // What could not be read.
   void note(const coverage& c) { covered_.add(c); }
+  void note_missing(std::string why) { covered_.add_missing(std::move(why)); }
   // An object that was deleted for its age since the query began is no loss: `since` moves instead
   // (rule B8). Lists the days of the objects that the search did not find.
   env::awaitable<void> excuse_expired(bucket::object_search& search);

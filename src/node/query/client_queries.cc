@@ -128,7 +128,8 @@ env::awaitable<std::string> render_new_patterns(env::scheduler& loop, look_back&
   std::optional<new_patterns> patterns;
   const auto merge = [&] { patterns.emplace(q, *counts.shapes()); };
   co_await env::offload(loop, merge);
-  co_await earlier.drop_old(*patterns);
+  const bool disks_only = q.disks_only || !matches.covered().on_disks_since;
+  co_await earlier.drop_old(*patterns, disks_only);
   co_return co_await render_counts(loop, q, how, counts, matches, true, &*patterns);
 }
 

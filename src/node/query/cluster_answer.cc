@@ -422,9 +422,9 @@ void cluster_answer::tend_unread(std::size_t number) {
     return;
   }
   if (round_.stores()[s->store].bucket) {
-    coverage lacking;
-    for (const api::unread_part& part : parts) lacking.add_missing(part.why);
-    bucket_->note(lacking);
+    if (s->unread_parts <= unread_parts_max || s->unread_parts == parts.size()) {
+      bucket_->note_missing(parts.front().why);
+    }
     return;
   }
   if (s->unread_parts > unread_parts_max) {

@@ -17,6 +17,7 @@ result<query> first_line_query(const query& q, const std::string& condition) {
   TRY_LET(query first, parse_query(params, wall_time()));
   first.topics = q.topics;
   first.without_audit = q.without_audit;
+  first.disks_only = true;
   return first;
 }
 
@@ -41,19 +42,25 @@ env::awaitable<result<ulid>> look_back::first_line(const query& q, const std::st
   std::string why =
       "'new_since' is not a time, and no line with " + excerpt(condition) + " was found";
   if (!read) why += " within " + format_duration(first_line_wait);
-  if (read && matches->answered().state == coverage_state::partial)
-    why += " on the nodes that answered";
+  const coverage answered = matches->answered();
+  if (read && answered.state == coverage_state::partial) why += " on the nodes that answered";
+  if (read && answered.on_disks_since) {
+    why += " since " + format_rfc3339(*answered.on_disks_since) +
+           "; older lines are in the bucket, so give a time for those";
+  }
   co_return fail(errc::invalid, std::move(why));
 }
 
-env::awaitable<void> look_back::drop_old(new_patterns& patterns) {
+env::awaitable<void> look_back::drop_old(new_patterns& patterns, bool disks_only) {
   using doubt = new_patterns::doubt;
   const boot_time deadline = env_.clock.boot() + look_back_max;
   const count_question by_shapes{std::make_shared<const grouping>(grouping::by_shapes())};
   doubt lacking = doubt::none;
+  std::optional<wall_time> on_disks_since;
   while (lacking != doubt::time_limit) {
-    const std::optional<query> earlier = patterns.next_query();
+    std::optional<query> earlier = patterns.next_query();
     if (!earlier) break;
+    earlier->disks_only = disks_only;
     time_histogram counts(histogram_axis(), by_shapes);
     lacking = doubt::time_limit;
     if (const duration left = deadline - env_.clock.boot(); left > duration::zero()) {
@@ -64,13 +71,16 @@ env::awaitable<void> look_back::drop_old(new_patterns& patterns) {
       auto reading = read_matches(*matches, take, env::lane::prompt);
       const result<> read =
           co_await env::with_timeout(env_.loop, left, "the search", std::move(reading));
-      const bool partial = matches->covered().state == coverage_state::partial;
-      if (read) lacking = partial ? doubt::partial : doubt::none;
+      const coverage covered = matches->covered();
+      if (read) lacking = covered.state == coverage_state::partial ? doubt::partial : doubt::none;
+      on_disks_since = std::max(on_disks_since, covered.on_disks_since);
     }
     // What an unfinished search has found is old all the same.
     const auto learn = [&] { patterns.learn(*counts.shapes(), lacking); };
     co_await env::offload(env_.loop, learn);
   }
+  if (!disks_only || !on_disks_since) co_return;
+  patterns.leave_out_bucket(ulid::lowest(static_cast<std::uint64_t>(unix_ms(*on_disks_since))));
 }
 
 }  // namespace oklog::node

@@ -20,11 +20,12 @@ class look_back {
 
   look_back(env::environment env, reader read) : env_(env), read_(std::move(read)) {}
 
-  // The first stored line in the topics of `q` that meets the condition. Errors: invalid, with a
-  // sentence for the client; cancelled.
+  // The first line on the disks in the topics of `q` that meets the condition. Errors: invalid,
+  // with a sentence for the client; cancelled.
   env::awaitable<result<ulid>> first_line(const query& q, const std::string& condition);
-  // Searches earlier lines for the patterns, for at most look_back_max.
-  env::awaitable<void> drop_old(new_patterns& patterns);
+  // Searches earlier lines for the patterns, for at most look_back_max. A question about the last
+  // days must not wait for the bucket, so it passes `disks_only`.
+  env::awaitable<void> drop_old(new_patterns& patterns, bool disks_only);
 
  private:
   env::environment env_;
