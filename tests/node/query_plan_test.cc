@@ -228,3 +228,22 @@ TEST_CASE("K28: copies that know different labels of the same records are read b
   REQUIRE(later.copies().size() == 2);
   CHECK_FALSE(later.copies().front().undecided);
 }
+
+TEST_CASE("B7: the bucket reads only what no disk has, or what is left when disks have failed",
+          "[node]") {
+  listed_store bucket = store("bucket", {held(hour, 0, 7), held(hour, 1, 8)}, true);
+  bucket.bucket = true;
+  query_plan plan({store("a", {held(hour, 0, 7)}), store("b", {held(hour, 0, 7)}), bucket});
+  const std::size_t shared = *plan.find(0, {hour, 0});
+  const std::size_t first = plan.copies()[shared].reader;
+  REQUIRE(first != 2);
+  CHECK(plan.reading().at(2) == std::vector{*plan.find(2, {hour, 1})});
+  plan.keep_hours_together();
+  CHECK(plan.copies()[shared].reader == first);
+
+  std::vector<std::size_t> left;
+  CHECK(plan.replace(first, trouble::failed, {shared}, left).contains(1 - first));
+  CHECK(!plan.replaceable(1 - first, {shared}));
+  CHECK(plan.replace(1 - first, trouble::slow, {shared}, left).empty());
+  CHECK(plan.replace(1 - first, trouble::failed, {shared}, left).contains(2));
+}

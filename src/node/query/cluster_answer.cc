@@ -422,9 +422,8 @@ void cluster_answer::tend_unread(std::size_t number) {
     return;
   }
   if (round_.stores()[s->store].bucket) {
-    if (s->unread_parts <= unread_parts_max || s->unread_parts == parts.size()) {
-      bucket_->note_missing(parts.front().why);
-    }
+    // Nobody else has it. One reason is enough until its summary comes, which a limit may prevent.
+    if (s->unread_parts == parts.size()) bucket_->note_missing(parts.front().why);
     return;
   }
   if (s->unread_parts > unread_parts_max) {
