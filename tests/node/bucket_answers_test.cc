@@ -380,7 +380,13 @@ TEST_CASE("B7: adopted hours are read although no floor has passed them", "[node
   test::filled_bucket(c.s3, parse_ulid(id).value()).adopt(test::filled_cluster);
   c.stop(0);
   REQUIRE(c.start(0));
-  CHECK(c.soon([&] { return c.ask_all(0).lines == std::vector<std::string>{"before the fire"}; }));
+  CHECK(c.ask_all(0).lines == std::vector<std::string>{"before the fire"});
+
+  // Nothing on its disk tells a node of the adoption, so it promises less without a listing.
+  c.stop(0);
+  c.s3.faults().away = true;
+  REQUIRE(c.start(0));
+  CHECK(c.ask_all(0).field("since") == time_of_window(c.hour()));
 }
 
 TEST_CASE("B8: an answer says since when the bucket and the disks have lines", "[node]") {

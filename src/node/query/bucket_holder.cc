@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/cluster/identity.h"
 #include "oklog/store/context.h"
 
 namespace oklog::node {
@@ -32,13 +33,20 @@ bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& 
 }
 
 bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& who) const {
-  // A cluster has no objects before it has an id.
-  if (parts_.index.cluster() == ulid()) return {};
+  const ulid id = identity_of(parts_.members.self().data).cluster;
+  if (id == ulid()) return {};  // a cluster has no objects before it has an id
   const bucket::contents_ptr known = parts_.index.current();
-  const auto now_ms = std::max<std::int64_t>(unix_ms(parts_.env.clock.now()), 0);
-  return bucket_reach::of(asked, who, parts_.store.log().rules(),
-                          known ? known->adopted_before() : 0,
-                          static_cast<std::uint64_t>(now_ms) / window_ms);
+  bucket_reach reach = bucket_reach::of(asked, who, parts_.store.log().rules(),
+                                        known ? known->adopted_before() : 0, present_window());
+  // Only a listing can tell whether this cluster continues another one. Until then, nothing is
+  // promised for the time before it began.
+  if (!known) reach.disks_from = std::max(reach.disks_from, window_of(id));
+  return reach;
+}
+
+std::uint64_t bucket_holder::present_window() const {
+  const std::int64_t now_ms = std::max<std::int64_t>(unix_ms(parts_.env.clock.now()), 0);
+  return static_cast<std::uint64_t>(now_ms) / window_ms;
 }
 
 std::string bucket_holder::why_unlisted() const {
@@ -91,7 +99,10 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
 
 env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uint64_t window,
                                                         const cluster::roster& who) const {
-  if (parts_.index.current() || q.disks_only || window >= reach_of(&q, who).moved_before) co_return;
+  if (parts_.index.current() || q.disks_only) co_return;
+  const bucket_reach reach = reach_of(&q, who);
+  const bool in_last_day = window + bucket::windows_in_day >= present_window();
+  if (window >= (in_last_day ? reach.moved_before : reach.disks_from)) co_return;
   const boot_time until = parts_.env.clock.boot() + first_listing_wait;
   bool stopped = false;
   while (!stopped && !parts_.index.current() && parts_.client.trouble().empty() &&

@@ -55,6 +55,7 @@ class bucket_holder {
 
  private:
   bucket_reach reach_of(const query* asked, const cluster::roster& who) const;
+  std::uint64_t present_window() const;
   std::string why_unlisted() const;
 
   const bucket_parts& parts_;
