@@ -17,6 +17,7 @@ struct old_answer {
   std::vector<std::string> lines;  // without their ids
   nlohmann::json summary;
   duration took{};
+  std::size_t keep_alives = 0;
 
   std::string coverage() const { return summary.value("coverage", ""); }
   std::string missing() const { return summary.value("missing", nlohmann::json()).dump(); }
@@ -65,7 +66,9 @@ class aging_cluster : public bucket_cluster {
     for (std::string line; std::getline(body, line);) {
       if (line.starts_with("{\"coverage\"")) {
         a.summary = nlohmann::json::parse(line);
-      } else if (!line.empty()) {
+      } else if (line.empty()) {
+        ++a.keep_alives;
+      } else {
         a.lines.push_back(line.substr(line.find(' ') + 1));
       }
     }
@@ -130,9 +133,11 @@ batch random_old_lines(prng& random, std::uint64_t window, std::uint64_t stream)
 std::string essence_of(const std::string& body) {
   nlohmann::json j = nlohmann::json::parse(body, nullptr, false);
   if (!j.is_object()) return body;
-  if (j.contains("answer")) CHECK(j["answer"]["coverage"] == "full");
+  for (const char* name : {"answer", "coverage"}) {
+    if (j.contains(name)) CHECK(j[name]["coverage"] == "full");
+  }
   CHECK(j.value("warnings", nlohmann::json()).dump().find("partial") == std::string::npos);
-  for (const char* name : {"answer", "warnings"}) j.erase(name);
+  for (const char* name : {"answer", "coverage", "warnings"}) j.erase(name);
   if (j.contains("data") && j["data"].is_object()) j["data"].erase("stats");
   return j.dump();
 }
@@ -178,10 +183,13 @@ TEST_CASE("B2: answers of all kinds are the same after their hours have left the
   aging_cluster c(nodes, nodes);
   c.start_cluster();
   prng random(nodes);
+  c.s3.faults().read_only = true;  // labels would count overlapping objects twice, for a while
   for (std::uint64_t stream = 1; stream <= 8; ++stream) {
     const batch lines = random_old_lines(random, c.first + stream % 5, stream);
     REQUIRE(c.send_records(stream % nodes, lines));
   }
+  c.world.run_for(std::chrono::seconds(5));
+  c.s3.faults().read_only = false;
   c.upload(5);
   const std::vector<std::string> questions = questions_of_all_kinds(c.first);
   std::vector<std::string> before;
@@ -343,7 +351,7 @@ TEST_CASE("B7 history 21: stores whose floors differ leave no gap", "[node]") {
   const std::string later = c.keys("hours/").back().substr(5);
   CHECK(c.requests("GET", later) == 0);
 
-  c.kill(1);
+  c.stop(1);
   const old_answer a = c.ask_all(0);
   CHECK(a.lines.size() == 20);
   CHECK(a.coverage() == "degraded");
@@ -503,17 +511,20 @@ TEST_CASE("B8 history 38: a guest gets one topic from the bucket, and learns of 
   CHECK_THAT(lacking.missing(), Catch::Contains("bucket") && !Catch::Contains("hours/"));
 }
 
-TEST_CASE("bucket: a slow one is waited for, and the client is kept waiting", "[node]") {
+TEST_CASE("bucket: a slow one is waited for, and the client hears that the search goes on",
+          "[node]") {
   aging_cluster c(2);
-  for (node::config& one : c.config) one.st.bucket.timing.hold = std::chrono::minutes(1);
+  for (node::config& one : c.config) one.st.bucket.timing.hold = std::chrono::minutes(2);
   c.start_with_old_hours();
-  c.s3.faults().delay = std::chrono::seconds(4);
+  c.s3.faults().delay = std::chrono::seconds(8);
   const old_answer a = c.ask_all(0, "&q=early");
   CHECK(a.coverage() == "full");
   CHECK(a.lines.size() == 100);
-  CHECK(a.took > std::chrono::seconds(4));
+  CHECK(a.keep_alives > 0);
+  // Labels have no keep-alives, so they give up in time.
   const nlohmann::json labels = c.ask_json(0, "/store/labels?from=100h");
-  CHECK((labels["answer"]["coverage"] == "partial") == (labels["all"]["lines"] != 170));
+  CHECK(labels["answer"]["coverage"] == "partial");
+  CHECK(labels["all"]["lines"] == 20);
 }
 
 TEST_CASE("bucket: a count that reaches -bucket.query-max is partial, and has the disks' lines",

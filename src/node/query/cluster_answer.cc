@@ -166,14 +166,17 @@ env::awaitable<result<std::string>> cluster_answer::step(const taker& take, env:
   settle();
   const bool took = form_.as_records() ? merge_->records() > before : !piece.empty();
   idle_ = !took && !context_busy_ && !context_waits();
-  if (idle_ && bucket_ && !merge_->done()) wake_dormant();
+  if (bucket_ && !merge_->done()) wake_dormant();
   co_return std::move(piece);
 }
 
-// Wakes those that the merge waits for. Sources are dormant only in descending order.
+// Wakes all; or, if the answer may end early and is thus descending, those that the merge waits
+// for.
 void cluster_answer::wake_dormant() {
+  const bool only_needed = bucket_->may_end_early();
+  if (only_needed && !idle_) return;
   ulid newest = ulid_min;  // that may still come
-  for (std::size_t n = 0; n < sources_.size(); ++n) {
+  for (std::size_t n = 0; only_needed && n < sources_.size(); ++n) {
     if (!sources_[n]->settled) newest = std::max(newest, reached(n));
   }
   for (const source_ptr& s : sources_) {
@@ -509,7 +512,7 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
   }
   std::sort(s->ask.partitions.begin(), s->ask.partitions.end());
   s->start = begin_of(copies, start_at);
-  s->dormant = from.bucket && bucket_->may_end_early();
+  s->dormant = from.bucket;
   s->store = store;
   s->copies = std::move(copies);
   start(std::move(s));

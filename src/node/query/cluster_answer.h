@@ -11,8 +11,9 @@
 // For a count, a store that reads all copies of an hour counts it by itself, up to the oldest
 // record that any ingester still holds: nobody else gives any of those records.
 //
-// The bucket is one more store, for old hours. If the newest lines come first and may be enough,
-// its sources stay dormant until the merge has given out everything newer.
+// The bucket is one more store, for old hours. Its sources are dormant until the first step, so an
+// estimate costs no request. If the newest lines come first and may be enough, they stay so until
+// the merge has given out everything newer.
 //
 // Each source may have only its share of the memory waiting here, but at least one block. The rest
 // waits at the source.
