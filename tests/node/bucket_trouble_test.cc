@@ -79,6 +79,16 @@ TEST_CASE("bucket: each reason for a refusal is named before any hour is due", "
   CHECK(c.uploads() == 0);
 }
 
+TEST_CASE("bucket: a server that refuses everything later is not taken for one missing right",
+          "[node]") {
+  upload_cluster c(1);
+  c.start_cluster();
+  c.s3.faults().region = "eu-central-1";
+  c.world.run_for(c.hold);
+  CHECK(c.says(0, "cannot be used: "));
+  CHECK_FALSE(c.says(0, "ListBucket"));
+}
+
 TEST_CASE("bucket: wrong flags are reported before the cluster has an id", "[node]") {
   upload_cluster c(1);
   c.config[0].gossip.alone_after = std::chrono::minutes(10);

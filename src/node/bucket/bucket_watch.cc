@@ -53,6 +53,9 @@ env::awaitable<void> bucket_watch::list() {
     outcome = co_await parts_.index.refresh();
     if (outcome) listed_at_ = began;
   }
+  // The key may have lost all its rights, or only that to list.
+  const bool refused = !outcome && outcome.error().code == errc::invalid;
+  if (refused && (!listing_.failure || listing_.failure->what != outcome.error().what)) doubt();
   listing_.next = began + parts_.options.timing.listing_every();
   note(listing_, outcome, "list the bucket");
 }
