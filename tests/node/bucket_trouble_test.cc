@@ -21,6 +21,7 @@ TEST_CASE("B3: while the bucket is away, hours stay on disk, also after a start"
   c.start_cluster();
   c.s3.faults().away = true;
   c.send_hour(0, c.old, 100);
+  c.avoid_clock_doubt();
   REQUIRE(c.soon([&] { return c.says(0, "the bucket s3://logs/prod cannot be reached"); }));
   CHECK_FALSE(c.old_hour_leaves(std::chrono::minutes(2)));
   CHECK(c.says(0, "1 partition is past its time on disk"));
@@ -59,9 +60,10 @@ TEST_CASE("bucket: each reason for a refusal is named before any hour is due", "
     c.s3.faults().may_not_list = true;
     expected = "can be written to, but not listed: allow s3:ListBucket";
   }
-  SECTION("a wrong secret") {
+  SECTION("wrong keys") {
+    c.config[0].st.bucket.client.keys.id = "nobody";
     c.config[0].st.bucket.client.keys.secret = "hunter2";
-    expected = "cannot be used: the signature was refused";
+    expected = "cannot be used: the server does not know the access key";
   }
   SECTION("another region") {
     c.s3.faults().region = "eu-central-1";
@@ -139,19 +141,27 @@ TEST_CASE("B3 history 15: a store with another bucket, or none, is named", "[nod
 TEST_CASE("K30 history 16: nothing is written or deleted while an older version is a member",
           "[node]") {
   upload_cluster c(2);
-  const bucket::options with_bucket = std::exchange(c.config[1].st.bucket, {});
-  c.config[1].reads = cluster::all_formats & ~(cluster::bucket_format | cluster::classes_format);
+  const bucket::options with_bucket = c.config[0].st.bucket;
+  for (node::config& older : c.config) {
+    older.st.bucket = {};
+    older.reads = cluster::all_formats & ~(cluster::bucket_format | cluster::classes_format);
+  }
+  const auto upgrade = [&](std::size_t i) {
+    REQUIRE(c.stop(i) == 0);
+    c.config[i].reads = cluster::all_formats;
+    c.config[i].st.bucket = with_bucket;
+    REQUIRE(c.start(i));
+    c.world.run_for(std::chrono::seconds(10));
+  };
   c.start_cluster();
+  upgrade(0);
   c.send_hour(0, c.old, 100);
   c.skip(std::chrono::hours(9));
   c.world.run_for(std::chrono::minutes(3));
   CHECK(c.requests("PUT", "") == 0);
   CHECK(c.hours_on_disk(0).contains(c.old));
   CHECK(c.says(0, "until these nodes are upgraded: " + c.id(1)));
-  REQUIRE(c.stop(1) == 0);
-  c.config[1].reads = cluster::all_formats;
-  c.config[1].st.bucket = with_bucket;
-  REQUIRE(c.start(1));
+  upgrade(1);
   CHECK(c.old_hour_leaves());
   CHECK(c.objects() == 1);
   CHECK_FALSE(c.says(0, "upgraded"));

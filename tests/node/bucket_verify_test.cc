@@ -12,14 +12,16 @@ struct verified_bucket : upload_cluster {
     send_hour(0, old + 1, 50);
     REQUIRE(uploaded(2));
     world.run_for(hold * 3);  // for the day list
-    key = keys("/hours/").front();
+    whole_key = keys("/hours/").front();
+    key = whole_key.substr(whole_key.find('/') + 1);
   }
   result<> verify(const api::bucket_check& what) {
     said = {};
     return world.run(
         api::ask_bucket_verify(client_env(), host(0).ip() + ":7650", what, said, [] {}));
   }
-  std::string key;
+  std::string whole_key;
+  std::string key;  // without the prefix
   api::verify_answer said;
 };
 
@@ -34,7 +36,7 @@ TEST_CASE("verify: the bucket's listing is compared without reading an object", 
   CHECK(c.requests("GET", "/hours/") == 0);
 
   SECTION("a lost object is named, and uploaded again") {
-    c.s3.objects().erase(c.key);
+    c.s3.objects().erase(c.whole_key);
     REQUIRE(c.verify({}));
     REQUIRE(c.said.damaged.size() == 1);
     CHECK(c.said.damaged[0].segment == c.key);
@@ -42,16 +44,14 @@ TEST_CASE("verify: the bucket's listing is compared without reading an object", 
     CHECK(c.uploaded(2));
   }
   SECTION("so is one of another size") {
-    c.s3.objects().at(c.key).bytes.resize(100);
+    c.s3.objects().at(c.whole_key).bytes.resize(100);
     REQUIRE(c.verify({}));
     REQUIRE(c.said.damaged.size() == 1);
     CHECK(c.said.damaged[0].segment == c.key);
   }
   SECTION("a lost day list is named") {
-    c.s3.faults().read_only = true;
+    c.s3.faults().read_only = true;  // so that it is not written again
     for (const std::string& list : c.keys("/days/2025-12-30")) c.s3.objects().erase(list);
-    c.skip(std::chrono::hours(7));
-    c.s3.faults().read_only = false;
     REQUIRE(c.verify({}));
     REQUIRE(c.said.damaged.size() == 1);
     CHECK(has(c.said.damaged[0].what.front(), "2025-12-30"));
@@ -68,21 +68,21 @@ TEST_CASE("verify: each flipped bit in an object is found, and the object is rep
   REQUIRE(c.verify({true, 0}));
   CHECK(c.said.damaged.empty());
   CHECK(c.said.end->done.bytes == c.said.begun.bytes);
-  const std::string sound = c.s3.objects().at(c.key).bytes;
+  const std::string sound = c.s3.objects().at(c.whole_key).bytes;
   for (std::size_t at = 0; at < sound.size(); at += sound.size() / 9) {
     INFO("byte " << at);
-    c.s3.objects().at(c.key).bytes[at] ^= 4;
+    c.s3.objects().at(c.whole_key).bytes[at] ^= 4;
     REQUIRE(c.verify({true, 0}));
     REQUIRE(c.said.damaged.size() == 1);
     CHECK(c.said.damaged[0].segment == c.key);
-    REQUIRE(c.soon([&] { return c.s3.objects().at(c.key).bytes == sound; }));
+    REQUIRE(c.soon([&] { return c.s3.objects().at(c.whole_key).bytes == sound; }));
   }
 }
 
 TEST_CASE("verify: a store that is told of one object reads it only if it has its lines",
           "[node]") {
   verified_bucket c;
-  c.s3.objects().at(c.key).bytes[150] ^= 4;
+  c.s3.objects().at(c.whole_key).bytes[150] ^= 4;
 
   SECTION("it has") {
     REQUIRE(c.verify({true, 0, c.key}));

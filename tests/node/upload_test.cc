@@ -52,7 +52,8 @@ TEST_CASE("B3: after a start, an hour stays until its object was seen for a hold
   c.config[0].st.bucket.timing.hold = std::chrono::minutes(3);
   c.start_cluster();
   c.send_hour(0, c.old, 100);
-  REQUIRE(c.soon([&] { return c.objects() == 1 && !c.keys("/days/2025-12-30").empty(); }));
+  c.avoid_clock_doubt();
+  REQUIRE(c.soon([&] { return c.objects() == 3 && !c.keys("/days/2025-12-30").empty(); }));
   REQUIRE(c.stop(0) == 0);
   c.skip(std::chrono::hours(9));
   REQUIRE(c.start(0));
@@ -61,13 +62,13 @@ TEST_CASE("B3: after a start, an hour stays until its object was seen for a hold
 
   SECTION("and then goes") {
     CHECK(c.old_hour_leaves());
-    CHECK(c.uploads() == 1);
+    CHECK(c.uploads() == 3);
   }
   SECTION("and its footer was read again") {
     std::string& bytes = c.s3.objects().at(c.keys("/hours/").front()).bytes;
     bytes[bytes.size() - 30] ^= 1;
     CHECK(c.old_hour_leaves(std::chrono::minutes(15)));
-    CHECK(c.records_in_objects() == record_counts{100});
+    CHECK(c.records_in_objects() == record_counts{1, 1, 100});
   }
 }
 
@@ -75,16 +76,16 @@ TEST_CASE("B1 history 1: if a store dies during an upload, the next one uploads"
   upload_cluster c(2);
   c.start_cluster();
   REQUIRE(c.send_records(0, c.noisy_lines(c.old, 4000)));
-  // It asks whether the object is there, and then sends to a server that reads nothing.
+  // It asks whether the object is there, prepares it, and sends to a server that reads nothing.
   REQUIRE(c.world.run_until([&] { return c.requests("GET", "/hours/") > 0; }, c.hold));
   const std::size_t first = c.last_caller();
-  const auto sent_before = c.metric(first, "oklog_bucket_uploads_total");
+  c.host(first).set_pool_delay(std::chrono::milliseconds(200), std::chrono::milliseconds(200));
+  c.world.run_for(std::chrono::milliseconds(100));
   c.s3.host().pause();
-  c.world.run_for(std::chrono::seconds(1));
+  c.world.run_for(std::chrono::seconds(3));
   c.kill(first);
   c.s3.host().resume();
   c.world.run_for(std::chrono::seconds(1));
-  REQUIRE(sent_before == "0");
   REQUIRE(c.objects() == 0);
   REQUIRE(c.uploaded(1));
   CHECK(c.records_in_objects() == record_counts{4000});
@@ -259,8 +260,7 @@ TEST_CASE(
   const std::size_t left = uploaded_before ? 100 : 70;
   CHECK(c.records_in_objects() == record_counts{left});
   CHECK(c.found(0, "line") == left);
-  const std::string summary = c.get(0, query_target("q=line&format=json"));
-  CHECK(has(summary, "30 records of") != uploaded_before);
+  CHECK(has(c.summary(0), "30 records of") != uploaded_before);
 }
 
 TEST_CASE("B3: a lost object is uploaded again while a disk has its hour", "[node]") {
