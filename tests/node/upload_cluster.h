@@ -42,10 +42,6 @@ struct upload_cluster : bucket_cluster {
   std::size_t found(std::size_t i, const std::string& word) {
     return lines_in(get(i, query_target("q=" + word)));
   }
-  // What an answer about all time says that it covers.
-  std::string summary(std::size_t i) {
-    return world.run(summary_of("http://" + host(i).ip() + ":7650" + query_target("q=line")));
-  }
   // A store that starts with a day without lines deletes nothing for an hour.
   void avoid_clock_doubt() {
     send_hour(0, old + 18, 1, "other");
@@ -74,17 +70,6 @@ struct upload_cluster : bucket_cluster {
   }
 
   const std::uint64_t old;  // a window that has 9 hours left on disk
-
- private:
-  awaitable<std::string> summary_of(std::string url) {
-    http::client client(client_env());
-    auto answer = co_await client.get(url);
-    if (!answer) co_return answer.error().what;
-    (void)co_await answer->read_all(1 << 24);
-    std::string all;
-    for (const auto& [name, value] : answer->trailers()) all += value;
-    co_return all;
-  }
 };
 
 }  // namespace oklog::node_test

@@ -76,15 +76,8 @@ TEST_CASE("B1 history 1: if a store dies during an upload, the next one uploads"
   upload_cluster c(2);
   c.start_cluster();
   REQUIRE(c.send_records(0, c.noisy_lines(c.old, 4000)));
-  // It asks whether the object is there, prepares it, and sends to a server that reads nothing.
-  REQUIRE(c.world.run_until([&] { return c.requests("GET", "/hours/") > 0; }, c.hold));
-  const std::size_t first = c.last_caller();
-  c.host(first).set_pool_delay(std::chrono::milliseconds(200), std::chrono::milliseconds(200));
-  c.world.run_for(std::chrono::milliseconds(100));
-  c.s3.host().pause();
-  c.world.run_for(std::chrono::seconds(3));
-  c.kill(first);
-  c.s3.host().resume();
+  REQUIRE(c.world.run_until([&] { return c.uploads() == 1; }, c.hold));  // its head has arrived
+  c.kill(c.last_caller());
   c.world.run_for(std::chrono::seconds(1));
   REQUIRE(c.objects() == 0);
   REQUIRE(c.uploaded(1));
@@ -260,7 +253,7 @@ TEST_CASE(
   const std::size_t left = uploaded_before ? 100 : 70;
   CHECK(c.records_in_objects() == record_counts{left});
   CHECK(c.found(0, "line") == left);
-  CHECK(has(c.summary(0), "30 records of") != uploaded_before);
+  CHECK(has(c.get(0, query_target("q=line&summary=1")), "30 records of") != uploaded_before);
 }
 
 TEST_CASE("B3: a lost object is uploaded again while a disk has its hour", "[node]") {

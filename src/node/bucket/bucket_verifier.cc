@@ -116,9 +116,9 @@ void bucket_verifier::compare_lists(run& r, const bucket::contents& known) {
   all.to = ulid::ms_max / window_ms;
   all.on_disk = [](const bucket::stored_object&) { return true; };  // lost ones are named above
   all.listed_before = parts_.store.roster().roster().floors().off_disk.others();
-  if (const bucket::stored_cluster* own = known.cluster(parts_.index.cluster())) {
-    const std::uint64_t last = own->last_listed_day().value_or(0);
-    all.listed_before = std::max(all.listed_before, last * bucket::windows_in_day);
+  const bucket::stored_cluster* own = known.cluster(parts_.index.cluster());
+  if (const auto last = own != nullptr ? own->last_listed_day() : std::nullopt) {
+    all.listed_before = std::max(all.listed_before, (*last + 1) * bucket::windows_in_day);
   }
   const api::verify_damage gaps{format(parts_.client.where()), "", known.find(all).covered.missing};
   if (gaps.what.empty()) return;
