@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/coverage/query_floors.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/store/context.h"
 
@@ -83,7 +84,7 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
   if (what.asked != nullptr) {
     wanted.topic = [&what](std::string_view topic) { return what.asked->wants_topic(topic); };
   }
-  wanted.listed_before = reach.moved_before;
+  wanted.listed_before = moved_below(what.roster, what.asked);  // adopted days need no list of ours
   bucket::found_objects all = found.contents->find(wanted);
   found.objects = std::move(all.objects);
   if (all.covered.since && found.span.on_disks_since) {
