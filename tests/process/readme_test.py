@@ -223,7 +223,7 @@ class Readme(unittest.TestCase):
         server = s3_servers.S3rver(os.path.join(self.where, "s3"))
         self.addCleanup(server.stop)
         self.ports_of_others = {"localhost:9000": f"127.0.0.1:{server.start().port}"}
-        self.assertIsNone(self.shell.run("export OKLOG_BUCKET_HOLD=1s", lambda _: True))
+        self.assertIsNone(self.shell.run("export OKLOG_BUCKET_HOLD=4s", lambda _: True))
         self.follow("docs/keeping.md")
 
     def follow(self, document, least=15):
