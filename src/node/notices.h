@@ -146,7 +146,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "this version cannot read the rule {name} of `oklog keep`, so its topic keeps its previous "
      "times here; upgrade this node, or set the rule again"},
     {"keep_rules_unsure",
-     "nothing is deleted for its age until this node has heard from the others, or for another "
+     "nothing is deleted until this node has heard from the others, or for another "
      "{time}, because the rules of `oklog keep` may have changed"},
     {"keep_audit_too_short",
      "oklog-audit must be kept for at least 30 days, and this would keep it for {time}"},

@@ -166,6 +166,21 @@ TEST_CASE("keep: a node that was away does not delete by the rules that it knew"
   }
 }
 
+TEST_CASE("keep: a node that cannot ask its peers deletes nothing, but only for the delay",
+          "[node]") {
+  keep_cluster c(2);
+  REQUIRE(c.start(0));
+  c.send_hour(0, c.hour() - 30, 100);
+  c.send_recent_lines();
+  REQUIRE(c.stop(0) == 0);
+  c.config[0].st.log.retention.retain = 24h;
+  c.config[0].gossip.peers.push_back({"n1", 7659, env::lookup_kind::system});
+  REQUIRE(c.start(0));
+  c.world.run_for(keep_cluster::delay - 30s);
+  CHECK(c.has_hour(0, 30));
+  CHECK(c.soon([&] { return !c.has_hour(0, 30); }, 1min));
+}
+
 TEST_CASE("keep: a new store takes over rules without their delays", "[node]") {
   keep_cluster c(2);
   c.config[0].st.replication_factor = c.config[1].st.replication_factor = 1;

@@ -23,7 +23,7 @@ class rule_keeper {
   rule_keeper(env::environment env, const membership& members, new_formats& formats,
               document_keeper& documents, storer& store);
 
-  // Before the store starts. It deletes nothing for its age until this node has heard from the
+  // Before the store starts. It deletes nothing until this node has heard from the
   // others, for at most store_options::keep_delay.
   env::awaitable<void> open();
   // Until its task is stopped.
