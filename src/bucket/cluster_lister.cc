@@ -43,6 +43,17 @@ bool is_replaced(const std::vector<seen_list>& lists, const ulid& hash) {
   });
 }
 
+// A current list that vanishes while only older ones are left was deleted by somebody else. It
+// stays as one that cannot be read, so that the older ones do not pass for all that there was.
+void keep_deleted_lists(std::vector<seen_list>& lists, const std::vector<seen_list>& before) {
+  const auto is_new = [&](const seen_list& l) { return list_with_hash(before, l.hash) == nullptr; };
+  if (lists.empty() || std::any_of(lists.begin(), lists.end(), is_new)) return;
+  for (const seen_list& old : before) {
+    if (old.replaced() || list_with_hash(lists, old.hash) != nullptr) continue;
+    lists.push_back({old.hash, 0, old.modified});
+  }
+}
+
 list_ptr with_times_of_marks(day_list list, wall_time written) {
   for (list_entry& entry : list.entries) {
     if (entry.state != object_state::live && !entry.marked) entry.marked = written;
@@ -131,6 +142,7 @@ env::awaitable<result<std::vector<std::uint64_t>>> cluster_lister::list_days(
     std::vector<seen_list>& lists = of_day.second;
     const day_ptr before = known_.day(of_day.first);
     const std::vector<seen_list>& old_lists = before ? before->lists : none;
+    keep_deleted_lists(lists, old_lists);
     bool same = lists.size() == old_lists.size();
     for (seen_list& now : lists) {
       const seen_list* old = list_with_hash(old_lists, now.hash);
@@ -188,7 +200,7 @@ env::awaitable<result<day_list>> cluster_lister::read_list(list_name name, std::
   const std::string key = key_of(known_.id, name);
   std::string packed;
   const auto unpack = [&] { return unpack_list(known_.id, name, packed); };
-  if (cache_ != nullptr) {
+  if (cache_ != nullptr && bytes > 0) {
     const byte_range whole{0, bytes};
     std::optional<std::string> kept = co_await cache_->get(key, whole);
     if (kept) {

@@ -7,6 +7,11 @@ age_judge::age_judge(const bucket_parts& parts, const times_ledger& times)
       times_(times),
       now_(std::min(parts.store.log().old_by(), parts.client.clock().value_or(wall_time()))) {}
 
+wall_time age_judge::time_for_lists() const {
+  if (now_ > wall_time() || parts_.store.log().retention_held()) return now_;
+  return std::min(parts_.env.clock.now(), parts_.client.clock().value_or(wall_time()));
+}
+
 bool age_judge::can_judge(const ulid& cluster) const {
   return now_ > wall_time() && times_.settled(cluster);
 }
@@ -21,14 +26,14 @@ bucket::object_age age_judge::age_of(const bucket::stored_object& object) const 
 }
 
 std::uint64_t age_judge::first_kept_day(const ulid& cluster) const {
-  return can_judge(cluster) ? first_day_worth_a_list(cluster) : 0;
+  return can_judge(cluster) ? times_.in_force()->first_kept_day(cluster, now_) : 0;
 }
 
 std::uint64_t age_judge::first_day_worth_a_list(const ulid& cluster) const {
   const auto& times = times_.in_force();
-  if (times) return times->first_kept_day(cluster, now_);
+  if (times) return times->first_kept_day(cluster, time_for_lists());
   const bucket::expiry own({bucket::times_of(parts_.store.log().rules())}, {});
-  return own.first_kept_day(cluster, now_);
+  return own.first_kept_day(cluster, time_for_lists());
 }
 
 }  // namespace oklog::node

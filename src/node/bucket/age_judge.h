@@ -12,12 +12,12 @@ class age_judge {
   // Both outlive it.
   age_judge(const bucket_parts& parts, const times_ledger& times);
 
-  // The earliest clock; 1970 while one of them is not known or not trusted.
-  wall_time now() const { return now_; }
+  // Which days are over. A list deletes nothing, so a clock that the store doubts serves, too.
+  wall_time time_for_lists() const;
   bucket::object_age age_of(const bucket::stored_object& object) const;
   // Earlier days have only objects that are past their time. 0 if that cannot be judged.
   std::uint64_t first_kept_day(const ulid& cluster) const;
-  // The same without waiting for the times to settle: not for deleting anything.
+  // The same by time_for_lists(), and before the times have settled: not for deleting anything.
   std::uint64_t first_day_worth_a_list(const ulid& cluster) const;
 
  private:
@@ -25,7 +25,7 @@ class age_judge {
 
   const bucket_parts& parts_;
   const times_ledger& times_;
-  wall_time now_;
+  wall_time now_;  // the earliest clock; 1970 while one of them is not known or not trusted
 };
 
 }  // namespace oklog::node

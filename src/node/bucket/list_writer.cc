@@ -87,6 +87,7 @@ list_writer::cluster_plan list_writer::plan_for(const bucket::stored_cluster& cl
   plan.origin.expired_before = bucket::first_needed_day(cluster, ages.first_kept_day(cluster.id));
   const bool first_list = plan.origin.first_day == bucket::list_origin().first_day;
   const auto last_listed = cluster.last_listed_day();
+  plan.last_listed = last_listed;
   if (plan.own) {
     removal_floors removed = parts_.store.roster().roster().floors();
     removed.raise(parts_.store.log().removed());
@@ -94,11 +95,11 @@ list_writer::cluster_plan list_writer::plan_for(const bucket::stored_cluster& cl
     if (first_list) plan.origin.since = of_bucket_topics(removed.off_disk, rules);
     plan.discarded = of_bucket_topics(removed.discarded, rules);
     plan.left_before = first_day_on_disks(removed, plan.origin.since);
-    plan.due_before = day_at(ages.now() - parts_.options.timing.list_after);
-    plan.uploading = days_with_uploads(*parts_.index.current(), ages.now());
+    plan.due_before = day_at(ages.time_for_lists() - parts_.options.timing.list_after);
+    plan.uploading = days_with_uploads(*parts_.index.current(), ages.time_for_lists());
     if (parts_.lost_records) plan.lost_records = parts_.lost_records();
   } else if (const auto newest = cluster.newest_window()) {
-    plan.due_before = std::min(bucket::day_of(*newest), day_at(ages.now())) + 1;
+    plan.due_before = std::min(bucket::day_of(*newest), day_at(ages.time_for_lists())) + 1;
     plan.left_before = last_listed ? *last_listed + 1 : 0;
   }
   plan.due_before = std::max(plan.due_before, last_listed ? *last_listed + 1 : 0);
@@ -138,10 +139,19 @@ bucket::list_news list_writer::news_for(const cluster_plan& plan,
   return news;
 }
 
+// The newest list says where the lists begin, so that the oldest cannot vanish unnoticed.
+bool list_writer::is_worth_writing(const cluster_plan& plan, const bucket::stored_day& day,
+                                   const bucket::day_list& next) {
+  if (bucket::is_worth_writing(day, next)) return true;
+  const bucket::list_origin& said = day.named->origin;
+  return day.day == plan.last_listed &&
+         (said.first_day != next.origin.first_day || said.since != next.origin.since);
+}
+
 bool list_writer::has_news(const cluster_plan& plan, const bucket::stored_day& day) const {
   const bucket::list_news news = news_for(plan, day);
   return bucket::unread_objects(day).size() > news.damaged.size() ||
-         bucket::is_worth_writing(day, bucket::next_list(day, news));
+         is_worth_writing(plan, day, bucket::next_list(day, news));
 }
 
 bool list_writer::is_due(const cluster_plan& plan, const bucket::stored_day& day) {
@@ -150,7 +160,11 @@ bool list_writer::is_due(const cluster_plan& plan, const bucket::stored_day& day
   if (expired || is_off_limits(day) || !has_news(plan, day)) return false;
   const bucket::timing& times = parts_.options.timing;
   const wall_time now = parts_.client.clock().value_or(wall_time());
-  if (!day.lists.empty() && now - day.lists.front().modified < times.hold) return false;
+  // A list from the future was dated by a clock that has been corrected since.
+  const auto is_recent = [&](const bucket::seen_list& list) {
+    return std::chrono::abs(now - list.modified) < times.hold;
+  };
+  if (std::any_of(day.lists.begin(), day.lists.end(), is_recent)) return false;
   duration patience = parts_.turn_for("day lists");
   // A reader without a node takes a day with a list for complete.
   if (!day.named && plan.uploading.contains(day.day)) patience = times.day();
@@ -222,7 +236,7 @@ env::awaitable<result<>> list_writer::write(const cluster_plan& plan, std::uint6
   news.accept_loss = accepted != nullptr;
   CO_TRY(co_await read_footers(*day, news));
   const bucket::day_list next = bucket::next_list(*day, news);
-  if (!bucket::is_worth_writing(*day, next)) co_return result<>();
+  if (!is_worth_writing(plan, *day, next)) co_return result<>();
   const auto pack = [&] { return bucket::pack_list(next); };
   CO_TRY_LET(bucket::packed_list packed, co_await env::offload(parts_.env.loop, pack));
   const bucket::contents_ptr known = parts_.index.current();

@@ -36,6 +36,7 @@ class list_writer {
     std::uint64_t due_before = 0;    // a day
     std::uint64_t left_before = 0;   // a day: disks may lack the hours of earlier ones
     std::uint64_t gapless_from = 0;  // a day: earlier ones get a list only if they have objects
+    std::optional<std::uint64_t> last_listed;
     topic_floors discarded;
     std::set<std::uint64_t> uploading;  // days of which this store has hours to upload
     std::map<bucket::object_name, std::uint64_t> lost_records;
@@ -47,6 +48,8 @@ class list_writer {
   std::vector<std::uint64_t> due_days(const bucket::stored_cluster& cluster,
                                       const cluster_plan& plan);
   bool is_due(const cluster_plan& plan, const bucket::stored_day& day);
+  static bool is_worth_writing(const cluster_plan& plan, const bucket::stored_day& day,
+                               const bucket::day_list& next);
   bool has_news(const cluster_plan& plan, const bucket::stored_day& day) const;
   bucket::list_news news_for(const cluster_plan& plan, const bucket::stored_day& day) const;
   bool is_damaged(const ulid& cluster, const bucket::seen_object& object) const;

@@ -63,6 +63,11 @@ env::awaitable<result<>> times_ledger::read_restored(bucket::contents_ptr known)
   co_return result<>();
 }
 
+// Then the bucket's clock has been corrected since.
+bool times_ledger::is_in_future(wall_time written) const {
+  return written > parts_.client.clock().value_or(written) + parts_.options.timing.day();
+}
+
 env::awaitable<result<>> times_ledger::keep_own(std::string key, std::string text) {
   record& own = ours_[key];
   if (own.ends_since) {
@@ -70,7 +75,7 @@ env::awaitable<result<>> times_ledger::keep_own(std::string key, std::string tex
     own.ends_since.reset();
   }
   const bucket::object_times times = bucket::parse_times(text);
-  if (own.written && own.times == times) co_return result<>();
+  if (own.written && !is_in_future(*own.written) && own.times == times) co_return result<>();
   CO_TRY(co_await parts_.client.put(key, std::move(text)));
   own.times = times;
   own.written = parts_.client.clock();
@@ -81,7 +86,7 @@ env::awaitable<result<>> times_ledger::retire(std::string key) {
   record& old = ours_[key];
   const std::string mark = key + std::string(ends_suffix);
   const wall_time now = parts_.client.clock().value_or(wall_time());
-  if (old.written && !old.ends_since) {
+  if (old.written && (!old.ends_since || is_in_future(*old.ends_since))) {
     CO_TRY(co_await parts_.client.put(mark, "a store has other times\n"));
     old.ends_since = now;
     co_return result<>();

@@ -41,6 +41,7 @@ class times_ledger {
   // `before`: what need not be read again.
   env::awaitable<result<records>> read(ulid cluster, records before);
   env::awaitable<result<>> read_restored(bucket::contents_ptr known);
+  bool is_in_future(wall_time written) const;
   env::awaitable<result<>> keep_own(std::string key, std::string text);
   env::awaitable<result<>> retire(std::string key);
 
