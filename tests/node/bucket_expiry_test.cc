@@ -1,0 +1,153 @@
+// Rule B10: objects leave the bucket at their age, and not because of one wrong clock or flag.
+#include "node/listed_cluster.h"
+
+namespace oklog::node_test {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Ten days in the bucket; one object will expire in four hours, and one in four days.
+struct expiring_cluster : listed_cluster {
+  explicit expiring_cluster(std::size_t count = 1) : listed_cluster(count) {
+    keep_in_bucket(240h);
+    start_cluster();
+    old = hour() - 237;
+    young = hour() - 140;
+    move_to_bucket({old, young});
+  }
+  bool has(std::uint64_t window) { return !keys(object_of(window)).empty(); }
+
+  std::uint64_t old = 0;
+  std::uint64_t young = 0;
+};
+
+}  // namespace
+
+TEST_CASE("B10 history 22: an expired object is no loss for anybody, and `since` moves", "[node]") {
+  expiring_cluster c(2);
+  c.idle(3h, 2);
+  CHECK(c.listed_objects() == 2);
+  c.skip(1h);
+  REQUIRE(c.soon([&] { return c.listed_objects() == 1; }));
+  // Each query that may still read it has a hold to do so.
+  const duration marked = c.world.elapsed();
+  REQUIRE(c.soon([&] {
+    CHECK_THAT(c.lines_and_coverage(1), Catch::EndsWith("0 full"));
+    return !c.has(c.old);
+  }));
+  CHECK(c.world.elapsed() - marked >= c.hold - 3s);
+  CHECK(c.has(c.young));
+  CHECK(c.found().covered.missing.empty());
+  CHECK(c.found().covered.since == bucket::start_of_window(c.old + 1));
+  CHECK(c.lines_and_coverage(0) == "10 full");
+}
+
+TEST_CASE("B10: lists and weeks go after their objects; a longer time reports no loss", "[node]") {
+  expiring_cluster c;
+  const bucket::week_name week{bucket::week_of(bucket::day_of(c.old)), 0, {1, 1}};
+  REQUIRE(week.week != bucket::week_of(bucket::day_of(c.young)));
+  const std::string folder = "prod/" + bucket::folder_of(parse_ulid(c.cluster_id()).value(), week);
+  for (const char* part : {"00", "head"}) {
+    c.s3.objects()[folder + part] = {"bytes", c.client_env().clock.now()};
+  }
+  c.idle(50h, 6);
+  CHECK(c.keys(folder).empty());
+  CHECK(c.keys(c.list_of(c.old)).empty());
+  CHECK(c.keys(c.list_of(c.old + 24)).empty());
+  c.keep_in_bucket(8760h);
+  c.restart(0);
+  c.idle(c.day_of_waiting, 3);
+  CHECK(c.keys(c.list_of(c.old)).empty());
+  CHECK(c.found().covered.missing.empty());
+  CHECK(c.found().covered.since == bucket::start_of_window(c.old + 45));
+  CHECK_FALSE(c.says(0, "lost"));
+  CHECK(c.soon_answers("10 full"));
+}
+
+TEST_CASE("B10 history 27: one clock that is a year ahead deletes nothing", "[node]") {
+  expiring_cluster c;
+  c.idle(c.day_of_waiting);
+  const std::size_t lists = c.keys("days/").size();
+  REQUIRE(c.stop(0) == 0);
+  sim::host& wrong = GENERATE(true, false) ? c.host(0) : c.s3.host();
+  wrong.step_wall_clock(8760h);
+  REQUIRE(c.start(0));
+  c.idle(c.day_of_waiting, 3);
+  c.idle(c.day_of_waiting, 3);
+  CHECK(c.keys("hours/").size() == 2);
+  CHECK(c.keys("days/").size() == lists);
+  // Once the jump is a day old, the store trusts its clock again.
+  c.idle(25h, 3);
+  CHECK(c.has(c.young));
+  CHECK(c.keys("days/").size() < lists + 5);
+}
+
+TEST_CASE("B10: what a wrong clock of the bucket has dated holds nothing up afterwards", "[node]") {
+  listed_cluster c(1);
+  c.keep_in_bucket(240h);
+  c.s3.host().step_wall_clock(8760h);
+  c.start_cluster();
+  const std::uint64_t window = c.hour() - 237;
+  c.move_to_bucket({window + 2});
+  c.s3.host().step_wall_clock(-8760h);
+  c.move_to_bucket({window});
+  c.idle(4h, 3);
+  CHECK(c.keys(c.object_of(window)).empty());
+}
+
+TEST_CASE("B10 history 28: a shorter -bucket.keep warns for a day, also across restarts",
+          "[node]") {
+  expiring_cluster c;
+  c.idle(c.day_of_waiting);
+  c.keep_in_bucket(1h);
+  c.restart(0);
+  c.world.run_for(c.hold);
+  CHECK(c.says(0, "will be kept for 2d instead of 10d, starting at 2026-01-01T00:"));
+  CHECK(c.says(0, "when 2 objects are deleted"));
+  c.idle(c.day_of_waiting / 2);
+  c.restart(0);
+  c.idle(c.day_of_waiting / 4);
+  CHECK(c.says(0, "will be kept for 2d"));
+  CHECK(c.listed_objects() == 2);
+
+  SECTION("and then takes effect") {
+    c.idle(c.day_of_waiting / 4, 3);
+    CHECK(c.keys("hours/").empty());
+    CHECK_FALSE(c.says(0, "will be kept"));
+    CHECK(c.keys("keep/").size() == 1);
+    CHECK(c.found().covered.missing.empty());
+  }
+  SECTION("and the same mistake gets a whole day again") {
+    c.keep_in_bucket(240h);
+    c.restart(0);
+    c.idle(c.day_of_waiting / 2);
+    CHECK_FALSE(c.says(0, "will be kept"));
+    c.keep_in_bucket(1h);
+    c.restart(0);
+    c.idle(c.day_of_waiting / 2, 3);
+    CHECK(c.listed_objects() == 2);
+  }
+}
+
+TEST_CASE("B10: a short -bucket.keep on one store of two never takes effect", "[node]") {
+  expiring_cluster c(2);
+  c.config[1].st.bucket.keep = 1h;
+  c.restart(1);
+  for (int i = 0; i < 5; ++i) c.idle(c.day_of_waiting / 2);
+  CHECK(c.listed_objects() == 2);
+}
+
+TEST_CASE("B10: a deletion that the bucket refuses is named, and tried daily", "[node]") {
+  expiring_cluster c;
+  sim::s3_object& object = c.s3.objects().at(c.keys(c.object_of(c.old)).front());
+  object.locked = true;
+  c.idle(4h, 5);
+  CHECK(c.requests("DELETE", "hours/") == 1);
+  CHECK(c.says(0, "1 old object could not be deleted"));
+  object.locked = false;
+  c.idle(c.day_of_waiting);
+  CHECK_FALSE(c.has(c.old));
+  CHECK_FALSE(c.says(0, "could not be deleted"));
+}
+
+}  // namespace oklog::node_test
