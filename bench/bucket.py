@@ -2,6 +2,7 @@
 # mypy: allow-untyped-calls
 import argparse
 import os
+import pathlib
 import random
 import re
 import socket
@@ -19,10 +20,11 @@ from node_under_test import Node
 from slow_bucket import BUCKET, Request, SlowBucket
 
 DAY = 24 * 3600
+WEEK = 7 * DAY
 DELAY = 0.05
 URL = f"s3://{BUCKET}/bench"
 HOLD = "6s"
-PATIENCE = 900
+PATIENCE = 400
 KEYS = {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench", "AWS_SESSION_TOKEN": "", "AWS_REGION": "us-east-1"}
 COMMON_WORD = {"json": "payment", "mixed": "payment", "plain": "2025-"}
 
@@ -33,7 +35,8 @@ def date(seconds: float) -> str:
 
 def generator(args: argparse.Namespace, size: int) -> list[Any]:
     if args.kind == "plain":
-        return [args.build / "bench/make_lines", str(size), "vary", "0"]
+        sources = sorted(pathlib.Path(args.lines).glob("*.log")) if args.lines else []
+        return [args.build / "bench/make_lines", str(size), args.way, "0", *sources]
     return [args.build / "bench/make_structured", str(size), args.kind]
 
 
@@ -67,7 +70,7 @@ class Run:
     def __init__(self, args: argparse.Namespace, node: Node, bucket: SlowBucket) -> None:
         self.args, self.node, self.bucket = args, node, bucket
         self.now = int(time.time())
-        self.first = (self.now - 200 * DAY) // (7 * DAY) * (7 * DAY)  # weeks are counted from 1970
+        self.first = (self.now - 200 * DAY) // WEEK * WEEK  # weeks are counted from 1970
         self.end = self.first + args.days * DAY
         self.random = random.Random(2026)
         self.ids: list[str] = []  # each is in one line
@@ -86,6 +89,9 @@ class Run:
         before, size = node.cpu_clock(), args.days * args.day_bytes
         send(args, node, generator(args, size), size, self.first, args.days * DAY)
         send(args, node, generator(args, args.day_bytes), args.day_bytes, self.now - 23 * 3600, 23 * 3600)
+        # A store that starts with a day missing between its hours doubts its clock, and removes nothing for an hour.
+        fillers = (self.now - self.end) // (23 * 3600) + 1
+        send(args, node, ["seq", "1000", str(999 + fillers)], 5 * fillers, self.end, self.now - self.end)
         times = [self.first + args.days * DAY * (2 * n + 1) // (4 * args.runs) for n in range(2 * args.runs)]
         if args.kind == "plain":
             self.ids = [self.new_id() for _ in times]
@@ -101,7 +107,7 @@ class Run:
         """What the node takes until then."""
         cpu, resident = self.node.cpu_clock(), self.node.memory("VmRSS")
         self.node.forget_peak()
-        wait_for(f"{what} is done", done)
+        wait_for(f"the node is done with {what}", done)
         cpu = self.node.cpu_clock() - cpu
         report.figure(f"{what}, of the CPU for taking in", 100 * cpu / self.intake_cpu, "%",
                       f"{cpu:.1f} s of {self.intake_cpu:.1f} s{aims[0]}")
@@ -113,26 +119,31 @@ class Run:
             hours = (re.findall(r"(\d{4}-\d\d-\d\dT\d\dZ-s\d+)", str(name))[0] for name in names)
             return {hour for hour in hours if hour[:13] < date(self.end)[:13]}
 
-        partitions, weeks = old(self.node.segments()), (self.args.days + 6) // 7
+        def has_weeks() -> bool:
+            built = {int(key.split("/weeks/")[1].split("-")[0]) for key in self.bucket.sizes("/head")}
+            return built >= set(range(self.first // WEEK, (self.end - 1) // WEEK + 1))
+
+        partitions = old(self.node.segments())
         self.bucket.refuses = lambda key: "/days/" in key
         self.restart("-bucket.hold", HOLD)
         self.cost_of("uploading", lambda: old(self.bucket.sizes("/hours/")) == partitions, ("; aim 10 %", "aim 32 MB"))
         self.bucket.refuses = lambda key: False
-        self.cost_of("building weeks", lambda: len(self.bucket.sizes("/head")) >= weeks, ("", "aim 32 MB"))
+        self.cost_of("day lists and weeks", has_weeks, ("", "aim 32 MB"))
         wait_for("the old hours have left the disk", lambda: not old(self.node.segments()))
         text = self.args.days * self.args.day_bytes
         for what, part, of_text in (("objects", "/hours/", text + self.args.day_bytes), ("weeks", "/weeks/", text)):
             report.figure(f"{what} in the bucket, of the text", 100 * sum(self.bucket.sizes(part).values()) / of_text, "%")
         self.restart()
         self.bucket.delay = DELAY
-        self.ask(True, "-from", date(self.first), "-q", self.new_id())  # now it knows the day lists and heads
+        self.ask(True, *self.about([self.new_id()])[0])  # now it knows the day lists and heads
 
     def ask(self, by_node: bool, *flags: str) -> tuple[float, str]:
         where = ["-store", self.node.at["api"]] if by_node else ["-files", URL, "-bucket.endpoint", self.bucket.endpoint]
         begun = time.monotonic()
         done = subprocess.run([self.args.oklog, "query", *where, *flags], capture_output=True, text=True)
         seconds = time.monotonic() - begun
-        report.check(done.returncode == 0, f"bucket: oklog query {' '.join(flags)}: exit code {done.returncode}: {done.stderr}")
+        report.check(done.returncode == (0 if done.stdout else 1),
+                     f"bucket: oklog query {' '.join(flags)}: exit code {done.returncode}: {done.stderr}")
         return seconds, done.stdout
 
     def measure(self, by_node: bool, questions: list[list[str]], lines: int) -> tuple[Cost, list[Request]]:
@@ -161,19 +172,19 @@ class Run:
             subprocess.run(["zstdgrep", "-F", self.new_id()], stdin=download.stdout, env={**os.environ, "LC_ALL": "C"})
         return Cost(self.args.days, size * self.args.days, (time.monotonic() - begun) * self.args.days)
 
+    def about(self, ids: list[str]) -> list[list[str]]:
+        return [["-from", date(self.first), "-to", date(self.end - 1), "-q", one] for one in ids]
+
     def search_ids(self) -> None:
         args = self.args
         grep = self.download_and_grep()
         show("download and zstdgrep (a day, multiplied)", grep, grep)
         years = []
         for by_node, who, aim in ((True, "by a node", "3 s"), (False, "without a node", "5 s")):
-            def about(ids: list[str]) -> list[list[str]]:
-                return [["-from", date(self.first), "-to", date(self.now - 3 * DAY), "-q", one] for one in ids]
-
-            scale = Scale(args.days, args.day_bytes, (self.now - self.first) // DAY, 4 * args.runs, self.first // (7 * DAY))
-            found, _ = self.measure(by_node, about(self.ids[by_node::2]), 1)
+            scale = Scale(args.days, args.day_bytes, 4 * args.runs, self.first // WEEK)
+            found, _ = self.measure(by_node, self.about(self.ids[by_node::2]), 1)
             show(f"an id, {who}", found, grep)
-            absent, reads = self.measure(by_node, about([self.new_id() for _ in range(scale.searches)]), 0)
+            absent, reads = self.measure(by_node, self.about([self.new_id() for _ in range(scale.searches)]), 0)
             year = bucket_year.with_weeks(self.bucket, reads, scale)
             year.requests += 2  # the footer and the block that have it
             year.seconds = bucket_year.seconds_of(year, Cost(absent.requests, 0, found.seconds), DELAY)
@@ -181,7 +192,7 @@ class Run:
 
             self.bucket.refuses = lambda key: "/weeks/" in key
             scale.searches = 1
-            absent, reads = self.measure(by_node, about([self.new_id()]), 0)
+            absent, reads = self.measure(by_node, self.about([self.new_id()]), 0)
             self.bucket.refuses = lambda key: False
             show(f"an id, {who}, without weeks", absent, grep)
             year = bucket_year.without_weeks(reads, scale)

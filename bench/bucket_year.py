@@ -4,11 +4,13 @@ import math
 import re
 import subprocess
 
-from slow_bucket import Request, SlowBucket
+from slow_bucket import PAGE_KEYS, Request, SlowBucket
 
 DAY_BYTES = 10**10
 WEEKS = 52
 AT_ONCE = 64
+KEYS_OF_YEAR = 365 * 25 + WEEKS * 33  # objects, day lists, and the parts of weeks
+LISTED_KEY_BYTES = 300
 LOG2_ROWS_AT = 5  # in a head's table (docs/format.md, "Weeks")
 
 
@@ -28,7 +30,6 @@ class Scale:
     """Of what was measured."""
     days: int
     day_bytes: int
-    listed_days: int  # from the first of these to today
     searches: int
     week: int  # one that has lines on all its days
 
@@ -47,9 +48,13 @@ def row_bytes(bucket: SlowBucket, week: int) -> float:
 
 
 def add_lists(year: Cost, reads: list[Request], scale: Scale) -> None:
-    """Day lists and listings. A day has 24 objects whatever its size; only days with lines have more than a few bytes."""
-    lists = [read for read in reads if not read.key or "/days/" in read.key]
-    year.add(lists, 365 / scale.listed_days / scale.searches, scale.listed_days / scale.days)
+    """Day lists and listings. A day of 10 GB has 24 objects, too."""
+    year.add([read for read in reads if "/days/" in read.key], 365 / scale.days / scale.searches)
+    listings = [read for read in reads if not read.key]
+    year.add(listings, 1 / scale.searches)
+    if listings:
+        year.requests += KEYS_OF_YEAR / PAGE_KEYS
+        year.bytes += KEYS_OF_YEAR * LISTED_KEY_BYTES
 
 
 def with_weeks(bucket: SlowBucket, reads: list[Request], scale: Scale) -> Cost:
