@@ -42,6 +42,15 @@ TEST_CASE("weeks: one store builds a week once its days have lists, and nobody d
   CHECK(c.requests("DELETE", "weeks/") == 0);
 }
 
+TEST_CASE("weeks: one that somebody deletes is built again, also on its first day") {
+  cluster_with_last_week c(1);
+  c.skip(std::chrono::hours(7));
+  REQUIRE(c.has_heads(1));
+  c.world.run_for(c.hold);
+  for (const std::string& key : c.keys("weeks/")) c.s3.objects().erase(key);
+  CHECK(c.has_heads(1));
+}
+
 TEST_CASE("B8 history 31: a week that stays half-written is reported, and deleted after a day") {
   cluster_with_last_week c(1);
   bool refuse_heads = true;

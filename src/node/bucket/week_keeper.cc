@@ -62,10 +62,8 @@ std::vector<bucket::week_job> week_keeper::find_jobs(const bucket::contents& all
     const week_id id{job.week, job.of_class};
     week_state& state = current[id] = weeks_[id];
     const bool recent = job.stored && bucket_clock < job.stored->modified + times_.day();
-    if (recent || state.settled == job.fingerprint()) {
-      state = {state.settled};
-      continue;
-    }
+    if (recent) state = {};
+    if (recent || state.settled == job.fingerprint()) continue;
     const boot_time boot = parts_.env.clock.boot();
     if (!state.next_try) {
       state.next_try =
