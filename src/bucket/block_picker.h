@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "bucket/opened_object.h"
-#include "oklog/bucket/week_sieve.h"
+#include "bucket/week_sieve.h"
 #include "oklog/store/select.h"
 
 namespace oklog::bucket {

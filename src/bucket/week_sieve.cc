@@ -1,4 +1,4 @@
-#include "oklog/bucket/week_sieve.h"
+#include "bucket/week_sieve.h"
 
 #include "bucket/cluster_lister.h"
 #include "bucket/read_week_head.h"
