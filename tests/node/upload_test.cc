@@ -77,9 +77,12 @@ TEST_CASE("B1 history 1: if a store dies during an upload, the next one uploads"
   c.start_cluster();
   REQUIRE(c.send_records(0, c.noisy_lines(c.old, 4000)));
   REQUIRE(c.world.run_until([&] { return c.uploads() == 1; }, c.hold));  // its head has arrived
-  c.kill(c.last_caller());
-  c.world.run_for(std::chrono::seconds(1));
-  REQUIRE(c.objects() == 0);
+  const std::size_t first = c.last_caller();
+  c.host(first).kill();
+  REQUIRE(c.world.run_until([&] { return c.uploads() == 2; }, c.hold));
+  CHECK(c.last_caller() != first);
+  CHECK(c.objects() == 0);
+  c.kill(first);
   REQUIRE(c.uploaded(1));
   CHECK(c.records_in_objects() == record_counts{4000});
 }

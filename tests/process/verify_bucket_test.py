@@ -22,7 +22,7 @@ class VerifyBucket(ClusterCase):
     def test_it_names_the_price_and_finds_a_flipped_bit(self):
         then = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=40)
         log = self.private_file("old.log", "".join(f"{then:%Y-%m-%dT%H:%M:%SZ} GET /tea/{i}\n" for i in range(1000)))
-        self.assertEqual(oklog.run("forward", log, "tcp://" + self.only.durable).returncode, 0)
+        self.assertEqual(oklog.run("forward", "-time", "line", log, "tcp://" + self.only.durable).returncode, 0)
         oklog.until(lambda: self.only.metric("oklog_bucket_uploads_total") == 1, "the hour to be uploaded")
         [key] = self.s3.keys("/hours/")
         sound = self.s3.get(key)
@@ -33,7 +33,7 @@ class VerifyBucket(ClusterCase):
         self.assertIn(b"1 object compared with the day lists; -bucket also reads them", listed.stdout)
         read = self.verify("-bucket", "-json")
         self.assertEqual(read.returncode, 1, read.stdout)
-        self.assertIn(b"less than a cent", read.stderr)
+        self.assertIn(b"under $0.01", read.stderr)
         self.assertEqual(["prod/" + d["object"] for d in json.loads(read.stdout)["bucket"]["damaged"]], [key])
         oklog.until(lambda: self.only.metric("oklog_bucket_uploads_total") == 2, "the hour to be uploaded again")
         self.assertEqual(self.verify("-bucket").returncode, 0)
