@@ -8,24 +8,11 @@
 
 namespace oklog::cmd {
 
-std::string with_commas(std::uint64_t n) {
-  std::string digits = std::to_string(n);
-  for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, ",");
-  return digits;
-}
-
 std::string age_text(std::int64_t s) {
   if (s < 60) return std::to_string(s) + "s";
   if (s < 3600) return std::to_string(s / 60) + "m" + std::to_string(s % 60) + "s";
   if (s < 86400) return std::to_string(s / 3600) + "h" + std::to_string(s % 3600 / 60) + "m";
   return std::to_string(s / 86400) + "d" + std::to_string(s % 86400 / 3600) + "h";
-}
-
-std::string dollars_text(double dollars) {
-  const auto cents = static_cast<std::uint64_t>(std::llround(std::clamp(dollars, 0.0, 1e15) * 100));
-  if (cents == 0) return dollars > 0 ? "under $0.01" : "$0";
-  if (cents >= 10'000) return "$" + with_commas((cents + 50) / 100);
-  return "$" + std::to_string(cents / 100) + "." + std::to_string(100 + cents % 100).substr(1);
 }
 
 std::string hour_text(const std::optional<wall_time>& time) {

@@ -12,9 +12,7 @@
 
 namespace oklog::cmd {
 
-std::string with_commas(std::uint64_t n);    // "1,208"
 std::string age_text(std::int64_t seconds);  // "42s", "3m5s", "7h12m", "12d4h"
-std::string dollars_text(double dollars);    // "under $0.01", "$2.50", "$1,208"
 // "2026-12-22 15:00 UTC", since people take a time without a zone for local. Empty without a time.
 std::string hour_text(const std::optional<wall_time>& time);
 // Of `width` characters, so much of which is full: "[####......]". `share` from 0 to 1.

@@ -1,5 +1,7 @@
 #include "oklog/base/size_text.h"
 
+#include <algorithm>
+#include <cmath>
 #include <cstdio>
 #include <vector>
 
@@ -28,6 +30,19 @@ std::string bytes_text(std::uint64_t bytes) {
 
 std::string count_text(std::uint64_t n) {
   return scaled_text(n, {"", "k", "M", "G", "T", "P", "E"});
+}
+
+std::string with_commas(std::uint64_t n) {
+  std::string digits = std::to_string(n);
+  for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, ",");
+  return digits;
+}
+
+std::string dollars_text(double dollars) {
+  const auto cents = static_cast<std::uint64_t>(std::llround(std::clamp(dollars, 0.0, 1e15) * 100));
+  if (cents == 0) return dollars > 0 ? "under $0.01" : "$0";
+  if (cents >= 10'000) return "$" + with_commas((cents + 50) / 100);
+  return "$" + std::to_string(cents / 100) + "." + std::to_string(100 + cents % 100).substr(1);
 }
 
 }  // namespace oklog

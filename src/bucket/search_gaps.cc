@@ -1,8 +1,6 @@
 #include "bucket/search_gaps.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 
 #include "oklog/base/size_text.h"
 
@@ -11,14 +9,6 @@ namespace {
 
 std::string gap_time(std::uint64_t ms) {
   return format_rfc3339(from_unix_ms(static_cast<std::int64_t>(ms)));
-}
-
-std::string gap_price(double requests) {
-  const double dollars = requests * price_of_request;
-  if (dollars < 0.01) return "under $0.01";
-  std::array<char, 48> text{};
-  std::snprintf(text.data(), text.size(), "$%.2f", dollars);
-  return text.data();
 }
 
 // Of objects that fail for the same kind of reason.
@@ -115,7 +105,8 @@ std::string search_gaps::cost_of_rest(const std::vector<object_ptr>& objects,
   const double bytes = rest * std::min(1.0, read / std::max(done, 1.0));
   const double requests = std::max(1.0, static_cast<double>(used.requests) * bytes / read);
   return ". The rest would read about " + bytes_text(static_cast<std::uint64_t>(bytes)) + " in " +
-         count_text(static_cast<std::uint64_t>(requests)) + " requests (" + gap_price(requests) +
+         count_text(static_cast<std::uint64_t>(requests)) + " requests (" +
+         dollars_text(requests * price_of_request) +
          " at AWS's list price, plus any charge for traffic)";
 }
 

@@ -78,7 +78,7 @@ class BucketFiles(unittest.TestCase):
         self.assertRegex(err, r"bucket +\d+  request\(s\), which read [\d.]+ .?i?B")
         self.assertIn("later lines may be only on the nodes", err)
         self.assertNotIn("part of an id", err)
-        self.assertEqual(self.query("nowhere", code=1)[0], "")
+        self.assertIn("the bucket's lines begin at", self.query("-from", "2020-01-01", "nowhere", code=1)[1])
 
     def test_part_of_an_id_is_found_and_its_cost_is_named(self):
         out, err = self.query(trace(5)[2:14])

@@ -1,13 +1,14 @@
 #include "cmd/oklog/query/bucket_archive.h"
 
 #include <algorithm>
+#include <utility>
 
-#include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/archive.h"
 #include "cmd/oklog/query/bucket_scan.h"
 #include "cmd/oklog/query/request.h"
+#include "oklog/base/size_text.h"
 #include "oklog/bucket/id_range.h"
 #include "oklog/bucket/index.h"
 #include "oklog/query/terminal.h"
@@ -34,6 +35,7 @@ class bucket_source final : public archive_source {
     bucket::caller by;
     const auto contents =
         co_await bucket::read_contents(env_, client_, window_of(from), window_of(to), by, cluster_);
+    if (!contents && contents.error().code == errc::not_found) co_return contents.error();
     if (!contents) co_return with_context(format(client_.where()), contents.error());
     bucket::wanted_hours wanted{window_of(from), window_of(to)};
     wanted.topic = [&q](std::string_view topic) { return q.wants_topic(topic); };
@@ -43,7 +45,10 @@ class bucket_source final : public archive_source {
     wanted.to = window_of(q.to);
     const bucket::found_objects found = (*contents)->find(wanted);
     covered_ = found.covered;
-    if (!from_given_) covered_.since.reset();  // nobody asked for what is gone
+    // Earlier lines may have expired, or never have been uploaded.
+    if (const auto since = std::exchange(covered_.since, {}); since && from_given_) {
+      (void)complain("the bucket's lines begin at " + format_rfc3339(*since));
+    }
     if (found.until) {
       (void)complain("the bucket is complete up to " + format_rfc3339(*found.until) +
                      "; later lines may be only on the nodes");
@@ -86,7 +91,7 @@ class bucket_source final : public archive_source {
       if (!quiet_) continue;
       const auto took = std::chrono::round<std::chrono::seconds>(env_.clock.boot() - begun);
       show_progress("searching, " + format_duration(took) + ", " +
-                    with_commas(client_.total().requests) + " requests, " +
+                    with_commas(client_.total().requests) + " request(s), " +
                     bytes_text(client_.total().bytes_read) + " (Ctrl-C stops)");
     }
   }
