@@ -158,3 +158,26 @@ TEST_CASE(
   CHECK_FALSE(c.judge(body));
   CHECK(check_complete({}, {claim::complete, 0, true}, 3s, *read_lines(body), c.book));
 }
+
+TEST_CASE("answers: a later `since` excuses only lines whose own topic is past its time (R10)",
+          "[history]") {
+  case_book c;
+  answer_claim says{claim::complete, 5000};
+  says.kept_from_ms["default"] = 2000;
+  REQUIRE(c.book.committed(0, at(1001), 2s));
+  REQUIRE(c.book.committed(1, at(1002), 2s));
+  CHECK(check_complete({}, says, 3s, {}, c.book));
+  says.kept_from_ms["default"] = 1002;
+  CHECK_FALSE(check_complete({}, says, 3s, {}, c.book));
+  CHECK_FALSE(check_count({}, says, 3s, 0, c.book));
+}
+
+TEST_CASE("answers: a record that the bucket lost may be missing only if that is said (B8)",
+          "[history]") {
+  case_book c;
+  c.book.release(0);
+  REQUIRE(c.book.committed(1, at(1002), 2s));
+  c.book.give_up(at(1002));
+  CHECK_FALSE(check_complete({}, {claim::complete, 0, false}, 3s, {}, c.book));
+  CHECK(check_complete({}, {claim::complete, 0, true}, 3s, {}, c.book));
+}

@@ -44,6 +44,19 @@ TEST_CASE("history: standing queries give all there is, and move with their node
   CHECK(out.given_elsewhere > 0);
 }
 
+TEST_CASE("history: only seeds from 7,000,000 on have rules, a bucket and their faults",
+          "[history]") {
+  for (const std::uint64_t first : {1, 3'000'001, 4'000'001, 5'000'001, 6'000'001, 7'000'001}) {
+    bool keeps = false;
+    for (std::uint64_t seed = first; seed < first + 20; ++seed) {
+      const plan p = draw_plan(some_history(seed));
+      keeps |= p.keeps || p.bucket;
+      for (const fault_event& e : p.events) keeps |= is_of_keeping(e.what);
+    }
+    CHECK(keeps == (first > 7'000'000));
+  }
+}
+
 TEST_CASE("history: a kind of fault that is left out changes nothing about the others",
           "[history]") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
