@@ -118,10 +118,19 @@ class judge {
     return std::string(kind) + " " + format(id) + (api.empty() ? "" : " at " + api);
   }
 
-  // What is older is too old for some store, and not promised.
+  // What is older is too old for some store, and not promised. Where topics have rules, `since` is
+  // that of the one kept shortest: lines of the others are still missed before it.
   std::uint64_t covers_from_ms() const {
     if (!covered_.since) return who_.from_ms;
-    return std::max(who_.from_ms, static_cast<std::uint64_t>(unix_ms(*covered_.since)));
+    auto since_ms = static_cast<std::uint64_t>(unix_ms(*covered_.since));
+    const removal_floors all = who_.roster.floors();
+    const topic_floors& floors = who_.bucket_answered ? all.discarded : all.off_disk;
+    if (!floors.named().empty()) {
+      const std::uint64_t lowest =
+          who_.asked != nullptr ? lowest_floor(floors, *who_.asked) : floors.lowest();
+      since_ms = std::min(since_ms, lowest * window_ms);
+    }
+    return std::max(who_.from_ms, since_ms);
   }
 
   // --- ingesters
