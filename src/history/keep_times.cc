@@ -90,7 +90,9 @@ const keep_times::limits& keep_times::of(const std::string& topic) {
 
 std::int64_t keep_times::recent_from_ms() {
   for (auto& [topic, t] : topics_) advance(t);
-  return left_for_bucket_ms_ + 25h / 1ms;
+  // A day above the floor is read too, but never the last day.
+  const std::int64_t last_day_ms = unix_ms(nodes_.now() + clock_error_ - 23h);
+  return std::max(left_for_bucket_ms_, std::min(left_for_bucket_ms_ + 25h / 1ms, last_day_ms));
 }
 
 }  // namespace oklog::history

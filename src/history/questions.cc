@@ -62,7 +62,7 @@ questions::questions(sim::world& world, fleet& nodes, disk_judge& disks, const p
       times_(times),
       wrong_(std::move(wrong)),
       random_(p.seed ^ 0x71756572),
-      first_day_ms_(unix_ms(std::chrono::floor<std::chrono::days>(nodes.now()))) {}
+      begun_(nodes.now()) {}
 
 std::optional<std::size_t> questions::some_store() {
   std::vector<std::size_t> all;
@@ -124,31 +124,37 @@ answer_claim questions::claim_of(const reply& r) {
     const auto since = parse_rfc3339(summary["since"].get<std::string>());
     if (since) says.since_ms = unix_ms(*since);
   }
-  check_since(says, summary.dump());
+  check_since(says, summary);
   says.gives_up = summary.is_object() && summary.contains("given_up");
   return says;
 }
 
 // Nothing is too old before its time is over, by whatever clock.
-void questions::check_since(answer_claim& says, const std::string& summary) {
+void questions::check_since(answer_claim& says, const json& summary) {
   std::int64_t latest_ms = unix_ms(disks_.newest_clock() - plan_.settings.st.log.retention.retain);
   if (plan_.keeps) {
     latest_ms = says.kept_from_ms[unruled_topic] = times_.of(unruled_topic).gone;
     for (const std::string& topic : ruled_topics) {
       latest_ms = std::max(latest_ms, says.kept_from_ms[topic] = times_.of(topic).gone);
     }
-    // A bucket begins with its first day list, which is of the day before the history at the
-    // latest.
-    if (plan_.bucket) latest_ms = std::max(latest_ms, first_day_ms_);
   }
-  if (says.since_ms > latest_ms) wrong_("an answer leaves out what is not too old: " + summary);
+  if (plan_.bucket) {
+    // A bucket begins with its first day list. A node that has not listed it yet promises only what
+    // is on the disks since the cluster began. Either way no line may be missing before its time.
+    const bool disks_only = text_in(summary, "since") == text_in(summary, "on_disks_since");
+    const wall_time first_day = std::chrono::floor<std::chrono::days>(begun_);
+    latest_ms = std::max(latest_ms, unix_ms(disks_only ? begun_ + 5min : first_day));
+  }
+  if (says.since_ms <= latest_ms) return;
+  wrong_("an answer leaves out what is not too old: " + summary.dump());
 }
 
 void questions::note_bucket(const question& q, const reply& r) {
   if (!plan_.bucket) return;
   const bool asked = parse_json(trailer(r, "X-Oklog-Summary")).contains("bucket");
   const bool recent = static_cast<std::int64_t>(q.from.ms()) >= times_.recent_from_ms();
-  if (asked && recent && !plan_.fire) {
+  // What is recent depends on the node's clock, and on what it has adopted.
+  if (asked && recent && !plan_.fire && !plan_.has(fault::clock_ahead)) {
     wrong_("B7: a question about recent lines went to the bucket: " + parameters(q));
   }
   const auto lines = read_lines(r.body);
@@ -190,7 +196,9 @@ void questions::judge(std::size_t node, const std::string& target, const reply& 
 
 // Clocks may be ahead of the one who is asked, also when it answers.
 bool questions::now_is_everything(std::size_t node) {
-  const wall_time now = nodes_.host(node).env().clock.now();
+  wall_time now = nodes_.host(node).env().clock.now();
+  // A node whose clock is far ahead goes by the others' clocks.
+  if (plan_.keeps && now > nodes_.now() + 24h) now = nodes_.now();
   return disks_.newest_clock() <= now + std::chrono::milliseconds(clock_skew_max_ms);
 }
 

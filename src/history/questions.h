@@ -9,6 +9,7 @@
 #include "history/answers.h"
 #include "history/disk_judge.h"
 #include "history/fleet.h"
+#include "oklog/base/json.h"
 
 namespace oklog::history {
 
@@ -60,7 +61,7 @@ class questions {
   env::awaitable<void> ask_context(std::size_t node);
   question draw_question();
   void draw_old_range(question& q);
-  void check_since(answer_claim& says, const std::string& summary);
+  void check_since(answer_claim& says, const json& summary);
   void note_bucket(const question& q, const reply& r);
   std::optional<std::size_t> some_store();
   answer_claim claim_of(const reply& r);
@@ -77,7 +78,7 @@ class questions {
   keep_times& times_;
   std::function<void(std::string)> wrong_;
   prng random_;
-  std::int64_t first_day_ms_;  // when the day began on which the history begins
+  wall_time begun_;
   answer_figures figures_;
 };
 
