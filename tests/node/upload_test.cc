@@ -72,6 +72,22 @@ TEST_CASE("B3: after a start, an hour stays until its object was seen for a hold
   }
 }
 
+TEST_CASE("B3: in a day that has long had a list, a new object is held, and read again", "[node]") {
+  upload_cluster c(1);
+  const duration hold = c.config[0].st.bucket.timing.hold = std::chrono::minutes(3);
+  c.start_cluster();
+  c.send_hour(0, c.old, 100);
+  REQUIRE(c.old_hour_leaves(hold * 4));
+  c.skip(hold);
+  c.send_hour(0, c.old, 5, "late");
+  REQUIRE(c.uploaded(2));
+  c.world.run_for(hold - std::chrono::seconds(5));
+  CHECK(c.anybody_has(c.old));
+  for (const std::string& key : c.keys("/hours/")) c.s3.objects().at(key).archived = true;
+  CHECK_FALSE(c.old_hour_leaves(hold * 2));
+  CHECK(c.says(0, "archive class"));
+}
+
 TEST_CASE("B1 history 1: if a store dies during an upload, the next one uploads", "[node]") {
   upload_cluster c(2);
   c.start_cluster();
