@@ -147,7 +147,7 @@ result<list_entry> parse_list_entry(const json& line, std::uint64_t day) {
     return fail(errc::corruption, "the object belongs to another day");
   }
   if (object.listed ? name_object(object.name.where, object.digest, object.labels) != object.name
-                    : entry.state == object_state::live) {
+                    : entry.state <= object_state::live) {
     return fail(errc::corruption, "the object's name does not follow from its digests");
   }
   return entry;

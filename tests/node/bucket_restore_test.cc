@@ -104,10 +104,9 @@ TEST_CASE("B10: adopted objects expire at their own age, not by the new flags", 
 
 TEST_CASE("B11: a cluster that was adopted and still runs is only read", "[node]") {
   separate_clusters c(2);
-  c.keep_in_bucket(240h);
   c.start_one(0);
   const std::string old = c.cluster_id(0);
-  c.move_to_bucket({c.hour() - 237});
+  c.move_to_bucket({c.hour() - 100});
   c.host(0).pause();
   c.world.run_for(5s);
   c.start_one(1);
@@ -115,13 +114,11 @@ TEST_CASE("B11: a cluster that was adopted and still runs is only read", "[node]
   c.host(0).resume();
   CHECK(c.soon([&] { return c.says(1, old + " was adopted, but is still writing"); }));
   c.s3.requests().clear();
-  // It writes again before the other looks.
-  c.host(1).pause();
-  c.skip(4h);
-  c.world.run_for(10s);
-  c.host(1).resume();
-  c.world.run_for(4 * c.hold);
-  CHECK(c.keys("hours/").empty());
+  // A day that is not due for its own cluster would get a list at once.
+  c.send_hour(0, c.hour() - 4, 10);
+  REQUIRE(c.soon([&] { return c.keys("hours/").size() == 2; }));
+  c.world.run_for(2 * c.hold);
+  CHECK(c.lines_and_coverage(1) == "20 full");
   for (const sim::s3_request& r : c.s3.requests()) {
     const bool changes = r.method == "PUT" || r.method == "DELETE";
     if (r.from == c.host(1).ip() && changes) REQUIRE(r.key.find(old) == r.key.npos);
