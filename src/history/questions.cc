@@ -173,7 +173,14 @@ env::awaitable<std::string> questions::ask_recent(std::size_t node) {
   judge(node, target, r, check_answer(q, claim_of(r), asked, r.body, book_));
   note_bucket(q, r);
   if (trailer(r, "X-Oklog-Coverage") == "full") co_return "";
-  co_return trailer(r, "X-Oklog-Summary");
+  // Clocks that differ by minutes make the last day partial, with or without a bucket.
+  const std::string summary = trailer(r, "X-Oklog-Summary");
+  const std::vector<std::string> missing = texts_in(parse_json(summary), "missing");
+  const auto of_clocks = [](const std::string& s) { return s.find(": its clock is ") != s.npos; };
+  if (!plan_.skews.empty() && !missing.empty() && std::ranges::all_of(missing, of_clocks)) {
+    co_return "";
+  }
+  co_return summary;
 }
 
 // What is owed by now: who was unheard of may be known to all.
