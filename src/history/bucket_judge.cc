@@ -67,6 +67,8 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
   auto content = read_store_file(name, bytes);
   if (!content || content->damaged) {
     if (!plan_.has(fault::bucket_halves)) wrong_("B1: the new object " + key + " is unreadable");
+    // If its partition changes or expires before the next attempt, only an operator gets rid of it.
+    has_lost_ = true;
     return note_lost(key);
   }
   const auto [at, is_new] = objects_.try_emplace(key);

@@ -90,9 +90,9 @@ void disk_judge::note_fire() {
   objects_.refresh();
   for (std::uint64_t n = 0; n < book_.size(); ++n) {
     for (const sent_line::record& r : book_[n].records) {
-      if (!objects_.has(r.id) && !book_[n].given_up) book_.drop(r.id);
+      if (!objects_.has(r.id)) book_.drop(r.id);
     }
-    if (book_[n].records.empty()) book_.release(n);
+    if (book_[n].records.empty()) book_.drop_unseen(n);
   }
   holdings_.clear();
   flipped_.clear();

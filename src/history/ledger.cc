@@ -102,16 +102,23 @@ void ledger::release_lost() {
 }
 
 void ledger::give_up(const ulid& id) {
-  release_lost({numbers_.at(id)});
+  const std::uint64_t number = numbers_.at(id);
+  const bool was_owed = !lines_[number].released || lines_[number].given_up;
   drop(id);
+  lines_[number].given_up = was_owed;
 }
 
 void ledger::drop(const ulid& id) {
-  sent_line& l = lines_[numbers_.at(id)];
-  l.released = true;
-  for (sent_line::record& r : l.records) {
+  const std::uint64_t number = numbers_.at(id);
+  drop_unseen(number);
+  for (sent_line::record& r : lines_[number].records) {
     if (r.id == id) r.committed.reset();
   }
+}
+
+void ledger::drop_unseen(std::uint64_t number) {
+  lines_[number].released = true;
+  lines_[number].given_up = false;
 }
 
 const sent_line* ledger::line_of(const ulid& id) const {

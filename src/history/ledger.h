@@ -72,6 +72,8 @@ class ledger {
   void give_up(const ulid& id);
   // A record may be gone without a word.
   void drop(const ulid& id);
+  // The same for a line of which nobody has seen a record.
+  void drop_unseen(std::uint64_t number);
 
   std::size_t size() const { return lines_.size(); }
   const sent_line& operator[](std::uint64_t number) const { return lines_[number]; }

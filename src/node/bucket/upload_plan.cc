@@ -97,7 +97,7 @@ bool upload_plan::uploaded_today(const bucket::contents& known,
   if (ledger_.fault_of(name) != object_fault::none) return false;
   const wall_time now = parts_.client.clock().value_or(parts_.env.clock.now());
   return std::ranges::any_of(known.objects_of(name.where), [&](const bucket::object_ptr& o) {
-    return now - o->modified < parts_.options.timing.day();
+    return std::chrono::abs(now - o->modified) < parts_.options.timing.day();
   });
 }
 
