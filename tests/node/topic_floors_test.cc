@@ -82,7 +82,7 @@ TEST_CASE("K12, B7: the floors of a question are those of its topics, over all s
     query q;
     q.topics = std::move(topics);
     return std::vector{node::off_disk_below(both, &q), node::discarded_below(both, &q),
-                       node::moved_below(both, &q), node::lowest_floor(both.floors().discarded, q)};
+                       node::moved_below(both, &q), lowest_floor(both.floors().discarded, q)};
   };
   using windows = std::vector<std::uint64_t>;
   CHECK(floors_of({"audit"}) == windows{5, 5, 0, 5});

@@ -1,15 +1,10 @@
 // Where the floors lie for the topics of one question (rules K12, B7). Pure.
 #pragma once
 
-#include "oklog/base/topic_floors.h"
 #include "oklog/cluster/roster.h"
-#include "oklog/query/query.h"
+#include "oklog/query/asked_floors.h"
 
 namespace oklog::node {
-
-// Of any topic that `asked` may find. Null: of all topics.
-std::uint64_t highest_floor(const topic_floors& floors, const query* asked);
-std::uint64_t lowest_floor(const topic_floors& floors, const query& asked);
 
 // Below this window, hours of these topics may have left the disk of some store.
 std::uint64_t off_disk_below(const cluster::roster& who, const query* asked);

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/coverage/query_floors.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/window.h"
 #include "oklog/env/repeat.h"
+#include "oklog/query/asked_floors.h"
 
 namespace oklog::node {
 namespace {
