@@ -3,8 +3,8 @@
 #include <catch2/catch.hpp>
 #include <map>
 
-#include "bucket/cache_file.h"
-#include "bucket/fetched_file.h"
+#include "bucket/search/cache_file.h"
+#include "bucket/search/fetched_file.h"
 #include "oklog/sim/world.h"
 
 using namespace oklog;

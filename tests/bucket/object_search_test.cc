@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "bucket/range_plan.h"
+#include "bucket/search/range_plan.h"
 #include "bucket/searched_bucket.h"
 #include "oklog/bucket/footer.h"
 #include "oklog/store/find_costs.h"

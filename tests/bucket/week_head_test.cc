@@ -1,8 +1,8 @@
-#include "bucket/week_head.h"
+#include "bucket/weeks/week_head.h"
 
 #include <catch2/catch.hpp>
 
-#include "bucket/week_layout.h"
+#include "bucket/weeks/week_layout.h"
 #include "oklog/base/prng.h"
 
 namespace oklog::bucket {

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "bucket/week_head.h"
 #include "bucket/week_world.h"
+#include "bucket/weeks/week_head.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/store/select.h"
 

@@ -7,7 +7,7 @@
 
 #include "bucket/filled_bucket.h"
 #include "bucket/sim_bucket.h"
-#include "bucket/week_sieve.h"
+#include "bucket/weeks/week_sieve.h"
 #include "oklog/bucket/week_builder.h"
 #include "oklog/columns/encoder.h"
 #include "segment/gram_hash.h"

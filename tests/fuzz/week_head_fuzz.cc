@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "bucket/week_filters.h"
+#include "bucket/weeks/week_filters.h"
 
 namespace {
 
