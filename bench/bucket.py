@@ -148,7 +148,8 @@ class Run:
 
     def measure(self, by_node: bool, questions: list[list[str]], lines: int) -> tuple[Cost, list[Request]]:
         """The median time, and the mean of requests and bytes."""
-        self.bucket.reads = reads = []
+        reads: list[Request] = []
+        self.bucket.reads = reads
         times = []
         for flags in questions:
             seconds, answer = self.ask(by_node, *flags)
