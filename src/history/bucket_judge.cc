@@ -288,6 +288,8 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
   if (flips) {
     bytes[(which >> 16) % bytes.size()] ^= 1;
     if (hour) damaged_.insert(key);
+    // Rule B3 reads only the footer, so no store can be blamed for relying on it.
+    if (const auto at = objects_.find(key); at != objects_.end()) at->second.was_held = true;
     return;
   }
   nodes_.bucket().objects().erase(key);
