@@ -7,8 +7,8 @@ function(oklog_module name)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${name}/*.cc)
   if(sources)
     add_library(oklog_${name} STATIC ${sources})
-    # Asio and Beast are long enough by themselves.
-    set_source_files_properties(src/env/asio.cc src/http/beast.cc
+    # Asio and Beast are long enough by themselves, and tls_random.cc must be first to include OpenSSL.
+    set_source_files_properties(src/env/asio.cc src/http/beast.cc src/sim/tls_random.cc
                                 PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
     target_include_directories(oklog_${name} PRIVATE ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(oklog_${name} PUBLIC oklog_flags Boost::headers ${M_USES} ${M_LIBS})

@@ -199,7 +199,7 @@ std::vector<std::uint64_t> list_writer::due_days(const bucket::stored_cluster& c
 bucket::day_ptr list_writer::day_now(const ulid& cluster, std::uint64_t day) const {
   const bucket::contents_ptr known = parts_.index.current();
   const bucket::stored_cluster* stored = known ? known->cluster(cluster) : nullptr;
-  if (const bucket::day_ptr found = stored != nullptr ? stored->day(day) : nullptr) return found;
+  if (bucket::day_ptr found = stored != nullptr ? stored->day(day) : nullptr) return found;
   auto empty = std::make_shared<bucket::stored_day>();
   empty->day = day;
   return empty;
