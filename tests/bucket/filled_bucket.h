@@ -36,6 +36,7 @@ class filled_bucket {
     std::map<std::uint64_t, std::map<std::string, plain_records>> by_window;
     for (const plain_record& r : unique(records)) by_window[window_of(r.id)][r.topic].push_back(r);
     std::vector<bucket::object_ptr> objects;
+    objects.reserve(by_window.size());
     for (const auto& [window, by_topic] : by_window) {
       objects.push_back(put_file(segment_of({window, how.shard}, by_topic, how)));
     }
@@ -139,7 +140,9 @@ class filled_bucket {
         if (how.filters) filter = build_filter(b.text(), block.bytes.size());
         std::vector<stream_share> shares;
         if (!how.labels.empty()) shares = shares_of(b);
-        REQUIRE((*writer)->append(std::move(block), topic, digest, std::move(filter), shares));
+        const auto appended =
+            (*writer)->append(std::move(block), topic, digest, std::move(filter), shares);
+        REQUIRE(appended);
       }
     }
     const auto published = (*writer)->publish();

@@ -117,6 +117,7 @@ TEST_CASE_METHOD(indexed_bucket, "index: calls that overlap share one listing") 
   server.requests().clear();
   int done = 0;
   std::vector<env::awaitable<void>> calls;
+  calls.reserve(5);
   for (int i = 0; i < 5; ++i) calls.push_back(refresh_into(done));
   world.run(env::all(world.loop(), std::move(calls)));
   CHECK(done == 5);

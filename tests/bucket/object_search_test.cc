@@ -80,7 +80,7 @@ TEST_CASE_METHOD(object_bench,
   const searched found = find({});
   CHECK(count_lines_of(found.text) == 100);
   CHECK_THAT(found.covered.missing.at(0), Contains("is damaged: " + objects[0]->key()));
-  for (const std::size_t size : {3000, 5, 0}) {
+  for (const std::size_t size : {3000U, 5U, 0U}) {
     stored(objects[0]).bytes.resize(size);
     CHECK(footer_of(objects[0]->name, objects[0]->bytes).error().code == errc::corruption);
   }
@@ -120,7 +120,7 @@ TEST_CASE_METHOD(object_bench, "search: part of an id in columns is found, and t
 }
 
 TEST_CASE("search: ranges within 256 KiB of each other are joined, up to 8 MiB") {
-  constexpr std::uint64_t gap = 256 * 1024;
+  constexpr std::uint64_t gap = std::uint64_t{256} * 1024;
   const auto requests = [](const std::vector<bucket::byte_range>& ranges) {
     return bucket::join_ranges(ranges, bucket::block_join_limits).size();
   };
@@ -170,7 +170,7 @@ TEST_CASE_METHOD(object_bench, "B13: a block without its hash makes the answer p
   use_cache();
   add_hours(1, 5000);
   const store_block& block = segments[0]->footer.blocks[20];
-  char& byte = stored(objects[0]).bytes[block.offset + GENERATE(40, 1500)];
+  char& byte = stored(objects[0]).bytes[block.offset + GENERATE(40U, 1500U)];
   byte ^= 1;
   const searched found = find({});
   CHECK(count_lines_of(found.text) == 4900);

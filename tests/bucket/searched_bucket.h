@@ -38,7 +38,7 @@ inline plain_records hour_of_lines(std::uint64_t hour, std::size_t count,
 // host=web7 to host=web9.
 inline stream_labels hosts_of_streams() {
   stream_labels labels;
-  for (const std::uint64_t stream : {7, 8, 9}) {
+  for (const std::uint64_t stream : {7U, 8U, 9U}) {
     std::vector<label> host{{"host", "web" + std::to_string(stream)}};
     labels.add(stream, std::make_shared<const label_set>(std::move(host)));
   }

@@ -154,7 +154,7 @@ TEST_CASE("K22 a week keeps every block with a match, and hardly more than its o
     lines.fill(w);
     w.options.part_bytes = seed % 2 == 0 ? 2000 : 1'000'000;
     w.options.rows_bytes = 1 << seed * 2;
-    w.options.sort_bytes = 200 << seed;
+    w.options.sort_bytes = std::size_t{200} << seed;
     CHECK(w.build().flaws.empty());
     for (int i = 0; i < 60; ++i) {
       const parameters asked = lines.some_query();
@@ -184,7 +184,7 @@ TEST_CASE("weeks: an id in plain lines costs about one row for each halving of t
     blocks += w.blocks_left({{"q", random_hex(w.world.random())}});
     requests += w.used.requests - 1;  // the head
   }
-  CHECK(requests <= 50 * 14);
+  CHECK(requests <= 50UL * 14);
   CHECK(blocks <= 25);
   const made_object& object = w.objects.rbegin()->second;
   CHECK(w.sieve({{"q", trace_in(object, 77)}}).at(object.stored->name).blocks.has(77));

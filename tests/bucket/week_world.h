@@ -154,7 +154,9 @@ class week_world {
     block_filter filter;
     if (!planned.log2_bits) filter = build_filter(b.text(), block.bytes.size(), ids);
     if (planned.log2_bits > 0U) filter = filter_of_size(b.text(), *planned.log2_bits, ids);
-    REQUIRE(writer.append(std::move(block), "web", digest, std::move(filter), shares_of(b)));
+    const auto appended =
+        writer.append(std::move(block), "web", digest, std::move(filter), shares_of(b));
+    REQUIRE(appended);
   }
 
   sim::disk disk_;

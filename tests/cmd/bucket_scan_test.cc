@@ -49,7 +49,7 @@ void fill_at_random(scanned_bucket& b, prng& random) {
   for (std::uint64_t hour = 0; hour < random_hours; ++hour) {
     if (random.chance(1, 6)) continue;
     plain_records records = hour_of_lines(hour, 1 + random.below(4000));
-    for (const auto& [topic, stream] : {std::pair("api", 8), std::pair("audit", 9)}) {
+    for (const auto& [topic, stream] : {std::pair("api", 8U), std::pair("audit", 9U)}) {
       const plain_records more = hour_of_lines(hour, random.below(300), topic, stream);
       records.insert(records.end(), more.begin(), more.end());
     }
@@ -104,7 +104,7 @@ parameters ask_at_random(prng& random) {
 }  // namespace
 
 TEST_CASE("B2: objects give the same answers as their segments on a disk") {
-  const std::uint64_t seed = GENERATE(range(1, 9));
+  const std::uint64_t seed = GENERATE(range(1U, 9U));
   scanned_bucket b(seed);
   prng random(seed);
   fill_at_random(b, random);
@@ -115,7 +115,7 @@ TEST_CASE("B2: objects give the same answers as their segments on a disk") {
     CAPTURE(seed, n, asked);
     query q = b.query_for(asked);
     const searched found = b.find(q);
-    REQUIRE(found.covered.missing == std::vector<std::string>());
+    REQUIRE(found.covered.missing.empty());
     REQUIRE((found.text == b.on_disk(q)));
     if (!q.count_only) continue;
     q.count_only = false;
@@ -130,12 +130,12 @@ TEST_CASE("B2: objects give the same answers as their segments on a disk") {
 TEST_CASE("B13 history 4: counts and context are exact although all objects get other cuts") {
   const auto asked = GENERATE(parameters{{"count", "1"}, {"q", "error"}},
                               parameters{{"q", "abc"}, {"before", "2"}, {"after", "2"}});
-  const std::size_t before = GENERATE(3, 4, 5, 6);
+  const std::size_t before = GENERATE(3U, 4U, 5U, 6U);
   scanned_bucket b;
   b.add_hours(2, 5000);
   b.server.on_request([&](const sim::s3_request&) {
     if (b.server.requests().size() != before) return;
-    for (const std::uint64_t hour : {0, 1}) (void)b.filled.put(hour_of_lines(hour, 5000));
+    for (const std::uint64_t hour : {0U, 1U}) (void)b.filled.put(hour_of_lines(hour, 5000));
   });
   const searched found = b.find(asked);
   CHECK(found.covered.state == coverage_state::full);

@@ -79,7 +79,7 @@ class listed_cluster : public bucket_cluster {
 
   // A node's answer about the last hundred days: "20 full".
   std::string lines_and_coverage(std::size_t i = 0) {
-    const std::string text = get(i, "/store/query?from=2400h&format=json&summary");
+    std::string text = get(i, "/store/query?from=2400h&format=json&summary");
     std::vector<std::string_view> lines = split(trim(text), '\n');
     const auto summary = nlohmann::json::parse(lines.back(), nullptr, false);
     if (!summary.contains("coverage")) return text;

@@ -102,7 +102,7 @@ TEST_CASE("K12, B7: the floors of a question are those of its topics, over all s
 
 TEST_CASE("K12, R10: since counts only the topics in question, whatever became of their rules",
           "[node]") {
-  keeping_stores c(GENERATE(1, 2));
+  keeping_stores c(GENERATE(1U, 2U));
   const std::size_t last = c.size() - 1;
   c.put({0, last}, 300, {"web", "audit"});
   c.put({0, last}, 200, {"web"});
@@ -110,11 +110,11 @@ TEST_CASE("K12, R10: since counts only the topics in question, whatever became o
   c.rule({{"audit", {90 * a_day, {}}}, {"debug", {a_day, {}}}});
   c.look_after_all();
   c.world.run_for(2min);
-  CHECK(c.complete_for(last, "topic=audit") == 90 * 24);
+  CHECK(c.complete_for(last, "topic=audit") == 90UL * 24);
   CHECK(lines_in(c.same("topic=audit")) == 10);
-  CHECK(c.complete_for(last, "topic=web") == 7 * 24);
-  CHECK(c.complete_for(last, "topic=web&topic=audit") == 7 * 24);
-  CHECK(c.complete_for(last, "where=topic!=debug") == 7 * 24);
+  CHECK(c.complete_for(last, "topic=web") == 7UL * 24);
+  CHECK(c.complete_for(last, "topic=web&topic=audit") == 7UL * 24);
+  CHECK(c.complete_for(last, "where=topic!=debug") == 7UL * 24);
   CHECK(c.complete_for(last, "topic=debug") <= 29);
   CHECK(c.complete_for(last, "") <= 29);
 
@@ -126,7 +126,7 @@ TEST_CASE("K12, R10: since counts only the topics in question, whatever became o
   c.rule({});
   c.world.run_for(2min);
   CHECK(c.complete_for(last, "topic=debug") == 29);
-  CHECK(c.complete_for(last, "topic=web") == 7 * 24);
+  CHECK(c.complete_for(last, "topic=web") == 7UL * 24);
 }
 
 TEST_CASE("K12: an old hour that is kept for one of its topics is repaired, once", "[node]") {
@@ -200,7 +200,7 @@ TEST_CASE("B4: the other stores know the floor before an hour leaves the disk", 
 
 TEST_CASE("B4: below the floor, repair and proofs leave out only what the bucket has", "[node]") {
   keeping_stores c(2);
-  for (const std::size_t i : {0, 1}) c.use_bucket(i);
+  for (const std::size_t i : {0U, 1U}) c.use_bucket(i);
   c.put({0, 1}, 200, {"web"});
   c.bucket.upload(c.log(0), c.present - 200);
   c.consume_at(1);
