@@ -38,14 +38,15 @@ struct fluent_node {
 };
 
 std::string part(std::string_view line, bool last) {
-  return array({text("9a1b"), seconds(1),
+  return array({text("9a1b"), intake::packed::seconds(1),
                 map({text("log"), text(line), text("partial_id"), text("7d1e"),
                      text("partial_last"), text(last ? "true" : "false")})});
 }
 
 // `at`: unix seconds.
 std::string chunk(std::string_view line, std::string_view name, std::uint64_t at = 1) {
-  return array({text("t"), array({array({seconds(at), map({text("log"), text(line)})})}),
+  return array({text("t"),
+                array({array({intake::packed::seconds(at), map({text("log"), text(line)})})}),
                 map({text("chunk"), text(name)})});
 }
 

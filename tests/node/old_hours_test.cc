@@ -153,8 +153,8 @@ TEST_CASE("K5: an ingester without a store accepts lines as old as the bucket ke
   c.config[1].st = {};
   c.start_cluster();
   c.world.run_for(1min);
-  CHECK(c.send_records(1, c.lines_of_hour(c.hour() - 99 * 24, 10)));
-  CHECK_FALSE(c.send_records(1, c.lines_of_hour(c.hour() - 101 * 24, 10)));
+  CHECK(c.send_records(1, c.lines_of_hour(c.hour() - 99UL * 24, 10)));
+  CHECK_FALSE(c.send_records(1, c.lines_of_hour(c.hour() - 101UL * 24, 10)));
   CHECK(c.soon([&] { return c.keys("hours/").size() == 1; }));
 }
 
@@ -164,13 +164,13 @@ TEST_CASE("K5, K8: a line older than its topic is kept is acknowledged, counted 
   for (node::config& one : c.config) one.st.bucket = {};
   c.config[2].store = false;
   c.start_cluster();
-  const std::uint64_t old = c.hour() - 30 * 24;
+  const std::uint64_t old = c.hour() - 30UL * 24;
   CHECK_FALSE(c.send_records(2, c.lines_of_hour(old, 10, "refused", "audit")));
   REQUIRE(c.world.run(put_rule(c, "topic=audit&disk=90d")) == 200);
   c.world.run_for(1min);
   c.send_hour(2, old, 10, "kept", "audit");
   c.send_hour(2, old, 7, "dropped", "web");
-  CHECK_FALSE(c.send_records(2, c.lines_of_hour(c.hour() - 91 * 24, 10, "refused", "audit")));
+  CHECK_FALSE(c.send_records(2, c.lines_of_hour(c.hour() - 91UL * 24, 10, "refused", "audit")));
   c.world.run_for(3min);
   CHECK(lines_found(c, 0, "") == 10);  // the ingester has let go of the others
   const std::string counted = "oklog_store_too_old_records_total";
@@ -178,7 +178,7 @@ TEST_CASE("K5, K8: a line older than its topic is kept is acknowledged, counted 
   CHECK((c.logged(0, "older than their topic") || c.logged(1, "older than their topic")));
 
   // The rule and the floors outlast a restart of all nodes.
-  for (const std::size_t i : {0, 1, 2}) c.kill(i);
+  for (const std::size_t i : {0U, 1U, 2U}) c.kill(i);
   c.start_cluster();
   c.world.run_for(1min);
   c.skip(2h);

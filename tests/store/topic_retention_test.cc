@@ -193,7 +193,8 @@ TEST_CASE("K12: with rules nothing goes before its floor is told, or while they 
   REQUIRE(s.log().raise_floors());
   retention_job untold = s.log().begin_retention(false);
   untold.run();
-  CHECK(s.log().end_retention(std::move(untold)).trashed == 0);
+  const auto without_telling = s.log().end_retention(std::move(untold));
+  CHECK(without_telling.trashed == 0);
   CHECK(s.retain().trashed == 2);
 }
 
@@ -239,8 +240,8 @@ TEST_CASE("D31: by size the largest share of its time goes first, not the oldest
 TEST_CASE("B4: the floor passes hours in order, once the bucket has them and a list", "[store]") {
   keeping_store s;
   s.log().set_bucket(&s.bucket, one_year);
-  for (const std::uint64_t ago : {172, 171, 170, 100}) s.put(ago, {"web"});
-  for (const std::uint64_t ago : {172, 170, 100}) s.bucket.upload(s.log(), present - ago);
+  for (const std::uint64_t ago : {172U, 171U, 170U, 100U}) s.put(ago, {"web"});
+  for (const std::uint64_t ago : {172U, 170U, 100U}) s.bucket.upload(s.log(), present - ago);
   s.bucket.days_listed = false;
   s.pass();
   CHECK(s.hours_of("web").size() == 4);
@@ -255,7 +256,7 @@ TEST_CASE("B4: the floor passes hours in order, once the bucket has them and a l
   s.pass();
   CHECK(s.hours_of("web") == hours_ago{100});
   CHECK(s.log().floor() == present - 169);
-  CHECK(s.log().promised().of("web") == present - 365 * 24);
+  CHECK(s.log().promised().of("web") == present - 365UL * 24);
   // The trash must not make the next start think that they are gone for good.
   REQUIRE(s.open(s.disk));
   CHECK(s.log().removed().discarded.highest() == 0);
@@ -275,7 +276,8 @@ TEST_CASE("B3 history 8: a line that comes between the look and the deletion sta
     retention_job job = s.log().begin_retention();
     s.put(170, {"late"});
     job.run();
-    CHECK(s.log().end_retention(std::move(job)).trashed == 1);
+    const auto ended = s.log().end_retention(std::move(job));
+    CHECK(ended.trashed == 1);
     CHECK(s.hours_of("web").empty());
   }
   s.pass();
@@ -294,7 +296,7 @@ TEST_CASE("B3 history 8: a line that comes between the look and the deletion sta
 
 TEST_CASE("B3: what never goes to the bucket, or is past its time there, just goes", "[store]") {
   keeping_store s;
-  s.put(400 * 24, {"web"});
+  s.put(400UL * 24, {"web"});
   s.put(170, {"web", "debug"});
   s.log().set_bucket(&s.bucket);
   s.log().set_keep_rules(week_and({{"debug", {one_day, {}}}}, one_year));
@@ -330,7 +332,7 @@ TEST_CASE("B4 history 39: a line dated 2099 stays on disk, and holds nothing bac
   s.log().set_bucket(&s.bucket, one_year);
   const plain_records ahead = lines(4'070'908'800'000, 0, 1);
   REQUIRE(s.consume(ahead));
-  for (const std::uint64_t ago : {171, 170}) {
+  for (const std::uint64_t ago : {171U, 170U}) {
     s.put(ago, {"web"});
     s.bucket.upload(s.log(), present - ago);
   }
