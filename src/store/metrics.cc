@@ -97,7 +97,7 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
                 "Segments whose files were missing at start-up and have not been replaced yet.");
   foreign_files = new_gauge(r, "foreign_files", "Unknown files in the directory.");
   partitions_awaiting_bucket =
-      new_gauge(r, "partitions_awaiting_bucket",
+      new_gauge(r, "partitions_awaiting_upload",
                 "Partitions past their time on disk that stay until the bucket has them.");
   retention_frozen =
       new_gauge(r, "retention_frozen", "1 while a jump of the wall clock holds up retention.");

@@ -49,7 +49,7 @@ TEST_CASE("B4 history 14: while the bucket is away, repair covers what it lacks"
   c.send_hour(0, old, 10, "precious");
   c.world.run_for(3min);
   CHECK(c.hours_on_disk(0) == window_set{old});
-  CHECK(c.metric(0, "oklog_store_partitions_awaiting_bucket") == "1");
+  CHECK(c.metric(0, "oklog_store_partitions_awaiting_upload") == "1");
 
   c.kill(1);
   c.host(1).lose_disk();

@@ -36,7 +36,7 @@ class ConfigFile(oklog.Case):
         with socket.create_server(("127.0.0.1", 0)) as s:
             cluster = f"127.0.0.1:{s.getsockname()[1]}"
         files = {"access": "everyone admin * open\n", "cluster.keyring": base64.b64encode(b"k" * 32).decode(),
-                 "ingest.fluent-key": "tea is green\n"}
+                 "ingest.fluent-key": "tea is green\n", "bucket.keys": "aws_access_key_id = a\naws_secret_access_key = b\n"}
         values = {name: self.private_file(name, text) for name, text in files.items()}
         values.update({name: "tcp://127.0.0.1:0" for name in (
             "api", "ingest.fast", "ingest.durable", "ingest.bulk", "ingest.fluent")})
@@ -47,7 +47,9 @@ class ConfigFile(oklog.Case):
                 "ingest.gelf": "[udp://127.0.0.1:0]", "ingest.syslog": "[tcp://127.0.0.1:0, udp://127.0.0.1:0]",
                 "ingest.topic": "tea", "mask": r"['secret=(\S+)']", "proxy": "[10.1.0.0/16, 10.2.0.0/16]", "store.cache": "64MiB",
                 "tls.ca": certificates + "/ca.crt", "tls.cert": certificates + "/localhost.crt",
-                "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off"}
+                "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off",
+                "bucket": "s3://logs/tea", "bucket.endpoint": "http://127.0.0.1:1", "bucket.region": "eu-west-1",
+                "bucket.style": "path"}
 
     def test_every_flag_may_stand_in_it(self) -> None:
         known, values = flags_of_a_node(), self.values()

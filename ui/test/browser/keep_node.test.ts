@@ -39,5 +39,5 @@ test("retention at a node: a shorter time shows what it saves, waits for an hour
   await button(w, "Save").click();
   await w.text("dialog tbody tr", /^debug7d on disks\d/);
   assert.doesNotMatch(oklog("status"), /oklog keep debug/);
-  await w.close();
+  await w.close(/status of 400/);
 });
