@@ -181,6 +181,14 @@ std::string bucket_judge::cluster_of(std::size_t node) const {
   return text_in(parse_json(file.value_or("")), "id");
 }
 
+wall_time bucket_judge::birth() const {
+  std::uint64_t ms = 0;
+  for (std::size_t node = 0; node < nodes_.size(); ++node) {
+    if (const auto id = parse_ulid(cluster_of(node))) ms = std::max(ms, id->ms());
+  }
+  return from_unix_ms(static_cast<std::int64_t>(ms));
+}
+
 void bucket_judge::on_request(const sim::s3_request& request) {
   std::size_t node = 0;
   while (nodes_.host(node).ip() != request.from && nodes_.host(node).ip6() != request.from) ++node;

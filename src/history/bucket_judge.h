@@ -56,6 +56,8 @@ class bucket_judge {
   void add_neighbour();
   // The id of the cluster of that node, by its disk; empty: it has none.
   std::string cluster_of(std::size_t node) const;
+  // When the youngest id of a cluster that some node has was drawn.
+  wall_time birth() const;
   void adopted(const std::string& cluster) { adopted_ = cluster; }
 
   // Called with the node that sends the history's first PUT.

@@ -103,6 +103,7 @@ class disk_judge {
   std::vector<std::string> queue_ids(std::size_t i);  // of its ingester's directory alone
   // Segments that ingesters have not handed over.
   std::size_t unconsumed(std::size_t i);
+  const bucket_judge& objects() const { return objects_; }
   // That any node has had so far.
   wall_time newest_clock() {
     note_clocks();

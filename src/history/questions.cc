@@ -143,7 +143,8 @@ void questions::check_since(answer_claim& says, const json& summary) {
     // is on the disks since the cluster began. Either way no line may be missing before its time.
     const bool disks_only = text_in(summary, "since") == text_in(summary, "on_disks_since");
     const wall_time first_day = std::chrono::floor<std::chrono::days>(begun_);
-    latest_ms = std::max(latest_ms, unix_ms(disks_only ? begun_ + 5min : first_day));
+    const wall_time birth = std::max(begun_, disks_.objects().birth());  // time may have leapt
+    latest_ms = std::max(latest_ms, unix_ms(disks_only ? birth + 5min : first_day));
   }
   if (says.since_ms <= latest_ms) return;
   wrong_("an answer leaves out what is not too old: " + summary.dump());

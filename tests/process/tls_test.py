@@ -134,7 +134,7 @@ class Tls(oklog.Case):
         refused = s_client(n.fast, stdin=LINE)
         self.assertNotEqual(refused.returncode, 0)
         self.assertIn(b"handshake failure", refused.stderr)
-        self.assertIn("this node has no certificate (-tls.cert)", n.log())
+        oklog.until(lambda: "this node has no certificate (-tls.cert)" in n.log(), "a complaint")
         self.assertEqual(oklog.send(n.fast, LINE), b"")
         self.assertEqual(n.query("-c", "").stdout, b"1\n")
 

@@ -32,7 +32,8 @@ const timesText = ({ disk, bucket }: Times) =>
 function Topics({ keeping, edit }: { keeping: Keeping; edit: Edit }): JSX.Element {
   const { usual, hasBucket, waitsFor, missing, topics } = keeping;
   const columns = [t("Topic"), t("Kept for"), t("On disks"), ...(hasBucket ? [t("In the bucket")] : [])];
-  const upgrade = waitsFor.length > 0 ? [t("Rules take effect once these nodes are upgraded: {nodes}", { nodes: waitsFor.join(", ") })] : [];
+  const nodes = waitsFor.join(", ");
+  const upgrade = nodes ? [t("Rules take effect once these nodes are upgraded: {nodes}", { nodes })] : [];
   const warnings = [...upgrade, ...missing.map((sentence) => said(sentence))];
   return (
     <>
