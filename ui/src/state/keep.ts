@@ -8,10 +8,21 @@ import { changes, withAdminToken } from "./changes.ts";
 import { useLoaded } from "./loaded.ts";
 
 const typingMs = 300;
+const pauseMaxMs = 60_000;
 
-// Undefined while it loads.
-export const useKeeping = (): { keeping?: Keeping } | undefined =>
-  useLoaded(async (stale) => ({ keeping: await askKeeping(stale) }), [changes.value]);
+// Undefined while it loads. Asks again and again, less and less often: stores need a moment to take up a new rule.
+export function useKeeping(): { keeping?: Keeping } | undefined {
+  const watch = async (stale: AbortSignal, show: (now: { keeping?: Keeping }) => void) => {
+    let keeping: Keeping | undefined;
+    for (let pauseMs = 1000; !stale.aborted; pauseMs = Math.min(2 * pauseMs, pauseMaxMs)) {
+      keeping = (await askKeeping(stale)) ?? keeping;
+      show({ keeping });
+      await sleep(pauseMs, stale);
+    }
+    return {};
+  };
+  return useLoaded(watch, [changes.value]);
+}
 
 // Undefined until the node has answered for this very change.
 export function usePlan(change: Change, again: unknown): { plan?: Plan; why?: Notice } | undefined {
