@@ -26,9 +26,16 @@ inline constexpr formats documents_v2_format = 8;
 inline constexpr formats classes_format = 16;
 // Hours that leave the disks for a bucket (rules B3, B4).
 inline constexpr formats bucket_format = 32;
+// Lists of erased records, which every node must apply (rule E14).
+inline constexpr formats erasure_format = 64;
+// list= in questions, and in alerts.
+inline constexpr formats lists_format = 128;
+// Case files.
+inline constexpr formats cases_format = 256;
 // Those that this version reads.
 inline constexpr formats all_formats = labels_format | columns_format | search_format |
-                                       documents_v2_format | classes_format | bucket_format;
+                                       documents_v2_format | classes_format | bucket_format |
+                                       erasure_format | lists_format | cases_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version
