@@ -180,6 +180,8 @@ void declare_store(serve_flags& s) {
           "keep deleted segments in the trash for this long");
   s.f.add("store.keep-delay", s.config.st.keep_delay,
           "wait this long before a shorter time on disk from `oklog keep` takes effect");
+  s.f.add("store.erase-delay", s.config.st.erase_delay,
+          "wait this long for further erasures before files are rewritten without their lines");
   s.f.add("store.repair-after", s.config.st.repair_after,
           "replace the copies of a store that has been away for this long");
   s.f.add("store.scrub-every", s.config.st.scrub_every,

@@ -60,6 +60,9 @@ env::awaitable<result<>> process::impl::open() {
       co_await env::offload(env_.loop, [this] { return env::look_at_memory(env_.fs); });
   const memory_limits room = limits_for(memory.total);
   live_.limit(room.stream_shared);
+  const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
+  erasures_ = std::make_unique<erasure_keeper>(env_, members_, registry_);
+  CO_TRY(co_await erasures_->open(home));
   // The store first: it must know how often the ingester's directory was opened before.
   if (config_.store) {
     storer_ = std::make_unique<storer>(env_, config_.st, registry_, members_, disk_);
@@ -104,7 +107,6 @@ env::awaitable<result<>> process::impl::open() {
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
   if (bucket_) queries_->local.use_bucket(std::make_shared<bucket_holder>(bucket_->parts()));
-  const std::string& home = storer_ ? config_.st.log.path : config_.in.path;
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
   CO_TRY(co_await std::move(opening));

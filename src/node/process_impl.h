@@ -15,6 +15,7 @@
 #include "node/cluster/store_clocks.h"
 #include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
+#include "node/erased/erasure_keeper.h"
 #include "node/fleet/fleet_manager.h"
 #include "node/forward/own_agent.h"
 #include "node/ingest/ingester.h"
@@ -138,6 +139,7 @@ class process::impl {
   peer_caller caller_;
   authorizer authorizer_;
   gossip gossip_;
+  std::unique_ptr<erasure_keeper> erasures_;  // outlives all that read or write lines
   std::unique_ptr<ingester> ingester_;
   std::unique_ptr<inlet> inlet_;      // null without an ingester
   std::unique_ptr<own_agent> agent_;  // null: this node reads no local logs

@@ -83,8 +83,12 @@ struct manifest {
   unsigned uses = 0;
 };
 
-constexpr std::array<std::pair<unsigned, const char*>, 3> use_names{
-    {{uses_columns, "columns"}, {uses_classes, "classes"}, {uses_bucket, "bucket"}}};
+constexpr std::array<std::pair<unsigned, const char*>, 6> use_names{{{uses_columns, "columns"},
+                                                                     {uses_classes, "classes"},
+                                                                     {uses_bucket, "bucket"},
+                                                                     {uses_erasure, "erasure"},
+                                                                     {uses_lists, "lists"},
+                                                                     {uses_cases, "cases"}}};
 
 // Nothing if the list is missing, or names something unknown.
 std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
@@ -103,6 +107,7 @@ std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
 
 // The lowest that will do, so that as many versions as possible can open the directory.
 unsigned format_for(unsigned uses) {
+  if ((uses & (uses_erasure | uses_lists | uses_cases)) != 0) return directory_format_erasure;
   if ((uses & (uses_classes | uses_bucket)) != 0) return directory_format_uses;
   if ((uses & uses_columns) != 0) return directory_format_columns;
   return uses == 0 ? directory_format_first : directory_format_labels;
@@ -134,7 +139,7 @@ result<> write_manifest(env::filesystem& fs, const std::string& path, segment_ki
   ordered_json object = {
       {"format", format}, {"kind", std::string(name_of(kind))}, {"store_id", id}};
   for (const auto& [bit, name] : use_names) {
-    if (format == directory_format_uses && (uses & bit) != 0) object["uses"].push_back(name);
+    if (format >= directory_format_uses && (uses & bit) != 0) object["uses"].push_back(name);
   }
   return env::write_file(fs, path, manifest_name, json_text(object) + "\n");
 }
@@ -222,11 +227,28 @@ result<std::unique_ptr<data_directory>> data_directory::open(env::filesystem& fs
 }
 
 bool data_directory::is_housekeeping(const std::string& name) {
-  for (const char* ours : {manifest_name, lock_name, quarantine_name, starts_name, "roster.json",
-                           "compared.json", "releasing.json", "clock-jumped", "met-stores",
-                           "segments", "cluster.json", "documents.json", "documents.json.damaged",
-                           "agents.txt", "standing", "refused", "columns.json", "keep.json",
-                           "bucket-cache"}) {
+  for (const char* ours : {manifest_name,
+                           lock_name,
+                           quarantine_name,
+                           starts_name,
+                           "roster.json",
+                           "compared.json",
+                           "releasing.json",
+                           "clock-jumped",
+                           "met-stores",
+                           "segments",
+                           "cluster.json",
+                           "documents.json",
+                           "documents.json.damaged",
+                           "agents.txt",
+                           "standing",
+                           "refused",
+                           "columns.json",
+                           "keep.json",
+                           "bucket-cache",
+                           "erasures",
+                           "lists",
+                           "cases"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
@@ -247,20 +269,24 @@ result<> data_directory::change_id(const std::string& new_id) {
   return rewrite(new_id, 0);
 }
 
+result<> data_directory::allow(unsigned uses) {
+  return in_force(uses) ? result<>() : rewrite("", uses_labels | uses);
+}
+
 result<> data_directory::allow_labels() {
-  return labels_in_force() ? result<>() : rewrite("", uses_labels);
+  return allow(uses_labels);
 }
 
 result<> data_directory::allow_columns() {
-  return columns_in_force() ? result<>() : rewrite("", uses_labels | uses_columns);
+  return allow(uses_columns);
 }
 
 result<> data_directory::allow_classes() {
-  return classes_in_force() ? result<>() : rewrite("", uses_labels | uses_classes);
+  return allow(uses_classes);
 }
 
 result<> data_directory::allow_bucket() {
-  return bucket_in_force() ? result<>() : rewrite("", uses_labels | uses_bucket);
+  return allow(uses_bucket);
 }
 
 result<std::string> free_in_quarantine(env::filesystem& fs, const std::string& path,

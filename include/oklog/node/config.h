@@ -67,6 +67,8 @@ struct store_options {
   std::size_t search_blocks_max = 100'000;  // of a query, listed at once: some 50 MB
   std::optional<bool> columns;              // nothing: as at the last start, or as the cluster does
   duration keep_delay = std::chrono::hours(1);  // before a shorter time on disk takes effect
+  // Files are rewritten this long after the last new erasure, so that each is written once for all.
+  duration erase_delay = std::chrono::seconds(20);
   bucket::options bucket;
 };
 

@@ -3,7 +3,7 @@
 //   oklog.json     {"format": 1, "kind": "ingest"|"store", "store_id": "<ULID>"}. Format 2: labels
 //                  may lie here, which versions that know only 1 would lose. Format 3: columnar
 //                  blocks, too. Format 4: labels, and what "uses" lists of "columns", "classes"
-//                  and "bucket" (rule K30)
+//                  and "bucket". Format 5: also "erasure", "lists" and "cases" (rule K30)
 //   LOCK           flock
 //   starts         how often it was opened, in decimal: one that is lower than what others remember
 //                  says that the directory was restored from a copy (rule K16)
@@ -14,6 +14,7 @@
 //                  a store's
 //   clock-jumped   nothing is removed for its age meanwhile (store/retention.h); in a store's
 //   met-stores     two stores were known at once (node/ingest/stores_met.h); in an ingester's
+//   erasures/      one file for each erasure (node/erased/erasure_files.h); beside cluster.json
 //   quarantine/    our own files that failed their checks, kept for people
 #pragma once
 
@@ -33,7 +34,8 @@ inline constexpr unsigned directory_format_first = 1;
 inline constexpr unsigned directory_format_labels = 2;
 inline constexpr unsigned directory_format_columns = 3;
 inline constexpr unsigned directory_format_uses = 4;
-inline constexpr unsigned directory_format_last = directory_format_uses;
+inline constexpr unsigned directory_format_erasure = 5;  // also for lists and cases
+inline constexpr unsigned directory_format_last = directory_format_erasure;
 
 // What oklog.json says that a directory is; changes nothing. Errors: not_found (there is none),
 // invalid (damaged, or of a newer format), io.
@@ -55,6 +57,9 @@ inline constexpr unsigned uses_labels = 1;
 inline constexpr unsigned uses_columns = 2;
 inline constexpr unsigned uses_classes = 4;
 inline constexpr unsigned uses_bucket = 8;
+inline constexpr unsigned uses_erasure = 16;
+inline constexpr unsigned uses_lists = 32;
+inline constexpr unsigned uses_cases = 64;
 
 class data_directory {
  public:
@@ -94,6 +99,9 @@ class data_directory {
   result<> allow_classes();
   bool bucket_in_force() const { return (uses_ & uses_bucket) != 0; }
   result<> allow_bucket();
+  // The same two for any of the bits above.
+  bool in_force(unsigned uses) const { return (uses_ & uses) == uses; }
+  result<> allow(unsigned uses);
 
   result<> quarantine(const std::string& name) { return move_to_quarantine(*fs_, path_, name); }
 

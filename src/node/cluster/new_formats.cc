@@ -9,33 +9,47 @@ namespace oklog::node {
 namespace {
 
 constexpr duration formats_look_every = std::chrono::seconds(1);
+constexpr duration require_patience = std::chrono::seconds(5);
+constexpr duration require_pause = std::chrono::milliseconds(50);
 
 struct format_switch {
   cluster::formats what;
-  result<> (data_directory::*allow)();
+  unsigned uses;
   const char* failed;
   const char* begun;
   const char* older_version;  // what it does wrong
 };
 
-constexpr std::array<format_switch, 4> format_switches{{
-    {cluster::labels_format, &data_directory::allow_labels,
+constexpr std::array<format_switch, 7> format_switches{{
+    {cluster::labels_format, uses_labels,
      "cannot enable labels in the data directory: they are not kept yet",
      "labels are kept from here on, and sessions are accepted: older versions can no longer open "
      "this node's data",
      "would lose the labels"},
-    {cluster::columns_format, &data_directory::allow_columns,
+    {cluster::columns_format, uses_columns,
      "cannot enable columns in the data directory: lines stay text",
      "columns are enabled: older versions can no longer open this node's data",
      "cannot read the columns"},
-    {cluster::classes_format, &data_directory::allow_classes,
+    {cluster::classes_format, uses_classes,
      "cannot enable retention by topic in the data directory: the rules are not in force yet",
      "retention by topic is enabled: older versions can no longer open this node's data",
      "would delete too early some of the topics"},
-    {cluster::bucket_format, &data_directory::allow_bucket,
+    {cluster::bucket_format, uses_bucket,
      "cannot enable the bucket in the data directory: nothing is uploaded yet",
      "the bucket is enabled: older versions can no longer open this node's data",
      "would not wait for the bucket before it deletes hours"},
+    {cluster::erasure_format, uses_erasure,
+     "cannot enable erasure in the data directory: this node cannot keep erasures yet",
+     "erasure is enabled: older versions can no longer open this node's data",
+     "would ignore the erasures"},
+    {cluster::lists_format, uses_lists,
+     "cannot enable lists in the data directory: alerts cannot use them yet",
+     "lists are enabled: older versions can no longer open this node's data",
+     "would ignore the lists"},
+    {cluster::cases_format, uses_cases,
+     "cannot enable cases in the data directory: none can be kept here yet",
+     "cases are enabled: older versions can no longer open this node's data",
+     "would ignore the cases"},
 }};
 
 // The first of these formats.
@@ -50,10 +64,11 @@ bool has_in_force(const cluster::member& m, cluster::formats what) {
 }  // namespace
 
 cluster::formats formats_in_force(const data_directory& directory) {
-  return (directory.labels_in_force() ? cluster::labels_format : 0) |
-         (directory.columns_in_force() ? cluster::columns_format : 0) |
-         (directory.classes_in_force() ? cluster::classes_format : 0) |
-         (directory.bucket_in_force() ? cluster::bucket_format : 0);
+  cluster::formats all = 0;
+  for (const format_switch& s : format_switches) {
+    if (directory.in_force(s.uses)) all |= s.what;
+  }
+  return all;
 }
 
 new_formats::new_formats(env::environment env, const membership& members,
@@ -144,11 +159,49 @@ env::awaitable<void> new_formats::look() {
   if (lacks(cluster::columns_format) && may_begin_columns()) {
     co_await begin(cluster::columns_format);
   }
-  for (const format_switch& s : std::span(format_switches).last(2)) {
+  for (const format_switch& s : std::span(format_switches).subspan(2)) {
     if (lacks(s.what) && may_begin_wanted(s.what)) co_await begin(s.what);
   }
   // A merge or a copy may have raised the format, too.
   if (begun_ && !lacks(cluster::labels_format)) begun_(in_force());
+}
+
+env::awaitable<result<>> new_formats::require(cluster::formats what) {
+  const boot_time until = env_.clock.boot() + require_patience;
+  while (!enabled(what)) {
+    const std::vector<std::string> older = waits_for(outdated(what), "");
+    if (!older.empty() && !cluster::keeps_up(in_force(), what)) {
+      co_return fail(errc::conflict, "not all nodes can do this yet: " + older.front());
+    }
+    const cluster::formats wanted_before = wanted_ & what;
+    want(what);
+    co_await look();
+    wanted_ = (wanted_ & ~what) | wanted_before;  // a refused request must not enable it later
+    if (enabled(what)) break;
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped || env_.clock.boot() >= until) {
+      co_return fail(errc::unavailable,
+                     failing_ ? switch_of(what).failed
+                              : "this node does not know all members of its cluster yet: try "
+                                "again soon, or see `oklog status`");
+    }
+    co_await env_.loop.sleep(require_pause);
+  }
+  co_return result<>{};
+}
+
+env::awaitable<result<>> new_formats::follow(cluster::formats what) {
+  const boot_time until = env_.clock.boot() + require_patience;
+  while (!enabled(what)) {
+    co_await begin(what);
+    if (enabled(what)) break;
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped || failing_ || env_.clock.boot() >= until) {
+      co_return fail(errc::io, switch_of(what).failed);
+    }
+    co_await env_.loop.sleep(require_pause);
+  }
+  co_return result<>{};
 }
 
 env::awaitable<void> new_formats::begin(cluster::formats what) {
@@ -156,7 +209,7 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
   const bool before = cluster::keeps_up(in_force(), what);
   const auto raise = [this, &how]() -> result<> {
     for (data_directory* d : directories_) {
-      TRY((d->*how.allow)());
+      TRY(d->allow(how.uses));
     }
     return {};
   };

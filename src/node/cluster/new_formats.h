@@ -31,8 +31,14 @@ class new_formats {
 
   // The formats that are enabled here, to be gossiped.
   cluster::formats in_force() const;
-  // Asks for classes_format or bucket_format, which are enabled only once somebody needs them.
+  // Asks for one of the formats from classes_format on, which are enabled only once somebody needs
+  // them.
   void want(cluster::formats what) { wanted_ |= what; }
+  // Enables one of those now, for a client's request. Errors, which say what to do: conflict (a
+  // member runs an older version), unavailable.
+  env::awaitable<result<>> require(cluster::formats what);
+  // Enables it because data of that format has arrived from another node. Error: io.
+  env::awaitable<result<>> follow(cluster::formats what);
   // Whether all members could read it, and this node's directories keep older versions out.
   bool enabled(cluster::formats what) const;
   // Called at each look() once the formats are enabled.
