@@ -5,9 +5,14 @@
 // A partition's digest is the sum of its segments': copies that are not merged yet can make equal
 // sets look different, never different sets equal. `settled` says that there are no such copies.
 // Beside it stands the digest of labels: copies that differ in these alone are not equal.
+//
+// Digests and counts leave out the records that an erasure lists, whether or not they are still on
+// disk (rule E7). Equal digests always mean equal copies, but different ones mean something only if
+// both stores have counted the same lists.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,10 +42,14 @@ struct catalogue_partition {
   bool settled = false;    // compaction has nothing more to merge
   bool damaged = false;    // some of it cannot be read there: it is no copy to count on
   bool releasing = false;  // nor this: it is about to go (rule K13). Still listed and read
-  std::vector<catalogue_segment> segments;
+  std::vector<catalogue_segment> segments;  // without those that hold only listed records
   topic_set topics = {};
   bool awaits_bucket = false;  // it belongs in that store's bucket, which lacks it (rule B4)
+  set_digest erased = {};      // of all listed records of its hour, held there or not (rule E7)
+  bool unchecked = false;      // some file was not compared with that list: it may count too many
 
+  // Whether a difference between the two means that one of them lacks something (rule E7).
+  bool comparable_with(const catalogue_partition& other) const;
   // Whether both hold the same records and know the same labels of them, as far as both say.
   bool same_as(const catalogue_partition& other) const;
   // Whether it is a copy that others may count on.
@@ -59,7 +68,11 @@ struct store_catalogue {
   std::uint64_t floor = 0;  // the oldest window that it keeps of any topic (K12)
   std::vector<catalogue_partition> partitions;  // ascending
   std::optional<topic_floors> by_topic = {};    // if topics have floors of their own
+  // By hour: catalogue_partition::erased, for hours from the floor on in which it has no partition.
+  std::map<std::uint64_t, set_digest> erased_elsewhere = {};
 
+  // The digest of the listed records of that hour, as this store knows them.
+  set_digest erased_in(std::uint64_t window) const;
   topic_floors floors() const { return by_topic.value_or(topic_floors(floor)); }
   // Whether that window is below the floor of each of these topics.
   bool passed(std::uint64_t window, const topic_set& topics) const {
