@@ -64,6 +64,8 @@ ROOMS = {
         "fleet": {"access", "cluster", "documents"},
         "standing": {"access", "cluster", "documents", "forward", "erased"},
         "erasing": {"access", "cluster", "disk", "documents", "erased", "ingest", "store", "coverage", "query"},
+        "files": {"cluster"},
+        "cases": {"access", "cluster", "coverage", "disk", "documents", "erased", "files", "query", "store"},
         "input": set(),
     },
 }
