@@ -182,6 +182,8 @@ void declare_store(serve_flags& s) {
           "wait this long before a shorter time on disk from `oklog keep` takes effect");
   s.f.add("store.erase-delay", s.config.st.erase_delay,
           "wait this long for further erasures before files are rewritten without their lines");
+  s.f.add_bytes("store.cases-max", s.config.st.cases_bytes_max,
+                "the most that all open cases (`oklog case`) may take together, in one copy");
   s.f.add("store.repair-after", s.config.st.repair_after,
           "replace the copies of a store that has been away for this long");
   s.f.add("store.scrub-every", s.config.st.scrub_every,

@@ -8,6 +8,7 @@ namespace oklog::cmd {
 
 int run_agents(const std::vector<std::string>& args);
 int run_alert(const std::vector<std::string>& args);
+int run_case(const std::vector<std::string>& args);
 int run_cat(const std::vector<std::string>& args);
 int run_drain(const std::vector<std::string>& args);
 int run_forward(const std::vector<std::string>& args);

@@ -215,6 +215,18 @@ env::awaitable<result<>> redirect_to_query(const request&, responder& out) {
 
 }  // namespace
 
+env::awaitable<result<>> answer_store_route(std::string_view word, query_service& service,
+                                            const env::clock& clock, const request& r,
+                                            responder& out) {
+  constexpr breadth all = breadth::cluster;
+  if (word == "query") co_return co_await handle_query(service, clock, all, r, out);
+  if (word == "histogram") co_return co_await handle_histogram(service, clock, all, r, out);
+  if (word == "fields") co_return co_await handle_fields(service, clock, all, r, out);
+  if (word == "calc") co_return co_await handle_calc(service, clock, all, r, out);
+  if (word == "patterns") co_return co_await handle_patterns(service, clock, all, r, out);
+  co_return fail(errc::not_found, "there is no such route");
+}
+
 void add_store_routes(http::router& routes, query_service& service, const env::clock& clock) {
   const auto add = [&](const char* path, auto handle, breadth b) {
     add_route(routes, method::get, path, handle, std::ref(service), std::ref(clock), b);

@@ -179,6 +179,13 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "at the current rate this will not fit on the disks; add space, or keep {topic} or other "
      "topics on disk for less time"},
     {"keep_not_counted", "not counted: {detail}"},
+    // Cases
+    {"case_copies_missing",
+     "the case {name} has only {copies} of {wanted} copies; the stores make the others once enough "
+     "of them run and have room (-store.cases-max). See `oklog case show {name}`"},
+    {"case_files_missing",
+     "no running store has {n} {n|file|files} of the case {name}, so its answers are partial; "
+     "start the missing stores, or restore cases/ of one store from a backup and restart it"},
     // What the bucket holds
     {"bucket_objects_lost",
      "the bucket has lost {n} {n|object|objects} ({names}), so answers about {n|that hour|those "

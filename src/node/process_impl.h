@@ -39,6 +39,8 @@
 
 namespace oklog::node {
 
+class case_services;
+
 cluster::role role_of(const config& c);
 
 class process::impl {
@@ -110,6 +112,7 @@ class process::impl {
   void add_routes();
   void add_kinds();
   void add_keeping();
+  env::awaitable<result<>> open_cases();
   std::string page_address() const;
   api::members_view members_now() const;
   env::awaitable<void> take_new_id();
@@ -158,7 +161,8 @@ class process::impl {
   std::unique_ptr<query_services> queries_;
   std::unique_ptr<rule_keeper> rules_;  // where there is a store
   std::unique_ptr<keep_answers> keeping_;
-  std::unique_ptr<loki_services> loki_;  // where there is a store
+  std::unique_ptr<loki_services> loki_;   // where there is a store
+  std::shared_ptr<case_services> cases_;  // where there is a store
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
   std::unique_ptr<verifier> verifier_;

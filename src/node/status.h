@@ -76,6 +76,7 @@ class status_reporter final : public api::status_service {
     // Each adds its part to a status that is otherwise complete: `bucket`, `attention`, `notes`.
     std::function<void(api::node_status&)> add_bucket;   // null without a bucket
     std::function<void(api::node_status&)> add_keeping;  // rules of retention by topic
+    std::function<void(api::node_status&)> add_cases;    // null without a store
   };
   status_reporter(env::environment env, parts of, metrics_registry& registry);
 

@@ -21,6 +21,7 @@ struct context_writer::state {
   std::unique_ptr<neighbour_finder> own;  // where it is not somebody else's
   neighbour_finder& near;
   record_writer writer;
+  std::function<void(const record_view&)> tap;                  // usually null
   std::map<std::pair<std::string, std::uint64_t>, ulid> shown;  // the last of each neighbourhood
   std::uint64_t matches = 0;
 
@@ -52,9 +53,17 @@ struct context_writer::state {
     last = id;
     shown[{where.topic, where.stream}] = id;
   }
+  void write_match(std::string& out, const record_view& r) {
+    writer.append(out, r);
+    if (tap) tap(r);
+  }
+  void write_context(std::string& out, const record_view& r) {
+    writer.append_context(out, r);
+    if (tap) tap(r);
+  }
   void show_ahead(std::string& out) {
     for (const record_place& place : ahead) {
-      if (const auto r = near.view(where, place)) writer.append_context(out, *r);
+      if (const auto r = near.view(where, place)) write_context(out, *r);
     }
     ahead.clear();
   }
@@ -83,6 +92,10 @@ context_writer::context_writer(query q, std::vector<block_ref> blocks)
 context_writer::context_writer(query q, neighbour_finder& near)
     : state_(std::make_unique<state>(std::move(q), near)) {}
 context_writer::~context_writer() = default;
+
+void context_writer::set_tap(std::function<void(const record_view&)> tap) {
+  state_->tap = std::move(tap);
+}
 
 void context_writer::add(const record_view& m) {
   waiting_.emplace_back(m);
@@ -185,9 +198,9 @@ bool context_writer::begin_group(const match& m, std::string& out) {
   }
   if (s.any) s.writer.append_gap(out);
   for (auto place = before.rbegin(); place != before.rend(); ++place) {
-    if (const auto r = s.near.view(s.where, *place)) s.writer.append_context(out, *r);
+    if (const auto r = s.near.view(s.where, *place)) s.write_context(out, *r);
   }
-  s.writer.append(out, m.view());
+  s.write_match(out, m.view());
   ++s.matches;
   s.any = true;
   s.note_shown(m.id);
@@ -212,13 +225,13 @@ bool context_writer::go_on(std::string& out) {
   if (r && s.is_match(*r)) {
     const match m(*r);
     s.show_ahead(out);
-    s.writer.append(out, m.view());
+    s.write_match(out, m.view());
     ++s.matches;
     ++s.group_matches;
     s.after_left = s.q.context.after;
   } else if (r && s.after_left > 0) {
     --s.after_left;
-    s.writer.append_context(out, *r);
+    s.write_context(out, *r);
   } else if (r && s.ahead.size() < s.q.context.before) {
     s.ahead.push_back(*place);
     s.open = true;

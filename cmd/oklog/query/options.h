@@ -37,6 +37,7 @@ struct query_options {
   credentials who;
   std::string from = "1h";
   std::string to = "now";
+  std::string in_case;  // -case NAME
   pattern_flags pattern;
   table_flags table;
   std::optional<std::uint64_t> before;  // -B

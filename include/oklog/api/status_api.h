@@ -86,7 +86,8 @@ struct store_status {
   std::uint64_t under_replicated = 0;
   std::optional<wall_time> oldest_under_replicated;
   bool draining = false;
-  double lines_a_second = 0;  // consumed in the last minute
+  std::uint64_t case_files = 0;  // of open cases, on this store
+  double lines_a_second = 0;     // consumed in the last minute
 };
 
 // The bucket, as one store sees it.

@@ -63,6 +63,12 @@ class query_service {
   virtual env::awaitable<void> answer_labels(query q, std::string name, http::responder& out) = 0;
 };
 
+// Answers `r` as if its path were "/store/WORD": for "query", "histogram", "fields", "calc" and
+// "patterns". Error: also not_found, for any other word.
+env::awaitable<result<>> answer_store_route(std::string_view word, query_service& service,
+                                            const env::clock& clock, const http::request& r,
+                                            http::responder& out);
+
 // `service` and `clock` outlive the router.
 void add_store_routes(http::router& routes, query_service& service, const env::clock& clock);
 

@@ -69,6 +69,7 @@ struct store_options {
   duration keep_delay = std::chrono::hours(1);  // before a shorter time on disk takes effect
   // Files are rewritten this long after the last new erasure, so that each is written once for all.
   duration erase_delay = std::chrono::seconds(20);
+  std::uint64_t cases_bytes_max = std::uint64_t{1} << 30;  // one copy of all open cases
   bucket::options bucket;
 };
 

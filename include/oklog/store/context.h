@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -35,6 +36,9 @@ class context_writer {
   // `near` may have to be told more while the writer goes on: waits(). It outlives the writer.
   context_writer(query q, neighbour_finder& near);
   ~context_writer();
+
+  // From now on `tap` is also given each record that is written, be it a match or context.
+  void set_tap(std::function<void(const record_view&)> tap);
 
   // The next match, in order; copied.
   void add(const record_view& match);

@@ -38,6 +38,8 @@ class audit_log {
   // log.
   void write_to(std::function<bool(const std::string& line)> sink) { write_ = std::move(sink); }
   void note(const audit_event& d);
+  // For rare events that must each have their own line, however many others there are.
+  void note_each(const audit_event& d) { write(d, 1); }
   // Until stopped: writes the counts of repeated events.
   env::awaitable<void> run();
 

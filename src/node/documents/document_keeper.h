@@ -54,6 +54,11 @@ class document_keeper final : public api::document_service,
   void add_reviewed_kind(std::string kind, review look) {
     kinds_[std::move(kind)] = {nullptr, nullptr, false, std::move(look)};
   }
+  // A kind that only the node itself writes, and that the routes of documents do not show.
+  void add_private_kind(std::string kind) {
+    const auto any = [](std::string_view) { return result<>{}; };
+    kinds_[std::move(kind)] = {any, nullptr, false, nullptr, true};
+  }
   // Saved searches and boards. `upgraded` says whether all nodes know these kinds.
   void add_saved_kinds(std::function<bool()> upgraded);
   // `dir`: the data directory of this node, whose id is `own`. A damaged file is renamed, since the
@@ -74,7 +79,10 @@ class document_keeper final : public api::document_service,
 
   // --- api::document_service
   const document::shelf& shelf() const override { return kept_->all; }
-  bool knows(std::string_view kind) const override { return kinds_.contains(std::string(kind)); }
+  bool knows(std::string_view kind) const override {
+    const auto at = kinds_.find(std::string(kind));
+    return at != kinds_.end() && !at->second.is_private;
+  }
   env::awaitable<result<document::edition>> write(const http::request& by, document::title of,
                                                   document::edition next) override;
 
@@ -90,6 +98,7 @@ class document_keeper final : public api::document_service,
     judge decide;
     bool for_nodes = true;
     review look = nullptr;  // instead of the others
+    bool is_private = false;
   };
   using change_fn = std::function<result<bool>(document::shelf&)>;
 

@@ -96,8 +96,8 @@ env::awaitable<result<>> hashed_files::wait_until_free(std::string name) {
 }
 
 env::awaitable<result<>> hashed_files::write(const std::string& name, const std::string& bytes) {
-  if (how_.may_write) {
-    CO_TRY(how_.may_write());
+  if (how_.before_write) {
+    CO_TRY(co_await how_.before_write());
   }
   if (bytes_ + bytes.size() > how_.bytes_max) {
     co_return fail(errc::no_space, how_.folder + "/ has " + bytes_text(bytes_) + " and may have " +
@@ -199,6 +199,8 @@ env::awaitable<result<>> hashed_files::download(ulid from, std::string name) {
 }
 
 env::awaitable<result<>> hashed_files::fetch_from(ulid from, std::string name) {
+  const auto own = co_await read(name);
+  if (!own && own.error().code == errc::io) co_return own.error();
   CO_TRY(co_await wait_until_free(name));
   const turn mine(*this, name);
   if (!has(name)) co_return co_await download(from, name);

@@ -24,8 +24,8 @@ class hashed_files final : public api::hashed_file_service {
     std::string suffix;                // of the files on disk: ".list"
     std::uint64_t file_bytes_max = 0;  // of one file
     std::uint64_t bytes_max = 0;       // of all together
-    // Asked before each write, if set. Its error refuses the file.
-    std::function<result<>()> may_write = nullptr;
+    // Awaited before each write, if set. Its error refuses the file.
+    std::function<env::awaitable<result<>>()> before_write = nullptr;
   };
   struct entry {
     std::uint64_t bytes = 0;
@@ -58,8 +58,9 @@ class hashed_files final : public api::hashed_file_service {
   // Unless the file is here, asks the members in service in turn. Success: on this disk. Errors:
   // not_found (none of them has it), unavailable (some did not answer), and those of put().
   env::awaitable<result<>> fetch(std::string name);
+  // A file that is here already is checked, and fetched only if it is damaged.
   env::awaitable<result<>> fetch_from(ulid from, std::string name) override;
-  // Makes another member fetch a file of this node. Success: on its disk.
+  // Makes another member fetch a file of this node. Success: it has a sound copy on disk.
   env::awaitable<result<>> copy_to(cluster::member to, std::string name);
   env::awaitable<result<std::set<std::string>>> names_on(cluster::member other);
 

@@ -148,6 +148,7 @@ void cluster_answer::begin_merge() {
   }
   for (const source_ptr& s : sources_) (void)merge_->add_source(s->start);
   if (form_.packer && q_.context.wanted()) context_.emplace(q_, near_);
+  if (context_) context_->set_tap(form_.context_tap);
   fresh_ = true;
 }
 

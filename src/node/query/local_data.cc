@@ -106,6 +106,7 @@ pinned_data local_data::pin_store(ulid from, ulid to) const {
 
 // The ingester first (rule K17).
 pinned_data local_data::pin_all(const query& q, api::breadth b) const {
+  if (only_) return *only_;
   const auto [from, to] = context_range(q);
   pinned_data p = pin_ingester(from, to);
   add_store(from, to, p);
@@ -142,7 +143,9 @@ class local_data::reader final : public match_source {
 
   env::awaitable<void> open() override {
     pinned_ = data_.pin_all(q_, breadth_);
-    if (breadth_ == api::breadth::cluster) pinned_.covered.sources = data_.holdings_.judge(q_);
+    if (breadth_ == api::breadth::cluster && !data_.only_) {
+      pinned_.covered.sources = data_.holdings_.judge(q_);
+    }
     data_searcher& searcher = data_.searcher();
     scan_options options = searcher.scan_options_for(memory_);
     options.as_records = form_.as_records() || wants_context();
@@ -229,6 +232,7 @@ class local_data::reader final : public match_source {
       std::vector<block_ref> blocks = pinned_.stored.blocks(from, to);
       blocks.insert(blocks.end(), pinned_.unconsumed.begin(), pinned_.unconsumed.end());
       context_.emplace(q_, std::move(blocks));
+      context_->set_tap(form_.context_tap);
     };
     co_await env::offload(data_.env_.loop, list_blocks);
     co_return result<>{};

@@ -51,6 +51,8 @@ class local_data final : public own_parts {
 
   // From now on answers of the cluster also read that bucket.
   void use_bucket(std::shared_ptr<bucket_holder> b) { bucket_ = std::move(b); }
+  // From now on read() searches these segments, such as those of a case, and nothing else.
+  void read_only(pinned_data p) { only_ = std::move(p); }
   data_searcher& searcher() { return *searcher_; }
   // REQUIRES: the node has a store.
   storer& store() { return *st_; }
@@ -71,6 +73,7 @@ class local_data final : public own_parts {
   holdings_poller holdings_;
   std::unique_ptr<data_searcher> searcher_;
   std::shared_ptr<bucket_holder> bucket_;
+  std::optional<pinned_data> only_;
 };
 
 }  // namespace oklog::node

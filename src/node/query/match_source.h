@@ -28,6 +28,8 @@ struct match_form {
   packer_maker packer = {};
   // Only counted: finish() adds them to this histogram, which outlives the reader.
   time_histogram* counts = nullptr;
+  // With a packer and context: take_output() also gives it each record that it writes.
+  std::function<void(const record_view&)> context_tap = {};
 
   bool as_records() const { return !packer && counts == nullptr; }
 };

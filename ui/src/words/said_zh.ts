@@ -68,6 +68,10 @@ export const noticesZh: Record<string, string> = {
   bucket_uploading: "{n} 个分区（{mb} MB）等待上传，最早的始于 {oldest}",
   bucket_uploads_behind: "{n} 个分区已到期但尚未上传，仍留在磁盘上，最早的始于 {oldest}；如持续如此，请检查节点日志及其与存储桶的连接",
   bucket_upload_failing: "分区 {partition} 无法上传或读回：{reason}。它会留在磁盘上，稍后重试",
+  case_copies_missing:
+    "案件 {name} 只有 {copies} 份副本，应有 {wanted} 份；有足够的存储节点运行且有空间（-store.cases-max）后会自动补齐。请查看 `oklog case show {name}`",
+  case_files_missing:
+    "案件 {name} 有 {n} 个文件不在任何运行中的存储节点上，结果不完整；请启动缺失的存储节点，或从备份恢复某个存储节点的 cases/ 并重启它",
   bucket_objects_lost: "存储桶丢失了 {n} 个对象（{names}），相应时段的查询结果不完整。如有删除对象的生命周期规则，请移除。磁盘上仍有的会重新上传；其余的请放回，或运行 `oklog bucket accept-loss`",
   bucket_objects_changed: "存储桶中有 {n} 个对象已损坏（{names}）。磁盘上仍有的会重新上传；其余的请放回，或运行 `oklog bucket accept-loss`",
   bucket_objects_incomplete: "存储桶中有 {n} 个对象（{names}）缺少已损坏的日志，相应时段的查询结果不完整，直到运行 `oklog bucket accept-loss`",
