@@ -110,6 +110,7 @@ env::awaitable<result<>> process::impl::open() {
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
   CO_TRY(co_await std::move(opening));
+  co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
   if (storer_) {
@@ -282,6 +283,7 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
+  if (can_erase()) loops_.spawn(erasures_->run());
   loops_.spawn(queries_->local.holdings().run());
   if (ingester_) ingester_->start(loops_);
   if (clock_) loops_.spawn(clock_->run());
@@ -544,6 +546,7 @@ void process::impl::add_routes() {
   api::add_top_route(routes_, {.takes_lines = config_.ingest, .has_page = config_.store});
   api::add_document_routes(routes_, *documents_);
   api::add_document_exchange_routes(routes_, *documents_);
+  if (can_erase()) api::add_erasure_exchange_routes(routes_, *erasures_, env_.loop);
   api::add_standing_routes(routes_, *standing_);
   api::add_fleet_routes(routes_, *fleet_, env_.loop);
   const auto who = [this] { return members_.all(); };

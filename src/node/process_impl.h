@@ -113,6 +113,7 @@ class process::impl {
   void add_kinds();
   void add_keeping();
   env::awaitable<result<>> open_cases();
+  bool can_erase() const { return cluster::keeps_up(config_.reads, cluster::erasure_format); }
   std::string page_address() const;
   api::members_view members_now() const;
   env::awaitable<void> take_new_id();

@@ -101,6 +101,8 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/keep", scope::admin},
     {"/-/keep/plan", scope::read},
     {"/-/keep/_own", scope::internal},
+    {"/-/erase/_exchange", scope::internal},
+    {"/-/erase/_files", scope::internal},
     {"/-/drain", scope::admin},
     {"/-/forget", scope::admin},
     {"/-/bucket", scope::watch},

@@ -8,6 +8,8 @@ namespace oklog::node {
 namespace {
 
 constexpr std::size_t exchanges_per_round = 3;
+constexpr std::size_t disks_wanted = 3;  // with ours
+constexpr duration next_try = std::chrono::milliseconds(300);
 
 }  // namespace
 
@@ -20,6 +22,7 @@ env::awaitable<result<bool>> exchanged_file::change(const change_steps& steps) {
   if (steps.prepare && !steps.prepare()) co_return false;
   writing_ = true;
   const auto write = [&]() -> result<bool> {
+    if (steps.write) return steps.write();
     TRY_LET(const std::optional<std::string> text, steps.encode());
     if (!text) return false;
     TRY(env::write_file(env_.fs, dir_, name_, *text));
@@ -70,6 +73,65 @@ env::awaitable<void> exchanged_file::pause(env::event& news, std::optional<durat
   pause_ = fixed.value_or(idle ? std::min(2 * pause_, longest_pause) : shortest_pause);
   const bool woken = co_await news.wait_for(pause_);
   if (woken) pause_ = shortest_pause;
+}
+
+struct exchanged_file::spreading {
+  spreading(env::scheduler& loop, const spread_rules& r) : rules(r), heard(loop) {}
+  const spread_rules& rules;
+  std::set<ulid> have;
+  env::event heard;
+  std::set<ulid> asking;
+  std::set<ulid> older;  // nodes without the routes, whatever gossip says
+};
+
+env::awaitable<result<std::vector<ulid>>> exchanged_file::spread(const spread_rules& rules) {
+  const boot_time until = env_.clock.boot() + rules.patience;
+  const auto is_alive = [](const cluster::member& m) { return m.state == cluster::state::alive; };
+  spreading what(env_.loop, rules);
+  env::task_group telling(env_.loop);
+  std::vector<cluster::member> left;
+  std::size_t wanted = 0;
+  while (true) {
+    left = rules.peers();
+    env_.random.shuffle(left);
+    std::erase_if(left, [&](const cluster::member& m) {
+      return !(rules.to_all || is_alive(m)) || what.older.contains(m.id);
+    });
+    const auto alive = static_cast<std::size_t>(std::ranges::count_if(left, is_alive));
+    wanted = std::min(disks_wanted - 1, alive);
+    std::erase_if(left, [&what](const cluster::member& m) { return what.have.contains(m.id); });
+    const bool done = rules.to_all ? left.empty() : what.have.size() >= wanted;
+    const bool stopped = co_await env::is_cancelled();
+    if (done || stopped || env_.clock.boot() >= until) break;
+    for (const cluster::member& m : left) {
+      if (what.asking.size() >= rules.pushes_at_once) break;
+      if (!what.asking.insert(m.id).second) continue;
+      telling.spawn(spread_to(m.id, format(m.data.api()), what));
+    }
+    co_await what.heard.wait_for(next_try);
+  }
+  telling.stop();
+  co_await telling.join();
+  if (what.have.size() < wanted) {
+    co_return fail(errc::timeout,
+                   "it is on the disks of " + std::to_string(what.have.size() + 1) + " of " +
+                       std::to_string(wanted + 1) +
+                       " nodes so far, and may still take effect: check that before you try again");
+  }
+  std::vector<ulid> untold;
+  untold.reserve(left.size());
+  for (const cluster::member& m : left) untold.push_back(m.id);
+  co_return untold;
+}
+
+env::awaitable<void> exchanged_file::spread_to(ulid peer, std::string api, spreading& what) {
+  const auto done = co_await protocol_.push(peer, std::move(api));
+  const duration pause = what.rules.pause_after_failure;
+  if (!done && pause > duration::zero()) co_await env_.loop.sleep(pause);
+  what.asking.erase(peer);
+  if (done) what.have.insert(peer);
+  if (!done && done.error().code == errc::not_found) what.older.insert(peer);
+  what.heard.notify();
 }
 
 }  // namespace oklog::node

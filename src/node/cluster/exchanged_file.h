@@ -1,4 +1,5 @@
-// A file that nodes exchange until all have the same contents: the roster, the documents.
+// A file that nodes exchange until all have the same contents: the roster, the documents, and
+// (as a directory of files) the erasures.
 //
 // This class writes changes one at a time, and decides whom to exchange with and when. Its owner
 // holds the contents, merges them, and speaks the protocol. A change takes effect, and is sent to
@@ -52,6 +53,8 @@ class exchanged_file {
     std::function<bool()> prepare;
     // On the pool: the new text of the file, or nothing if it stays as it is.
     std::function<result<std::optional<std::string>>()> encode;
+    // On the pool, instead of `encode`, for an owner that writes its own files. False: no change.
+    std::function<result<bool>()> write;
     // On the loop, once that text is on disk.
     std::function<void()> commit;
   };
@@ -72,7 +75,21 @@ class exchanged_file {
   // write or a confirmation, and doubles while there is none.
   env::awaitable<void> pause(env::event& news, std::optional<duration> fixed);
 
+  struct spread_rules {
+    std::function<std::vector<cluster::member>()> peers;  // those in service; asked again and again
+    duration patience{};
+    bool to_all = false;  // goes on after three disks, until all peers have it
+    std::size_t pushes_at_once = 5;
+    duration pause_after_failure{};
+  };
+  // Pushes until the disks of three nodes have what this one has, or those of all that are alive.
+  // Returns the peers that may still lack it. Error: timeout.
+  env::awaitable<result<std::vector<ulid>>> spread(const spread_rules& rules);
+
  private:
+  struct spreading;  // the progress of one spread()
+
+  env::awaitable<void> spread_to(ulid peer, std::string api, spreading& what);
   env::awaitable<void> exchange_with(ulid peer, std::string api);
 
   env::environment env_;

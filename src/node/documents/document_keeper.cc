@@ -4,7 +4,6 @@
 
 #include "node/documents/machine_reach.h"
 #include "oklog/api/saved_documents.h"
-#include "oklog/env/task_group.h"
 #include "oklog/fleet/refusals.h"
 
 namespace oklog::node {
@@ -178,20 +177,9 @@ void document_keeper::report_failure(const ulid& peer, const std::string& /*api*
 namespace {
 
 constexpr duration spread_patience = std::chrono::seconds(5);
-constexpr duration next_try = std::chrono::milliseconds(300);
 constexpr duration catch_up_patience = std::chrono::seconds(3);
-constexpr std::size_t disks_wanted = 3;  // with ours
-constexpr std::size_t pushes_at_once = 5;
 
 }  // namespace
-
-struct document_keeper::spreading {
-  explicit spreading(env::scheduler& loop) : heard(loop) {}
-  std::set<ulid> have;
-  env::event heard;
-  std::set<ulid> asking;
-  std::set<ulid> older;  // nodes without the routes for documents, whatever gossip says
-};
 
 env::awaitable<result<document::edition>> document_keeper::write(const http::request& by,
                                                                  document::title of,
@@ -278,41 +266,11 @@ void document_keeper::audit_change(const http::request& by, const document::titl
 // Waits until three nodes have the change, or all live ones. The wait is long enough for gossip to
 // notice a node that has just died.
 env::awaitable<result<>> document_keeper::spread() {
-  const boot_time until = env_.clock.boot() + spread_patience;
-  spreading what(env_.loop);
-  env::task_group telling(env_.loop);
-  std::size_t wanted = 0;
-  while (true) {
-    std::vector<cluster::member> all = others();
-    env_.random.shuffle(all);
-    std::erase_if(all, [&what](const cluster::member& m) {
-      return m.state != cluster::state::alive || what.older.contains(m.id);
-    });
-    wanted = std::min(disks_wanted - 1, all.size());
-    const bool stopped = co_await env::is_cancelled();
-    if (what.have.size() >= wanted || stopped || env_.clock.boot() >= until) break;
-    for (const cluster::member& m : all) {
-      if (what.asking.size() >= pushes_at_once) break;
-      if (what.have.contains(m.id) || !what.asking.insert(m.id).second) continue;
-      telling.spawn(spread_to(m.id, format(m.data.api()), what));
-    }
-    co_await what.heard.wait_for(next_try);
-  }
-  telling.stop();
-  co_await telling.join();
-  if (what.have.size() >= wanted) co_return result<>{};
-  co_return fail(errc::timeout,
-                 "it is on the disks of " + std::to_string(what.have.size() + 1) + " of " +
-                     std::to_string(wanted + 1) +
-                     " nodes so far, and may still take effect: check that before you try again");
-}
-
-env::awaitable<void> document_keeper::spread_to(ulid node, std::string api, spreading& what) {
-  const auto done = co_await push(node, std::move(api));
-  what.asking.erase(node);
-  if (done) what.have.insert(node);
-  if (!done && done.error().code == errc::not_found) what.older.insert(node);
-  what.heard.notify();
+  exchanged_file::spread_rules rules;
+  rules.peers = [this] { return others(); };
+  rules.patience = spread_patience;
+  CO_TRY(co_await file_.spread(rules));
+  co_return result<>{};
 }
 
 }  // namespace oklog::node

@@ -92,7 +92,6 @@ class document_keeper final : public api::document_service,
   env::awaitable<result<>> fetch_from(ulid from) override;
 
  private:
-  struct spreading;  // the progress of spreading one change
   struct kind_rules {
     check fit;
     judge decide;
@@ -113,7 +112,6 @@ class document_keeper final : public api::document_service,
   std::optional<duration> fixed_pause() const;
   env::awaitable<void> wait_until_caught_up();
   env::awaitable<result<>> spread();
-  env::awaitable<void> spread_to(ulid node, std::string api, spreading& what);
   void audit_change(const http::request& by, const document::title& of, const document::edition& e);
 
   env::environment env_;

@@ -1,0 +1,47 @@
+#include "oklog/erasure/erasure.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "oklog/base/bytes.h"
+
+namespace oklog {
+namespace {
+
+// The longer list wins, then the earlier time.
+bool supersedes(const erasure_end& a, const erasure_end& b) {
+  return std::tie(a.records, b.at, a.disks) > std::tie(b.records, a.at, b.disks);
+}
+
+}  // namespace
+
+hash128 erasure::state() const {
+  const set_digest listed = list->digest();
+  const erasure_end ended = end.value_or(erasure_end{});
+  const auto ended_at = static_cast<std::uint64_t>(ended.at.time_since_epoch().count());
+  std::string bytes;
+  for (const std::uint64_t n :
+       {listed.count, listed.sum.hi, listed.sum.lo, ended.records, ended_at, ended.disks}) {
+    put_int(bytes, n);
+  }
+  for (const bool is : {end.has_value(), question.empty(), question_deleted}) {
+    bytes.push_back(is ? '1' : '0');
+  }
+  return xxh3_128(bytes);
+}
+
+erasure merged(const erasure& a, const erasure& b) {
+  erasure both = a;
+  both.question_deleted = a.question_deleted || b.question_deleted;
+  if (both.question.empty()) both.question = b.question;
+  if (both.question_deleted) both.question.clear();
+  if (b.end && (!a.end || supersedes(*b.end, *a.end))) both.end = b.end;
+  const std::span<const record_key> ours = a.list->keys();
+  const std::span<const record_key> theirs = b.list->keys();
+  if (!std::includes(ours.begin(), ours.end(), theirs.begin(), theirs.end())) {
+    both.list = std::make_shared<erased_records>(united(ours, theirs));
+  }
+  return both;
+}
+
+}  // namespace oklog

@@ -1,0 +1,97 @@
+#include "oklog/base/bytes.h"
+#include "oklog/erasure/erasure_json.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::string_view erasure_magic = "OKLGERAS";
+constexpr std::uint32_t erasure_version = 1;
+constexpr std::size_t key_bytes = 32;
+constexpr std::size_t seal_bytes = 16;
+
+constexpr json_struct erasure_head_json([](auto& f, auto& e) {
+  f("facts", e.facts, erasure_facts_json);
+  f("question_deleted", e.question_deleted);
+  f("end", e.end, erasure_end_json);
+});
+
+void put_halves(std::string& out, std::uint64_t hi, std::uint64_t lo) {
+  put_int(out, hi);
+  put_int(out, lo);
+}
+
+template <class Wide>
+Wide take_halves(bytes_reader& in) {
+  const auto hi = in.take_int<std::uint64_t>();
+  return {hi, in.take_int<std::uint64_t>()};
+}
+
+error damaged_erasure(const char* what) {
+  return fail(errc::corruption, std::string("the file of an erasure is damaged: ") + what);
+}
+
+parameters take_question(bytes_reader& in) {
+  parameters question;
+  const std::uint64_t count = in.take_varint();
+  while (in.ok() && question.size() < count) {
+    const std::string_view name = take_text(in);
+    question.emplace_back(name, take_text(in));
+  }
+  return question;
+}
+
+result<erased_ptr> take_list(bytes_reader& in) {
+  if (!in.ok() || in.left() % key_bytes != 0) return damaged_erasure("its parts do not add up");
+  std::vector<record_key> keys(in.left() / key_bytes);
+  for (record_key& key : keys) {
+    key.id = take_halves<ulid>(in);
+    key.hash = take_halves<hash128>(in);
+  }
+  return erased_ptr(std::make_shared<erased_records>(std::move(keys)));
+}
+
+}  // namespace
+
+std::string encode_erasure(const erasure& e, bool with_question) {
+  std::string out(erasure_magic);
+  put_int(out, erasure_version);
+  put_text(out, json_text(erasure_head_json.write(e)));
+  // Not in the JSON, because a pattern need not be UTF-8.
+  const parameters question = with_question ? e.question : parameters();
+  put_varint(out, question.size());
+  for (const auto& [name, value] : question) {
+    put_text(out, name);
+    put_text(out, value);
+  }
+  out.reserve(out.size() + e.list->size() * key_bytes + seal_bytes);
+  for (const record_key& key : e.list->keys()) {
+    put_halves(out, key.id.hi, key.id.lo);
+    put_halves(out, key.hash.hi, key.hash.lo);
+  }
+  const hash128 seal = xxh3_128(out);
+  put_halves(out, seal.hi, seal.lo);
+  return out;
+}
+
+result<erasure> decode_erasure(std::string_view bytes) {
+  if (!bytes.starts_with(erasure_magic) || bytes.size() < erasure_magic.size() + seal_bytes) {
+    return damaged_erasure("it does not begin like one");
+  }
+  const std::string_view sealed = bytes.substr(0, bytes.size() - seal_bytes);
+  bytes_reader seal(bytes.substr(sealed.size()));
+  if (take_halves<hash128>(seal) != xxh3_128(sealed)) return damaged_erasure("wrong checksum");
+  bytes_reader in(sealed.substr(erasure_magic.size()));
+  if (in.take_int<std::uint32_t>() > erasure_version) {
+    return fail(errc::invalid, "this erasure was written by a newer oklog: upgrade this one");
+  }
+  erasure e;
+  if (!erasure_head_json.read(parse_json(take_text(in)), e) || e.facts.from > e.facts.to) {
+    return damaged_erasure("its head is invalid");
+  }
+  e.question = take_question(in);
+  if (e.question_deleted) e.question.clear();
+  TRY_LET(e.list, take_list(in));
+  return e;
+}
+
+}  // namespace oklog

@@ -1,0 +1,122 @@
+#include "oklog/erasure/erasure_set.h"
+
+#include <algorithm>
+
+#include "oklog/base/bytes.h"
+#include "oklog/erasure/erasure_question.h"
+
+namespace oklog {
+namespace {
+
+hash128 digest_of_index(const erasure_index& index) {
+  std::string bytes;
+  for (const auto& [id, state] : index) {
+    for (const std::uint64_t half : {id.hi, id.lo, state.hi, state.lo}) put_int(bytes, half);
+  }
+  return xxh3_128(bytes);
+}
+
+// Null if this version cannot read it, which the receipt says.
+std::shared_ptr<const query> compiled_question(const erasure& e) {
+  auto q = erasure_query(e.question, e.facts.from, e.facts.to);
+  return q ? std::make_shared<const query>(std::move(*q)) : nullptr;
+}
+
+}  // namespace
+
+const erasure_in_force* find_erasure(const erasures_in_force& all, const ulid& id) {
+  const auto at = std::partition_point(all.each.begin(), all.each.end(),
+                                       [&id](const erasure_in_force& e) { return e.id < id; });
+  return at != all.each.end() && at->id == id ? &*at : nullptr;
+}
+
+erasure_ptr erasure_set::find(const ulid& id) const {
+  const auto at = all_.find(id);
+  return at == all_.end() ? nullptr : at->second;
+}
+
+std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
+  std::map<ulid, erasure_ptr> by_id;
+  for (const erasure& e : more) {
+    const ulid& id = e.facts.id;
+    const erasure_ptr known = find(id);
+    auto next = std::make_shared<const erasure>(known ? merged(*known, e) : e);
+    const hash128 state = next->state();
+    if (known && state == index_[id]) continue;
+    records_ += next->list->size() - (known ? known->list->size() : 0);
+    index_[id] = state;
+    by_id[id] = next;
+    all_[id] = std::move(next);
+  }
+  std::vector<erasure_ptr> changed;
+  changed.reserve(by_id.size());
+  for (auto& [id, e] : by_id) changed.push_back(std::move(e));
+  if (changed.empty()) return changed;
+  digest_ = digest_of_index(index_);
+  put_in_force(changed);
+  return changed;
+}
+
+void erasure_set::unite_lists(const std::vector<erasure_ptr>& changed,
+                              erasures_in_force& next) const {
+  std::vector<record_key> keys;
+  for (const erasure_ptr& e : changed) {
+    const erasure_in_force* const before = find_erasure(*in_force_, e->facts.id);
+    if (before != nullptr && before->list == e->list) continue;
+    keys.insert(keys.end(), e->list->keys().begin(), e->list->keys().end());
+  }
+  next.listed = in_force_->listed;
+  if (keys.empty()) return;
+  const erased_records added(std::move(keys));
+  next.listed = std::make_shared<erased_records>(united(next.listed->keys(), added.keys()));
+}
+
+void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
+  auto next = std::make_shared<erasures_in_force>();
+  next->each.reserve(all_.size());
+  bool differs = false;
+  for (const auto& [id, e] : all_) {
+    const erasure_in_force* const before = find_erasure(*in_force_, id);
+    const erasure_findings& found = e->facts.found;
+    erasure_in_force now{id, e->facts.from, e->facts.to, e->list, {}, found.searched_everything};
+    // The search also finds lines that a wrong clock has dated ahead.
+    if (!e->list->empty()) now.to = std::max(now.to, e->list->keys().back().id);
+    if (found.takes_late_lines && !e->question.empty() && !is_full(*e)) {
+      const bool compiled = before != nullptr && before->question;
+      now.question = compiled ? before->question : compiled_question(*e);
+    }
+    differs = differs || before == nullptr || before->list != now.list ||
+              before->question != now.question;
+    next->each.push_back(std::move(now));
+  }
+  if (!differs) return;
+  unite_lists(changed, *next);
+  in_force_ = std::move(next);
+}
+
+result<> erasure_set::has_room_for(std::size_t records) const {
+  if (records > erasure_records_max) {
+    return fail(errc::invalid,
+                "more than " + std::to_string(erasure_records_max) +
+                    " lines match, which is the limit of one erasure: erase them in "
+                    "parts with -from and -to, or let `oklog keep` delete the topic");
+  }
+  if (all_.size() >= erasures_max) {
+    return fail(errc::invalid, "the cluster has " + std::to_string(erasures_max) +
+                                   " erasures, which is the limit");
+  }
+  if (records_ + records > erased_records_max) {
+    return fail(errc::invalid,
+                "all erasures together can list " + std::to_string(erased_records_max) +
+                    " lines, and " + std::to_string(records_) +
+                    " are listed: erase fewer, or let `oklog keep` delete the topic");
+  }
+  return {};
+}
+
+bool erasure_set::is_full(const erasure& e) const {
+  return e.list->size() >= erasure_records_with_late_max ||
+         records_ >= erased_records_with_late_max;
+}
+
+}  // namespace oklog
