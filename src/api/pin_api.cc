@@ -69,9 +69,8 @@ std::optional<std::array<std::string_view, pin_lines>> cut_lines(std::string_vie
 
 std::string to_text(const store_pin& pin, std::string_view roster_json) {
   // All are rendered where they belong; here they only stand together.
-  return std::string(pin_begin) + pin.token + std::string(answer_begin) +
-         to_json(pin.said.covered, pin.said.stats) + "}\n" +
-         to_json(pin.held, catalogue_detail::partitions) +
+  return std::string(pin_begin) + pin.token + std::string(answer_begin) + to_json(pin.said) +
+         "}\n" + to_json(pin.held, catalogue_detail::partitions) +
          (roster_json.empty() ? "\n" : std::string(roster_json));
 }
 

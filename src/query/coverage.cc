@@ -135,7 +135,8 @@ ordered_json sources_json(const source_coverage& s, bool partial) {
 
 // `echo`: how many of the conditions of each kind were understood.
 std::string render(const coverage& c, const query_stats& s, std::size_t sentences_max,
-                   const std::map<std::string, std::uint64_t>& echo = {}) {
+                   const std::map<std::string, std::uint64_t>& echo = {},
+                   const std::string& erased = {}) {
   ordered_json j;
   j["coverage"] = name(c.state);
   j["missing"] = list_of(c.missing, sentences_max);
@@ -148,6 +149,7 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
   for (const auto& [kind, count] : echo) {
     if (count > 0) j[kind] = count;
   }
+  if (!erased.empty()) j["erased"] = erased;
   j["records"] = s.records_matched;
   if (s.unlabelled) j["unlabelled"] = true;
   j["errors"] = s.error_count;
@@ -194,7 +196,8 @@ std::string to_json(const answer_summary& s) {
                  {"series_rules", s.series_rules},
                  {"shape_rules", s.shape_rules},
                  {"now_ms", s.now_ms},
-                 {"holds_from_ms", s.holds_from_ms}});
+                 {"holds_from_ms", s.holds_from_ms}},
+                s.erased);
 }
 
 // Quotes and the like take more room in JSON than in the sentences.
@@ -327,6 +330,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.shape_rules = count_in(j, "shape_rules");
   s.now_ms = count_in(j, "now_ms");
   s.holds_from_ms = count_in(j, "holds_from_ms");
+  s.erased = text_in(j, "erased");
   return s;
 }
 

@@ -116,7 +116,8 @@ std::string to_json(const line_costs& costs, const coverage& c) {
   return json_text(j) + "\n";
 }
 
-std::string pack_costs(const line_costs& costs, const coverage& c, const stream_costs* streams) {
+std::string pack_costs(const line_costs& costs, const coverage& c, const stream_costs* streams,
+                       const std::string& erased) {
   // Not ordered_json, which would compare each new value with all others.
   json labels = json::object();
   for (const auto& [label, values] : costs.by_label()) {
@@ -128,7 +129,9 @@ std::string pack_costs(const line_costs& costs, const coverage& c, const stream_
   j["all"] = {costs.all.lines, costs.all.bytes};
   j["unknown"] = {costs.unknown.lines, costs.unknown.bytes};
   if (streams != nullptr) j["streams"] = streams->pack();
-  j["answer"] = parse_json(to_json(c, query_stats()));
+  answer_summary summary{c, {}};
+  summary.erased = erased;
+  j["answer"] = parse_json(to_json(summary));
   return json_text(j) + "\n";
 }
 
@@ -147,6 +150,7 @@ result<said_costs> parse_costs(std::string_view text, const std::string& name) {
   }
   TRY_LET(const answer_summary summary, parse_summary(json_text(j["answer"])));
   said.covered = summary.covered;
+  said.erased = summary.erased;
   return said;
 }
 

@@ -6,6 +6,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/record/erased_records.h"
 #include "oklog/segment/block.h"
 #include "store/scan_ids.h"
 #include "store/scan_pending.h"
@@ -18,6 +19,26 @@ std::string hash_text(std::string_view text) {
   put_int(hash, xxh3_64(text));
   return hash;
 }
+
+namespace {
+
+// Leaves out records that were erased after their source had given them.
+template <class Sink>
+struct hiding_sink {
+  Sink to;
+  const erased_records* list;  // null: there are none
+  std::uint64_t& hidden;
+  query_stats& stats = to.stats;
+
+  bool record(const record_view& r) {
+    if (list == nullptr || !list->has(r)) return to.record(r);
+    ++hidden;
+    return true;
+  }
+  bool wire(std::string_view bytes, std::uint64_t records) { return to.wire(bytes, records); }
+};
+
+}  // namespace
 
 struct answer_merge::state {
   struct source {
@@ -50,6 +71,8 @@ struct answer_merge::state {
   std::vector<std::pair<std::size_t, error>> failed;
   bool full = false;     // the limit was reached
   bool by_text = false;  // some source is checked, and its texts are there when records are merged
+  bool list_changed = false;
+  std::uint64_t hidden = 0;
 
   std::optional<ulid> frontier() const;
   bool feed();
@@ -144,7 +167,7 @@ batch answer_merge::state::matching(const batch& records) {
   found.label(records.labels());
   std::string hash;
   records.for_each([&](record_view r) {
-    if (!q.match->matches(r.text)) return;
+    if (!q.match->matches(r.text) || (q.erased && q.erased->has(r))) return;
     if (counting) {
       const wanted is = q.where.decide(r);
       stats.unlabelled = stats.unlabelled || is == wanted::unknown;
@@ -163,10 +186,12 @@ batch answer_merge::state::matching(const batch& records) {
 
 template <class Sink>
 void answer_merge::state::give(Sink&& sink) {
+  using hiding = hiding_sink<std::decay_t<Sink>>;
+  hiding to{sink, list_changed ? q.erased.get() : nullptr, hidden};
   if (q.where.empty()) {
-    pending.give(frontier(), sink);
+    pending.give(frontier(), to);
   } else {
-    pending.give(frontier(), choosing_sink<std::decay_t<Sink>>{sink, q.where, by_text});
+    pending.give(frontier(), choosing_sink<hiding>{to, q.where, by_text});
   }
   if (counting || stats.records_matched < q.limit) return;
   full = true;
@@ -189,6 +214,15 @@ std::size_t answer_merge::add_source(const ulid& start) {
 void answer_merge::check(std::size_t source) {
   state_->sources[source].checked = true;
   state_->by_text = !state_->counting;
+}
+
+void answer_merge::hide(erased_ptr list) {
+  state_->q.erased = std::move(list);
+  state_->list_changed = true;
+}
+
+std::uint64_t answer_merge::hidden() const {
+  return state_->hidden;
 }
 
 ulid answer_merge::drop(std::size_t source) {

@@ -57,7 +57,10 @@ struct context_writer::state {
     writer.append(out, r);
     if (tap) tap(r);
   }
+  // The finder may have a record since before it was erased, or from a node that did not know.
+  bool is_erased(const record_view& r) const { return q.erased && q.erased->has(r); }
   void write_context(std::string& out, const record_view& r) {
+    if (is_erased(r)) return;
     writer.append_context(out, r);
     if (tap) tap(r);
   }
@@ -75,7 +78,8 @@ struct context_writer::state {
   }
   bool is_match(const record_view& r) const {
     return matches < q.limit && q.from <= r.id && r.id <= q.to && q.wants_topic(r.topic) &&
-           q.match->matches(r.text) && (q.where.empty() || q.where.decide(r) == wanted::yes);
+           q.match->matches(r.text) && (q.where.empty() || q.where.decide(r) == wanted::yes) &&
+           !is_erased(r);
   }
 };
 
@@ -100,6 +104,10 @@ void context_writer::set_tap(std::function<void(const record_view&)> tap) {
 void context_writer::add(const record_view& m) {
   waiting_.emplace_back(m);
   waiting_bytes_ += sizeof(match) + m.text.size();
+}
+
+void context_writer::hide(erased_ptr list) {
+  state_->q.erased = std::move(list);
 }
 
 // Where as many waited as may, there are more to be taken, also where nothing was written: all of
@@ -175,7 +183,8 @@ bool context_writer::advance(std::string& out) {
     const match& m = waiting_.front();
     const ulid* seen = s.last_shown(s.home_of(m.id, m.topic));
     const bool shown = seen != nullptr && m.id <= *seen;  // as a neighbour that matched
-    if (!shown && s.matches < s.q.limit && !begin_group(m, out)) return false;
+    const bool wanted = !shown && s.matches < s.q.limit && !s.is_erased(m.view());
+    if (wanted && !begin_group(m, out)) return false;
     waiting_bytes_ -= sizeof(match) + m.text.size();
     waiting_.pop_front();
   }

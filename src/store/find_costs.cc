@@ -1,5 +1,7 @@
 #include "oklog/store/find_costs.h"
 
+#include "store/erased_shares.h"
+
 namespace oklog {
 
 // Topics are in the block index, which is in memory; streams must be read from disk.
@@ -9,7 +11,7 @@ bool cost_finder::needs_streams() const {
 
 void cost_finder::add_stream(const std::string& topic, std::uint64_t stream, const line_cost& cost,
                              const stream_labels* some, const stream_labels* others) {
-  if (!q_.wants_topic(topic)) return;
+  if (cost.lines == 0 || !q_.wants_topic(topic)) return;
   const where_clause::choice choice = q_.where.narrow(q_.where.decide(stream, some, others), topic);
   const wanted is = q_.where.without_text(choice);
   if (is == wanted::no) return;
@@ -24,27 +26,28 @@ void cost_finder::add_stream(const std::string& topic, std::uint64_t stream, con
   }
 }
 
-void cost_finder::add_blocks(const store_segment& segment) {
-  for (const store_block& b : segment.footer.blocks) {
-    add_stream(segment.footer.topics[b.topic], 0, {b.header.records, b.header.raw_bytes}, nullptr,
-               nullptr);
+void cost_finder::add_blocks(const store_segment& segment, const erased_shares& erased) {
+  for (std::size_t i = 0; i < segment.footer.blocks.size(); ++i) {
+    const store_block& b = segment.footer.blocks[i];
+    add_stream(segment.footer.topics[b.topic], 0, erased.rest_of(i, b.header), nullptr, nullptr);
   }
 }
 
 void cost_finder::add(const store_segment& segment) {
   if (segment.footer.max < q_.from || q_.to < segment.footer.min) return;
+  const erased_shares erased(q_, segment, failures_);
   if (!needs_streams() || !segment.streams) {
-    add_blocks(segment);
+    add_blocks(segment, erased);
     return;
   }
   const auto table = segment.streams->table();
   if (!table) {
     failures_.push_back(segment.name + ": " + table.error().what);
-    add_blocks(segment);
+    add_blocks(segment, erased);
     return;
   }
   for (const stream_share& s : (*table)->shares) {
-    add_stream(segment.footer.topics[s.topic], s.stream, {s.records, s.bytes}, &(*table)->labels,
+    add_stream(segment.footer.topics[s.topic], s.stream, erased.rest_of(s), &(*table)->labels,
                nullptr);
   }
 }
@@ -66,11 +69,17 @@ void cost_finder::add(const block_ref& ref) {
     }
     columns = std::move(*read);
   }
+  const result<line_cost> rest = drop_erased_runs(q_, ref, columns.runs);
+  if (!rest) {
+    note_unreadable(ref, rest.error());
+    failures_.push_back(rest.error().what);
+    return;
+  }
   const auto file = ref.labels ? ref.labels->get() : result<std::shared_ptr<const stream_labels>>();
   const stream_labels* const of_file = file ? file->get() : nullptr;
   for (const id_run& run : columns.runs) {
     // Assumes that all lines of a block have the same length.
-    const std::uint64_t bytes = std::uint64_t{ref.raw_bytes} * run.count / ref.records;
+    const std::uint64_t bytes = rest->bytes * run.count / rest->lines;
     add_stream(columns.topics[run.topic], run.stream, {run.count, bytes}, &columns.labels, of_file);
   }
 }

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "oklog/record/erased_records.h"
+#include "store/erased_shares.h"
+
 namespace oklog {
 namespace {
 
@@ -13,8 +16,37 @@ line_cost some_lines_of(const line_cost& whole, std::uint64_t lines) {
           static_cast<std::uint64_t>(std::llround(static_cast<double>(whole.bytes) * share))};
 }
 
-line_cost without_line_feeds(std::uint64_t lines, std::uint64_t bytes) {
-  return {lines, bytes - std::min(bytes, lines)};
+line_cost without_line_feeds(const line_cost& all) {
+  return {all.lines, all.bytes - std::min(all.bytes, all.lines)};
+}
+
+result<block_columns> ids_of_block(const block_ref& block, std::string& buffer) {
+  if (const batch* const m = block.memory.get()) {
+    return block_columns{m->topics(), m->runs(), {}, {}, m->labels()};
+  }
+  TRY_LET(const std::string_view bytes, read_header_frame(block, buffer));
+  return decode_columns(bytes);
+}
+
+// The bytes of each run's lines. Nothing if these are not the runs of its remaining records.
+std::optional<std::vector<std::uint64_t>> measure_runs(const batch& records,
+                                                       const std::vector<id_run>& runs,
+                                                       const erased_records* erased) {
+  std::vector<std::uint64_t> bytes(runs.size());
+  std::size_t run = 0;
+  std::uint32_t seen = 0;
+  bool fits = true;
+  records.for_each([&](const record_view& r) {
+    if (erased != nullptr && erased->has(r)) return;
+    fits = fits && run < runs.size() && runs[run].stream == r.id.stream();
+    if (!fits) return;
+    bytes[run] += r.text.size();
+    if (++seen < runs[run].count) return;
+    ++run;
+    seen = 0;
+  });
+  if (!fits || run < runs.size()) return std::nullopt;
+  return bytes;
 }
 
 bool spend(std::uint64_t& left, std::uint64_t amount) {
@@ -35,16 +67,16 @@ std::optional<stream_costs::name_view> stream_finder::choose(std::string_view to
   return stream_costs::name_view{topic, choice.by};
 }
 
-result<block_columns> stream_finder::read_columns(const block_ref& block) {
-  if (const batch* const m = block.memory.get()) {
-    return block_columns{m->topics(), m->runs(), {}, {}, m->labels()};
+result<block_columns> stream_finder::read_columns(const block_ref& block, line_cost& rest) {
+  result<block_columns> columns = ids_of_block(block, buffer_);
+  const result<line_cost> left =
+      columns ? drop_erased_runs(q_, block, columns->runs) : result<line_cost>(columns.error());
+  if (!left) {
+    note_unreadable(block, left.error());
+    failures_.push_back(left.error().what);
+    return left.error();
   }
-  const auto bytes = read_header_frame(block, buffer_);
-  auto columns = bytes ? decode_columns(*bytes) : result<block_columns>(bytes.error());
-  if (!columns) {
-    note_unreadable(block, columns.error());
-    failures_.push_back(columns.error().what);
-  }
+  rest = without_line_feeds(*left);
   return columns;
 }
 
@@ -58,24 +90,30 @@ void stream_finder::add(const store_segment& segment) {
     if (read) table = std::move(*read);
     if (!read) failures_.push_back(segment.name + ": " + read.error().what);
   }
+  const erased_shares erased(q_, segment, failures_);
   for (std::uint32_t topic = 0; topic < segment.footer.topics.size(); ++topic) {
-    if (q_.wants_topic(segment.footer.topics[topic])) add_topic(segment, topic, table.get());
+    if (q_.wants_topic(segment.footer.topics[topic]))
+      add_topic(segment, topic, table.get(), erased);
   }
 }
 
 stream_finder::topic_blocks stream_finder::blocks_of(const store_segment& segment,
-                                                     std::uint32_t topic) const {
+                                                     std::uint32_t topic,
+                                                     const erased_shares& erased) const {
   const std::vector<store_block>& all = segment.footer.blocks;
   const auto first =
       std::ranges::partition_point(all, [topic](const store_block& b) { return b.topic < topic; });
   topic_blocks found;
   for (auto b = first; b != all.end() && b->topic == topic; ++b) {
     const block_header& h = b->header;
-    found.whole.add(without_line_feeds(h.records, h.raw_bytes));
+    const auto number = static_cast<std::size_t>(b - all.begin());
+    const line_cost rest = erased.rest_of(number, h);
+    if (rest.lines == 0) continue;
+    found.whole.add(without_line_feeds(rest));
     found.first_ms = std::min(found.first_ms, h.min.ms());
     found.last_ms = std::max(found.last_ms, h.max.ms());
     if (h.max < q_.from || q_.to < h.min) continue;
-    found.meeting.push_back(static_cast<std::size_t>(b - all.begin()));
+    found.meeting.push_back(number);
     found.meeting_lines += h.records;
   }
   return found;
@@ -85,7 +123,8 @@ stream_finder::topic_blocks stream_finder::blocks_of(const store_segment& segmen
 stream_finder::wanted_streams stream_finder::streams_of(std::string_view topic_name,
                                                         std::uint32_t topic,
                                                         const stream_table* table,
-                                                        const line_cost& whole) const {
+                                                        const line_cost& whole,
+                                                        const erased_shares& erased) const {
   wanted_streams streams;
   if (table == nullptr) {
     if (const auto name = choose(topic_name, 0, nullptr, nullptr)) streams[0] = {*name, whole};
@@ -95,16 +134,18 @@ stream_finder::wanted_streams stream_finder::streams_of(std::string_view topic_n
   for (; at != table->shares.end() && at->topic == topic; ++at) {
     const stream_share& s = *at;
     const auto name = choose(topic_name, s.stream, &table->labels, nullptr);
-    if (name && s.records > 0) streams[s.stream] = {*name, without_line_feeds(s.records, s.bytes)};
+    const line_cost rest = erased.rest_of(s);
+    if (name && rest.lines > 0) streams[s.stream] = {*name, without_line_feeds(rest)};
   }
   return streams;
 }
 
 void stream_finder::add_topic(const store_segment& segment, std::uint32_t topic,
-                              const stream_table* table) {
-  const topic_blocks blocks = blocks_of(segment, topic);
+                              const stream_table* table, const erased_shares& erased) {
+  const topic_blocks blocks = blocks_of(segment, topic, erased);
   if (blocks.meeting.empty()) return;
-  wanted_streams streams = streams_of(segment.footer.topics[topic], topic, table, blocks.whole);
+  wanted_streams streams =
+      streams_of(segment.footer.topics[topic], topic, table, blocks.whole, erased);
   if (streams.empty()) return;
   const bool inside = in_range(blocks.first_ms) && in_range(blocks.last_ms);
   if (inside && axis_.bucket_of(blocks.first_ms) == axis_.bucket_of(blocks.last_ms)) {
@@ -123,7 +164,8 @@ void stream_finder::add_topic(const store_segment& segment, std::uint32_t topic,
 }
 
 void stream_finder::count_ids(const block_ref& block, bool as_one_stream, wanted_streams& streams) {
-  const auto columns = read_columns(block);
+  line_cost rest;
+  const auto columns = read_columns(block, rest);
   if (!columns) return;
   for (const id_run& run : columns->runs) {
     if (!in_range(run.ms)) continue;
@@ -173,35 +215,27 @@ void stream_finder::estimate(const store_footer& footer, const topic_blocks& blo
 
 // If the text is not read, or cannot be, all lines count as equally long.
 std::vector<std::uint64_t> stream_finder::bytes_of_runs(const block_ref& block,
-                                                        const std::vector<id_run>& runs) {
-  std::vector<std::uint64_t> bytes(runs.size());
+                                                        const std::vector<id_run>& runs,
+                                                        const line_cost& rest) {
   const auto of_another_stream = [&](const id_run& r) { return r.stream != runs[0].stream; };
   if (std::ranges::any_of(runs, of_another_stream) && spend(left_.text_bytes, block.raw_bytes)) {
     const result<batch> records = load_block(block);
-    if (records && records->runs() == runs) {
-      std::size_t run = 0;
-      std::uint32_t seen = 0;
-      records->for_each([&](const record_view& r) {
-        bytes[run] += r.text.size();
-        if (++seen < runs[run].count) return;
-        ++run;
-        seen = 0;
-      });
-      return bytes;
-    }
+    auto measured = records ? measure_runs(*records, runs, q_.erased.get()) : std::nullopt;
+    if (measured) return std::move(*measured);
   }
-  const line_cost whole = without_line_feeds(block.records, block.raw_bytes);
+  std::vector<std::uint64_t> bytes(runs.size());
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    bytes[i] = some_lines_of(whole, runs[i].count).bytes;
+    bytes[i] = some_lines_of(rest, runs[i].count).bytes;
   }
   return bytes;
 }
 
 void stream_finder::add(const block_ref& unconsumed) {
   if (unconsumed.max < q_.from || q_.to < unconsumed.min || unconsumed.records == 0) return;
-  const auto columns = read_columns(unconsumed);
+  line_cost rest;
+  const auto columns = read_columns(unconsumed, rest);
   if (!columns) return;
-  const std::vector<std::uint64_t> bytes = bytes_of_runs(unconsumed, columns->runs);
+  const std::vector<std::uint64_t> bytes = bytes_of_runs(unconsumed, columns->runs, rest);
   std::map<std::pair<std::uint32_t, std::uint64_t>, stream_costs::spans> by_stream;
   for (std::size_t i = 0; i < columns->runs.size(); ++i) {
     const id_run& run = columns->runs[i];

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/segment/erased_blocks.h"
 #include "oklog/store/context.h"
 #include "store/scan_ids.h"
 
@@ -87,11 +88,12 @@ void neighbours::look_into(const neighbourhood& of, std::size_t block, Better&& 
   const open_block* b = open(block);
   if (b == nullptr) return;
   std::uint32_t first = 0;
-  for (const id_run& run : b->columns.runs) {
+  for (std::size_t i = 0; i < b->columns.runs.size(); ++i) {
+    const id_run& run = b->columns.runs[i];
     const std::string& topic = b->columns.topics[run.topic];
     const bool belongs =
         of.all() ? q_.wants_topic(topic) : run.stream == of.stream && topic == of.topic;
-    if (belongs) better(run, first);
+    if (belongs && (b->erased.empty() || !b->erased[i])) better(run, first);
     first += run.count;
   }
 }
@@ -154,6 +156,8 @@ result<> neighbours::load_columns(const block_ref& ref, open_block& b) {
     TRY_LET(const std::string_view bytes, read_header_frame(ref, buffer_));
     TRY_LET(b.columns, decode_columns(bytes));
   }
+  TRY_LET(const erased_lines hidden, find_erased_lines(ref, q_.erased));
+  b.erased = split_off_erased(b.columns.runs, hidden);
   if (q_.needs_labels()) b.labels = labels_of(ref, b.columns.labels);
   return {};
 }

@@ -41,6 +41,7 @@ class neighbours final : public neighbour_finder {
   };
   struct open_block {
     block_columns columns;
+    std::vector<bool> erased;           // for each run; empty: none is
     labels_table labels;                // null: none are known, or asked for
     std::string text;                   // empty: not decoded
     std::vector<std::uint32_t> begins;  // of its records

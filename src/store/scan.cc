@@ -9,6 +9,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/query/record_packer.h"
+#include "oklog/segment/erased_blocks.h"
 #include "store/counter_pool.h"
 #include "store/scan_pending.h"
 #include "store/scan_search.h"
@@ -24,6 +25,7 @@ struct scan_work::state {
   };
   std::shared_ptr<const scan_task> task;
   key_range wanted;
+  erased_ptr erased;
   std::vector<scan_block> blocks;
   std::vector<outcome> outcomes;
   counter_pool::lease counter;
@@ -33,6 +35,7 @@ struct scan_work::state {
 struct scan::state {
   std::shared_ptr<scan_task> task;
   const query& q;
+  erased_ptr erased;  // q.erased, or a newer list
   scan_options options;
   std::vector<scan_block> blocks;  // in order of their lowest key
   std::vector<bool> finished;      // a block that no later pass needs: counted, or not readable
@@ -99,7 +102,7 @@ scan_work::scan_work(scan_work&&) noexcept = default;
 scan_work& scan_work::operator=(scan_work&&) noexcept = default;
 
 void scan_work::run() {
-  block_searcher searcher(*state_->task, state_->wanted, *state_->counter.counter);
+  block_searcher searcher(*state_->task, state_->wanted, state_->erased, *state_->counter.counter);
   for (const scan_block& block : state_->blocks) {
     if (block.ref.records == 0) {
       state_->outcomes.push_back({block.number, scan_found{{}, true}});
@@ -222,6 +225,18 @@ std::size_t scan::waiting_bytes() const {
   return state_->pending.bytes();
 }
 
+void scan::hide(erased_ptr list) {
+  state& s = *state_;
+  ASSERT(!s.task->counting, "a scan for records");
+  s.erased = std::move(list);
+  s.skip_blocks();
+  const std::optional<ulid> from = reached();
+  if (!from) return;
+  s.cut = std::max(s.task->order.key(*from), s.wanted.first);
+  s.pending.drop_from(*s.cut);
+  s.settle();
+}
+
 void scan::stop() {
   state_->end();
 }
@@ -259,6 +274,7 @@ std::string place(const block_ref& ref) {
 scan::state::state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, const scan_options& o)
     : task(std::move(t)),
       q(task->q),
+      erased(q.erased),
       options(o),
       packer(make_packer(o.packer, q)),
       counts(task->counts.fresh()) {
@@ -290,9 +306,12 @@ scan::state::state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, co
 // Counts a block from the index alone, where that is enough.
 bool scan::state::count_unread(const scan_block& block) {
   if (!q.match->everything() || !task->only_number_matters(block, wanted)) return false;
+  const std::optional<erased_lines> hidden = known_erased_lines(block.ref, erased);
+  if (!hidden) return false;
   ++stats.blocks_counted;
-  stats.records_matched += block.ref.records;
-  counts.add(block.ref.topic, counts.axis().bucket_of(block.ref.min.ms()), block.ref.records);
+  const std::uint64_t lines = block.ref.records - hidden->size();
+  stats.records_matched += lines;
+  if (lines > 0) counts.add(block.ref.topic, counts.axis().bucket_of(block.ref.min.ms()), lines);
   return true;
 }
 
@@ -346,6 +365,7 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   auto work = std::make_unique<scan_work::state>();
   work->task = task;
   work->wanted = wanted;
+  work->erased = erased;
   std::size_t bytes = 0;
   const std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
   for (skip_blocks(); has_blocks(); skip_blocks()) {

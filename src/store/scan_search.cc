@@ -8,6 +8,7 @@
 #include "oklog/query/tally.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
+#include "oklog/segment/erased_blocks.h"
 #include "store/alike_streams.h"
 #include "store/block_shapes.h"
 #include "store/scan_ids.h"
@@ -46,12 +47,13 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   verdicts_ = {};
   find_ = q_.match.get();
   if (counts_.series() != nullptr && counts_.full()) return scan_found{{}, true};
+  TRY_LET(hidden_, find_erased_lines(block.ref, erased_));
   if (block.ref.memory) return search_memory(block);
-  if (task_.may_sample_without_text(block)) {
+  if (hidden_.empty() && task_.may_sample_without_text(block)) {
     TRY_LET(auto found, sample_without_text(block));
     if (found) return std::move(*found);
   }
-  if (task_.may_use_shapes(block, wanted_)) {
+  if (hidden_.empty() && task_.may_use_shapes(block, wanted_)) {
     TRY_LET(const bool counted, count_by_shapes(block.ref));
     if (counted) return scan_found{{}, true, choice_->unlabelled};
     columns_.reset();
@@ -95,8 +97,11 @@ result<scan_found> block_searcher::search_memory(const scan_block& block) {
 
 // Which of the records in columns_ are wanted; whether any is.
 result<bool> block_searcher::choose(const block_ref& ref) {
-  if (!choice_) {
-    TRY_LET(choice_, chooser_.choose(ref, *columns_));
+  if (choice_) return choice_->any;
+  const std::vector<bool> erased = split_off_erased(columns_->runs, hidden_);
+  TRY_LET(choice_, chooser_.choose(ref, *columns_));
+  for (std::size_t i = 0; i < erased.size(); ++i) {
+    if (erased[i]) choice_->runs[i] = false;
   }
   return choice_->any;
 }
@@ -172,7 +177,7 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
   }
   TRY(read_text(block.ref));
   if (!find_->everything()) {
-    const bool number = task_.only_number_matters(block, wanted_);
+    const bool number = hidden_.empty() && task_.only_number_matters(block, wanted_);
     if (number && !q_.regex && records_are_lines(block_.head())) {
       const scan_timer timed(task_.clock, stats_.search_time);
       stats_.text_bytes += block_.text().size();
@@ -226,7 +231,7 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
   const bool may_find_none = many_runs && (q_.where.asks_text() || ref.id_parts);
-  if (!whole || !(counts || may_find_none)) return std::optional<scan_found>();
+  if (!whole || !hidden_.empty() || !(counts || may_find_none)) return std::optional<scan_found>();
   TRY_LET(columns_, decode_streams(head_));
   TRY_LET(const bool some, choose(ref));
   if (!some || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
@@ -697,7 +702,7 @@ bool block_searcher::count_values(const scan_block& block) {
   if (counts_.by() == nullptr || counts_.fields()->names().size() != 1) return false;
   const field_name& asked = counts_.fields()->asked().front();
   if (!asked.asks_text() || asked.is_computed()) return false;
-  if (!task_.lies_in_one_span(block, wanted_)) return false;
+  if (!hidden_.empty() || !task_.lies_in_one_span(block, wanted_)) return false;
   tally& by = *counts_.by();
   const name_values* const found = summaries_.make(block.ref, head_, asked.name());
   if (found == nullptr || (found->lines > 0 && found->values.empty())) return false;

@@ -92,10 +92,12 @@ struct scan_found {
 class block_searcher {
  public:
   // `counter` outlives it, and gets what is counted.
-  block_searcher(const scan_task& task, const key_range& wanted, column_counter& counter)
+  block_searcher(const scan_task& task, const key_range& wanted, erased_ptr erased,
+                 column_counter& counter)
       : task_(task),
         q_(task.q),
         wanted_(wanted),
+        erased_(std::move(erased)),
         counter_(counter),
         counts_(counter.counts()),
         packer_(make_packer(task.packer, task.q)),
@@ -159,6 +161,9 @@ class block_searcher {
   const scan_task& task_;
   const query& q_;
   const key_range wanted_;
+  const erased_ptr erased_;
+  // Of the block. choose() leaves them out; a shortcut that does not go by its runs needs none.
+  erased_lines hidden_;
   column_counter& counter_;
   time_histogram& counts_;
   std::unique_ptr<record_packer> packer_;

@@ -98,6 +98,8 @@ struct answer_summary {
   std::uint64_t series_rules = 0;
   std::uint64_t search = 0;  // 1: it knows search= and i=fold
   std::uint64_t bare = 0;    // 1: it was asked for added parts, and gives them
+  // Names the erased records that it knows in the range that was asked for (rule E5); empty: none.
+  std::string erased = {};
 };
 std::string to_json(const answer_summary& s);
 result<answer_summary> parse_summary(std::string_view json);

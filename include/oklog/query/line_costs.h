@@ -62,12 +62,13 @@ std::string to_json(const line_costs& costs, const coverage& c);
 
 // For other nodes: everything, in no particular order. `streams` may be null.
 std::string pack_costs(const line_costs& costs, const coverage& c,
-                       const stream_costs* streams = nullptr);
+                       const stream_costs* streams = nullptr, const std::string& erased = {});
 struct said_costs {
   line_costs costs;
   coverage covered;
   // In place of `costs`, if whole streams were asked for. An older node leaves it null.
   std::shared_ptr<stream_costs> streams = {};
+  std::string erased = {};  // as in answer_summary
 };
 // Error: corruption.
 result<said_costs> parse_costs(std::string_view json, const std::string& name);

@@ -16,6 +16,7 @@
 
 namespace oklog {
 
+class erased_records;
 class sought_shapes;
 
 enum class output_format { text, json, raw, csv };
@@ -59,6 +60,9 @@ struct query {
   extraction extracted;              // fields that the question defines
   // A hint: lines that tell nothing about these shapes may be left out. Usually null.
   std::shared_ptr<const sought_shapes> sought;
+  // Records that no answer may have (rule E5). It is no parameter: each node sets its own list
+  // before it reads. Null: none.
+  std::shared_ptr<const erased_records> erased;
   bool labels = false;  // labels=1: in text, too
   // bare=1: lines are shown without their added parts, but searched as they are. Whoever reads
   // record_view::added sets it, too: the answer then says if a node is too old to give them.

@@ -11,6 +11,7 @@
 
 #include "oklog/env/fs.h"
 #include "oklog/segment/block.h"
+#include "oklog/segment/erased_memo.h"
 #include "oklog/segment/index_cache.h"
 #include "oklog/segment/text_cache.h"
 
@@ -26,6 +27,7 @@ struct data_file {
   std::shared_ptr<index_cache> indexes;
   // Where its decoded blocks are kept for the next search; likewise.
   std::unique_ptr<file_texts> texts;
+  erased_memo erased;
 
   // Some of it cannot be read, or is not what it was: every reader that meets that says so, on any
   // thread, and whoever keeps the file looks into it.

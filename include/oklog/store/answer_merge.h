@@ -50,6 +50,11 @@ class answer_merge {
   // It gives records that are not wanted, too, since it is older than what is asked (rule K32) or
   // was not asked all of it, and whole texts where others give hashes.
   void check(std::size_t source);
+  // Replaces query::erased, which only checked sources are compared with. From now on all records
+  // are compared with the new list. REQUIRES: it does not count.
+  void hide(std::shared_ptr<const erased_records> list);
+  // Records that were left out because of hide().
+  std::uint64_t hidden() const;
   // Nothing more comes from it, and what waits of it is thrown away. All that it had before the id
   // that is returned is in the merge.
   ulid drop(std::size_t source);

@@ -42,6 +42,8 @@ class context_writer {
 
   // The next match, in order; copied.
   void add(const record_view& match);
+  // Replaces query::erased: no record of the new list is written from now on.
+  void hide(erased_ptr list);
   std::size_t waiting_bytes() const { return waiting_bytes_; }
   // Takes what the scan has ready, as much as may wait, and goes on. False as advance() says it.
   // REQUIRES: a scan of the same query, made for records.

@@ -12,6 +12,8 @@
 
 namespace oklog {
 
+class erased_shares;
+
 // The query's time, topics and labels count; its patterns do not.
 class cost_finder {
  public:
@@ -27,7 +29,7 @@ class cost_finder {
 
  private:
   bool needs_streams() const;
-  void add_blocks(const store_segment& segment);
+  void add_blocks(const store_segment& segment, const erased_shares& erased);
   void add_stream(const std::string& topic, std::uint64_t stream, const line_cost& cost,
                   const stream_labels* some, const stream_labels* others);
 

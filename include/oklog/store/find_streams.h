@@ -18,6 +18,8 @@
 
 namespace oklog {
 
+class erased_shares;
+
 // How much one stream_finder reads before it estimates.
 struct stream_reading_limits {
   std::uint64_t edge_ids = 16'000'000;  // of segments at the ends of the range
@@ -62,17 +64,22 @@ class stream_finder {
   std::optional<stream_costs::name_view> choose(std::string_view topic, std::uint64_t stream,
                                                 const stream_labels* some,
                                                 const stream_labels* others) const;
-  result<block_columns> read_columns(const block_ref& block);
-  topic_blocks blocks_of(const store_segment& segment, std::uint32_t topic) const;
+  // Without erased records; `rest` gets what is left of the block.
+  result<block_columns> read_columns(const block_ref& block, line_cost& rest);
+  topic_blocks blocks_of(const store_segment& segment, std::uint32_t topic,
+                         const erased_shares& erased) const;
   wanted_streams streams_of(std::string_view topic_name, std::uint32_t topic,
-                            const stream_table* table, const line_cost& whole) const;
-  void add_topic(const store_segment& segment, std::uint32_t topic, const stream_table* table);
+                            const stream_table* table, const line_cost& whole,
+                            const erased_shares& erased) const;
+  void add_topic(const store_segment& segment, std::uint32_t topic, const stream_table* table,
+                 const erased_shares& erased);
   void count_ids(const block_ref& block, bool as_one_stream, wanted_streams& streams);
   std::map<std::uint32_t, double> lines_by_span(const store_footer& footer,
                                                 const topic_blocks& blocks) const;
   void estimate(const store_footer& footer, const topic_blocks& blocks,
                 wanted_streams& streams) const;
-  std::vector<std::uint64_t> bytes_of_runs(const block_ref& block, const std::vector<id_run>& runs);
+  std::vector<std::uint64_t> bytes_of_runs(const block_ref& block, const std::vector<id_run>& runs,
+                                           const line_cost& rest);
 
   const query& q_;
   histogram_axis axis_;

@@ -104,6 +104,9 @@ class scan {
   std::optional<ulid> reached() const;
   // Of the matches that wait to be given out; at most pending_bytes_max.
   std::size_t waiting_bytes() const;
+  // Replaces query::erased. Matches that wait are searched for again, so none of the new list is
+  // given out from now on. REQUIRES: it does not count.
+  void hide(erased_ptr list);
   // Nobody wants the rest: pieces under way end within milliseconds.
   void stop();
   // By stop(), or because its limit was reached.

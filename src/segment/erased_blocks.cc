@@ -1,0 +1,90 @@
+#include "oklog/segment/erased_blocks.h"
+
+#include <algorithm>
+
+namespace oklog {
+namespace {
+
+bool has_listed_id(const std::vector<id_run>& runs, std::span<const record_key> keys) {
+  return std::ranges::any_of(runs, [keys](const id_run& run) {
+    const auto at = std::ranges::lower_bound(keys, ulid::make(run.ms, run.stream, run.seq), {},
+                                             &record_key::id);
+    return at != keys.end() && at->id <= ulid::make(run.ms, run.stream, run.seq + run.count - 1);
+  });
+}
+
+erased_lines listed_lines_of(const batch& records, const erased_records& list) {
+  erased_lines lines;
+  std::uint32_t number = 0;
+  records.for_each([&](const record_view& r) {
+    if (list.has(r)) lines.push_back({r.id, number, static_cast<std::uint32_t>(r.text.size())});
+    ++number;
+  });
+  return lines;
+}
+
+result<erased_lines> listed_lines_in_file(const block_ref& ref, const erased_records& list) {
+  std::string buffer;
+  TRY_LET(const std::string_view head, read_header_frame(ref, buffer));
+  TRY_LET(const block_columns columns, decode_columns(head));
+  if (!has_listed_id(columns.runs, list.within(ref.min, ref.max))) return erased_lines();
+  TRY_LET(const std::string_view bytes, read_block(ref, buffer));
+  TRY_LET(const batch records, decode_block(bytes, text_check::frame));
+  return listed_lines_of(records, list);
+}
+
+}  // namespace
+
+std::optional<erased_lines> known_erased_lines(const block_ref& ref, const erased_ptr& list) {
+  if (!list) return erased_lines();
+  auto known = ref.file ? ref.file->erased.find(list, ref.offset) : std::nullopt;
+  if (!known && !list->meets(ref.min, ref.max)) return erased_lines();
+  return known;
+}
+
+result<erased_lines> find_erased_lines(const block_ref& ref, const erased_ptr& list) {
+  if (auto known = known_erased_lines(ref, list)) return std::move(*known);
+  if (ref.memory) {
+    const bool some = has_listed_id(ref.memory->runs(), list->within(ref.min, ref.max));
+    return some ? listed_lines_of(*ref.memory, *list) : erased_lines();
+  }
+  TRY_LET(erased_lines lines, listed_lines_in_file(ref, *list));
+  ref.file->erased.note_block(list, ref.min, ref.max, ref.offset, lines);
+  return lines;
+}
+
+std::vector<bool> split_off_erased(std::vector<id_run>& runs, const erased_lines& lines) {
+  std::vector<bool> erased;
+  if (lines.empty()) return erased;
+  std::vector<id_run> split;
+  split.reserve(runs.size() + 2 * lines.size());
+  auto next = lines.begin();
+  std::uint32_t number = 0;
+  for (id_run rest : runs) {
+    while (rest.count > 0) {
+      const bool is_erased = next != lines.end() && next->number == number;
+      std::uint32_t count = rest.count;
+      if (next != lines.end()) count = is_erased ? 1 : std::min(count, next->number - number);
+      split.push_back({rest.ms, rest.stream, rest.seq, rest.topic, count});
+      erased.push_back(is_erased);
+      if (is_erased) ++next;
+      number += count;
+      rest.seq += count;
+      rest.count -= count;
+    }
+  }
+  runs = std::move(split);
+  return erased;
+}
+
+void remove_erased(std::vector<id_run>& runs, const erased_lines& lines) {
+  if (lines.empty()) return;
+  const std::vector<bool> erased = split_off_erased(runs, lines);
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    if (!erased[i]) runs[kept++] = runs[i];
+  }
+  runs.resize(kept);
+}
+
+}  // namespace oklog
