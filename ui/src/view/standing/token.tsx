@@ -2,7 +2,7 @@
 // tries again.
 
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { said } from "../../node/said.ts";
 import type { DocumentKind } from "../../node/standing.ts";
@@ -22,7 +22,7 @@ export function Refusal({ written }: { written?: SaveResult<DocumentKind> }): JS
 
 function AdminToken({ again }: { again: boolean }): JSX.Element {
   const field = useRef<HTMLInputElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     field.current!.value = "";
     field.current!.focus();
   }, [again]);
