@@ -116,17 +116,4 @@ result<> filter_frame::write_group(const filter_group& group, const sink& out) {
   return {};
 }
 
-void matrix_writer::put_bits(std::uint64_t bits, std::size_t count) {
-  partial_ |= bits << partial_bits_;
-  const std::size_t room = 64 - partial_bits_;
-  if (count < room) {
-    partial_bits_ += count;
-    return;
-  }
-  const std::uint64_t word = partial_;
-  partial_ = room == 64 ? 0 : bits >> room;
-  partial_bits_ = count - room;
-  pages_.put(word);
-}
-
 }  // namespace oklog

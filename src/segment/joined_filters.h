@@ -17,19 +17,24 @@ class filter_bits {
   explicit filter_bits(const store_segment& from)
       : from_(&from), pages_(filter_layout(from.footer).pages()) {}
 
-  // The next ones. REQUIRES: 0 < count <= 64, and so many are left. Errors: io, corruption.
-  result<std::uint64_t> take(std::size_t count);
+  // Reads ahead until `count` bits can be taken. REQUIRES: so many are left. Errors: io,
+  // corruption.
+  result<> load(std::uint64_t count);
+  // The next ones. REQUIRES: 0 < count <= 64, and they were loaded.
+  std::uint64_t take(std::size_t count) {
+    const std::uint64_t* word = words_.data() + next_bit_ / 64;
+    const std::size_t skip = next_bit_ % 64;
+    next_bit_ += count;
+    const std::uint64_t bits = word[0] >> skip | word[1] << 1 << (63 - skip);
+    return bits & ~std::uint64_t{0} >> (64 - count);
+  }
 
  private:
-  result<> read_pages();
-
   const store_segment* from_;
   checked_pages pages_;
   std::uint64_t next_page_ = 0;
-  std::vector<std::uint64_t> words_;
-  std::size_t next_word_ = 0;
-  std::uint64_t rest_ = 0;  // of the last word
-  std::size_t rest_bits_ = 0;
+  std::vector<std::uint64_t> words_{0};  // the last one is padding, for take()
+  std::uint64_t next_bit_ = 0;
 };
 
 class joined_filters {
@@ -44,16 +49,18 @@ class joined_filters {
   result<> append_piece(std::string& out);
 
  private:
-  // Neighbouring columns that come from one part.
+  // Up to 64 neighbouring columns that come from one part.
   struct column_run {
     std::size_t part = 0;
     std::size_t columns = 0;
   };
   struct joined_group {
     std::uint64_t rows = 0;
+    std::uint64_t columns = 0;
+    std::vector<std::uint64_t> columns_by_part;
     std::vector<column_run> runs;
   };
-  result<> put_row();
+  result<> put_rows(const joined_group& group, std::uint64_t rows);
 
   matrix_writer matrices_;
   std::vector<filter_bits> parts_;

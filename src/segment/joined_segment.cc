@@ -207,7 +207,7 @@ result<joined_segment> join_segments(segment_parts parts) {
 }
 
 result<> check_file_hash(const store_segment& segment) {
-  constexpr std::uint64_t read_bytes = std::uint64_t{1024} * 1024;
+  constexpr std::uint64_t read_bytes = std::uint64_t{256} * 1024;
   const store_footer& f = segment.footer;
   const std::uint64_t end = blocks_end(f) + f.filters.frame_bytes;
   file_window window(*segment.file->file, end);

@@ -52,7 +52,14 @@ class matrix_writer {
   const filter_layout& layout() const { return layout_; }
   std::string head() const;
   // REQUIRES: count <= 64, and the bits beyond it are 0.
-  void put_bits(std::uint64_t bits, std::size_t count);
+  void put_bits(std::uint64_t bits, std::size_t count) {
+    partial_ |= bits << partial_bits_;
+    partial_bits_ += count;
+    if (partial_bits_ < 64) return;
+    pages_.put(partial_);
+    partial_bits_ -= 64;
+    partial_ = partial_bits_ == 0 ? 0 : bits >> (count - partial_bits_);
+  }
   // The pages that were completed since the last call.
   std::string take() { return pages_.take(); }
   bool done() const { return pages_.done(); }
