@@ -8,6 +8,8 @@
 namespace oklog::node {
 namespace {
 
+constexpr int raise_tries = 100;
+constexpr duration raise_retry_pause = std::chrono::milliseconds(20);
 constexpr duration formats_look_every = std::chrono::seconds(1);
 constexpr duration require_patience = std::chrono::seconds(5);
 constexpr duration require_pause = std::chrono::milliseconds(50);
@@ -213,9 +215,14 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
     }
     return {};
   };
-  const auto raised = co_await env::offload(env_.loop, raise);
+  result<> raised = co_await env::offload(env_.loop, raise);
+  // Busy: a merge, a copy or another look is raising it. Our caller may need it for an answer.
+  for (int tries = 0; !raised && raised.error().code == errc::busy && tries < raise_tries;
+       ++tries) {
+    co_await env_.loop.sleep(raise_retry_pause);
+    raised = co_await env::offload(env_.loop, raise);
+  }
   if (!raised) {
-    // Busy: a merge, a copy or another look is raising it.
     if (raised.error().code == errc::busy || std::exchange(failing_, true)) co_return;
     env_.log.error(how.failed, {{"err", raised.error().what}});
     co_return;
