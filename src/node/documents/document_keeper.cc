@@ -93,7 +93,11 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
     file_.clear_confirmed();
     changed_.notify();
   };
-  co_return co_await file_.change(steps);
+  const result<bool> changed = co_await file_.change(steps);
+  if (!changed && next) {
+    env_.log.error("cannot write the documents of the cluster", {{"err", changed.error().what}});
+  }
+  co_return changed;
 }
 
 std::vector<cluster::member> document_keeper::others() const {
