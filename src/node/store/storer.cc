@@ -56,10 +56,15 @@ env::awaitable<result<>> storer::open() {
   });
   if (!opened) co_return with_context("-store.path " + options_.log.path, opened.error());
   log_ = std::move(*opened);
-  roster_keeper::options kept{
-      options_.log.path,     parse_ulid(log_->store_id()).value(),
-      log_->starts(),        log_->lacks_something(),
-      options_.repair_after, [this](cluster::store_entry& e) { describe_retention(*log_, e); }};
+  roster_keeper::options kept{options_.log.path,
+                              parse_ulid(log_->store_id()).value(),
+                              log_->starts(),
+                              log_->lacks_something(),
+                              options_.repair_after,
+                              [this](cluster::store_entry& e) {
+                                hear_clocks();
+                                describe_retention(*log_, e);
+                              }};
   roster_ = std::make_unique<roster_keeper>(env_, members_, std::move(kept), registry_);
   holders_ = std::make_unique<holders>(
       env_, members_, *roster_, [this] { return disk_.store_full(); }, registry_);
@@ -69,8 +74,16 @@ env::awaitable<result<>> storer::open() {
   } else {
     log_->remember_removed(roster_->self().floor);
   }
-  log_->set_clock_offset(roster_->sure_clock_offset());
+  hear_clocks();
   co_return result<>{};
+}
+
+// Rule R8. Before anything is called too old: a store that was alone a moment ago may have a wrong
+// clock, and know it by now.
+bool storer::hear_clocks() {
+  const auto offset = roster_->sure_clock_offset();
+  log_->set_clock_offset(offset);
+  return offset.has_value();
 }
 
 void storer::start(env::task_group& tasks, std::string own) {
@@ -122,10 +135,9 @@ env::awaitable<void> storer::retention_loop() {
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
-    const auto offset = roster_->sure_clock_offset();
-    log_->set_clock_offset(offset);
+    const bool heard = hear_clocks();
     co_await retain();
-    duration rest = offset && !log_->retention_held() ? retain_every : clock_wait;
+    duration rest = heard && !log_->retention_held() ? retain_every : clock_wait;
     if (log_->has_bucket()) rest = std::min(rest, options_.bucket.timing.hold);
     co_await env_.loop.sleep(rest);
   }
@@ -344,6 +356,7 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     feed(consumer::in::merge_failed{});
     co_return;
   }
+  hear_clocks();
   const bool in_a_hurry = watch_->waiting_segments() > unhurried_segments_max;
   consume_job job = log_->begin_consume(std::move(inputs), *placement, in_a_hurry);
   co_await env::offload(env_.loop, [&job] { job.run(); });

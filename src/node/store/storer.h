@@ -50,6 +50,8 @@ class storer {
   env::awaitable<void> compact_loop();
   env::awaitable<duration> compact_once();  // returns the pause after it
   env::awaitable<void> list_segments(bool last);
+  // False: there are other stores, and none has told its time yet.
+  bool hear_clocks();
   env::awaitable<void> retention_loop();
   env::awaitable<void> retain();
   env::awaitable<bool> tell_floors();
