@@ -435,6 +435,10 @@ bool store_log::awaits_bucket(const catalogue_partition& p) const {
   return bucket_ != nullptr && terms().for_bucket(p.where.window, p.topics) && !bucket_->has(p);
 }
 
+bool store_log::safe_in_bucket(const catalogue_partition& p) const {
+  return bucket_ != nullptr && bucket_->may_delete(p) && bucket_->day_is_listed(p.where.window);
+}
+
 void store_log::restore_floors(removal_floors written) {
   removed_ = std::move(written);
   floors_first_ = true;

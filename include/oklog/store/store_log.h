@@ -126,6 +126,8 @@ class store_log {
   bool has_bucket() const { return bucket_ != nullptr; }
   // Whether that partition, of any store, belongs in this one's bucket and is not there (rule B4).
   bool awaits_bucket(const catalogue_partition& p) const;
+  // Whether the bucket has this store's partition so surely that it may leave the disk (rule B3).
+  bool safe_in_bucket(const catalogue_partition& p) const;
 
   // What retention has removed. That stays gone, whatever the clock says later.
   const removal_floors& removed() const { return removed_; }

@@ -134,6 +134,7 @@ env::awaitable<copy_remover::consent> copy_remover::who_hold(const own_copy& own
 
 env::awaitable<result<api::holding>> copy_remover::ask(std::string store, const own_copy& own,
                                                        bool by_digest_alone) {
+  if (has_moved_to_bucket(store, own.held)) co_return api::holding::yes;
   const api::holding said = co_await ask_digest(store, own.held);
   const bool last_word = said == api::holding::no || said == api::holding::expired;
   if (last_word || by_digest_alone) co_return said;
@@ -150,8 +151,10 @@ env::awaitable<api::holding> copy_remover::ask_digest(std::string store,
   const set_digest labels = own.labels.value_or(set_digest{});
   const auto said = co_await client_.ask_digest(*api, store, own.where, own.digest, labels);
   if (!said) co_return api::holding::no;
-  // What the bucket lacks is too old for nobody (rule B4).
-  if (log_.awaits_bucket(own)) co_return *said == api::holding::expired ? api::holding::no : *said;
+  // What the bucket lacks is too old for nobody (rule B4): only its records count.
+  if (log_.awaits_bucket(own)) {
+    co_return *said == api::holding::expired ? api::holding::unknown : *said;
+  }
   const bool too_old = *said == api::holding::no && is_too_old_for(store, own);
   co_return too_old ? api::holding::expired : *said;
 }
@@ -160,6 +163,14 @@ env::awaitable<api::holding> copy_remover::ask_digest(std::string store,
 bool copy_remover::is_too_old_for(const std::string& store, const catalogue_partition& p) const {
   const cluster::store_entry* e = roster_.roster().store(parse_ulid(store).value());
   return e != nullptr && e->removed && e->removed->discarded.passed(p.where.window, p.topics);
+}
+
+// Otherwise a drain would wait for this store's own retention, which may be paused.
+bool copy_remover::has_moved_to_bucket(const std::string& store,
+                                       const catalogue_partition& p) const {
+  const cluster::store_entry* e = roster_.roster().store(parse_ulid(store).value());
+  return stores_.draining() && e != nullptr && e->removed &&
+         e->removed->off_disk.passed(p.where.window, p.topics) && log_.safe_in_bucket(p);
 }
 
 env::awaitable<bool> copy_remover::mark(partition where, bool on) {

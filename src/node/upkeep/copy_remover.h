@@ -70,6 +70,7 @@ class copy_remover final : public api::confirm_service {
   env::awaitable<void> let_go(partition where, std::vector<std::string> ranked);
   // False where it cannot be written down.
   env::awaitable<bool> raise_floor(const catalogue_partition& p);
+  bool has_moved_to_bucket(const std::string& store, const catalogue_partition& p) const;
   bool is_too_old_for(const std::string& store, const catalogue_partition& p) const;
   env::awaitable<bool> mark(partition where, bool on);
   // Nothing where there is none, or some of it is damaged.
