@@ -152,6 +152,15 @@ bool bucket_judge::vouches_for(const ulid& record) const {
   });
 }
 
+// What the bucket dated while its clock was ahead is deleted only after that date (rule B10).
+bool bucket_judge::is_dated_ahead(const std::string& key, std::uint64_t window) const {
+  const std::string lists = "/days/" + bucket::format_day(bucket::day_of(window));
+  return std::ranges::any_of(seen_, [&](const auto& one) {
+    const bool concerns_it = one.first == key || one.first.find(lists) != std::string::npos;
+    return concerns_it && one.second.modified > nodes_.now();
+  });
+}
+
 std::string bucket_judge::overdue() const {
   std::string cluster;
   for (std::size_t i = 0; i < nodes_.size() && cluster.empty(); ++i) cluster = cluster_of(i);
@@ -159,6 +168,7 @@ std::string bucket_judge::overdue() const {
     const bool own = is_below(key, cluster);
     if (o.lost || (!own && !is_below(key, adopted_))) continue;
     const std::uint64_t window = o.content.where.window;
+    if (is_dated_ahead(key, window)) continue;
     if (nodes_.overdue(window, times_.last_of(o.content.topics).longest())) {
       return key + " is past its time, and still in the bucket";
     }

@@ -86,6 +86,7 @@ class bucket_judge {
   void read_list(const std::string& key, const std::string& bytes);
   void note_lost(const std::string& key);
   void forget(const std::string& key);
+  bool is_dated_ahead(const std::string& key, std::uint64_t window) const;
   bool may_expire(const file_record& r);
   bool has_elsewhere(const ulid& record, const object* but) const;
   const std::vector<object*>& objects_with(const ulid& record) const;

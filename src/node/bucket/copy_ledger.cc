@@ -153,6 +153,10 @@ bool copy_ledger::needs_reading(const bucket::object_name& name, bool about_to_g
   const auto at = sightings_.find(name);
   if (at == sightings_.end() || !at->second.footer_read) return true;
   const sighting& seen = at->second;
+  // A day list leaves out an object whose footer was damaged after it was read here.
+  if (!seen.listed_since && day_is_listed(name.where.window)) {
+    return clock_.boot() - *seen.footer_read >= times_.hold;
+  }
   const bool held = seen.listed_since && clock_.boot() - *seen.listed_since >= times_.hold;
   return about_to_go && held && (!read_after_hold(seen) || !read_lately(name));
 }
