@@ -228,9 +228,13 @@ env::awaitable<std::vector<store_view>> repairer::ask_others() {
 
 // Only this store's bucket counts: it would not keep what awaits another one.
 std::set<partition> repairer::awaited(const repair_view& view) const {
+  const bool knows_time = log_.old_by() != wall_time{};
+  const topic_floors discarded = roster_.roster().floors().discarded;
   std::set<partition> all;
   for (const catalogue_partition& p : view.own.partitions) {
-    if (p.awaits_bucket) all.insert(p.where);
+    // A store that distrusts its clock calls nothing too old, but the others know better.
+    const bool over = !knows_time && discarded.passed(p.where.window, p.topics);
+    if (p.awaits_bucket && !over) all.insert(p.where);
   }
   for (const store_view& s : view.others) {
     for (const catalogue_partition& p : s.held.partitions) {
