@@ -237,6 +237,7 @@ bool data_directory::is_housekeeping(const std::string& name) {
                            "clock-jumped",
                            "met-stores",
                            "segments",
+                           "erasure-checks",
                            "cluster.json",
                            "documents.json",
                            "documents.json.damaged",

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/record/without_listed.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
 #include "segment/file_window.h"
@@ -21,8 +22,10 @@ bool ends_blocks(std::string_view probe) {
 
 class rebuilder {
  public:
-  rebuilder(env::file& from, std::uint64_t file_bytes, partition where, store_segment_writer& to)
-      : window_(from, file_bytes), file_bytes_(file_bytes), where_(where), to_(to) {}
+  rebuilder(env::file& from, std::uint64_t file_bytes, partition where, store_segment_writer& to, const erased_records& listed)
+      : window_(from, file_bytes), file_bytes_(file_bytes), where_(where), to_(to), listed_(listed) {}
+
+  bool any_erased() const { return any_erased_; }
 
   // Where the last block ended, as far as run() came.
   std::uint64_t end() const { return end_; }
@@ -86,19 +89,29 @@ class rebuilder {
     if (topic < topic_ || (topic == topic_ && header.min < max_)) {
       return fail(errc::corruption, "out of order");
     }
-    set_digest digest;
-    records.for_each([&digest](const record_view& r) { digest.add(r); });
-    TRY(to_.append({std::string(bytes), header}, topic, digest,
-                   build_filter(records.text(), bytes.size(), details.ids), shares_of(records)));
     topic_ = topic;
     max_ = header.max;
-    return {};
+    const std::optional<batch> rest = without_listed(records, listed_);
+    if (!rest) return append({std::string(bytes), header}, records, details.ids);
+    any_erased_ = true;
+    if (rest->empty()) return {};
+    return append(encode_block(*rest, block_compression_level, {}), *rest, {});
+  }
+
+  result<> append(encoded_block block, const batch& records,
+                  std::span<const columns::text_span> ids) {
+    set_digest digest;
+    records.for_each([&digest](const record_view& r) { digest.add(r); });
+    block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
+    return to_.append(std::move(block), topic_, digest, std::move(filter), shares_of(records));
   }
 
   file_window window_;
   std::uint64_t file_bytes_;
   partition where_;
   store_segment_writer& to_;
+  const erased_records& listed_;
+  bool any_erased_ = false;
   std::string topic_;
   ulid max_;
   std::uint64_t end_ = 0;
@@ -140,7 +153,7 @@ result<stream_labels> labels_of(env::file& file, std::uint64_t file_bytes,
 result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
-                                              const std::string& unique) {
+                                              const std::string& unique, const erased_records& listed) {
   const auto named = parse_store_name(name);
   if (!named) return fail(errc::invalid, name + ": no store segment's name");
   TRY_LET(const auto file, fs.open_read(dir + "/" + name));
@@ -148,9 +161,10 @@ result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::st
   TRY_LET(const auto writer,
           store_segment_writer::create(fs, dir, named->partition, std::move(write_set), unique));
   rebuilt_segment done;
-  rebuilder work(*file, size, named->partition, *writer);
+  rebuilder work(*file, size, named->partition, *writer, listed);
   TRY_LET(done.missing, work.run(what));
   const bool enough = done.missing.empty() || what == rebuild::readable_blocks;
+  if (enough && writer->empty() && work.any_erased()) return done;
   if (writer->empty() || !enough) return fail(errc::corruption, name + ": " + done.missing);
   const auto labels = labels_of(*file, size, work.end());
   if (!labels && labels.error().code != errc::corruption) return labels.error();

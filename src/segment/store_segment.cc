@@ -214,6 +214,25 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
   return put(block.bytes);
 }
 
+result<> store_segment_writer::set_totals(const set_digest& digest,
+                                          const std::vector<std::string>& topics,
+                                          const std::vector<stream_share>& shares) {
+  shares_ = std::make_unique<share_list>();
+  for (const stream_share& share : shares) {
+    const auto at = std::ranges::lower_bound(footer_.topics, topics[share.topic]);
+    if (at == footer_.topics.end() || *at != topics[share.topic]) {
+      return fail(errc::corruption, "a stream is in a topic that has no block");
+    }
+    shares_->add(static_cast<std::uint32_t>(at - footer_.topics.begin()), {share});
+  }
+  const bool labelled = known_ != nullptr && !known_->empty();
+  if (digest.count != footer_.digest.count || (labelled && shares_->records() != digest.count)) {
+    return fail(errc::corruption, "the blocks have another number of records than the footer says");
+  }
+  footer_.digest = digest;
+  return {};
+}
+
 void store_segment_writer::keep_shapes(std::uint32_t rules, std::string_view table) {
   constexpr std::uint64_t text_bytes_for_each_byte = 200;
   std::string packed;
@@ -280,6 +299,12 @@ result<store_segment_writer::published> store_segment_writer::stage() {
   return published{temporary_, size_, std::move(footer_)};
 }
 
+result<store_segment_writer::published> store_segment_writer::replace(std::string name) {
+  final_ = std::move(name);
+  replaces_ = true;
+  return publish();
+}
+
 result<store_segment_writer::published> store_segment_writer::publish() {
   TRY(complete());
   auto synced = file_->sync();
@@ -288,7 +313,7 @@ result<store_segment_writer::published> store_segment_writer::publish() {
   auto durable = fs_->sync_dir(dir_);
   if (!durable) {
     // Its sources are still there; a second name for their records is not needed.
-    temporary_ = final_;
+    if (!replaces_) temporary_ = final_;
     return with_context(final_, durable.error());
   }
   published_ = true;

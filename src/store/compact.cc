@@ -56,8 +56,8 @@ result<> gather_labels(const std::vector<segment_ptr>& inputs, stream_labels& in
 // Merges the plan's inputs through both writers. Success: every output is on disk, and the inputs'
 // sets are what the outputs' and the dropped records' make together (K11).
 result<> merge_inputs(const compact_plan& plan, piece_writer& main, piece_writer& tail,
-                      merge_counts& counts) {
-  const merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail};
+                      const erased_records* listed, merge_counts& counts) {
+  const merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail, listed};
   for (auto& [topic, blocks] : blocks_by_topic(plan.inputs)) {
     topic_merge merge(topic, std::move(blocks), target, counts);
     TRY(merge.run());
@@ -67,6 +67,7 @@ result<> merge_inputs(const compact_plan& plan, piece_writer& main, piece_writer
   set_digest in;
   for (const segment_ptr& s : plan.inputs) in.add(s->footer.digest);
   set_digest out = counts.dropped;
+  out.add(counts.erased);
   for (const auto& p : main.published()) out.add(p.footer.digest);
   for (const auto& p : tail.published()) out.add(p.footer.digest);
   if (in != out) return fail(errc::corruption, "digests of inputs and outputs differ");
@@ -113,7 +114,7 @@ void compact_job::run() {
   bool merged = false;
   const auto write_all = [&]() -> result<> {
     TRY(gather_labels(plan.inputs, labels, counts));
-    TRY(merge_inputs(plan, main, tail, counts));
+    TRY(merge_inputs(plan, main, tail, listed_.get(), counts));
     merged = true;
     TRY_LET(done.outputs, open_published(*fs_, dir_, main.published()));
     TRY_LET(const auto tails, open_published(*fs_, dir_, tail.published()));
@@ -130,7 +131,8 @@ void compact_job::run() {
   done.kind = plan.kind;
   done.inputs = std::move(plan.inputs);
   // Every output is on disk under its name (C1): now, and not before, the inputs may go (C2).
-  remove_inputs(done);
+  done.erased = counts.erased.count;
+  if (done.erased == 0) remove_inputs(done);
   done.dropped = counts.dropped.count;
   done.conflicts = counts.conflicts;
   done.label_conflicts = labels.conflicts();

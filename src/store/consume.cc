@@ -10,6 +10,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/env/fs.h"
 #include "oklog/record/merge.h"
+#include "oklog/store/listed_records.h"
 #include "oklog/store/removal_plan.h"
 #include "store/piece_writer.h"
 
@@ -106,15 +107,27 @@ struct copied_block {
   write_order order() const { return {where, topic, block.header.min}; }
 };
 
+// The labels of all inputs, for the questions of erasures.
+class gathered_labels final : public file_labels {
+ public:
+  explicit gathered_labels(const stream_labels& all)
+      : all_(std::make_shared<const stream_labels>(all)) {}
+  result<std::shared_ptr<const stream_labels>> get() const override { return all_; }
+
+ private:
+  std::shared_ptr<const stream_labels> all_;
+};
+
 // One run of the job. Blocks that lie alone in their range, as those of one busy connection do, are
 // checked and written whole; the others are decoded, merged and encoded once.
 class consume_run {
  public:
   consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique,
-              column_maker* maker, const keep_rules& rules, wall_time old_by)
+              column_maker* maker, const keep_rules& rules, wall_time old_by, const erasures_in_force& erasures)
       : home_(home),
         rules_(rules),
         old_by_(old_by),
+        erasures_(erasures),
         ids_(unique),
         writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker) {}
 
@@ -132,6 +145,9 @@ class consume_run {
   result<> flush();
   topic_terms terms_of(std::string_view topic) const;
   void drop_too_old(merged& m, const std::vector<topic_terms>& terms);
+  bool has_question_for(const ulid& min, const ulid& max) const;
+  result<erased_records> find_late();
+  void drop_erased(merged& m, const std::vector<const batch*>& batches, const erased_records& listed);
   result<> write(const merged& m, const std::vector<topic_terms>& terms,
                  const std::vector<const batch*>& batches);
   result<> write_copied(copied_block& c);
@@ -139,6 +155,7 @@ class consume_run {
   data_directory& home_;
   const keep_rules& rules_;
   wall_time old_by_;
+  const erasures_in_force& erasures_;
   id_source ids_;
   stream_labels labels_;  // of all inputs
   piece_writer writer_;
@@ -222,6 +239,8 @@ result<> consume_run::load(const source_block& from) {
 // False if the block has to be merged.
 result<bool> consume_run::keep_whole(const source_block& from, std::string_view bytes) {
   if (!from.alone || from.ref.raw_bytes < copied_block_bytes_min) return false;
+  const block_ref& ref = from.ref;
+  if (erasures_.listed->meets(ref.min, ref.max) || has_question_for(ref.min, ref.max)) return false;
   const auto ids = decode_columns(bytes);
   if (!ids || !is_in_store_order(from.ref, *ids)) return false;
   const topic_terms terms = terms_of(ids->topics.front());
@@ -265,6 +284,45 @@ void consume_run::drop_too_old(merged& m, const std::vector<topic_terms>& terms)
   });
 }
 
+bool consume_run::has_question_for(const ulid& min, const ulid& max) const {
+  return std::ranges::any_of(erasures_.each,
+                             [&](const erasure_in_force& e) { return asks_about(e, min, max); });
+}
+
+// Rule E2: the decoded records that are on no list, and that a question matches.
+result<erased_records> consume_run::find_late() {
+  std::vector<block_ref> blocks;
+  std::shared_ptr<const file_labels> labels;
+  for (const batch& b : decoded_) {
+    if (b.empty() || !has_question_for(b.min(), b.max())) continue;
+    if (!labels) labels = std::make_shared<gathered_labels>(labels_);
+    block_ref& ref = blocks.emplace_back();
+    ref.min = b.min();
+    ref.max = b.max();
+    ref.records = b.records();
+    ref.raw_bytes = static_cast<std::uint32_t>(b.bytes());
+    ref.memory = std::shared_ptr<const batch>(labels, &b);  // borrowed
+    ref.labels = labels;
+  }
+  late_records found;
+  TRY(ask_questions(blocks, erasures_.each, *erasures_.listed, found));
+  std::vector<record_key> all;
+  for (const auto& [erasure, keys] : found) {
+    all.insert(all.end(), keys.begin(), keys.end());
+    std::vector<record_key>& late = done_.late[erasure];
+    late.insert(late.end(), keys.begin(), keys.end());
+  }
+  return erased_records(std::move(all));
+}
+
+void consume_run::drop_erased(merged& m, const std::vector<const batch*>& batches,
+                              const erased_records& listed) {
+  const auto meets = [&](const batch* b) { return !b->empty() && listed.meets(b->min(), b->max()); };
+  if (std::ranges::none_of(batches, meets)) return;
+  done_.erased +=
+      std::erase_if(m.refs, [&](const merge_ref& ref) { return listed.has(view(m, ref, batches)); });
+}
+
 // Merges and writes what is decoded, between what is copied, and frees both.
 result<> consume_run::flush() {
   std::vector<const batch*> batches;
@@ -275,6 +333,9 @@ result<> consume_run::flush() {
   terms.reserve(m.topics.size());
   for (const auto& topic : m.topics) terms.push_back(terms_of(topic));
   drop_too_old(m, terms);
+  TRY_LET(const erased_records late, find_late());
+  drop_erased(m, batches, *erasures_.listed);
+  drop_erased(m, batches, late);
   done_.records_out += m.refs.size();
   done_.dropped += m.equal_dropped;
   done_.conflicts += m.conflicts;
@@ -346,7 +407,7 @@ result<> consume_run::finish() {
   done_.written_bytes = writer_.written_bytes();
   done_.label_conflicts = labels_.conflicts();
   // K8: nothing may have gone missing between what was read and what is on disk.
-  const std::uint64_t left_out = done_.dropped + done_.too_old;
+  const std::uint64_t left_out = done_.dropped + done_.too_old + done_.erased;
   if (published != done_.records_out || done_.records_in != done_.records_out + left_out) {
     return fail(errc::corruption, "consume: records in differ from records out and dropped");
   }
@@ -377,7 +438,7 @@ void consume_job::run() {
   const auto holders = [this](const partition& where) {
     return write_set(where, placement_.accepting, placement_.factor);
   };
-  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_);
+  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_, *erasures_);
   const auto all = [&]() -> result<> {
     for (consume_input& input : inputs_) {
       TRY(run.take(input));

@@ -2,6 +2,7 @@
 
 #include "oklog/segment/names.h"
 #include "oklog/store/keep_rules.h"
+#include "oklog/store/segment_rewrite.h"
 
 namespace oklog {
 namespace {
@@ -26,7 +27,7 @@ receive_job::receive_job(receive_job&&) noexcept = default;
 
 receive_job::~receive_job() {
   // A moved-from one has no file. A left-over is removed at the next start, too.
-  if (file_ && !done_) (void)fs_->remove(dir_ + "/" + temporary_);
+  if (file_ && !finished_) (void)fs_->remove(dir_ + "/" + temporary_);
 }
 
 result<> receive_job::create() {
@@ -47,7 +48,7 @@ result<> receive_job::append(std::string_view bytes) {
 result<> receive_job::publish(const hash128& hash) {
   if (!file_) return fail(errc::corruption, "nothing arrived");
   TRY(file_->sync());
-  TRY_LET(const store_segment arrived, open_store_segment(*fs_, dir_, temporary_));
+  TRY_LET(store_segment arrived, open_store_segment(*fs_, dir_, temporary_));
   const store_footer& f = arrived.footer;
   if (f.piece_hash() != hash)
     return fail(errc::corruption, "the piece is not the one that was announced");
@@ -62,6 +63,21 @@ result<> receive_job::publish(const hash128& hash) {
   if (class_of(where_) != 0) {
     TRY(home_->allow_classes());
   }
+  listed_holding held;
+  if (listed_) {
+    TRY_LET(held, find_listed(arrived, *listed_));
+  }
+  if (held.empty()) return publish_whole();
+  erased_ = held.records.count;
+  // The open file stays readable. Its name goes first, so that no failure leaves it behind.
+  TRY(fs_->remove(dir_ + "/" + temporary_));
+  file_.reset();
+  auto whole = std::make_shared<const store_segment>(std::move(arrived));
+  TRY_LET(done_, write_without(*fs_, {dir_, unique_}, std::move(whole), std::move(held)));
+  return {};
+}
+
+result<> receive_job::publish_whole() {
   const std::string name = format(store_name{where_, unique_, segment_state::flushed, 0});
   TRY(fs_->rename(dir_ + "/" + temporary_, dir_ + "/" + name));
   temporary_ = name;  // what is removed where the rest fails
@@ -73,7 +89,8 @@ result<> receive_job::publish(const hash128& hash) {
 
 result<> receive_job::finish(const hash128& hash) {
   const auto published = publish(hash);
-  if (published) return {};
+  finished_ = published.has_value();
+  if (finished_) return {};
   error why = with_context("receiving a piece", published.error());
   if (file_) {
     file_.reset();

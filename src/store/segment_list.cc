@@ -179,14 +179,41 @@ list_job::list_job(env::filesystem& fs, std::string dir, std::uint64_t starts,
       missing_(std::move(missing)) {}
 
 void list_job::run() {
+  done_ = write();
+  if (replaced_.empty()) return;
+  const result<> deleted = delete_replaced();
+  if (deleted) return;
+  for (const std::string& name : replaced_) undeleted_.emplace(name, deleted.error());
+}
+
+// A list that still names them would make the next start report a loss (rule E8). If no new one
+// could be written, perhaps because the disk is full, the old one goes too.
+result<> list_job::delete_replaced() {
+  const auto remove = [this](const std::string& name) {
+    const result<> removed = fs_->remove(dir_ + "/" + name);
+    return removed || removed.error().code == errc::not_found ? result<>() : removed;
+  };
+  if (!done_) {
+    if (!missing_.empty()) return done_;  // only the old list knows of these
+    TRY(remove(segment_list_name));
+    TRY(fs_->sync_dir(dir_));
+  }
+  for (const std::string& name : replaced_) {
+    if (const auto removed = remove(name); !removed) undeleted_.emplace(name, removed.error());
+  }
+  return fs_->sync_dir(dir_);
+}
+
+result<> list_job::write() {
   segment_inventory list{starts_, {}};
   for (const segment_ptr& s : live_) list.segments.push_back(listed(*s));
   live_.clear();
   // The old list is replaced only after the note is on disk.
-  done_ = missing_.empty() ? result<>() : write_missing(*fs_, dir_, missing_);
-  if (!done_) return;
+  if (!missing_.empty()) {
+    TRY(write_missing(*fs_, dir_, missing_));
+  }
   missing_.clear();
-  done_ = env::write_file(*fs_, dir_, segment_list_name, to_text(list));
+  return env::write_file(*fs_, dir_, segment_list_name, to_text(list));
 }
 
 }  // namespace oklog

@@ -9,6 +9,7 @@
 #include "oklog/segment/names.h"
 #include "oklog/store/catalogue.h"
 #include "oklog/store/damage.h"
+#include "oklog/store/erasure_checks.h"
 #include "oklog/store/quarantine.h"
 #include "oklog/store/release.h"
 #include "store/column_maker.h"
@@ -34,6 +35,7 @@ store_log::store_log(env::filesystem& fs, const env::clock& clock, store_config 
                      store_metrics& metrics, logger& log)
     : fs_(&fs), clock_(&clock), config_(std::move(config)), metrics_(&metrics), log_(&log) {
   rules_ = keep_rules({config_.retention.retain, {}}, {});
+  erasures_ = std::make_shared<erasure_checks>(fs, config_.path, std::move(config_.erasures));
   if (config_.cache_bytes > 0) {
     cache_ = std::make_shared<text_cache>(config_.cache_bytes, metrics.cache);
   }
@@ -114,6 +116,7 @@ void store_log::insert(segment_ptr segment) {
   bytes_ += segment->file_bytes;
   const std::string name = segment->name;
   state.members[name] = segment;
+  erasures_->add(segment);
   live_[name] = std::move(segment);
 }
 
@@ -125,6 +128,7 @@ void store_log::erase(const std::string& name) {
   damaged_.erase(name);
   if (cache_) found->second->file->texts->distrust();
   const partition where = found->second->footer.partition;
+  erasures_->remove(name);
   live_.erase(found);
   const auto home = partitions_.find(where);
   home->second.members.erase(name);
@@ -180,6 +184,7 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
   consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
   job.rules_ = rules_;
+  job.erasures_ = erasures_->in_force();
   // Without rules for topics, ingesters have already refused what is too old.
   if (!rules_.topics().empty()) job.old_by_ = old_by();
   return job;
@@ -192,13 +197,16 @@ result<consumed> store_log::end_consume(consume_job job) {
     log_->error("cannot merge segments from ingesters", {{"err", job.done_.error().what}});
     return job.done_;
   }
-  for (segment_ptr& segment : job.opened_) {
+  for (const segment_ptr& segment : job.opened_) {
     const auto name = parse_store_name(segment->name);
     if (name && name->state == segment_state::active) {
-      staged_[segment->name] = std::move(segment);
+      staged_[segment->name] = segment;
+      erasures_->add(segment, true);
     } else {
-      insert(std::move(segment));
+      insert(segment);
     }
+    erasures_->note_passed(*segment, job.erasures_->listed);
+    erasures_->note_asked(*segment, job.erasures_);
   }
   const consumed& done = *job.done_;
   for (const consumed_segment& s : done.segments) {
@@ -214,6 +222,7 @@ result<consumed> store_log::end_consume(consume_job job) {
                  {"records", s.records}});
   }
   note_too_old(done);
+  metrics_->erased_records.add(static_cast<double>(done.erased));
   metrics_->equal_records_dropped.add(static_cast<double>(done.dropped));
   metrics_->ulid_conflicts.add(static_cast<double>(done.conflicts));
   metrics_->label_conflicts.add(static_cast<double>(done.label_conflicts));
@@ -244,7 +253,9 @@ segment_ptr store_log::find(const std::string& name) const {
 discard_job store_log::begin_discard(const std::vector<std::string>& names) {
   discard_job job{fs_, {}, {}};
   for (const std::string& name : names) {
-    if (staged_.erase(name) > 0) job.paths.push_back(directory_->file(name));
+    if (staged_.erase(name) == 0) continue;
+    erasures_->remove(name);
+    job.paths.push_back(directory_->file(name));
   }
   return job;
 }
@@ -258,13 +269,18 @@ bool store_log::has_piece(const partition& where, const hash128& hash) const {
 }
 
 receive_job store_log::begin_receive(const partition& where) {
-  return receive_job(*fs_, *directory_, where, format(unique()));
+  receive_job job(*fs_, *directory_, where, format(unique()));
+  job.listed_ = erasures_->in_force()->listed;
+  return job;
 }
 
 void store_log::end_receive(receive_job job) {
-  ASSERT(job.done_ != nullptr, "a piece that was received is published");
+  ASSERT(job.finished_, "a piece that was received is published");
   metrics_->written_bytes.add(static_cast<double>(job.bytes_));
+  metrics_->erased_records.add(static_cast<double>(job.erased_));
+  if (!job.done_) return;
   insert(job.done_);
+  erasures_->note_passed(*job.done_, job.listed_);
   show();
 }
 
@@ -551,10 +567,11 @@ anew_job::anew_job(env::filesystem& fs, std::string dir, segment_ptr damaged, re
 void anew_job::run() {
   const auto work = [this]() -> result<segment_ptr> {
     TRY_LET(rebuilt_segment rebuilt, rebuild_store_segment(*fs_, dir_, damaged_->name, what_,
-                                                           damaged_->footer.write_set, unique_));
+                                                           damaged_->footer.write_set, unique_, *listed_));
     missing_ = std::move(rebuilt.missing);
     if (rebuilt.labels_lost)
       missing_ += missing_.empty() ? lost_labels : std::string("; ") + lost_labels;
+    if (!rebuilt.made.file) return segment_ptr();
     return std::make_shared<const store_segment>(std::move(rebuilt.made));
   };
   done_ = work();
@@ -625,14 +642,18 @@ std::optional<anew_job> store_log::begin_anew(const std::string& name, rebuild w
   const partition where = at->second->footer.partition;
   if (retiring_.contains(where)) return std::nullopt;
   writing_anew_ = where;
-  return anew_job(*fs_, config_.path, at->second, what, format(unique()));
+  anew_job job(*fs_, config_.path, at->second, what, format(unique()));
+  job.listed_ = erasures_->in_force()->listed;
+  return job;
 }
 
 result<> store_log::end_anew(anew_job job) {
   writing_anew_.reset();
   if (!job.done_) return job.done_.error();
   const segment_ptr made = *job.done_;
+  if (!made) return {};
   insert(made);
+  erasures_->note_passed(*made, job.listed_);
   metrics_->written_bytes.add(static_cast<double>(made->file_bytes));
   log_->info(
       "the readable part of a damaged segment was written to a new file",
@@ -850,10 +871,12 @@ void store_log::find_gone(const std::vector<env::dir_entry>& entries) {
 std::optional<list_job> store_log::begin_list(bool last) {
   const bool right = change_ == listed_ && unnoted_.empty();
   const bool soon = !last && clock_->boot() < list_again_;
-  if (listing_ || right || soon) return std::nullopt;
+  const bool deleting = !erasures_->leaving().empty() && (last || clock_->boot() >= delete_again_);
+  if (listing_ || (!deleting && (right || soon))) return std::nullopt;
   listing_ = true;
   list_job job(*fs_, config_.path, starts(), live(), unnoted_);
   job.change_ = change_;
+  job.replaced_ = erasures_->leaving();
   return job;
 }
 
@@ -861,6 +884,7 @@ void store_log::end_list(list_job job) {
   listing_ = false;
   const auto size = static_cast<std::int64_t>(live_.size() / listed_a_second);
   list_again_ = clock_->boot() + std::max<duration>(list_pause, std::chrono::seconds(size));
+  end_deleting(job);
   if (job.missing_.empty()) unnoted_.clear();  // noted once, whatever became of the list
   const result<> done = std::move(job.done_);
   if (done) {
@@ -895,6 +919,10 @@ result<std::unique_ptr<store_log>> store_log::open(env::filesystem& fs, const en
 result<> store_log::load() {
   if (const auto dropped = drop_old_marks(*fs_, config_.path); !dropped) {
     log_->error("cannot update the quarantine", {{"err", dropped.error().what}});
+  }
+  if (const auto known = erasures_->load(); !known) {
+    log_->warn("cannot read which segments were checked for erased lines: all are checked again",
+               {{"err", known.error().what}});
   }
   TRY_LET(const auto entries, fs_->list(config_.path));
   for (const env::dir_entry& entry : entries) {
@@ -935,6 +963,7 @@ result<> store_log::load() {
     log_->warn("cannot read which partitions were being released: they are kept",
                {{"err", marks.error().what}});
   }
+  erasures_->end_load();
   remember_damaged();
   find_gone(entries);
   // Not known, what answers lack would not be known either (K20).
@@ -1024,7 +1053,8 @@ bool store_log::put_aside(const std::string& name, const error& why) {
 result<std::string> store_log::bring_back(const std::string& name) {
   const std::string& path = config_.path;
   TRY_LET(rebuilt_segment rebuilt, rebuild_store_segment(*fs_, path, name, rebuild::readable_blocks,
-                                                         {store_id()}, format(unique())));
+                                                         {store_id()}, format(unique()), *erasures_->in_force()->listed));
+  if (!rebuilt.made.file) return std::move(rebuilt.missing);
   insert(std::make_shared<const store_segment>(std::move(rebuilt.made)));
   if (rebuilt.labels_lost) {
     log_->warn("a damaged segment's labels are lost here, unless another store's copy has them",
@@ -1042,6 +1072,19 @@ constexpr std::uint64_t busy_gathers = 8;  // times the target
 
 std::string_view kind_name(compact_kind kind) {
   return kind == compact_kind::overlapping ? "Overlapping" : "Sequential";
+}
+
+// Whether a merge may have given labels to records that had none, which a question could match now.
+bool gains_labels(const compacted& done) {
+  const auto unlabelled = [](const std::vector<segment_ptr>& segments) {
+    std::uint64_t n = 0;
+    for (const segment_ptr& s : segments) {
+      n += s->footer.digest.count - std::min(s->footer.digest.count, s->footer.streams.labels.count);
+    }
+    return n;
+  };
+  const bool any = std::ranges::any_of(done.inputs, [](const segment_ptr& s) { return s->streams != nullptr; });
+  return any && (done.label_conflicts > 0 || unlabelled(done.inputs) != unlabelled(done.outputs));
 }
 
 }  // namespace
@@ -1069,6 +1112,7 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
   for (auto& [where, state] : partitions_) {
     if (marked_.contains(where)) continue;  // what was asked about must not change
     if (state.settled || now < state.not_before || retiring_.contains(where)) continue;
+    if (rewriting_ == where) continue;
     const bool rest = at_rest(where, state);
     if (state.planned && !rest) continue;
     std::vector<segment_ptr> segments;
@@ -1089,6 +1133,7 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
     compact_job job(*fs_, config_.path, unique(), config, std::move(segments), rest,
                     rest ? state.merged : merge_numbers{});
     job.begun_ = now;
+    job.listed_ = erasures_->in_force()->listed;
     job.maker_ = lend(compact_maker_);
     return job;
   }
@@ -1128,28 +1173,35 @@ result<compacted> store_log::end_compact(compact_job job) {
   }
   merges_wait_ = false;
   metrics_->observe_compaction(kind_name(done.kind), done.inputs.size(), "OK", took);
-  replace(done, job.at_rest_);
+  replace(done, job.at_rest_, job.listed_);
   show();
   return job.done_;
 }
 
 // Outputs for inputs. A partition at rest stays so: its own outputs are no news.
-void store_log::replace(const compacted& done, bool at_rest) {
+void store_log::replace(const compacted& done, bool at_rest, const erased_ptr& listed) {
   const partition where = done.inputs.front()->footer.partition;
   const boot_time changed = partitions_[where].changed;
   std::uint64_t bytes = 0;
-  for (const segment_ptr& s : done.outputs) insert(s);
+  for (const segment_ptr& s : done.outputs) {
+    insert(s);
+    erasures_->note_passed(*s, listed);
+    if (!gains_labels(done)) erasures_->inherit_questions(*s, done.inputs);
+  }
   for (const segment_ptr& s : done.inputs) {
     bytes += s->file_bytes;
+    if (done.erased > 0) erasures_->let_leave(s);
     erase(s->name);
   }
-  partitions_[where].changed = changed;
-  if (at_rest) {
-    merge_numbers& merged = partitions_[where].merged;
+  const auto home = partitions_.find(where);  // gone if all its records were erased
+  if (home != partitions_.end()) home->second.changed = changed;
+  if (home != partitions_.end() && at_rest) {
+    merge_numbers& merged = home->second.merged;
     const std::uint64_t number = ++merges_;
     for (const segment_ptr& s : done.outputs) merged[s->name] = number;
   }
   metrics_->compacted_segments.add(static_cast<double>(done.inputs.size()));
+  metrics_->erased_records.add(static_cast<double>(done.erased));
   metrics_->compacted_bytes.add(static_cast<double>(bytes));
   metrics_->written_bytes.add(static_cast<double>(done.written_bytes));
   metrics_->equal_records_dropped.add(static_cast<double>(done.dropped));
@@ -1224,7 +1276,7 @@ bool store_log::raise_floors() {
 // Only the segments of this moment go: they are the ones that were compared (rule B3).
 void store_log::add_trash(retention_job& job, const partition& where, const std::string& suffix) {
   // Something of it is being written, which must go too: next time.
-  if (compacting_ == where || writing_anew_ == where) return;
+  if (compacting_ == where || writing_anew_ == where || rewriting_ == where) return;
   retiring_.insert(where);
   for (const auto& [name, segment] : partitions_.at(where).members) {
     job.trash_.push_back({name, name + suffix});

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/columns/encoder.h"
+#include "oklog/record/without_listed.h"
 #include "oklog/segment/block_values.h"
 
 namespace oklog {
@@ -28,18 +29,11 @@ bool behind(const record_cursor& a, const record_cursor& b) {
 result<> topic_merge::run() {
   while (next_ < blocks_.size() || !active_.empty()) {
     if (active_.empty()) {
-      const topic_block& at = blocks_[next_];
-      if (can_copy(at)) {
-        TRY(copy(at));
-        ++next_;
-        continue;
-      }
-      TRY(activate(at));
-      ++next_;
+      TRY(take_next(can_copy(blocks_[next_])));
+      if (active_.empty()) continue;
     }
     while (next_ < blocks_.size() && blocks_[next_].block->header.min <= active_.front().get().id) {
-      TRY(activate(blocks_[next_]));
-      ++next_;
+      TRY(take_next(false));
     }
     TRY(drain());
   }
@@ -72,6 +66,18 @@ result<decoded_block> topic_merge::load(const topic_block& at) {
   return with_context(where, l.error());
 }
 
+result<> topic_merge::take_next(bool may_copy) {
+  const topic_block& at = blocks_[next_++];
+  TRY_LET(decoded_block block, load(at));
+  std::optional<batch> rest;
+  if (target_->listed != nullptr) {
+    rest = without_listed(block.records, *target_->listed, &counts_->erased);
+  }
+  if (may_copy && !rest) return copy(at, std::move(block));
+  activate(rest ? std::move(*rest) : std::move(block.records));
+  return {};
+}
+
 // Full, alone in its range, on one side of the seam, and not in the way of a block being filled.
 bool topic_merge::can_copy(const topic_block& at) const {
   const block_header& header = at.block->header;
@@ -87,8 +93,7 @@ bool topic_merge::can_copy(const topic_block& at) const {
   return pending == 0 || pending >= full_block_bytes;
 }
 
-result<> topic_merge::copy(const topic_block& at) {
-  TRY_LET(decoded_block l, load(at));
+result<> topic_merge::copy(const topic_block& at, decoded_block l) {
   any_ = true;
   last_ = l.records.max();
   last_text_.clear();  // nothing that follows has this id
@@ -101,11 +106,10 @@ result<> topic_merge::copy(const topic_block& at) {
   return writer(last_).add_block(l, target_->where);
 }
 
-result<> topic_merge::activate(const topic_block& at) {
-  TRY_LET(decoded_block l, load(at));
-  active_.emplace_back(std::move(l.records));
+void topic_merge::activate(batch records) {
+  if (records.empty()) return;
+  active_.emplace_back(std::move(records));
   std::push_heap(active_.begin(), active_.end(), behind);
-  return {};
 }
 
 result<> topic_merge::drain() {

@@ -72,10 +72,12 @@ struct merge_target {
   ulid seam;
   piece_writer* main;
   piece_writer* tail;
+  const erased_records* listed = nullptr;  // these are left out (rule E6)
 };
 
 struct merge_counts {
   set_digest dropped;  // each equal to the record just written
+  set_digest erased;   // listed; one that came twice counts twice
   std::uint64_t conflicts = 0;
   const store_segment* damaged = nullptr;  // whose block could not be read
 };
@@ -92,9 +94,11 @@ class topic_merge {
 
  private:
   result<decoded_block> load(const topic_block& at);
+  // Copies the next block if that is allowed and possible; otherwise it joins the active ones.
+  result<> take_next(bool may_copy);
   bool can_copy(const topic_block& at) const;
-  result<> copy(const topic_block& at);
-  result<> activate(const topic_block& at);
+  result<> copy(const topic_block& at, decoded_block l);
+  void activate(batch records);
   result<> emit(const record_view& r);
   // Writes from the lowest active block up to where another takes over.
   result<> drain();

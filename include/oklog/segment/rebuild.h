@@ -5,12 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "oklog/record/erased_records.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
 
 struct rebuilt_segment {
-  store_segment made;
+  store_segment made;        // without a file if all records that can be read are listed
   std::string missing;       // why there may have been more records; empty: these are all
   bool labels_lost = false;  // it may have had labels, which cannot be read any more (K28)
 };
@@ -20,10 +21,11 @@ enum class rebuild { readable_blocks, whole_or_nothing };
 // Copies the blocks into a new segment of the same partition, with an index of its own. The window
 // is that of the ids; the shard, of which blocks say nothing, that of the name. The damaged file
 // stays as it is. Success: on disk under its final name. Errors: io; corruption (no block can be
-// read, or not all, where all are wanted). Blocking: reads the whole file.
+// read, or not all, where all are wanted). Blocking: reads the whole file. The records of
+// `listed` are left out (rule E6).
 result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
-                                              const std::string& unique);
+                                              const std::string& unique, const erased_records& listed = {});
 
 }  // namespace oklog

@@ -90,6 +90,11 @@ class store_segment_writer {
   // destructor may follow.
   result<> append(encoded_block block, const std::string& topic, const set_digest& digest,
                   block_filter filter = {}, const std::vector<stream_share>& shares = {});
+  // After the last block, for a caller that copied blocks without decoding them: the digest and the
+  // shares of the whole file. These ascend, and index `topics`. Error: corruption, if they do not
+  // fit the blocks.
+  result<> set_totals(const set_digest& digest, const std::vector<std::string>& topics,
+                      const std::vector<stream_share>& shares);
   // What is known of streams, these and others; looked at when the segment is complete, and
   // outlives that. Their labels stand in the footer, and nowhere else in the file.
   void label(const stream_labels& known) { known_ = &known; }
@@ -102,6 +107,8 @@ class store_segment_writer {
     store_footer footer;
   };
   result<published> publish();
+  // The same under the name of another file in its directory, which it replaces in one step.
+  result<published> replace(std::string name);
   // Complete, but under its temporary name and not synced: for others to copy. The next start
   // removes it, and whoever asked for it before.
   result<published> stage();
@@ -132,6 +139,7 @@ class store_segment_writer {
   const stream_labels* known_ = nullptr;
   std::string shapes_;  // packed
   bool published_ = false;
+  bool replaces_ = false;
   bool failed_ = false;
 };
 

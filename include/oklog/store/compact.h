@@ -21,6 +21,9 @@
 // Inputs are removed only after rule C1 for every output (C2), and only when
 // sum(inputs) - sum(dropped) = sum(outputs), digests and counts (K11, R7). A crash in between
 // leaves both: queries drop the equal records, and the overlap brings the next compaction.
+//
+// Records on the list of an erasure are dropped too (E6). The inputs of such a merge are left for
+// the store to delete, once its list of segments names them no more.
 #pragma once
 
 #include <map>
@@ -29,6 +32,7 @@
 #include <vector>
 
 #include "oklog/base/time.h"
+#include "oklog/record/erased_records.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
@@ -69,9 +73,10 @@ compact_plan plan_compaction(const std::vector<segment_ptr>& segments, bool at_r
 
 struct compacted {
   compact_kind kind = compact_kind::none;
-  std::vector<segment_ptr> inputs;   // gone from disk
+  std::vector<segment_ptr> inputs;   // gone from disk, unless `erased`
   std::vector<segment_ptr> outputs;  // on disk
   std::uint64_t dropped = 0;
+  std::uint64_t erased = 0;  // listed records that were left out
   std::uint64_t conflicts = 0;
   std::uint64_t label_conflicts = 0;  // streams with a further set of labels: all are kept (K3)
   std::uint64_t written_bytes = 0;
@@ -101,6 +106,7 @@ class compact_job {
   bool at_rest_ = false;
   merge_numbers merged_;
   std::shared_ptr<column_maker> maker_;  // null: text
+  erased_ptr listed_;                    // may be null
   result<compacted> done_ = fail(errc::cancelled, "compact: not run");
   std::vector<std::string> damaged_;
   compact_kind kind_ = compact_kind::none;

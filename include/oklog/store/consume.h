@@ -14,6 +14,8 @@
 // to hold is staged for them. Records in = records out + records dropped, verified before anything
 // is said to be done (K8). On an error nothing it wrote remains: fail the claims back.
 //
+// Records on the list of an erasure are dropped, and so are those that its question matches (E2).
+//
 // Memory: the inputs' bytes, freed one by one as they are decoded, and at most about
 // claim_raw_bytes_max of decoded records; what is beyond goes to further pieces of the same
 // partition, which compaction merges later.
@@ -23,6 +25,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/erasure/erasures_in_force.h"
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/store/consumer.h"
@@ -73,6 +76,8 @@ struct consumed {
   std::uint64_t too_old = 0;  // not stored
   // Their topics, each with the window after the newest of them.
   std::map<std::string, std::uint64_t, std::less<>> too_old_below;
+  std::uint64_t erased = 0;  // not stored: listed, or `late`
+  late_records late;         // must be on their lists before the commit (rule E2)
 };
 
 class consume_job {
@@ -91,6 +96,7 @@ class consume_job {
   ulid unique_;  // names the pieces, counted up; never used twice
   std::vector<consume_input> inputs_;
   std::shared_ptr<column_maker> maker_;  // null: text
+  erasures_ptr erasures_ = std::make_shared<erasures_in_force>();
   keep_rules rules_;
   wall_time old_by_{};
   result<consumed> done_ = fail(errc::cancelled, "consume: not run");

@@ -58,6 +58,8 @@ class anew_job {
   rebuild what_;
   std::string unique_;
   std::string missing_;
+  erased_ptr listed_ = std::make_shared<erased_records>();
+  // Null: all that can be read of it is listed.
   result<segment_ptr> done_ = fail(errc::cancelled, "damage: not run");
 };
 

@@ -6,7 +6,8 @@
 //
 // Nothing of what arrives is believed: the piece is published only where its bytes have the hash
 // that was announced, and every block, the order, the ids and the footer have been checked (K24).
-// Success of end_receive means: on this disk, file and directory synced.
+// Success of end_receive means: on this disk, file and directory synced. A piece with
+// records that are on the list of an erasure is written again without them (E6).
 #pragma once
 
 #include <memory>
@@ -48,16 +49,20 @@ class receive_job {
   friend class store_log;
   result<> create();
   result<> publish(const hash128& hash);
+  result<> publish_whole();
 
   env::filesystem* fs_;
   data_directory* home_;
   std::string dir_;
   partition where_;
   std::string unique_;
+  erased_ptr listed_;          // may be null
   std::string temporary_;
   std::unique_ptr<env::file> file_;
   std::uint64_t bytes_ = 0;
-  segment_ptr done_;
+  std::uint64_t erased_ = 0;
+  bool finished_ = false;
+  segment_ptr done_;  // null if no record is left
 };
 
 }  // namespace oklog

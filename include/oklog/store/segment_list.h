@@ -4,6 +4,7 @@
 //
 //   compacted      segments newer than the list hold at least as many records of its range
 //   past retention it is in the trash, which is not emptied while the list names its contents
+//   erased from    its file is deleted only when a list without it is on disk, or no list is
 //   another oklog  a version without the list has run since, as the count of starts shows
 //
 // Missing segments are recorded in quarantine/missing-segments. An operator may put the files back
@@ -12,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -72,11 +74,16 @@ class list_job {
 
  private:
   friend class store_log;
+  result<> write();
+  result<> delete_replaced();
+
   env::filesystem* fs_;
   std::string dir_;
   std::uint64_t starts_;
   std::vector<segment_ptr> live_;
   std::vector<listed_segment> missing_;
+  std::set<std::string> replaced_;          // for an erasure: to be deleted after the list
+  std::map<std::string, error> undeleted_;  // of these, afterwards
   std::uint64_t change_ = 0;  // of the store's table
   result<> done_ = fail(errc::cancelled, "list: not run");
 };

@@ -31,11 +31,15 @@
 
 namespace oklog {
 
+class erasure_checks;
+class rewrite_job;
+
 struct store_config {
   std::string path = "data/store";
   compact_config compact;
   retention_config retention;
   std::size_t cache_bytes = 0;  // of decoded blocks, for the next search; 0: none are kept
+  erasures_ptr erasures = {};   // in force while it opens; may be null
 };
 
 // What a query reads. Its segments keep their files alive.
@@ -98,6 +102,16 @@ class store_log {
   // Somebody asks for patterns here, so merges keep the shapes of their lines from now on.
   void keep_shapes() { config_.compact.keep_shapes = true; }
 
+  // The erasures in force, and what each file holds of them (erasure_checks.h). Every job below
+  // leaves out the records that are listed when it begins (rule E6).
+  erasure_checks& erasures() { return *erasures_; }
+  const erasure_checks& erasures() const { return *erasures_; }
+  // Writes a live segment again without its listed records (segment_rewrite.h). One at a time.
+  // Errors: not_found (it holds none), busy (another job has its partition), corruption.
+  result<rewrite_job> begin_rewrite(const std::string& name);
+  // Success: the new file is live. The old one is deleted by the next list_job (rule E9).
+  result<> end_rewrite(rewrite_job job);
+
   // Any number at once. REQUIRES: inputs of one shard. Without a placement all is ours alone.
   // `in_a_hurry`: much is waiting, so making columns is left to compaction.
   consume_job begin_consume(std::vector<consume_input> inputs);
@@ -150,7 +164,7 @@ class store_log {
   bool has_piece(const partition& where, const hash128& hash) const;
   // Any number at once.
   receive_job begin_receive(const partition& where);
-  // REQUIRES: finish() succeeded. The piece is in the table.
+  // REQUIRES: finish() succeeded. The piece is in the table, unless all its records are listed.
   void end_receive(receive_job job);
 
   // Some of a live segment cannot be read: it stays, is left out of compaction, and its partition
@@ -190,7 +204,8 @@ class store_log {
   result<> end_damage(damage_job job);
 
   // The list by which the next start sees what is gone (segment_list.h). One at once; nothing where
-  // the one on disk is right, or, unless it is the `last`, was written a moment ago.
+  // the one on disk is right, or, unless it is the `last`, was written a moment ago. The job then
+  // deletes the files that were replaced for an erasure.
   std::optional<list_job> begin_list(bool last = false);
   void end_list(list_job job);
 
@@ -257,7 +272,8 @@ class store_log {
   void find_gone(const std::vector<env::dir_entry>& entries);
   bool put_aside(const std::string& name, const error& why);
   result<std::string> bring_back(const std::string& name);
-  void replace(const compacted& done, bool at_rest);
+  void replace(const compacted& done, bool at_rest, const erased_ptr& listed);
+  void end_deleting(const list_job& job);
   void insert(segment_ptr segment);
   void erase(const std::string& name);
   void take_count(const result<quarantine_count>& counted);
@@ -282,6 +298,7 @@ class store_log {
   store_metrics* metrics_;
   logger* log_;
   std::unique_ptr<data_directory> directory_;
+  std::shared_ptr<erasure_checks> erasures_;
   std::map<std::string, segment_ptr> live_;
   std::map<std::string, segment_ptr> staged_;   // pieces for others
   std::map<std::string, std::uint64_t> trash_;  // name -> bytes
@@ -300,6 +317,8 @@ class store_log {
   bool listing_ = false;            // a list_job is under way
   boot_time list_again_{};          // not before
   std::set<partition> marked_;
+  boot_time delete_again_{};  // what was replaced for an erasure: not before
+  std::optional<partition> rewriting_;
   std::optional<partition> compacting_;
   std::uint64_t compacting_revision_ = 0;
   std::uint64_t merges_ = 0;  // at rest

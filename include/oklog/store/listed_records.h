@@ -1,0 +1,45 @@
+// The listed records in one store segment: finding them, finding more by the questions of erasures,
+// and writing the segment again without them. For any segment, live or not. All of it blocks.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "oklog/erasure/erasures_in_force.h"
+#include "oklog/store/compact.h"
+
+namespace oklog {
+
+// The listed records that a file still holds.
+struct listed_holding {
+  std::vector<record_key> keys;       // ascending
+  set_digest records;                 // their share of store_footer::digest
+  set_digest labels;                  // their share of stream_index::labels
+  std::vector<std::uint32_t> blocks;  // indexes into store_footer::blocks, ascending
+
+  bool empty() const { return keys.empty(); }
+  // REQUIRES: `more` is of the same file, and has none of these records.
+  void add(const listed_holding& more);
+};
+using holding_ptr = std::shared_ptr<const listed_holding>;
+
+// Reads the ids of the blocks whose range has a listed id, and the text only of those that have the
+// id itself. Errors: io, corruption.
+result<listed_holding> find_listed(const store_segment& segment, const erased_records& listed);
+
+// Whether the erasure has a question for records with such ids.
+bool asks_about(const erasure_in_force& e, const ulid& min, const ulid& max);
+
+// Rule E2: adds to `found` what the questions match and `listed` lacks. Filters are asked first. A
+// condition on labels does not match where the labels are unknown. Error: corruption, if a block
+// cannot be read; the matches in all other blocks are added all the same.
+result<> ask_questions(const segment_ptr& segment, std::span<const erasure_in_force> erasures,
+                       const erased_records& listed, late_records& found);
+// The same for blocks anywhere, such as in memory.
+result<> ask_questions(const std::vector<block_ref>& blocks,
+                       std::span<const erasure_in_force> erasures, const erased_records& listed,
+                       late_records& found);
+
+}  // namespace oklog
