@@ -6,6 +6,7 @@
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
+#include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
 #include "node/memory_limits.h"
 #include "node/process_impl.h"
@@ -66,6 +67,7 @@ env::awaitable<result<>> process::impl::open() {
   // The store first: it must know how often the ingester's directory was opened before.
   if (config_.store) {
     storer_ = std::make_unique<storer>(env_, config_.st, registry_, members_, disk_);
+    storer_->use_erasures(*erasures_);
     CO_TRY(co_await storer_->open());
   }
   if (config_.ingest) {
@@ -294,6 +296,7 @@ env::awaitable<result<>> process::impl::start() {
     loops_.spawn(rules_->run());
     storer_->start(loops_, ingester_ ? own_address(api_->local()) : "");
     upkeep_->start(loops_);
+    eraser_->start(loops_);
     if (bucket_) bucket_->start(loops_);
   }
   co_return result<>{};
@@ -460,6 +463,9 @@ void process::impl::make_upkeep() {
   parts.local = agent_.get();
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);
+    eraser_ = std::make_shared<segment_eraser>(
+        env_, *storer_, *erasures_, disk_, [this] { return !queries_->slots.idle(); }, registry_);
+    erasures_->add_place(*eraser_);
     parts.st = storer_.get();
     parts.add_keeping = [this](api::node_status& s) { rules_->add_status(s); };
     parts.repair = &upkeep_->repair();

@@ -39,6 +39,8 @@
 
 namespace oklog::node {
 
+class segment_eraser;
+
 class case_services;
 
 cluster::role role_of(const config& c);
@@ -166,6 +168,7 @@ class process::impl {
   std::shared_ptr<case_services> cases_;  // where there is a store
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
+  std::shared_ptr<segment_eraser> eraser_;  // where there is a store
   std::unique_ptr<verifier> verifier_;
   std::unique_ptr<status_reporter> status_;
   std::unique_ptr<env::listener> api_;

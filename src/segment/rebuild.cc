@@ -22,8 +22,13 @@ bool ends_blocks(std::string_view probe) {
 
 class rebuilder {
  public:
-  rebuilder(env::file& from, std::uint64_t file_bytes, partition where, store_segment_writer& to, const erased_records& listed)
-      : window_(from, file_bytes), file_bytes_(file_bytes), where_(where), to_(to), listed_(listed) {}
+  rebuilder(env::file& from, std::uint64_t file_bytes, partition where, store_segment_writer& to,
+            const erased_records& listed)
+      : window_(from, file_bytes),
+        file_bytes_(file_bytes),
+        where_(where),
+        to_(to),
+        listed_(listed) {}
 
   bool any_erased() const { return any_erased_; }
 
@@ -153,7 +158,8 @@ result<stream_labels> labels_of(env::file& file, std::uint64_t file_bytes,
 result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
-                                              const std::string& unique, const erased_records& listed) {
+                                              const std::string& unique,
+                                              const erased_records& listed) {
   const auto named = parse_store_name(name);
   if (!named) return fail(errc::invalid, name + ": no store segment's name");
   TRY_LET(const auto file, fs.open_read(dir + "/" + name));

@@ -123,7 +123,8 @@ class gathered_labels final : public file_labels {
 class consume_run {
  public:
   consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique,
-              column_maker* maker, const keep_rules& rules, wall_time old_by, const erasures_in_force& erasures)
+              column_maker* maker, const keep_rules& rules, wall_time old_by,
+              const erasures_in_force& erasures)
       : home_(home),
         rules_(rules),
         old_by_(old_by),
@@ -147,7 +148,8 @@ class consume_run {
   void drop_too_old(merged& m, const std::vector<topic_terms>& terms);
   bool has_question_for(const ulid& min, const ulid& max) const;
   result<erased_records> find_late();
-  void drop_erased(merged& m, const std::vector<const batch*>& batches, const erased_records& listed);
+  void drop_erased(merged& m, const std::vector<const batch*>& batches,
+                   const erased_records& listed);
   result<> write(const merged& m, const std::vector<topic_terms>& terms,
                  const std::vector<const batch*>& batches);
   result<> write_copied(copied_block& c);
@@ -317,10 +319,12 @@ result<erased_records> consume_run::find_late() {
 
 void consume_run::drop_erased(merged& m, const std::vector<const batch*>& batches,
                               const erased_records& listed) {
-  const auto meets = [&](const batch* b) { return !b->empty() && listed.meets(b->min(), b->max()); };
+  const auto meets = [&](const batch* b) {
+    return !b->empty() && listed.meets(b->min(), b->max());
+  };
   if (std::ranges::none_of(batches, meets)) return;
-  done_.erased +=
-      std::erase_if(m.refs, [&](const merge_ref& ref) { return listed.has(view(m, ref, batches)); });
+  done_.erased += std::erase_if(
+      m.refs, [&](const merge_ref& ref) { return listed.has(view(m, ref, batches)); });
 }
 
 // Merges and writes what is decoded, between what is copied, and frees both.
@@ -438,7 +442,8 @@ void consume_job::run() {
   const auto holders = [this](const partition& where) {
     return write_set(where, placement_.accepting, placement_.factor);
   };
-  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_, *erasures_);
+  consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_,
+                  *erasures_);
   const auto all = [&]() -> result<> {
     for (consume_input& input : inputs_) {
       TRY(run.take(input));

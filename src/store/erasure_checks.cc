@@ -21,13 +21,16 @@ struct checked_file {
   holding_ptr held;
   erased_ptr known;  // a list that had exactly these in its range; may be null
   asked_ptr asked;
+  set_digest told;       // `listed`, when the file's readers were last told what it holds
   bool counted = false;  // against the list in force
   bool open = false;     // a question in force has yet to be asked
   std::string obstacle;
 
   const ulid& min() const { return segment->footer.min; }
   const ulid& max() const { return segment->footer.max; }
-  bool was_asked(const ulid& id) const { return std::binary_search(asked->begin(), asked->end(), id); }
+  bool was_asked(const ulid& id) const {
+    return std::binary_search(asked->begin(), asked->end(), id);
+  }
 };
 
 asked_ptr ids_with_questions(const erasures_in_force& erasures) {
@@ -42,14 +45,26 @@ asked_ptr ids_with_questions(const erasures_in_force& erasures) {
 bool holds_any_of(const checked_file& file, std::span<const record_key> keys) {
   std::span<const record_key> few = file.held->keys;
   if (few.size() > keys.size()) std::swap(few, keys);
-  return std::ranges::any_of(
-      few, [&keys](const record_key& k) { return std::binary_search(keys.begin(), keys.end(), k); });
+  return std::ranges::any_of(few, [&keys](const record_key& k) {
+    return std::binary_search(keys.begin(), keys.end(), k);
+  });
 }
 
 bool has_counted(const checked_file& file, std::span<const record_key> keys) {
   return file.counted || std::ranges::all_of(keys, [&file](const record_key& k) {
            return file.known && file.known->has(k);
          });
+}
+
+// So that queries need not look into its other blocks.
+void tell_readers(checked_file& file, const erased_ptr& listed) {
+  std::vector<std::uint64_t> offsets;
+  offsets.reserve(file.held->blocks.size());
+  for (const std::uint32_t block : file.held->blocks) {
+    offsets.push_back(file.segment->footer.blocks[block].offset);
+  }
+  file.segment->file->erased.note_file(listed, file.min(), file.max(), std::move(offsets));
+  file.told = file.listed;
 }
 
 }  // namespace
@@ -79,7 +94,6 @@ struct erasure_checks::state {
   std::set<std::string> open;
   std::set<std::string> holding;
   std::set<std::string> leaving;
-  std::uint64_t revision = 0;
   bool unsaved = false;
 };
 
@@ -89,11 +103,10 @@ void erasure_checks::state::take(erasures_ptr erasures) {
   if (!all_asked || *all_asked != *ids) all_asked = std::move(ids);
   asked_up_to = ulid_min;
   for (const erasure_in_force& e : in_force->each) {
-    if (e.question) asked_up_to = std::max(asked_up_to, e.to);
+    if (e.question) asked_up_to = std::max(asked_up_to, e.question->to);
   }
   unasked_by_set.clear();
   for (auto& [name, file] : files) judge(file);
-  ++revision;
 }
 
 // Most files share a few sets, so this is worked out once for each.
@@ -119,6 +132,7 @@ void erasure_checks::state::judge(checked_file& file) {
   const set_digest listed = in_force->listed->digest(file.min(), file.max());
   file.counted = listed.count == 0 || listed == file.listed;
   if (file.counted) file.known = listed.count == 0 ? nullptr : in_force->listed;
+  if (file.counted && listed.count > 0 && file.told != listed) tell_readers(file, in_force->listed);
   const std::vector<const erasure_in_force*>& questions = unasked(file.asked);
   file.open = file.min() <= asked_up_to && std::ranges::any_of(questions, [&](const auto* e) {
                 return asks_about(*e, file.min(), file.max());
@@ -142,7 +156,6 @@ void erasure_checks::state::judge(checked_file& file) {
     unfinished.erase(name);
     file.obstacle.clear();
   }
-  ++revision;
 }
 
 checked_file* erasure_checks::state::find(const store_segment& segment) {
@@ -154,7 +167,6 @@ void erasure_checks::state::forget(const std::string& name) {
   for (std::set<std::string>* names : {&uncounted, &open, &holding, &leaving}) names->erase(name);
   unfinished.erase(name);
   files.erase(name);
-  ++revision;
 }
 
 // Others need no reading anyway.
@@ -231,10 +243,6 @@ files_left erasure_checks::left_of(const erasure_in_force& e) const {
   return left;
 }
 
-std::uint64_t erasure_checks::revision() const {
-  return current().revision;
-}
-
 void check_job::run() {
   if (asks()) {
     done_ = ask_questions(segment_, questions_, *listed_, found_);
@@ -308,9 +316,16 @@ std::vector<segment_ptr> erasure_checks::to_rewrite() const {
   return segments;
 }
 
-void erasure_checks::note_obstacle(const std::string& name, std::string why) {
+bool erasure_checks::note_obstacle(const std::string& name, std::string why) {
   const auto at = state_->files.find(name);
-  if (at != state_->files.end()) at->second.obstacle = std::move(why);
+  if (at == state_->files.end() || at->second.obstacle == why) return false;
+  at->second.obstacle = std::move(why);
+  return true;
+}
+
+bool erasure_checks::has_obstacle(const std::string& name) const {
+  const auto at = state_->files.find(name);
+  return at != state_->files.end() && !at->second.obstacle.empty();
 }
 
 void save_checks_job::run() {

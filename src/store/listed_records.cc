@@ -49,12 +49,9 @@ result<set_digest> label_share(const store_segment& segment, const std::vector<r
   return share;
 }
 
-// All matches in the erasure's range, whatever the question says about showing them.
+// All matches in its range, whatever the question says about showing them.
 query plain_question(const erasure_in_force& e) {
   query q = *e.question;
-  q.from = e.from;
-  q.to = e.to;
-  q.ahead_ms = 0;
   q.limit = no_limit;
   q.count_only = false;
   q.bare = false;
@@ -115,7 +112,7 @@ result<listed_holding> find_listed(const store_segment& segment, const erased_re
 }
 
 bool asks_about(const erasure_in_force& e, const ulid& min, const ulid& max) {
-  return e.question && e.from <= max && min <= e.to;
+  return e.question && e.question->from <= max && min <= e.question->to;
 }
 
 result<> ask_questions(const segment_ptr& segment, std::span<const erasure_in_force> erasures,

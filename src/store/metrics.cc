@@ -46,6 +46,7 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
   consume_failures = new_counter(r, "consume_failures", "Merges of claimed segments that failed.");
   too_old_records = new_counter(r, "too_old_records",
                                 "Lines not stored because their topic is not kept for so long.");
+  erased_records = new_counter(r, "erased_records", "Erased lines left out of new segments.");
   damaged_blocks =
       new_counter(r, "damaged_blocks", "Blocks of ingest segments that failed their checks.");
   const metric_labels egress{{"direction", "egress"}};

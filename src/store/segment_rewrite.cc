@@ -42,7 +42,8 @@ class segment_rewrite::work {
     const store_footer& f = from_->footer;
     listed_ = erased_records(held_->keys);
     filters_.emplace(*from_);
-    TRY_LET(writer_, store_segment_writer::create(fs_, to_.dir, f.partition, f.write_set, to_.unique));
+    TRY_LET(writer_,
+            store_segment_writer::create(fs_, to_.dir, f.partition, f.write_set, to_.unique));
     if (!from_->streams) return {};
     TRY_LET(streams_, from_->streams->table());
     shares_ = streams_->shares;

@@ -566,8 +566,9 @@ anew_job::anew_job(env::filesystem& fs, std::string dir, segment_ptr damaged, re
 
 void anew_job::run() {
   const auto work = [this]() -> result<segment_ptr> {
-    TRY_LET(rebuilt_segment rebuilt, rebuild_store_segment(*fs_, dir_, damaged_->name, what_,
-                                                           damaged_->footer.write_set, unique_, *listed_));
+    TRY_LET(rebuilt_segment rebuilt,
+            rebuild_store_segment(*fs_, dir_, damaged_->name, what_, damaged_->footer.write_set,
+                                  unique_, *listed_));
     missing_ = std::move(rebuilt.missing);
     if (rebuilt.labels_lost)
       missing_ += missing_.empty() ? lost_labels : std::string("; ") + lost_labels;
@@ -1052,8 +1053,9 @@ bool store_log::put_aside(const std::string& name, const error& why) {
 // Out of its blocks; says what is missing, if anything.
 result<std::string> store_log::bring_back(const std::string& name) {
   const std::string& path = config_.path;
-  TRY_LET(rebuilt_segment rebuilt, rebuild_store_segment(*fs_, path, name, rebuild::readable_blocks,
-                                                         {store_id()}, format(unique()), *erasures_->in_force()->listed));
+  TRY_LET(rebuilt_segment rebuilt,
+          rebuild_store_segment(*fs_, path, name, rebuild::readable_blocks, {store_id()},
+                                format(unique()), *erasures_->in_force()->listed));
   if (!rebuilt.made.file) return std::move(rebuilt.missing);
   insert(std::make_shared<const store_segment>(std::move(rebuilt.made)));
   if (rebuilt.labels_lost) {
@@ -1079,11 +1081,13 @@ bool gains_labels(const compacted& done) {
   const auto unlabelled = [](const std::vector<segment_ptr>& segments) {
     std::uint64_t n = 0;
     for (const segment_ptr& s : segments) {
-      n += s->footer.digest.count - std::min(s->footer.digest.count, s->footer.streams.labels.count);
+      n +=
+          s->footer.digest.count - std::min(s->footer.digest.count, s->footer.streams.labels.count);
     }
     return n;
   };
-  const bool any = std::ranges::any_of(done.inputs, [](const segment_ptr& s) { return s->streams != nullptr; });
+  const bool any =
+      std::ranges::any_of(done.inputs, [](const segment_ptr& s) { return s->streams != nullptr; });
   return any && (done.label_conflicts > 0 || unlabelled(done.inputs) != unlabelled(done.outputs));
 }
 

@@ -26,6 +26,7 @@ enum class rebuild { readable_blocks, whole_or_nothing };
 result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
-                                              const std::string& unique, const erased_records& listed = {});
+                                              const std::string& unique,
+                                              const erased_records& listed = {});
 
 }  // namespace oklog

@@ -89,8 +89,6 @@ class erasure_checks {
   // Whether a live segment has yet to be asked a question (rule E2).
   bool has_open_questions(const store_segment& segment) const;
   files_left left_of(const erasure_in_force& e) const;
-  // Counts all changes of what is known here.
-  std::uint64_t revision() const;
 
   // The next file that needs it, except those in `skipped`: counting first, then questions.
   std::optional<check_job> begin_check(const std::set<std::string>& skipped = {}) const;
@@ -98,8 +96,9 @@ class erasure_checks {
   result<> end_check(const check_job& job);
   // The live segments that hold listed records, by name.
   std::vector<segment_ptr> to_rewrite() const;
-  // Why nothing can be done about that file, for the receipt. Empty: no obstacle any more.
-  void note_obstacle(const std::string& name, std::string why);
+  // Why nothing can be done about that file, for the receipt. False if that was known.
+  bool note_obstacle(const std::string& name, std::string why);
+  bool has_obstacle(const std::string& name) const;
 
   // Nothing if the file on disk is up to date. One at a time.
   std::optional<save_checks_job> begin_save();

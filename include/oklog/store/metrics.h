@@ -23,6 +23,7 @@ struct store_metrics {
   counter consumed_records;   // in them
   counter consume_failures;
   counter too_old_records;  // not stored: older than their topic is kept
+  counter erased_records;   // left out of what was written
   counter damaged_blocks;   // in ingest segments that were consumed without them (K10)
   counter replicated_segments_egress;
   counter replicated_bytes_egress;

@@ -56,7 +56,7 @@ class receive_job {
   std::string dir_;
   partition where_;
   std::string unique_;
-  erased_ptr listed_;          // may be null
+  erased_ptr listed_;  // may be null
   std::string temporary_;
   std::unique_ptr<env::file> file_;
   std::uint64_t bytes_ = 0;

@@ -84,7 +84,7 @@ class list_job {
   std::vector<listed_segment> missing_;
   std::set<std::string> replaced_;          // for an erasure: to be deleted after the list
   std::map<std::string, error> undeleted_;  // of these, afterwards
-  std::uint64_t change_ = 0;  // of the store's table
+  std::uint64_t change_ = 0;                // of the store's table
   result<> done_ = fail(errc::cancelled, "list: not run");
 };
 

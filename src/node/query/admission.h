@@ -105,6 +105,7 @@ class query_gate {
   }
 
   bool full() const { return running_ >= running_max_; }
+  bool empty() const { return running_ == 0; }
   const slow_readers& readers() const { return readers_; }
   // `out` outlives the pass. Returns nothing if all slots are taken.
   std::optional<pass> enter(http::responder& out) {
@@ -129,6 +130,7 @@ class admission {
   admission(env::environment env, metrics_registry& registry, const memory_limits& limits);
 
   const memory_limits& limits() const { return limits_; }
+  bool idle() const { return queries_.empty() && peer_queries_.empty(); }
   // What the tables of all metric queries on this node share.
   const std::shared_ptr<series_memory>& series_budget() const { return series_budget_; }
 

@@ -1,9 +1,13 @@
 #include "node/store/piece_copier.h"
 
+#include "oklog/env/task_group.h"
+#include "oklog/store/erasure_checks.h"
+
 namespace oklog::node {
 namespace {
 
 constexpr std::size_t gather_bytes = 1024 * 1024;  // for one trip to the pool
+constexpr duration hearing_pause = std::chrono::milliseconds(50);
 
 // What arrives, to the disk.
 class to_disk final : public api::byte_sink {
@@ -38,6 +42,12 @@ class to_disk final : public api::byte_sink {
 env::awaitable<result<std::uint64_t>> piece_copier::copy(partition where, hash128 hash,
                                                          std::string name, std::string api,
                                                          pace* tempo) {
+  // A store that has just started may not know the latest erasures yet (rule E6).
+  while (!log_.erasures().caught_up()) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "the node is stopping");
+    co_await env_.loop.sleep(hearing_pause);
+  }
   receive_job job = log_.begin_receive(where);
   to_disk sink(env_.loop, job, tempo);
   CO_TRY(co_await client_.fetch(std::move(api), std::move(name), sink));

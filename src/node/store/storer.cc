@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/erased/erasure_source.h"
 #include "node/store/cache_room.h"
 #include "oklog/env/repeat.h"
+#include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 
@@ -12,7 +14,8 @@ namespace {
 
 constexpr duration compact_every = std::chrono::seconds(1);
 constexpr duration retain_every = std::chrono::minutes(1);
-constexpr duration clock_wait = std::chrono::seconds(5);  // for another store's
+constexpr duration clock_wait = std::chrono::seconds(5);     // for another store's
+constexpr duration erasures_wait = std::chrono::seconds(5);  // for those of other nodes
 // A store that cannot take a roster, perhaps for a full disk, must not fill the others' disks too.
 constexpr duration telling_patience = std::chrono::minutes(10);
 
@@ -50,12 +53,18 @@ storer::~storer() = default;
 
 env::awaitable<result<>> storer::open() {
   const std::string new_id = format(ulid{env_.random.next() >> 3, env_.random.next()});
+  if (erasures_ != nullptr) options_.log.erasures = erasures_->in_force();
   auto opened = co_await env::offload(env_.loop, [&] {
     options_.log.cache_bytes = cache_bytes_wanted(options_.cache_bytes, env_.fs);
     return store_log::open(env_.fs, env_.clock, options_.log, new_id, metrics_, env_.log);
   });
   if (!opened) co_return with_context("-store.path " + options_.log.path, opened.error());
   log_ = std::move(*opened);
+  options_.log.erasures = nullptr;
+  if (erasures_ != nullptr) {
+    log_->erasures().follow(
+        {[this] { return erasures_->in_force(); }, [this] { return has_heard_erasures(); }});
+  }
   roster_keeper::options kept{options_.log.path,
                               parse_ulid(log_->store_id()).value(),
                               log_->starts(),
@@ -84,6 +93,13 @@ bool storer::hear_clocks() {
   const auto offset = roster_->sure_clock_offset();
   log_->set_clock_offset(offset);
   return offset.has_value();
+}
+
+// What is copied after a wait in vain is checked once the erasures are known (rule E11).
+bool storer::has_heard_erasures() {
+  if (erasures_->caught_up()) return true;
+  if (!hearing_until_) hearing_until_ = env_.clock.boot() + erasures_wait;
+  return env_.clock.boot() >= *hearing_until_;
 }
 
 void storer::start(env::task_group& tasks, std::string own) {
@@ -367,10 +383,8 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     co_return;
   }
   for (const piece& p : done->pieces) merged_pieces_.push_back(p.name);
-  result<> noted;
-  if (done->too_old > 0) noted = co_await roster_->write_floors();
+  const result<> noted = co_await note_left_out(*done);
   if (!noted) {
-    env_.log.error("cannot write the roster", {{"err", noted.error().what}});
     feed(consumer::in::merge_failed{});
     co_return;
   }
@@ -386,6 +400,19 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
   std::vector<std::string> could = placement->accepting;
   could.resize(std::min<std::size_t>(could.size(), placement->factor));
   feed(consumer::in::merged{std::move(done->pieces), log_->store_id(), std::move(could)});
+}
+
+// Why some lines were not stored must be on disk before the ingesters delete them.
+env::awaitable<result<>> storer::note_left_out(const consumed& done) {
+  result<> noted;
+  if (done.too_old > 0) noted = co_await roster_->write_floors();
+  if (!noted) {
+    env_.log.error("cannot write the roster", {{"err", noted.error().what}});
+    co_return noted;
+  }
+  if (!done.late.empty()) noted = co_await erasures_->add(done.late);  // rule E2
+  if (!noted) env_.log.error("cannot add late lines to an erasure", {{"err", noted.error().what}});
+  co_return noted;
 }
 
 env::awaitable<void> storer::commit(claim what, hash128 hash, std::vector<std::string> stores) {

@@ -22,12 +22,16 @@
 
 namespace oklog::node {
 
+class erasure_source;
+
 class storer {
  public:
   storer(env::environment env, const store_options& options, metrics_registry& registry,
          membership& members, const disk_watch& disk);
   ~storer();
 
+  // Before open(). `source` outlives it.
+  void use_erasures(erasure_source& source) { erasures_ = &source; }
   env::awaitable<result<>> open();
   // Starts the loops but the roster's; consumes from every ingester in service. `own`: where this
   // node's own answers ("host:port" of its API); empty: it has none.
@@ -39,6 +43,9 @@ class storer {
   // Awaited before each merge of what ingesters had.
   void on_merge(std::function<env::awaitable<void>()> prepare) { on_merge_ = std::move(prepare); }
 
+  // Writes the list of segments if it is due, and deletes those that were rewritten.
+  env::awaitable<void> list_segments(bool last);
+
   store_log& log() { return *log_; }
   const store_metrics& metrics() const { return metrics_; }
   const holders& stores() const { return *holders_; }
@@ -49,7 +56,6 @@ class storer {
   env::awaitable<void> consume_loop();
   env::awaitable<void> compact_loop();
   env::awaitable<duration> compact_once();  // returns the pause after it
-  env::awaitable<void> list_segments(bool last);
   // False: there are other stores, and none has told its time yet.
   bool hear_clocks();
   env::awaitable<void> retention_loop();
@@ -65,6 +71,8 @@ class storer {
   void note_answer(const std::string& ingester, const error& why);
   env::awaitable<void> fetch(claim what);
   env::awaitable<void> merge(std::vector<claim> claims);
+  env::awaitable<result<>> note_left_out(const consumed& done);
+  bool has_heard_erasures();
   void replicate(const std::string& piece, const std::string& store);
   env::awaitable<void> offer(std::string piece, std::string store);
   env::awaitable<result<>> offer_until_taken(std::string api, std::string store,
@@ -86,6 +94,8 @@ class storer {
   std::unique_ptr<holders> holders_;       // once open
   std::unique_ptr<ingester_watch> watch_;  // once started
   env::task_group* tasks_ = nullptr;
+  erasure_source* erasures_ = nullptr;
+  std::optional<boot_time> hearing_until_;  // copies wait for the erasures of other nodes
   std::function<env::awaitable<void>()> on_merge_;
 
   consumer consumer_;
