@@ -21,6 +21,7 @@ enum class object_state : std::uint8_t {
   merged,    // another object has all its records (rule B9)
   live,      // answers need it
   given_up,  // lost or damaged, and somebody has accepted that
+  erased,    // it has erased records, and another object has all the others (rule E15)
   expired,   // past its time (rule B10)
 };
 
@@ -28,10 +29,12 @@ struct list_entry {
   stored_object object;  // without `listed` its footer was unreadable, and it is not live
   object_state state = object_state::live;
   bool lost_records_accepted = false;
-  ulid merged_into = {};  // the hash of an object of the same partition
+  // The hash of an object of the same partition. Zero in an erased one of which nothing is left.
+  ulid merged_into = {};
   // When it got a state other than live, by the bucket's clock. The first list with that state
   // leaves it out, so that two stores write the same text: that list's own date counts then.
   std::optional<wall_time> marked = {};
+  ulid checked = {};  // the object_concern::mark() of erasures that take nothing from it
   friend bool operator==(const list_entry&, const list_entry&) = default;
 };
 

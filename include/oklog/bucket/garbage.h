@@ -1,4 +1,4 @@
-// What may be deleted from the bucket, by its day lists (rules B9, B10). Pure.
+// What may be deleted from the bucket, by its day lists (rules B9, B10, E15). Pure.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@ namespace oklog::bucket {
 
 struct garbage {
   std::string key;
-  // Of a merged object: the one that has its records. Its footer must be checked first.
+  // Of a merged or erased object: the one that has its records. Its footer must be checked first.
   object_ptr heir = {};
 };
 

@@ -2,6 +2,7 @@
 // of it is state of its own: it can always be read again. Loop thread only.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -20,6 +21,10 @@ class index {
   // Whose objects it lists (rule B11). Forgets all if that is another cluster than before.
   void set_cluster(const ulid& id);
   const ulid& cluster() const;
+
+  // Runs before a full listing of a cluster comes into use; if it fails, so does the listing.
+  using cluster_step = std::function<env::awaitable<result<>>(ulid cluster)>;
+  void before_use(cluster_step step);
 
   // Lists days/, weeks/ and the last days of hours/, once a day everything, and reads the day lists
   // that are new. Calls that overlap share one listing.

@@ -1,5 +1,5 @@
 // The list that a day should have, from what the bucket shows and what a store knows (rules B5, B9,
-// B10). Pure.
+// B10, E15). Pure.
 #pragma once
 
 #include <functional>
@@ -24,6 +24,9 @@ struct list_news {
   std::map<object_name, std::uint64_t> lost_records = {};
   // Objects whose records were all found in the object of their partition with that hash.
   std::map<object_name, ulid> contained = {};
+  // Objects with erased records, and the hash of the object that has the others; zero: none is left.
+  std::map<object_name, ulid> erased = {};
+  std::map<object_name, ulid> checked = {};  // see list_entry
   std::function<object_age(const stored_object&)> age = {};  // null: unknown
   bool accept_loss = false;
 };

@@ -50,6 +50,8 @@ struct timing {
   duration turn() const { return hold / 2; }  // each further store waits so much longer
   duration listing_every() const { return hold / 6; }
   duration listing_age_max() const { return hold / 2; }  // rule B6
+  // After its replacement can be seen: until no listing lacks that, and its queries have ended.
+  duration erased_stays() const { return listing_age_max() + listing_every(); }
 };
 
 struct options {

@@ -41,8 +41,13 @@ struct stored_day {
   const list_entry* entry(const object_name& name) const;
   // Whether a list's mark still applies: the object was not uploaded again afterwards.
   bool is_marked(const list_entry& entry) const;
-  // The live object that has the records of a merged one; null if the bucket has lost it.
+  // The live object that has the records of a merged or erased one; null if the bucket has lost it,
+  // or if all of them were erased.
   const list_entry* heir_of(const list_entry& merged) const;
+  // Whether it is merged or erased, and the object that has its records is lost.
+  bool is_orphan(const list_entry& entry) const;
+  // Whether answers must read that object. False if the bucket does not have it.
+  bool is_needed(const object_name& name) const;
   // As its list describes it, with the size that the listing gave.
   object_ptr describe(const ulid& cluster, const seen_object& object) const;
 };

@@ -12,7 +12,8 @@
 namespace oklog::bucket {
 namespace {
 
-constexpr std::uint64_t list_version = 1;
+// Only a list with an erased object has version 2, so that older nodes can read all others.
+constexpr std::uint64_t list_version = 2;
 constexpr int list_zstd_level = 3;
 constexpr std::size_t list_line_bytes_max = 4ULL << 20;
 // In 2243. A wall_time cannot hold much more.
@@ -97,11 +98,16 @@ struct enum_words {
     return at != words.end();
   }
 };
-constexpr enum_words<object_state, 4> state_words{{"merged", "live", "given_up", "expired"}};
+constexpr enum_words<object_state, 5> state_words{{"merged", "live", "given_up", "erased", "expired"}};
 constexpr enum_words<list_gap, 3> gap_words{{"none", "open", "accepted"}};
 
+std::uint64_t version_of(const day_list& list) {
+  const auto erased = [](const list_entry& e) { return e.state == object_state::erased; };
+  return std::any_of(list.entries.begin(), list.entries.end(), erased) ? list_version : 1;
+}
+
 constexpr json_struct list_head_json([](auto& f, auto& list) {
-  f.derived("version", list_version);
+  f.derived("version", version_of(list));
   f("day", list.day, day_codec{});
   f.derived("objects", list.entries.size());
   f("first_day", list.origin.first_day, day_codec{});
@@ -117,6 +123,7 @@ constexpr json_struct list_entry_json([](auto& f, auto& entry) {
   f("state", entry.state, state_words);
   f.optional("marked", entry.marked);
   f.optional("merged_into", entry.merged_into);
+  f.optional("checked", entry.checked);
   f("bytes", object.bytes);
   if (!object.listed) return;
   f("footer_bytes", object.footer_bytes);
@@ -157,6 +164,7 @@ list_entry entry_of_both(const list_entry& a, const list_entry& b) {
   list_entry both = a.state >= b.state ? a : b;
   if (!both.object.listed) both.object = a.object.listed ? a.object : b.object;
   if (a.state == b.state) both.marked = std::max(a.marked, b.marked);
+  both.checked = std::max(a.checked, b.checked);
   both.object.lost_records = std::max(a.object.lost_records, b.object.lost_records);
   both.lost_records_accepted = a.lost_records_accepted || b.lost_records_accepted;
   return both;

@@ -36,10 +36,12 @@ void add_marked_objects(std::vector<garbage>& found, const stored_day& day,
         rules.is_past(entry.object)) {
       found.push_back({entry.object.key()});
     }
-    if (entry.state != object_state::merged || waited < rules.times.day()) continue;
-    if (const list_entry* heir = day.heir_of(entry)) {
-      found.push_back({entry.object.key(), object_ptr(day.named, &heir->object)});
-    }
+    const bool due = (entry.state == object_state::merged && waited >= rules.times.day()) ||
+                     (entry.state == object_state::erased && waited >= rules.times.erased_stays());
+    if (!due || day.is_orphan(entry)) continue;
+    const list_entry* heir = day.heir_of(entry);
+    found.push_back({entry.object.key()});
+    if (heir != nullptr) found.back().heir = object_ptr(day.named, &heir->object);
   }
 }
 

@@ -62,6 +62,7 @@ class index::impl {
     current_.reset();
   }
   const ulid& cluster() const { return cluster_; }
+  void before_use(cluster_step step) { before_use_ = std::move(step); }
   contents_ptr current() const { return current_; }
   contents_ptr fresh() const {
     return env_.clock.boot() - listed_at_ <= times_.listing_age_max() ? current_ : nullptr;
@@ -134,6 +135,9 @@ class index::impl {
       next.id = ids[i];
       const bool all_of_it = everything || known == nullptr;
       CO_TRY(co_await list_cluster_again(next, i == 0, all_of_it));
+      if (all_of_it && before_use_) {
+        CO_TRY(co_await before_use_(next.id));
+      }
       for (const earlier_life& life : next.lives) {
         if (std::find(ids.begin(), ids.end(), life.cluster) == ids.end())
           ids.push_back(life.cluster);
@@ -186,6 +190,7 @@ class index::impl {
   client& client_;
   cache& cache_;
   const timing& times_;
+  cluster_step before_use_;
   ulid cluster_;
   contents_ptr current_;
   boot_time listed_at_{};  // when the listing of current_ began
@@ -203,6 +208,9 @@ index::~index() = default;
 
 void index::set_cluster(const ulid& id) {
   impl_->set_cluster(id);
+}
+void index::before_use(cluster_step step) {
+  impl_->before_use(std::move(step));
 }
 const ulid& index::cluster() const {
   return impl_->cluster();

@@ -19,11 +19,12 @@ entries_by_name carry_over(const stored_day& day) {
   entries_by_name entries;
   if (!day.named) return entries;
   for (list_entry entry : day.named->entries) {
-    if (entry.state == object_state::merged) {
-      const list_entry* heir = day.heir_of(entry);
-      if (day.seen(entry.object.name) == nullptr) continue;
-      if (heir == nullptr) set_state(entry, object_state::live);
-      if (heir != nullptr) entry.merged_into = heir->object.name.hash;
+    const bool there = day.seen(entry.object.name) != nullptr;
+    if (entry.state == object_state::merged && !there) continue;
+    if (there && day.is_orphan(entry)) {
+      set_state(entry, object_state::live);
+    } else if (entry.state == object_state::merged || entry.state == object_state::erased) {
+      if (const list_entry* heir = day.heir_of(entry)) entry.merged_into = heir->object.name.hash;
     }
     entries.emplace(entry.object.name, std::move(entry));
   }
@@ -67,6 +68,28 @@ void mark_contained(entries_by_name& entries, const stored_day& day, const list_
   }
 }
 
+// Rule E15. The heir may be erased by the same list, in favour of a third object.
+void mark_erased(entries_by_name& entries, const stored_day& day, const list_news& news) {
+  std::vector<std::pair<list_entry*, list_entry*>> marks;
+  for (const auto& [name, hash] : news.erased) {
+    const auto old = entries.find(name);
+    if (old == entries.end() || old->second.state > object_state::live) continue;
+    const auto heir = entries.find({name.where, hash});
+    const bool sound = heir != entries.end() && heir != old &&
+                       heir->second.state == object_state::live &&
+                       day.seen(heir->first) != nullptr && !news.damaged.contains(heir->first);
+    if (sound || hash == ulid()) marks.emplace_back(&old->second, sound ? &heir->second : nullptr);
+  }
+  for (const auto& [old, heir] : marks) {
+    set_state(*old, object_state::erased);
+    if (heir == nullptr) continue;
+    old->merged_into = heir->object.name.hash;
+    if (old->object.lost_records <= heir->object.lost_records) continue;
+    heir->object.lost_records = old->object.lost_records;
+    heir->lost_records_accepted = old->lost_records_accepted;
+  }
+}
+
 // An object without a valid footer gets an entry only to be given up, or to expire.
 void mark_damaged(entries_by_name& entries, const stored_day& day, const list_news& news) {
   for (const seen_object& seen : unread_objects(day)) {
@@ -85,6 +108,7 @@ void mark_damaged(entries_by_name& entries, const stored_day& day, const list_ne
 
 // Rule B10. An object that has not been deleted yet returns if its time was made longer.
 void mark_age(list_entry& entry, const stored_day& day, const list_news& news) {
+  if (entry.state == object_state::erased && day.seen(entry.object.name) != nullptr) return;
   const object_age age = news.age ? news.age(entry.object) : object_age::unknown;
   if (entry.state != object_state::expired) {
     if (age == object_age::past) set_state(entry, object_state::expired);
@@ -129,9 +153,11 @@ day_list next_list(const stored_day& day, const list_news& news) {
 
   entries_by_name entries = carry_over(day);
   add_footers(entries, day, news);
+  mark_erased(entries, day, news);
   mark_contained(entries, day, news);
   mark_damaged(entries, day, news);
   for (auto& [name, entry] : entries) {
+    if (const auto at = news.checked.find(name); at != news.checked.end()) entry.checked = at->second;
     mark_age(entry, day, news);
     if (news.accept_loss) accept_losses(entry, day);
     next.entries.push_back(std::move(entry));

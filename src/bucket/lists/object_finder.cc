@@ -68,12 +68,7 @@ void object_finder::add_cluster(const stored_cluster& cluster, bool own) {
 
 void object_finder::add_day(const ulid& cluster, const stored_day& day) {
   for (const seen_object& seen : day.objects) {
-    if (!wants(seen.name)) continue;
-    const list_entry* entry = day.entry(seen.name);
-    const bool orphan =
-        entry != nullptr && entry->state == object_state::merged && day.heir_of(*entry) == nullptr;
-    if (entry == nullptr || orphan || !day.is_marked(*entry))
-      add_object(day.describe(cluster, seen));
+    if (wants(seen.name) && day.is_needed(seen.name)) add_object(day.describe(cluster, seen));
   }
   if (!day.named) return;
   if (day.named->gap == list_gap::open) days_with_gap_.add(format_day(day.day));

@@ -3,6 +3,24 @@
 #include <algorithm>
 
 namespace oklog::bucket {
+namespace {
+
+bool names_heir(const list_entry& entry) {
+  return entry.state == object_state::merged ||
+         (entry.state == object_state::erased && entry.merged_into != ulid());
+}
+
+// Null if one on the way is not in the list, or if they form a circle.
+const list_entry* last_heir(const stored_day& day, const list_entry& first) {
+  const list_entry* at = &first;
+  for (std::size_t steps = 0; at != nullptr && names_heir(*at); ++steps) {
+    if (steps == day.named->entries.size()) return nullptr;
+    at = day.entry({at->object.name.where, at->merged_into});
+  }
+  return at;
+}
+
+}  // namespace
 
 bool stored_day::has_list() const {
   return !lists.empty() && std::none_of(lists.begin(), lists.end(), [](const seen_list& list) {
@@ -27,13 +45,21 @@ bool stored_day::is_marked(const list_entry& entry) const {
 }
 
 const list_entry* stored_day::heir_of(const list_entry& merged) const {
-  const list_entry* at = &merged;
-  for (std::size_t steps = 0; at != nullptr && at->state == object_state::merged; ++steps) {
-    if (steps == named->entries.size()) return nullptr;
-    at = entry({at->object.name.where, at->merged_into});
-  }
-  const bool lives = at != nullptr && at->state == object_state::live;
-  return lives && seen(at->object.name) != nullptr ? at : nullptr;
+  const list_entry* last = last_heir(*this, merged);
+  const bool lives = last != nullptr && last->state == object_state::live;
+  return lives && seen(last->object.name) != nullptr ? last : nullptr;
+}
+
+bool stored_day::is_orphan(const list_entry& entry) const {
+  if (!names_heir(entry) || heir_of(entry) != nullptr) return false;
+  const list_entry* last = last_heir(*this, entry);
+  return last == nullptr || last->state != object_state::erased;
+}
+
+bool stored_day::is_needed(const object_name& name) const {
+  if (seen(name) == nullptr) return false;
+  const list_entry* in_list = entry(name);
+  return in_list == nullptr || is_orphan(*in_list) || !is_marked(*in_list);
 }
 
 object_ptr stored_day::describe(const ulid& cluster, const seen_object& object) const {

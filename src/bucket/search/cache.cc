@@ -80,6 +80,15 @@ class cache::impl {
     co_await remove_files(table_.shrink_to(allowed));
   }
 
+  env::awaitable<result<>> keep_only(const std::set<hash128>& keys) {
+    (void)co_await open();
+    if (stage_ == stage::open && left_behind_) co_await load();
+    if (stage_ != stage::loading) co_await remove_files(table_.remove_all_but(keys));
+    if (left_behind_) co_return *left_behind_;
+    co_return result<>();
+  }
+  bool has(std::string_view key) const { return table_.has(xxh3_128(key)); }
+
   std::uint64_t bytes() const { return table_.bytes(); }
   std::uint64_t bytes_max() const { return bytes_max_; }
   std::uint64_t failures() const { return failures_; }
@@ -103,14 +112,16 @@ class cache::impl {
     const auto list = [this] { return read_table(); };
     result<cache_table> found = co_await env::offload(env_.loop, list, cache_lane);
     if (found) table_ = std::move(*found);
-    if (!found) note_failure(found.error());
+    next_serial_ = std::max(next_serial_, table_.next_serial());
+    left_behind_.reset();
+    if (!found) note_left_behind(found.error());
     stage_ = stage::open;
     loaded_.notify();
     co_await remove_files(table_.shrink_to(bytes_max_));
   }
 
-  // Blocking. Nobody else uses the cache meanwhile.
-  result<cache_table> read_table() {
+  // Blocking.
+  result<cache_table> read_table() const {
     TRY_LET(const auto entries, env_.fs.list(dir_));
     std::vector<cache_table::hit> files;
     for (const env::dir_entry& e : entries) {
@@ -124,7 +135,6 @@ class cache::impl {
     for (const cache_table::hit& f : files) {
       table.add(f.name, f.size);
       table.set_written(f.name);
-      next_serial_ = f.name.serial + 1;
     }
     return table;
   }
@@ -178,7 +188,12 @@ class cache::impl {
       return all;
     };
     const result<> removed = co_await env::offload(env_.loop, remove, cache_lane);
-    if (!removed) note_failure(removed.error());
+    if (!removed) note_left_behind(removed.error());
+  }
+
+  void note_left_behind(const error& why) {
+    if (why.code != errc::not_found) left_behind_ = why;
+    note_failure(why);
   }
 
   void note_failure(const error& why) {
@@ -202,6 +217,7 @@ class cache::impl {
   std::uint64_t written_bytes_ = 0;    // ever
   std::uint64_t failures_ = 0;
   std::optional<boot_time> logged_at_;
+  std::optional<error> left_behind_;  // why the directory may have files that the table lacks
 };
 
 cache::cache(env::environment env, std::string dir, std::uint64_t bytes_max, std::uint64_t reserve)
@@ -225,6 +241,14 @@ env::awaitable<void> cache::put(std::string key, std::uint64_t offset, std::stri
 
 env::awaitable<void> cache::forget(std::string key) {
   return impl_->forget(std::move(key));
+}
+
+env::awaitable<result<>> cache::keep_only(const std::set<hash128>& keys) {
+  return impl_->keep_only(keys);
+}
+
+bool cache::has(std::string_view key) const {
+  return impl_->has(key);
 }
 
 env::awaitable<void> cache::give_way() {

@@ -1,5 +1,6 @@
 #include "bucket/search/cache_table.h"
 
+#include <algorithm>
 #include <limits>
 
 namespace oklog::bucket {
@@ -18,6 +19,7 @@ std::uint64_t cache_table::disk_bytes(std::uint64_t size) {
 void cache_table::add(const cache_name& name, std::uint64_t size) {
   files_[name] = {size, false, order_.insert(order_.end(), name)};
   bytes_ += disk_bytes(size);
+  next_serial_ = std::max(next_serial_, name.serial + 1);
 }
 
 bool cache_table::set_written(const cache_name& name) {
@@ -53,6 +55,20 @@ std::vector<cache_name> cache_table::remove_object(const hash128& object) {
   for (; at != files_.end() && at->first.object == object; ++at) names.push_back(at->first);
   for (const cache_name& name : names) remove(name);
   return names;
+}
+
+std::vector<cache_name> cache_table::remove_all_but(const std::set<hash128>& objects) {
+  std::vector<cache_name> names;
+  for (const auto& [name, f] : files_) {
+    if (!objects.contains(name.object)) names.push_back(name);
+  }
+  for (const cache_name& name : names) remove(name);
+  return names;
+}
+
+bool cache_table::has(const hash128& object) const {
+  const auto at = files_.lower_bound({object, 0, 0});
+  return at != files_.end() && at->first.object == object;
 }
 
 std::vector<cache_name> cache_table::shrink_to(std::uint64_t bytes) {

@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "bucket/search/cache_file.h"
@@ -30,8 +31,11 @@ class cache_table {
   void remove(const cache_name& name);
   // These return what they have removed.
   std::vector<cache_name> remove_object(const hash128& object);
+  std::vector<cache_name> remove_all_but(const std::set<hash128>& objects);
   std::vector<cache_name> shrink_to(std::uint64_t bytes);
 
+  std::uint64_t next_serial() const { return next_serial_; }
+  bool has(const hash128& object) const;
   std::uint64_t bytes() const { return bytes_; }
 
  private:
@@ -44,6 +48,7 @@ class cache_table {
   std::map<cache_name, file> files_;
   std::list<cache_name> order_;  // the one that was used last is at the end
   std::uint64_t bytes_ = 0;
+  std::uint64_t next_serial_ = 0;  // above all that it ever had
 };
 
 }  // namespace oklog::bucket

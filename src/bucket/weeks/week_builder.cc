@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "bucket/nameless_file.h"
 #include "bucket/weeks/id_collector.h"
 #include "bucket/weeks/id_part_writer.h"
 #include "bucket/weeks/read_week_head.h"
@@ -16,21 +17,6 @@ namespace {
 constexpr std::size_t objects_for_each_late_one = 20;
 constexpr std::uint64_t week_ids_max = std::numeric_limits<std::uint32_t>::max();
 constexpr std::uint64_t temporary_bytes_of_id = 12;  // as a key, and as an entry
-
-// An empty file without a name, so that a crash leaves nothing behind. Blocking.
-result<std::unique_ptr<env::file>> make_nameless_file(env::filesystem& fs, const std::string& dir) {
-  const std::string path = dir + "/week.tmp";
-  TRY(fs.make_dirs(dir));
-  auto file = fs.create(path);
-  if (!file && file.error().code == errc::conflict) {
-    TRY(fs.remove(path));
-    file = fs.create(path);
-  }
-  if (!file) return with_context(path, file.error());
-  const result<> removed = fs.remove(path);
-  if (!removed && removed.error().code != errc::not_found) return removed.error();
-  return file;
-}
 
 class week_build {
  public:
@@ -104,7 +90,7 @@ class week_build {
   env::awaitable<result<>> renew(std::unique_ptr<env::file>& file) {
     co_return co_await env::offload(env_.loop, [&]() -> result<> {
       file.reset();
-      TRY_LET(file, make_nameless_file(env_.fs, options_.dir));
+      TRY_LET(file, make_nameless_file(env_.fs, options_.dir, "week.tmp"));
       return {};
     });
   }
@@ -222,6 +208,23 @@ env::awaitable<result<built_week>> build_week(env::environment env, client& to, 
   result<built_week> built = co_await build.run(job.objects);
   co_await build.close_files();
   co_return built;
+}
+
+env::awaitable<result<std::vector<object_name>>> objects_of_week(env::environment env, fetcher& from, stored_week week) {
+  CO_TRY_LET(const week_head head, co_await read_week_head(env, from, week));
+  std::vector<object_name> names;
+  names.reserve(head.objects.size());
+  for (const week_object& object : head.objects) names.push_back(object.name);
+  co_return names;
+}
+
+std::vector<std::string> keys_of_week(const stored_week& week) {
+  std::vector<std::string> keys(1, week_head_key(week.cluster, week.name));
+  for (std::uint64_t part = 0; part < std::uint64_t{1} << week_log2_parts_max; ++part) {
+    keys.push_back(week_part_key(week.cluster, week.name, part));
+    keys.push_back(week_ids_key(week.cluster, week.name, part));
+  }
+  return keys;
 }
 
 env::awaitable<result<checked_week>> check_week(env::environment env, fetcher& from, week_job job) {
