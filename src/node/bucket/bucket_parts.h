@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/cluster/membership.h"
+#include "node/erased/erasure_keeper.h"
 #include "node/store/storer.h"
 #include "oklog/bucket/index.h"
 
@@ -20,6 +21,7 @@ struct bucket_parts {
   bucket::index& index;
   storer& store;
   const membership& members;
+  erasure_keeper& erasures;
   metrics_registry& registry;
   // Whether this node may change the bucket: it knows its cluster's id, its store is admitted, and
   // all members know about buckets (rules B11, K30).

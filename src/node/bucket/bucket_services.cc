@@ -1,7 +1,9 @@
 #include "node/bucket/bucket_services.h"
 
+#include "node/bucket/bucket_remains.h"
 #include "node/bucket/bucket_report.h"
 #include "node/bucket/bucket_verifier.h"
+#include "node/bucket/cache_cleaner.h"
 #include "node/bucket/list_keeper.h"
 #include "node/bucket/turns.h"
 #include "node/bucket/week_keeper.h"
@@ -25,7 +27,7 @@ std::string cache_dir_of(const storer& store) {
 
 class bucket_services::impl {
  public:
-  impl(env::environment env, storer& store, const membership& members, new_formats& formats,
+  impl(env::environment env, storer& store, const membership& members, erasure_keeper& erasures, new_formats& formats,
        const disk_watch& disk, metrics_registry& registry)
       : options_(store.options().bucket),
         formats_(formats),
@@ -40,6 +42,7 @@ class bucket_services::impl {
                index_,
                store,
                members,
+               erasures,
                registry,
                [this] { return may_write(); },
                [this](const std::string& job) { return turn_for(job); },
@@ -48,7 +51,10 @@ class bucket_services::impl {
         watch_(parts_),
         uploader_(parts_, ledger_, watch_),
         report_(parts_, watch_, uploader_, formats, disk),
-        weeks_(parts_, disk, cache_dir_of(store)) {
+        weeks_(parts_, disk, cache_dir_of(store)),
+ eraser_(parts_, erased_, lists_, disk, {cache_dir_of(store), store.options().log.path}) {
+    erasures.add_place(remains_);
+    erasures.add_place(cleaner_);
     store.log().set_bucket(&ledger_, options_.keep);
     formats.want(cluster::bucket_format);
   }
@@ -63,6 +69,8 @@ class bucket_services::impl {
     tasks.spawn(uploader_.run());
     tasks.spawn(lists_.run());
     tasks.spawn(weeks_.run());
+    tasks.spawn(archive_.run());
+    tasks.spawn(eraser_.run());
     tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
   }
 
@@ -85,6 +93,7 @@ class bucket_services::impl {
 
   env::awaitable<void> tidy() {
     co_await cache_.give_way();
+    co_await cleaner_.clean();
     report_.update_metrics();
   }
 
@@ -100,13 +109,18 @@ class bucket_services::impl {
   uploader uploader_;
   bucket_report report_;
   week_keeper weeks_;
-  list_keeper lists_{parts_};
+  erasure_ledger erased_{parts_};
+  list_keeper lists_{parts_, erased_};
+  erasure_archive archive_{parts_};
+  bucket_eraser eraser_;
+  cache_cleaner cleaner_{parts_, erased_};
+  bucket_remains remains_{parts_, erased_, eraser_, archive_, lists_};
 };
 
 bucket_services::bucket_services(env::environment env, storer& store, const membership& members,
-                                 new_formats& formats, const disk_watch& disk,
+erasure_keeper& erasures, new_formats& formats, const disk_watch& disk,
                                  metrics_registry& registry)
-    : impl_(std::make_unique<impl>(env, store, members, formats, disk, registry)) {}
+    : impl_(std::make_unique<impl>(env, store, members, erasures, formats, disk, registry)) {}
 
 bucket_services::~bucket_services() = default;
 

@@ -13,8 +13,9 @@ constexpr std::size_t sweeps_a_round = 50;
 
 }  // namespace
 
-bucket_sweeper::bucket_sweeper(const bucket_parts& parts)
+bucket_sweeper::bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased)
     : parts_(parts),
+ erased_(erased),
       due_(parts.env.clock),
       deleted_(parts.registry.make_counter(
           "oklog_bucket_deleted_total",
@@ -26,6 +27,7 @@ std::vector<bucket::garbage> bucket_sweeper::garbage_now(const ulid& cluster, st
   const bucket::stored_cluster* stored = known ? known->cluster(cluster) : nullptr;
   const bucket::day_ptr of_day = stored != nullptr ? stored->day(day) : nullptr;
   if (!of_day) return {};
+  if (!of_day->named) return erased_.unlisted_garbage(*stored, *of_day);
   const bucket::garbage_rules rules{
       parts_.client.clock().value_or(wall_time()), parts_.options.timing,
       [&](const bucket::stored_object& o) { return ages.age_of(o) == bucket::object_age::past; }};
@@ -111,7 +113,7 @@ env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const
       if (wanted && days.size() < sweeps_a_round) days.emplace_back(id, number);
     }
     for (const bucket::stored_week& week : cluster->weeks) {
-      if (!bucket::has_expired(week, *known)) continue;
+      if (!bucket::has_expired(week, *known) && !erased_.is_outdated(week)) continue;
       const std::string folder = bucket::folder_of(id, week.name);
       still_there.insert(folder);
       const bool wanted = !was_refused_lately(folder) && has_its_turn(folder);

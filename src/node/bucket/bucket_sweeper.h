@@ -1,5 +1,5 @@
-// Deletes what day lists say that nobody needs: expired and merged objects, replaced lists, and the
-// weeks of expired objects (rules B9, B10). Loop thread only.
+// Deletes what day lists say that nobody needs: expired, merged and erased objects, replaced lists,
+// and the weeks of expired and erased objects (rules B9, B10, E15). Loop thread only.
 #pragma once
 
 #include <map>
@@ -8,13 +8,15 @@
 
 #include "node/bucket/age_judge.h"
 #include "node/bucket/due_jobs.h"
+#include "node/bucket/erasure_ledger.h"
 #include "oklog/bucket/garbage.h"
 
 namespace oklog::node {
 
 class bucket_sweeper {
  public:
-  explicit bucket_sweeper(const bucket_parts& parts);
+  // Both outlive it.
+  bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased);
 
   // Only below the ids of these clusters (rule B11). Errors: those of the client.
   env::awaitable<result<>> round(std::vector<ulid> clusters, const age_judge& ages);
@@ -37,6 +39,7 @@ class bucket_sweeper {
   env::awaitable<result<bool>> remove(std::string key, std::string under);
 
   const bucket_parts& parts_;
+  const erasure_ledger& erased_;
   due_jobs due_;
   std::map<std::string, refusal> refused_;
   counter deleted_;

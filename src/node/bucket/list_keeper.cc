@@ -39,13 +39,13 @@ error as_answer(error why) {
 
 }  // namespace
 
-list_keeper::list_keeper(const bucket_parts& parts)
+list_keeper::list_keeper(const bucket_parts& parts, erasure_ledger& erased)
     : parts_(parts),
       lives_(parts),
       times_(parts),
       prover_(parts),
-      writer_(parts, prover_),
-      sweeper_(parts) {}
+      writer_(parts, prover_, erased),
+      sweeper_(parts, erased) {}
 
 env::awaitable<void> list_keeper::run() {
   return env::every(parts_.env.loop, parts_.options.timing.listing_every(),

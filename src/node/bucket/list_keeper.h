@@ -13,13 +13,20 @@ namespace oklog::node {
 
 class list_keeper final : public api::bucket_admin {
  public:
-  // `parts` outlives it. Somebody else keeps the index fresh.
-  explicit list_keeper(const bucket_parts& parts);
+  // Both outlive it. Somebody else keeps the index fresh.
+  list_keeper(const bucket_parts& parts, erasure_ledger& erased);
 
   // Until its task is stopped.
   env::awaitable<void> run();
   // Adds warnings and notes.
   void add_status(api::node_status& s) const;
+
+  // As cluster_lives and bucket_sweeper say.
+  std::vector<ulid> changeable(const bucket::contents& known) const { return lives_.changeable(known); }
+  std::vector<ulid> still_running() const { return lives_.still_running(); }
+  const auto& refused_deletions() const { return sweeper_.refused(); }
+  // Of the last round; empty if there was none.
+  const std::string& failure() const { return failure_; }
 
   env::awaitable<api::bucket_report> report() override;
   env::awaitable<result<>> adopt(ulid old) override;
@@ -40,7 +47,7 @@ class list_keeper final : public api::bucket_admin {
   merge_prover prover_;
   list_writer writer_;
   bucket_sweeper sweeper_;
-  std::string failure_;  // of the last round
+  std::string failure_;
   std::optional<api::notice> shorter_time_;
 };
 

@@ -54,9 +54,10 @@ bool ends_the_round(const error& why) {
 
 }  // namespace
 
-list_writer::list_writer(const bucket_parts& parts, const merge_prover& prover)
+list_writer::list_writer(const bucket_parts& parts, const merge_prover& prover, erasure_ledger& erased)
     : parts_(parts),
       prover_(prover),
+      erased_(erased),
       due_(parts.env.clock),
       written_(parts.registry.make_counter("oklog_bucket_day_lists_written_total",
                                            "Day lists that this store has written.")) {}
@@ -133,6 +134,7 @@ bucket::list_news list_writer::news_for(const cluster_plan& plan,
   }
   news.lost_records = plan.lost_records;
   if (plan.own) news.contained = prover_.contained(day);
+  erased_.add_news(day, news);
   news.age = [ages = plan.ages](const bucket::stored_object& object) {
     return ages->age_of(object);
   };
@@ -158,6 +160,9 @@ bool list_writer::is_due(const cluster_plan& plan, const bucket::stored_day& day
   const bool expired =
       day.day < plan.origin.expired_before && day.objects.empty() && !day.has_list();
   if (expired || is_off_limits(day) || !has_news(plan, day)) return false;
+  // Only this store knows what it has found, and the receipt of an erasure waits for it.
+  bucket::list_news findings{plan.id};
+  if (day.has_list() && erased_.add_news(day, findings)) return true;
   const bucket::timing& times = parts_.options.timing;
   const wall_time now = parts_.client.clock().value_or(wall_time());
   // A list from the future was dated by a clock that has been corrected since.
@@ -245,6 +250,7 @@ env::awaitable<result<>> list_writer::write(const cluster_plan& plan, std::uint6
   }
   CO_TRY(co_await parts_.client.put(bucket::key_of(plan.id, packed.name), std::move(packed.bytes)));
   written_.add();
+  erased_.note_written(news);
   due_.done(list_job(plan.id, number));
   if (accepted != nullptr) add_losses(plan.id, *day, *accepted);
   if (accepted != nullptr && news.gap) accepted->days.add(bucket::format_day(number));

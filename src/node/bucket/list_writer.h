@@ -1,5 +1,5 @@
 // Rule B5: gives every day a list, without gaps, and a new one when there is something new to say,
-// at most once a hold. Loop thread only.
+// at most once a hold unless it is about erasures. Loop thread only.
 #pragma once
 
 #include <map>
@@ -9,6 +9,7 @@
 
 #include "node/bucket/age_judge.h"
 #include "node/bucket/due_jobs.h"
+#include "node/bucket/erasure_ledger.h"
 #include "node/bucket/merge_prover.h"
 #include "oklog/api/bucket_api.h"
 
@@ -16,8 +17,8 @@ namespace oklog::node {
 
 class list_writer {
  public:
-  // Both outlive it.
-  list_writer(const bucket_parts& parts, const merge_prover& prover);
+  // All outlive it.
+  list_writer(const bucket_parts& parts, const merge_prover& prover, erasure_ledger& erased);
 
   // Writes the lists whose turn has come, of these clusters. An error of one day does not stop the
   // others; the first one is returned.
@@ -65,6 +66,7 @@ class list_writer {
 
   const bucket_parts& parts_;
   const merge_prover& prover_;
+  erasure_ledger& erased_;
   due_jobs due_;
   std::map<std::string, wall_time> damaged_;  // keys without a valid footer, and their dates
   counter written_;

@@ -1,0 +1,63 @@
+#include "oklog/bucket/object_concern.h"
+
+#include <algorithm>
+
+namespace oklog::bucket {
+namespace {
+
+ulid first_id_of_hour(std::uint64_t window) {
+  return ulid::lowest(window * window_ms);
+}
+
+ulid last_id_of_hour(std::uint64_t window) {
+  return ulid::highest((window + 1) * window_ms - 1);
+}
+
+bool asks_hours(const erasure_in_force& e, std::uint64_t first, std::uint64_t last) {
+  return e.question && window_of(e.from) <= last && first <= window_of(e.to);
+}
+
+}  // namespace
+
+ulid object_concern::mark() const {
+  std::string text = std::to_string(listed.count) + " " + to_hex(listed.sum);
+  for (const ulid& id : questions) text.append(" ").append(format(id));
+  return name_hash(text);
+}
+
+bool meets_hours(const erased_records& listed, std::uint64_t first, std::uint64_t last) {
+  return listed.meets(first_id_of_hour(first), last_id_of_hour(last));
+}
+
+day_concerns::day_concerns(const erasures_in_force& erasures, const stored_day& day,
+                           wall_time adopted, const timing& times)
+    : erasures_(erasures), adopted_(adopted), margin_(times.day()) {
+  wall_time newest{};
+  for (const seen_object& object : day.objects) newest = std::max(newest, object.modified);
+  const std::uint64_t first = day.day * windows_in_day;
+  for (const erasure_in_force& e : erasures.each) {
+    if (asks_hours(e, first, first + windows_in_day - 1) && may_have_missed(e, newest)) {
+      open_.push_back(&e);
+    }
+  }
+}
+
+// It can take a day of waiting until every node has listed an object.
+bool day_concerns::may_have_missed(const erasure_in_force& e, wall_time uploaded) const {
+  const wall_time searched = from_unix_ms(static_cast<std::int64_t>(e.id.ms()));
+  return !e.searched_everything || std::max(uploaded, adopted_) + margin_ >= searched;
+}
+
+object_concern day_concerns::of(const seen_object& object) const {
+  const std::uint64_t window = object.name.where.window;
+  object_concern concern;
+  concern.listed = erasures_.listed->digest(first_id_of_hour(window), last_id_of_hour(window));
+  for (const erasure_in_force* e : open_) {
+    if (asks_hours(*e, window, window) && may_have_missed(*e, object.modified)) {
+      concern.questions.push_back(e->id);
+    }
+  }
+  return concern;
+}
+
+}  // namespace oklog::bucket

@@ -1,0 +1,127 @@
+#include "node/bucket/erasure_archive.h"
+
+#include <algorithm>
+
+#include "oklog/env/repeat.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration archive_look_every_max = std::chrono::seconds(10);
+
+bool is_list_in_force(const erasures_in_force& all, const bucket::erasure_name& name) {
+  const erasure_in_force* e = find_erasure(all, name.id);
+  return e != nullptr && !e->list->empty() && bucket::name_erasure(e->id, *e->list) == name;
+}
+
+}  // namespace
+
+erasure_archive::erasure_archive(const bucket_parts& parts) : parts_(parts) {
+  parts_.index.before_use([this](ulid cluster) { return learn(cluster); });
+}
+
+erasure_archive::~erasure_archive() {
+  parts_.index.before_use({});
+}
+
+env::awaitable<void> erasure_archive::run() {
+  const duration pause =
+      std::min(archive_look_every_max, parts_.options.timing.listing_every() / 2);
+  return env::every(parts_.env.loop, pause, [this] { return round(); });
+}
+
+bool erasure_archive::has(const erasure_in_force& e) const {
+  return e.list->empty() || (cluster_ == parts_.index.cluster() &&
+                             stored_.contains(bucket::name_erasure(e.id, *e.list)));
+}
+
+// Every store does it at once: the lists are small, and the nodes may burn at any time.
+env::awaitable<void> erasure_archive::round() {
+  const erasures_ptr all = parts_.erasures.in_force();
+  if (std::ranges::all_of(all->each, [this](const erasure_in_force& e) { return has(e); })) {
+    failure_.clear();
+    co_return;
+  }
+  if (!parts_.index.fresh() || !parts_.may_write()) co_return;
+  const result<> written = co_await write_missing();
+  if (written || written.error().code == errc::cancelled) co_return;
+  if (failure_.empty()) {
+    parts_.env.log.error("cannot write the list of an erasure to the bucket; trying again",
+                         {{"err", written.error().what}});
+  }
+  failure_ = written.error().what;
+  co_await parts_.env.loop.sleep(parts_.options.timing.listing_every() / 2);
+}
+
+env::awaitable<result<>> erasure_archive::write_missing() {
+  const ulid cluster = parts_.index.cluster();
+  CO_TRY(co_await learn(cluster));
+  const erasures_ptr all = parts_.erasures.in_force();
+  for (const erasure_in_force& e : all->each) {
+    const auto whole = parts_.erasures.all().find(e.id);
+    if (has(e) || whole == parts_.erasures.all().end()) continue;
+    CO_TRY(co_await write(cluster, whole->second));
+  }
+  co_return result<>();
+}
+
+// Rule B12: only lists that this one includes are deleted, so two stores cannot undo each other.
+env::awaitable<result<>> erasure_archive::write(ulid cluster, erasure_ptr what) {
+  const bucket::erasure_name name = bucket::name_erasure(what->id, *what->list);
+  std::vector<bucket::erasure_name> shorter;
+  for (auto at = stored_.lower_bound({what->id, 0, 0, {}});
+       at != stored_.end() && at->id == what->id; ++at) {
+    if (*at != name) shorter.push_back(*at);
+  }
+  CO_TRY(co_await bucket::write_erasure(parts_.env, parts_.client, cluster, what));
+  if (cluster != cluster_) co_return result<>();
+  stored_.insert(name);
+  for (const bucket::erasure_name& old : shorter) {
+    const std::string key = bucket::key_of(cluster, old);
+    const result<> removed = co_await parts_.client.remove(key);
+    if (removed) {
+      stored_.erase(old);
+    } else if (removed.error().code != errc::cancelled) {
+      parts_.env.log.warn("cannot delete an older list of an erasure, which does no harm",
+                          {{"key", key}, {"err", removed.error().what}});
+    }
+  }
+  co_return result<>();
+}
+
+env::awaitable<result<std::optional<erasure>>> erasure_archive::read(ulid cluster,
+                                                                     bucket::erasure_name name) {
+  result<erasure> got = co_await bucket::read_erasure(parts_.env, parts_.client, cluster, name);
+  if (got) co_return std::optional<erasure>(std::move(*got));
+  if (got.error().code != errc::corruption) co_return got.error();
+  parts_.env.log.error(
+      "the list of an erasure in the bucket is damaged: unless a node has it, repeat the erasure",
+      {{"err", got.error().what}});
+  co_return std::optional<erasure>();
+}
+
+env::awaitable<result<>> erasure_archive::learn(ulid cluster) {
+  CO_TRY_LET(const auto names, co_await bucket::list_erasures(parts_.client, cluster));
+  std::set<bucket::erasure_name> included;
+  std::vector<erasure> news;
+  for (const bucket::erasure_name& name : names) {
+    const bool known = (cluster == cluster_ && stored_.contains(name)) ||
+                       is_list_in_force(*parts_.erasures.in_force(), name);
+    if (!known) {
+      CO_TRY_LET(std::optional<erasure> got, co_await read(cluster, name));
+      if (!got) continue;
+      news.push_back(std::move(*got));
+    }
+    included.insert(name);
+  }
+  if (!news.empty()) {
+    const result<> merged = co_await parts_.erasures.merge(std::move(news));
+    if (!merged) co_return with_context("learning the erasures in the bucket", merged.error());
+  }
+  if (cluster != parts_.index.cluster()) co_return result<>();
+  cluster_ = cluster;
+  stored_ = std::move(included);
+  co_return result<>();
+}
+
+}  // namespace oklog::node
