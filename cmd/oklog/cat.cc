@@ -46,6 +46,7 @@ class segment_printer {
   bool print(const std::string& url, object_input& objects) {
     const auto keys = objects.keys();
     if (!keys) report(url + ": " + keys.error().what);
+    if (keys && !learn_erased(url, objects, *keys)) return true;
     for (std::size_t i = 0; keys && i < keys->size(); ++i) {
       const std::string& key = (*keys)[i];
       if (!print_blocks(objects.url_of(key), objects.open(key))) return false;
@@ -62,6 +63,23 @@ class segment_printer {
   }
 
  private:
+  // False if the bucket is away. A key may be allowed to read an object, but not to list the lists.
+  bool learn_erased(const std::string& url, object_input& objects, const std::vector<std::string>& keys) {
+    erased_.reset();
+    const auto read = objects.erased(keys);
+    if (!read && objects.away()) {
+      report(url + ": " + read.error().what);
+      return false;
+    }
+    if (!read) {
+      report(url + ": erased lines may be shown, since their lists cannot be read: " + read.error().what);
+      return true;
+    }
+    for (const std::string& why : read->unreadable) report(why);
+    erased_ = read->listed;
+    return true;
+  }
+
   bool print_directory(const std::string& path) {
     const segment_files found = find_segment_files(env_.fs, path);
     for (const std::string& trouble : found.troubles) report(trouble);
@@ -96,12 +114,23 @@ class segment_printer {
   }
 
   bool print_block(const streamed_block& block) {
-    if (output_ == cat_output::lines) return write(block.records.text());
-    if (output_ == cat_output::safe_lines) return write(printable_lines(block.records.text()));
+    if (!erased_ || !erased_->meets(block.records.min(), block.records.max())) {
+      return print_records(block.records, block.columnar ? std::string_view() : block.bytes);
+    }
+    batch rest;
+    block.records.for_each([&](const record_view& r) {
+      if (!erased_->has(r)) rest.add(r);
+    });
+    return rest.records() == 0 || print_records(rest, {});
+  }
+
+  // `as_text`: their block, if it is at hand and has no columns.
+  bool print_records(const batch& records, std::string_view as_text) {
+    if (output_ == cat_output::lines) return write(records.text());
+    if (output_ == cat_output::safe_lines) return write(printable_lines(records.text()));
     // The form of an ingest segment allows any topics and times in any order.
     if (written_ == 0 && !write(file_header(segment_kind::ingest))) return false;
-    std::string bytes = block.columnar ? encode_block(block.records, block_compression_level).bytes
-                                       : std::string(block.bytes);
+    std::string bytes = as_text.empty() ? encode_block(records, block_compression_level).bytes : std::string(as_text);
     place_block(bytes, written_, written_);
     return write(bytes);
   }
@@ -118,6 +147,7 @@ class segment_printer {
 
   env::environment env_;
   cat_output output_;
+  erased_ptr erased_;  // null: none
   reading_end never_;
   std::uint64_t written_ = 0;
   bool troubled_ = false;

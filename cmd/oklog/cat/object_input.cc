@@ -1,6 +1,10 @@
 #include "cmd/oklog/cat/object_input.h"
 
+#include <algorithm>
+#include <map>
+
 #include "cmd/oklog/flags.h"
+#include "oklog/bucket/names.h"
 
 namespace oklog::cmd {
 namespace {
@@ -17,6 +21,16 @@ std::string take_object_name(bucket::location& where) {
   return name;
 }
 
+// The prefix of the nodes' -bucket, and the hour. Nothing if no node has given it that path.
+std::optional<std::pair<std::string, std::uint64_t>> place_of_object(const std::string& path) {
+  const std::size_t folder = path.rfind("/hours/");
+  if (folder == std::string::npos || folder < ulid::text_size) return std::nullopt;
+  const std::size_t id = folder - ulid::text_size;
+  const auto name = bucket::parse_object_key(std::string_view(path).substr(id));
+  if (!name) return std::nullopt;
+  return std::pair(path.substr(0, id == 0 ? 0 : id - 1), name->where.window);
+}
+
 template <class T>
 env::awaitable<int> keep_answer(env::awaitable<result<T>> request, result<T>& out) {
   out = co_await std::move(request);
@@ -26,7 +40,7 @@ env::awaitable<int> keep_answer(env::awaitable<result<T>> request, result<T>& ou
 }  // namespace
 
 object_input::object_input(env::real_world& world, bucket::client_options options)
-    : world_(world), one_(take_object_name(options.where)), client_(world.env(), options) {}
+    : world_(world), one_(take_object_name(options.where)), options_(std::move(options)), client_(world.env(), options_) {}
 
 template <class T>
 result<T> object_input::wait_for(env::awaitable<result<T>> request) {
@@ -47,6 +61,29 @@ result<std::vector<std::string>> object_input::keys() {
   }
   if (found.empty()) return fail(errc::not_found, "no objects with lines were found there");
   return found;
+}
+
+result<bucket::erased_in_bucket> object_input::erased(const std::vector<std::string>& keys) {
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> windows;  // by the nodes' prefix
+  for (const std::string& key : keys) {
+    const std::string& folder = options_.where.prefix;
+    const auto object = place_of_object(folder.empty() ? key : std::string(folder).append("/").append(key));
+    if (!object) continue;
+    auto& [first, last] = windows.try_emplace(object->first, object->second, 0).first->second;
+    first = std::min(first, object->second);
+    last = std::max(last, object->second);
+  }
+  bucket::erased_in_bucket all{std::make_shared<erased_records>(), {}};
+  for (const auto& [prefix, span] : windows) {
+    bucket::client_options options = options_;
+    options.where.prefix = prefix;
+    bucket::client above(world_.env(), std::move(options));
+    TRY_LET(const bucket::erased_in_bucket some,
+            wait_for(bucket::read_erased(world_.env(), above, span.first, span.second)));
+    all.listed = std::make_shared<erased_records>(united(all.listed->keys(), some.listed->keys()));
+    all.unreadable.insert(all.unreadable.end(), some.unreadable.begin(), some.unreadable.end());
+  }
+  return all;
 }
 
 std::string object_input::url_of(const std::string& key) const {

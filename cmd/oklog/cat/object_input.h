@@ -7,6 +7,7 @@
 
 #include "oklog/base/read_ahead.h"
 #include "oklog/bucket/client.h"
+#include "oklog/bucket/stored_erasures.h"
 #include "oklog/env/real.h"
 
 namespace oklog::cmd {
@@ -19,6 +20,8 @@ class object_input {
 
   // That one, or those of all hours in the folder. Errors: those of the client; not_found.
   result<std::vector<std::string>> keys();
+  // Rule E12: the lists of the clusters that lie beside those of these keys.
+  result<bucket::erased_in_bucket> erased(const std::vector<std::string>& keys);
   std::string url_of(const std::string& key) const;
   // This outlives the result.
   read_ahead::source open(const std::string& key);
@@ -31,6 +34,7 @@ class object_input {
 
   env::real_world& world_;
   std::string one_;  // empty: a folder
+  const bucket::client_options options_;
   bucket::client client_;
   bool away_ = false;
 };

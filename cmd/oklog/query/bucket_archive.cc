@@ -11,6 +11,7 @@
 #include "oklog/base/size_text.h"
 #include "oklog/bucket/id_range.h"
 #include "oklog/bucket/index.h"
+#include "oklog/bucket/stored_erasures.h"
 #include "oklog/query/terminal.h"
 #include "oklog/store/context.h"
 
@@ -45,6 +46,7 @@ class bucket_source final : public archive_source {
     wanted.to = window_of(q.to);
     const bucket::found_objects found = (*contents)->find(wanted);
     covered_ = found.covered;
+    CO_TRY(co_await read_erasures(window_of(from), window_of(to)));
     // Earlier lines may have expired, or never have been uploaded.
     if (const auto since = std::exchange(covered_.since, {}); since && from_given_) {
       (void)complain("the bucket's lines begin at " + format_rfc3339(*since));
@@ -65,8 +67,10 @@ class bucket_source final : public archive_source {
     return all;
   }
 
-  env::awaitable<archive_answer> search(const query& q, const answer_taker& take,
-                                        time_histogram* counts) override {
+  env::awaitable<archive_answer> search(const query& asked, const answer_taker& take,
+ time_histogram* counts) override {
+    query q = asked;
+    q.erased = erased_;
     bucket::object_search objects(env_, fetcher_, q, objects_, weeks_, bucket_search_memory);
     const answer_taker take_and_note = [&](std::string_view bytes) {
       quiet_ = false;
@@ -97,6 +101,15 @@ class bucket_source final : public archive_source {
   }
 
  private:
+  // Rule E12.
+  env::awaitable<result<>> read_erasures(std::uint64_t from_window, std::uint64_t to_window) {
+    auto read = co_await bucket::read_erased(env_, client_, from_window, to_window);
+    if (!read) co_return with_context(format(client_.where()), read.error());
+    if (!read->listed->empty()) erased_ = read->listed;
+    for (std::string& why : read->unreadable) covered_.add_missing(std::move(why));
+    co_return result<>{};
+  }
+
   env::environment env_;
   bucket::client client_;
   bucket::cache no_cache_;
@@ -105,6 +118,7 @@ class bucket_source final : public archive_source {
   const bool from_given_;
   std::vector<bucket::object_ptr> objects_;
   std::vector<bucket::stored_week> weeks_;
+  erased_ptr erased_;  // null: none
   coverage covered_;
   bool quiet_ = true;
 };

@@ -34,7 +34,7 @@ struct list_entry {
   // When it got a state other than live, by the bucket's clock. The first list with that state
   // leaves it out, so that two stores write the same text: that list's own date counts then.
   std::optional<wall_time> marked = {};
-  ulid checked = {};  // the object_concern::mark() of erasures that take nothing from it
+  ulid asked = {};  // the erasure_marks::asked of questions that match nothing more in it
   friend bool operator==(const list_entry&, const list_entry&) = default;
 };
 

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include "oklog/bucket/object_concern.h"
 #include "oklog/bucket/stored_day.h"
 
 namespace oklog::bucket {
@@ -26,7 +27,7 @@ struct list_news {
   std::map<object_name, ulid> contained = {};
   // Objects with erased records, and the hash of the object that has the others; zero: none is left.
   std::map<object_name, ulid> erased = {};
-  std::map<object_name, ulid> checked = {};  // see list_entry
+  std::map<object_name, erasure_marks> checked = {};  // those from which erasures take nothing
   std::function<object_age(const stored_object&)> age = {};  // null: unknown
   bool accept_loss = false;
 };

@@ -9,13 +9,27 @@
 
 namespace oklog::bucket {
 
-struct object_concern {
-  set_digest listed;            // the listed records of its hour
-  std::vector<ulid> questions;  // the erasures whose search may have missed it, ascending
+// Hashes by which a day list remembers what an object was checked against. Zero: nothing.
+struct erasure_marks {
+  ulid free_of;  // of the listed records of its hour
+  ulid asked;    // of the ids of erasures
 
-  bool any() const { return listed.count > 0 || !questions.empty(); }
-  // Stands for both. A day list remembers it of an object from which they take nothing.
-  ulid mark() const;
+  // Whether an object that has passed this check needs no check against `wanted`.
+  bool covers(const erasure_marks& wanted) const;
+  friend bool operator==(const erasure_marks&, const erasure_marks&) = default;
+};
+erasure_marks marks_of(const list_entry& entry);
+// The `free_of` for these records in that hour.
+ulid mark_of_hour(const erased_records& listed, std::uint64_t window);
+
+// Whether it is known to have none of these records. `listed` may be null.
+bool is_free_of(const stored_object& object, const erased_ptr& listed);
+
+struct object_concern {
+  std::vector<ulid> questions;  // the erasures whose search may have missed it, ascending
+  erasure_marks marks;
+
+  bool any() const { return marks != erasure_marks(); }
 };
 
 // Whether a record of these hours, both included, is listed.

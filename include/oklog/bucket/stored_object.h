@@ -24,6 +24,7 @@ struct stored_object {
   ulid max;
   shared_topics topics;            // sorted
   std::uint64_t lost_records = 0;  // that were damaged on every disk before the upload
+  ulid free_of = {};  // the erasure_marks::free_of of listed records of which it has none
   // False: only a listing has shown it, and nothing is known but cluster, name and bytes.
   bool listed = false;
   wall_time modified{};  // by the bucket's clock; only from contents::object() and objects_of()

@@ -1,20 +1,21 @@
 // A partition as one store segment, which is what a bucket gets. Blocking.
 //
 // One sound segment is that file already, and segments that do not overlap are joined while they
-// are read: neither needs room on the disk. Only a partition with overlaps or damage is merged,
-// into a temporary file.
+// are read: neither needs room on the disk. Only a partition with overlaps, damage or erased records is merged, into a temporary file.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "oklog/record/erased_records.h"
 #include "oklog/store/compact.h"
 
 namespace oklog {
 
 struct partition_file {
-  std::shared_ptr<env::file> file;  // keeps what it is made of alive
+  // Keeps what it is made of alive. Null if all records are erased.
+  std::shared_ptr<env::file> file;
   std::uint64_t bytes = 0;
   set_digest digest;
   set_digest labels;
@@ -25,6 +26,7 @@ struct partition_file {
 struct partition_segments {
   std::vector<segment_ptr> sound;
   std::vector<segment_ptr> damaged;
+  erased_ptr erased = {};  // these are left out (rule E6); may be null
 };
 
 // `dir` is the store's, and `unique` names the temporary file. REQUIRES: at least one segment.

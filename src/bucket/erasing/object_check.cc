@@ -1,16 +1,11 @@
 #include "oklog/bucket/object_check.h"
 
-#include <algorithm>
-
 #include "bucket/search/opened_object.h"
 #include "oklog/bucket/object_search.h"
-#include "oklog/store/partition_file.h"
 #include "oklog/store/scan.h"
 
 namespace oklog::bucket {
 namespace {
-
-constexpr std::size_t checked_blocks_at_once_max = 32;
 
 // Why some of an object was not read.
 result<> check_all_read(const fetcher& from, const std::vector<object_ptr>& gone,
@@ -29,8 +24,7 @@ env::awaitable<result<>> check_not_stopped() {
 
 query question_as_search(const erasure_in_force& e) {
   query q = *e.question;
-  q.from = e.from;
-  q.to = e.to;
+  q.erased = e.list;
   q.limit = no_limit;
   q.count_only = false;
   q.context = {};
@@ -38,14 +32,13 @@ query question_as_search(const erasure_in_force& e) {
 }
 
 env::awaitable<result<>> add_late_of_span(env::environment env, object_search& search,
-                                          search_span span, const erased_records& known,
+                                          search_span span,
                                           std::vector<record_key>& found) {
   scan_options options;
   options.as_records = true;
   scan s(std::move(span.q), std::move(span.blocks), std::move(options));
   const auto take = [&](const record_view& r) {
-    const record_key key = oklog::key_of(r);
-    if (!known.has(key)) found.push_back(key);
+    found.push_back(oklog::key_of(r));
     return true;
   };
   while (!s.done()) {
@@ -72,26 +65,11 @@ env::awaitable<result<bool>> has_listed_records(env::environment env, fetcher& f
   object_reader reader(env, from, gaps, search_memory_default);
   CO_TRY_LET(const segment_ptr segment, co_await reader.open(*object));
   opened_object opened(reader, object, segment);
-  const std::vector<store_block>& index = segment->footer.blocks;
-  std::size_t at_once = 1;
-  for (std::size_t next = 0; next < index.size();) {
-    std::vector<block_ref> blocks;
-    for (; next < index.size() && blocks.size() < at_once; ++next) {
-      const block_header& header = index[next].header;
-      if (listed->meets(header.min, header.max)) blocks.push_back(segment->block(next));
-    }
-    std::vector<block_ref*> wanted;
-    wanted.reserve(blocks.size());
-    for (block_ref& block : blocks) wanted.push_back(&block);
-    co_await opened.fetch(std::move(wanted));
-    CO_TRY(co_await check_not_stopped());
-    const std::vector<object_ptr> one(1, object);
-    CO_TRY(check_all_read(from, gaps.gone(), gaps.covered(one, from.used(), from.bytes_max())));
-    const auto look = [&] { return blocks_hold_listed(blocks, *listed); };
-    CO_TRY_LET(const bool found, co_await env::offload(env.loop, look, env::lane::search));
-    if (found) co_return true;
-    at_once = std::min(at_once * 2, checked_blocks_at_once_max);
-  }
+  const bool found = co_await opened.find_erased(std::move(listed), segment->file->erased, true);
+  if (found) co_return true;
+  CO_TRY(co_await check_not_stopped());
+  const std::vector<object_ptr> one(1, object);
+  CO_TRY(check_all_read(from, gaps.gone(), gaps.covered(one, from.used(), from.bytes_max())));
   co_return false;
 }
 
@@ -103,7 +81,7 @@ env::awaitable<result<std::vector<record_key>>> find_late_records(env::environme
   while (true) {
     std::optional<search_span> span = co_await search.next_span();
     if (!span) break;
-    CO_TRY(co_await add_late_of_span(env, search, std::move(*span), *e.list, found));
+    CO_TRY(co_await add_late_of_span(env, search, std::move(*span), found));
   }
   CO_TRY(co_await check_not_stopped());
   CO_TRY(check_all_read(from, search.gone(), search.covered()));

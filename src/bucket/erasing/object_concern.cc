@@ -14,15 +14,29 @@ ulid last_id_of_hour(std::uint64_t window) {
 }
 
 bool asks_hours(const erasure_in_force& e, std::uint64_t first, std::uint64_t last) {
-  return e.question && window_of(e.from) <= last && first <= window_of(e.to);
+  return e.question && window_of(e.question->from) <= last && first <= window_of(e.question->to);
 }
 
 }  // namespace
 
-ulid object_concern::mark() const {
-  std::string text = std::to_string(listed.count) + " " + to_hex(listed.sum);
-  for (const ulid& id : questions) text.append(" ").append(format(id));
-  return name_hash(text);
+bool erasure_marks::covers(const erasure_marks& wanted) const {
+  return (wanted.free_of == ulid() || wanted.free_of == free_of) &&
+         (wanted.asked == ulid() || wanted.asked == asked);
+}
+
+erasure_marks marks_of(const list_entry& entry) {
+  return {entry.object.free_of, entry.asked};
+}
+
+ulid mark_of_hour(const erased_records& listed, std::uint64_t window) {
+  const set_digest digest = listed.digest(first_id_of_hour(window), last_id_of_hour(window));
+  if (digest.count == 0) return {};
+  return name_hash(std::to_string(digest.count) + " " + to_hex(digest.sum));
+}
+
+bool is_free_of(const stored_object& object, const erased_ptr& listed) {
+  const ulid mark = listed ? mark_of_hour(*listed, object.name.where.window) : ulid();
+  return mark == ulid() || mark == object.free_of;
 }
 
 bool meets_hours(const erased_records& listed, std::uint64_t first, std::uint64_t last) {
@@ -51,12 +65,14 @@ bool day_concerns::may_have_missed(const erasure_in_force& e, wall_time uploaded
 object_concern day_concerns::of(const seen_object& object) const {
   const std::uint64_t window = object.name.where.window;
   object_concern concern;
-  concern.listed = erasures_.listed->digest(first_id_of_hour(window), last_id_of_hour(window));
+  concern.marks.free_of = mark_of_hour(*erasures_.listed, window);
+  std::string ids;
   for (const erasure_in_force* e : open_) {
-    if (asks_hours(*e, window, window) && may_have_missed(*e, object.modified)) {
-      concern.questions.push_back(e->id);
-    }
+    if (!asks_hours(*e, window, window) || !may_have_missed(*e, object.modified)) continue;
+    concern.questions.push_back(e->id);
+    ids += format(e->id);
   }
+  if (!ids.empty()) concern.marks.asked = name_hash(ids);
   return concern;
 }
 

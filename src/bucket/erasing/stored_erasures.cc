@@ -99,12 +99,12 @@ env::awaitable<result<std::vector<erasure_name>>> list_erasures(client& from, ul
 env::awaitable<result<erasure>> read_erasure(env::environment env, client& from, ulid cluster,
                                              erasure_name name) {
   const std::string key = key_of(cluster, name);
-  const result<std::string> bytes = co_await from.get(key, erasure_bytes_max);
+  const result<std::string> bytes = co_await from.get(key, erasure_file_bytes_max);
   if (!bytes) co_return with_context(key, bytes.error());
   const auto decode = [&] { return decode_erasure(*bytes); };
   result<erasure> read = co_await env::offload(env.loop, decode);
   if (!read) co_return with_context(key, read.error());
-  if (read->list->empty() || name_erasure(read->id, *read->list) != name) {
+  if (read->list->empty() || name_erasure(read->facts.id, *read->list) != name) {
     co_return fail(errc::corruption, key + ": it is not the list that its name says");
   }
   co_return std::move(read);
@@ -112,7 +112,7 @@ env::awaitable<result<erasure>> read_erasure(env::environment env, client& from,
 
 env::awaitable<result<>> write_erasure(env::environment env, client& to, ulid cluster,
                                        erasure_ptr what) {
-  const erasure_name name = name_erasure(what->id, *what->list);
+  const erasure_name name = name_erasure(what->facts.id, *what->list);
   const auto encode = [&] { return encode_erasure(*what, false); };
   std::string bytes = co_await env::offload(env.loop, encode);
   CO_TRY(co_await to.put(key_of(cluster, name), std::move(bytes)));

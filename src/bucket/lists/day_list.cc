@@ -123,7 +123,8 @@ constexpr json_struct list_entry_json([](auto& f, auto& entry) {
   f("state", entry.state, state_words);
   f.optional("marked", entry.marked);
   f.optional("merged_into", entry.merged_into);
-  f.optional("checked", entry.checked);
+  f.optional("free_of", object.free_of);
+  f.optional("asked", entry.asked);
   f("bytes", object.bytes);
   if (!object.listed) return;
   f("footer_bytes", object.footer_bytes);
@@ -164,7 +165,8 @@ list_entry entry_of_both(const list_entry& a, const list_entry& b) {
   list_entry both = a.state >= b.state ? a : b;
   if (!both.object.listed) both.object = a.object.listed ? a.object : b.object;
   if (a.state == b.state) both.marked = std::max(a.marked, b.marked);
-  both.checked = std::max(a.checked, b.checked);
+  both.object.free_of = std::max(a.object.free_of, b.object.free_of);
+  both.asked = std::max(a.asked, b.asked);
   both.object.lost_records = std::max(a.object.lost_records, b.object.lost_records);
   both.lost_records_accepted = a.lost_records_accepted || b.lost_records_accepted;
   return both;

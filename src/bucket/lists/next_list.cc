@@ -37,7 +37,9 @@ void add_footers(entries_by_name& entries, const stored_day& day, const list_new
     if (footer == news.footers.end()) continue;
     list_entry& entry = entries[seen.name];
     const std::uint64_t lost_records = entry.object.lost_records;
+    const ulid free_of = entry.object.free_of;
     entry.object = footer->second;
+    entry.object.free_of = free_of;
     entry.object.lost_records = lost_records;
     entry.object.listed = true;
     entry.object.modified = {};
@@ -157,7 +159,10 @@ day_list next_list(const stored_day& day, const list_news& news) {
   mark_contained(entries, day, news);
   mark_damaged(entries, day, news);
   for (auto& [name, entry] : entries) {
-    if (const auto at = news.checked.find(name); at != news.checked.end()) entry.checked = at->second;
+    if (const auto at = news.checked.find(name); at != news.checked.end()) {
+ entry.object.free_of = at->second.free_of;
+ entry.asked = at->second.asked;
+ }
     mark_age(entry, day, news);
     if (news.accept_loss) accept_losses(entry, day);
     next.entries.push_back(std::move(entry));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bucket/search/fetched_file.h"
+#include "oklog/bucket/object_concern.h"
 #include "oklog/segment/filter_layout.h"
 #include "oklog/segment/filter_lookup.h"
 
@@ -79,6 +80,9 @@ env::awaitable<picked_object> block_picker::pick(object_ptr object, const sieved
   result<segment_ptr> segment = co_await reader_.open(*object);
   for (unsigned attempt = 0; segment; ++attempt) {
     const store_footer& footer = (*segment)->footer;
+    if (q_.erased && is_free_of(*object, q_.erased)) {
+      (*segment)->file->erased.note_file(q_.erased, footer.min, footer.max, {});
+    }
     const bool by_week = sieved != nullptr && sieved->file_hash == footer.file_hash &&
                          sieved->blocks.blocks() == footer.blocks.size();
     // Filters that are damaged twice are done without, as on a disk.

@@ -4,6 +4,8 @@
 
 #include "bucket/at_once.h"
 #include "bucket/search/fetched_file.h"
+#include "bucket/search/opened_object.h"
+#include "oklog/bucket/object_concern.h"
 
 namespace oklog::bucket {
 namespace {
@@ -16,7 +18,7 @@ constexpr stream_reading_limits no_id_reading{0, 0, 0};
 
 env::awaitable<line_costs> cost_search::find_costs(const std::string& name) {
   line_costs all(name);
-  const visitor visit = [&](const object_ptr& object, const store_segment& segment) {
+  const visitor visit = [&](const object_ptr& object, const segment_ptr& segment) {
     return add_costs(object, segment, all);
   };
   co_await visit_all(visit);
@@ -25,7 +27,7 @@ env::awaitable<line_costs> cost_search::find_costs(const std::string& name) {
 
 env::awaitable<stream_costs> cost_search::find_streams(const histogram_axis& axis) {
   stream_costs all;
-  const visitor visit = [&](const object_ptr& object, const store_segment& segment) {
+  const visitor visit = [&](const object_ptr& object, const segment_ptr& segment) {
     return add_streams(object, segment, axis, all);
   };
   co_await visit_all(visit);
@@ -43,33 +45,46 @@ env::awaitable<void> cost_search::visit_all(const visitor& visit) {
 env::awaitable<void> cost_search::visit_one(const object_ptr& object, const visitor& visit) {
   const result<segment_ptr> segment = co_await reader_.open(*object);
   if (segment) {
-    co_await visit(object, **segment);
+    co_await visit(object, *segment);
   } else {
     reader_.note_gap(object, ids_of(*object), segment.error());
   }
 }
 
-env::awaitable<void> cost_search::add_costs(const object_ptr& object, const store_segment& segment,
+// Rule E5: the figures of a footer include the erased lines that are still in the object.
+env::awaitable<void> cost_search::note_erased(const object_ptr& object, const segment_ptr& segment, erased_memo& memo) {
+  if (!q_.erased) co_return;
+  if (is_free_of(*object, q_.erased)) {
+    memo.note_file(q_.erased, segment->footer.min, segment->footer.max, {});
+    co_return;
+  }
+  opened_object opened(reader_, object, segment);
+  (void)co_await opened.find_erased(q_.erased, memo, false);
+}
+
+env::awaitable<void> cost_search::add_costs(const object_ptr& object, const segment_ptr& segment,
                                             line_costs& all) {
+  co_await note_erased(object, segment, segment->file->erased);
   cost_finder finder(q_, all.name());
-  const auto look = [&] { finder.add(segment); };
+  const auto look = [&] { finder.add(*segment); };
   co_await env::offload(reader_.env().loop, look, env::lane::search);
   note_failures(object, finder.failures());
   all.add(finder.costs());
 }
 
 env::awaitable<void> cost_search::add_streams(const object_ptr& object,
-                                              const store_segment& segment,
+                                              const segment_ptr& segment,
                                               const histogram_axis& axis, stream_costs& all) {
   std::vector<byte_range> misses;
-  probed_segment probe(segment, misses);
+  probed_segment probe(*segment, misses);
+  co_await note_erased(object, segment, probe.segment->file->erased);
   std::optional<stream_finder> finder(std::in_place, q_, axis);
   const auto look = [&] { finder->add(*probe.segment); };
   co_await env::offload(reader_.env().loop, look, env::lane::search);
   if (!misses.empty()) {
-    bool exact = may_read(segment.footer, misses);
+    bool exact = may_read(segment->footer, misses);
     std::vector<result<std::string>> heads;
-    if (exact) heads = co_await reader_.read(segment, misses, reader_.block_limits());
+    if (exact) heads = co_await reader_.read(*segment, misses, reader_.block_limits());
     for (std::size_t i = 0; i < heads.size(); ++i) {
       // The footer still describes the lines, whatever has happened to the object.
       exact = exact && heads[i];

@@ -23,12 +23,13 @@ class cost_search {
   env::awaitable<stream_costs> find_streams(const histogram_axis& axis);
 
  private:
-  using visitor = std::function<env::awaitable<void>(const object_ptr&, const store_segment&)>;
+  using visitor = std::function<env::awaitable<void>(const object_ptr&, const segment_ptr&)>;
   env::awaitable<void> visit_all(const visitor& visit);
   env::awaitable<void> visit_one(const object_ptr& object, const visitor& visit);
-  env::awaitable<void> add_costs(const object_ptr& object, const store_segment& segment,
+  env::awaitable<void> note_erased(const object_ptr& object, const segment_ptr& segment, erased_memo& memo);
+  env::awaitable<void> add_costs(const object_ptr& object, const segment_ptr& segment,
                                  line_costs& all);
-  env::awaitable<void> add_streams(const object_ptr& object, const store_segment& segment,
+  env::awaitable<void> add_streams(const object_ptr& object, const segment_ptr& segment,
                                    const histogram_axis& axis, stream_costs& all);
   bool may_read(const store_footer& footer, const std::vector<byte_range>& ranges);
   void note_failures(const object_ptr& object, const std::vector<std::string>& failures);

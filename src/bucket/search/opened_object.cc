@@ -4,9 +4,12 @@
 #include <map>
 
 #include "bucket/search/fetched_file.h"
+#include "oklog/segment/erased_blocks.h"
 
 namespace oklog::bucket {
 namespace {
+
+constexpr std::size_t erased_blocks_at_once_max = 32;
 
 std::shared_ptr<data_file> file_of_block(const std::string& key, std::uint64_t offset,
                                          std::string bytes) {
@@ -83,6 +86,36 @@ env::awaitable<void> opened_object::fetch(std::vector<block_ref*> blocks) {
       reopened_ && *reopened_ && (**reopened_)->footer.file_hash != segment_->footer.file_hash;
   if (!replaced) blocks = co_await fetch_as_planned(blocks);
   if (!blocks.empty()) co_await fetch_anew(blocks);
+}
+
+env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& memo, bool until_first) {
+  const std::size_t count = segment_->footer.blocks.size();
+  std::size_t at_once = until_first ? 1 : erased_blocks_at_once_max;
+  bool any = false;
+  bool stopped = false;
+  for (std::size_t next = 0; next < count && !stopped && !(any && until_first);) {
+    std::vector<block_ref> blocks;
+    for (; next < count && blocks.size() < at_once; ++next) {
+      block_ref block = segment_->block(next);
+      if (listed->meets(block.min, block.max)) blocks.push_back(std::move(block));
+    }
+    std::vector<block_ref*> wanted;
+    wanted.reserve(blocks.size());
+    for (block_ref& block : blocks) wanted.push_back(&block);
+    co_await fetch(std::move(wanted));
+    for (block_ref& block : blocks) {
+      if (block.records == 0) continue;
+      const auto look = [&] { return find_erased_lines(block, listed); };
+      result<erased_lines> lines = co_await env::offload(reader_.env().loop, look, env::lane::search);
+      if (!lines) give_up(block, lines.error());
+      if (!lines) continue;
+      any = any || !lines->empty();
+      memo.note_block(listed, block.min, block.max, block.offset, std::move(*lines));
+    }
+    at_once = std::min(at_once * 2, erased_blocks_at_once_max);
+    stopped = co_await env::is_cancelled();
+  }
+  co_return any;
 }
 
 env::awaitable<opened_object::files> opened_object::read_blocks(

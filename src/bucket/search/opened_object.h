@@ -26,6 +26,9 @@ class opened_object {
   std::size_t index_of(const block_ref& block) const;
   // As block_supply::fetch(), for blocks of segment(). One call at a time.
   env::awaitable<void> fetch(std::vector<block_ref*> blocks);
+  // Fetches the blocks among whose ids some are listed, and notes their erased lines in `memo`.
+  // Returns whether there are any; with `until_first` it stops there. What cannot be read is a gap.
+  env::awaitable<bool> find_erased(erased_ptr listed, erased_memo& memo, bool until_first);
 
  private:
   using files = std::vector<result<std::shared_ptr<data_file>>>;

@@ -10,15 +10,6 @@
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
-namespace {
-
-// As of now, when lists may have grown since the survey.
-set_digest listed_in_hour_of(const erased_records& listed, const bucket::stored_object& object) {
-  const std::uint64_t ms = object.name.where.window * window_ms;
-  return listed.digest(ulid::lowest(ms), ulid::highest(ms + window_ms - 1));
-}
-
-}  // namespace
 
 bucket_eraser::bucket_eraser(const bucket_parts& parts, erasure_ledger& ledger,
                              const list_keeper& lists, const disk_watch& disk,
@@ -150,12 +141,14 @@ env::awaitable<result<>> bucket_eraser::ask_questions(const suspect_object& susp
 // Whether it holds listed records.
 env::awaitable<result<bool>> bucket_eraser::check(const suspect_object& suspect) {
   const std::string key = suspect.object->key();
-  CO_TRY(co_await ask_questions(suspect));
-  const erased_ptr listed = parts_.erasures.in_force()->listed;
-  bucket::object_concern concern = suspect.concern;
-  concern.listed = listed_in_hour_of(*listed, *suspect.object);
+  bucket::erasure_marks marks = suspect.concern.marks;
+  if (marks.asked != suspect.passed.asked) {
+    CO_TRY(co_await ask_questions(suspect));
+  }
+  const erased_ptr listed = parts_.erasures.in_force()->listed;  // it may have grown just now
+  marks.free_of = bucket::mark_of_hour(*listed, suspect.object->name.where.window);
   bool holding = false;
-  if (!ledger_.is_free_of(key, concern.listed)) {
+  if (marks.free_of != ulid() && marks.free_of != suspect.passed.free_of) {
     bucket::cache nothing_kept(parts_.env, "", 0);
     bucket::fetcher reader(parts_.env.loop, parts_.client, nothing_kept, ~0ULL);
     CO_TRY_LET(holding,
@@ -165,7 +158,7 @@ env::awaitable<result<bool>> bucket_eraser::check(const suspect_object& suspect)
   if (holding) {
     ledger_.note_holding(key);
   } else {
-    ledger_.note_clean(key, concern);
+    ledger_.note_passed(key, marks);
   }
   co_return holding;
 }
@@ -192,7 +185,7 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
                       {{"old", old.key()}, {"new", heir_key}});
   ledger_.note_replaced(old.key(), heir ? heir->hash : ulid());
   if (!heir) co_return result<>();
-  ledger_.note_free_of(heir_key, listed_in_hour_of(*listed, old));
+  ledger_.note_passed(heir_key, {bucket::mark_of_hour(*listed, old.name.where.window), {}});
   co_await parts_.cache.forget(heir_key);
   co_return co_await parts_.index.refresh_day(old.cluster, bucket::day_of(old.name.where.window));
 }

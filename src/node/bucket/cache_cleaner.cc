@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/bucket/week_builder.h"
+#include "oklog/erasure/erasure_set.h"
 
 namespace oklog::node {
 namespace {

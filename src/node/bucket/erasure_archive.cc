@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/env/repeat.h"
+#include "oklog/erasure/erasure_set.h"
 
 namespace oklog::node {
 namespace {
@@ -67,10 +68,10 @@ env::awaitable<result<>> erasure_archive::write_missing() {
 
 // Rule B12: only lists that this one includes are deleted, so two stores cannot undo each other.
 env::awaitable<result<>> erasure_archive::write(ulid cluster, erasure_ptr what) {
-  const bucket::erasure_name name = bucket::name_erasure(what->id, *what->list);
+  const bucket::erasure_name name = bucket::name_erasure(what->facts.id, *what->list);
   std::vector<bucket::erasure_name> shorter;
-  for (auto at = stored_.lower_bound({what->id, 0, 0, {}});
-       at != stored_.end() && at->id == what->id; ++at) {
+  for (auto at = stored_.lower_bound({what->facts.id, 0, 0, {}});
+       at != stored_.end() && at->id == what->facts.id; ++at) {
     if (*at != name) shorter.push_back(*at);
   }
   CO_TRY(co_await bucket::write_erasure(parts_.env, parts_.client, cluster, what));

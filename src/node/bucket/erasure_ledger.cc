@@ -79,9 +79,10 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
   for (const bucket::seen_object& seen : day.objects) {
     bucket::object_concern concern = concerns.of(seen);
     if (!concern.any()) continue;
-    const auto stage = stage_of(cluster, day, seen.name, concern);
+    const bucket::erasure_marks passed = passed_by(cluster, day, seen.name, concern.marks);
+    const auto stage = stage_of(cluster, day, seen.name, passed.covers(concern.marks));
     if (!stage) continue;
-    suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named};
+    suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named, passed};
     if (state_in_force(day, seen.name) == bucket::object_state::merged) {
       const bucket::list_entry* heir = day.heir_of(*day.entry(seen.name));
       suspect.merged_into = heir != nullptr ? heir->object.name.hash : ulid();
@@ -90,20 +91,23 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
   }
 }
 
+// By its day list, or by this store's findings where those are the wanted ones.
+bucket::erasure_marks erasure_ledger::passed_by(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, const bucket::erasure_marks& wanted) const {
+  const bucket::list_entry* entry = day.entry(name);
+  bucket::erasure_marks passed = entry != nullptr ? marks_of(*entry) : bucket::erasure_marks();
+  const finding* found = finding_of(bucket::key_of(cluster, name));
+  if (found != nullptr && found->passed.free_of == wanted.free_of) passed.free_of = wanted.free_of;
+  if (found != nullptr && found->passed.asked == wanted.asked) passed.asked = wanted.asked;
+  return passed;
+}
+
 // Nothing if it is clean.
-std::optional<object_stage> erasure_ledger::stage_of(const ulid& cluster,
-                                                     const bucket::stored_day& day,
-                                                     const bucket::object_name& name,
-                                                     const bucket::object_concern& concern) const {
+std::optional<object_stage> erasure_ledger::stage_of(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, bool passed_all) const {
   const bucket::object_state state = state_in_force(day, name);
   if (state == bucket::object_state::erased) return object_stage::replaced;
-  const ulid mark = concern.mark();
-  const bucket::list_entry* entry = day.entry(name);
   const finding* found = finding_of(bucket::key_of(cluster, name));
   const bool holding = found != nullptr && found->holding;
-  const bool clean = (entry != nullptr && entry->checked == mark) ||
-                     (found != nullptr && found->clean_mark == mark);
-  if (clean && !holding) return std::nullopt;
+  if (passed_all && !holding) return std::nullopt;
   if (state == bucket::object_state::expired) return object_stage::expiring;
   if (state == bucket::object_state::given_up) return object_stage::unreadable;
   if (heir_of(cluster, day, name)) return object_stage::replaced;
@@ -141,28 +145,19 @@ std::optional<ulid> erasure_ledger::heir_of(const ulid& cluster, const bucket::s
   return stands ? found->heir : std::nullopt;
 }
 
-void erasure_ledger::note_clean(const std::string& key, const bucket::object_concern& concern) {
-  findings_[key] = {concern.listed, concern.mark(), false, false, {}};
+void erasure_ledger::note_passed(const std::string& key, const bucket::erasure_marks& marks) {
+  findings_[key] = {marks, false, false, {}};
   survey_.reset();
 }
 
 void erasure_ledger::note_holding(const std::string& key) {
-  findings_[key] = {{}, {}, false, true, {}};
+  findings_[key] = {{}, false, true, {}};
   survey_.reset();
 }
 
 void erasure_ledger::note_replaced(const std::string& key, const ulid& heir) {
-  findings_[key] = {{}, {}, false, true, heir};
+  findings_[key] = {{}, false, true, heir};
   survey_.reset();
-}
-
-void erasure_ledger::note_free_of(const std::string& key, const set_digest& listed) {
-  findings_[key].free_of = listed;
-}
-
-bool erasure_ledger::is_free_of(const std::string& key, const set_digest& listed) const {
-  const finding* found = finding_of(key);
-  return listed.count == 0 || (found != nullptr && found->free_of == listed);
 }
 
 void erasure_ledger::note_week(const std::string& folder,
@@ -195,18 +190,18 @@ bool erasure_ledger::add_news(const bucket::stored_day& day, bucket::list_news& 
     const bucket::list_entry* entry = day.entry(seen.name);
     if (const auto heir = heir_of(news.cluster, day, seen.name)) {
       news.erased[seen.name] = *heir;
-    } else if (found->clean_mark != ulid() && !found->mark_written &&
-               (entry == nullptr || entry->checked != found->clean_mark)) {
-      news.checked[seen.name] = found->clean_mark;
+    } else if (!found->holding && !found->written &&
+               (entry == nullptr || !marks_of(*entry).covers(found->passed))) {
+      news.checked[seen.name] = found->passed;
     }
   }
   return !news.erased.empty() || !news.checked.empty();
 }
 
 void erasure_ledger::note_written(const bucket::list_news& news) {
-  for (const auto& [name, mark] : news.checked) {
+  for (const auto& [name, marks] : news.checked) {
     const auto at = findings_.find(bucket::key_of(news.cluster, name));
-    if (at != findings_.end() && at->second.clean_mark == mark) at->second.mark_written = true;
+    if (at != findings_.end() && at->second.passed == marks) at->second.written = true;
   }
 }
 

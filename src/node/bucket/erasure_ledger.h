@@ -30,6 +30,7 @@ struct suspect_object {
   bucket::object_concern concern;
   object_stage stage = object_stage::unchecked;
   bool day_has_list = false;
+  bucket::erasure_marks passed = {};  // the checks that need not be repeated
   std::optional<ulid> merged_into = {};  // the hash of the live object that has all its records
 
   bool concerns(const erasure_in_force& e) const;
@@ -60,14 +61,11 @@ class erasure_ledger {
   // The same value as long as nothing changes.
   survey_ptr survey() const;
 
-  // An object has none of these listed records, and its questions match nothing more.
-  void note_clean(const std::string& key, const bucket::object_concern& concern);
+  // An object has passed these checks.
+  void note_passed(const std::string& key, const bucket::erasure_marks& marks);
   void note_holding(const std::string& key);
   // `heir`: the hash of the object that has its other records; zero if there are none.
   void note_replaced(const std::string& key, const ulid& heir);
-  // An object was made without the listed records of that digest.
-  void note_free_of(const std::string& key, const set_digest& listed);
-  bool is_free_of(const std::string& key, const set_digest& listed) const;
   void note_week(const std::string& folder, std::vector<bucket::object_name> objects);
   // A week whose head is damaged.
   void note_unknown_week(const std::string& folder);
@@ -85,9 +83,8 @@ class erasure_ledger {
 
  private:
   struct finding {
-    set_digest free_of;
-    ulid clean_mark;
-    bool mark_written = false;
+    bucket::erasure_marks passed;
+    bool written = false;  // to a day list
     bool holding = false;
     std::optional<ulid> heir;
   };
@@ -95,9 +92,9 @@ class erasure_ledger {
   const finding* finding_of(const std::string& key) const;
   std::optional<ulid> heir_of(const ulid& cluster, const bucket::stored_day& day,
                               const bucket::object_name& name) const;
+  bucket::erasure_marks passed_by(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, const bucket::erasure_marks& wanted) const;
   std::optional<object_stage> stage_of(const ulid& cluster, const bucket::stored_day& day,
-                                       const bucket::object_name& name,
-                                       const bucket::object_concern& concern) const;
+                                       const bucket::object_name& name, bool passed_all) const;
   void add_day(erasure_survey& to, const ulid& cluster, const bucket::stored_day& day) const;
   void add_weeks(erasure_survey& to) const;
 

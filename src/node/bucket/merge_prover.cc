@@ -18,7 +18,7 @@ bool is_live_and_there(const bucket::stored_day& day, const bucket::object_name&
 
 std::optional<bucket::object_name> merge_prover::name_on_disk(const partition& where) const {
   const auto held = parts_.store.log().describe(where);
-  if (!held || held->damaged) return std::nullopt;
+  if (!held || held->damaged || held->unchecked) return std::nullopt;
   return bucket::name_object(where, held->digest, held->labels.value_or(set_digest()));
 }
 
@@ -58,8 +58,9 @@ std::vector<merge_prover::comparison> merge_prover::due_comparisons(
 env::awaitable<result<>> merge_prover::compare(comparison what) {
   const partition where = what.whole.where;
   if (name_on_disk(where) != what.whole) co_return result<>();
+  const erased_ptr listed = parts_.erasures.in_force()->listed;
   const result<bool> held = co_await bucket::is_contained(parts_.env, parts_.client, what.part,
-                                                          parts_.store.log().sound_members(where));
+                                                          parts_.store.log().sound_members(where), listed);
   if (!held) {
     const errc code = held.error().code;
     if (code == errc::unavailable || code == errc::cancelled) co_return held.error();

@@ -52,7 +52,7 @@ void upload_plan::look_at(const bucket::contents& known, const catalogue_partiti
   }
   if (!going && (p.releasing || uploaded_today(known, name))) return;
   add_to_backlog(work.backlog, p, ledger_.is_asked_for(p.where));
-  if (!going && !p.settled) return;
+  if (!going && (!p.settled || p.unchecked)) return;
   const auto before = wishes_.find(p.where);
   const bool same = before != wishes_.end() && before->second.name == name;
   const wish w = same ? before->second : wish{name, parts_.env.clock.boot()};
@@ -66,7 +66,8 @@ upload_plan::urgency upload_plan::urgency_of(const catalogue_partition& p) const
   const bucket::timing& times = parts_.options.timing;
   const wall_time end = bucket::start_of_window(p.where.window + 1);
   const duration age = parts_.env.clock.now() - end;
-  if (age < times.upload_after) return urgency::none;
+  // A partition of only erased records waits to be removed from the disk.
+  if (age < times.upload_after || p.digest.count == 0) return urgency::none;
   const store_log& log = parts_.store.log();
   const keep_time keep = keep_time_of(p.topics, log.rules());
   if (keep.bucket == duration::zero()) return urgency::none;

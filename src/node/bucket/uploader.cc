@@ -92,7 +92,8 @@ env::awaitable<bool> uploader::upload_all(const upload_work& work, boot_time unt
 }
 
 env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
-  const partition_segments segments = segments_of(parts_.store.log(), p.where);
+  partition_segments segments = segments_of(parts_.store.log(), p.where);
+  segments.erased = parts_.erasures.in_force()->listed;  // rule E6
   // Another store may have done it: listings show old days only once a day.
   const bucket::object_name expected = ledger_.name_of(p);
   CO_TRY_LET(const bool done_before, co_await is_there(expected, p.bytes));
@@ -102,6 +103,7 @@ env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
   const ulid unique{env.random.next() >> 3, env.random.next()};
   const auto make = [&] { return make_partition_file(env.fs, dir, unique, segments); };
   CO_TRY_LET(partition_file file, co_await env::offload(env.loop, make, env::lane::search));
+  if (!file.file) co_return result<>{};
   if (const auto whole = undamaged_object(p.where, file)) {
     ledger_.note_merged(p, *whole, 0);
     co_return result<>{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/coverage/query_floors.h"
+#include "oklog/bucket/object_concern.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/store/context.h"
 
@@ -122,6 +123,20 @@ bool bucket_holder::has_expired(const bucket::stored_object& object) const {
   const bucket::day_ptr day = cluster->day(number);
   const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr;
   return entry != nullptr && entry->state == bucket::object_state::expired;
+}
+
+bool bucket_holder::was_erased_whole(const bucket::stored_object& object) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
+  if (cluster == nullptr) return false;
+  const partition& where = object.name.where;
+  const bucket::day_ptr day = cluster->day(bucket::day_of(where.window));
+  if (const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr) {
+    return entry->state == bucket::object_state::erased && entry->merged_into == ulid();
+  }
+  // No list has named it, and nothing has taken its place.
+  return !object.listed && known->objects_of(where).empty() &&
+         bucket::meets_hours(*parts_.erasures.in_force()->listed, where.window, where.window);
 }
 
 bool bucket_holder::is_needed_for(const query& q) const {

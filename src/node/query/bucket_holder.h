@@ -43,6 +43,8 @@ class bucket_holder {
                                            const cluster::roster& who) const;
   // Whether the day lists say that it is past its time.
   bool has_expired(const bucket::stored_object& object) const;
+  // Whether it was deleted because all its records are erased (rule E15).
+  bool was_erased_whole(const bucket::stored_object& object) const;
 
   // For a node that is alone: whether its own disk is not enough for that query.
   bool is_needed_for(const query& q) const;

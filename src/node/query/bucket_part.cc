@@ -87,6 +87,12 @@ std::unique_ptr<bucket::object_search> bucket_part::search(
                                                  std::min(memory_, bucket::search_memory_default));
 }
 
+// The query may be older than the listing from which this node has learned a list (rule E12).
+void bucket_part::hide_erased(query& q) const {
+  const erased_ptr listed = visit_.parts().erasures.in_force()->listed;
+  if (!listed->empty()) q.erased = listed;
+}
+
 // From the day lists: an estimate costs no request.
 env::awaitable<query_stats> bucket_part::estimate(api::part_ask what) const {
   query_stats stats;
@@ -100,6 +106,7 @@ env::awaitable<query_stats> bucket_part::estimate(api::part_ask what) const {
 
 env::awaitable<result<answer_summary>> bucket_part::give(api::part_ask what, batch_sink& to) {
   if (what.partitions.empty()) co_return answer_summary();
+  hide_erased(what.q);
   const env::environment env = visit_.parts().env;
   std::vector<std::unique_ptr<bucket::object_search>> searches;
   const supply_maker supply = [&](const query& q) {
@@ -119,6 +126,7 @@ env::awaitable<result<answer_summary>> bucket_part::give(api::part_ask what, bat
 
 env::awaitable<api::near_answer> bucket_part::give_near(api::part_ask what,
                                                         std::vector<neighbour_ask> asks) {
+  hide_erased(what.q);
   const auto around = search(what.q, objects_of(what.partitions));
   auto finding = around->find_near(std::move(asks), api::near_bytes_max);
   bucket::found_neighbours found = co_await std::move(finding);
@@ -143,6 +151,7 @@ void bucket_part::keep_newest(std::vector<bucket::object_ptr>& objects) {
 env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::string name) {
   std::vector<bucket::object_ptr> objects = objects_of(what.partitions);
   keep_newest(objects);
+  hide_erased(what.q);
   const auto counted = search(what.q, std::move(objects));
   said_costs said;
   auto finding = costs_of_objects(*counted, what.streams, std::move(name), said);

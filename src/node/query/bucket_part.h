@@ -37,6 +37,7 @@ class bucket_part final : public own_part {
   std::vector<bucket::object_ptr> objects_of(const std::vector<partition>& which) const;
   std::unique_ptr<bucket::object_search> search(const query& q,
                                                 std::vector<bucket::object_ptr> objects) const;
+  void hide_erased(query& q) const;
   void keep_newest(std::vector<bucket::object_ptr>& objects);
 
   bucket_visit& visit_;

@@ -63,6 +63,7 @@ env::awaitable<void> bucket_visit::excuse_expired(bucket::object_search& search)
       // If this fails, the object counts as lost.
       (void)co_await index.refresh_day(object->cluster, day);
     }
+    if (holder_.was_erased_whole(*object)) search.excuse(object);
     if (!holder_.has_expired(*object)) continue;
     search.excuse(object);
     covered_.since = std::max(covered_.since, std::optional(bucket::start_of_window(window + 1)));
