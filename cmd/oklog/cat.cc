@@ -64,7 +64,8 @@ class segment_printer {
 
  private:
   // False if the bucket is away. A key may be allowed to read an object, but not to list the lists.
-  bool learn_erased(const std::string& url, object_input& objects, const std::vector<std::string>& keys) {
+  bool learn_erased(const std::string& url, object_input& objects,
+                    const std::vector<std::string>& keys) {
     erased_.reset();
     const auto read = objects.erased(keys);
     if (!read && objects.away()) {
@@ -72,7 +73,8 @@ class segment_printer {
       return false;
     }
     if (!read) {
-      report(url + ": erased lines may be shown, since their lists cannot be read: " + read.error().what);
+      report(url +
+             ": erased lines may be shown, since their lists cannot be read: " + read.error().what);
       return true;
     }
     for (const std::string& why : read->unreadable) report(why);
@@ -130,7 +132,8 @@ class segment_printer {
     if (output_ == cat_output::safe_lines) return write(printable_lines(records.text()));
     // The form of an ingest segment allows any topics and times in any order.
     if (written_ == 0 && !write(file_header(segment_kind::ingest))) return false;
-    std::string bytes = as_text.empty() ? encode_block(records, block_compression_level).bytes : std::string(as_text);
+    std::string bytes = as_text.empty() ? encode_block(records, block_compression_level).bytes
+                                        : std::string(as_text);
     place_block(bytes, written_, written_);
     return write(bytes);
   }

@@ -2,7 +2,8 @@
 
 namespace oklog::bucket {
 
-result<std::unique_ptr<env::file>> make_nameless_file(env::filesystem& fs, const std::string& dir, const std::string& name) {
+result<std::unique_ptr<env::file>> make_nameless_file(env::filesystem& fs, const std::string& dir,
+                                                      const std::string& name) {
   const std::string path = dir + "/" + name;
   TRY(fs.make_dirs(dir));
   auto file = fs.create(path);

@@ -9,6 +9,7 @@
 namespace oklog::bucket {
 
 // It has `name` for a moment.
-result<std::unique_ptr<env::file>> make_nameless_file(env::filesystem& fs, const std::string& dir, const std::string& name);
+result<std::unique_ptr<env::file>> make_nameless_file(env::filesystem& fs, const std::string& dir,
+                                                      const std::string& name);
 
 }  // namespace oklog::bucket

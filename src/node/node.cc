@@ -103,8 +103,8 @@ env::awaitable<result<>> process::impl::open() {
   co_await open_columns();
   co_await disk_.look();
   if (storer_ && config_.st.bucket.on()) {
-    bucket_ =
-        std::make_unique<bucket_services>(env_, *storer_, members_, *erasures_, *formats_, disk_, registry_);
+    bucket_ = std::make_unique<bucket_services>(env_, *storer_, members_, *erasures_, *formats_,
+                                                disk_, registry_);
   }
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);

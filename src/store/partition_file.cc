@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "oklog/segment/joined_segment.h"
+#include "oklog/store/listed_records.h"
 #include "store/column_maker.h"
 #include "store/piece_writer.h"
 #include "store/topic_merge.h"
@@ -58,9 +59,10 @@ struct readable_part {
   }
 };
 
-// Returns the digest of the records that were there twice.
-result<set_digest> merge_readable(readable_part& from, const partition& where, piece_writer& to) {
-  const merge_target target{where, ulid_max, &to, &to};
+// Returns the digest of the records that were there twice, or are listed.
+result<set_digest> merge_readable(readable_part& from, const partition& where,
+                                  const erased_ptr& listed, piece_writer& to) {
+  const merge_target target{where, ulid_max, &to, &to, listed.get()};
   merge_counts counts;
   for (auto& [topic, blocks] : from.blocks) {
     std::stable_sort(blocks.begin(), blocks.end(), [](const topic_block& a, const topic_block& b) {
@@ -70,6 +72,7 @@ result<set_digest> merge_readable(readable_part& from, const partition& where, p
     TRY(merge.run());
   }
   TRY(to.finish());
+  counts.dropped.add(counts.erased);
   return counts.dropped;
 }
 
@@ -96,8 +99,12 @@ result<partition_file> file_by_merge(env::filesystem& fs, const std::string& dir
   // The file is staged, because it is for no store.
   const piece_placement staged{[&any](const partition&) { return any->footer.write_set; }, "none"};
   piece_writer writer(fs, dir, ids, ~0ULL, staged, readable.labels, maker ? &*maker : nullptr);
-  const auto dropped = merge_readable(readable, any->footer.partition, writer);
+  const auto dropped = merge_readable(readable, any->footer.partition, of.erased, writer);
   if (!dropped) return writer.abandon(dropped.error());
+  if (writer.published().empty()) {
+    if (dropped->count + readable.lost_records == readable.digest.count) return partition_file();
+    return fail(errc::corruption, "records are missing from its blocks");
+  }
   const auto opened = open_published(fs, dir, writer.published());
   if (!opened) return writer.abandon(opened.error());
   TRY(fs.remove(opened->front()->file->path));  // it stays readable while it is open
@@ -111,6 +118,15 @@ result<partition_file> file_by_merge(env::filesystem& fs, const std::string& dir
   return made;
 }
 
+result<bool> has_erased_records(const partition_segments& of) {
+  for (const segment_ptr& s : of.sound) {
+    if (!of.erased || s->file->erased.is_clean(of.erased)) continue;
+    TRY_LET(const auto held, find_listed(*s, *of.erased));
+    if (held.records.count > 0) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 result<partition_file> make_partition_file(env::filesystem& fs, const std::string& dir, ulid unique,
@@ -122,7 +138,9 @@ result<partition_file> make_partition_file(env::filesystem& fs, const std::strin
     s->file->doubt();
     return with_context(s->name, checked.error());
   }
-  if (!of.damaged.empty() || !can_join(of.sound)) return file_by_merge(fs, dir, unique, of);
+  TRY_LET(const bool erasing, has_erased_records(of));
+  if (erasing || !of.damaged.empty() || !can_join(of.sound))
+    return file_by_merge(fs, dir, unique, of);
   if (of.sound.size() == 1) return file_of_segment(of.sound.front());
   return file_of_parts(of.sound);
 }

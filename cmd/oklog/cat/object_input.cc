@@ -40,7 +40,10 @@ env::awaitable<int> keep_answer(env::awaitable<result<T>> request, result<T>& ou
 }  // namespace
 
 object_input::object_input(env::real_world& world, bucket::client_options options)
-    : world_(world), one_(take_object_name(options.where)), options_(std::move(options)), client_(world.env(), options_) {}
+    : world_(world),
+      one_(take_object_name(options.where)),
+      options_(std::move(options)),
+      client_(world.env(), options_) {}
 
 template <class T>
 result<T> object_input::wait_for(env::awaitable<result<T>> request) {
@@ -67,7 +70,8 @@ result<bucket::erased_in_bucket> object_input::erased(const std::vector<std::str
   std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> windows;  // by the nodes' prefix
   for (const std::string& key : keys) {
     const std::string& folder = options_.where.prefix;
-    const auto object = place_of_object(folder.empty() ? key : std::string(folder).append("/").append(key));
+    const auto object =
+        place_of_object(folder.empty() ? key : std::string(folder).append("/").append(key));
     if (!object) continue;
     auto& [first, last] = windows.try_emplace(object->first, object->second, 0).first->second;
     first = std::min(first, object->second);

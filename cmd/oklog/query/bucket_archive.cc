@@ -68,7 +68,7 @@ class bucket_source final : public archive_source {
   }
 
   env::awaitable<archive_answer> search(const query& asked, const answer_taker& take,
- time_histogram* counts) override {
+                                        time_histogram* counts) override {
     query q = asked;
     q.erased = erased_;
     bucket::object_search objects(env_, fetcher_, q, objects_, weeks_, bucket_search_memory);

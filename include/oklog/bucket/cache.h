@@ -28,8 +28,8 @@ class cache {
                            std::uint64_t object_bytes = 0);
   // All ranges of that object: they failed their checks, or it was written again.
   env::awaitable<void> forget(std::string key);
-  // Deletes the ranges of all other objects (rule E10). `keys`: their xxh3_128(); outlives the call.
-  // Error: a file could not be deleted, now or earlier; each call tries again.
+  // Deletes the ranges of all other objects (rule E10). `keys`: their xxh3_128(); outlives the
+  // call. Error: a file could not be deleted, now or earlier; each call tries again.
   env::awaitable<result<>> keep_only(const std::set<hash128>& keys);
   bool has(std::string_view key) const;
   // Shrinks if the disk is short of room. put() does that too; call this now and then.

@@ -14,6 +14,7 @@ namespace oklog::bucket {
 // `listed` count as held (rule E8); it may be null. Reads the object about a
 // megabyte at a time. Errors: those of the client; corruption and io, of either side.
 env::awaitable<result<bool>> is_contained(env::environment env, client& from, stored_object object,
-                                          std::vector<segment_ptr> segments, erased_ptr listed = nullptr);
+                                          std::vector<segment_ptr> segments,
+                                          erased_ptr listed = nullptr);
 
 }  // namespace oklog::bucket

@@ -25,7 +25,8 @@ struct list_news {
   std::map<object_name, std::uint64_t> lost_records = {};
   // Objects whose records were all found in the object of their partition with that hash.
   std::map<object_name, ulid> contained = {};
-  // Objects with erased records, and the hash of the object that has the others; zero: none is left.
+  // Objects with erased records, and the hash of the object that has the others; zero: none is
+  // left.
   std::map<object_name, ulid> erased = {};
   std::map<object_name, erasure_marks> checked = {};  // those from which erasures take nothing
   std::function<object_age(const stored_object&)> age = {};  // null: unknown

@@ -53,7 +53,8 @@ struct checked_week {
 env::awaitable<result<checked_week>> check_week(env::environment env, fetcher& from, week_job job);
 // Those whose filters it has, by its head. Errors: those of the fetcher; corruption; conflict, if a
 // newer version wrote it.
-env::awaitable<result<std::vector<object_name>>> objects_of_week(env::environment env, fetcher& from, stored_week week);
+env::awaitable<result<std::vector<object_name>>> objects_of_week(env::environment env,
+                                                                 fetcher& from, stored_week week);
 // All that it may have.
 std::vector<std::string> keys_of_week(const stored_week& week);
 

@@ -1,7 +1,8 @@
 // A partition as one store segment, which is what a bucket gets. Blocking.
 //
 // One sound segment is that file already, and segments that do not overlap are joined while they
-// are read: neither needs room on the disk. Only a partition with overlaps, damage or erased records is merged, into a temporary file.
+// are read: neither needs room on the disk. Only a partition with overlaps, damage or erased
+// records is merged, into a temporary file.
 #pragma once
 
 #include <memory>

@@ -32,8 +32,7 @@ query question_as_search(const erasure_in_force& e) {
 }
 
 env::awaitable<result<>> add_late_of_span(env::environment env, object_search& search,
-                                          search_span span,
-                                          std::vector<record_key>& found) {
+                                          search_span span, std::vector<record_key>& found) {
   scan_options options;
   options.as_records = true;
   scan s(std::move(span.q), std::move(span.blocks), std::move(options));

@@ -98,7 +98,8 @@ struct enum_words {
     return at != words.end();
   }
 };
-constexpr enum_words<object_state, 5> state_words{{"merged", "live", "given_up", "erased", "expired"}};
+constexpr enum_words<object_state, 5> state_words{
+    {"merged", "live", "given_up", "erased", "expired"}};
 constexpr enum_words<list_gap, 3> gap_words{{"none", "open", "accepted"}};
 
 std::uint64_t version_of(const day_list& list) {

@@ -160,9 +160,9 @@ day_list next_list(const stored_day& day, const list_news& news) {
   mark_damaged(entries, day, news);
   for (auto& [name, entry] : entries) {
     if (const auto at = news.checked.find(name); at != news.checked.end()) {
- entry.object.free_of = at->second.free_of;
- entry.asked = at->second.asked;
- }
+      entry.object.free_of = at->second.free_of;
+      entry.asked = at->second.asked;
+    }
     mark_age(entry, day, news);
     if (news.accept_loss) accept_losses(entry, day);
     next.entries.push_back(std::move(entry));

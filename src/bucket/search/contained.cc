@@ -14,7 +14,8 @@ constexpr std::size_t compared_hashes_at_once = 100'000;
 
 // Blocking. Adds the records of the blocks to `seen`.
 result<bool> hold_blocks(const std::vector<segment_ptr>& segments,
-                         const std::vector<block_ref>& blocks, const erased_ptr& listed, set_digest& seen) {
+                         const std::vector<block_ref>& blocks, const erased_ptr& listed,
+                         set_digest& seen) {
   for (const block_ref& block : blocks) {
     std::set<hash128> erased;
     if (listed) {

@@ -52,7 +52,8 @@ env::awaitable<void> cost_search::visit_one(const object_ptr& object, const visi
 }
 
 // Rule E5: the figures of a footer include the erased lines that are still in the object.
-env::awaitable<void> cost_search::note_erased(const object_ptr& object, const segment_ptr& segment, erased_memo& memo) {
+env::awaitable<void> cost_search::note_erased(const object_ptr& object, const segment_ptr& segment,
+                                              erased_memo& memo) {
   if (!q_.erased) co_return;
   if (is_free_of(*object, q_.erased)) {
     memo.note_file(q_.erased, segment->footer.min, segment->footer.max, {});
@@ -72,8 +73,7 @@ env::awaitable<void> cost_search::add_costs(const object_ptr& object, const segm
   all.add(finder.costs());
 }
 
-env::awaitable<void> cost_search::add_streams(const object_ptr& object,
-                                              const segment_ptr& segment,
+env::awaitable<void> cost_search::add_streams(const object_ptr& object, const segment_ptr& segment,
                                               const histogram_axis& axis, stream_costs& all) {
   std::vector<byte_range> misses;
   probed_segment probe(*segment, misses);

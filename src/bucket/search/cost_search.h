@@ -26,7 +26,8 @@ class cost_search {
   using visitor = std::function<env::awaitable<void>(const object_ptr&, const segment_ptr&)>;
   env::awaitable<void> visit_all(const visitor& visit);
   env::awaitable<void> visit_one(const object_ptr& object, const visitor& visit);
-  env::awaitable<void> note_erased(const object_ptr& object, const segment_ptr& segment, erased_memo& memo);
+  env::awaitable<void> note_erased(const object_ptr& object, const segment_ptr& segment,
+                                   erased_memo& memo);
   env::awaitable<void> add_costs(const object_ptr& object, const segment_ptr& segment,
                                  line_costs& all);
   env::awaitable<void> add_streams(const object_ptr& object, const segment_ptr& segment,

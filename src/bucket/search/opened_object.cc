@@ -88,7 +88,8 @@ env::awaitable<void> opened_object::fetch(std::vector<block_ref*> blocks) {
   if (!blocks.empty()) co_await fetch_anew(blocks);
 }
 
-env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& memo, bool until_first) {
+env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& memo,
+                                                bool until_first) {
   const std::size_t count = segment_->footer.blocks.size();
   std::size_t at_once = until_first ? 1 : erased_blocks_at_once_max;
   bool any = false;
@@ -106,7 +107,8 @@ env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& 
     for (block_ref& block : blocks) {
       if (block.records == 0) continue;
       const auto look = [&] { return find_erased_lines(block, listed); };
-      result<erased_lines> lines = co_await env::offload(reader_.env().loop, look, env::lane::search);
+      result<erased_lines> lines =
+          co_await env::offload(reader_.env().loop, look, env::lane::search);
       if (!lines) give_up(block, lines.error());
       if (!lines) continue;
       any = any || !lines->empty();

@@ -210,7 +210,8 @@ env::awaitable<result<built_week>> build_week(env::environment env, client& to, 
   co_return built;
 }
 
-env::awaitable<result<std::vector<object_name>>> objects_of_week(env::environment env, fetcher& from, stored_week week) {
+env::awaitable<result<std::vector<object_name>>> objects_of_week(env::environment env,
+                                                                 fetcher& from, stored_week week) {
   CO_TRY_LET(const week_head head, co_await read_week_head(env, from, week));
   std::vector<object_name> names;
   names.reserve(head.objects.size());

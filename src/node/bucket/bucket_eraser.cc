@@ -64,7 +64,8 @@ std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_survey& sur
   std::set<std::string> open;
   std::vector<job> due;
   for (const suspect_object& suspect : survey.objects) {
-    if (suspect.stage != object_stage::unchecked && suspect.stage != object_stage::holding) continue;
+    if (suspect.stage != object_stage::unchecked && suspect.stage != object_stage::holding)
+      continue;
     const std::string key = suspect.object->key();
     open.insert(key);
     const bool our_turn = due_.waited(key) >= patience;
@@ -173,8 +174,8 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
     co_return fail(errc::unavailable, "this store may not change the bucket at the moment");
   }
   if (disk_.merge_room() < 2 * old.bytes) {
-    co_return fail(errc::no_space,
-                   "the store's disk needs room for temporary files of " + bytes_text(2 * old.bytes));
+    co_return fail(errc::no_space, "the store's disk needs room for temporary files of " +
+                                       bytes_text(2 * old.bytes));
   }
   const erased_ptr listed = parts_.erasures.in_force()->listed;
   CO_TRY_LET(const std::optional<bucket::object_name> heir,

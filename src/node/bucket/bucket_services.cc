@@ -27,8 +27,8 @@ std::string cache_dir_of(const storer& store) {
 
 class bucket_services::impl {
  public:
-  impl(env::environment env, storer& store, const membership& members, erasure_keeper& erasures, new_formats& formats,
-       const disk_watch& disk, metrics_registry& registry)
+  impl(env::environment env, storer& store, const membership& members, erasure_keeper& erasures,
+       new_formats& formats, const disk_watch& disk, metrics_registry& registry)
       : options_(store.options().bucket),
         formats_(formats),
         client_(env, options_.client),
@@ -52,7 +52,7 @@ class bucket_services::impl {
         uploader_(parts_, ledger_, watch_),
         report_(parts_, watch_, uploader_, formats, disk),
         weeks_(parts_, disk, cache_dir_of(store)),
- eraser_(parts_, erased_, lists_, disk, {cache_dir_of(store), store.options().log.path}) {
+        eraser_(parts_, erased_, lists_, disk, {cache_dir_of(store), store.options().log.path}) {
     erasures.add_place(remains_);
     erasures.add_place(cleaner_);
     store.log().set_bucket(&ledger_, options_.keep);
@@ -118,8 +118,8 @@ class bucket_services::impl {
 };
 
 bucket_services::bucket_services(env::environment env, storer& store, const membership& members,
-erasure_keeper& erasures, new_formats& formats, const disk_watch& disk,
-                                 metrics_registry& registry)
+                                 erasure_keeper& erasures, new_formats& formats,
+                                 const disk_watch& disk, metrics_registry& registry)
     : impl_(std::make_unique<impl>(env, store, members, erasures, formats, disk, registry)) {}
 
 bucket_services::~bucket_services() = default;

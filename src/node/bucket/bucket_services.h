@@ -17,7 +17,8 @@ class bucket_services {
   // All outlive it. From here on the store deletes only what the bucket has (rule B3).
   // REQUIRES: the store is open and not started, and its options name a bucket.
   bucket_services(env::environment env, storer& store, const membership& members,
-                  erasure_keeper& erasures, new_formats& formats, const disk_watch& disk, metrics_registry& registry);
+                  erasure_keeper& erasures, new_formats& formats, const disk_watch& disk,
+                  metrics_registry& registry);
   ~bucket_services();
 
   const bucket_parts& parts() const;

@@ -15,7 +15,7 @@ constexpr std::size_t sweeps_a_round = 50;
 
 bucket_sweeper::bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased)
     : parts_(parts),
- erased_(erased),
+      erased_(erased),
       due_(parts.env.clock),
       deleted_(parts.registry.make_counter(
           "oklog_bucket_deleted_total",

@@ -26,7 +26,7 @@ class cache_cleaner final : public erasure_place {
   const bucket_parts& parts_;
   const erasure_ledger& ledger_;
   const boot_time started_;
-  survey_ptr survey_;          // from which harmless_ was made
+  survey_ptr survey_;           // from which harmless_ was made
   std::set<hash128> harmless_;  // hashes of keys
   erasures_ptr cleaned_for_;
   std::string failure_;

@@ -82,7 +82,8 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
     const bucket::erasure_marks passed = passed_by(cluster, day, seen.name, concern.marks);
     const auto stage = stage_of(cluster, day, seen.name, passed.covers(concern.marks));
     if (!stage) continue;
-    suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named, passed};
+    suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named,
+                           passed};
     if (state_in_force(day, seen.name) == bucket::object_state::merged) {
       const bucket::list_entry* heir = day.heir_of(*day.entry(seen.name));
       suspect.merged_into = heir != nullptr ? heir->object.name.hash : ulid();
@@ -92,7 +93,9 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
 }
 
 // By its day list, or by this store's findings where those are the wanted ones.
-bucket::erasure_marks erasure_ledger::passed_by(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, const bucket::erasure_marks& wanted) const {
+bucket::erasure_marks erasure_ledger::passed_by(const ulid& cluster, const bucket::stored_day& day,
+                                                const bucket::object_name& name,
+                                                const bucket::erasure_marks& wanted) const {
   const bucket::list_entry* entry = day.entry(name);
   bucket::erasure_marks passed = entry != nullptr ? marks_of(*entry) : bucket::erasure_marks();
   const finding* found = finding_of(bucket::key_of(cluster, name));
@@ -102,7 +105,10 @@ bucket::erasure_marks erasure_ledger::passed_by(const ulid& cluster, const bucke
 }
 
 // Nothing if it is clean.
-std::optional<object_stage> erasure_ledger::stage_of(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, bool passed_all) const {
+std::optional<object_stage> erasure_ledger::stage_of(const ulid& cluster,
+                                                     const bucket::stored_day& day,
+                                                     const bucket::object_name& name,
+                                                     bool passed_all) const {
   const bucket::object_state state = state_in_force(day, name);
   if (state == bucket::object_state::erased) return object_stage::replaced;
   const finding* found = finding_of(bucket::key_of(cluster, name));
@@ -205,8 +211,8 @@ void erasure_ledger::note_written(const bucket::list_news& news) {
   }
 }
 
-std::vector<bucket::garbage> erasure_ledger::unlisted_garbage(
-    const bucket::stored_cluster& cluster, const bucket::stored_day& day) const {
+std::vector<bucket::garbage> erasure_ledger::unlisted_garbage(const bucket::stored_cluster& cluster,
+                                                              const bucket::stored_day& day) const {
   std::vector<bucket::garbage> found;
   if (findings_.empty() || cluster.id != parts_.index.cluster()) return found;
   // A list that is being written would name the object, and then miss it.

@@ -30,7 +30,7 @@ struct suspect_object {
   bucket::object_concern concern;
   object_stage stage = object_stage::unchecked;
   bool day_has_list = false;
-  bucket::erasure_marks passed = {};  // the checks that need not be repeated
+  bucket::erasure_marks passed = {};     // the checks that need not be repeated
   std::optional<ulid> merged_into = {};  // the hash of the live object that has all its records
 
   bool concerns(const erasure_in_force& e) const;
@@ -92,7 +92,9 @@ class erasure_ledger {
   const finding* finding_of(const std::string& key) const;
   std::optional<ulid> heir_of(const ulid& cluster, const bucket::stored_day& day,
                               const bucket::object_name& name) const;
-  bucket::erasure_marks passed_by(const ulid& cluster, const bucket::stored_day& day, const bucket::object_name& name, const bucket::erasure_marks& wanted) const;
+  bucket::erasure_marks passed_by(const ulid& cluster, const bucket::stored_day& day,
+                                  const bucket::object_name& name,
+                                  const bucket::erasure_marks& wanted) const;
   std::optional<object_stage> stage_of(const ulid& cluster, const bucket::stored_day& day,
                                        const bucket::object_name& name, bool passed_all) const;
   void add_day(erasure_survey& to, const ulid& cluster, const bucket::stored_day& day) const;

@@ -22,7 +22,9 @@ class list_keeper final : public api::bucket_admin {
   void add_status(api::node_status& s) const;
 
   // As cluster_lives and bucket_sweeper say.
-  std::vector<ulid> changeable(const bucket::contents& known) const { return lives_.changeable(known); }
+  std::vector<ulid> changeable(const bucket::contents& known) const {
+    return lives_.changeable(known);
+  }
   std::vector<ulid> still_running() const { return lives_.still_running(); }
   const auto& refused_deletions() const { return sweeper_.refused(); }
   // Of the last round; empty if there was none.

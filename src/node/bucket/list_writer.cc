@@ -54,7 +54,8 @@ bool ends_the_round(const error& why) {
 
 }  // namespace
 
-list_writer::list_writer(const bucket_parts& parts, const merge_prover& prover, erasure_ledger& erased)
+list_writer::list_writer(const bucket_parts& parts, const merge_prover& prover,
+                         erasure_ledger& erased)
     : parts_(parts),
       prover_(prover),
       erased_(erased),

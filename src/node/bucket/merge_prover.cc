@@ -59,8 +59,8 @@ env::awaitable<result<>> merge_prover::compare(comparison what) {
   const partition where = what.whole.where;
   if (name_on_disk(where) != what.whole) co_return result<>();
   const erased_ptr listed = parts_.erasures.in_force()->listed;
-  const result<bool> held = co_await bucket::is_contained(parts_.env, parts_.client, what.part,
-                                                          parts_.store.log().sound_members(where), listed);
+  const result<bool> held = co_await bucket::is_contained(
+      parts_.env, parts_.client, what.part, parts_.store.log().sound_members(where), listed);
   if (!held) {
     const errc code = held.error().code;
     if (code == errc::unavailable || code == errc::cancelled) co_return held.error();
