@@ -115,6 +115,7 @@ env::awaitable<result<>> process::impl::open() {
   co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
+  make_erasing();
   if (storer_) {
     rules_ = std::make_unique<rule_keeper>(env_, members_, *formats_, *documents_, *storer_);
     co_await rules_->open();
@@ -285,7 +286,7 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
-  if (can_erase()) loops_.spawn(erasures_->run());
+  if (can_erase()) loops_.spawn(erasing_->run());
   loops_.spawn(queries_->local.holdings().run());
   if (ingester_) ingester_->start(loops_);
   if (clock_) loops_.spawn(clock_->run());
@@ -459,6 +460,7 @@ void process::impl::make_upkeep() {
   parts.fleet = [this] { return fleet_->attention(); };
   if (columns_) parts.columns = [this] { return column_notes(); };
   if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
+  parts.add_erasures = [this](api::node_status& s) { erasing_->add_status(s); };
   parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   if (storer_) {
@@ -522,6 +524,12 @@ void process::impl::add_kinds() {
   api::add_alert_route(routes_, may_test, alert_tester(env_, alerts));
 }
 
+void process::impl::make_erasing() {
+  const erase_answers::parts parts{members_,    *erasures_,  *formats_,    *queries_,
+                                   *documents_, authorizer_, storer_.get()};
+  erasing_ = std::make_unique<erase_answers>(in_common_time(), parts, registry_);
+}
+
 void process::impl::add_keeping() {
   if (!cluster::keeps_up(config_.reads, cluster::classes_format)) return;
   const auto hosts_with = [this](std::string topic) {
@@ -552,7 +560,7 @@ void process::impl::add_routes() {
   api::add_top_route(routes_, {.takes_lines = config_.ingest, .has_page = config_.store});
   api::add_document_routes(routes_, *documents_);
   api::add_document_exchange_routes(routes_, *documents_);
-  if (can_erase()) api::add_erasure_exchange_routes(routes_, *erasures_, env_.loop);
+  if (can_erase()) erasing_->add_routes(routes_);
   api::add_standing_routes(routes_, *standing_);
   api::add_fleet_routes(routes_, *fleet_, env_.loop);
   const auto who = [this] { return members_.all(); };

@@ -131,6 +131,15 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "all stores write text until {id} at {api} has heard that columns are wanted: start it again, "
      "or, if it is not coming back, run `oklog forget {id}`"},
     // Retention by topic: in the status, then refusals, objections and notes of a plan
+    {"erasure_overdue",
+     "erasure {id} is not finished after more than an hour, and waits for {places}; see `oklog "
+     "erase list {id}`"},
+    {"erasure_full",
+     "erasure {id} has reached the limit of listed lines, so matching lines that arrive late are "
+     "kept; see `oklog erase list {id}`"},
+    {"erasure_damaged",
+     "{file} is damaged, and no other node has sent that erasure yet, so its lines may come back; "
+     "start the other nodes, or restore the file from a backup"},
     {"keep_disk_pending",
      "the topic {topic} will be kept on disk for {to} instead of {from}, starting in about {time}; "
      "to stop that, run `{command}`"},

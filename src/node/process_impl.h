@@ -16,6 +16,7 @@
 #include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
 #include "node/erased/erasure_keeper.h"
+#include "node/erasing/erase_answers.h"
 #include "node/fleet/fleet_manager.h"
 #include "node/forward/own_agent.h"
 #include "node/ingest/ingester.h"
@@ -114,6 +115,7 @@ class process::impl {
   void add_routes();
   void add_kinds();
   void add_keeping();
+  void make_erasing();
   env::awaitable<result<>> open_cases();
   bool can_erase() const { return cluster::keeps_up(config_.reads, cluster::erasure_format); }
   std::string page_address() const;
@@ -164,6 +166,7 @@ class process::impl {
   std::unique_ptr<query_services> queries_;
   std::unique_ptr<rule_keeper> rules_;  // where there is a store
   std::unique_ptr<keep_answers> keeping_;
+  std::unique_ptr<erase_answers> erasing_;
   std::unique_ptr<loki_services> loki_;   // where there is a store
   std::shared_ptr<case_services> cases_;  // where there is a store
   std::unique_ptr<replicas> replicas_;

@@ -177,6 +177,7 @@ api::node_status status_reporter::now() const {
   add_notices(s.attention, missing_member_notices(who));
   add_notices(s.attention, absent_factor_notices(who));
   if (of_.add_bucket) of_.add_bucket(s);
+  if (of_.add_erasures) of_.add_erasures(s);
   if (of_.add_keeping) of_.add_keeping(s);
   if (of_.add_cases) of_.add_cases(s);
   return s;

@@ -74,7 +74,8 @@ class status_reporter final : public api::status_service {
     std::function<std::vector<api::notice>()> columns;   // null without a store
     const own_agent* local = nullptr;                    // the built-in agent
     // Each adds its part to a status that is otherwise complete: `bucket`, `attention`, `notes`.
-    std::function<void(api::node_status&)> add_bucket;   // null without a bucket
+    std::function<void(api::node_status&)> add_bucket;  // null without a bucket
+    std::function<void(api::node_status&)> add_erasures;
     std::function<void(api::node_status&)> add_keeping;  // rules of retention by topic
     std::function<void(api::node_status&)> add_cases;    // null without a store
   };

@@ -1,0 +1,151 @@
+// Erasing lines, and the receipts: routes and client. All but the last need an admin of all topics.
+//
+//   POST /-/erase/find[?dry-run=1]
+//       The body has the parameters of a query that choose lines, form-encoded, so that the
+//       question is in no URL and no audit line (rule E13). 200 lines of JSON: {"progress":...} now
+//       and then, and at last {"preview":...} or {"error":...}. Unless it is a dry run, the node
+//       keeps what it found for half an hour.
+//   POST /-/erase?id=ULID[&allow-partial=1]
+//       Confirms that preview, on the same node; the erasure gets its id. It may be repeated.
+//       200 an erase_confirmation. 404 no such preview. 409 the search was partial, or a node is
+//       too old. 504 too few disks have it so far (rule E4).
+//   GET /-/erase[?id=ULID]
+//       200 {"erasures":[erase_receipt, ...]}, oldest first. Without `id` they leave out the
+//       numbers by day, and the disks from which the lines are gone.
+//   POST /-/erase/_own
+//       Between nodes. The body has ids, separated by commas; none means all. 200 a node_remains.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/env/env.h"
+#include "oklog/erasure/erasure.h"
+#include "oklog/erasure/erasure_question.h"
+#include "oklog/http/client.h"
+#include "oklog/http/router.h"
+
+namespace oklog::api {
+
+struct erase_progress {
+  std::uint64_t lines = 0;       // found so far
+  std::uint64_t text_bytes = 0;  // searched so far
+};
+
+struct erase_preview {
+  ulid id;
+  erasure_findings found;
+  std::vector<std::string> beyond_reach;  // sentences: copies that the cluster cannot erase
+};
+
+struct erase_confirmation {
+  ulid id;
+  std::uint64_t lines = 0;
+  std::vector<std::string> untold;  // nodes that seem to be running, and did not answer
+};
+
+// The values of place_receipt::state.
+inline constexpr std::string_view erase_gone = "gone";
+inline constexpr std::string_view erase_working = "working";  // files are left, or an obstacle
+inline constexpr std::string_view erase_behind = "behind";    // it has another list, or none yet
+inline constexpr std::string_view erase_away = "away";
+inline constexpr std::string_view erase_silent = "silent";  // it seems to run, and did not answer
+inline constexpr std::string_view erase_older = "older";    // its version cannot erase
+
+// The disk of one node, or the bucket.
+struct place_receipt {
+  ulid node;  // zero for the bucket
+  std::string name;
+  std::string state;
+  std::optional<wall_time> away_since;
+  std::uint64_t unchecked = 0;  // files that were not compared with the erasure yet
+  std::uint64_t holding = 0;    // files that still have some of its lines
+  std::vector<std::string> obstacles;
+
+  bool gone() const { return state == erase_gone; }
+};
+
+struct erase_receipt {
+  erasure_facts facts;
+  std::string question;  // as flags; empty if it was deleted, or this node never had it
+  bool question_deleted = false;
+  std::uint64_t lines = 0;        // on the list
+  std::uint64_t late_lines = 0;   // of these, added after the search
+  bool takes_late_lines = false;  // at present
+  bool full = false;              // it takes none because of a limit
+  bool gone = false;              // from all disks, and from the bucket
+  std::optional<erasure_end> end;
+  std::uint64_t disks = 0;
+  std::uint64_t gone_from = 0;  // of these disks
+  std::vector<place_receipt> nodes;
+  std::optional<place_receipt> bucket;
+  std::vector<std::string> beyond_reach;
+};
+
+// What one node still has of one erasure. Only the numbers and obstacles of the places are set.
+struct erasure_on_node {
+  ulid id;
+  std::string list;  // the digest of its list there
+  place_receipt disk;
+  std::optional<place_receipt> bucket;
+};
+using node_remains = std::vector<erasure_on_node>;
+
+std::string to_json(const erase_preview& preview);
+std::string to_json(const erase_confirmation& done);
+std::string to_json(const std::vector<erase_receipt>& receipts);
+
+class erase_service {
+ public:
+  virtual ~erase_service() = default;
+  virtual ulid node() const = 0;
+  // Answers by itself, with the three functions below, unless it returns an error first.
+  virtual env::awaitable<result<>> find(erasure_request what, bool dry_run,
+                                        http::responder& out) = 0;
+  virtual env::awaitable<result<erase_confirmation>> confirm(const http::request& by, ulid id,
+                                                             bool allow_partial) = 0;
+  // Error: not_found.
+  virtual env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id) = 0;
+  // Of all erasures if `ids` is empty. Those that this node does not know are left out.
+  virtual node_remains remains(const std::vector<ulid>& ids) const = 0;
+};
+env::awaitable<result<>> begin_erase_search(http::responder& out);
+env::awaitable<result<>> send_erase_progress(http::responder& out, erase_progress now);
+env::awaitable<result<>> end_erase_search(http::responder& out, result<erase_preview> preview);
+
+// The arguments outlive the router. Only stores have the first three routes.
+void add_erase_routes(http::router& routes, erase_service& service, const env::clock& clock);
+void add_erase_remains_route(http::router& routes, const erase_service& service);
+
+// `api`: "host:port". Errors: those of body_by_peer(); corruption.
+env::awaitable<result<node_remains>> ask_remains(env::environment env, std::string api, ulid of,
+                                                 std::vector<ulid> ids);
+
+// Errors: invalid, not_found and conflict, with the node's sentence; timeout; unavailable; others
+// of the connection.
+class erase_client {
+ public:
+  // Words a refusal that is not about the erasure, such as 401.
+  using explainer = std::function<env::awaitable<std::string>(unsigned status, std::string body)>;
+  using progress_fn = std::function<void(const erase_progress&)>;
+
+  // `base`: "http://host:port".
+  erase_client(env::environment env, std::string base, explainer explain = {});
+
+  env::awaitable<result<erase_preview>> find(parameters question, bool dry_run = false,
+                                             progress_fn on_progress = {});
+  env::awaitable<result<erase_confirmation>> confirm(ulid id, bool allow_partial = false);
+  env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id);
+
+ private:
+  env::awaitable<result<http::client_response>> ask(http::method how, std::string target,
+                                                    std::string body);
+
+  http::client client_;
+  std::string base_;
+  explainer explain_;
+};
+
+}  // namespace oklog::api

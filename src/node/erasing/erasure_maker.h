@@ -1,0 +1,56 @@
+// Makes new erasures: searches the cluster, keeps the preview, and on confirmation writes the
+// erasure and tells all nodes. Loop thread only.
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "node/erasing/erasure_previews.h"
+#include "node/erasing/erasure_receipts.h"
+#include "oklog/api/erase_api.h"
+
+namespace oklog::node {
+
+class authorizer;
+class document_keeper;
+class erasure_tally;
+struct query_services;
+
+class erasure_maker {
+ public:
+  // All outlive it.
+  struct parts {
+    erasure_keeper& keeper;
+    new_formats& formats;
+    query_services& queries;
+    const document_keeper& documents;
+    authorizer& access;
+    const erasure_receipts& receipts;
+  };
+  // The clock of `env` is the one that dates lines.
+  erasure_maker(env::environment env, const parts& of) : env_(env), of_(of) {}
+
+  // As in api::erase_service.
+  env::awaitable<result<>> find(erasure_request what, bool dry_run, http::responder& out);
+  env::awaitable<result<api::erase_confirmation>> confirm(const http::request& by, ulid id,
+                                                          bool allow_partial);
+  void expire_previews() { previews_.expire(env_.clock.boot()); }
+
+ private:
+  result<> check_members() const;
+  ulid last_id_now() const;
+  // `out` is told the progress, and may be null.
+  env::awaitable<result<coverage>> search(const query& q, std::size_t memory, erasure_tally& tally,
+                                          http::responder* out);
+  env::awaitable<result<api::erase_preview>> make_preview(erasure_request what, bool dry_run,
+                                                          std::size_t memory, http::responder& out);
+  env::awaitable<void> add_lines_since_preview(erasure& e, ulid searched_to);
+  env::awaitable<result<>> write(const http::request& by, waiting_erasure shown);
+
+  env::environment env_;
+  parts of_;
+  erasure_previews previews_;
+  std::set<ulid> confirming_;
+};
+
+}  // namespace oklog::node

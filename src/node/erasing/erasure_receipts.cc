@@ -1,0 +1,231 @@
+#include "node/erasing/erasure_receipts.h"
+
+#include <algorithm>
+
+#include "node/cluster/ask_members.h"
+#include "node/cluster/roster_keeper.h"
+#include "oklog/cluster/node_name.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration receipt_wait = std::chrono::seconds(8);
+constexpr std::size_t receipt_obstacles_max = 20;  // of one place
+constexpr std::size_t receipt_names_max = 10;      // in one sentence
+constexpr std::string_view bucket_place = "bucket";
+
+std::string list_digest(const erased_records& list) {
+  return to_hex(list.digest().sum);
+}
+
+void add_obstacle(api::place_receipt& to, const std::string& sentence) {
+  const bool known = std::ranges::find(to.obstacles, sentence) != to.obstacles.end();
+  if (!known && to.obstacles.size() < receipt_obstacles_max) to.obstacles.push_back(sentence);
+}
+
+std::string state_by_files(const api::place_receipt& p) {
+  const bool gone = p.unchecked == 0 && p.holding == 0 && p.obstacles.empty();
+  return std::string(gone ? api::erase_gone : api::erase_working);
+}
+
+// All stores see the same bucket, so the one that is furthest behind counts.
+void add_view_of_bucket(std::optional<api::place_receipt>& bucket, const api::place_receipt& view) {
+  if (!bucket) bucket.emplace();
+  bucket->name = bucket_place;
+  bucket->unchecked = std::max(bucket->unchecked, view.unchecked);
+  bucket->holding = std::max(bucket->holding, view.holding);
+  for (const std::string& sentence : view.obstacles) add_obstacle(*bucket, sentence);
+  bucket->state = state_by_files(*bucket);
+}
+
+std::string first_names(const std::vector<std::string>& names, std::uint64_t more = 0) {
+  const std::size_t shown = std::min(names.size(), receipt_names_max);
+  std::string text;
+  for (std::size_t i = 0; i < shown; ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
+  more += names.size() - shown;
+  return more == 0 ? text : text + " and " + std::to_string(more) + " more";
+}
+
+api::erasure_on_node remains_in(const std::vector<const erasure_place*>& places,
+                                const erasure_in_force& e) {
+  api::erasure_on_node here;
+  here.id = e.id;
+  here.list = list_digest(*e.list);
+  for (const erasure_place* place : places) {
+    const erasure_remains left = place->remains_of(e);
+    const bool is_bucket = place->name() == bucket_place;
+    api::place_receipt& sum = is_bucket ? here.bucket.emplace() : here.disk;
+    sum.unchecked += left.unchecked;
+    sum.holding += left.holding;
+    for (const std::string& sentence : left.obstacles) add_obstacle(sum, sentence);
+  }
+  return here;
+}
+
+}  // namespace
+
+api::node_remains remains_here(const erasure_keeper& keeper, const std::vector<ulid>& ids) {
+  const std::set<ulid> wanted(ids.begin(), ids.end());
+  const erasures_ptr all = keeper.in_force();
+  api::node_remains remains;
+  for (const erasure_in_force& e : all->each) {
+    if (ids.empty() || wanted.contains(e.id)) remains.push_back(remains_in(keeper.places(), e));
+  }
+  return remains;
+}
+
+std::string erasure_receipts::name_of(const ulid& node) const {
+  std::string api;
+  if (const cluster::member* m = members_.find(node)) {
+    std::string name = cluster::node_name_of(m->data);
+    const auto has_it = [&name](const auto& o) { return cluster::node_name_of(o.data) == name; };
+    if (!name.empty() && std::ranges::count_if(members_.all(), has_it) == 1) return name;
+    api = format(m->data.api());
+    if (!name.empty()) return name + " (" + api + ")";
+  } else if (const cluster::store_entry* store = roster_.roster().store(node)) {
+    api = store->api;
+  } else if (roster_.roster().ingesters().contains(node)) {
+    api = roster_.roster().ingesters().at(node).api;
+  }
+  return api.empty() ? format(node) : api;
+}
+
+std::optional<wall_time> erasure_receipts::away_since(const ulid& node) const {
+  const auto& ingesters = roster_.roster().ingesters();
+  if (const auto at = ingesters.find(node); at != ingesters.end() && at->second.away_ms > 0) {
+    return from_unix_ms(static_cast<std::int64_t>(at->second.away_ms));
+  }
+  const cluster::member* const m = members_.find(node);
+  if (m == nullptr) return std::nullopt;
+  return from_unix_ms(unix_ms(env_.clock.now() - (env_.clock.boot() - m->since)));
+}
+
+void erasure_receipts::add_absent(std::vector<node_report>& nodes) const {
+  std::set<ulid> absent;
+  for (const cluster::store_entry* store : roster_.roster().counted()) absent.insert(store->id);
+  for (const auto& [id, ingester] : roster_.roster().ingesters()) {
+    if (!ingester.handed_over) absent.insert(id);
+  }
+  for (const node_report& n : nodes) absent.erase(n.place.node);
+  for (const ulid& id : absent) {
+    api::place_receipt& place = nodes.emplace_back().place;
+    place.node = id;
+    place.name = name_of(id);
+    place.state = api::erase_away;
+    place.away_since = away_since(id);
+  }
+}
+
+env::awaitable<std::vector<erasure_receipts::node_report>> erasure_receipts::ask_nodes(
+    const std::vector<ulid>& ids) const {
+  const member_question<api::node_remains> ask = [&](const cluster::member& m) {
+    return api::ask_remains(env_, format(m.data.api()), m.id, ids);
+  };
+  std::vector<cluster::member> others = members_.others(in_service);
+  auto answers = co_await ask_members(env_.loop, std::move(others), receipt_wait, ask);
+  answers.push_back({members_.self(), remains_here(keeper_, ids)});
+  std::vector<node_report> nodes;
+  for (member_answer<api::node_remains>& one : answers) {
+    node_report& n = nodes.emplace_back();
+    n.place.node = one.member.id;
+    n.place.name = name_of(one.member.id);
+    if (!keeps_up(one.member, cluster::erasure_format)) {
+      n.place.state = api::erase_older;
+    } else if (!one.answer) {
+      n.place.state = api::erase_silent;
+      n.place.obstacles.push_back(one.answer.error().what);
+    } else {
+      for (api::erasure_on_node& e : *one.answer) n.said[e.id] = std::move(e);
+    }
+  }
+  add_absent(nodes);
+  std::ranges::sort(nodes, {}, [](const node_report& n) { return n.place.name; });
+  co_return nodes;
+}
+
+api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
+                                                const std::vector<node_report>& nodes) const {
+  api::erase_receipt r;
+  r.facts = e.facts;
+  r.question = question_flags(e.question);
+  r.question_deleted = e.question_deleted;
+  r.lines = e.list->size();
+  r.late_lines = r.lines - std::min(r.lines, e.facts.found.lines);
+  r.takes_late_lines = find_erasure(*keeper_.in_force(), e.facts.id)->question != nullptr;
+  r.full = e.facts.found.takes_late_lines && !e.question.empty() && keeper_.written()->is_full(e);
+  if (e.finished()) r.end = e.end;
+  const std::string list = list_digest(*e.list);
+  for (const node_report& n : nodes) {
+    api::place_receipt& p = r.nodes.emplace_back(n.place);
+    const auto said = n.said.find(e.facts.id);
+    if (said != n.said.end() && said->second.list == list) {
+      p.unchecked = said->second.disk.unchecked;
+      p.holding = said->second.disk.holding;
+      p.obstacles = said->second.disk.obstacles;
+      p.state = state_by_files(p);
+      if (said->second.bucket) add_view_of_bucket(r.bucket, *said->second.bucket);
+    } else if (p.state.empty()) {
+      p.state = api::erase_behind;
+    } else if (e.finished() && p.state != api::erase_older) {
+      p.state = api::erase_gone;  // it said so before it went away
+      p.obstacles.clear();
+    }
+    r.gone_from += p.gone() ? 1 : 0;
+  }
+  r.disks = r.nodes.size();
+  r.gone =
+      r.gone_from == r.disks && (!r.bucket || r.bucket->gone()) && roster_.roster().introduced();
+  r.beyond_reach = beyond_reach(e.facts.found);
+  return r;
+}
+
+env::awaitable<std::vector<api::erase_receipt>> erasure_receipts::gather(
+    std::vector<ulid> ids) const {
+  std::vector<api::erase_receipt> receipts;
+  if (ids.empty()) co_return receipts;
+  const std::vector<node_report> nodes = co_await ask_nodes(ids);
+  for (const ulid& id : ids) {
+    const erasure_ptr e = keeper_.written()->find(id);
+    if (e) receipts.push_back(receipt_of(*e, nodes));
+  }
+  co_return receipts;
+}
+
+env::awaitable<std::vector<std::string>> erasure_receipts::cases_with(erased_ptr list) const {
+  if (!find_cases_ || list->empty()) co_return std::vector<std::string>();
+  co_return co_await find_cases_(std::move(list));
+}
+
+// They no longer count, because their records have enough other copies, or were given up.
+std::vector<std::string> erasure_receipts::former_stores() const {
+  std::vector<std::string> names;
+  for (const auto& [id, retired] : roster_.roster().retirements()) {
+    const cluster::member* const m = members_.find(id);
+    const bool present = m != nullptr && in_service(*m);
+    if (!present && !roster_.roster().counts(id)) names.push_back(name_of(id));
+  }
+  return names;
+}
+
+std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& found) const {
+  std::vector<std::string> all;
+  all.push_back(found.hosts.empty() ? "the files and spools of the machines that sent the lines"
+                                    : "the log files and agents' spools on " +
+                                          first_names(found.hosts, found.more_hosts));
+  if (!found.outputs.empty()) {
+    all.push_back("what was sent to other systems by " + first_names(found.outputs));
+  }
+  if (found.audit_lines > 0) {
+    all.push_back("the topic oklog-audit, which is never erased (matching lines: " +
+                  std::to_string(found.audit_lines) + ")");
+  }
+  if (const std::vector<std::string> former = former_stores(); !former.empty()) {
+    all.push_back("the disks of stores that have left the cluster, unless they return: " +
+                  first_names(former));
+  }
+  if (has_bucket_) all.emplace_back("old versions in a bucket with versioning, and its replicas");
+  all.emplace_back("backups, snapshots, and whatever people have exported");
+  return all;
+}
+
+}  // namespace oklog::node

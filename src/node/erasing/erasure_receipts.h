@@ -1,0 +1,60 @@
+// Asks every node what it still has of some erasures, and adds that up. Loop thread only.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/erased/erasure_keeper.h"
+#include "oklog/api/erase_api.h"
+
+namespace oklog::node {
+
+class roster_keeper;
+
+// Returns a sentence for each case that has some of these records.
+using case_finder = std::function<env::awaitable<std::vector<std::string>>(erased_ptr list)>;
+
+// What this node's places say. Of all erasures if `ids` is empty.
+api::node_remains remains_here(const erasure_keeper& keeper, const std::vector<ulid>& ids);
+
+class erasure_receipts {
+ public:
+  // All outlive it.
+  erasure_receipts(env::environment env, const membership& members, const roster_keeper& roster,
+                   const erasure_keeper& keeper, bool has_bucket)
+      : env_(env), members_(members), roster_(roster), keeper_(keeper), has_bucket_(has_bucket) {}
+
+  void on_cases(case_finder find) { find_cases_ = std::move(find); }
+
+  // One for each of `ids` that this node knows, in their order.
+  env::awaitable<std::vector<api::erase_receipt>> gather(std::vector<ulid> ids) const;
+  env::awaitable<std::vector<std::string>> cases_with(erased_ptr list) const;
+  // Sentences about the copies that an erasure leaves as they are.
+  std::vector<std::string> beyond_reach(const erasure_findings& found) const;
+  // What people call that node.
+  std::string name_of(const ulid& node) const;
+
+ private:
+  // A node that may have lines. `place` has a state only if the node gave no answer.
+  struct node_report {
+    api::place_receipt place;
+    std::map<ulid, api::erasure_on_node> said;
+  };
+
+  env::awaitable<std::vector<node_report>> ask_nodes(const std::vector<ulid>& ids) const;
+  void add_absent(std::vector<node_report>& nodes) const;
+  std::optional<wall_time> away_since(const ulid& node) const;
+  std::vector<std::string> former_stores() const;
+  api::erase_receipt receipt_of(const erasure& e, const std::vector<node_report>& nodes) const;
+
+  env::environment env_;
+  const membership& members_;
+  const roster_keeper& roster_;
+  const erasure_keeper& keeper_;
+  bool has_bucket_;
+  case_finder find_cases_;  // may be empty
+};
+
+}  // namespace oklog::node

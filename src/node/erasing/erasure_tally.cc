@@ -1,0 +1,93 @@
+#include "node/erasing/erasure_tally.h"
+
+#include "oklog/query/record_writer.h"
+#include "oklog/record/topic.h"
+#include "oklog/standing/alert_rule.h"
+#include "oklog/standing/question.h"
+#include "oklog/standing/transfer_rule.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr std::uint64_t tally_day_ms = 86'400'000;
+constexpr std::size_t tally_rows_max = 2000;
+constexpr std::size_t tally_hosts_max = 200;
+
+std::string date_of_day(std::uint64_t day) {
+  const std::string time = format_ulid_time(ulid::lowest(day * tally_day_ms));
+  return time.substr(0, time.find('T'));
+}
+
+bool may_have_matched(const query& q, const record_view& r) {
+  return r.id >= q.from && q.wants_topic(r.topic) && q.match->matches(r.text) &&
+         q.where.decide(r) != wanted::no;
+}
+
+}  // namespace
+
+erasure_tally::erasure_tally(const document::shelf& documents) {
+  for (const auto& [name, is] : documents.all("transfer")) {
+    const auto rule = standing::parse_transfer(is->text);
+    if (!rule) continue;
+    const auto from_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(rule->from), 0));
+    add_output("transfer " + name, rule->question, from_ms);
+  }
+  for (const auto& [name, is] : documents.all("alert")) {
+    const auto rule = standing::parse_alert(is->text);
+    if (rule && !rule->notify.empty()) add_output("alert " + name, rule->question, 0);
+  }
+}
+
+void erasure_tally::add_output(std::string name, const std::string& question,
+                               std::uint64_t from_ms) {
+  output o;
+  o.name = std::move(name);
+  if (auto q = standing::parse_question(question)) {
+    o.asks = std::move(*q);
+    o.asks->from = ulid::lowest(from_ms);
+  }
+  outputs_.push_back(std::move(o));
+}
+
+bool erasure_tally::add(const record_view& r) {
+  if (r.topic == audit_topic) {
+    ++audit_lines_;
+    return true;
+  }
+  keys_.push_back(key_of(r));
+  auto topic = by_topic_and_day_.find(r.topic);
+  if (topic == by_topic_and_day_.end()) {
+    topic = by_topic_and_day_.try_emplace(std::string(r.topic)).first;
+  }
+  ++topic->second[r.id.ms() / tally_day_ms];
+  if (r.labels != nullptr && *r.labels) {
+    if (const std::string* host = (*r.labels)->find(host_label)) hosts_.insert(*host);
+  }
+  for (output& o : outputs_) o.matched = o.matched || !o.asks || may_have_matched(*o.asks, r);
+  return !overflows();
+}
+
+erasure_findings erasure_tally::findings() const {
+  erasure_findings found;
+  found.audit_lines = audit_lines_;
+  for (const auto& [topic, days] : by_topic_and_day_) {
+    for (const auto& [day, lines] : days) {
+      found.lines += lines;
+      if (found.days.size() < tally_rows_max) {
+        found.days.push_back({topic, date_of_day(day), lines});
+      } else {
+        ++found.more_days;
+      }
+    }
+  }
+  for (const std::string& host : hosts_) {
+    if (found.hosts.size() < tally_hosts_max) found.hosts.push_back(host);
+  }
+  found.more_hosts = hosts_.size() - found.hosts.size();
+  for (const output& o : outputs_) {
+    if (o.matched) found.outputs.push_back(o.name);
+  }
+  return found;
+}
+
+}  // namespace oklog::node

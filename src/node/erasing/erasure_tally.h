@@ -1,0 +1,45 @@
+// Collects the matches of an erasure's search: their keys, and what the admin is shown. Used by one
+// thread at a time.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "oklog/document/document.h"
+#include "oklog/erasure/erasure.h"
+
+namespace oklog::node {
+
+class erasure_tally {
+ public:
+  // The transfers and alerts of `documents` are checked against the matches.
+  explicit erasure_tally(const document::shelf& documents);
+
+  // False once there are more matches than one erasure can take.
+  bool add(const record_view& r);
+  bool overflows() const { return keys_.size() > erasure_records_max; }
+  const std::vector<record_key>& keys() const { return keys_; }
+  std::vector<record_key> take_keys() { return std::move(keys_); }
+  // All that the matches themselves tell.
+  erasure_findings findings() const;
+
+ private:
+  struct output {
+    std::string name;
+    std::optional<query> asks;  // nothing: it cannot be read here, and may match any line
+    bool matched = false;
+  };
+
+  void add_output(std::string name, const std::string& question, std::uint64_t from_ms);
+
+  std::vector<record_key> keys_;
+  std::map<std::string, std::map<std::uint64_t, std::uint64_t>, std::less<>> by_topic_and_day_;
+  std::set<std::string> hosts_;
+  std::uint64_t audit_lines_ = 0;
+  std::vector<output> outputs_;
+};
+
+}  // namespace oklog::node

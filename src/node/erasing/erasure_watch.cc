@@ -1,0 +1,137 @@
+#include "node/erasing/erasure_watch.h"
+
+#include <algorithm>
+
+#include "node/notices.h"
+#include "node/store/storer.h"
+#include "oklog/store/removal_plan.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration erasure_overdue_after = std::chrono::hours(1);
+constexpr duration erasure_round_pause_step = std::chrono::seconds(2);
+constexpr duration erasure_round_pause_max = std::chrono::minutes(1);
+// The trash may have matching lines that no search finds, and keeps them for about this long.
+constexpr duration question_kept_unfinished = std::chrono::hours(24);
+constexpr std::size_t erasure_notices_max = 3;
+constexpr std::size_t places_named_max = 5;
+
+std::string places_waited_for(const api::erase_receipt& r) {
+  std::string names;
+  std::size_t count = 0;
+  const auto add = [&](const api::place_receipt& p) {
+    if (p.gone() || ++count > places_named_max) return;
+    names.append(names.empty() ? "" : ", ").append(p.name);
+  };
+  for (const api::place_receipt& p : r.nodes) add(p);
+  if (r.bucket) add(*r.bucket);
+  return count > places_named_max ? names + ", ..." : names;
+}
+
+}  // namespace
+
+erasure_watch::erasure_watch(env::environment env, erasure_keeper& keeper,
+                             const erasure_receipts& receipts, storer& store,
+                             metrics_registry& registry)
+    : env_(env),
+      keeper_(keeper),
+      receipts_(receipts),
+      store_(store),
+      unfinished_count_(registry.make_gauge(
+          "oklog_erasures_unfinished",
+          "Erasures whose lines are not known to be gone from all disks and the bucket.")) {}
+
+env::awaitable<void> erasure_watch::look() {
+  list_unfinished();
+  if (!unfinished_.empty() && env_.clock.boot() >= next_round_) {
+    co_await note_ends();
+    pause_ = std::min(pause_ + erasure_round_pause_step, erasure_round_pause_max);
+    next_round_ = env_.clock.boot() + pause_;
+    list_unfinished();
+  }
+  co_await delete_questions();
+}
+
+void erasure_watch::list_unfinished() {
+  for (const auto& [id, e] : keeper_.all()) {
+    if (e->finished()) {
+      unfinished_.erase(id);
+    } else if (!unfinished_.contains(id)) {
+      // One that was finished before has just got late lines.
+      unfinished_[id].since = e->end ? env_.clock.now() : e->facts.confirmed;
+      pause_ = duration::zero();
+      next_round_ = boot_time();
+    }
+  }
+  unfinished_count_.set(static_cast<double>(unfinished_.size()));
+}
+
+env::awaitable<void> erasure_watch::note_ends() {
+  std::vector<ulid> ids;
+  ids.reserve(unfinished_.size());
+  for (const auto& [id, state] : unfinished_) ids.push_back(id);
+  const std::vector<api::erase_receipt> receipts = co_await receipts_.gather(std::move(ids));
+  std::vector<erasure> ended;
+  for (const api::erase_receipt& r : receipts) {
+    unfinished_[r.facts.id].waits_for = places_waited_for(r);
+    if (!r.gone || r.end) continue;
+    erasure& e = ended.emplace_back(*keeper_.all().at(r.facts.id));
+    e.end = erasure_end{r.lines, from_unix_ms(unix_ms(env_.clock.now())), r.disks};
+  }
+  co_await save(std::move(ended));
+}
+
+// By the store and the topic that are kept longest, in the bucket too.
+std::uint64_t erasure_watch::oldest_window_taken() const {
+  duration longest = store_.log().rules().longest().longest();
+  for (const cluster::store_entry* s : store_.roster().roster().counted()) {
+    const std::chrono::milliseconds kept(static_cast<std::int64_t>(s->retain_ms));
+    longest = std::max<duration>(longest, kept);
+  }
+  return oldest_window(store_.log().old_by(), longest);
+}
+
+bool erasure_watch::may_delete_question(const erasure& e, std::uint64_t oldest) const {
+  if (e.question.empty() || window_of(e.facts.to) >= oldest) return false;
+  return e.finished() || env_.clock.now() - e.facts.confirmed > question_kept_unfinished;
+}
+
+env::awaitable<void> erasure_watch::delete_questions() {
+  if (keeper_.all().empty()) co_return;
+  const std::uint64_t oldest = oldest_window_taken();
+  std::vector<erasure> changed;
+  for (const auto& [id, e] : keeper_.all()) {
+    if (may_delete_question(*e, oldest)) changed.emplace_back(*e).question_deleted = true;
+  }
+  co_await save(std::move(changed));
+}
+
+env::awaitable<void> erasure_watch::save(std::vector<erasure> changed) {
+  if (changed.empty()) co_return;
+  const auto saved = co_await keeper_.merge(std::move(changed));
+  if (!saved && !failing_ && saved.error().code != errc::cancelled) {
+    env_.log.error("cannot update the file of an erasure", {{"err", saved.error().what}});
+  }
+  failing_ = !saved;
+}
+
+std::vector<api::notice> erasure_watch::attention() const {
+  std::vector<api::notice> all;
+  const auto add = [&all](api::notice n) {
+    if (all.size() < erasure_notices_max) all.push_back(std::move(n));
+  };
+  for (const auto& [id, state] : unfinished_) {
+    if (state.waits_for.empty() || env_.clock.now() - state.since < erasure_overdue_after) continue;
+    add(make_notice("erasure_overdue", {{"id", format(id)}, {"places", state.waits_for}}));
+  }
+  const auto kept = keeper_.written();
+  for (const auto& [id, e] : kept->all()) {
+    if (e->facts.found.takes_late_lines && !e->question.empty() && kept->is_full(*e)) {
+      add(make_notice("erasure_full", {{"id", format(id)}}));
+    }
+  }
+  return all;
+}
+
+}  // namespace oklog::node
