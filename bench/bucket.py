@@ -99,6 +99,9 @@ class Run:
                 send(args, node, ["echo", f"request {one} was slow"], 1, at, 1)
         wait_until_merged(node, 3)
         self.intake_cpu = node.cpu_clock() - before
+        node.restart()  # the last merge of an hour waits for two quiet minutes, or for a start
+        wait_until_merged(node, 3)
+        self.intake_cpu += node.cpu_clock()
         for at in times[len(self.ids):]:
             line = self.ask(True, "-from", date(at - 3600), "-to", date(at), "-n", "1", "-q", '"trace_id"')[1]
             self.ids += re.findall(r'"trace_id":"(\w{32})"', line)
