@@ -225,7 +225,11 @@ void bucket_judge::check_owner(std::size_t node, const sim::s3_request& request)
   const std::string& key = request.key;
   const std::string own = cluster_of(node);
   const bool unknown = own.empty() && key.starts_with(key_prefix);
-  const bool allowed = unknown || is_below(key, own) || is_below(key, adopted_);
+  // Nodes that drew ids before they met agree on one, and continue what they wrote under the
+  // others.
+  if (!own.empty()) ids_in_use_.insert(own);
+  const auto is_its = [&key](const std::string& id) { return is_below(key, id); };
+  const bool allowed = unknown || std::ranges::any_of(ids_in_use_, is_its) || is_its(adopted_);
   if (allowed && !key.starts_with(neighbour_prefix)) return;
   wrong_("B11: " + text_of(node) + " of cluster " + own + " sends " + request.method + " " + key);
 }

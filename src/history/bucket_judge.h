@@ -58,6 +58,7 @@ class bucket_judge {
   std::string cluster_of(std::size_t node) const;
   // When the youngest id of a cluster that some node has was drawn.
   wall_time birth() const;
+  void burned() { ids_in_use_.clear(); }
   void adopted(const std::string& cluster) { adopted_ = cluster; }
 
   // Called with the node that sends the history's first PUT.
@@ -109,6 +110,7 @@ class bucket_judge {
   bool has_lost_ = false;
   bool has_neighbour_ = false;
   std::string adopted_;
+  std::set<std::string> ids_in_use_;  // of the cluster, since the last fire
 };
 
 }  // namespace oklog::history

@@ -295,6 +295,7 @@ void history::burn_and_adopt() {
   objects_.accept_losses();
   disks_.note_fire();
   nodes_.burn();
+  objects_.burned();
   quiet_.note_new_cluster();
   nodes_.start_all();
   operator_.adopt(old_cluster);

@@ -102,7 +102,10 @@ void roster_keeper::look_at_clock() {
 
 std::optional<duration> roster_keeper::sure_clock_offset() const {
   const bool others = kept_.counted().size() > 1;
-  const bool waits = env_.clock.boot() - std::max(since_, clocks_heard_) < clock_freeze;
+  // A store that runs and does not answer may refuse this one because of its clock.
+  const auto runs = [this](const cluster::member& m) { return in_service(m) && takes_part(m); };
+  const bool waits = env_.clock.boot() - std::max(since_, clocks_heard_) < clock_freeze ||
+                     !members_.others(runs).empty();
   if (others && waits && !clocks_.heard_any()) return std::nullopt;
   return clocks_.earlier();
 }
