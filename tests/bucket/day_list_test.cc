@@ -120,7 +120,7 @@ TEST_CASE("day list: what contradicts itself is refused, and a later version is 
     return bucket::parse_list(made_up_cluster, replaced_once(text, from, to));
   };
   CHECK(read("\"bytes\"", "\"later\":[1],\"bytes\"").value() == list);
-  CHECK(read("\"version\":1", "\"version\":2").error().code == errc::invalid);
+  CHECK(read("\"version\":1", "\"version\":3").error().code == errc::invalid);
   using change = std::pair<const char*, const char*>;
   for (const change& c : {change{"\"version\":1,", ""}, change{"\"objects\":2", "\"objects\":1"},
                           change{"\"objects\":2", "\"objects\":3"}, change{"T01Z", "T03Z"},

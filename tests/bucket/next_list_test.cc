@@ -212,3 +212,60 @@ TEST_CASE("B10: an adopted object keeps its cluster's time, until there is a new
 }
 
 }  // namespace oklog::test
+
+TEST_CASE_METHOD(one_listed_day, "E15 history 28: an erased object is not missed, now or later") {
+  CHECK(list_text(*day.named).starts_with("{\"version\":1,"));
+  news.erased[whole.name] = part.name.hash;
+  news.erased[other.name] = ulid();
+  write({part, whole, other});
+  CHECK(list_text(*day.named).starts_with("{\"version\":2,"));
+  CHECK(find().objects.size() == 1);
+  CHECK(garbage_after(39min).empty());
+  const std::vector<bucket::garbage> found = garbage_after(40min);
+  REQUIRE(found.size() == 2);
+  CHECK(found[0].heir->name == part.name);
+  CHECK_FALSE(found[1].heir);
+
+  lose(whole);
+  lose(other);
+  news.erased.clear();
+  CHECK(find().covered.state == coverage_state::full);
+  CHECK(find().covered.given_up.empty());
+  CHECK_FALSE(has_news());
+  // A store with an old listing has written a list, too.
+  bucket::day_list both = made_up_list({part, whole, other});
+  both.add(*day.named);
+  CHECK(both.find(whole.name)->state == object_state::erased);
+}
+
+TEST_CASE_METHOD(one_listed_day, "E15 history 29: an object stays while its replacement is lost") {
+  news.erased[whole.name] = part.name.hash;
+  SECTION("before the list") {
+    lose(part);
+    CHECK(bucket::next_list(day, news).find(whole.name)->state == object_state::live);
+  }
+  SECTION("after it") {
+    write({part, whole, other});
+    lose(part);
+    CHECK(garbage_after(48h).empty());
+    CHECK(day.is_needed(whole.name));
+    write({whole, other});
+    CHECK(state_of(whole) == object_state::live);
+  }
+}
+
+TEST_CASE_METHOD(one_listed_day, "E15: a replacement inherits the count of damaged records") {
+  news.lost_records[whole.name] = 3;
+  news.erased[whole.name] = part.name.hash;
+  write({part, whole, other});
+  CHECK(day.entry(part.name)->object.lost_records == 3);
+  CHECK(find().covered.state == coverage_state::partial);
+}
+
+TEST_CASE_METHOD(one_listed_day, "E15: an object is deleted also if its replacement is erased") {
+  news.erased[whole.name] = part.name.hash;
+  write({part, whole, other});
+  news.erased = {{part.name, ulid()}};
+  write({part, whole, other});
+  CHECK(garbage_after(1h).size() == 2);
+}

@@ -236,7 +236,7 @@ TEST_CASE("B5: a list of a later version is left alone, and named", "[node]") {
   c.start_cluster();
   const std::uint64_t window = c.hour() - 40;
   c.upload({window});
-  const std::string text = "{\"version\":2}\n";
+  const std::string text = "{\"version\":3}\n";
   // A zstd frame with one raw block.
   std::string frame("\x28\xb5\x2f\xfd\x20", 5);
   frame += {static_cast<char>(text.size()), static_cast<char>(text.size() << 3 | 1), '\0', '\0'};
