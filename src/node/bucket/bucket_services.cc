@@ -47,7 +47,7 @@ class bucket_services::impl {
                [this] { return may_write(); },
                [this](const std::string& job) { return turn_for(job); },
                [this] { return ledger_.lost_records(); }},
-        verifier_(parts_, ledger_),
+        verifier_(parts_, ledger_, archive_),
         watch_(parts_),
         uploader_(parts_, ledger_, watch_),
         report_(parts_, watch_, uploader_, formats, disk),
@@ -104,6 +104,7 @@ class bucket_services::impl {
   bucket::index index_;
   copy_ledger ledger_;
   bucket_parts parts_;
+  erasure_archive archive_{parts_};
   bucket_verifier verifier_;
   bucket_watch watch_;
   uploader uploader_;
@@ -111,7 +112,6 @@ class bucket_services::impl {
   week_keeper weeks_;
   erasure_ledger erased_{parts_};
   list_keeper lists_{parts_, erased_};
-  erasure_archive archive_{parts_};
   bucket_eraser eraser_;
   cache_cleaner cleaner_{parts_, erased_};
   bucket_remains remains_{parts_, erased_, eraser_, archive_, lists_};

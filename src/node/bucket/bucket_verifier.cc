@@ -76,6 +76,9 @@ env::awaitable<result<>> bucket_verifier::check_all(run& r) {
   for (const bucket::object_ptr& object : objects) begun.bytes += object->bytes;
   r.unsent += to_line(begun);
   compare_lists(r, *known);
+  if (r.what.read) {
+    CO_TRY(co_await check_erasures(r));
+  }
   for (const bucket::object_ptr& object : objects) {
     // Another size than in its list may be the same lines, cut differently (rule B13).
     const bucket::list_entry* entry = entry_in(*known, *object);
@@ -98,6 +101,20 @@ env::awaitable<result<>> bucket_verifier::check_one(run& r) {
   if (!held) co_return result<>{};
   CO_TRY(co_await check(r, object, true));
   ++r.so_far.done.segments;
+  co_return result<>{};
+}
+
+// Rule E12.
+env::awaitable<result<>> bucket_verifier::check_erasures(run& r) {
+  CO_TRY_LET(const std::vector<std::string> damaged, co_await erasures_.mend());
+  for (const std::string& key : damaged) {
+    const api::verify_damage found{
+        key,
+        "",
+        {"the list of an erasure was damaged; if this store has it, it has written it again"}};
+    ++r.so_far.damaged;
+    r.unsent += to_line(found);
+  }
   co_return result<>{};
 }
 

@@ -7,6 +7,7 @@
 
 #include "node/bucket/bucket_parts.h"
 #include "node/bucket/copy_ledger.h"
+#include "node/bucket/erasure_archive.h"
 #include "node/disk/pace.h"
 #include "oklog/api/verify_api.h"
 
@@ -15,8 +16,8 @@ namespace oklog::node {
 class bucket_verifier final : public api::bucket_verify_service {
  public:
   // Both outlive it.
-  bucket_verifier(const bucket_parts& parts, copy_ledger& ledger)
-      : parts_(parts), ledger_(ledger) {}
+  bucket_verifier(const bucket_parts& parts, copy_ledger& ledger, erasure_archive& erasures)
+      : parts_(parts), ledger_(ledger), erasures_(erasures) {}
 
   // One at a time.
   env::awaitable<void> answer_verify(api::bucket_check what, http::responder& out) override;
@@ -34,6 +35,7 @@ class bucket_verifier final : public api::bucket_verify_service {
   env::awaitable<void> work(run& r);
   env::awaitable<result<>> check_all(run& r);
   env::awaitable<result<>> check_one(run& r);
+  env::awaitable<result<>> check_erasures(run& r);
   void compare_lists(run& r, const bucket::contents& known);
   env::awaitable<result<>> check(run& r, const bucket::stored_object& object, bool whole);
   env::awaitable<result<>> read_object(run& r, const bucket::stored_object& object, bool whole);
@@ -42,6 +44,7 @@ class bucket_verifier final : public api::bucket_verify_service {
 
   const bucket_parts& parts_;
   copy_ledger& ledger_;
+  erasure_archive& erasures_;
   bool running_ = false;
 };
 

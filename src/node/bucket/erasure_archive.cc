@@ -90,6 +90,24 @@ env::awaitable<result<>> erasure_archive::write(ulid cluster, erasure_ptr what) 
   co_return result<>();
 }
 
+env::awaitable<result<std::vector<std::string>>> erasure_archive::mend() {
+  const ulid cluster = parts_.index.cluster();
+  CO_TRY_LET(const auto names, co_await bucket::list_erasures(parts_.client, cluster));
+  std::vector<std::string> damaged;
+  for (const bucket::erasure_name& name : names) {
+    const result<erasure> got =
+        co_await bucket::read_erasure(parts_.env, parts_.client, cluster, name);
+    if (got || got.error().code == errc::not_found) continue;
+    if (got.error().code != errc::corruption) co_return got.error();
+    damaged.push_back(bucket::key_of(cluster, name));
+    const auto whole = parts_.erasures.all().find(name.id);
+    if (whole == parts_.erasures.all().end() || whole->second->list->empty() || !parts_.may_write())
+      continue;
+    CO_TRY(co_await write(cluster, whole->second));
+  }
+  co_return damaged;
+}
+
 env::awaitable<result<std::optional<erasure>>> erasure_archive::read(ulid cluster,
                                                                      bucket::erasure_name name) {
   result<erasure> got = co_await bucket::read_erasure(parts_.env, parts_.client, cluster, name);

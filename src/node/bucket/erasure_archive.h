@@ -25,6 +25,9 @@ class erasure_archive {
   bool has(const erasure_in_force& e) const;
   // Why the last attempt to write lists has failed; empty if it has not.
   const std::string& failure() const { return failure_; }
+  // Reads every list below this cluster's id, and writes damaged ones again. Returns their keys.
+  // Errors: those of the client.
+  env::awaitable<result<std::vector<std::string>>> mend();
 
  private:
   env::awaitable<void> round();
