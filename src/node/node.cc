@@ -108,6 +108,7 @@ env::awaitable<result<>> process::impl::open() {
   }
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
+  queries_->local.use_erasures(*erasures_);
   if (bucket_) queries_->local.use_bucket(std::make_shared<bucket_holder>(bucket_->parts()));
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
@@ -222,6 +223,7 @@ env::awaitable<result<>> process::impl::open_for_lines() {
   loops_.spawn(job_scheduler_->run());
   loops_.spawn(fleet_->run());
   if (notes_) loops_.spawn(notes_->run());
+  if (job_scrubber_) loops_.spawn(job_scrubber_->run());
   co_return co_await announce();
 }
 
@@ -511,12 +513,14 @@ void process::impl::add_kinds() {
   };
   notes_ =
       std::make_unique<journal_service>(env_, members_, config_.st.log.path, comes_before, gone);
+  job_scrubber_ = std::make_unique<job_scrubber>(env_, *erasures_, *notes_, config_.st.log.path);
+  erasures_->add_place(*job_scrubber_);
   job_scheduler_->set_journals(
       [this](const document::title& of, const ulid& born) { return notes_->open(of, born); });
   const std::string own_api = http::url_of(own_address(api_->local()), "");
   job_scheduler_->add_kind(
-      "transfer", transfer_maker(in_common_time(), own_api, config_.st.log.path + "/refused"));
-  const alert_setup alerts{own_api, [this] { return page_address(); }};
+      "transfer", transfer_maker(in_common_time(), own_api, job_scrubber_->refused(), *erasures_));
+  const alert_setup alerts{own_api, [this] { return page_address(); }, erasures_.get()};
   job_scheduler_->add_kind("alert", alert_maker(in_common_time(), alerts, registry_));
   const auto may_test = [this](const http::request& by) {
     return documents_->may_reach_machine(by, {"alert", ""}, by.body);

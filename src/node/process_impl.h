@@ -25,6 +25,7 @@
 #include "node/keep/keep_answers.h"
 #include "node/loki/loki_services.h"
 #include "node/query/query_services.h"
+#include "node/standing/job_scrubber.h"
 #include "node/standing/journal_service.h"
 #include "node/standing/standing_round.h"
 #include "node/status.h"
@@ -160,7 +161,8 @@ class process::impl {
   std::unique_ptr<bucket_services> bucket_;    // null without -bucket
   std::unique_ptr<document_keeper> documents_;
   std::unique_ptr<fleet_manager> fleet_;
-  std::unique_ptr<journal_service> notes_;  // where there is a store
+  std::unique_ptr<journal_service> notes_;      // where there is a store
+  std::unique_ptr<job_scrubber> job_scrubber_;  // likewise
   std::unique_ptr<job_scheduler> job_scheduler_;
   std::unique_ptr<standing_round> standing_;
   std::unique_ptr<query_services> queries_;

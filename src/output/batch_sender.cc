@@ -198,7 +198,25 @@ env::awaitable<void> batch_sender::give(numbered_batch_ptr what) {
   news_.notify();
 }
 
+void batch_sender::drop_erased(batch& records) {
+  const erased_ptr list = hooks_.erased ? hooks_.erased() : nullptr;
+  if (!list || records.empty() || !list->meets(records.min(), records.max())) return;
+  batch left;
+  records.for_each([&](const record_view& r) {
+    if (!list->has(r)) left.add(r);
+  });
+  if (left.records() == records.records()) return;
+  state_.waiting_bytes = state_.waiting_bytes - weight(records) + weight(left);
+  records = std::move(left);
+}
+
 env::awaitable<bool> batch_sender::give_once(numbered_batch& what) {
+  drop_erased(what.records);
+  if (what.records.empty()) {
+    in_flight_.erase(what.number);
+    if (idle()) state_.trouble.reset();  // nothing is left that could fail
+    co_return true;
+  }
   begun_ = true;
   auto taken = co_await to_.give(what.records);
   if (!taken) {

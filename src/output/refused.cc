@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/text.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/json_line.h"
@@ -46,6 +47,29 @@ result<std::uint64_t> count_lines(env::filesystem& fs, const std::string& path) 
     lines += static_cast<std::uint64_t>(std::count(read.begin(), read.end(), '\n'));
     at += got;
   }
+}
+
+// Quotes within `why` are escaped, so the first such text begins the record.
+bool is_erased_refusal(std::string_view line, const erased_records& list) {
+  constexpr std::string_view before_id = R"(,"record":{"ulid":")";
+  const std::size_t at = line.find(before_id);
+  if (at == line.npos) return false;
+  const result<ulid> id = parse_ulid(line.substr(at + before_id.size(), ulid::text_size));
+  return id && list.meets(*id, *id);
+}
+
+result<> drop_erased_lines(env::filesystem& fs, const std::string& directory,
+                           const env::dir_entry& file, const erased_records& list) {
+  TRY_LET(const std::string all, env::read_file(fs, directory + "/" + file.name, file.bytes));
+  std::string left;
+  bool dropped = false;
+  for (std::string_view rest = all; !rest.empty();) {
+    const std::string_view line = take_until(rest, '\n');
+    const bool erased = is_erased_refusal(line, list);
+    if (!erased) left.append(line).push_back('\n');
+    dropped = dropped || erased;
+  }
+  return dropped ? env::write_file(fs, directory, file.name, left) : result<>{};
 }
 
 class refused_files final : public refused_records {
@@ -135,6 +159,20 @@ class refused_files final : public refused_records {
 };
 
 }  // namespace
+
+result<> drop_erased_refusals(env::filesystem& fs, const std::string& directory,
+                              const erased_records& list) {
+  const auto files = fs.list(directory);
+  if (!files) return files.error().code == errc::not_found ? result<>{} : files.error();
+  result<> all;
+  for (const env::dir_entry& file : *files) {
+    if (file.kind != env::file_kind::regular) continue;
+    // Also what a crash has left of an earlier rewrite, unless this one has just replaced it.
+    result<> one = drop_erased_lines(fs, directory, file, list);
+    if (!one && one.error().code != errc::not_found) all = std::move(one);
+  }
+  return all;
+}
 
 std::unique_ptr<refused_records> refused_in(env::environment env, std::string directory,
                                             const std::string& name) {

@@ -16,6 +16,8 @@ constexpr std::int64_t over_kept = 600'000;
 constexpr std::int64_t untold_kept = 86'400'000;
 constexpr std::int64_t pending_noted_every = 30'000;
 constexpr std::int64_t seen_noted_every = 3'600'000;
+// A rule that needs more matches than this saves their ids only once they are erased.
+constexpr std::uint64_t hourly_ids_max = 16;
 
 std::int64_t whole_ms(duration d) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
@@ -59,6 +61,10 @@ void alert_evaluator::load_state(const alert_state& before) {
     if (about.starts_with('=') && a.is.fires()) ++values_firing_;
   }
   for (const auto& [value, when] : before.seen) note_value(value, when);
+  for (const auto& [value, ids] : before.recent) {
+    for (const ulid& id : ids) note_recent(value, id);
+  }
+  changed_recent_.clear();
   const auto judging = alerts_.find(key_unjudged);
   if (judging == alerts_.end() || judging->second.is.held.empty()) return;
   // The time during which no node ran the rule counts as not evaluated, too.
@@ -107,17 +113,83 @@ bool alert_evaluator::waits_for(const std::string& value) const {
   return std::find(rule_.expect.begin(), rule_.expect.end(), value) != rule_.expect.end();
 }
 
-void alert_evaluator::keep_line(watched& w, std::string_view text) {
+void alert_evaluator::keep_line(watched& w, const alert_match& m) {
+  if (is_erased(m.id)) return;
   if (line_bytes_ > kept_lines_bytes_max) {
-    for (auto& [value, other] : values_) other.lines = {};
+    for (auto& [value, other] : values_) {
+      other.lines = {};
+      other.line_ids = {};
+    }
     line_bytes_ = 0;
   }
   if (w.lines.size() == alert_lines_max) {
     line_bytes_ -= std::min(line_bytes_, w.lines.front().size());
     w.lines.erase(w.lines.begin());
+    w.line_ids.erase(w.line_ids.begin());
   }
-  w.lines.push_back(cut_line(text));
+  w.lines.push_back(cut_line(m.text));
+  w.line_ids.push_back(m.id);
   line_bytes_ += w.lines.back().size();
+}
+
+// Only the newest `decisive` matches say when silence begins.
+void alert_evaluator::note_recent(const std::string& value, const ulid& id) {
+  if (!rule_.of_silence()) return;
+  std::vector<ulid>& ids = recent_[value];
+  const auto at = std::ranges::lower_bound(ids, id);
+  const bool too_old = at == ids.begin() && ids.size() >= terms_.decisive;
+  if (too_old || (at != ids.end() && *at == id)) return;
+  ids.insert(at, id);
+  if (ids.size() > terms_.decisive) ids.erase(ids.begin());
+  changed_recent_.insert(value);
+}
+
+// For a line that is erased while no node runs the rule. Saving every match would cost too much.
+void alert_evaluator::note_hourly(const std::string& value, const ulid& id) {
+  if (terms_.over_ms < seen_noted_every || terms_.decisive > hourly_ids_max) return;
+  const auto hour = [](const ulid& of) {
+    return static_cast<std::int64_t>(of.ms()) / seen_noted_every;
+  };
+  const auto known = recent_.find(value);
+  const bool enough = known != recent_.end() && known->second.size() >= terms_.decisive &&
+                      hour(known->second.front()) >= hour(id);
+  if (!enough) note_recent(value, id);
+}
+
+void alert_evaluator::hide(const erased_ptr& list) {
+  if (list == erased_ || list->empty()) return;
+  erased_ = list;
+  for (auto& [value, w] : values_) drop_erased_samples(w.lines, w.line_ids, *list);
+  for (auto& [about, a] : alerts_) drop_erased_samples(a.is.lines, a.is.line_ids, *list);
+  if (rule_.of_silence()) keep_counting_erased();
+}
+
+// Saves the erased matches that the windows have, and gives the windows those that were saved.
+void alert_evaluator::keep_counting_erased() {
+  for (const auto& [value, w] : values_) {
+    for (const ulid& id : w.window.ids()) {
+      if (is_erased(id)) note_recent(value, id);
+    }
+  }
+  for (const auto& [value, ids] : recent_) {
+    for (const ulid& id : ids) {
+      watched* const w = is_erased(id) ? find_value(value) : nullptr;
+      if (w == nullptr) continue;
+      const std::size_t before = w->window.size();
+      (void)w->window.add(id, terms_, nullptr);
+      ids_ += w->window.size() - before;
+    }
+  }
+}
+
+// In the window that ends at silent_at(); the cluster's own count leaves them out.
+std::uint64_t alert_evaluator::count_erased(const std::string& value) const {
+  const auto known = recent_.find(value);
+  if (known == recent_.end()) return 0;
+  return static_cast<std::uint64_t>(std::ranges::count_if(known->second, [this](const ulid& id) {
+    const auto ms = static_cast<std::int64_t>(id.ms());
+    return evaluated_to_ - terms_.over_ms < ms && ms <= evaluated_to_ && is_erased(id);
+  }));
 }
 
 void alert_evaluator::add(const alert_match& m, std::int64_t now) {
@@ -134,7 +206,11 @@ void alert_evaluator::add(const alert_match& m, std::int64_t now) {
   const bool fresh = w->window.add(m.id, terms_, rule_.of_silence() ? nullptr : &crowded);
   ids_ += w->window.size() - before;
   if (!fresh) return;
-  keep_line(*w, m.text);
+  keep_line(*w, m);
+  if (rule_.of_silence()) {
+    if (is_erased(m.id)) note_recent(value, m.id);
+    note_hourly(value, m.id);
+  }
   if (rule_.of_silence() && !rule_.by.empty()) note_seen(value, {ms, ms});
   if (!crowded.empty()) {
     const alert_key about = "=" + value;
@@ -177,6 +253,9 @@ void alert_evaluator::forget_old(std::int64_t now) {
     if (!w.window.empty() || (rule_.of_silence() && waits_for(value))) return false;
     seen_.erase(value);
     return true;
+  });
+  std::erase_if(recent_, [&](const auto& one) {
+    return static_cast<std::int64_t>(one.second.back().ms()) < known - 2 * terms_.over_ms;
   });
   std::erase_if(alerts_, [&](const auto& one) { return is_over(one.second, now); });
 }
@@ -290,7 +369,7 @@ bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts
     if (suspected_silent_.erase(value) == 0) continue;
     const alert_key about = "=" + value;
     live_alert& a = alerts_[about];
-    if (count < terms_.decisive) {
+    if (count + count_erased(value) < terms_.decisive) {
       fire(about, a, now);
     } else {
       a.is.held = {};
@@ -311,6 +390,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
     r.count = count(about.substr(1), now);
     const auto w = values_.find(about.substr(1));
     r.lines = w == values_.end() ? std::vector<std::string>() : w->second.lines;
+    r.line_ids = w == values_.end() ? std::vector<ulid>() : w->second.line_ids;
   }
   r.turn = r.fired = next_turn(r.turn, now, true);
   r.since = r.held.last().begin;
@@ -363,6 +443,7 @@ void alert_evaluator::count_again(const alert_key& about, std::int64_t now) {
   if (current <= a->second.is.count) return;
   a->second.is.count = current;
   a->second.is.lines = values_.at(value).lines;
+  a->second.is.line_ids = values_.at(value).line_ids;
   changed_.insert(about);
 }
 
@@ -400,6 +481,11 @@ alert_state alert_evaluator::take_changes() {
     const auto at = seen_.find(value);
     if (at != seen_.end()) m.seen.emplace(*at);
   }
+  for (const std::string& value : changed_recent_) {
+    const auto at = recent_.find(value);
+    if (at != recent_.end()) m.recent.emplace(*at);
+  }
+  changed_recent_.clear();
   changed_.clear();
   newly_seen_.clear();
   return m;
@@ -409,6 +495,7 @@ alert_state alert_evaluator::everything() const {
   alert_state m;
   for (const auto& [about, a] : alerts_) m.alerts.emplace(about, a.is);
   m.seen = seen_;
+  m.recent = recent_;
   return m;
 }
 

@@ -1,6 +1,7 @@
 #include "oklog/standing/alert_state.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 
 #include "oklog/base/hash.h"
@@ -36,6 +37,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f("count", r.count);
   f("fired", r.fired);
   f.optional("held", r.held, span_codec());
+  f.optional("line_ids", r.line_ids);
   f.optional("lines", r.lines);
   f.optional("missing", r.missing);
   f("resolved", r.resolved);
@@ -45,6 +47,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
 });
 constexpr json_struct seen_shape_json([](auto& f, auto& s) {
   f.optional("text", s.text);
+  f.optional("line", s.line);
   f("last", s.last);
   f.optional("new_at", s.new_at);
   f.optional("found", s.found);
@@ -58,6 +61,7 @@ constexpr json_struct shape_memory_json([](auto& f, auto& m) {
 });
 constexpr json_struct alert_state_json([](auto& f, auto& s) {
   f.optional("alerts", s.alerts, alert_record_json);
+  f.optional("recent", s.recent);
   f.optional("seen", s.seen, span_codec());
   f.optional("shape_messages", s.shape_messages, alert_record_json);
   f.optional("shapes", s.shapes, shape_memory_json);
@@ -65,20 +69,35 @@ constexpr json_struct alert_state_json([](auto& f, auto& s) {
 
 }  // namespace
 
+std::size_t drop_erased_samples(std::vector<std::string>& lines, std::vector<ulid>& ids,
+                                const erased_records& list) {
+  const std::size_t before = lines.size();
+  if (list.empty()) return 0;
+  if (ids.size() != lines.size()) {
+    lines.clear();
+    ids.clear();
+  }
+  for (std::size_t i = ids.size(); i-- > 0;) {
+    if (ids[i] != ulid() && !list.meets(ids[i], ids[i])) continue;
+    lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(i));
+    ids.erase(ids.begin() + static_cast<std::ptrdiff_t>(i));
+  }
+  return before - lines.size();
+}
+
 void alert_record::merge(const alert_record& other) {
+  const auto details = [](auto& r) { return std::tie(r.count, r.lines, r.missing, r.line_ids); };
   if (turn == other.turn) {
     // Two nodes reached the same turn. The earlier start wins, and any deterministic choice will do
     // for the rest.
     since = std::min(since, other.since);
     fired = std::max(fired, other.fired);
     resolved = std::max(resolved, other.resolved);
-    if (std::tie(count, lines, missing) < std::tie(other.count, other.lines, other.missing)) {
-      std::tie(count, lines, missing) = std::tie(other.count, other.lines, other.missing);
-    }
+    if (details(*this) < details(other)) details(*this) = details(other);
   } else if (turn < other.turn) {
     std::tie(turn, fired, since, resolved) =
         std::tie(other.turn, other.fired, other.since, other.resolved);
-    std::tie(count, lines, missing) = std::tie(other.count, other.lines, other.missing);
+    details(*this) = details(other);
   }
   for (const auto& [target, last] : other.told) {
     std::uint64_t& known = told[target];
@@ -107,6 +126,20 @@ void alert_state::merge(const alert_state& other) {
     shapes[basis].merge(memory);
     shapes[basis].trim();
   }
+  for (const auto& [value, ids] : other.recent) {
+    std::vector<ulid> both;
+    std::ranges::set_union(recent[value], ids, std::back_inserter(both));
+    recent[value] = std::move(both);
+  }
+}
+
+bool alert_state::drop_erased(const erased_records& list) {
+  std::size_t dropped = 0;
+  for (auto* records : {&alerts, &shape_messages}) {
+    for (auto& [about, r] : *records) dropped += drop_erased_samples(r.lines, r.line_ids, list);
+  }
+  for (auto& [basis, memory] : shapes) dropped += memory.drop_erased(list) ? 1 : 0;
+  return dropped > 0;
 }
 
 std::string alert_state::encode() const {

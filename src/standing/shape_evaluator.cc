@@ -26,8 +26,13 @@ std::string basis_of(const alert_rule& rule) {
                          rule.question));
 }
 
+struct found_pattern {
+  std::string text;
+  ulid line;
+};
+
 // Shapes that differ in one word are shown as one.
-std::vector<std::string> patterns_of(const std::vector<const seen_shape*>& found) {
+std::vector<found_pattern> patterns_of(const std::vector<const seen_shape*>& found) {
   std::vector<std::string_view> shapes;
   shapes.reserve(found.size());
   for (const seen_shape* shape : found) shapes.emplace_back(shape->text);
@@ -36,9 +41,10 @@ std::vector<std::string> patterns_of(const std::vector<const seen_shape*>& found
     for (const std::size_t member : family.members) shown[member].reset();
     shown[std::ranges::min(family.members)] = family.text;
   }
-  std::vector<std::string> patterns;
-  for (std::optional<std::string>& text : shown) {
-    if (text) patterns.push_back(std::move(*text));
+  std::vector<found_pattern> patterns;
+  for (std::size_t i = 0; i < shown.size(); ++i) {
+    std::optional<std::string>& text = shown[i];
+    if (text) patterns.push_back({std::move(*text), found[i]->line});
   }
   return patterns;
 }
@@ -126,9 +132,10 @@ void shape_evaluator::count_in_families(std::string_view shape) {
   for (const pattern_id& family : families_of(shape)) ++family_sizes_[family];
 }
 
-void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now) {
-  if (shape.empty()) return;
-  if (!valid_utf8(shape)) return add(with_replacements(shape), at, now);  // it is saved as JSON
+void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
+                          const ulid& line) {
+  if (shape.empty() || (erased_ && erased_->meets(line, line))) return;
+  if (!valid_utf8(shape)) return add(with_replacements(shape), at, now, line);  // saved as JSON
   if (needs_sweep_) sweep();
   at = std::min(at, now);
   const std::string id = format(id_of_shape(shape));
@@ -136,6 +143,7 @@ void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t 
   if (!memory_.seen.contains(id)) count_in_families(shape);
   seen_shape& entry = remember(id);
   entry.text = shape;
+  entry.line = line;
   entry.last = rounded_up(at);
   if (const auto from = begins(); from && at >= *from) {
     entry.new_at = at;
@@ -148,7 +156,9 @@ void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t 
 // Forgets the shapes that are too old or too many.
 void shape_evaluator::sweep() {
   std::erase_if(memory_.seen, [this](const auto& one) {
-    return one.second.last + window_ < memory_.read_to && one.second.found <= memory_.reported;
+    const seen_shape& shape = one.second;
+    const bool to_report = shape.found > memory_.reported && !shape.text.empty();
+    return shape.last + window_ < memory_.read_to && !to_report;
   });
   if (memory_.trim()) overflowed_at_ = now_;
   std::erase_if(changed_shapes_, [this](const auto& id) { return !memory_.seen.contains(id); });
@@ -170,7 +180,7 @@ void shape_evaluator::pass_time(std::int64_t now) {
 std::vector<const seen_shape*> shape_evaluator::unreported() const {
   std::vector<const seen_shape*> all;
   for (const auto& [id, shape] : memory_.seen) {
-    if (shape.found > memory_.reported) all.push_back(&shape);
+    if (shape.found > memory_.reported && !shape.text.empty()) all.push_back(&shape);
   }
   std::ranges::stable_sort(all, {}, &seen_shape::new_at);
   return all;
@@ -180,14 +190,15 @@ void shape_evaluator::report(std::int64_t now) {
   has_unreported_ = false;
   const std::vector<const seen_shape*> found = unreported();
   if (found.empty()) return;
-  const std::vector<std::string> patterns = patterns_of(found);
+  const std::vector<found_pattern> patterns = patterns_of(found);
   const alert_key about = "=" + std::to_string(now);
   alert_record& message = messages_[about];
   message.turn = message.fired = 1;
   message.since = now;
   message.count = patterns.size();
   for (std::size_t i = 0; i < std::min(patterns.size(), shapes_in_message_max); ++i) {
-    message.lines.push_back(excerpt(patterns[i], reported_shape_bytes_max));
+    message.lines.push_back(excerpt(patterns[i].text, reported_shape_bytes_max));
+    message.line_ids.push_back(patterns[i].line);
   }
   message.held.add(
       {found.front()->new_at - linked_margin_ms, found.back()->new_at + linked_margin_ms});
@@ -197,10 +208,19 @@ void shape_evaluator::report(std::int64_t now) {
   times_changed_ = true;
 }
 
-// A target that was added to the rule later does not get earlier messages.
+void shape_evaluator::hide(const erased_ptr& list) {
+  if (list == erased_ || list->empty()) return;
+  erased_ = list;
+  if (memory_.drop_erased(*list)) needs_sweep_ = true;
+  for (auto& [about, message] : messages_)
+    drop_erased_samples(message.lines, message.line_ids, *list);
+}
+
+// A target that was added to the rule later does not get earlier messages. Nobody gets one whose
+// patterns were all erased.
 bool shape_evaluator::is_due(const alert_record& message, std::size_t target) const {
   const auto told = message.told.find(targets_[target]);
-  return told != message.told.end() && told->second == 0;
+  return told != message.told.end() && told->second == 0 && !message.lines.empty();
 }
 
 void shape_evaluator::forget_messages(std::int64_t now) {
@@ -234,7 +254,8 @@ void shape_evaluator::mark_notified(const pending_notice& news) {
 std::vector<alert_key> shape_evaluator::firing() const {
   std::vector<alert_key> all;
   for (const auto& [about, message] : messages_) {
-    if (now_ < message.since + as_ms(shape_message_fires_for)) all.push_back(about);
+    const bool recent = now_ < message.since + as_ms(shape_message_fires_for);
+    if (recent && !message.lines.empty()) all.push_back(about);
   }
   return all;
 }

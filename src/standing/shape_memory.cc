@@ -9,7 +9,7 @@ namespace {
 
 // An upper bound on its size as JSON.
 std::size_t saved_size(const seen_shape& shape) {
-  std::size_t bytes = 110;
+  std::size_t bytes = shape.line == ulid() ? 110 : 146;
   for (const char c : shape.text) {
     bytes += static_cast<unsigned char>(c) < 32 ? 6 : c == '"' || c == '\\' ? 2 : 1;
   }
@@ -29,11 +29,25 @@ void shape_memory::merge(const shape_memory& other) {
   reported = std::max(reported, other.reported);
   for (const auto& [id, theirs] : other.seen) {
     seen_shape& ours = seen[id];
-    ours.text = std::max(ours.text, theirs.text);
+    if (std::tie(ours.text, ours.line) < std::tie(theirs.text, theirs.line)) {
+      std::tie(ours.text, ours.line) = std::tie(theirs.text, theirs.line);
+    }
     ours.last = std::max(ours.last, theirs.last);
     ours.new_at = std::max(ours.new_at, theirs.new_at);
     ours.found = std::max(ours.found, theirs.found);
   }
+}
+
+bool shape_memory::drop_erased(const erased_records& list) {
+  bool any = false;
+  for (auto& [id, shape] : seen) {
+    const bool erased = shape.line == ulid() ? !list.empty() : list.meets(shape.line, shape.line);
+    if (shape.text.empty() || !erased) continue;
+    shape.text.clear();
+    shape.line = {};
+    any = true;
+  }
+  return any;
 }
 
 bool shape_memory::trim() {

@@ -21,6 +21,7 @@
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/output/output.h"
+#include "oklog/record/erased_records.h"
 
 namespace oklog::output {
 
@@ -34,6 +35,8 @@ struct batch_sender_hooks {
   using keeper = std::function<env::awaitable<result<>>(const batch& from,
                                                         const std::vector<refused_record>& which)>;
   keeper keep;
+  // The records that must not be sent any more (rule E16); asked before each attempt. May be unset.
+  std::function<erased_ptr()> erased = {};
 };
 
 struct batch_sender_state {
@@ -93,6 +96,7 @@ class batch_sender {
   env::awaitable<void> shut_down();
   env::awaitable<void> give(numbered_batch_ptr what);
   env::awaitable<bool> give_once(numbered_batch& what);
+  void drop_erased(batch& records);
   env::awaitable<void> keep_refused(const batch& from, std::vector<refused_record> which);
   void note_failure(const error& e);
   void note_taken(numbered_batch& what);

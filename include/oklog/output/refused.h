@@ -13,6 +13,7 @@
 
 #include "oklog/env/env.h"
 #include "oklog/output/output.h"
+#include "oklog/record/erased_records.h"
 
 namespace oklog::output {
 
@@ -34,5 +35,11 @@ class refused_records {
 // name.
 std::unique_ptr<refused_records> refused_in(env::environment env, std::string directory,
                                             const std::string& name);
+
+// Rewrites the files in `directory` that have a record whose id is listed. The id has to do, since
+// JSON does not keep every text byte for byte. Blocking; nobody may write there meanwhile. Errors:
+// io, no_space.
+result<> drop_erased_refusals(env::filesystem& fs, const std::string& directory,
+                              const erased_records& list);
 
 }  // namespace oklog::output

@@ -6,6 +6,9 @@
 // ago and the cluster has confirmed that nothing was missed. Lines that arrive more than `delay`
 // after their window are ignored. An alert is resolved once its condition has been false for a
 // whole window.
+//
+// An erased line still counts against silence (rule E16). It cannot be read again after a restart,
+// so the ids of recent matches are part of the saved state.
 #pragma once
 
 #include <cstdint>
@@ -59,6 +62,8 @@ class alert_evaluator final : public alert_source {
   // here.
   bool confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now);
 
+  void hide(const erased_ptr& list) override;
+
   std::vector<pending_notice> pending_notices() const override;
   void mark_notified(const pending_notice& news) override;
   // Updates the count and the sample lines of a firing "more than" alert, before it is sent.
@@ -81,6 +86,7 @@ class alert_evaluator final : public alert_source {
     alert_window window;
     std::int64_t evaluated_to = 0;  // silence is known up to here
     std::vector<std::string> lines;
+    std::vector<ulid> line_ids;
   };
   struct live_alert {
     alert_record is;
@@ -97,7 +103,12 @@ class alert_evaluator final : public alert_source {
   watched* find_value(std::string_view value);
   void note_seen(const std::string& value, time_span when);
   bool waits_for(const std::string& value) const;
-  void keep_line(watched& w, std::string_view text);
+  void keep_line(watched& w, const alert_match& m);
+  bool is_erased(const ulid& id) const { return erased_ && erased_->meets(id, id); }
+  void note_recent(const std::string& value, const ulid& id);
+  void note_hourly(const std::string& value, const ulid& id);
+  void keep_counting_erased();
+  std::uint64_t count_erased(const std::string& value) const;
   void make_room();
   void forget_old(std::int64_t now);
   void find_silence();
@@ -123,6 +134,9 @@ class alert_evaluator final : public alert_source {
   std::unordered_map<std::string, watched> values_;
   std::map<alert_key, live_alert, std::less<>> alerts_;
   std::map<std::string, time_span, std::less<>> seen_;
+  erased_ptr erased_;  // may be null
+  std::map<std::string, std::vector<ulid>, std::less<>> recent_;
+  std::set<std::string> changed_recent_;
   std::set<std::string> suspected_silent_;
   std::set<alert_key> changed_;
   std::set<std::string> newly_seen_;

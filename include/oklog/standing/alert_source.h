@@ -29,6 +29,10 @@ class alert_source {
   virtual alert_state take_changes() = 0;
   virtual alert_state everything() const = 0;
 
+  // Drops the sample lines and patterns that come from these records, now and later (rule E10).
+  // Each list contains the one before.
+  virtual void hide(const erased_ptr& list) = 0;
+
   virtual std::vector<pending_notice> pending_notices() const = 0;
   virtual void mark_notified(const pending_notice& news) = 0;
   // Brings the record of a firing alert up to date, before it is sent.

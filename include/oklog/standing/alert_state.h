@@ -22,6 +22,11 @@ using alert_key = std::string;
 inline constexpr std::string_view key_unjudged = "?";  // the rule cannot be evaluated
 inline constexpr std::string_view key_excess = "+";    // there are too many alerts or values
 
+// Removes the lines whose id is listed, with their ids, and returns how many. If the ids are
+// missing, as in the state of an older version, any list removes all lines.
+std::size_t drop_erased_samples(std::vector<std::string>& lines, std::vector<ulid>& ids,
+                                const erased_records& list);
+
 struct alert_record {
   // Increases whenever it fires (odd) or is resolved (even). It is at least twice the unix time in
   // seconds, so it also exceeds turns of another node that this one has not seen.
@@ -33,6 +38,7 @@ struct alert_record {
   std::vector<std::string> lines;
   std::vector<std::string> missing;           // nodes that did not answer
   std::map<std::string, std::uint64_t> told;  // the last turn sent to each target
+  std::vector<ulid> line_ids = {};            // of the records that `lines` were made from
   span_set held;                              // recent times at which the condition was true
 
   bool fires() const { return turn % 2 == 1; }
@@ -51,8 +57,13 @@ struct alert_state {
   // rule starts afresh. A message has its shapes in `lines`, and their number in `count`.
   std::map<std::string, shape_memory, std::less<>> shapes;
   std::map<alert_key, alert_record, std::less<>> shape_messages;
+  // Only for silence: ids of recent matches of each value, ascending. They still count after their
+  // records are erased (rule E16).
+  std::map<std::string, std::vector<ulid>, std::less<>> recent = {};
 
   void merge(const alert_state& other);
+  // Removes the sample lines and patterns that come from these records. True if there were any.
+  bool drop_erased(const erased_records& list);
   std::string encode() const;
   static result<alert_state> decode(std::string_view piece);  // error: corruption
   friend bool operator==(const alert_state&, const alert_state&) = default;

@@ -69,7 +69,8 @@ class alert_window {
   void forget_before(std::int64_t ms);
   bool empty() const { return ids_.empty(); }
   std::size_t size() const { return ids_.size(); }
-  std::int64_t newest() const;  // REQUIRES: not empty
+  const std::vector<ulid>& ids() const { return ids_; }  // ascending
+  std::int64_t newest() const;                           // REQUIRES: not empty
 
  private:
   void thin(const window_terms& t);

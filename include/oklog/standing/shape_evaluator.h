@@ -38,8 +38,9 @@ class shape_evaluator final : public alert_source {
   std::optional<std::int64_t> begins() const;
   // Returns the time from which on it needs all matches, to continue as if it had never stopped.
   std::int64_t start_reading(std::int64_t now);
-  // A match dated `at`. Matches come roughly in order of time, and may be repeated.
-  void add(std::string_view shape, std::int64_t at, std::int64_t now);
+  // A match dated `at`. Matches come roughly in order of time, and may be repeated. `line` is
+  // its id.
+  void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {});
   // All matches before `at` have been added.
   void note_read(std::int64_t at);
   std::int64_t read_to() const { return memory_.read_to; }
@@ -56,6 +57,7 @@ class shape_evaluator final : public alert_source {
   void load_state(const alert_state& before) override;
   alert_state take_changes() override;
   alert_state everything() const override;
+  void hide(const erased_ptr& list) override;
   std::vector<pending_notice> pending_notices() const override;
   void mark_notified(const pending_notice& news) override;
   void count_again(const alert_key& /*about*/, std::int64_t /*now*/) override {}
@@ -79,6 +81,7 @@ class shape_evaluator final : public alert_source {
   std::int64_t step_;                 // times are saved and swept this coarsely
   std::string basis_;                 // the key of our memory in the saved state
   std::vector<std::string> targets_;  // their keys in alert_record::told
+  erased_ptr erased_;                 // may be null
   shape_memory memory_;
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> family_sizes_;
   std::map<alert_key, alert_record, std::less<>> messages_;

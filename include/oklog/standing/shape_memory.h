@@ -6,6 +6,8 @@
 #include <map>
 #include <string>
 
+#include "oklog/record/erased_records.h"
+
 namespace oklog::standing {
 
 inline constexpr std::size_t shapes_remembered_max = 10'000;
@@ -16,6 +18,7 @@ struct seen_shape {
   std::int64_t last = 0;    // the time of its latest line, rounded up
   std::int64_t new_at = 0;  // the time of the line with which it was new; 0: it never was
   std::int64_t found = 0;   // when that was noticed
+  ulid line = {};           // that `text` was made from; zero: an older version did not save it
   friend bool operator==(const seen_shape&, const seen_shape&) = default;
 };
 
@@ -29,6 +32,9 @@ struct shape_memory {
   void merge(const shape_memory& other);
   // Beyond the limits, drops the shapes that were seen longest ago. True if it dropped any.
   bool trim();
+  // Clears the texts that were made from these records, or may have been. The shapes stay known.
+  // True if there were any.
+  bool drop_erased(const erased_records& list);
   friend bool operator==(const shape_memory&, const shape_memory&) = default;
 };
 

@@ -70,6 +70,7 @@ log_tail::log_tail(env::environment env, const match_sources& matches,
       matches_(matches),
       q_(q),
       compiled_(compiled),
+      erased_at_start_(matches.erased()),
       socket_(env, upgrade, out),
       queue_(q.delay),
       sender_(env.loop),
@@ -148,10 +149,23 @@ std::string log_tail::heartbeat(boot_time now, const stream_state& is) {
   return {};
 }
 
+// Lines may have been erased while they waited. Only their ids are left to tell them by.
+void log_tail::drop_erased(std::vector<logql::answer_line>& lines) const {
+  const erased_ptr now = matches_.erased();
+  if (!now || now == erased_at_start_) return;
+  std::erase_if(lines, [&](const logql::answer_line& line) {
+    const ulid& id = line.at.id;
+    const std::size_t before = erased_at_start_ ? erased_at_start_->within(id, id).size() : 0;
+    return now->within(id, id).size() > before;
+  });
+}
+
 std::optional<std::string> log_tail::next_message() {
   std::optional<logql::tail_queue::message> taken = queue_.take(env_.clock.now());
   if (!taken && warnings_.empty()) return std::nullopt;
   if (!taken) taken.emplace();
+  drop_erased(taken->lines);
+  drop_erased(taken->dropped);
   if (taken->dropped_count > 0) warnings_.push_back(dropped_lines_warning(taken->dropped_count));
   std::string text = logql::open_tail_message(q_.history.encoding, taken->lines, taken->dropped);
   api::loki::append_warnings(text, std::exchange(warnings_, {}));

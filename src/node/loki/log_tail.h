@@ -29,6 +29,7 @@ class log_tail final : private answer_writer {
   env::awaitable<void> send_queued();
   env::awaitable<void> wait_for_client();
   std::optional<std::string> next_message();
+  void drop_erased(std::vector<logql::answer_line>& lines) const;
 
   // For the live stream.
   env::awaitable<result<>> begin(const coverage& covered, const query_stats& stats,
@@ -45,6 +46,7 @@ class log_tail final : private answer_writer {
   const match_sources& matches_;
   const api::loki::tail_question& q_;
   const compiled_logs& compiled_;
+  const erased_ptr erased_at_start_;
   http::websocket socket_;
   logql::tail_queue queue_;
   env::task_group sender_;

@@ -12,6 +12,9 @@
 namespace oklog::node {
 namespace {
 
+// How often an answer begins, if it finds new erasures each time.
+constexpr int beginnings_max = 3;
+
 std::unique_ptr<bucket_visit> visit_for(const own_parts& own, const query& q,
                                         const match_form& form) {
   if (own.bucket() == nullptr) return nullptr;
@@ -50,9 +53,56 @@ cluster_answer::~cluster_answer() = default;
 env::awaitable<void> cluster_answer::open() {
   written_ = co_await own_.sources(q_);
   tasks_.spawn(watch());
-  co_await ask_ingesters();
+  for (int n = 1;; ++n) {
+    q_.erased = listed_ = own_.erasures().listed();
+    co_await ask_ingesters();
+    co_await pin_stores();
+    const bool learned = co_await learn_erasures();
+    if (!learned) break;
+    if (n == beginnings_max) {
+      roll_.doubt("erasures kept arriving while the query was starting: ask again");
+      break;
+    }
+    co_await drop_sources();
+  }
+  if (std::string why = own_.erasures().doubt(); !why.empty()) roll_.doubt(std::move(why));
   co_await ask_stores();
   begin_merge();
+}
+
+// True if there are new ones in the range, which the ingesters' matches were not compared with.
+env::awaitable<bool> cluster_answer::learn_erasures() {
+  differing_nodes others;
+  const std::string ours = erased_mark(q_.erased, q_.from, q_.to);
+  for (const source_ptr& s : sources_) {
+    if (!s->own && s->begun && s->summary.erased != ours) others[s->member] = s->address;
+  }
+  round_.add_differing(q_.erased, others);
+  if (others.empty()) co_return false;
+  const known_erasures known = own_.erasures();
+  std::vector<std::string> failures = co_await known.learn(env_.loop, std::move(others));
+  for (std::string& why : failures) roll_.doubt(std::move(why));
+  const auto range = context_range(q_);
+  co_return erased_mark(known.listed(), range.first, range.second) !=
+      erased_mark(q_.erased, range.first, range.second);
+}
+
+env::awaitable<void> cluster_answer::drop_sources() {
+  const std::vector<source_ptr> dropped = std::exchange(sources_, {});
+  for (const source_ptr& s : dropped) s->reading.stop();
+  for (const source_ptr& s : dropped) co_await s->reading.join();
+}
+
+// A client may take hours to read its lines. A count stays that of its beginning.
+void cluster_answer::obey_new_erasures() {
+  erased_ptr list = own_.erasures().listed();
+  if (list == listed_ || form_.counts != nullptr) return;
+  listed_ = std::move(list);
+  const auto [from, to] = context_range(q_);
+  if (erased_mark(listed_, from, to) == erased_mark(q_.erased, from, to)) return;
+  q_.erased = listed_;
+  merge_->hide(listed_);
+  if (context_) context_->hide(listed_);
 }
 
 env::awaitable<void> cluster_answer::ask_ingesters() {
@@ -69,6 +119,9 @@ env::awaitable<void> cluster_answer::ask_ingesters() {
   std::size_t asked = 0;
   for (const cluster::member& m : members_.others()) {
     if (!serves_ingest(m)) continue;
+    const auto called = roll_.ingesters().find(format(m.id));
+    const bool failed = called != roll_.ingesters().end() && !called->second.fully();
+    if (failed && silent_.contains(m.id)) continue;  // in an earlier beginning
     roll_.expect_ingester(format(m.id), "ingester " + where(m));
     if (++asked > members_asked_max) {
       roll_.ingester_failed(format(m.id), not_asked().what);
@@ -86,11 +139,14 @@ env::awaitable<void> cluster_answer::ask_ingesters() {
   co_await until_begun();
 }
 
-env::awaitable<void> cluster_answer::ask_stores() {
+env::awaitable<void> cluster_answer::pin_stores() {
   const auto [from, to] = context_range(q_);
   const std::size_t ingesters = sources_.size();
   const std::size_t most = ingesters < members_asked_max ? members_asked_max - ingesters : 0;
   co_await round_.ask(from, to, own_, memory_ / 2, most, roll_, silent_);
+}
+
+env::awaitable<void> cluster_answer::ask_stores() {
   for (const store_round::store& s : round_.stores()) {
     if (!s.bucket) answered_.insert(s.member);
   }
@@ -162,6 +218,7 @@ env::awaitable<result<std::string>> cluster_answer::step(const taker& take, env:
   } else if (!context_busy_) {
     co_await feed_merge(idle_);
   }
+  obey_new_erasures();
   const std::uint64_t before = merge_->records();
   std::string piece = co_await env::offload(env_.loop, take, on);
   settle();
@@ -261,6 +318,9 @@ coverage cluster_answer::covered() const {
   c.sources = written_;
   for (const source_ptr& s : sources_) {
     if (s->lacks_added && (s->gave || q_.context.wanted())) c.add_without_added_parts(s->who);
+  }
+  if (q_.limit != no_limit && merge_ && merge_->hidden() > 0) {
+    c.add_missing("lines were erased during the query, so others may be missing: ask again");
   }
   if (!unlabelled()) return c;
   for (const source_ptr& s : sources_) {
@@ -877,7 +937,9 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
     CO_TRY_LET(auto frame, co_await next_frame(s, *answer));
     if (!frame) co_return result<>{};
     if (frame->kind == api::part_kind::end) {
-      CO_TRY_LET(s.summary, parse_summary(frame->bytes));
+      CO_TRY_LET(answer_summary all, parse_summary(frame->bytes));
+      all.erased = std::move(s.summary.erased);
+      s.summary = std::move(all);
     } else if (frame->kind == api::part_kind::unread) {
       CO_TRY_LET(auto part, api::parse_unread(frame->bytes));
       s.unread.push_back(std::move(part));
@@ -898,6 +960,7 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
 
 // The one place that makes up for a node that is too old to understand the query (rule K32): the
 // merge filters its records. That needs their texts, so a request for hashes is repeated without.
+// The same goes for a node that knows other erasures (E5); those lines must not use up a limit.
 env::awaitable<result<>> cluster_answer::connect(answer_source& s,
                                                  std::optional<api::part_answer>& answer) {
   CO_TRY(co_await read_first_frame(s, answer));
@@ -909,11 +972,15 @@ env::awaitable<result<>> cluster_answer::connect(answer_source& s,
   const bool other_series = s.ask.series && (s.summary.series_rules != series_rules ||
                                              s.summary.field_rules != field_rules);
   const bool other_rules = other_fields || other_shapes || other_series;
-  if (understands(s.summary, s.ask.q) && !other_rules) co_return result<>{};
-  s.outdated = true;
+  const bool other_erasures =
+      s.summary.erased != erased_mark(s.ask.q.erased, s.ask.q.from, s.ask.q.to);
+  s.outdated = !understands(s.summary, s.ask.q) || other_rules;
+  if (!s.outdated && !other_erasures) co_return result<>{};
   s.recheck = true;
-  if (!s.ask.hashes) co_return result<>{};
+  const bool limited = other_erasures && s.ask.q.limit != no_limit;
+  if (!s.ask.hashes && !limited) co_return result<>{};
   s.ask.hashes = false;
+  if (limited) s.ask.q.limit = no_limit;
   co_return co_await read_first_frame(s, answer);
 }
 

@@ -15,6 +15,10 @@
 // estimate costs no request. If the newest lines come first and may be enough, they stay so until
 // the merge has given out everything newer.
 //
+// Every node says which erased records it knows in the range (E5). Where that differs, this node
+// learns the other's erasures before it gives anything out, and begins again if there were new
+// ones. The records of a node that knows fewer are filtered here.
+//
 // Each source may have only its share of the memory waiting here, but at least one block. The rest
 // waits at the source.
 #pragma once
@@ -119,7 +123,11 @@ class cluster_answer final : public match_source {
   using source_ptr = std::shared_ptr<answer_source>;
 
   env::awaitable<void> ask_ingesters();
+  env::awaitable<void> pin_stores();
+  env::awaitable<bool> learn_erasures();
+  env::awaitable<void> drop_sources();
   env::awaitable<void> ask_stores();
+  void obey_new_erasures();
   env::awaitable<void> until_begun();
   ulid first_id() const;
   query question() const;
@@ -181,6 +189,7 @@ class cluster_answer final : public match_source {
   const match_form form_;
   std::size_t memory_;
   own_parts& own_;
+  erased_ptr listed_;  // the newest list that q_.erased was compared with
   std::optional<source_coverage> written_;
   response_tally roll_;
   silent_members silent_;

@@ -13,6 +13,8 @@ namespace oklog::node {
 namespace {
 
 constexpr duration cost_wait = std::chrono::seconds(30);
+// Sums cannot be filtered here, so those of such a node are left out (rule E5).
+constexpr const char* has_other_erasures = "it does not know the same erasures yet";
 
 class cost_round {
  public:
@@ -27,6 +29,8 @@ class cost_round {
         stores_(peers_, members, true, bucket_.get()) {}
 
   env::awaitable<said_costs> ask(api::part_ask what, std::string name);
+  // After ask().
+  const differing_nodes& differing() const { return differing_; }
 
  private:
   struct share {
@@ -38,6 +42,7 @@ class cost_round {
   env::awaitable<void> ask_stores();
   env::awaitable<void> ask_store(share& s);
   void add(const said_costs& said);
+  bool agrees(const said_costs& said, const ulid& member, const std::string& address);
   std::vector<share> first_shares() const;
 
   env::environment env_;
@@ -46,6 +51,7 @@ class cost_round {
   own_parts& own_;
   std::size_t memory_;
   api::part_ask what_;
+  differing_nodes differing_;
   line_costs costs_;
   std::vector<std::shared_ptr<stream_costs>> streams_;  // of each answer
   response_tally roll_;
@@ -58,11 +64,14 @@ env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name)
   what_ = std::move(what);
   query& q = what_.q;
   q.fold_case = false;  // patterns do not count here, and older nodes would apply it to conditions
+  q.erased = own_.erasures().listed();
   costs_ = line_costs(std::move(name));
   if (!members_.doubt().empty()) roll_.doubt(members_.doubt());
   co_await ask_ingesters();
   co_await stores_.ask(q.from, q.to, own_, memory_, members_asked_max, roll_, silent_);
+  stores_.add_differing(q.erased, differing_);
   co_await ask_stores();
+  if (std::string why = own_.erasures().doubt(); !why.empty()) roll_.doubt(std::move(why));
   said_costs all{std::move(costs_), {}};
   accounting who = account_now(env_, members_, stores_.roster(), q);
   if (bucket_) bucket_->add_to(who);
@@ -80,6 +89,12 @@ env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name)
 void cost_round::add(const said_costs& said) {
   costs_.add(said.costs);
   if (said.streams) streams_.push_back(said.streams);
+}
+
+bool cost_round::agrees(const said_costs& said, const ulid& member, const std::string& address) {
+  if (said.erased == erased_mark(what_.q.erased, what_.q.from, what_.q.to)) return true;
+  differing_[member] = address;
+  return false;
 }
 
 env::awaitable<void> cost_round::ask_ingesters() {
@@ -102,11 +117,11 @@ env::awaitable<void> cost_round::ask_ingesters() {
       co_await ask_members(env_.loop, members_.others(serves_ingest), cost_wait, question);
   for (const auto& [m, said] : answers) {
     roll_.expect_ingester(format(m.id), "ingester " + where(m));
-    if (said) {
+    if (said && agrees(*said, m.id, format(m.data.api()))) {
       roll_.ingester_said(format(m.id), said->covered);
       add(*said);
     } else {
-      roll_.ingester_failed(format(m.id), said.error().what);
+      roll_.ingester_failed(format(m.id), said ? has_other_erasures : said.error().what);
     }
   }
 }
@@ -176,13 +191,13 @@ env::awaitable<void> cost_round::ask_store(share& s) {
       api::ask_costs(peers_, from.address, api::half::store, std::move(what), costs_.name());
   const auto said =
       co_await env::with_timeout(env_.loop, cost_wait, "its answer", std::move(asked));
-  if (said) {
+  if (said && agrees(*said, from.member, from.address)) {
     roll_.store_said(id, said->covered);
     add(*said);
     co_return;
   }
   s.failed = true;
-  roll_.store_failed(id, said.error().what);
+  roll_.store_failed(id, said ? has_other_erasures : said.error().what);
 }
 
 env::awaitable<said_costs> gather_any_costs(env::environment env, const membership& members,
@@ -190,11 +205,23 @@ env::awaitable<said_costs> gather_any_costs(env::environment env, const membersh
                                             std::size_t memory) {
   const bool needs_bucket = local.bucket() != nullptr && local.bucket()->is_needed_for(what.q);
   if (local.alone() && !needs_bucket) {  // there are no copies to choose from
+    what.q.erased = local.erasures().listed();
     const pinned_data all = local.pin_all(what.q, api::breadth::cluster);
     co_return co_await local.searcher().find_costs(what, all, std::move(name));
   }
-  cost_round round(env, members, local, memory);
-  co_return co_await round.ask(std::move(what), std::move(name));
+  differing_nodes others;
+  {
+    cost_round first(env, members, local, memory);
+    said_costs said = co_await first.ask(what, name);
+    others = first.differing();
+    if (others.empty()) co_return std::move(said);
+  }
+  const known_erasures known = local.erasures();
+  std::vector<std::string> failures = co_await known.learn(env.loop, std::move(others));
+  cost_round again(env, members, local, memory);
+  said_costs said = co_await again.ask(std::move(what), std::move(name));
+  for (std::string& why : failures) said.covered.add_missing(std::move(why));
+  co_return std::move(said);
 }
 
 }  // namespace

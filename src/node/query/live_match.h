@@ -5,13 +5,15 @@
 
 #include "oklog/query/query.h"
 #include "oklog/record/batch.h"
+#include "oklog/record/erased_records.h"
 
 namespace oklog::node {
 
 // Calls fn(record) for each match, with the set of labels that made it match. Returns false if some
-// records were skipped because their labels are unknown.
+// records were skipped because their labels are unknown. A stream outlives query::erased, so
+// `erased` is the current list; it may be null.
 template <class Fn>
-bool for_matches(const query& q, const batch& records, Fn&& fn) {
+bool for_matches(const query& q, const erased_ptr& erased, const batch& records, Fn&& fn) {
   std::vector<text_hit> found;
   q.match->find(records, found);
   if (found.empty()) return true;
@@ -25,7 +27,7 @@ bool for_matches(const query& q, const batch& records, Fn&& fn) {
   records.for_each([&](record_view r) {
     if (next == found.end() || next->record != n++) return;
     ++next;
-    if (!q.wants_topic(r.topic)) return;
+    if (!q.wants_topic(r.topic) || (erased && erased->has(r))) return;
     if (q.where.asks_records() && (stream != r.id.stream() || topic != r.topic)) {
       stream = r.id.stream();
       topic = r.topic;

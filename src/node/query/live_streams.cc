@@ -178,9 +178,9 @@ class live_streams::stream {
   }
 
   // On the pool: the matches of one batch that have not been sent yet.
-  std::string pack_matches(const batch& records, record_packer& packer) {
+  std::string pack_matches(const batch& records, const erased_ptr& erased, record_packer& packer) {
     std::string piece;
-    const bool all_known = for_matches(q_, records, [&](const record_view& r) {
+    const bool all_known = for_matches(q_, erased, records, [&](const record_view& r) {
       if (sent_.add(r)) packer.pack(piece, r);
     });
     packer.finish(piece);
@@ -198,7 +198,8 @@ class live_streams::stream {
       if (stopped || watcher_.overrun()) break;
       std::string piece;
       if (records) {
-        const auto match = [&] { piece = pack_matches(*records, *packer); };
+        const erased_ptr erased = owner_.local_.erasures().listed();
+        const auto match = [&] { piece = pack_matches(*records, erased, *packer); };
         co_await env::offload(env_.loop, match, to_.packs_on());
       }
       if (to_.heartbeat_due(env_.clock.boot())) piece += to_.heartbeat(env_.clock.boot(), state());

@@ -116,6 +116,7 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
     note_floor(p.covered, from, highest_floor(on_disk, &q));
   }
   if (b == api::breadth::cluster) add_doubt(p.covered);
+  if (std::string why = erasures_.doubt(); !why.empty()) p.covered.add_missing(std::move(why));
   if (bucket_) p.covered.add(bucket_->note_for_disks(q));
   return p;
 }
@@ -142,6 +143,8 @@ class local_data::reader final : public match_source {
       : data_(data), q_(std::move(q)), form_(std::move(form)), memory_(memory), breadth_(b) {}
 
   env::awaitable<void> open() override {
+    co_await data_.erasures_.catch_up(data_.env_.loop, data_.members_);
+    q_.erased = hidden_ = data_.erasures_.listed();
     pinned_ = data_.pin_all(q_, breadth_);
     if (breadth_ == api::breadth::cluster && !data_.only_) {
       pinned_.covered.sources = data_.holdings_.judge(q_);
@@ -156,7 +159,6 @@ class local_data::reader final : public match_source {
         in_one_span ? std::numeric_limits<std::size_t>::max() : searcher.blocks_at_once();
     search_.emplace(data_.env_, q_, searcher.supply(q_, pinned_, at_once, nullptr),
                     std::move(options), form_.counts, nullptr);
-    co_return;
   }
 
   env::awaitable<query_stats> estimate() override {
@@ -173,6 +175,7 @@ class local_data::reader final : public match_source {
     }
     const scan& s = *search_->current();
     if (!has_output() && !s.done()) co_await search_->advance();
+    obey_new_erasures();
     std::string piece;
     if (has_output()) piece = co_await env::offload(data_.env_.loop, take, on);
     if (context_) data_.searcher().note_unread(context_->take_failures(), pinned_.covered);
@@ -224,6 +227,18 @@ class local_data::reader final : public match_source {
     return form_.counts == nullptr && (context_busy_ || search_->current()->has_output());
   }
 
+  // A client may take hours to read its lines. A count stays that of its beginning.
+  void obey_new_erasures() {
+    erased_ptr list = data_.erasures_.listed();
+    if (list == hidden_ || form_.counts != nullptr) return;
+    const auto [from, to] = context_range(q_);
+    const bool differs = erased_mark(list, from, to) != erased_mark(hidden_, from, to);
+    hidden_ = std::move(list);
+    if (!differs) return;
+    search_->hide(hidden_);
+    if (context_) context_->hide(hidden_);
+  }
+
   env::awaitable<result<>> begin_span() {
     CO_TRY(co_await search_->begin_span());
     if (!wants_context()) co_return result<>{};
@@ -245,7 +260,8 @@ class local_data::reader final : public match_source {
   }
 
   local_data& data_;
-  const query q_;
+  query q_;
+  erased_ptr hidden_;  // q_.erased, or a newer list
   const match_form form_;
   const std::size_t memory_;
   const api::breadth breadth_;

@@ -48,11 +48,14 @@ class local_data final : public own_parts {
   duration round_max() const override;
   env::awaitable<source_coverage> sources(query q) override;
   bucket_holder* bucket() const override { return bucket_.get(); }
+  known_erasures erasures() const override { return erasures_; }
 
   // From now on answers of the cluster also read that bucket.
   void use_bucket(std::shared_ptr<bucket_holder> b) { bucket_ = std::move(b); }
   // From now on read() searches these segments, such as those of a case, and nothing else.
   void read_only(pinned_data p) { only_ = std::move(p); }
+  // From now on no answer has their records. `source` outlives it.
+  void use_erasures(erasure_source& source) { erasures_ = known_erasures(source); }
   data_searcher& searcher() { return *searcher_; }
   // REQUIRES: the node has a store.
   storer& store() { return *st_; }
@@ -73,6 +76,7 @@ class local_data final : public own_parts {
   holdings_poller holdings_;
   std::unique_ptr<data_searcher> searcher_;
   std::shared_ptr<bucket_holder> bucket_;
+  known_erasures erasures_;
   std::optional<pinned_data> only_;
 };
 

@@ -16,6 +16,8 @@ class match_sources {
   // `memory`: for the matches that wait. `q` outlives the result.
   std::unique_ptr<match_source> read(const query& q, match_form form, std::size_t memory,
                                      api::breadth b = api::breadth::cluster) const;
+  // The records that are erased now; may be null.
+  erased_ptr erased() const { return local_.erasures().listed(); }
 
  private:
   env::environment env_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/query/known_erasures.h"
 #include "oklog/api/part_api.h"
 #include "oklog/cluster/roster.h"
 #include "oklog/record/batch.h"
@@ -67,6 +68,7 @@ class own_parts {
   virtual env::awaitable<source_coverage> sources(query q) = 0;
   // Null if this node has no bucket.
   virtual bucket_holder* bucket() const = 0;
+  virtual known_erasures erasures() const { return {}; }
 };
 
 }  // namespace oklog::node

@@ -144,7 +144,7 @@ env::awaitable<void> part_writer::give_up() {
 
 batch matching(const query& q, const batch& records) {
   batch found;
-  (void)for_matches(q, records, [&](record_view r) {
+  (void)for_matches(q, q.erased, records, [&](record_view r) {
     if (!q.labels) r.labels = nullptr;  // labels are sent only on request
     found.add(r);
   });
@@ -171,8 +171,9 @@ class late_notes {
 
 }  // namespace
 
-env::awaitable<std::optional<peer_queries::accepted>> peer_queries::accept(
-    const api::part_ask& what, api::half h, http::responder& out) {
+env::awaitable<std::optional<peer_queries::accepted>> peer_queries::accept(api::part_ask& what,
+                                                                           api::half h,
+                                                                           http::responder& out) {
   auto pass = co_await slots_.admit_peer_query(out);
   if (!pass) co_return std::nullopt;
   // A node that has lost its disk is another node at the same address, and knows nothing of what
@@ -181,6 +182,7 @@ env::awaitable<std::optional<peer_queries::accepted>> peer_queries::accept(
     (void)co_await out.send_error(409, "this request was meant for another node");
     co_return std::nullopt;
   }
+  what.q.erased = local_.erasures().listed();
   if (h == api::half::ingest) {
     const auto range = context_range(what.q);
     co_return accepted{std::move(*pass), nullptr, local_.pin_ingester(range.first, range.second)};
@@ -203,6 +205,7 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   const pinned_data& held = asked->held;
   part_writer to(env_, out, api::part_alive_every);
   answer_summary first = first_word(what.q, held.covered);
+  first.erased = erased_mark(what.q.erased, what.q.from, what.q.to);
   if (what.by) {
     first.field_rules = field_rules;
     first.shape_rules = shape_rules;
@@ -252,8 +255,9 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
   const auto asked = co_await accept(what, h, out);
   if (!asked) co_return;
   const said_costs said = co_await local_.searcher().find_costs(what, asked->held, std::move(name));
+  const std::string mark = erased_mark(what.q.erased, what.q.from, what.q.to);
   std::string body;
-  const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get()); };
+  const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get(), mark); };
   co_await env::offload(env_.loop, pack);
   out.set("Content-Type", "application/json");
   for (const auto& [header, value] : echo_headers(what.q)) out.set(header, value);
@@ -273,6 +277,7 @@ env::awaitable<void> peer_queries::answer_pin(api::pin_ask what, http::responder
     pinned_data p = local_.pin_store(what.from, what.to);
     said.held = store.log().catalogue(window_of(what.from), window_of(what.to));
     said.said.covered = p.covered;
+    said.said.erased = erased_mark(local_.erasures().listed(), what.from, what.to);
     said.token = stands_alone ? pins_.add(std::move(p.stored))
                               : pins_.add_beside(what.beside, std::move(p.stored));
   }
@@ -336,6 +341,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
   live_watcher watcher(live_, env_.loop, slots_.limits().stream_queue);
   watcher.ask_only(what.q);
   watcher.on_overrun([&out] { out.abort(); });
+  what.q.erased = local_.erasures().listed();
   pinned_data p;
   if (q.from_given) p = local_.pin_ingester(q.from, ulid_max);
   const std::int64_t pinned_at = std::max<std::int64_t>(unix_ms(env_.clock.now()), 0);
@@ -365,6 +371,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
     if (stopped || watcher.overrun()) break;
     batch found;
     if (records) {
+      what.q.erased = local_.erasures().listed();
       const auto match = [&] { found = matching(what.q, *records); };
       co_await env::offload(env_.loop, match);
     }

@@ -39,8 +39,8 @@ class peer_queries final : public api::part_service, public api::pin_service {
     pins::snapshot pin;  // marks the pin as in use
     pinned_data held;
   };
-  // Returns nothing if it has answered with a refusal.
-  env::awaitable<std::optional<accepted>> accept(const api::part_ask& what, api::half h,
+  // Returns nothing if it has answered with a refusal. Sets query::erased.
+  env::awaitable<std::optional<accepted>> accept(api::part_ask& what, api::half h,
                                                  http::responder& out);
 
   env::environment env_;

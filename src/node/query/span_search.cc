@@ -6,6 +6,7 @@ span_search::span_search(env::environment env, const query& q, std::unique_ptr<s
                          scan_options options, const time_histogram* counts, batch_sink* sink)
     : env_(env),
       q_(q),
+      erased_(q.erased),
       supply_(std::move(supply)),
       options_(std::move(options)),
       counts_(counts),
@@ -26,6 +27,7 @@ env::awaitable<result<>> span_search::begin_span() {
     reached_ = q_.order == output_order::descending ? some.from : some.to;
   }
   some.count_only = false;
+  some.erased = erased_;
   if (counts_ == nullptr && q_.limit != no_limit) some.limit = q_.limit - stats_.records_matched;
   const auto make_scan = [&] {
     if (counts_ == nullptr) {
@@ -50,6 +52,11 @@ void span_search::end_span() {
   driver_.reset();
   scan_.reset();
   at_limit_ = counts_ == nullptr && stats_.records_matched >= q_.limit;
+}
+
+void span_search::hide(erased_ptr list) {
+  erased_ = std::move(list);
+  if (scan_) scan_->hide(erased_);
 }
 
 answer_summary span_search::summary() const {

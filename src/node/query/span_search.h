@@ -35,6 +35,8 @@ class span_search {
   // Stops the scan unless it is done, and waits until none of its work is running.
   env::awaitable<void> stop_span();
   void end_span();
+  // As scan::hide(), for this span and those to come.
+  void hide(erased_ptr list);
 
   // So far, including the current span.
   answer_summary summary() const;
@@ -42,6 +44,7 @@ class span_search {
  private:
   env::environment env_;
   const query& q_;
+  erased_ptr erased_;
   const std::unique_ptr<span_supply> supply_;
   const scan_options options_;
   const time_histogram* const counts_;

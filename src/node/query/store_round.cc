@@ -39,6 +39,8 @@ http::client client_for_query(env::environment env) {
 env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::size_t memory,
                                       std::size_t stores_max, response_tally& roll,
                                       silent_members& silent) {
+  from_ = from;
+  to_ = to;
   std::set<ulid> answered;
   for (int n = 0; n < rounds_max; ++n) {
     const boot_time begun = env_.clock.boot();
@@ -73,6 +75,13 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
   std::vector<listed_store> listed;
   for (const store& s : stores_) listed.push_back({s.id, s.held(), s.own != nullptr, s.bucket});
   plan_ = query_plan(listed, labels_);
+}
+
+void store_round::add_differing(const erased_ptr& list, differing_nodes& to) const {
+  const std::string ours = erased_mark(list, from_, to_);
+  for (const store& s : stores_) {
+    if (s.pin && (*s.pin)->said.erased != ours) to[s.member] = s.address;
+  }
 }
 
 // In the tally it has the id 0. No roster counts that, so if it fails the answer is partial.

@@ -92,6 +92,8 @@ class store_round {
   const std::vector<store>& stores() const { return stores_; }
   // What all that answered know together (rule K18), this node too.
   const cluster::roster& roster() const { return roster_; }
+  // Adds the stores that know other erasures than `list` for the pinned time.
+  void add_differing(const erased_ptr& list, differing_nodes& to) const;
   query_plan& plan() { return plan_; }
   const query_plan& plan() const { return plan_; }
 
@@ -116,6 +118,8 @@ class store_round {
   bucket_visit* const bucket_;
   const store_round* first_;
   env::event news_;
+  ulid from_;
+  ulid to_;
   std::vector<store> stores_;
   cluster::roster roster_;
   std::optional<hash128> roster_hash_;  // this node's, as the others were told

@@ -32,6 +32,7 @@ class alert_job final : public standing_job {
       : env_(env),
         who_{std::move(name), how.page},
         own_api_(how.own_api),
+        erasures_(how.erasures),
         journal_(journal),
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
@@ -50,6 +51,7 @@ class alert_job final : public standing_job {
   standing::alert_source& make_evaluator(standing::alert_rule rule);
   std::unique_ptr<alert_input> make_feed();
   env::awaitable<bool> load_state();
+  env::awaitable<void> obey_erasures();
   void open_senders();
   env::awaitable<void> save_state();
   env::awaitable<bool> write_changes();
@@ -60,6 +62,7 @@ class alert_job final : public standing_job {
   env::environment env_;
   const alert_identity who_;
   const std::string own_api_;
+  erasure_source* const erasures_;
   state_journal& journal_;
   alert_gauges gauges_;
   std::optional<standing::alert_evaluator> counts_;
@@ -91,12 +94,14 @@ std::unique_ptr<alert_input> alert_job::make_feed() {
 env::awaitable<void> alert_job::run() {
   const bool remembered = co_await load_state();
   if (!remembered) co_return;
+  if (erasures_ != nullptr) evaluator_.hide(erasures_->in_force()->listed);
   feed_ = make_feed();
   co_await feed_->prepare();
   open_senders();
   env::task_group feeding(env_.loop);
   env::task_group sending(env_.loop);
   env::task_group saving(env_.loop);
+  if (erasures_ != nullptr) feeding.spawn(obey_erasures());
   feeding.spawn(feed_->follow());
   feeding.spawn(feed_->run_evaluation());
   for (const auto& t : senders_) sending.spawn(t->run());
@@ -142,6 +147,16 @@ env::awaitable<bool> alert_job::load_state() {
     (void)co_await changed_.wait_for(read_retry_after);
   }
   co_return false;
+}
+
+env::awaitable<void> alert_job::obey_erasures() {
+  while (true) {
+    evaluator_.hide(erasures_->in_force()->listed);
+    changed_.notify();
+    co_await erasures_->changed().wait();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
 }
 
 void alert_job::open_senders() {

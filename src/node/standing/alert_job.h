@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/erased/erasure_source.h"
 #include "node/standing/standing_job.h"
 #include "oklog/api/alert_api.h"
 #include "oklog/base/metrics.h"
@@ -17,6 +18,7 @@ struct alert_setup {
   std::string own_api;  // the URL of this node's API
   // The base URL of the page, for links in notifications.
   std::function<std::string()> page;
+  erasure_source* erasures = nullptr;  // outlives the jobs; may be null
 };
 
 // `metrics` outlives the jobs.

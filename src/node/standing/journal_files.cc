@@ -177,6 +177,29 @@ result<> journal_files::replace_all(const std::vector<journal_piece>& pieces) {
   return {};
 }
 
+result<> journal_files::rewrite(const piece_filter& filter) {
+  std::string all;
+  piece_set written;  // an earlier rewrite may have left both files
+  bool needed = false;
+  for (const old_file& f : files_) {
+    TRY_LET(const std::string bytes, read_file(f));
+    piece_reader from(bytes);
+    while (const auto piece = from.next()) {
+      needed = filter(piece->bytes) || needed;
+      if (!held_.has(piece->id) && written.add(piece->id)) put_piece(all, *piece);
+    }
+    const bool unreadable = bytes.empty() && f.bytes > file_head.size();
+    needed = needed || unreadable || from.damaged() > 0 || from.torn() > 0;
+  }
+  if (!needed) return {};
+  const std::size_t old = files_.size();
+  TRY(begin_file());
+  TRY(write(all));
+  remove_files(old);
+  if (const std::optional<error> left = take_left()) return *left;
+  return {};
+}
+
 result<> journal_files::remove() {
   TRY(open());
   open_ = false;
@@ -310,8 +333,12 @@ env::awaitable<result<>> journal_disk::write_waiting() {
   std::vector<journal_piece> pieces;
   for (const auto& w : all)
     std::move(w->pieces.begin(), w->pieces.end(), std::back_inserter(pieces));
+  const piece_filter filter = make_filter_();
   const auto write = [&]() -> result<> {
     TRY(open_journal(journal_));
+    for (journal_piece& p : pieces) {
+      if (filter) (void)filter(p.bytes);
+    }
     return journal_.append(std::move(pieces));
   };
   const result<> outcome = co_await env::offload(env_.loop, write);
@@ -338,6 +365,19 @@ env::awaitable<result<>> journal_disk::remove() {
   auto removed = co_await env::offload(env_.loop, all);
   give_back(removed);
   co_return removed;
+}
+
+env::awaitable<result<>> journal_disk::rewrite() {
+  const bool taken = co_await take();
+  if (!taken) co_return journal_wait_cancelled();
+  const piece_filter filter = make_filter_();
+  const auto all = [&]() -> result<> {
+    TRY(open_journal(journal_));
+    return filter ? journal_.rewrite(filter) : result<>{};
+  };
+  auto rewritten = co_await env::offload(env_.loop, all);
+  give_back(rewritten);
+  co_return rewritten;
 }
 
 env::awaitable<result<std::string>> journal_disk::known() {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -62,6 +63,9 @@ class piece_reader {
 // All pieces that can be read.
 std::vector<journal_piece> read_pieces(std::string_view bytes);
 
+// Changes the bytes of a piece, and returns whether it has. Runs on the pool.
+using piece_filter = std::function<bool(std::string& bytes)>;
+
 class journal_files {
  public:
   // Blocking; one thread at a time. `name`: the prefix of the files' names.
@@ -75,6 +79,10 @@ class journal_files {
   result<> append(std::vector<journal_piece> pieces);
   // All pieces that have not been replaced. Errors: io.
   result<std::vector<journal_piece>> read();
+
+  // Writes the journal again if `filter` changes a piece, or if part of it is unreadable. The
+  // pieces keep their ids. Success: no file has the old bytes. Errors: io, no_space.
+  result<> rewrite(const piece_filter& filter);
 
   // Deletes all files, and closes the journal.
   result<> remove();
@@ -120,11 +128,17 @@ class journal_disk {
  public:
   journal_disk(env::environment env, std::string directory, std::string name = "notes");
 
+  // `make` is asked on the loop for a filter, which may be empty. All pieces pass it before they
+  // are written.
+  void set_filter(std::function<piece_filter()> make) { make_filter_ = std::move(make); }
+
   // Each function opens the journal if necessary. Errors: as journal_files, and cancelled.
   // Success: on disk.
   env::awaitable<result<>> add(std::vector<journal_piece> pieces);
   env::awaitable<result<std::vector<journal_piece>>> read();
   env::awaitable<result<>> remove();
+  // Applies the filter to what is on disk.
+  env::awaitable<result<>> rewrite();
   // journal_files::known(), encoded.
   env::awaitable<result<std::string>> known();
 
@@ -141,6 +155,7 @@ class journal_disk {
 
   env::environment env_;
   journal_files journal_;
+  std::function<piece_filter()> make_filter_ = [] { return piece_filter(); };
   std::deque<std::shared_ptr<waiting>> queue_;
   std::uint64_t damaged_ = 0;  // lost pieces that were already logged
   bool busy_ = false;

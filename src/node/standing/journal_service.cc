@@ -8,6 +8,7 @@
 #include "oklog/cluster/abilities.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
+#include "oklog/standing/alert_state.h"
 
 namespace oklog::node {
 namespace {
@@ -38,6 +39,17 @@ std::optional<api::notes_of> parse_file_name(std::string_view name) {
   if (!born || dot == name.npos) return std::nullopt;
   const document::title title{std::string(name.substr(0, dot)), std::string(name.substr(dot + 1))};
   return api::notes_of{title, *born};
+}
+
+// The journal of a transfer has only ids, so it needs none.
+piece_filter alert_piece_filter(const erasure_source* erasures) {
+  if (erasures == nullptr || erasures->in_force()->listed->empty()) return {};
+  return [list = erasures->in_force()->listed](std::string& bytes) {
+    auto state = standing::alert_state::decode(bytes);
+    if (!state || !state->drop_erased(*list)) return false;
+    bytes = state->encode();
+    return true;
+  };
 }
 
 class journal_handle final : public state_journal {
@@ -76,8 +88,15 @@ result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::notes_
   const auto known = disks_.find(which);
   if (known != disks_.end()) return known->second;
   if (disks_.size() >= journals_max) return fail(errc::no_space, "too many standing queries");
-  auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
+  auto disk = make_disk(which);
   disks_.emplace(which, disk);
+  return disk;
+}
+
+std::shared_ptr<journal_disk> journal_service::make_disk(const api::notes_of& which) {
+  auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
+  if (which.title.kind == "alert")
+    disk->set_filter([this] { return alert_piece_filter(erasures_); });
   return disk;
 }
 
@@ -96,7 +115,7 @@ std::vector<journal_peer> journal_service::others(const document::title& of) con
 std::unique_ptr<state_journal> journal_service::open(const document::title& of, const ulid& born) {
   const api::notes_of which{of, born};
   std::shared_ptr<journal_disk>& disk = disks_[which];
-  if (!disk) disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
+  if (!disk) disk = make_disk(which);
   auto all = std::make_shared<replicated_journal>(env_, client_, which, store(), disk,
                                                   [this, of] { return others(of); });
   running_.emplace_back(all);
@@ -152,16 +171,35 @@ env::awaitable<void> journal_service::maintain() {
   if (round_ % rounds_to_remove == 0) co_await remove_gone();
 }
 
-env::awaitable<void> journal_service::remove_gone() {
+env::awaitable<result<std::set<api::notes_of>>> journal_service::list_journals() {
   const auto look = [this] { return env_.fs.list(directory_); };
   const auto files = co_await env::offload(env_.loop, look);
-  if (!files) co_return;  // there are none
-  std::set<api::notes_of> old;
+  std::set<api::notes_of> all;
+  if (!files && files.error().code == errc::not_found) co_return all;
+  if (!files) co_return files.error();
   for (const env::dir_entry& f : *files) {
-    const auto which = parse_file_name(f.name);
-    if (which && is_gone_(*which)) old.insert(*which);
+    if (const auto which = parse_file_name(f.name)) all.insert(*which);
   }
-  for (const api::notes_of& which : old) {
+  co_return all;
+}
+
+env::awaitable<result<>> journal_service::scrub() {
+  CO_TRY_LET(const std::set<api::notes_of> all, co_await list_journals());
+  result<> outcome;
+  for (const api::notes_of& which : all) {
+    if (which.title.kind != "alert") continue;
+    CO_TRY_LET(const auto disk, disk_of(which));
+    const result<> rewritten = co_await disk->rewrite();
+    if (!rewritten) outcome = with_context(which.title.name, rewritten.error());
+  }
+  co_return outcome;
+}
+
+env::awaitable<void> journal_service::remove_gone() {
+  const auto all = co_await list_journals();
+  if (!all) co_return;  // until the next time
+  for (const api::notes_of& which : *all) {
+    if (!is_gone_(which)) continue;
     const auto disk = disk_of(which);
     if (!disk) continue;
     const auto removed = co_await (*disk)->remove();

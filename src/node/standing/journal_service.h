@@ -6,10 +6,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "node/cluster/membership.h"
+#include "node/erased/erasure_source.h"
 #include "node/standing/replicated_journal.h"
 #include "node/standing/state_journal.h"
 #include "oklog/api/notes_api.h"
@@ -36,6 +38,11 @@ class journal_service final : public api::notes_service {
   // Runs until its task is stopped: keeps replicas up to date, and removes obsolete journals.
   env::awaitable<void> run();
 
+  // From now on no erased line is written to the journal of an alert. `source` outlives it.
+  void use_erasures(const erasure_source& source) { erasures_ = &source; }
+  // Removes those that are there, whichever store runs the alert. Errors: io, no_space, cancelled.
+  env::awaitable<result<>> scrub();
+
   // --- api::notes_service
   ulid store() const override { return members_.self().id; }
   env::awaitable<result<>> take_notes(api::notes_of which, std::string pieces) override;
@@ -44,6 +51,8 @@ class journal_service final : public api::notes_service {
 
  private:
   result<std::shared_ptr<journal_disk>> disk_of(const api::notes_of& which);
+  std::shared_ptr<journal_disk> make_disk(const api::notes_of& which);
+  env::awaitable<result<std::set<api::notes_of>>> list_journals();
   std::vector<journal_peer> others(const document::title& of) const;
   env::awaitable<void> maintain();
   env::awaitable<void> remove_gone();
@@ -53,6 +62,7 @@ class journal_service final : public api::notes_service {
   std::string directory_;
   before rank_;
   gone is_gone_;
+  const erasure_source* erasures_ = nullptr;
   api::notes_client client_;
   std::map<api::notes_of, std::shared_ptr<journal_disk>> disks_;
   std::vector<std::weak_ptr<replicated_journal>> running_;

@@ -21,13 +21,14 @@ constexpr std::int64_t shapes_trouble_shown_ms = 86'400'000;
 struct dated_shape {
   std::int64_t at = 0;
   std::string shape;
+  ulid line;
 };
 
 std::vector<dated_shape> shapes_of_records(const batch& records) {
   std::vector<dated_shape> all;
   all.reserve(records.records());
   records.for_each([&](const record_view& r) {
-    all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text)});
+    all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id});
   });
   return all;
 }
@@ -103,7 +104,7 @@ env::awaitable<void> shape_feed::take(const batch& records) {
   const auto read = [&] { return shapes_of_records(records); };
   const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
   const std::int64_t at = now();
-  for (const dated_shape& line : all) evaluator_.add(line.shape, line.at, at);
+  for (const dated_shape& line : all) evaluator_.add(line.shape, line.at, at, line.line);
   // Stored lines come in order, so reading can resume here after a restart.
   if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
 }

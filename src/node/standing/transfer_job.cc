@@ -17,11 +17,13 @@ constexpr duration retry_transfer_after = std::chrono::seconds(15);
 
 class transfer_job final : public standing_job {
  public:
-  transfer_job(env::environment env, std::string own_api, std::string refused, std::string name,
-               std::string document, state_journal& journal)
+  transfer_job(env::environment env, std::string own_api, refused_directory& refused,
+               const erasure_source& erasures, std::string name, std::string document,
+               state_journal& journal)
       : env_(env),
         own_api_(std::move(own_api)),
-        refused_(std::move(refused)),
+        refused_(refused),
+        erasures_(erasures),
         name_(std::move(name)),
         document_(std::move(document)),
         journal_(journal),
@@ -37,7 +39,8 @@ class transfer_job final : public standing_job {
 
   env::environment env_;
   std::string own_api_;
-  std::string refused_;
+  refused_directory& refused_;
+  const erasure_source& erasures_;
   std::string name_;
   std::string document_;
   state_journal& journal_;
@@ -59,13 +62,14 @@ result<> transfer_job::make_loop() {
   what.question = standing::without_own_audit(std::move(question));
   what.from_ms = static_cast<std::uint64_t>(unix_ms(rule.from));
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to),
-                                          output::refused_in(env_, refused_, name_), journal_);
+                                          refused_.open(name_), journal_);
+  loop_->use_erasures(erasures_);
   return {};
 }
 
 env::awaitable<void> transfer_job::run() {
   while (!stopping_) {
-    const auto make_dirs = [this] { return env_.fs.make_dirs(refused_); };
+    const auto make_dirs = [this] { return env_.fs.make_dirs(refused_.path()); };
     auto done = co_await env::offload(env_.loop, make_dirs);
     if (done) done = make_loop();
     if (done) done = co_await loop_->run();
@@ -127,11 +131,11 @@ result<> check_transfer(std::string_view document) {
   return {};
 }
 
-job_factory transfer_maker(env::environment env, std::string own_api,
-                           std::string refused_directory) {
-  return [env, own_api = std::move(own_api), refused = std::move(refused_directory)](
+job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
+                           const erasure_source& erasures) {
+  return [env, own_api = std::move(own_api), &refused, &erasures](
              const std::string& name, const document::edition& is, state_journal& journal) {
-    return std::make_unique<transfer_job>(env, own_api, refused, name, is.text, journal);
+    return std::make_unique<transfer_job>(env, own_api, refused, erasures, name, is.text, journal);
   };
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/standing/refused_directory.h"
 #include "node/standing/standing_job.h"
 #include "oklog/env/env.h"
 
@@ -13,8 +14,8 @@ namespace oklog::node {
 result<> check_transfer(std::string_view document);
 
 // `own_api`: the URL of this node, through which the cluster is read. Permanently refused records
-// go to `refused_directory`, into files named after the transfer.
-job_factory transfer_maker(env::environment env, std::string own_api,
-                           std::string refused_directory);
+// go to `refused`, into files named after the transfer. Both references outlive the jobs.
+job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
+                           const erasure_source& erasures);
 
 }  // namespace oklog::node

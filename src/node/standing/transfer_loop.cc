@@ -26,6 +26,7 @@ transfer_loop::transfer_loop(env::environment env, reading what, std::unique_ptr
 output::batch_sender_hooks transfer_loop::hooks() {
   output::batch_sender_hooks h;
   h.taken = [this](const batch& records) { progress_.taken(records); };
+  h.erased = [this] { return erasures_ != nullptr ? erasures_->in_force()->listed : nullptr; };
   if (refused_) {
     h.keep = [this](const batch& from, const std::vector<output::refused_record>& which) {
       return refused_->keep(from, which);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/erased/erasure_source.h"
 #include "node/standing/matches.h"
 #include "node/standing/transfer_progress.h"
 #include "oklog/env/event.h"
@@ -22,6 +23,9 @@ class transfer_loop {
   // `kept` outlives it. `refused` may be null.
   transfer_loop(env::environment env, reading what, std::unique_ptr<output::output> to,
                 std::unique_ptr<output::refused_records> refused, state_journal& kept);
+
+  // From now on it sends no erased record. `source` outlives it.
+  void use_erasures(const erasure_source& source) { erasures_ = &source; }
 
   // Runs until stop(), or until the whole range is delivered. Errors: those of matches::run(); io,
   // corruption, if the saved progress cannot be read.
@@ -45,6 +49,7 @@ class transfer_loop {
   output::batch_sender_hooks hooks();
 
   env::environment env_;
+  const erasure_source* erasures_ = nullptr;
   std::unique_ptr<output::output> output_;
   std::unique_ptr<output::refused_records> refused_;
   transfer_progress progress_;
