@@ -13,10 +13,10 @@ struct stored_filters::state {
 
   // A row has one bit of each filter of its group.
   result<> read_row(const filter_group& of) {
+    TRY(bits.load(of.blocks.size()));
     for (std::size_t column = 0; column < of.blocks.size(); column += 64) {
       const std::size_t count = std::min<std::size_t>(64, of.blocks.size() - column);
-      TRY_LET(std::uint64_t set, bits.take(count));
-      for (; set != 0; set &= set - 1) {
+      for (std::uint64_t set = bits.take(count); set != 0; set &= set - 1) {
         const auto at = column + static_cast<std::size_t>(std::countr_zero(set));
         filters[of.blocks[at]].words[row / 64] |= std::uint64_t{1} << (row % 64);
       }
