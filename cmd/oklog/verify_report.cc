@@ -48,8 +48,20 @@ class comparison {
     return p.awaits_bucket || !floors_.passed(p.where.window, p.topics);
   }
 
+  // While an erasure spreads, one store may have left out what another still counts (rule E7).
+  bool comparable(const std::vector<holder>& holders) const {
+    return std::ranges::all_of(in_.stores, [&](const verified_store& s) {
+      const auto with = [&s](const holder& h) { return s.held->comparable_with(*h.held); };
+      return !s.held || std::ranges::all_of(holders, with);
+    });
+  }
+
   void look_at(const partition& where, const std::vector<holder>& holders) {
     ++report_.partitions;
+    if (!comparable(holders)) {
+      ++report_.changing;
+      return;
+    }
     const bool at_rest = std::all_of(holders.begin(), holders.end(), [](const holder& h) {
       return h.held->settled || h.held->damaged;
     });

@@ -34,6 +34,11 @@ constexpr json_struct segment_json([](auto& f, auto& s) {
   f.optional("damaged", s.damaged);
 });
 
+constexpr json_struct erased_json([](auto& f, auto& d) {
+  f("count", d.count);
+  f("sum", d.sum, in_hex);
+});
+
 // Without its segments.
 constexpr json_struct partition_json([](auto& f, auto& p) {
   f("window", p.where.window, at_most{ulid::ms_max / window_ms});
@@ -49,6 +54,8 @@ constexpr json_struct partition_json([](auto& f, auto& p) {
   f.optional("topics", p.topics.named);
   if (f.reading || !p.topics.others) f.added("other_topics", p.topics.others);
   f.optional("awaits_bucket", p.awaits_bucket);
+  f.optional("erased", p.erased, erased_json);
+  f.optional("unchecked", p.unchecked);
 });
 
 bool read_segment(const json& j, catalogue_segment& s) {
@@ -62,9 +69,29 @@ bool read_partition(const json& j, catalogue_detail d, catalogue_partition& p) {
   if (j.contains("labelled")) p.labels.emplace();  // older stores say nothing about labels
   if (!partition_json.read(j, p)) return false;
   if (p.topics.named.empty() && !p.topics.others) return false;
+  if (p.erased.count == 0 && p.erased != set_digest{}) return false;
   if (d == catalogue_detail::partitions) return p.digest.count > 0;
   const auto add = [&p](const json& one) { return read_segment(one, p.segments.emplace_back()); };
   return read_each(j, "segments", add) && p.sound();
+}
+
+ordered_json erased_elsewhere_json(const store_catalogue& c) {
+  ordered_json hours = ordered_json::array();
+  for (const auto& [window, erased] : c.erased_elsewhere) {
+    hours.push_back(erased_json.write(erased));
+    hours.back()["window"] = window;
+  }
+  return hours;
+}
+
+bool read_erased_elsewhere(const json& j, store_catalogue& c) {
+  return read_each(j, "erased", [&c](const json& one) {
+    constexpr at_most hour{ulid::ms_max / window_ms};
+    std::uint64_t window = 0;
+    set_digest erased;
+    return erased_json.read(one, erased) && hour.read(member_in(one, "window"), window) &&
+           erased.count > 0 && c.erased_elsewhere.emplace(window, erased).second;
+  });
 }
 
 env::awaitable<result<>> handle_catalogue(const store_log& log, env::scheduler& loop,
@@ -104,6 +131,9 @@ std::string to_json(const store_catalogue& c, catalogue_detail d) {
     for (const catalogue_segment& s : p.segments) segments.push_back(segment_json.write(s));
   }
   if (c.by_topic) j["floors"] = topic_floors_codec::write(*c.by_topic);
+  if (d != catalogue_detail::partitions && !c.erased_elsewhere.empty()) {
+    j["erased"] = erased_elsewhere_json(c);
+  }
   return json_text(j) + "\n";
 }
 
@@ -122,6 +152,8 @@ result<store_catalogue> parse_catalogue(std::string_view text, catalogue_detail 
   const json& floors = member_in(j, "floors");
   if (j.contains("floors") && !topic_floors_codec::read(floors, c.by_topic.emplace())) return wrong;
   if (!read_each(j, "partitions", add)) return wrong;
+  const bool with_erased = d != catalogue_detail::partitions && j.contains("erased");
+  if (with_erased && !read_erased_elsewhere(j, c)) return wrong;
   c.store_id = format(*store);
   return c;
 }
@@ -148,6 +180,7 @@ env::awaitable<result<store_catalogue>> catalogue_client::ask(std::string api, s
   CO_TRY_LET(store_catalogue all, co_await ask_up_to(old, api, store, *known));
   CO_TRY_LET(store_catalogue young, co_await ask(api, store, old + 1, all_windows));
   all.floor = young.floor;
+  all.erased_elsewhere.merge(young.erased_elsewhere);
   all.by_topic = std::move(young.by_topic);
   std::move(young.partitions.begin(), young.partitions.end(), std::back_inserter(all.partitions));
   co_return std::move(all);

@@ -27,6 +27,9 @@ class block_remains {
 
   // Whether a record of its topic, between its ids, may be one of its own.
   bool may_have(const record_view& r, const hash128& hash) const;
+  // The same for a record of any topic, whose text is not known.
+  bool may_have(const record_key& key) const;
+  bool readable() const { return hashes_.has_value(); }
   // Nothing else can be.
   bool sure() const { return hashes_ || ids_; }
 
@@ -83,16 +86,49 @@ struct held_records {
   set_digest all;
   std::map<std::uint64_t, set_digest> doubtful;  // a part of `all`, by stream
 
+  std::set<std::uint64_t> streams;               // of `all`
+  // Not in `all`: listed records that were read in the segment, or may lie in a damaged block.
+  std::set<record_key> listed;
+  std::set<record_key> perhaps_listed;
+
   void add(const record_view& r, bool sure) {
     all.add(r);
+    streams.insert(r.id.stream());
     if (!sure) doubtful[r.id.stream()].add(r);
   }
 };
 
+// A list names no topics. But a stream has only one (rule K3), so the listed records of a stream
+// that is seen under another topic did not lie in this block.
+result<std::set<std::uint64_t>> streams_of_other_topics(const std::vector<segment_ptr>& others,
+                                                        const block_ref& of) {
+  std::set<std::uint64_t> streams;
+  std::string buffer;
+  for (const segment_ptr& s : others) {
+    for (const block_ref& ref : s->blocks(of.min, of.max)) {
+      if (ref.topic == of.topic) continue;
+      TRY_LET(const std::string_view frame, read_header_frame(ref, buffer));
+      TRY_LET(const block_columns columns, decode_columns(frame));
+      for (const id_run& run : columns.runs) streams.insert(run.stream);
+    }
+  }
+  return streams;
+}
+
 // Adds what the others hold of one block.
-result<> add_held(const std::vector<segment_ptr>& others, const block_ref& of, held_records& held) {
+result<> add_held(const std::vector<segment_ptr>& others, const block_ref& of,
+                  const erased_records& listed, held_records& held) {
   const block_remains remains(of);
   std::set<hash128> seen;
+  std::set<std::uint64_t> foreign;
+  if (!remains.sure() && listed.meets(of.min, of.max)) {
+    TRY_LET(foreign, streams_of_other_topics(others, of));
+  }
+  for (const record_key& key : listed.within(of.min, of.max)) {
+    seen.insert(key.hash);
+    if (!remains.may_have(key) || foreign.contains(key.id.stream())) continue;
+    (remains.readable() ? held.listed : held.perhaps_listed).insert(key);
+  }
   const auto any = [](const store_segment&) { return result<>(); };
   return for_each_between(others, of.topic, of.min, of.max, any,
                           [&](const record_view& r, const hash128& hash) {
@@ -114,13 +150,15 @@ bool make_up(const std::vector<set_digest>& streams, std::size_t from, const set
 }
 
 // Whether the others know all labels that the segment does. What cannot be read any more is lost
-// already: another store may have it.
-result<bool> know_labels_of(const std::vector<segment_ptr>& others, const store_segment& of) {
+// already: another store may have it. `erased`: streams of which it holds only listed records.
+result<bool> know_labels_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                            const std::set<std::uint64_t>& erased) {
   if (!of.streams) return true;
   const auto wanted = of.streams->get();
   if (!wanted) return true;
   std::set<hash128> missing;
   for (const stream_labels::entry& e : (*wanted)->entries()) {
+    if (erased.contains(e.stream)) continue;
     missing.insert(label_digest(e.stream, hash_of_labels(*e.labels)).sum);
   }
   for (const segment_ptr& s : others) {
@@ -133,33 +171,58 @@ result<bool> know_labels_of(const std::vector<segment_ptr>& others, const store_
 }
 
 // A line that was sent again has the same text in another stream: so whole streams may be too many.
-result<bool> hold_records_of(const std::vector<segment_ptr>& others, const store_segment& of) {
-  held_records held;
-  for (std::size_t i = 0; i < of.footer.blocks.size(); ++i) {
-    TRY(add_held(others, of.block(i), held));
+bool adds_up(const set_digest& held, const std::vector<set_digest>& doubtful,
+             const set_digest& wanted) {
+  if (held.count < wanted.count) return false;
+  set_digest rest = held;
+  rest.subtract(wanted);
+  return rest == set_digest{} || (doubtful.size() <= streams_max && make_up(doubtful, 0, rest));
+}
+
+// The segment may have been written before the erasure, after it, or between two of them.
+bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
+  set_digest all = held.all;
+  for (const record_key& key : held.listed) all.add(set_digest{1, key.hash});
+  std::vector<set_digest> doubtful;
+  doubtful.reserve(held.doubtful.size());
+  for (const auto& [stream, digest] : held.doubtful) doubtful.push_back(digest);
+  if (adds_up(all, doubtful, wanted)) return true;
+  std::map<std::uint64_t, set_digest> by_stream;
+  for (const record_key& key : held.perhaps_listed) {
+    if (held.listed.contains(key)) continue;
+    all.add(set_digest{1, key.hash});
+    by_stream[key.id.stream()].add(set_digest{1, key.hash});
   }
-  if (held.all.count < of.footer.digest.count) return false;
-  set_digest rest = held.all;
-  rest.subtract(of.footer.digest);
-  if (rest == set_digest{}) return true;
-  std::vector<set_digest> streams;
-  for (const auto& [stream, digest] : held.doubtful) streams.push_back(digest);
-  return streams.size() <= streams_max && make_up(streams, 0, rest);
+  if (by_stream.empty()) return false;
+  if (adds_up(all, doubtful, wanted)) return true;
+  for (const auto& [stream, digest] : by_stream) doubtful.push_back(digest);
+  return adds_up(all, doubtful, wanted);
 }
 
 }  // namespace
 
-result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of) {
-  TRY_LET(const bool held, hold_records_of(others, of));
-  return held ? know_labels_of(others, of) : false;
+result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                         const erased_records& listed) {
+  held_records held;
+  for (std::size_t i = 0; i < of.footer.blocks.size(); ++i) {
+    TRY(add_held(others, of.block(i), listed, held));
+  }
+  if (!adds_up_with_listed(held, of.footer.digest)) return false;
+  std::set<std::uint64_t> erased;
+  for (const record_key& key : listed.within(of.footer.min, of.footer.max)) {
+    if (!held.streams.contains(key.id.stream())) erased.insert(key.id.stream());
+  }
+  return know_labels_of(others, of, erased);
 }
 
-result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most) {
+result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
+                                             const erased_records& listed) {
   TRY_LET(const batch records, load_block(block));
   TRY_LET(const auto known, labels_in(block.labels.get()));
   std::vector<some_records> rows;
   std::set<std::uint64_t> streams;  // of the last row
   records.for_each([&](const record_view& r) {
+    if (listed.has(r)) return;
     if (rows.empty() || rows.back().hashes.size() + rows.back().labels.size() >= most) {
       rows.push_back({block.topic, block.min, block.max, {}});
       streams.clear();
@@ -173,9 +236,11 @@ result<std::vector<some_records>> records_of(const block_ref& block, std::size_t
   return rows;
 }
 
-result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records) {
+result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,
+                  const erased_records& listed) {
   const std::set<hash128> wanted(records.hashes.begin(), records.hashes.end());
   std::set<hash128> missing = wanted;
+  for (const record_key& key : listed.within(records.min, records.max)) missing.erase(key.hash);
   std::set<hash128> unknown(records.labels.begin(), records.labels.end());
   std::shared_ptr<const stream_labels> known;
   std::set<std::uint64_t> streams;  // looked at in this segment
@@ -265,6 +330,11 @@ bool block_remains::may_have(const record_view& r, const hash128& hash) const {
   if (hashes_) return hashes_->contains(hash);
   if (ids_) return ids_->contains(r.id);
   return !text_ || has_text(r.text);
+}
+
+bool block_remains::may_have(const record_key& key) const {
+  if (hashes_) return hashes_->contains(key.hash);
+  return !ids_ || ids_->contains(key.id);
 }
 
 }  // namespace oklog

@@ -73,6 +73,8 @@ struct store_catalogue {
 
   // The digest of the listed records of that hour, as this store knows them.
   set_digest erased_in(std::uint64_t window) const;
+  // Whether another store's copy can be compared with this one's, or with its absence (rule E7).
+  bool comparable_with(const catalogue_partition& theirs) const;
   topic_floors floors() const { return by_topic.value_or(topic_floors(floor)); }
   // Whether that window is below the floor of each of these topics.
   bool passed(std::uint64_t window, const topic_set& topics) const {

@@ -1,10 +1,11 @@
 // Whether segments hold records that others held, or hold: then those can go. Blocking: reads what
-// lies in the range in question.
+// lies in the range in question. A record that is `listed` for erasure counts as held (rule E8).
 #pragma once
 
 #include <string>
 #include <vector>
 
+#include "oklog/record/erased_records.h"
 #include "oklog/store/compact.h"
 
 namespace oklog {
@@ -19,7 +20,8 @@ namespace oklog {
 // taken on trust, and what cannot be shown counts as not held.
 //
 // Error: io or corruption where the others cannot be read.
-result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of);
+result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
+ const erased_records& listed = {});
 
 // Records of one topic, by their hashes (rule K2), with ids from `min` to `max`; and the labels
 // that are known of their streams, by the sums of label_digest() of one record each (rule K28).
@@ -30,10 +32,12 @@ struct some_records {
   std::vector<hash128> hashes;
   std::vector<hash128> labels = {};
 };
-// Of a store's block, at most `most` hashes in each. Errors: io, corruption.
-result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most);
+// Of a store's block, without listed ones, at most `most` hashes in each. Errors: io, corruption.
+result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
+ const erased_records& listed = {});
 // Whether every one of them is in these segments of one partition, and the labels are known there
 // of such records. Errors: io, corruption.
-result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records);
+result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,
+ const erased_records& listed = {});
 
 }  // namespace oklog

@@ -1,7 +1,8 @@
 // Which store reads what for one query (rule K18): from the catalogues of all stores, the copies
 // that have to be read, each from one of the stores that hold it. Where all that list a partition
 // hold the same, that is one copy; where their digests differ, one of each distinct digest, which
-// the answer's merge puts together.
+// the answer's merge puts together. While an erasure spreads, copies that cannot be compared differ
+// in this way, and are all read; equal digests mean equal copies under any lists (rule E7).
 //
 // The work is spread by bytes, the same way each time; this node's own copies cost less, since they
 // cross no network. A store that does not give what it was to read is replaced, copy by copy, by

@@ -139,6 +139,7 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
                                               const std::vector<store_view>& others) {
   const auto own = log_.describe(where);
   if (!own || own->damaged) co_return false;
+  if (own->segments.empty()) co_return true;  // all of it is listed (rule E8)
   std::vector<const store_view*> holders;
   for (const store_view& o : others) {
     const catalogue_partition* theirs = o.held.find(where);
@@ -152,9 +153,11 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
     return a->footer.max < b->footer.max;
   });
   for (const segment_ptr& segment : segments) {
+    const auto counted = std::ranges::find(own->segments, segment->name, &catalogue_segment::name);
+    if (counted == own->segments.end()) continue;  // it has only listed records
     std::size_t found = 0;
     for (std::size_t i = 0; i < holders.size() && found < wanted; ++i) {
-      const bool held = co_await holds(*holders[i], segment);
+      const bool held = co_await holds(*holders[i], segment, counted->records);
       found += held ? 1 : 0;
     }
     if (found < wanted) co_return false;
@@ -162,14 +165,15 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
   co_return true;
 }
 
-env::awaitable<bool> copy_proof::holds(const store_view& other, const segment_ptr& segment) {
+env::awaitable<bool> copy_proof::holds(const store_view& other, const segment_ptr& segment,
+ std::uint64_t records) {
   const store_footer& f = segment->footer;
   const catalogue_partition* theirs = other.held.find(f.partition);
   const auto same = [piece = f.piece_hash()](const catalogue_segment& s) {
     return s.hash == piece;
   };
   if (std::any_of(theirs->segments.begin(), theirs->segments.end(), same)) co_return true;
-  if (theirs->records_within(f.min, f.max) < f.digest.count) co_return false;
+  if (theirs->records_within(f.min, f.max) < records) co_return false;
   const std::vector<segment_ptr> one{segment};
   std::string store = other.held.store_id;
   const auto held = co_await question_.ask(std::move(store), one);

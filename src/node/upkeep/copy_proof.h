@@ -86,7 +86,9 @@ class copy_proof {
   bool may_count(const store_catalogue& held) const;
   std::set<cluster::store_life> away() const;
   env::awaitable<bool> often_enough(partition where, const std::vector<store_view>& others);
-  env::awaitable<bool> holds(const store_view& other, const segment_ptr& segment);
+  // `records`: those of the segment that are not listed.
+  env::awaitable<bool> holds(const store_view& other, const segment_ptr& segment,
+                             std::uint64_t records);
 
   env::environment env_;
   store_log& log_;

@@ -45,6 +45,7 @@ env::awaitable<void> copy_remover::pass() {
   const std::vector<std::string> homes = stores_.homes();
   const unsigned factor = stores_.factor();
   const store_catalogue own = log_.catalogue();
+  std::erase_if(held_, [&own](const auto& h) { return own.find(h.first) == nullptr; });
   for (const catalogue_partition& p : own.partitions) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
@@ -56,16 +57,18 @@ env::awaitable<void> copy_remover::pass() {
       held_.erase(p.where);
       if (p.releasing) (void)co_await mark(p.where, false);
     } else if (held_.contains(p.where)) {
-      if (held_[p.where].until <= env_.clock.boot()) co_await let_go(p.where, ranked);
+      const bool due = held_[p.where].until <= env_.clock.boot() && !p.unchecked;
+      if (due) co_await let_go(p.where, ranked);
     } else {
       co_await look_at(p, std::move(ranked));
     }
   }
   const bool draining = stores_.draining();
-  if (draining && own.partitions.empty() && !was_draining_) {
+  const bool empty = own.partitions.empty() && log_.segments() == 0;
+  if (draining && empty && !was_draining_) {
     env_.log.info("drained: other stores hold everything that this one held; it can be stopped");
   }
-  was_draining_ = draining && own.partitions.empty();
+  was_draining_ = draining && empty;
 }
 
 env::awaitable<void> copy_remover::look_at(catalogue_partition p, std::vector<std::string> ranked) {
@@ -77,7 +80,8 @@ env::awaitable<void> copy_remover::look_at(catalogue_partition p, std::vector<st
   const auto put_off_until = pauses_.find(p.where);
   const bool waits =
       put_off_until != pauses_.end() && env_.clock.boot() < put_off_until->second.until;
-  if (waits || p.damaged || held_.size() >= held_max) co_return;
+  // With unchecked files it may count listed records, which nobody else has any more (rule E7).
+  if (waits || p.damaged || p.unchecked || held_.size() >= held_max) co_return;
   // What is still written to is released once it is over; a store that drains is not written to.
   if (!p.settled && !stores_.draining()) co_return;
   // Before anything is marked: may it be worth it?
@@ -105,7 +109,7 @@ env::awaitable<void> copy_remover::look_at(catalogue_partition p, std::vector<st
 
 std::optional<copy_remover::own_copy> copy_remover::sound_copy(const partition& where) const {
   auto held = log_.describe(where);
-  if (!held || held->damaged) return std::nullopt;
+  if (!held || held->damaged || held->segments.empty()) return std::nullopt;
   return own_copy{std::move(*held), log_.sound_members(where)};
 }
 
@@ -254,7 +258,8 @@ api::holding copy_remover::has_digest(const partition& where, const set_digest& 
 env::awaitable<api::holding> copy_remover::has_records(partition where, some_records records) {
   if (!may_confirm(where)) co_return api::holding::no;
   const std::vector<segment_ptr> sound = log_.sound_members(where);
-  const auto look = [&] { return hold(sound, records); };
+  const erased_ptr listed = log_.erasures()->listed;
+  const auto look = [&] { return hold(sound, records, *listed); };
   const auto held = co_await env::offload(env_.loop, look, env::lane::search);
   if (held && !*held) gaps_.note(where, records.min, records.max);
   if (!held) {

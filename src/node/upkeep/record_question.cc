@@ -21,7 +21,8 @@ env::awaitable<result<bool>> record_question::ask(std::string store,
       const bool stopped = co_await env::is_cancelled();
       if (stopped) co_return fail(errc::cancelled, "stopped");
       const block_ref ref = segment->block(i);
-      const auto read = [&ref] { return records_of(ref, api::confirm_hashes_max); };
+      const erased_ptr listed = log_.erasures()->listed;
+      const auto read = [&] { return records_of(ref, api::confirm_hashes_max, *listed); };
       auto rows = co_await env::offload(env_.loop, read, env::lane::search);
       if (!rows) {
         (void)log_.note_damage(segment->name, rows.error().what);

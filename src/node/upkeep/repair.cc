@@ -140,6 +140,7 @@ env::awaitable<void> repairer::plan(repair_view& view) {
   view.full = stores_.full();
   view.awaited = awaited(view);
   view.waits = std::move(plan_.waits);
+  view.under_replicated = plan_.under_replicated;
   // Of two passes: what is wanted was listed in both.
   auto gaps = gaps_.take();
   view.gaps = gaps;
@@ -262,7 +263,7 @@ env::awaitable<void> repairer::mend(repair_task task) {
   progress done;
   std::uint64_t wanted = 0;
   const auto idle = [&](const repair_copy& from, const catalogue_segment& s) {
-    return still_here(task.where, s) || pauses(from, s) || log_.has_piece(task.where, s.hash) ||
+    return still_here(task.where, from, s) || pauses(from, s) || log_.has_piece(task.where, s.hash) ||
            !would_keep(task, s);
   };
   for (const repair_copy& from : task.copies) {
@@ -345,7 +346,7 @@ void repairer::forget_let_go(const repair_task& task) {
   bool gone = false;
   for (const repair_copy& from : task.copies) {
     for (const catalogue_segment& s : from.segments) {
-      gone |= fetched_.contains(s.hash) && !still_here(task.where, s);
+      gone |= fetched_.contains(s.hash) && !still_here(task.where, from, s);
     }
   }
   for (const repair_copy& from : task.copies) {
@@ -355,11 +356,15 @@ void repairer::forget_let_go(const repair_task& task) {
   }
 }
 
-bool repairer::still_here(const partition& where, const catalogue_segment& piece) const {
+// Records that were left out because only this store lists them count as here (rule E8).
+bool repairer::still_here(const partition& where, const repair_copy& from,
+                          const catalogue_segment& piece) const {
   if (!fetched_.contains(piece.hash)) return false;
-  const auto own = log_.describe(where);
-  return own && own->records_within(piece.min, piece.max) >= piece.records &&
-         own->labelled_within(piece.min, piece.max) >= piece.labelled;
+  const catalogue_partition own = log_.describe(where).value_or(catalogue_partition());
+  const std::uint64_t left_out =
+      from.comparable ? 0 : log_.erasures()->listed->within(piece.min, piece.max).size();
+  return own.records_within(piece.min, piece.max) + left_out >= piece.records &&
+         own.labelled_within(piece.min, piece.max) + left_out >= piece.labelled;
 }
 
 void repairer::note_fetched(const hash128& hash) {

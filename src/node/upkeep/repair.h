@@ -95,7 +95,8 @@ class repairer {
   void note_refusal(const repair_copy& from, const catalogue_segment& piece, const error& why);
   void note_fetched(const hash128& hash);
   void forget_let_go(const repair_task& task);
-  bool still_here(const partition& where, const catalogue_segment& piece) const;
+  bool still_here(const partition& where, const repair_copy& from,
+                  const catalogue_segment& piece) const;
   bool pauses(const repair_copy& from, const catalogue_segment& piece) const;
 
   env::environment env_;

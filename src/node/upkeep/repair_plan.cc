@@ -60,15 +60,46 @@ class planner {
     topics_ = topics_of_copies();
     if (has_let_go(v_.own, where)) return;
     ++plan_.partitions;
-    if (holders(where) < v_.factor) plan_.under_replicated.insert(where);
+    const bool lists_spread = !all_comparable() && keep_waiting("lists " + format(where));
+    const bool too_few = lists_spread ? surely_too_few(where) : holders(where) < v_.factor;
+    if (too_few) plan_.under_replicated.insert(where);
     homes_ = home_set(where);
     if (!names(homes_, v_.own.store_id)) return;
     repair_task task{where, {}, topics_, awaited_};
     for (const listed& copy : copies_) {
-      repair_copy wanted{copy.by->held.store_id, copy.by->api, wanted_of(copy)};
+      const bool comparable = v_.own.comparable_with(*copy.held);
+      if (lists_spread && !comparable) continue;
+      repair_copy wanted{copy.by->held.store_id, copy.by->api, wanted_of(copy), comparable};
       if (!wanted.segments.empty()) task.copies.push_back(std::move(wanted));
     }
     if (!task.copies.empty()) plan_.tasks.push_back(std::move(task));
+  }
+
+  bool comparable_with_copies(const store_catalogue& store) const {
+    const auto comparable = [&store](const listed& c) { return store.comparable_with(*c.held); };
+    return (own_ == nullptr || store.comparable_with(*own_)) &&
+           std::ranges::all_of(copies_, comparable);
+  }
+
+  // Rule E7.
+  bool all_comparable() const {
+    const partition& where = own_ != nullptr ? own_->where : copies_.front().held->where;
+    return comparable_with_copies(v_.own) &&
+           std::ranges::all_of(v_.others, [&](const store_view& s) {
+             return has_let_go(s.held, where) || comparable_with_copies(s.held);
+           });
+  }
+
+  // While lists spread, a store without a copy may have erased all of it.
+  bool surely_too_few(const partition& where) const {
+    const auto may_hold = [&](const store_catalogue& store) {
+      if (has_let_go(store, where)) return true;
+      const catalogue_partition* held = store.find(where);
+      return held != nullptr ? held->counts() : !comparable_with_copies(store);
+    };
+    unsigned most = may_hold(v_.own) ? 1 : 0;
+    for (const store_view& s : v_.others) most += may_hold(s.held) ? 1 : 0;
+    return most < v_.factor || v_.under_replicated.contains(where);
   }
 
   topic_set topics_of_copies() const {
@@ -187,6 +218,7 @@ class planner {
 
   bool sets_differ(const listed& copy) const {
     return own_ != nullptr && own_->settled && copy.held->settled &&
+           own_->comparable_with(*copy.held) &&
            unchanged(v_, v_.own.store_id, *own_) &&
            unchanged(v_, copy.by->held.store_id, *copy.held);
   }
@@ -194,7 +226,11 @@ class planner {
   bool leave_alone(const listed& copy) {
     const std::string& store = copy.by->held.store_id;
     if (amount(*copy.held) >= amount(*own_) || !names(homes_, store)) return false;
-    const std::string key = store + " " + format(own_->where);
+    return keep_waiting(store + " " + format(own_->where));
+  }
+
+  // Counts one more pass in a row of waiting for that. False once patience has run out.
+  bool keep_waiting(const std::string& key) {
     const auto at = v_.waits.find(key);
     const unsigned passes = at == v_.waits.end() ? 0 : at->second;
     plan_.waits[key] = std::min(passes + 1, v_.patience);

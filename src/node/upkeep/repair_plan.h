@@ -9,6 +9,11 @@
 //     has changed since the last pass: then the sets differ, and all that the other one has is
 //     taken. Compaction drops what is equal, and unites the labels; or
 //   - it meets records that this store was asked for, and does not hold.
+//
+// Copies that have counted different lists of erased records are not compared (rule E7): nothing is
+// wanted of them, and no new alarm is raised. Lists spread within seconds. If they still differ
+// after `patience` passes, counts decide again, so that a store that cannot learn them blocks
+// nothing.
 #pragma once
 
 #include <cstddef>
@@ -58,6 +63,7 @@ struct repair_copy {
   std::string store;
   std::string api;
   std::vector<catalogue_segment> segments;  // the wanted ones
+  bool comparable = true;                   // false: its counts may include listed records
 };
 struct repair_task {
   partition where;
@@ -70,7 +76,7 @@ struct repair_plan {
   std::vector<repair_task> tasks;         // the newest partition first
   std::size_t partitions = 0;             // that are known, and not to go
   std::set<partition> under_replicated;   // those with fewer copies than wanted
-  std::map<std::string, unsigned> waits;  // passes in which a smaller copy was left alone
+  std::map<std::string, unsigned> waits;  // passes in which a copy was left alone
   bool more_to_come = false;              // something is lacking, and was not listed a pass ago
 };
 
@@ -85,6 +91,7 @@ struct repair_view {
   // (in passes) its copy is left alone, so that not both copy everything.
   unsigned patience = 60;
   std::map<std::string, unsigned> waits;  // of the plan before
+  std::set<partition> under_replicated;   // likewise
   std::map<partition, known_gaps::ranges> gaps;
   // Those of which this store's bucket lacks some copy: no floor hides them (rule B4).
   std::set<partition> awaited;

@@ -127,7 +127,8 @@ env::awaitable<void> segment_replacer::replace(segment_ptr bad, attempt& a) {
 // Whether sound segments beside it hold every record of it.
 env::awaitable<result<bool>> segment_replacer::replaceable(segment_ptr bad) {
   const std::vector<segment_ptr> others = log_.sound_members(bad->footer.partition);
-  const auto look = [&] { return hold_all_of(others, *bad); };
+  const erased_ptr listed = log_.erasures()->listed;
+  const auto look = [&] { return hold_all_of(others, *bad, *listed); };
   const auto held = co_await env::offload(env_.loop, look, env::lane::search);
   if (!held) {
     env_.log.warn("cannot compare a damaged segment with other segments",
