@@ -76,6 +76,7 @@ struct ingest_log::active_segment {
   std::uint64_t last_serial = 0;
   counter* reason = nullptr;
   std::uint32_t shard = 0;
+  bool erasing = false;  // it holds listed records
 
   void mirror() {
     file_bytes = writer->file_bytes();
@@ -469,6 +470,7 @@ constexpr duration hurried_flush_age = std::chrono::seconds(1);
 duration ingest_log::flush_age() const {
   duration age = config_.flush_age;
   const bool hurried = active_ && active_->first_serial <= hurried_ && hurried_ != 0;
+  if (active_ && active_->erasing) return age;
   if (hurried && queue_.size() < many_waiting) return std::min(age, hurried_flush_age);
   for (std::size_t n = many_waiting; n <= queue_.size() && age < flush_age_max; n += many_waiting) {
     age *= 2;
@@ -637,16 +639,17 @@ constexpr std::size_t packing_gain = 8;
 constexpr duration packing_rest = std::chrono::minutes(1);
 
 // Takes records in their order, and writes them in blocks of the usual size. `known`: the labels of
-// their file; null: none are written.
+// their file; null: none are written. `listed`: left out; may be null.
 class block_packer {
  public:
-  block_packer(ingest_segment_writer& to, const stream_labels* known) : to_(to), known_(known) {}
+  block_packer(ingest_segment_writer& to, const stream_labels* known, erased_ptr listed) : to_(to), known_(known), listed_(std::move(listed)) {}
 
   result<> add(const batch& records) {
     if (open_.bytes() + records.bytes() > block_bytes_target) {
       TRY(write_open());
     }
     records.for_each([this](record_view r) {
+      if (listed_ && listed_->has(r)) return;
       r.labels = known_ != nullptr ? known_->find(r.id.stream()) : nullptr;
       open_.add(r);
     });
@@ -668,6 +671,7 @@ class block_packer {
  private:
   ingest_segment_writer& to_;
   const stream_labels* known_;
+  erased_ptr listed_;
   written_labels written_;
   batch open_;
   std::vector<block_ref> refs_;
@@ -682,18 +686,22 @@ result<> pack_job::write_blocks(ingest_segment_writer& to) {
   if (labels && of_file) {
     TRY_LET(known, of_file->get());
   }
-  block_packer packer(to, known.get());
+  block_packer packer(to, known.get(), listed);
   for (const block_ref& block : *content.blocks) {
     TRY_LET(const batch records, load_block(block));
     TRY(packer.add(records));
   }
   TRY(packer.write_open());
+  emptied = to.records() == 0;
+  if (emptied) return fs->remove(dir + "/" + packing_name(content.id));
   TRY(to.finish(content.shard));
   TRY(fs->rename(dir + "/" + packing_name(content.id), dir + "/" + flushed_name(content.id)));
   TRY(fs->sync_dir(dir));
   content.blocks = std::make_shared<const std::vector<block_ref>>(packer.take_refs());
   content.file = to.file();
   content.bytes = to.file_bytes();
+  content.records = to.records();
+  content.raw_bytes = to.raw_bytes();
   content.hash.reset();
   return {};
 }
@@ -715,6 +723,7 @@ void pack_job::run() {
   if (!outcome) return;
   packed = true;
   outcome = fs->remove(dir + "/" + old_name);
+  if (outcome && listed) outcome = fs->sync_dir(dir);
 }
 
 bool ingest_log::worth_packing(const segment& s) {
@@ -728,7 +737,20 @@ std::optional<pack_job> ingest_log::begin_pack(boot_time now) {
   const auto found = std::find_if(queue_.begin(), queue_.end(),
                                   [](const auto& at) { return worth_packing(*at.second); });
   if (found == queue_.end()) return std::nullopt;
-  segment& s = *found->second;
+  return make_pack(*found->second);
+}
+
+std::optional<pack_job> ingest_log::begin_erase(std::string_view id, erased_ptr listed) {
+  if (active_ && active_->id == id) active_->erasing = true;
+  segment* s = find(id);
+  const bool waits = s != nullptr && s->is == segment::state::flushed && !s->moving;
+  if (!waits || s->damaged) return std::nullopt;
+  pack_job job = make_pack(*s);
+  job.listed = std::move(listed);
+  return job;
+}
+
+pack_job ingest_log::make_pack(segment& s) {
   s.moving = true;
   s.packed = true;  // or tried, once
   pack_job job;
@@ -746,19 +768,24 @@ std::optional<pack_job> ingest_log::begin_pack(boot_time now) {
 void ingest_log::end_pack(pack_job job, boot_time now) {
   if (!job.outcome) {
     pack_not_before_ = now + packing_rest;
-    log_->warn("cannot merge the small blocks of a segment",
+    log_->warn(job.listed ? "cannot write a segment of the queue again without erased lines"
+                          : "cannot merge the small blocks of a segment",
                {{"segment", job.old_id}, {"err", job.outcome.error().what}});
   }
   segment* s = find(job.old_id);
   ASSERT(s != nullptr, "nobody else moves a segment that is being packed");
   s->moving = false;
   if (!job.packed) return;
-  by_id_.erase(job.old_id);
-  by_id_.emplace(job.content.id, s->order);
-  s->file_name = flushed_name(job.content.id);
-  s->content = std::move(job.content);
   // All of it was read for that: what a query met was the disk's bad day.
   if (std::exchange(s->doubted, false)) lost_.drop(job.old_id);
+  if (job.emptied) {
+    forget(*s);
+  } else {
+    by_id_.erase(job.old_id);
+    by_id_.emplace(job.content.id, s->order);
+    s->file_name = flushed_name(job.content.id);
+    s->content = std::move(job.content);
+  }
   measure_queue();
 }
 
@@ -800,6 +827,34 @@ std::vector<block_ref> ingest_log::snapshot(const ulid& min, const ulid& max) co
   for (const sealed_batch& b : inbox_.sealed()) add_memory(out, b.records, min, max);
   add_memory(out, inbox_.copy_open(), min, max);
   return out;
+}
+
+std::vector<const ingest_log::active_segment*> ingest_log::unflushed() const {
+  std::vector<const active_segment*> all{retiring_.get(), flushing_.get(), active_.get()};
+  std::erase(all, nullptr);
+  all.reserve(all.size() + poisoned_.size());
+  for (const auto& bad : poisoned_) all.push_back(bad.get());
+  return all;
+}
+
+std::vector<ingest_log::queued_file> ingest_log::files(const ulid& min, const ulid& max) const {
+  std::vector<queued_file> all;
+  const auto add = [&](const std::string& id, const std::vector<block_ref>& refs, bool damaged) {
+    queued_file file{id, {}, damaged};
+    add_meeting(file.blocks, refs, min, max);
+    if (damaged || !file.blocks.empty()) all.push_back(std::move(file));
+  };
+  for (const auto& [order, s] : queue_) {
+    const bool meets = s->min <= max && min <= s->max;
+    if (meets || s->damaged) add(s->content.id, *s->content.blocks, s->damaged);
+  }
+  for (const active_segment* a : unflushed()) add(a->id, a->refs, false);
+  return all;
+}
+
+bool ingest_log::has_file(std::string_view id) const {
+  return find(id) != nullptr ||
+         std::ranges::any_of(unflushed(), [id](const active_segment* a) { return a->id == id; });
 }
 
 ingest_log::queue_state ingest_log::queue() const {

@@ -160,6 +160,9 @@ class ingest_log {
   // A segment of small blocks, where many wait; nullopt where there is none. Nobody can claim it
   // meanwhile. Call it once a second.
   std::optional<pack_job> begin_pack(boot_time now);
+  // The same for that segment, without the listed records (rule E10). Nothing where it is gone,
+  // claimed or damaged. Where it is still active, it is flushed soon.
+  std::optional<pack_job> begin_erase(std::string_view id, erased_ptr listed);
   void end_pack(pack_job job, boot_time now);
 
   // When to call begin_write() or begin_flush() again at the latest, if nothing arrives before.
@@ -227,6 +230,16 @@ class ingest_log {
   // written and what was just received. Refs stay readable after the segment is gone (rule K17).
   std::vector<block_ref> snapshot(const ulid& min = ulid_min, const ulid& max = ulid_max) const;
 
+  // The same by file, without what is only in memory.
+  struct queued_file {
+    std::string id;
+    std::vector<block_ref> blocks;  // never empty, unless it is damaged
+    bool damaged = false;           // it has more, which cannot be read
+  };
+  std::vector<queued_file> files(const ulid& min, const ulid& max) const;
+  // Whether the segment with that id is being written, or waits.
+  bool has_file(std::string_view id) const;
+
   // The records that the next sealed batch will begin with; a copy, null where there are none.
   batch_ptr open_batch() const { return inbox_.copy_open(); }
 
@@ -274,6 +287,8 @@ class ingest_log {
   void end_retire(flush_job& job);
   bool choose_flush(boot_time boot, bool everything);
   static bool worth_packing(const segment& s);
+  pack_job make_pack(segment& s);
+  std::vector<const active_segment*> unflushed() const;
   void add_flushed(active_segment& done, std::uint64_t bytes, std::uint32_t shard, bool renamed);
   void add_segment(std::unique_ptr<segment> found);
   void forget(segment& gone);

@@ -13,6 +13,7 @@
 
 #include "oklog/base/hash.h"
 #include "oklog/ingest/receiver.h"
+#include "oklog/record/erased_records.h"
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
 
@@ -124,11 +125,13 @@ struct pack_job {
   std::string old_id;
   std::string old_name;     // of its file
   bool labels = false;      // whether they may lie there
+  erased_ptr listed;        // records to leave out (rule E10); may be null
   segment_content content;  // in: the old segment, with the new one's id; out: the new one
 
   // Outcome.
   result<> outcome;
   bool packed = false;  // all is on disk in the new file, whatever became of the old one
+  bool emptied = false;  // every record was listed, so there is no new file
 
  private:
   result<> write();
