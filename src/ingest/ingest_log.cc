@@ -642,7 +642,8 @@ constexpr duration packing_rest = std::chrono::minutes(1);
 // their file; null: none are written. `listed`: left out; may be null.
 class block_packer {
  public:
-  block_packer(ingest_segment_writer& to, const stream_labels* known, erased_ptr listed) : to_(to), known_(known), listed_(std::move(listed)) {}
+  block_packer(ingest_segment_writer& to, const stream_labels* known, erased_ptr listed)
+      : to_(to), known_(known), listed_(std::move(listed)) {}
 
   result<> add(const batch& records) {
     if (open_.bytes() + records.bytes() > block_bytes_target) {

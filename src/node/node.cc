@@ -6,6 +6,8 @@
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
+#include "node/erasing/directory_sweeper.h"
+#include "node/erasing/queue_sweeper.h"
 #include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
 #include "node/memory_limits.h"
@@ -271,6 +273,7 @@ env::awaitable<result<>> process::impl::start() {
   add_kinds();
   add_keeping();
   make_upkeep();
+  start_sweepers();
   add_routes();
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
                                            authorizer_.guards() ? &authorizer_ : nullptr);
@@ -303,6 +306,23 @@ env::awaitable<result<>> process::impl::start() {
     if (bucket_) bucket_->start(loops_);
   }
   co_return result<>{};
+}
+
+void process::impl::start_sweepers() {
+  const duration delay = config_.st.erase_delay;
+  if (storer_) {
+    sweepers_.push_back(
+        std::make_shared<directory_sweeper>(env_, *erasures_, delay, storer_->log()));
+  }
+  if (ingester_) {
+    sweepers_.push_back(std::make_shared<queue_sweeper>(env_, *erasures_, delay, *ingester_));
+    sweepers_.push_back(
+        std::make_shared<directory_sweeper>(env_, *erasures_, delay, ingester_->log()));
+  }
+  for (const auto& sweeper : sweepers_) {
+    erasures_->add_place(*sweeper);
+    loops_.spawn(sweeper->run());
+  }
 }
 
 env::awaitable<void> process::impl::publish_free_space() {

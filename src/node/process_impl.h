@@ -42,6 +42,7 @@
 namespace oklog::node {
 
 class segment_eraser;
+class swept_place;
 
 class case_services;
 
@@ -113,6 +114,7 @@ class process::impl {
   bool start_counted() const;
   env::awaitable<void> hand_over(boot_time until);
   void make_upkeep();
+  void start_sweepers();
   void add_routes();
   void add_kinds();
   void add_keeping();
@@ -174,6 +176,7 @@ class process::impl {
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
   std::shared_ptr<segment_eraser> eraser_;  // where there is a store
+  std::vector<std::shared_ptr<swept_place>> sweepers_;
   std::unique_ptr<verifier> verifier_;
   std::unique_ptr<status_reporter> status_;
   std::unique_ptr<env::listener> api_;

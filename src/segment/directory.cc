@@ -237,8 +237,8 @@ bool data_directory::is_housekeeping(const std::string& name) {
                            "agents.txt",     "standing",
                            "refused",        "columns.json",
                            "keep.json",      "bucket-cache",
-                           "erasures",       "lists",
-                           "cases"}) {
+                           "sweep",          "erasures",
+                           "lists",          "cases"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }

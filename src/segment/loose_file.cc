@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "oklog/record/without_listed.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/store_segment.h"
 #include "segment/file_window.h"
@@ -145,10 +146,7 @@ class loose_copier {
 
   // Each block gets the labels of its own streams: the one that had them may be left out.
   result<> copy_block(const loose_part& p, const batch& records) {
-    batch kept;
-    records.for_each([&](const record_view& r) {
-      if (!listed_.has(r)) kept.add(r);
-    });
+    batch kept = without_listed(records, listed_).value_or(records);
     if (kept.empty()) return {};
     label_streams(kept, parts_.labels());
     std::string bytes;

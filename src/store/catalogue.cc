@@ -3,9 +3,32 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/store/erasure_checks.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog {
+namespace {
+
+set_digest listed_in_hour(const erased_records& listed, std::uint64_t window) {
+  const std::uint64_t last_ms = std::min((window + 1) * window_ms - 1, ulid::ms_max);
+  return listed.digest(ulid::lowest(window * window_ms), ulid::highest(last_ms));
+}
+
+// Notes the hours from `from` to `to` that have listed records and no partition.
+void add_erased_elsewhere(store_catalogue& c, const erased_records& listed, std::uint64_t from,
+                          std::uint64_t to) {
+  to = std::min(to, ulid::ms_max / window_ms);
+  while (from <= to) {
+    const std::span<const record_key> rest =
+        listed.within(ulid::lowest(from * window_ms), ulid_max);
+    if (rest.empty() || window_of(rest.front().id) > to) return;
+    const std::uint64_t window = window_of(rest.front().id);
+    if (c.erased_in(window).count == 0) c.erased_elsewhere[window] = listed_in_hour(listed, window);
+    from = window + 1;
+  }
+}
+
+}  // namespace
 
 bool catalogue_partition::sound() const {
   std::uint64_t records = 0;
@@ -141,6 +164,7 @@ hash128 store_catalogue::fingerprint(std::uint64_t to) const {
   return xxh3_128(bytes);
 }
 
+// Rule E7: listed records are subtracted, so a rewrite changes no digest and no count.
 std::optional<catalogue_partition> store_log::describe(const partition& where) const {
   const auto at = partitions_.find(where);
   if (at == partitions_.end()) return std::nullopt;
@@ -150,13 +174,24 @@ std::optional<catalogue_partition> store_log::describe(const partition& where) c
   p.releasing = marked_.contains(where);
   p.labels.emplace();
   p.topics = topics_of(at->second);
+  p.erased = listed_in_hour(*erasures_->in_force()->listed, where.window);
   for (const auto& [name, s] : at->second.members) {
     const store_footer& f = s->footer;
     const bool damaged = damaged_.count(name) != 0;
-    p.segments.push_back({name, f.piece_hash(), f.digest.count, s->file_bytes, f.min, f.max,
-                          damaged, f.streams.labels.count});
-    p.digest.add(f.digest);
-    p.labels->add(f.streams.labels);
+    set_digest records = f.digest;
+    set_digest labels = f.streams.labels;
+    if (const holding_ptr listed = erasures_->holding(*s)) {
+      records.subtract(listed->records);
+      labels.subtract(listed->labels);
+    } else if (!damaged) {
+      // A damaged one may never be counted, and must not keep the others from being copied.
+      p.unchecked = true;
+    }
+    if (records.count == 0) continue;
+    p.segments.push_back(
+        {name, f.piece_hash(), records.count, s->file_bytes, f.min, f.max, damaged, labels.count});
+    p.digest.add(records);
+    p.labels->add(labels);
     p.bytes += s->file_bytes;
     // Compaction leaves it out, so what overlaps it is not merged.
     if (damaged) p.settled = false;
@@ -173,9 +208,12 @@ store_catalogue store_log::catalogue(std::uint64_t from, std::uint64_t to) const
   if (!kept.named().empty()) c.by_topic = std::move(kept);
   for (auto at = partitions_.lower_bound({from, 0}); at != partitions_.end(); ++at) {
     if (at->first.window > to) break;
-    catalogue_partition& p = c.partitions.emplace_back(*describe(at->first));
+    catalogue_partition p = *describe(at->first);
+    if (p.segments.empty()) continue;  // all listed, which is the same as none
     p.awaits_bucket = awaits_bucket(p);
+    c.partitions.push_back(std::move(p));
   }
+  add_erased_elsewhere(c, *erasures_->in_force()->listed, std::max(from, c.floor), to);
   return c;
 }
 

@@ -86,7 +86,7 @@ struct held_records {
   set_digest all;
   std::map<std::uint64_t, set_digest> doubtful;  // a part of `all`, by stream
 
-  std::set<std::uint64_t> streams;               // of `all`
+  std::set<std::uint64_t> streams;  // of `all`
   // Not in `all`: listed records that were read in the segment, or may lie in a damaged block.
   std::set<record_key> listed;
   std::set<record_key> perhaps_listed;

@@ -72,6 +72,11 @@ result<quarantine_count> count_quarantined(env::filesystem& fs, const std::strin
   return n;
 }
 
+result<std::set<std::string>> read_compared(env::filesystem& fs, const std::string& dir) {
+  TRY_LET(marks m, read_marks_of(fs, dir));
+  return std::move(m.compared);
+}
+
 // Those that do not lie there any more are of no use. True where there were any.
 bool drop_gone(marks& m, const std::set<std::string>& lying) {
   const auto gone = [&lying](const std::string& name) { return !lying.contains(name); };

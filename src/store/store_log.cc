@@ -550,7 +550,10 @@ result<> store_log::end_damage(damage_job job) {
     noted_damaged_ = std::move(job.damaged_);
     note_again_ = {};
   }
-  if (job.what_ == damage_job::kind::set_aside) erase(job.aside_);
+  if (job.what_ == damage_job::kind::set_aside) {
+    erase(job.aside_);
+    ++put_away_;
+  }
   if (job.what_ == damage_job::kind::compared) unreadable_ = 0;
   take_count(job.count_);
   show();
@@ -649,6 +652,7 @@ bool store_log::end_release(retention_job job) {
     erase(from);
     last_trashed_ = change_;
     trash_[to] = bytes;
+    ++put_away_;
     metrics_->released_segments.add();
     metrics_->released_bytes.add(static_cast<double>(bytes));
   }
@@ -1170,13 +1174,29 @@ retention_job store_log::begin_retention(bool floors_told) {
   for (const auto& [name, bytes] : trash_) names.push_back(name);
   job.purge_ = purges_.due(names, now, clock_->boot(), config_.retention.purge);
   // What a list still names must lie somewhere.
-  if (listing_) job.purge_.clear();
+  if (listing_ || sweeping_) job.purge_.clear();
+  purging_ = !job.purge_.empty();
   job.drop_list_ = !job.purge_.empty() && listed_ < last_trashed_;
   job.keeps_from_ = promised().lowest();
   return job;
 }
 
+// The file may be deleted, so the list of segments must not name it any more.
+bool store_log::begin_sweep() {
+  if (purging_ || listed_ < last_trashed_) return false;
+  sweeping_ = true;
+  return true;
+}
+
+void store_log::end_sweep(const std::string& name, std::uint64_t bytes) {
+  sweeping_ = false;
+  if (bytes == 0) trash_.erase(name);
+  if (const auto at = trash_.find(name); at != trash_.end()) at->second = bytes;
+  show();
+}
+
 store_log::retained store_log::end_retention(retention_job job) {
+  purging_ = false;
   retiring_.clear();
   if (job.freeze_noted_) noted_freeze_ = *job.freeze_left_;
   if (job.drop_list_) listed_ = 0;
@@ -1193,6 +1213,7 @@ store_log::retained store_log::end_retention(retention_job job) {
     erase(from);
     last_trashed_ = change_;
     trash_[to] = bytes;
+    ++put_away_;
     metrics_->trashed_segments.add();
     metrics_->trashed_bytes.add(static_cast<double>(bytes));
   }

@@ -130,7 +130,7 @@ struct pack_job {
 
   // Outcome.
   result<> outcome;
-  bool packed = false;  // all is on disk in the new file, whatever became of the old one
+  bool packed = false;   // all is on disk in the new file, whatever became of the old one
   bool emptied = false;  // every record was listed, so there is no new file
 
  private:

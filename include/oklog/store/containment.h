@@ -21,7 +21,7 @@ namespace oklog {
 //
 // Error: io or corruption where the others cannot be read.
 result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
- const erased_records& listed = {});
+                         const erased_records& listed = {});
 
 // Records of one topic, by their hashes (rule K2), with ids from `min` to `max`; and the labels
 // that are known of their streams, by the sums of label_digest() of one record each (rule K28).
@@ -34,10 +34,10 @@ struct some_records {
 };
 // Of a store's block, without listed ones, at most `most` hashes in each. Errors: io, corruption.
 result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
- const erased_records& listed = {});
+                                             const erased_records& listed = {});
 // Whether every one of them is in these segments of one partition, and the labels are known there
 // of such records. Errors: io, corruption.
 result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,
- const erased_records& listed = {});
+                  const erased_records& listed = {});
 
 }  // namespace oklog

@@ -26,6 +26,9 @@ struct quarantine_count {
 // Error: io, where it cannot be listed.
 result<quarantine_count> count_quarantined(env::filesystem& fs, const std::string& dir);
 
+// The names of those that are compared. Errors: io, corruption.
+result<std::set<std::string>> read_compared(env::filesystem& fs, const std::string& dir);
+
 // The others change nothing where compared.json can neither be read nor is missing: what it says is
 // lost must stay so. Errors: io; corruption, where it is no JSON, which is for people too.
 

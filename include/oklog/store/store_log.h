@@ -127,6 +127,7 @@ class store_log {
 
   // What it holds of the windows from `from` to `to`, both included.
   store_catalogue catalogue(std::uint64_t from = 0, std::uint64_t to = ~0ULL) const;
+  // Without segments if all its records are listed: the catalogue does not have it then.
   std::optional<catalogue_partition> describe(const partition& where) const;
   data_directory& directory() { return *directory_; }
 
@@ -248,6 +249,12 @@ class store_log {
     std::vector<error> errors;
   };
   retained end_retention(retention_job job);
+  // Grows whenever a file has gone to the trash or to quarantine.
+  std::uint64_t files_put_away() const { return put_away_; }
+  // While a file of the trash is written again (rule E10), nothing is purged. False: not now.
+  bool begin_sweep();
+  // `bytes`: its size now; 0 if it was deleted.
+  void end_sweep(const std::string& name, std::uint64_t bytes);
   // Whether the wall clock has jumped since the last pass.
   bool clock_jumped() const { return watch_.jumped(clock_->now(), clock_->boot()); }
   // For how much longer retention stands still; 0: it does not.
@@ -340,6 +347,9 @@ class store_log {
   duration noted_freeze_{};    // in the directory; 0: no file says so
   bool mending_ = false;       // a damage_job is under way
   bool marking_ = false;       // a mark_job is
+  bool purging_ = false;       // a retention_job is, and deletes files
+  bool sweeping_ = false;
+  std::uint64_t put_away_ = 0;
   keep_rules rules_;
   bool rules_given_ = false;
   const bucket_copies* bucket_ = nullptr;

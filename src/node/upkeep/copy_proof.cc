@@ -166,7 +166,7 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
 }
 
 env::awaitable<bool> copy_proof::holds(const store_view& other, const segment_ptr& segment,
- std::uint64_t records) {
+                                       std::uint64_t records) {
   const store_footer& f = segment->footer;
   const catalogue_partition* theirs = other.held.find(f.partition);
   const auto same = [piece = f.piece_hash()](const catalogue_segment& s) {

@@ -6,6 +6,7 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/segment/names.h"
+#include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 namespace {
@@ -258,7 +259,7 @@ api::holding copy_remover::has_digest(const partition& where, const set_digest& 
 env::awaitable<api::holding> copy_remover::has_records(partition where, some_records records) {
   if (!may_confirm(where)) co_return api::holding::no;
   const std::vector<segment_ptr> sound = log_.sound_members(where);
-  const erased_ptr listed = log_.erasures()->listed;
+  const erased_ptr listed = log_.erasures().in_force()->listed;
   const auto look = [&] { return hold(sound, records, *listed); };
   const auto held = co_await env::offload(env_.loop, look, env::lane::search);
   if (held && !*held) gaps_.note(where, records.min, records.max);

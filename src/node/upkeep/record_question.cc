@@ -1,6 +1,7 @@
 #include "node/upkeep/record_question.h"
 
 #include "oklog/env/task_group.h"
+#include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 
@@ -21,7 +22,7 @@ env::awaitable<result<bool>> record_question::ask(std::string store,
       const bool stopped = co_await env::is_cancelled();
       if (stopped) co_return fail(errc::cancelled, "stopped");
       const block_ref ref = segment->block(i);
-      const erased_ptr listed = log_.erasures()->listed;
+      const erased_ptr listed = log_.erasures().in_force()->listed;
       const auto read = [&] { return records_of(ref, api::confirm_hashes_max, *listed); };
       auto rows = co_await env::offload(env_.loop, read, env::lane::search);
       if (!rows) {

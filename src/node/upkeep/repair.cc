@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/env/task_group.h"
+#include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 
@@ -263,8 +264,8 @@ env::awaitable<void> repairer::mend(repair_task task) {
   progress done;
   std::uint64_t wanted = 0;
   const auto idle = [&](const repair_copy& from, const catalogue_segment& s) {
-    return still_here(task.where, from, s) || pauses(from, s) || log_.has_piece(task.where, s.hash) ||
-           !would_keep(task, s);
+    return still_here(task.where, from, s) || pauses(from, s) ||
+           log_.has_piece(task.where, s.hash) || !would_keep(task, s);
   };
   for (const repair_copy& from : task.copies) {
     for (const catalogue_segment& s : from.segments) wanted += idle(from, s) ? 0 : 1;
@@ -362,7 +363,7 @@ bool repairer::still_here(const partition& where, const repair_copy& from,
   if (!fetched_.contains(piece.hash)) return false;
   const catalogue_partition own = log_.describe(where).value_or(catalogue_partition());
   const std::uint64_t left_out =
-      from.comparable ? 0 : log_.erasures()->listed->within(piece.min, piece.max).size();
+      from.comparable ? 0 : log_.erasures().in_force()->listed->within(piece.min, piece.max).size();
   return own.records_within(piece.min, piece.max) + left_out >= piece.records &&
          own.labelled_within(piece.min, piece.max) + left_out >= piece.labelled;
 }

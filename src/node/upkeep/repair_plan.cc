@@ -218,8 +218,7 @@ class planner {
 
   bool sets_differ(const listed& copy) const {
     return own_ != nullptr && own_->settled && copy.held->settled &&
-           own_->comparable_with(*copy.held) &&
-           unchanged(v_, v_.own.store_id, *own_) &&
+           own_->comparable_with(*copy.held) && unchanged(v_, v_.own.store_id, *own_) &&
            unchanged(v_, copy.by->held.store_id, *copy.held);
   }
 

@@ -7,6 +7,7 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/store/containment.h"
+#include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 namespace {
@@ -127,7 +128,7 @@ env::awaitable<void> segment_replacer::replace(segment_ptr bad, attempt& a) {
 // Whether sound segments beside it hold every record of it.
 env::awaitable<result<bool>> segment_replacer::replaceable(segment_ptr bad) {
   const std::vector<segment_ptr> others = log_.sound_members(bad->footer.partition);
-  const erased_ptr listed = log_.erasures()->listed;
+  const erased_ptr listed = log_.erasures().in_force()->listed;
   const auto look = [&] { return hold_all_of(others, *bad, *listed); };
   const auto held = co_await env::offload(env_.loop, look, env::lane::search);
   if (!held) {

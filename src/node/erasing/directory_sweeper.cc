@@ -1,0 +1,188 @@
+#include "node/erasing/directory_sweeper.h"
+
+#include <algorithm>
+#include <set>
+
+#include "oklog/env/task_group.h"
+#include "oklog/segment/names.h"
+#include "oklog/store/erasure_checks.h"
+
+namespace oklog::node {
+namespace {
+
+using unused_kind = unused_file::kind;
+
+constexpr duration directory_idle_pause = std::chrono::minutes(1);
+// A file that is named like a segment may be the work of a merge for so long after it last grew.
+constexpr duration stray_after = std::chrono::minutes(1);
+
+bool is_ours_to_change(const unused_file& file) {
+  return file.is != unused_kind::stray && file.is != unused_kind::foreign;
+}
+
+leftover in_doubt(const unused_file& file, leftover::state is, std::string obstacle) {
+  return {is, nullptr, file.min, file.max, std::move(obstacle)};
+}
+
+std::vector<leftover> unreadable_in(const unused_file& file, const erased_findings& found) {
+  std::vector<leftover> all;
+  all.reserve(found.unreadable.size());
+  const std::string obstacle =
+      file.path() +
+      " cannot be read in full and may hold erased lines: save what you need of it, "
+      "and delete it";
+  for (const unreadable_part& part : found.unreadable) {
+    leftover& left = all.emplace_back(in_doubt(file, leftover::state::unreadable, obstacle));
+    if (part.max != ulid_max) std::tie(left.min, left.max) = std::pair(part.min, part.max);
+  }
+  return all;
+}
+
+bool concerns_any(const leftover& left, const erasures_in_force& erasures) {
+  return std::ranges::any_of(erasures.each, [&left](const auto& e) { return left.concerns(e); });
+}
+
+std::string advice_for(const unused_file& file) {
+  if (file.is == unused_kind::foreign) {
+    return file.path() + " is a copy of a segment and holds erased lines: delete it";
+  }
+  return file.path() +
+         " is not in use and holds erased lines: restart the node, which takes it "
+         "in or removes it";
+}
+
+}  // namespace
+
+directory_sweeper::directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+                                     store_log& store)
+    : swept_place(env, erasures, delay, directory_idle_pause),
+      store_(&store),
+      dir_(store.directory().path()) {}
+
+directory_sweeper::directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+                                     const ingest::ingest_log& queue)
+    : swept_place(env, erasures, delay, directory_idle_pause),
+      queue_(&queue),
+      dir_(queue.directory().path()) {}
+
+std::uint64_t directory_sweeper::arrivals() const {
+  return store_ != nullptr ? store_->files_put_away() : queue_->lost().version();
+}
+
+bool directory_sweeper::in_use(const unused_file& file) const {
+  if (file.is != unused_kind::stray) return false;
+  if (store_ != nullptr) {
+    return store_->find(file.name) != nullptr || store_->erasures().leaving().contains(file.name);
+  }
+  const auto name = parse_ingest_name(file.name);
+  return name && name->state != segment_state::packing && queue_->has_file(name->id);
+}
+
+directory_sweeper::known_file& directory_sweeper::memory_of(const unused_file& file) {
+  const auto [at, fresh] = files_.try_emplace(file.path());
+  known_file& known = at->second;
+  if (fresh || known.bytes != file.bytes) {
+    known = known_file();
+    known.bytes = file.bytes;
+    known.since = env_.clock.boot();
+  }
+  return known;
+}
+
+env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr erasures, bool due) {
+  std::vector<leftover> left;
+  const auto list = [this] { return list_unused_files(env_.fs, dir_); };
+  auto files = co_await env::offload(env_.loop, list, env::lane::search);
+  if (!files) {
+    left.emplace_back().obstacle =
+        "cannot list " + dir_ + " (" + files.error().what + "): look at that disk";
+    co_return std::move(left);
+  }
+  std::erase_if(*files, [this](const unused_file& file) { return in_use(file); });
+  std::set<std::string> present;
+  for (const unused_file& file : *files) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    present.insert(file.path());
+    co_await clear(file, erasures, due, left);
+  }
+  std::erase_if(files_, [&present](const auto& f) { return !present.contains(f.first); });
+  co_return std::move(left);
+}
+
+env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_ptr erasures,
+                                              bool due, std::vector<leftover>& left) {
+  known_file& known = memory_of(file);
+  if (file.is == unused_kind::stray && env_.clock.boot() < known.since + stray_after) co_return;
+  const auto compared = co_await compare(file, known, erasures);
+  if (!compared) {
+    if (compared.error().code == errc::not_found) co_return;  // purged meanwhile
+    left.push_back(in_doubt(file, leftover::state::unchecked,
+                            "cannot check " + file.path() + " (" + compared.error().what +
+                                "): look at that disk, or delete the file"));
+    co_return;
+  }
+  std::vector<leftover> doubts = unreadable_in(file, known.found);
+  std::erase_if(doubts, [&](const leftover& l) { return !concerns_any(l, *erasures); });
+  const bool holds = !known.found.held->empty();
+  const bool goes_whole = file.is == unused_kind::compared && (holds || !doubts.empty());
+  bool cleared = false;
+  if (is_ours_to_change(file) && (holds || goes_whole)) {
+    const bool now = known.failure.empty() ? due : env_.clock.boot() >= known.retry;
+    if (now) cleared = co_await rewrite(file, known);
+  }
+  if (holds && !cleared) {
+    leftover& l = left.emplace_back(leftover{leftover::state::holding, known.found.held});
+    l.obstacle = is_ours_to_change(file) ? known.failure : advice_for(file);
+  }
+  if (!goes_whole) {
+    left.insert(left.end(), doubts.begin(), doubts.end());
+  } else if (!cleared && !doubts.empty()) {
+    left.push_back(in_doubt(file, leftover::state::unchecked, known.failure));
+  }
+}
+
+env::awaitable<result<>> directory_sweeper::compare(const unused_file& file, known_file& known,
+                                                    erasures_ptr erasures) {
+  if (known.compared_with == erasures) co_return result<>{};
+  const erasures_in_force news = news_for(known, *erasures);
+  const auto look = [&]() -> result<erased_findings> {
+    if (file.is == unused_kind::foreign) {
+      TRY_LET(const bool segment, begins_like_a_segment(env_.fs, file.path()));
+      if (!segment) return erased_findings();
+    }
+    const bool sound = file.is == unused_kind::trash;
+    return sound ? look_through_trash(env_.fs, file.dir, file.name, news)
+                 : look_through_file(env_.fs, file.dir, file.name, news);
+  };
+  CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::search));
+  co_return co_await remember(known, erasures, std::move(found));
+}
+
+env::awaitable<bool> directory_sweeper::rewrite(const unused_file& file, known_file& known) {
+  const bool trash = file.is == unused_kind::trash && store_ != nullptr;
+  if (trash && !store_->begin_sweep()) co_return false;
+  const erased_ptr listed = erasures_.in_force()->listed;
+  const auto work = [&]() -> result<std::uint64_t> {
+    if (file.is == unused_kind::compared) return delete_unused(env_.fs, file.dir, file.name);
+    return trash ? erase_from_trash(env_.fs, dir_, file.name, *listed)
+                 : erase_from_file(env_.fs, dir_, file.dir, file.name, *listed);
+  };
+  const auto bytes = co_await env::offload(env_.loop, work, env::lane::search);
+  if (trash) store_->end_sweep(file.name, bytes ? *bytes : file.bytes);
+  if (!bytes && bytes.error().code != errc::not_found) {
+    if (known.failure.empty()) {
+      env_.log.error("cannot remove erased lines from a file",
+                     {{"file", file.path()}, {"err", bytes.error().what}});
+    }
+    known.failure = "cannot rewrite " + file.path() + " (" + bytes.error().what +
+                    "): make room on that disk, or delete the file";
+    known.retry = env_.clock.boot() + directory_idle_pause;
+    co_return false;
+  }
+  env_.log.info("removed erased lines from a file that is not in use", {{"file", file.path()}});
+  known.compared_with.reset();
+  co_return true;
+}
+
+}  // namespace oklog::node

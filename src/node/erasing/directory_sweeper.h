@@ -1,0 +1,58 @@
+// Erases listed records from the files of a data directory that no query reads (rule E10):
+//
+//   the trash       is written again as sound segments, under the same names
+//   quarantine/     a file of which nothing is missing elsewhere is deleted. Any other is written
+//                   again with its other lines and its unreadable bytes, which the receipt names
+//   anything else   is never changed (rule C8), but named in the receipt if it holds such lines
+//
+// Questions are asked here too, since these lines were in no answer. Loop thread only.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "node/erasing/swept_place.h"
+#include "node/erasing/unused_files.h"
+#include "oklog/ingest/ingest_log.h"
+#include "oklog/store/store_log.h"
+
+namespace oklog::node {
+
+class directory_sweeper final : public swept_place {
+ public:
+  // All outlive it.
+  directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+                    store_log& store);
+  directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+                    const ingest::ingest_log& queue);
+
+  std::string name() const override {
+    return store_ != nullptr ? "trash and quarantine" : "quarantine of the queue";
+  }
+
+ private:
+  struct known_file : file_memory {
+    std::uint64_t bytes = 0;
+    boot_time since{};    // it has had that size
+    std::string failure;  // of the last attempt to rewrite it
+    boot_time retry{};
+  };
+
+  env::awaitable<std::vector<leftover>> sweep(erasures_ptr erasures, bool due) override;
+  std::uint64_t arrivals() const override;
+  bool in_use(const unused_file& file) const;
+  known_file& memory_of(const unused_file& file);
+  env::awaitable<void> clear(const unused_file& file, erasures_ptr erasures, bool due,
+                             std::vector<leftover>& left);
+  env::awaitable<result<>> compare(const unused_file& file, known_file& known,
+                                   erasures_ptr erasures);
+  // True if the file is gone, or holds no listed record any more.
+  env::awaitable<bool> rewrite(const unused_file& file, known_file& known);
+
+  store_log* store_ = nullptr;  // one of the two is null
+  const ingest::ingest_log* queue_ = nullptr;
+  std::string dir_;
+  std::map<std::string, known_file> files_;  // by path
+};
+
+}  // namespace oklog::node
