@@ -131,6 +131,12 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog keep web -disk 90d -dry-run       what would that cost?
   oklog keep debug -remove                like all other topics again
 )"},
+    {"erase",
+     R"(  oklog erase -where user=1042 -dry-run       what would go, by topic and day?
+  oklog erase -where user=1042                the same, then it asks
+  oklog erase -q AKIAIOSFODNN7 -from 2d -yes  a key that was logged by mistake
+  oklog erase list                            the receipts
+)"},
     {"forget",
      "  oklog forget n3             a name that `oklog members` shows\n"
      "  oklog forget 01KAHX3V5Q     or the beginning of an id\n"},

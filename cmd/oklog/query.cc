@@ -108,16 +108,8 @@ void read_times(query_options& o, wall_time now) {
 
 }  // namespace
 
-int search_store(const flags& f, query_options o) {
-  return search_store(f, std::move(o), answer);
-}
-
-int search_store(const flags& f, query_options o, const store_question& ask_store) {
-  env::real_world world(make_stderr_logger(log_level::warn), 1);
-  const wall_time now = world.env().clock.now();
+std::optional<int> read_range(const flags& f, query_options& o, wall_time now) {
   read_times(o, now);
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   for (const auto& [flag, text] : {std::pair("from", &o.from), std::pair("to", &o.to)}) {
     const std::string two = two_days(*text);
     if (!two.empty()) return f.wrong(flag, "\"" + *text + "\" could be two days: write " + two);
@@ -127,6 +119,18 @@ int search_store(const flags& f, query_options o, const store_question& ask_stor
                                "14:03, yesterday, \"2026-12-19 10:00\" or 2026-12-19T09:00:05Z");
     }
   }
+  return std::nullopt;
+}
+
+int search_store(const flags& f, query_options o) {
+  return search_store(f, std::move(o), answer);
+}
+
+int search_store(const flags& f, query_options o, const store_question& ask_store) {
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  if (auto code = read_range(f, o, world.env().clock.now())) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
   command_caller self(world.env(), o.who);
   if (auto code = self.begin(f, *base)) return *code;
   // To end what goes on for ever is no failure.

@@ -16,6 +16,10 @@ using own_choice = std::function<std::optional<int>(const flags&, query_options&
 int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
                const own_choice& choose = nullptr);
 
+// Brings -from and -to into the form that nodes take. On error, prints it and returns the exit
+// code.
+std::optional<int> read_range(const flags& f, query_options& o, wall_time now);
+
 // Asks the store that the options name. REQUIRES: complete() and check().
 int search_store(const flags& f, query_options o);
 

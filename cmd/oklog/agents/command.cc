@@ -7,17 +7,12 @@
 #include "cmd/oklog/agents/reach.h"
 #include "cmd/oklog/ask_cluster.h"
 #include "cmd/oklog/progress.h"
+#include "cmd/oklog/yes_or_no.h"
 #include "oklog/fleet/input_document.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
 namespace {
-
-bool answered_yes() {
-  char answer[64];
-  const ssize_t n = ::read(STDIN_FILENO, answer, sizeof answer);
-  return n > 0 && (answer[0] == 'y' || answer[0] == 'Y');
-}
 
 void say_few_disks(const std::string& name) {
   (void)say_agents(name + ": it is in force, though not all nodes have it on their disks yet",
@@ -51,11 +46,10 @@ bool chosen(const agents_options& o, const api::seen_agent& a) {
 
 env::awaitable<std::optional<int>> confirm(const agents_call& c, std::string question) {
   if (c.o.yes) co_return std::nullopt;
-  if (::isatty(STDIN_FILENO) != 1 || !stderr_is_terminal()) {
+  if (!can_ask_person()) {
     co_return say_agents("nothing was changed: to do it, add -yes", exit_failed);
   }
-  std::fprintf(stderr, "%s [y/N] ", question.c_str());
-  const bool yes = co_await env::offload(c.by.environment().loop, answered_yes);
+  const bool yes = co_await person_agrees(c.by.environment().loop, std::move(question));
   if (yes) co_return std::nullopt;
   co_return say_agents("nothing was changed", exit_failed);
 }

@@ -14,7 +14,7 @@
 //                  a store's
 //   clock-jumped   nothing is removed for its age meanwhile (store/retention.h); in a store's
 //   met-stores     two stores were known at once (node/ingest/stores_met.h); in an ingester's
-//   erasures/      one file for each erasure (node/erased/erasure_files.h); beside cluster.json
+//   erasures/      one file for each erasure (store/erasure_files.h); beside cluster.json
 //   quarantine/    our own files that failed their checks, kept for people
 #pragma once
 

@@ -14,11 +14,11 @@
 
 #include "node/cluster/exchanged_file.h"
 #include "node/cluster/membership.h"
-#include "node/erased/erasure_files.h"
 #include "node/erased/erasure_place.h"
 #include "node/erased/erasure_source.h"
 #include "oklog/api/erasure_exchange_api.h"
 #include "oklog/base/metrics.h"
+#include "oklog/store/erasure_files.h"
 
 namespace oklog::node {
 

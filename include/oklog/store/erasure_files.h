@@ -9,7 +9,7 @@
 #include "oklog/env/fs.h"
 #include "oklog/erasure/erasure.h"
 
-namespace oklog::node {
+namespace oklog {
 
 inline constexpr const char* erasures_directory = "erasures";
 
@@ -41,4 +41,8 @@ class erasure_files {
   std::string dir_;
 };
 
-}  // namespace oklog::node
+// The union of the lists in the data directory `home`, for reading it without its node. Errors:
+// those of read(); corruption, if a file is damaged.
+result<erased_ptr> read_erased(env::filesystem& fs, const std::string& home);
+
+}  // namespace oklog

@@ -1,6 +1,8 @@
-#include "node/erased/erasure_files.h"
+#include "oklog/store/erasure_files.h"
 
-namespace oklog::node {
+#include "oklog/erasure/erasure_set.h"
+
+namespace oklog {
 namespace {
 
 constexpr std::string_view erasure_suffix = ".erasure";
@@ -69,4 +71,16 @@ result<> erasure_files::write(const erasure& e) const {
   return env::write_file(fs_, dir_, format(e.facts.id).append(erasure_suffix), encode_erasure(e));
 }
 
-}  // namespace oklog::node
+result<erased_ptr> read_erased(env::filesystem& fs, const std::string& home) {
+  TRY_LET(const erasure_files::contents found, erasure_files(fs, home).read());
+  if (!found.damaged.empty()) {
+    return fail(errc::corruption, home + " has a damaged file of the erasure " +
+                                      format(*found.damaged.begin()) +
+                                      ": copy that file from another node, or from a backup");
+  }
+  erasure_set all;
+  all.merge(found.intact);
+  return all.in_force()->listed;
+}
+
+}  // namespace oklog
