@@ -211,8 +211,6 @@ TEST_CASE("B10: an adopted object keeps its cluster's time, until there is a new
   CHECK(times.time_of(own) == 100h);
 }
 
-}  // namespace oklog::test
-
 TEST_CASE_METHOD(one_listed_day, "E15 history 28: an erased object is not missed, now or later") {
   CHECK(list_text(*day.named).starts_with("{\"version\":1,"));
   news.erased[whole.name] = part.name.hash;
@@ -269,3 +267,5 @@ TEST_CASE_METHOD(one_listed_day, "E15: an object is deleted also if its replacem
   write({part, whole, other});
   CHECK(garbage_after(1h).size() == 2);
 }
+
+}  // namespace oklog::test
