@@ -114,6 +114,40 @@ class WholeWay(WithServer):
         oklog.until(lambda: node.query("-from", "240h", "trace").returncode == 0, "a complete answer about later days")
         self.status_says(node, b"lifecycle")
 
+    def test_an_erased_line_is_hidden_from_every_reader_and_then_leaves_the_bucket(self):
+        self.server.start()
+        node = self.node_with_bucket("node", "-store.segment-retain", "48h", "-store.erase-delay", "100ms")
+        self.move_old_lines(node)
+        self.finds_all(node)
+        secret = trace(DAYS[-1], 3).encode()
+        old = self.server.keys("/hours/")[0]
+        old_bytes = self.server.get(old)
+        done = oklog.run("erase", "-store", node.api, "-yes", "-where", "trace=" + secret.decode())
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.text = b"".join(line for line in self.text.splitlines(keepends=True) if secret not in line)
+        self.finds_all(node)
+        oklog.until(lambda: json.loads(node.get("/-/erase")[2])["erasures"][0]["gone"], "a receipt that says gone",
+                    patience=2 * oklog.PATIENCE)
+        self.assertNotIn(old, self.server.keys("/hours/"))
+        self.finds_all(node)
+        self.assertEqual(oklog.run("verify", "-store", node.api, "-bucket").returncode, 0)
+        self.assertNotIn(secret, b"".join(self.server.get(key) for key in self.server.keys("/erasures/")))
+        node.kill()
+        found = self.without_node("trace")
+        self.assertEqual((found.returncode, found.stdout), (0, self.text), found.stderr)
+
+        def cat(url):
+            return oklog.run("cat", *self.server.flags(), url, env=self.server.env()).stdout
+        # Somebody restores the old version. Only its list hides the line now.
+        self.server.put(old.replace("/hours/", "/copy/"), old_bytes)
+        self.assertIn(secret, cat("s3://logs/" + old.replace("/hours/", "/copy/")))
+        for key in self.server.keys("/days/"):
+            self.server.delete(key)
+        self.server.put(old, old_bytes)
+        self.assertEqual(cat("s3://logs/" + old).count(b"trace"), 49)
+        self.assertNotIn(secret, cat("s3://logs/prod"))
+        self.assertEqual(self.without_node("trace").stdout, self.text)
+
 
 class Away(WithServer):
     def test_recent_searches_stay_complete_and_disks_keep_their_hours(self):
