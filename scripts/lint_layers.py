@@ -65,6 +65,7 @@ ROOMS = {
         "standing": {"access", "cluster", "documents", "forward", "erased"},
         "erasing": {"access", "cluster", "disk", "documents", "erased", "ingest", "store", "coverage", "query"},
         "files": {"cluster"},
+        "lists": {"cluster", "documents", "files"},
         "cases": {"access", "cluster", "coverage", "disk", "documents", "erased", "files", "query", "store"},
         "input": set(),
     },

@@ -12,6 +12,7 @@
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/human.h"
+#include "cmd/oklog/list_flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/refusal.h"
 #include "cmd/oklog/standing_flags.h"
@@ -37,6 +38,8 @@ struct alert_options {
   std::string store = "localhost:7650";
   credentials who;
   standing_flags asked;
+  list_flags list;
+  list_ptr entries;  // read from -list
   std::string over = "5m";
   std::optional<std::uint64_t> more_than;
   std::optional<std::uint64_t> fewer_than;
@@ -69,6 +72,23 @@ std::string lines_word(std::uint64_t n) {
   return std::to_string(n) + (n == 1 ? " line" : " lines");
 }
 
+// Describes an entry of the rule's list that has too many lines since `from`. Empty if none has.
+env::awaitable<std::string> listed_already(http::client by, std::string node,
+                                           standing::alert_rule rule, std::int64_t from) {
+  if (!rule.by.empty() && rule.more_than != 0) co_return "";  // the lines may be of several values
+  const std::string url = node + "/store/sightings?list=" + rule.list +
+                          "&from=" + format(ulid::lowest(static_cast<std::uint64_t>(from))) + "&" +
+                          rule.question;
+  const auto said = co_await get_json(by.environment(), url);
+  if (!said) co_return "";
+  for (const auto& row : list_in(said->json, "rows")) {
+    const std::uint64_t lines = count_in(row, "lines");
+    if (lines > rule.more_than)
+      co_return lines_word(lines) + " with " + excerpt(text_in(row, "entry"), 60);
+  }
+  co_return "";
+}
+
 // Describes the stored lines that already meet the condition. Empty if there are none.
 env::awaitable<std::string> what_is_true(http::client by, std::string node,
                                          standing::alert_rule rule) {
@@ -77,6 +97,7 @@ env::awaitable<std::string> what_is_true(http::client by, std::string node,
   const std::int64_t over =
       std::chrono::duration_cast<std::chrono::milliseconds>(rule.over).count();
   const std::int64_t to = unix_ms(by.environment().clock.now()) - (rule.of_silence() ? delay : 0);
+  if (!rule.list.empty()) co_return co_await listed_already(by, node, rule, to - over + 1);
   const std::string target = rule.by.empty()
                                  ? "/store/histogram?buckets=1"
                                  : "/store/fields?limit=1000&name=" + http::percent_encode(rule.by);
@@ -115,12 +136,15 @@ std::string whom_of(const standing::alert_rule& rule) {
 // Sets what makes the rule fire. On a mistake, prints it and returns the exit code.
 std::optional<int> read_condition(const flags& f, const alert_options& o,
                                   standing::alert_rule& rule) {
-  if (!o.more_than && !o.fewer_than && o.new_within.empty()) {
+  for (const char* name : {"fewer-than", "new", "expect", "invert"}) {
+    if (o.list.given() && f.given(name)) return f.wrong(name, "cannot be combined with -list");
+  }
+  if (!o.more_than && !o.fewer_than && o.new_within.empty() && !o.list.given()) {
     return f.wrong("more-than",
                    "say how many lines are too many (-more-than 0: any one), or too few "
                    "(-fewer-than 1: silence), or ask for new patterns (-new 7d)");
   }
-  rule.more_than = o.more_than;
+  rule.more_than = o.list.given() ? o.more_than.value_or(0) : o.more_than;
   rule.fewer_than = o.fewer_than;
   rule.by = o.by;
   rule.expect = o.expect;
@@ -148,6 +172,11 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   if (auto code = check(f, o.asked)) return *code;
   standing::alert_rule rule;
   if (auto code = read_condition(f, o, rule)) return *code;
+  if (auto code = check(f, o.list)) return *code;
+  if (o.list.given()) {
+    if (auto code = read_list(f, o.list, fs, o.entries)) return *code;
+    rule.list = o.entries->name();
+  }
   rule.question = standing::format_question(question_of(o.asked));
   rule.notify = o.notify;
   rule.settings = settings_of(o.asked);
@@ -168,7 +197,11 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
 
 // Saves the rule, prints a summary, and warns if the condition is already true.
 env::awaitable<int> add_alert(http::client by, std::string node, std::string name,
-                              standing::alert_rule rule, bool replace) {
+                              standing::alert_rule rule, list_ptr list, bool replace) {
+  if (list) {
+    const result<> sent = co_await hand_over_list(by, node, list, api::list_use::alert);
+    if (!sent) co_return say_alert(sent.error().what, exit_error);
+  }
   const document::title title{"alert", name};
   document::version before;
   if (replace) {
@@ -209,10 +242,10 @@ int say_why(const error& e) {
   return say_alert(e.what, e.code == errc::invalid ? exit_failed : exit_error);
 }
 
-std::string question_text(const std::string& question) {
-  const auto asked = standing::read_question(question);
-  if (!asked) return printable(question);
-  std::string text;
+std::string question_text(const standing::alert_rule& rule) {
+  const auto asked = standing::read_question(rule.question);
+  if (!asked) return printable(rule.question);
+  std::string text = rule.list.empty() ? "" : "list=" + rule.list.substr(0, 12);
   for (const auto& [name, value] : *asked) {
     if (name == "audit") continue;  // every rule leaves it out
     if (!text.empty()) text += ' ';
@@ -252,7 +285,7 @@ env::awaitable<int> list_alerts(http::client by, std::string node) {
     const api::standing_status* s = now ? status_in(*now, d.name) : nullptr;
     rows.push_back({d.name, s == nullptr ? "unknown" : state_text(*s),
                     rule ? rule->condition() : printable(rule.error().what),
-                    rule ? question_text(rule->question) : ""});
+                    rule ? question_text(*rule) : ""});
   }
   (void)write_out(columns(rows));
   if (!now) co_return say_alert("cannot get their status: " + now.error().what, exit_partial);
@@ -262,7 +295,7 @@ env::awaitable<int> list_alerts(http::client by, std::string node) {
 
 std::string shown_rule(const standing::alert_rule& rule) {
   std::vector<std::vector<std::string>> rows{
-      {"question", question_text(rule.question)},
+      {"question", question_text(rule)},
       {"condition", rule.condition() + (rule.by.empty() ? "" : ", for each " + rule.by)}};
   if (rule.lasting > duration::zero()) {
     rows.push_back({"for", standing::short_duration(rule.lasting)});
@@ -372,6 +405,9 @@ void declare(flags& f, alert_options& o) {
   f.add("store", o.store, "address of any node of the cluster");
   declare(f, o.who);
   declare(f, o.asked);
+  declare(f, o.list,
+          "only lines with an entry of this file, as for `oklog query`: each entry gets its own "
+          "alert, by default at its first line");
   f.add("over", o.over, "length of the window in which lines are counted: 30s, 5m, 1h, 1d");
   f.add("more-than", o.more_than, "fire if the window has more lines than this");
   f.add("fewer-than", o.fewer_than,
@@ -438,7 +474,7 @@ int run_alert(const std::vector<std::string>& args) {
   command_caller self(world.env(), o.who);
   if (auto code = self.begin(f, *base)) return *code;
   const http::client by(self.env());
-  auto work = rule             ? add_alert(by, *base, o.words[1], std::move(*rule), o.replace)
+  auto work = rule ? add_alert(by, *base, o.words[1], std::move(*rule), o.entries, o.replace)
               : what == "list" ? list_alerts(by, *base)
                                : act(by, *base, what, o.words[1]);
   return world.run(std::move(work), [](int signal) { end_by(signal); });

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "oklog/base/ascii.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/query.h"
 #include "oklog/query/search_filter.h"
@@ -177,6 +178,7 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& q : patterns) p.push_back({"q", q});
   for (const std::string& word : also) p.push_back({"and", word});
   for (const std::string& word : without) p.push_back({"not", word});
+  if (list) p.push_back({"list", list->name()});
   if (regex) p.push_back({"regex", "true"});
   if (ignore_case) p.push_back({"i", "true"});
   if (fold_case && !ignore_case) p.push_back({"i", "fold"});
@@ -292,6 +294,7 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
     unknown = "-search with brackets, colons or OR";
   if (p.bare && !r.header(bare_header)) unknown = "-bare";
   if (asks_patterns(p) && !r.header("X-Oklog-Shapes")) unknown = "_pattern";
+  if (p.list && !r.header(list_header)) unknown = "-list";
   return unknown == nullptr ? "" : too_old_for(unknown);
 }
 

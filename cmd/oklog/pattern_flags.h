@@ -36,12 +36,13 @@ struct pattern_flags {
   bool disks_only = false;
   // Set for a table with -bare: the node fills these cells, since only it sees the whole text.
   std::string cells;
+  std::shared_ptr<const entry_list> list;  // read from -list, which only `query` has
 
   bool json() const { return output == "json"; }
   // Each line of an answer has its labels in front.
   bool shows_origins() const { return names && !json(); }
   match_options matching() const {
-    return {regex, ignore_case || fold_case, invert, also, without, !ignore_case};
+    return {regex, ignore_case || fold_case, invert, also, without, !ignore_case, list};
   }
   // The conditions with the search. Error: invalid.
   result<where_clause> conditions() const;

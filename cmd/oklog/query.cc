@@ -13,6 +13,7 @@
 #include "cmd/oklog/query/follow.h"
 #include "cmd/oklog/query/found_nothing.h"
 #include "cmd/oklog/query/last.h"
+#include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/previous.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
@@ -39,6 +40,11 @@ env::awaitable<void> show_time(env::environment e, const answer_printer& to) {
 env::awaitable<int> answer(env::environment e, query_options o, std::string base) {
   query_session session(e, std::move(o), std::move(base));
   int code = exit_error;
+  if (session.options.pattern.list) {
+    const result<> sent = co_await hand_over_list(
+        session.client, session.base, session.options.pattern.list, api::list_use::search);
+    if (!sent) co_return complain("-store " + session.options.store + ": " + sent.error().what);
+  }
   if (session.options.previous) {
     const auto narrowed = co_await ask_previous(session);
     if (!narrowed) {
@@ -50,6 +56,7 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
     code = co_await follow(session);
     co_return code;
   }
+  if (session.options.table.sightings) co_return co_await ask_for_sightings(session);
   if (session.options.table.counts()) {
     code = co_await print_counts(session);
     co_return code;
@@ -148,6 +155,10 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
   }
   complete(f, o);
   if (auto code = check(f, o)) return *code;
+  if (o.list.given()) {
+    env::real_world reading(make_stderr_logger(log_level::warn), 1);
+    if (auto code = read_list(f, o.list, reading.env().fs, o.pattern.list)) return *code;
+  }
   // Beside files one of them may be a file that is missing.
   if (o.words.size() > 1 && (stderr_is_terminal() || !o.files.empty())) {
     (void)say(f.verb().c_str(), about_all_words(f.verb(), o.words), exit_done);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/api/list_api.h"
 #include "oklog/record/topic.h"
 
 namespace oklog::api {
@@ -14,6 +15,12 @@ bool sees_audit(const access::principal& who, const query& q) {
   if (who.role == access::role::node) return true;
   const bool named = std::binary_search(q.topics.begin(), q.topics.end(), audit_topic);
   return who.role == access::role::admin && named;
+}
+
+parameters with_own_parameters(const http::request& r, parameters before) {
+  before.reserve(before.size() + r.query.size());
+  for (const http::parameter& p : r.query) before.emplace_back(p.name, p.value);
+  return before;
 }
 
 }  // namespace
@@ -31,11 +38,28 @@ void restrict_query(const access::principal& who, query& q) {
 }
 
 result<query> read_query(const http::request& r, const env::clock& clock, parameters before) {
-  before.reserve(before.size() + r.query.size());
-  for (const http::parameter& p : r.query) before.emplace_back(p.name, p.value);
-  TRY_LET(query q, parse_query(before, clock.now()));
+  TRY_LET(query q, parse_query(with_own_parameters(r, std::move(before)), clock.now()));
   restrict_query(*r.who, q);
   return q;
+}
+
+env::awaitable<result<list_ptr>> list_named_in(const parameters& params, list_service* lists) {
+  const auto named = std::ranges::find(params, "list", &parameters::value_type::first);
+  if (named == params.end() || lists == nullptr) co_return list_ptr();
+  co_return co_await lists->find(named->second, list_use::search, std::nullopt);
+}
+
+env::awaitable<result<query>> read_listed_query(const http::request& r, question_setting with,
+                                                parameters before) {
+  const parameters params = with_own_parameters(r, std::move(before));
+  CO_TRY_LET(list_ptr list, co_await list_named_in(params, with.lists));
+  CO_TRY_LET(query q, parse_query(params, with.clock.now(), std::move(list)));
+  restrict_query(*r.who, q);
+  co_return std::move(q);
+}
+
+env::awaitable<result<query>> read_listed_query(const http::request& r, question_setting with) {
+  return read_listed_query(r, with, parameters());
 }
 
 bool sees_totals(const access::principal& who) {

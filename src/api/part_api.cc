@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "api/guest_query.h"
 #include "api/params.h"
 #include "api/peer_client.h"
 #include "oklog/api/route_list.h"
 #include "oklog/logql/engine_question.h"
 #include "oklog/query/calculation.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/stream_costs.h"
 #include "oklog/record/topic.h"
@@ -141,8 +143,8 @@ result<> read_series(const std::vector<http::parameter>& form, part_ask& what) {
   return {};
 }
 
-result<part_request> read_request(const request& r, const env::clock& clock) {
-  TRY_LET(const auto form, http::parse_query(r.body));
+result<part_request> read_form(const std::vector<http::parameter>& form, wall_time now,
+                               list_ptr list) {
   part_request read;
   parameters params;
   std::vector<std::string> by;
@@ -180,12 +182,15 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
     }
   }
   if (read.asks.size() > near_asks_max) return fail(errc::invalid, "too many 'near'");
-  TRY_LET(read.what.q, parse_query(params, clock.now()));
+  TRY_LET(read.what.q, parse_query(params, now, std::move(list)));
   if (!by.empty() || !measured.empty()) {
     TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
     read.what.by = std::make_shared<const grouping>(std::move(names));
   }
   TRY(read_shapes(form, read.what));
+  if (read.what.q.list && std::ranges::count(form, "sightings", &http::parameter::name) > 0) {
+    read.what.by = std::make_shared<const grouping>(grouping::by_list(read.what.q.list));
+  }
   if (sums) {
     TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
@@ -193,16 +198,26 @@ result<part_request> read_request(const request& r, const env::clock& clock) {
   return read;
 }
 
-env::awaitable<result<>> handle_part(part_service& service, const env::clock& clock, half h,
+env::awaitable<result<part_request>> read_request(const request& r, question_setting with) {
+  CO_TRY_LET(const auto form, http::parse_query(r.body));
+  parameters named;
+  for (const http::parameter& p : form) {
+    if (p.name == "list") named.emplace_back(p.name, p.value);
+  }
+  CO_TRY_LET(list_ptr list, co_await list_named_in(named, with.lists));
+  co_return read_form(form, with.clock.now(), std::move(list));
+}
+
+env::awaitable<result<>> handle_part(part_service& service, question_setting with, half h,
                                      const request& r, responder& out) {
-  CO_TRY_LET(auto read, read_request(r, clock));
+  CO_TRY_LET(auto read, co_await read_request(r, with));
   co_await service.answer_part(std::move(read.what), h, out);
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_near(part_service& service, const env::clock& clock, half h,
+env::awaitable<result<>> handle_near(part_service& service, question_setting with, half h,
                                      const request& r, responder& out) {
-  CO_TRY_LET(auto read, read_request(r, clock));
+  CO_TRY_LET(auto read, co_await read_request(r, with));
   if (read.asks.empty()) co_return bad_request("'near' was expected");
   // Widens the range by which the blocks are chosen.
   read.what.q.context.before = 1;
@@ -211,9 +226,9 @@ env::awaitable<result<>> handle_near(part_service& service, const env::clock& cl
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_costs(part_service& service, const env::clock& clock, half h,
+env::awaitable<result<>> handle_costs(part_service& service, question_setting with, half h,
                                       const request& r, responder& out) {
-  CO_TRY_LET(auto read, read_request(r, clock));
+  CO_TRY_LET(auto read, co_await read_request(r, with));
   if (read.streams) {
     read.what.streams = parse_axis(*read.streams, read.what.q, stream_spans_max);
     if (!read.what.streams) {
@@ -224,9 +239,9 @@ env::awaitable<result<>> handle_costs(part_service& service, const env::clock& c
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_live(part_service& service, const env::clock& clock,
-                                     const request& r, responder& out) {
-  CO_TRY_LET(auto read, read_request(r, clock));
+env::awaitable<result<>> handle_live(part_service& service, question_setting with, const request& r,
+                                     responder& out) {
+  CO_TRY_LET(auto read, co_await read_request(r, with));
   read.what.q.from_given = read.history;
   co_await service.answer_live(std::move(read.what.q), out);
   co_return result<>{};
@@ -243,6 +258,8 @@ std::vector<http::parameter> form_of(const part_ask& what) {
   if (what.hashes) form.push_back({"hashes", "1"});
   if (what.hashes && what.by && what.by->is_by_shapes()) {
     add_shapes(what.q, form);
+  } else if (what.hashes && what.by && what.by->list()) {
+    form.push_back({"sightings", "1"});
   } else if (what.hashes && what.by) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
     for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
@@ -299,18 +316,18 @@ std::string format_near(const neighbour_ask& ask) {
          std::to_string(ask.before) + "," + std::to_string(ask.after);
 }
 
-void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock) {
+void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
+                     list_service* lists) {
+  const question_setting with{clock, lists};
   const auto add = [&](const char* route, auto handle) {
-    add_route(routes, method::post, path_of(h, route), handle, std::ref(service), std::ref(clock),
-              h)
+    add_route(routes, method::post, path_of(h, route), handle, std::ref(service), with, h)
         .body_bytes_max = request_bytes_max;
   };
   add("_query", handle_part);
   add("_context", handle_near);
   add("_labels", handle_costs);
   if (h != half::ingest) return;
-  add_route(routes, method::post, "/ingest/_stream", handle_live, std::ref(service),
-            std::ref(clock));
+  add_route(routes, method::post, "/ingest/_stream", handle_live, std::ref(service), with);
 }
 
 env::awaitable<result<part_answer>> ask_part(http::client by, std::string address, half h,

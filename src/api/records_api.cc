@@ -50,31 +50,32 @@ result<> check_records_in_order(const query& q, bool follows) {
   return {};
 }
 
-result<query> read_records_query(const request& r, const env::clock& clock, bool follows) {
-  TRY_LET(parameters params, form_of_request(r));
+env::awaitable<result<query>> read_records_query(const request& r, question_setting with,
+                                                 bool follows) {
+  CO_TRY_LET(parameters params, form_of_request(r));
   if (follows) params.insert(params.begin(), {"to", format(ulid_max)});
-  TRY_LET(query q, read_query(r, clock, std::move(params)));
-  TRY(check_records_in_order(q, follows));
-  return q;
+  CO_TRY_LET(query q, co_await read_listed_query(r, with, std::move(params)));
+  CO_TRY(check_records_in_order(q, follows));
+  co_return std::move(q);
 }
 
-env::awaitable<result<>> handle_records(records_service& service, const env::clock& clock,
+env::awaitable<result<>> handle_records(records_service& service, question_setting with,
                                         const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_records_query(r, clock, false));
+  CO_TRY_LET(auto q, co_await read_records_query(r, with, false));
   co_await service.answer_records(std::move(q), out);
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_records_stream(records_service& service, const env::clock& clock,
+env::awaitable<result<>> handle_records_stream(records_service& service, question_setting with,
                                                const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_records_query(r, clock, true));
+  CO_TRY_LET(auto q, co_await read_records_query(r, with, true));
   co_await service.follow_records(std::move(q), out);
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_hours(records_service& service, const env::clock& clock,
+env::awaitable<result<>> handle_hours(records_service& service, question_setting with,
                                       const request& r, responder& out) {
-  CO_TRY_LET(const auto q, read_query(r, clock));
+  CO_TRY_LET(const auto q, read_query(r, with.clock));
   co_await service.answer_hours(window_of(q.from), window_of(q.to), out);
   co_return result<>{};
 }
@@ -140,10 +141,12 @@ std::vector<http::parameter> records_form(const query& q) {
 
 }  // namespace
 
-void add_records_routes(http::router& routes, records_service& service, const env::clock& clock) {
+void add_records_routes(http::router& routes, records_service& service, const env::clock& clock,
+                        list_service* lists) {
+  const question_setting with{clock, lists};
   const auto add = [&](const char* path, auto handle) {
-    add_route(routes, method::get, path, handle, std::ref(service), std::ref(clock))
-        .body_bytes_max = records_form_max;
+    add_route(routes, method::get, path, handle, std::ref(service), with).body_bytes_max =
+        records_form_max;
   };
   add("/store/records", handle_records);
   add("/store/records/follow", handle_records_stream);

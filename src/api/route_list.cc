@@ -10,12 +10,13 @@ using enum http::scope;
 using enum answered_by;
 
 constexpr std::string_view query_parameters =
-    "from to bucket search case q regex i invert and not topic where extract order limit before "
+    "from to bucket search case q regex i invert and not list topic where extract order limit "
+    "before "
     "after "
     "context format "
     "fields labels bare count summary continuation";
 constexpr std::string_view stream_parameters =
-    "from bucket search case q regex i invert and not topic where extract labels bare format "
+    "from bucket search case q regex i invert and not list topic where extract labels bare format "
     "fields "
     "summary "
     "continuation "
@@ -24,33 +25,43 @@ constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},
     {get, "/store/histogram", read, stores,
-     "from to bucket search case q regex i invert and not topic where extract buckets every zone "
+     "from to bucket search case q regex i invert and not list topic where extract buckets every "
+     "zone "
      "by limit "
      "progress "
      "summary",
      "How many lines match, over time."},
     {get, "/store/fields", read, stores,
-     "from to bucket search case q regex i invert and not topic where extract name by limit sample "
+     "from to bucket search case q regex i invert and not list topic where extract name by limit "
+     "sample "
      "progress",
      "Which fields matching lines have, or how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
-     "from to bucket search case q regex i invert and not topic where extract calc by every zone "
+     "from to bucket search case q regex i invert and not list topic where extract calc by every "
+     "zone "
      "buckets "
      "limit "
      "progress summary",
      "Sums, averages, percentiles and other numbers from the fields of matching lines."},
     {get, "/store/patterns", read, stores,
-     "from to bucket search case q regex i invert and not topic where extract sort new_since "
+     "from to bucket search case q regex i invert and not list topic where extract sort new_since "
      "buckets "
      "limit progress summary",
      "Matching lines grouped by their shapes, or only the groups that are new."},
+    {get, "/store/sightings", read, stores,
+     "from to bucket search case q regex i invert and not list topic where extract progress "
+     "summary",
+     "Which entries of a list occur: how often, when first and last, on which hosts."},
+    {put, "/store/lists/*", read, every_node, "for",
+     "Takes a list in canonical form, named by its SHA-256. `for=alert` needs `admin`."},
+    {get, "/store/lists/*", read, every_node, "for from", "The size of a list, if a node has it."},
     {get, "/store/labels", read, stores, "from to bucket search topic where label",
      "Labels and topics, with the number of lines and bytes of each."},
     {get | post, "/store/records", read, stores,
-     "from to bucket search case q regex i invert and not topic where limit",
+     "from to bucket search case q regex i invert and not list topic where limit",
      "Matches in binary form, with ids, topics and labels, for programs."},
     {get | post, "/store/records/follow", read, stores,
-     "from bucket search case q regex i invert and not topic where",
+     "from bucket search case q regex i invert and not list topic where",
      "The same, as records come in."},
     {get, "/store/search", read, every_node, "search case",
      "How a search is understood: its terms, and the parameters that say it."},
@@ -284,6 +295,8 @@ constexpr route_entry between_nodes[] = {
     {get, "/-/erase/_exchange", internal, every_node, "unless", "Which erasures this node has."},
     {post, "/-/erase/_exchange", internal, every_node, "from", "A node has new erasures."},
     {post, "/-/erase/_own", internal, every_node, "", "What this node still has of erased lines."},
+    {get, "/-/lists/_files", internal, every_node, "name", "A list, or the names of all lists."},
+    {post, "/-/lists/_files", internal, every_node, "name from", "Fetch a list from that member."},
     {post, "/-/erase/_files", internal, every_node, "", "The erasures that the body names."},
     {get, "/standing/_own", internal, every_node, "", "Standing queries that run on this node."},
     {post, "/standing/_end", internal, every_node, "for",

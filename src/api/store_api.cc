@@ -23,16 +23,17 @@ parameters no_end() {
   return {{"to", format(ulid_max)}};
 }
 
-env::awaitable<result<>> handle_query(query_service& service, const env::clock& clock, breadth b,
+env::awaitable<result<>> handle_query(query_service& service, question_setting with, breadth b,
                                       const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   co_await service.answer_query(std::move(q), b, out);
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_stream(query_service& service, const env::clock& clock, breadth b,
+env::awaitable<result<>> handle_stream(query_service& service, question_setting with, breadth b,
                                        const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock, no_end()));
+  parameters endless = no_end();
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with, std::move(endless)));
   co_await service.answer_stream(std::move(q), b, out);
   co_return result<>{};
 }
@@ -72,9 +73,9 @@ result<histogram_axis> read_axis(const request& r, const query& q) {
   return histogram_axis::every(static_cast<std::uint64_t>(ms), *zone, q.from, q.asked_to());
 }
 
-env::awaitable<result<>> handle_histogram(query_service& service, const env::clock& clock, breadth,
+env::awaitable<result<>> handle_histogram(query_service& service, question_setting with, breadth,
                                           const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   if (r.method == method::head) {  // nothing in its head depends on what is counted
     out.set("Content-Type", "application/json");
     co_return co_await out.begin(200);
@@ -89,9 +90,9 @@ env::awaitable<result<>> handle_histogram(query_service& service, const env::clo
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_fields(query_service& service, const env::clock& clock, breadth,
+env::awaitable<result<>> handle_fields(query_service& service, question_setting with, breadth,
                                        const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   if (r.method == method::head) {
     out.set("Content-Type", "application/json");
     co_return co_await out.begin(200);
@@ -131,9 +132,9 @@ result<count_ask> read_calc(const request& r, const query& q) {
   return how;
 }
 
-env::awaitable<result<>> handle_calc(query_service& service, const env::clock& clock, breadth,
+env::awaitable<result<>> handle_calc(query_service& service, question_setting with, breadth,
                                      const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   CO_TRY_LET(auto how, read_calc(r, q));
   if (r.method == method::head) {
     out.set("Content-Type", "application/json");
@@ -180,15 +181,15 @@ result<count_ask> read_patterns(const request& r, wall_time now, query& q) {
   return how;
 }
 
-env::awaitable<result<>> handle_patterns(query_service& service, const env::clock& clock, breadth,
+env::awaitable<result<>> handle_patterns(query_service& service, question_setting with, breadth,
                                          const request& r, responder& out) {
   // The default of `from` must not be held against an earlier `to`.
   const bool open_start = r.param("new_since") && !r.param("from");
   parameters before;
   if (open_start) before.emplace_back("from", format(ulid_min));
-  CO_TRY_LET(auto q, read_query(r, clock, std::move(before)));
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with, std::move(before)));
   if (open_start) q.from_given = false;
-  CO_TRY_LET(auto how, read_patterns(r, clock.now(), q));
+  CO_TRY_LET(auto how, read_patterns(r, with.clock.now(), q));
   if (r.method == method::head) {
     out.set("Content-Type", "application/json");
     co_return co_await out.begin(200);
@@ -197,9 +198,26 @@ env::awaitable<result<>> handle_patterns(query_service& service, const env::cloc
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_labels(query_service& service, const env::clock& clock, breadth,
+env::awaitable<result<>> handle_sightings(query_service& service, question_setting with, breadth,
+                                          const request& r, responder& out) {
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
+  if (!q.list) co_return bad_request("'list' was expected: the name of a list that was sent");
+  if (r.param("limit")) co_return bad_request("'limit' has no meaning here: all rows are given");
+  if (r.method == method::head) {
+    out.set("Content-Type", "application/json");
+    co_return co_await out.begin(200);
+  }
+  count_ask how;
+  how.progress = r.param("progress") == "1";
+  how.asked.fields = std::make_shared<const grouping>(grouping::by_list(q.list));
+  how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
+  co_await service.answer_histogram(std::move(q), std::move(how), out);
+  co_return result<>{};
+}
+
+env::awaitable<result<>> handle_labels(query_service& service, question_setting with, breadth,
                                        const request& r, responder& out) {
-  CO_TRY_LET(auto q, read_query(r, clock));
+  CO_TRY_LET(auto q, read_query(r, with.clock));
   std::string name;
   for (const http::parameter& p : r.query) {
     if (p.name == "label" && name.empty()) name = p.value;
@@ -217,19 +235,23 @@ env::awaitable<result<>> redirect_to_query(const request&, responder& out) {
 
 env::awaitable<result<>> answer_store_route(std::string_view word, query_service& service,
                                             const env::clock& clock, const request& r,
-                                            responder& out) {
+                                            responder& out, list_service* lists) {
   constexpr breadth all = breadth::cluster;
-  if (word == "query") co_return co_await handle_query(service, clock, all, r, out);
-  if (word == "histogram") co_return co_await handle_histogram(service, clock, all, r, out);
-  if (word == "fields") co_return co_await handle_fields(service, clock, all, r, out);
-  if (word == "calc") co_return co_await handle_calc(service, clock, all, r, out);
-  if (word == "patterns") co_return co_await handle_patterns(service, clock, all, r, out);
+  const question_setting with{clock, lists};
+  if (word == "query") co_return co_await handle_query(service, with, all, r, out);
+  if (word == "histogram") co_return co_await handle_histogram(service, with, all, r, out);
+  if (word == "fields") co_return co_await handle_fields(service, with, all, r, out);
+  if (word == "calc") co_return co_await handle_calc(service, with, all, r, out);
+  if (word == "patterns") co_return co_await handle_patterns(service, with, all, r, out);
+  if (word == "sightings") co_return co_await handle_sightings(service, with, all, r, out);
   co_return fail(errc::not_found, "there is no such route");
 }
 
-void add_store_routes(http::router& routes, query_service& service, const env::clock& clock) {
+void add_store_routes(http::router& routes, query_service& service, const env::clock& clock,
+                      list_service* lists) {
+  const question_setting with{clock, lists};
   const auto add = [&](const char* path, auto handle, breadth b) {
-    add_route(routes, method::get, path, handle, std::ref(service), std::ref(clock), b);
+    add_route(routes, method::get, path, handle, std::ref(service), with, b);
   };
   add("/store/query", handle_query, breadth::cluster);
   add("/store/_query", handle_query, breadth::this_node);
@@ -237,6 +259,7 @@ void add_store_routes(http::router& routes, query_service& service, const env::c
   add("/store/fields", handle_fields, breadth::cluster);
   add("/store/calc", handle_calc, breadth::cluster);
   add("/store/patterns", handle_patterns, breadth::cluster);
+  add("/store/sightings", handle_sightings, breadth::cluster);
   add("/store/labels", handle_labels, breadth::cluster);
   add("/store/stream", handle_stream, breadth::cluster);
   add("/store/_stream", handle_stream, breadth::this_node);

@@ -10,6 +10,7 @@
 #include "node/erasing/queue_sweeper.h"
 #include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
+#include "node/lists/alert_lists.h"
 #include "node/memory_limits.h"
 #include "node/process_impl.h"
 #include "node/query/bucket_holder.h"
@@ -125,7 +126,14 @@ env::awaitable<result<>> process::impl::open() {
   }
   fleet_ = std::make_unique<fleet_manager>(env_, members_, *documents_, authorizer_, registry_);
   co_await fleet_->open(home);
+  CO_TRY(co_await open_lists(home));
   co_return co_await authorizer_.open();
+}
+
+env::awaitable<result<>> process::impl::open_lists(std::string home) {
+  if (!cluster::keeps_up(config_.reads, cluster::lists_format)) co_return result<>{};
+  lists_ = std::make_unique<list_shelf>(env_, members_, registry_);
+  co_return co_await lists_->open(std::move(home));
 }
 
 env::awaitable<void> process::impl::open_columns() {
@@ -292,6 +300,7 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
   if (can_erase()) loops_.spawn(erasing_->run());
+  if (lists_) loops_.spawn(keep_alert_lists(env_.loop, *documents_, *lists_));
   loops_.spawn(queries_->local.holdings().run());
   if (ingester_) ingester_->start(loops_);
   if (clock_) loops_.spawn(clock_->run());
@@ -524,7 +533,8 @@ void process::impl::add_kinds() {
     TRY(check_alert(text));
     return check_nodes_know(text, outdated());
   };
-  documents_->add_kind("alert", with_search_check(check_any_alert, *formats_));
+  documents_->add_kind("alert", with_list_check(with_search_check(check_any_alert, *formats_),
+                                                lists_.get(), *formats_));
   documents_->add_saved_kinds([outdated] { return outdated().empty(); });
   fleet_->add_kinds();
   if (!storer_) return;
@@ -540,7 +550,8 @@ void process::impl::add_kinds() {
   const std::string own_api = http::url_of(own_address(api_->local()), "");
   job_scheduler_->add_kind(
       "transfer", transfer_maker(in_common_time(), own_api, job_scrubber_->refused(), *erasures_));
-  const alert_setup alerts{own_api, [this] { return page_address(); }, erasures_.get()};
+  const alert_setup alerts{own_api, [this] { return page_address(); }, erasures_.get(),
+                           lists_.get()};
   job_scheduler_->add_kind("alert", alert_maker(in_common_time(), alerts, registry_));
   const auto may_test = [this](const http::request& by) {
     return documents_->may_reach_machine(by, {"alert", ""}, by.body);
@@ -585,6 +596,7 @@ void process::impl::add_routes() {
   api::add_document_routes(routes_, *documents_);
   api::add_document_exchange_routes(routes_, *documents_);
   if (can_erase()) erasing_->add_routes(routes_);
+  if (lists_) lists_->add_routes(routes_);
   api::add_standing_routes(routes_, *standing_);
   api::add_fleet_routes(routes_, *fleet_, env_.loop);
   const auto who = [this] { return members_.all(); };
@@ -594,18 +606,18 @@ void process::impl::add_routes() {
     api::add_elastic_routes(routes_, *inlet_);
     api::add_loki_routes(routes_, *inlet_);
     api::add_otlp_route(routes_, *inlet_);
-    api::add_part_routes(routes_, api::half::ingest, queries_->peers, time_);
+    api::add_part_routes(routes_, api::half::ingest, queries_->peers, time_, lists_.get());
     api::add_holdings_route(
         routes_, [this](bool silent) { return queries_->local.holdings().report(silent); });
     api::add_cluster_route(routes_, "/ingest/_clusterstate", who);
   }
   if (storer_) {
-    api::add_store_routes(routes_, queries_->clients, time_);
+    api::add_store_routes(routes_, queries_->clients, time_, lists_.get());
     loki_ = std::make_unique<loki_services>(in_common_time(), *queries_);
     loki_->add_routes(routes_);
     api::add_notes_routes(routes_, *notes_);
-    api::add_records_routes(routes_, queries_->clients, time_);
-    api::add_part_routes(routes_, api::half::store, queries_->peers, time_);
+    api::add_records_routes(routes_, queries_->clients, time_, lists_.get());
+    api::add_part_routes(routes_, api::half::store, queries_->peers, time_, lists_.get());
     api::add_pin_routes(routes_, queries_->peers, time_);
     replicas_ = std::make_unique<replicas>(env_, storer_->log(), members_, storer_->roster(), disk_,
                                            registry_);

@@ -45,6 +45,7 @@ class segment_eraser;
 class swept_place;
 
 class case_services;
+class list_shelf;
 
 cluster::role role_of(const config& c);
 
@@ -100,6 +101,7 @@ class process::impl {
  private:
   env::awaitable<result<>> open();
   env::awaitable<void> open_columns();
+  env::awaitable<result<>> open_lists(std::string home);
   std::vector<api::notice> column_notes() const;
   result<> listen();
   env::awaitable<result<>> start();
@@ -161,6 +163,7 @@ class process::impl {
   std::unique_ptr<column_switch> columns_;     // where there is a store
   std::unique_ptr<column_forecast> forecast_;  // likewise
   std::unique_ptr<bucket_services> bucket_;    // null without -bucket
+  std::unique_ptr<list_shelf> lists_;          // null if it acts as an older version
   std::unique_ptr<document_keeper> documents_;
   std::unique_ptr<fleet_manager> fleet_;
   std::unique_ptr<journal_service> notes_;      // where there is a store

@@ -47,6 +47,7 @@ ordered_json all_parts(const notice& n) {
   j["state"] = n.fires ? "firing" : "resolved";
   if (!n.problem.empty()) j["problem"] = n.problem;
   if (!n.field.empty()) j["by"] = {{n.field, n.value}};
+  if (!n.entry.empty()) j["entry"] = n.entry;
   j["condition"] = n.condition;
   j["count"] = n.count;
   j["since"] = format_rfc3339(n.since);
@@ -169,6 +170,7 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
     if (name.starts_with(label_setting)) labels[name.substr(label_setting.size())] = value;
   }
   if (!n.field.empty() && n.problem.empty()) labels[label_name(n.field)] = n.value;
+  if (!n.entry.empty()) labels["list_entry"] = n.entry;
   if (!n.problem.empty()) labels["problem"] = n.problem;
   if (n.of_shapes) labels["message"] = n.id;  // or it would take them all for one alert
   labels["alertname"] = n.rule;

@@ -12,10 +12,11 @@
 namespace oklog::output {
 namespace {
 
-// ", host web1"
+// ", host web1", or ", entry 1.2.3.4, host web1"
 std::string about_whom(const notice& n) {
-  if (n.field.empty() || !n.problem.empty()) return "";
-  return ", " + n.field + " " + printable(n.value);
+  std::string entry = n.entry.empty() ? "" : ", entry " + printable(n.entry);
+  if (n.field.empty() || !n.problem.empty()) return entry;
+  return entry + ", " + n.field + " " + printable(n.value);
 }
 
 std::string why_unjudged(const notice& n) {
@@ -97,6 +98,7 @@ const std::array place_holders{
                  [](const notice& n) { return std::string(n.fires ? "firing" : "resolved"); }},
     place_holder{"field", [](const notice& n) { return n.field; }},
     place_holder{"value", [](const notice& n) { return n.value; }},
+    place_holder{"entry", [](const notice& n) { return n.entry; }},
     place_holder{"condition", [](const notice& n) { return n.condition; }},
     place_holder{"count", [](const notice& n) { return std::to_string(n.count); }},
     place_holder{"since", [](const notice& n) { return format_rfc3339(n.since); }},

@@ -5,6 +5,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/shape_table.h"
 
 namespace oklog {
@@ -58,6 +59,12 @@ grouping grouping::by_shapes() {
   return by;
 }
 
+grouping grouping::by_list(list_ptr list) {
+  grouping by = *make({"host"});
+  by.list_ = std::move(list);
+  return by;
+}
+
 bool grouping::asks_patterns() const {
   return std::ranges::any_of(asked_, &field_name::is_pattern);
 }
@@ -97,10 +104,17 @@ std::string_view group_reader::read(const record_origin& origin, std::string_vie
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     by_.append(groups_, i, fields_.find(by_.asked_[i], origin, text).values);
   }
+  if (by_.list_) append_entries(text);
   return groups_;
 }
 
+void group_reader::append_entries(std::string_view text) {
+  by_.list_->find_all(text, entries_);
+  for (const std::uint32_t entry : entries_) put_varint(groups_, entry);
+}
+
 std::optional<std::string_view> group_reader::read_stream(const record_origin& origin) {
+  if (by_.list_) return std::nullopt;
   groups_.clear();
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     const field_values found = fields_.find(by_.asked_[i], origin);
@@ -124,6 +138,7 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
     const std::string_view example = cut_value(text, example_bytes_max);
     by_.append(groups_, by_.asked_.size(), {&example, 1});
   }
+  if (by_.list_) append_entries(text);
   return groups_;
 }
 
@@ -137,7 +152,7 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
     const field_values of_stream = fields_.find(by_.asked_[i], origin);
     by_.append(groups_, i, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }
-  if (by_.by_shapes_) groups_.append(parts.take(parts.left()));
+  if (by_.by_shapes_ || by_.list_) groups_.append(parts.take(parts.left()));
   return groups_;
 }
 

@@ -9,6 +9,7 @@
 #include "oklog/query/record_writer.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/shape_table.h"
+#include "oklog/query/sightings.h"
 #include "oklog/query/tally.h"
 #include "oklog/record/topic.h"
 #include "query/packed_counts.h"
@@ -80,6 +81,8 @@ time_histogram::time_histogram(histogram_axis axis, count_question asked)
   if (asked_.fields->is_by_shapes()) {
     shapes_ = std::make_unique<shape_table>(axis.buckets);
     found_.emplace_back();  // the example
+  } else if (asked_.fields->list()) {
+    listed_ = std::make_unique<sightings>(asked_.fields->list());
   } else if (!calc_) {
     by_ = std::make_unique<tally>(axis.buckets);
   }
@@ -95,6 +98,8 @@ void time_histogram::add(const record_view& r) {
     series_->add(r);
   } else if (shapes_) {
     shapes_->add(reader_->read_shape(origin_of(r), r.text), r.id, bucket, r.text);
+  } else if (listed_) {
+    listed_->add(reader_->read(origin_of(r), r.text), r.id.ms());
   } else if (by_fields()) {
     add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
   }
@@ -109,6 +114,7 @@ void time_histogram::add_stand_in(const record_view& r) {
   add(r.topic, bucket, 1);
   if (series_) return series_->add_stand_in(r);
   const std::string_view groups = reader_->read_stand_in(origin_of(r), r.text);
+  if (listed_) return listed_->add(groups, r.id.ms());
   if (!shapes_) return add_groups(groups, bucket, 1);
   (void)split_groups(groups, found_);
   const auto first = [this](std::size_t i) { return found_[i].empty() ? "" : found_[i].front(); };
@@ -160,6 +166,7 @@ void time_histogram::add(const time_histogram& other) {
   if (calc_) calc_->add(*other.calc_);
   if (shapes_) shapes_->add(*other.shapes_);
   if (series_) series_->add(*other.series_);
+  if (listed_) listed_->add(*other.listed_);
 }
 
 void time_histogram::add(time_histogram&& other) {
@@ -181,6 +188,7 @@ std::string time_histogram::pack() const {
   if (calc_) calc_->pack(out);
   if (shapes_) shapes_->pack(out);
   if (series_) series_->pack(out);
+  if (listed_) listed_->pack(out);
   return out;
 }
 
@@ -201,16 +209,19 @@ bool time_histogram::unpack(bytes_reader& in) {
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
   return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets)) &&
-         (!shapes_ || shapes_->unpack(in)) && (!series_ || series_->unpack(in));
+         (!shapes_ || shapes_->unpack(in)) && (!series_ || series_->unpack(in)) &&
+         (!listed_ || listed_->unpack(in));
 }
 
 bool time_histogram::full() const {
-  return (calc_ && calc_->full()) || (series_ && series_->hopeless());
+  return (calc_ && calc_->full()) || (series_ && series_->hopeless()) ||
+         (listed_ && listed_->full());
 }
 
 std::size_t time_histogram::bytes() const {
   return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) +
-         (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0);
+         (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0) +
+         (listed_ ? listed_->bytes() : 0);
 }
 
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,

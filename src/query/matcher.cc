@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/find_bytes.h"
+#include "oklog/query/entry_list.h"
 #include "query/line_plan.h"
 #include "query/line_search.h"
 
@@ -128,6 +129,10 @@ result<matcher> matcher::make(std::string pattern, bool regex) {
 }
 
 bool matcher::matches(std::string_view record) const {
+  return patterns_hold(record) && (!options_.list || options_.list->occurs_in(record));
+}
+
+bool matcher::patterns_hold(std::string_view record) const {
   if (asks_ == asks::nothing || asks_ == asks::too_much) return asks_ == asks::nothing;
   return plan_->first.matches(record) == (asks_ == asks::found) && plan_->others_hold(record);
 }
@@ -147,7 +152,18 @@ void matcher::for_each_found(std::string_view text, Fn&& fn) const {
   }
 }
 
-// fn(begin, end) for each line that matches.
+// fn(begin, end) for each line that has an entry of the list, and matches.
+template <class Fn>
+void matcher::for_each_listed(std::string_view text, Fn&& fn) const {
+  for (std::size_t from = 0, at; (at = options_.list->find(text, from)) != text.npos;) {
+    const std::size_t begin = line_begin(text, from, at);
+    const std::size_t end = line_end(text, at);
+    if (patterns_hold(text.substr(begin, end - begin))) fn(begin, end);
+    from = end + 1;
+  }
+}
+
+// fn(begin, end) for each line that matches. A pattern is found faster than a list, so it is first.
 template <class Fn>
 void matcher::for_each_line(std::string_view text, Fn&& fn) const {
   if (asks_ == asks::too_much) return;
@@ -156,10 +172,13 @@ void matcher::for_each_line(std::string_view text, Fn&& fn) const {
     const bool more = plan_->asks_more();
     for_each_found(text, [&](std::size_t from, std::size_t at, std::size_t end) {
       const std::size_t begin = line_begin(text, from, at);
-      if (!more || plan_->others_hold(text.substr(begin, end - begin))) fn(begin, end);
+      const std::string_view line = text.substr(begin, end - begin);
+      if (more && !plan_->others_hold(line)) return;
+      if (!options_.list || options_.list->occurs_in(line)) fn(begin, end);
     });
     return;
   }
+  if (options_.list) return for_each_listed(text, fn);
   if (asks_ == asks::not_found) {
     for_each_found(text, [&](std::size_t from, std::size_t at, std::size_t end) {
       for_all_lines(text, from, line_begin(text, from, at), fn);
@@ -175,10 +194,10 @@ void matcher::find_in_lines(std::string_view text, std::vector<line_hit>& out) c
 }
 
 std::uint64_t matcher::count_in_lines(std::string_view text) const {
-  if (asks_ == asks::nothing) return count_line_feeds(text);
+  if (everything()) return count_line_feeds(text);
   std::uint64_t count = 0;
   if (asks_ == asks::too_much) return count;
-  if (plan_->asks_more()) {
+  if (plan_->asks_more() || options_.list) {
     for_each_line(text, [&](std::size_t, std::size_t) { ++count; });
     return count;
   }

@@ -5,6 +5,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/utf8.h"
+#include "oklog/query/entry_list.h"
 #include "query/atoms.h"
 #include "query/line_plan.h"
 #include "query/simple_case.h"
@@ -53,7 +54,17 @@ needed needed::of(const matcher& m) {
   for (const std::string& one : m.options().also) {
     if (!one.empty()) out.add({one}, m.options());
   }
+  if (m.options().list) out.add_list(*m.options().list);
   return out;
+}
+
+// A longer list is left to store/list_sieve.h.
+void needed::add_list(const entry_list& list) {
+  if (list.size() > short_list_max || list.shortest() < needed_bytes_min) return;
+  std::vector<needed_literal> all;
+  all.reserve(list.size());
+  for (std::size_t i = 0; i < list.size(); ++i) all.push_back(as_it_is(list[i]));
+  add_group(std::move(all), nullptr);
 }
 
 void needed::add(const std::vector<std::string>& patterns, const match_options& options) {

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "oklog/base/text.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
@@ -206,6 +207,14 @@ result<> parse_conditions(const parameters& params, query& q) {
   return q.where.set_search(std::move(filter));
 }
 
+// Ignoring a list would find every line.
+result<> check_list_parameter(const parameters& params, const entry_list* list) {
+  const std::vector<std::string> names = all_of(params, "list");
+  if (names.size() > 1) return fail(errc::invalid, "'list' may be given only once");
+  if (names.empty() || (list != nullptr && list->name() == names.front())) return {};
+  return fail(errc::invalid, "'list' cannot be used here: only searches and alerts take a list");
+}
+
 parameters parameters_for(const query& q, bool hide) {
   parameters params{{"from", format(q.from)}, {"to", format(q.to)}};
   for (const std::string& topic : q.topics) params.emplace_back("topic", topic);
@@ -224,6 +233,7 @@ parameters parameters_for(const query& q, bool hide) {
   for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
   for (const std::string& pattern : q.also) params.emplace_back("and", pattern);
   for (const std::string& pattern : q.without) params.emplace_back("not", pattern);
+  if (q.list) params.emplace_back("list", q.list->name());
   if (q.regex) params.emplace_back("regex", "1");
   if (q.ignore_case) params.emplace_back("i", "1");
   if (q.fold_case) params.emplace_back("i", "fold");
@@ -246,8 +256,10 @@ bool query::wants_topic(std::string_view topic) const {
   return named && !(without_audit && topic == audit_topic) && where.wants_topic(topic);
 }
 
-result<query> parse_query(const parameters& params, wall_time now) {
+result<query> parse_query(const parameters& params, wall_time now, list_ptr list) {
   query q;
+  TRY(check_list_parameter(params, list.get()));
+  q.list = std::move(list);
   TRY(parse_range(params, now, q));
   TRY_LET(q.topics, parse_topics(params));
   TRY_LET(q.format, parse_format(params));
@@ -286,8 +298,8 @@ result<query> parse_query(const parameters& params, wall_time now) {
   q.for_spreadsheet = alone && q.format == output_format::csv;
   q.window = parse_window(params);
   const bool any_case = q.ignore_case || q.fold_case;
-  TRY_LET(matcher m,
-          matcher::make(q.patterns, {q.regex, any_case, q.invert, q.also, q.without, q.fold_case}));
+  TRY_LET(matcher m, matcher::make(q.patterns, {q.regex, any_case, q.invert, q.also, q.without,
+                                                q.fold_case, q.list}));
   q.match = std::make_shared<const matcher>(std::move(m));
   return q;
 }

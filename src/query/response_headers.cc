@@ -1,4 +1,5 @@
 #include "oklog/base/percent.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/query.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/shape.h"
@@ -33,6 +34,7 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   add("X-Oklog-Shapes", q.where.asks_patterns() ? shape_rules : 0);
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
   if (q.has_search) headers.emplace_back(search_header, "1");
+  if (q.list) headers.emplace_back(list_header, q.list->name());
   if (q.bare) headers.emplace_back(bare_header, "1");
   return headers;
 }

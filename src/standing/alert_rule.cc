@@ -55,6 +55,28 @@ std::string in_days_if_whole(duration d) {
   return d % day == duration::zero() ? std::to_string(d / day) + "d" : short_duration(d);
 }
 
+result<> read_list_threshold(const ordered_json& from, alert_rule& rule) {
+  constexpr std::size_t sha256_digits = 64;
+  if (rule.list.empty()) {
+    if (member_in(from, "each_more_than").is_null()) return {};
+    return wrong_part("each_more_than", "it needs a list; without one, use more_than");
+  }
+  if (rule.list.size() != sha256_digits ||
+      rule.list.find_first_not_of("0123456789abcdef") != std::string::npos) {
+    return wrong_part("list", "the SHA-256 of a list was expected");
+  }
+  if (rule.fewer_than) return wrong_part("fewer_than", "it does not work with a list");
+  if (rule.of_shapes()) return wrong_part("new", "it does not work with a list");
+  rule_reader read(from);
+  const bool plain = rule.more_than.has_value();
+  read.number("each_more_than", rule.more_than, 0);
+  if (read.wrong()) return *read.wrong();
+  if (!plain && rule.more_than) return {};
+  return wrong_part("list",
+                    "such a rule has each_more_than instead of more_than: change it with oklog "
+                    "alert add -replace");
+}
+
 result<> check_rule(const alert_rule& rule) {
   TRY(parse_question(rule.question));
   if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "this name is too long");
@@ -86,7 +108,8 @@ std::string alert_rule::condition() const {
   const std::string within = " in " + short_duration(over);
   if (fewer_than == 1) return "none" + within;
   if (fewer_than) return "fewer than " + std::to_string(*fewer_than) + within;
-  return "more than " + std::to_string(more_than.value_or(0)) + within;
+  const char* const each = list.empty() ? "" : " for an entry of its list";
+  return "more than " + std::to_string(more_than.value_or(0)) + within + each;
 }
 
 result<alert_rule> parse_alert(std::string_view text) {
@@ -95,6 +118,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   alert_rule rule;
   rule_reader read(from);
   read.text("question", rule.question);
+  read.text("list", rule.list);
   read.time("over", rule.over, over_min, over_max);
   read.number("more_than", rule.more_than, 0);
   read.number("fewer_than", rule.fewer_than, 1);
@@ -108,6 +132,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.text("template", rule.body_template);
   read.yes_or_no("paused", rule.paused);
   if (read.wrong()) return *read.wrong();
+  TRY(read_list_threshold(from, rule));
   TRY(rule.of_shapes() ? check_counts_nothing(from) : check_threshold(rule));
   TRY(check_rule(rule));
   return rule;
@@ -116,11 +141,13 @@ result<alert_rule> parse_alert(std::string_view text) {
 std::string to_json(const alert_rule& rule) {
   ordered_json j;
   j["question"] = rule.question;
+  if (!rule.list.empty()) j["list"] = rule.list;
   if (rule.of_shapes()) {
     j["new"] = in_days_if_whole(rule.new_within);
   } else {
     j["over"] = short_duration(rule.over);
-    j["more_than"] = rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
+    j[rule.list.empty() ? "more_than" : "each_more_than"] =
+        rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
     j["fewer_than"] = rule.fewer_than ? ordered_json(*rule.fewer_than) : ordered_json();
     j["by"] = rule.by;
     j["for"] = short_duration(rule.lasting);
@@ -132,6 +159,21 @@ std::string to_json(const alert_rule& rule) {
   j["template"] = rule.body_template;
   j["paused"] = rule.paused;
   return json_text(j);
+}
+
+std::string list_of_alert(std::string_view text) {
+  if (text.find("\"list\"") == text.npos) return "";  // spares parsing nearly all documents
+  return text_in(parse_json(text), "list");
+}
+
+// No entry has a line feed.
+std::string encode_listed(std::string_view entry, std::string_view value) {
+  return value.empty() ? std::string(entry) : std::string(entry).append("\n").append(value);
+}
+
+listed_value decode_listed(std::string_view encoded) {
+  const std::string_view entry = take_until(encoded, '\n');
+  return {std::string(entry), std::string(encoded)};
 }
 
 namespace {
@@ -185,6 +227,16 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
     link += name + "=" + percent_encode(text, ":");
   }
   return link;
+}
+
+// The page knows no lists, so it searches for the entry as a phrase, in any case.
+std::string page_link(const std::string& page, const alert_rule& rule, const listed_value& seen,
+                      std::int64_t from, std::int64_t to) {
+  std::string phrase = "\"";
+  for (const char c : seen.entry) phrase.append(c == '"' || c == '\\' ? "\\" : "") += c;
+  alert_rule one = rule;
+  one.question += "&search=" + percent_encode(phrase + '"');
+  return page_link(page, one, seen.value, from, to);
 }
 
 }  // namespace oklog::standing

@@ -34,7 +34,7 @@ result<parameters> read_question(std::string_view text) {
   return all;
 }
 
-result<query> parse_question(std::string_view text) {
+result<query> parse_question(std::string_view text, std::shared_ptr<const entry_list> list) {
   auto asked = read_question(text);
   if (!asked) return with_context("question", asked.error());
   for (const auto& [name, value] : *asked) {
@@ -46,7 +46,7 @@ result<query> parse_question(std::string_view text) {
   }
   asked->emplace_back("from", format(ulid_min));
   asked->emplace_back("to", format(ulid_max));
-  auto q = parse_query(*asked, wall_time());
+  auto q = parse_query(*asked, wall_time(), std::move(list));
   if (!q) return with_context("question", q.error());
   return q;
 }

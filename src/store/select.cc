@@ -6,6 +6,7 @@
 #include "oklog/query/search_filter.h"
 #include "oklog/segment/filter_reader.h"
 #include "oklog/store/filter_question.h"
+#include "store/list_sieve.h"
 #include "store/shape_sieve.h"
 
 namespace oklog {
@@ -160,6 +161,9 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   result<std::vector<test_bits>> absent;
   if (narrowed) absent = narrow_by_search(q.where.search(), streams.tests, f, filters, candidates);
   if (!absent) narrowed = absent.error();
+  result<sieved_blocks> sieved;
+  if (narrowed && q.list) sieved = keep_blocks_with_entries(*q.list, *segment, candidates);
+  if (!sieved) narrowed = sieved.error();
   result<block_set> within_ids = block_set(f.blocks.size());
   if (narrowed && parts) within_ids = filters.only_within_ids(candidates, literals);
   if (!within_ids) narrowed = within_ids.error();
@@ -168,11 +172,12 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     segment->file->doubt();
     out.damaged_filters.push_back(narrowed.error());
   }
-  out.stats.filter_bytes_read += reader.bytes_read();
+  out.stats.filter_bytes_read += reader.bytes_read() + (sieved ? sieved->bytes_read : 0);
   if (any_met && candidates.empty()) ++out.stats.segments_queried;
   met.for_each([&](std::size_t i) {
     if (candidates.has(i)) {
       out.blocks.push_back(segment->block(i));
+      if (narrowed && !sieved->id_parts.empty()) out.blocks.back().id_parts = sieved->id_parts[i];
       if (narrowed && within_ids->has(i)) out.blocks.back().id_parts = parts;
       if (narrowed && !absent->empty()) out.blocks.back().absent_tests = (*absent)[i];
     } else {

@@ -29,7 +29,7 @@ namespace {
 result<query> query_of(const query_options& o, const question& q, wall_time now) {
   parameters params;
   for (const http::parameter& p : parameters_of(o, q)) params.emplace_back(p.name, p.value);
-  return parse_query(params, now);
+  return parse_query(params, now, o.pattern.list);
 }
 
 int verdict(const query_options& o, const archive_answer& a, bool found, duration took) {

@@ -8,9 +8,11 @@
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/calc.h"
 #include "cmd/oklog/query/found_nothing.h"
+#include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/table.h"
 #include "oklog/base/json.h"
 #include "oklog/query/calc_json.h"
+#include "oklog/query/sightings.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -156,6 +158,10 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
                                     wall_time now) {
   const table_flags& t = o.table;
   histogram_axis axis = histogram_axis::over(from, to, 1);
+  if (t.sightings) {
+    return time_histogram(axis,
+                          {std::make_shared<const grouping>(grouping::by_list(o.pattern.list))});
+  }
   if (!t.every.empty()) {
     TRY_LET(const duration width, parse_duration(t.every));
     const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(width).count();
@@ -172,6 +178,7 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
 }
 
 std::string answer_of(const query_options& o, const time_histogram& counts, const coverage& c) {
+  if (counts.listed() != nullptr) return sightings_json(counts, c, {}) + "\n";
   if (counts.calc() != nullptr) {
     const std::uint64_t groups = o.first.value_or(values_shown_usually);
     return calc_json(counts, c, {}, groups, !o.table.every.empty()) + "\n";
@@ -182,6 +189,7 @@ std::string answer_of(const query_options& o, const time_histogram& counts, cons
 }
 
 std::variant<printed_counts, int> print_counted(const query_options& o, const std::string& body) {
+  if (o.table.sightings) return print_sightings(o, body, "hosts");
   if (!o.table.calc.empty()) return print_calculated(o, body);
   const bool over_time = o.table.top.empty();
   const ordered_json said = parse_ordered_json(body);

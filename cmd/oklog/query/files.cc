@@ -10,6 +10,7 @@
 #include "cmd/oklog/query/counts.h"
 #include "cmd/oklog/query/file_grep.h"
 #include "cmd/oklog/query/file_output.h"
+#include "cmd/oklog/query/list_in_files.h"
 #include "cmd/oklog/query/options.h"
 #include "cmd/oklog/query/request.h"
 #include "oklog/base/bytes.h"
@@ -121,7 +122,7 @@ const named_file* badly_missing(const query_options& o, const std::vector<named_
     if (n.is == kind::missing) missing = &n;
     texts = texts || n.is == kind::plain || n.is == kind::pipe;
   }
-  return texts && !o.pattern.patterns.empty() ? nullptr : missing;
+  return texts && (!o.pattern.patterns.empty() || o.pattern.list) ? nullptr : missing;
 }
 
 bool is_directory(const named_file& n) {
@@ -179,6 +180,7 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
   task.where = std::move(*where);
   task.files = std::move(*files);
   task.match = std::make_shared<const matcher>(std::move(*m));
+  if (o.table.sightings) return world.run(list_in_files(world.env(), o, std::move(task)), end_by);
   if (o.table.counts()) return world.run(count_texts(world.env(), o, std::move(task)), end_by);
   return world.run(grep_texts(world.env(), o, std::move(task)), end_by);
 }

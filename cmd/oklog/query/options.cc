@@ -7,6 +7,7 @@
 
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/query/file_set.h"
+#include "cmd/oklog/query/list_report.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/search_filter.h"
@@ -271,6 +272,10 @@ void declare(flags& f, query_options& o) {
   f.add("extract", o.pattern.extract,
         "make a field of each named group of this regular expression, for -calc, -by, -top, -where "
         "and -fields: 'took (?P<ms>\\d+)ms' (repeatable)");
+  declare(f, o.list,
+          "search for all entries of this file at once (addresses, hashes, names or domains, one "
+          "in each line), and say which occurred; without -from, in all stored lines");
+  f.add("lines", o.list_lines, "with -list: show the lines that have an entry instead");
   declare_table(f, o.table);
   f.add("A", o.after, "show N lines after each match");
   f.add("B", o.before, "show N lines before each match");
@@ -303,8 +308,8 @@ void complete(const flags& f, query_options& o) {
   std::vector<std::string>& bare = o.more_files;
   const std::size_t before_files = o.files.empty() ? bare.size() : f.words_before("files");
   // With these flags a search word is optional.
-  const bool asks =
-      f.typed("and") || f.typed("not") || f.typed("where") || f.typed("search") || o.table.counts();
+  const bool asks = f.typed("and") || f.typed("not") || f.typed("where") || f.typed("search") ||
+                    o.table.counts() || o.list.given();
   const bool files = (asks || o.file_alone) && are_files(bare);
   if (o.reads_bucket() && !f.typed("q") && !bare.empty()) {
     o.words = std::exchange(bare, {});
@@ -316,15 +321,18 @@ void complete(const flags& f, query_options& o) {
   if (o.files.empty() && std::any_of(bare.begin(), bare.end(), names_file)) o.files.swap(bare);
   split_patterns(o.pattern);
   apply_search(o.pattern);
+  o.table.sightings = asks_sightings(o);
   settle_table(o);
   if (o.follow && !f.typed("to")) o.to = "now";
   if (o.follow && !f.typed("order")) o.order = "asc";
   o.from_given = f.given("from");
-  if (o.last && !o.follow && !o.from_given) o.from = since_ever;
+  const bool all_stored = o.last || (o.list.given() && o.table.every.empty());
+  if (all_stored && !o.follow && !o.from_given) o.from = since_ever;
 }
 
 std::optional<int> check(const flags& f, const query_options& o) {
   if (auto code = check(f, o.pattern)) return code;
+  if (auto code = check_list_search(f, o)) return code;
   if (auto code = check_numbers(f, o)) return code;
   if (auto code = check_together(f, o)) return code;
   if (auto code = check_calc(f, o)) return code;

@@ -9,6 +9,7 @@
 #include "cmd/oklog/bucket_flags.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/flags.h"
+#include "cmd/oklog/list_flags.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "oklog/query/query.h"
 
@@ -26,8 +27,9 @@ struct table_flags {
   // Derived from the flags above and -o.
   bool rows = false;  // each match is a row, with -fields or the default ones
   bool csv = false;
+  bool sightings = false;  // -list, and no flag that asks for lines or other numbers
 
-  bool counts() const { return !top.empty() || !every.empty() || !calc.empty(); }
+  bool counts() const { return !top.empty() || !every.empty() || !calc.empty() || sightings; }
   // Those of all -calc flags.
   std::string functions() const;
 };
@@ -40,6 +42,8 @@ struct query_options {
   std::string in_case;  // -case NAME
   pattern_flags pattern;
   table_flags table;
+  list_flags list;
+  bool list_lines = false;              // -lines
   std::optional<std::uint64_t> before;  // -B
   std::optional<std::uint64_t> after;   // -A
   std::optional<std::uint64_t> around;  // -C

@@ -56,6 +56,7 @@ std::string passes_over(const char* flag) {
 
 const char* unknown_pattern(const pattern_flags& p) {
   if (p.searched || !p.search.empty()) return "-search";
+  if (p.list) return "-list";
   if (p.patterns.size() > 1) return "several patterns";
   if (!p.also.empty()) return "-and";
   if (!p.without.empty()) return "-not";

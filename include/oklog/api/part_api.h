@@ -14,6 +14,8 @@
 // `series=QUESTION`, in place of `by`, asks for the samples of a metric query
 // (query/series_question.h).
 //
+// `sightings=1`, in place of `by`, asks for the entries of the query's list (query/sightings.h).
+//
 // POST /ingest/_stream: the same parameters, and `history=1` where `from` counts; in frames,
 // without an end, the matches that the ingester takes in.
 //
@@ -47,6 +49,8 @@
 #include "oklog/store/neighbour_finder.h"
 
 namespace oklog::api {
+
+class list_service;
 
 enum class half { ingest, store };
 
@@ -95,8 +99,9 @@ class part_service {
                                             http::responder& out) = 0;
 };
 
-// `service` and `clock` outlive the router. half::ingest has /ingest/_stream, too.
-void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock);
+// All outlive the router. Without `lists`, list= is refused. half::ingest has /ingest/_stream, too.
+void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
+                     list_service* lists = nullptr);
 
 // The answer of one half of one node. Dropping it ends the work there.
 class part_answer {

@@ -41,6 +41,8 @@
 
 namespace oklog::api {
 
+class list_service;
+
 // Has records, or a summary, or neither as a keep-alive.
 struct records_piece {
   std::optional<batch> records;        // by id, except for late lines in a stream
@@ -99,7 +101,8 @@ class records_service {
                                             http::responder& out) = 0;
 };
 
-// `service` and `clock` outlive the router.
-void add_records_routes(http::router& routes, records_service& service, const env::clock& clock);
+// All outlive the router. Without `lists`, list= is refused.
+void add_records_routes(http::router& routes, records_service& service, const env::clock& clock,
+                        list_service* lists = nullptr);
 
 }  // namespace oklog::api

@@ -26,6 +26,8 @@
 //   sort=rare, limit=100   or frequent, or growth
 //   new_since=1d           only new ones; also a time, a condition, or a value of `version`
 //
+// /store/sightings says which entries of `list` (list_api.h) the matches have (query/sightings.h).
+//
 // GET answers 200 at once with X-Oklog-* headers, then records as they are found; what the answer
 // covers stands in X-Oklog-Coverage and, once known for sure, in a trailer of the same name. HEAD
 // answers the headers alone. An answer that breaks off is a reset, never a clean end.
@@ -39,6 +41,8 @@
 #include "oklog/query/query.h"
 
 namespace oklog::api {
+
+class list_service;
 
 enum class breadth { cluster, this_node };
 
@@ -67,9 +71,10 @@ class query_service {
 // "patterns". Error: also not_found, for any other word.
 env::awaitable<result<>> answer_store_route(std::string_view word, query_service& service,
                                             const env::clock& clock, const http::request& r,
-                                            http::responder& out);
+                                            http::responder& out, list_service* lists = nullptr);
 
-// `service` and `clock` outlive the router.
-void add_store_routes(http::router& routes, query_service& service, const env::clock& clock);
+// All outlive the router. Without `lists`, list= is refused.
+void add_store_routes(http::router& routes, query_service& service, const env::clock& clock,
+                      list_service* lists = nullptr);
 
 }  // namespace oklog::api

@@ -6,6 +6,7 @@
 // Labels are only looked at when the line is counted, because copies may know different ones.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -16,6 +17,8 @@
 #include "oklog/query/fields.h"
 
 namespace oklog {
+
+class entry_list;
 
 inline constexpr std::size_t grouping_names_max = 2;
 inline constexpr std::size_t measured_names_max = 8;
@@ -39,6 +42,11 @@ class grouping {
   // For patterns: the groups of a line are its shape, its level, and its beginning as an example.
   static grouping by_shapes();
 
+  // For sightings.h: the groups of a line are its host, then the numbers of the list's entries
+  // that it has, as varints.
+  static grouping by_list(std::shared_ptr<const entry_list> list);
+
+  const std::shared_ptr<const entry_list>& list() const { return list_; }  // usually null
   bool is_by_shapes() const { return by_shapes_; }
   // Whether it depends on the rules of shapes.
   bool asks_patterns() const;
@@ -60,6 +68,7 @@ class grouping {
   std::vector<field_name> asked_;
   std::vector<field_name> of_text_;  // the same, without labels and topic
   bool by_shapes_ = false;
+  std::shared_ptr<const entry_list> list_;
 };
 
 // One for each thread. What it returns is valid until its next call.
@@ -80,10 +89,13 @@ class group_reader {
   std::optional<line_level> level_of_stream(const record_origin& origin);
 
  private:
+  void append_entries(std::string_view text);
+
   const grouping& by_;
   field_reader fields_;
   std::string groups_;
   std::vector<std::string_view> of_text_;
+  std::vector<std::uint32_t> entries_;
 };
 
 // The values of each name, in order; empty if the line has none. False if `groups` is malformed.

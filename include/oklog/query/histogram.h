@@ -25,6 +25,7 @@ class series_counts;
 class series_memory;
 class series_question;
 class shape_table;
+class sightings;
 class tally;
 
 inline constexpr std::uint32_t histogram_buckets_max = 10'000;
@@ -119,6 +120,8 @@ class time_histogram {
   // Null unless lines are counted by their shapes.
   const shape_table* shapes() const { return shapes_.get(); }
   shape_table* shapes() { return shapes_.get(); }
+  // Null unless lines are counted by the entries of a list.
+  const sightings* listed() const { return listed_.get(); }
   // Null unless lines become samples of series.
   const series_counts* series() const { return series_.get(); }
   series_counts* series() { return series_.get(); }
@@ -126,10 +129,10 @@ class time_histogram {
   std::optional<line_level> level_of_stream(const record_origin& origin) {
     return reader_->level_of_stream(origin);
   }
-  // The calculation or the series have passed their limits, so the remaining lines need not be
-  // read.
+  // The calculation, the series or the sightings have passed their limits, so the remaining lines
+  // need not be read.
   bool full() const;
-  // The memory of by(), calc(), shapes() or series(), roughly.
+  // The memory of by(), calc(), shapes(), listed() or series(), roughly.
   std::size_t bytes() const;
 
  private:
@@ -146,6 +149,7 @@ class time_histogram {
   std::unique_ptr<calc_table> calc_;
   std::unique_ptr<shape_table> shapes_;
   std::unique_ptr<series_counts> series_;
+  std::unique_ptr<sightings> listed_;
 };
 
 // One object, one line: {"from":..., "width_ms":..., "total":..., "counts":[...],

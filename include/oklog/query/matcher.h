@@ -22,6 +22,8 @@
 
 namespace oklog {
 
+class entry_list;
+
 inline constexpr std::size_t patterns_max = 100;
 inline constexpr std::size_t pattern_bytes_max = 64 * 1024;  // of all patterns together
 // RE2's own measure, instructions, of all patterns together. A regex of this size still searches
@@ -41,6 +43,8 @@ struct match_options {
   std::vector<std::string> without = {};  // and none of these
   // With ignore_case, for literals: k and s match only ASCII letters, so that filters always help.
   bool simple_case = false;
+  // If set, one of its entries occurs, too. The options above do not apply to it.
+  std::shared_ptr<const entry_list> list = {};
 };
 
 // One record that matches: where its text lies, without its line feed.
@@ -68,7 +72,7 @@ class matcher {
   static result<matcher> make(std::string pattern, bool regex);
 
   // Every record matches.
-  bool everything() const { return asks_ == asks::nothing; }
+  bool everything() const { return asks_ == asks::nothing && !options_.list; }
   bool matches(std::string_view record) const;
 
   // For a text that is known to be one record a line (no record holds a line feed) and whose lines
@@ -92,6 +96,9 @@ class matcher {
   // What the search for a line says of it, as far as the plan's others agree.
   enum class asks { nothing, found, not_found, too_much };
   matcher(std::vector<std::string> patterns, const match_options& options);
+  bool patterns_hold(std::string_view record) const;
+  template <class Fn>
+  void for_each_listed(std::string_view text, Fn&& fn) const;
   template <class Fn>
   void for_each_found(std::string_view text, Fn&& fn) const;
   template <class Fn>

@@ -59,6 +59,7 @@ class needed {
   void add(const std::vector<std::string>& patterns, const match_options& options);
   void add_regexes(const std::vector<std::string>& patterns, bool ignore_case);
   void add_literals(const std::vector<std::string>& patterns, const match_options& options);
+  void add_list(const entry_list& list);
   void add_group(std::vector<needed_literal> all, std::unique_ptr<const tree> of);
   static bool may_match(const group& g, const std::vector<bool>& present);
 

@@ -55,9 +55,10 @@ struct query {
   bool invert = false;               // the records that no pattern matches
   std::vector<std::string> also;     // and each of these does
   std::vector<std::string> without;  // and none of these
-  std::vector<std::string> topics;   // sorted, each once; empty: all
-  where_clause where;                // and of these labels and topics
-  extraction extracted;              // fields that the question defines
+  std::shared_ptr<const entry_list> list;  // and an entry of this occurs; usually null
+  std::vector<std::string> topics;         // sorted, each once; empty: all
+  where_clause where;                      // and of these labels and topics
+  extraction extracted;                    // fields that the question defines
   // A hint: lines that tell nothing about these shapes may be left out. Usually null.
   std::shared_ptr<const sought_shapes> sought;
   // Records that no answer may have (rule E5). It is no parameter: each node sets its own list
@@ -84,7 +85,9 @@ struct query {
   std::shared_ptr<const matcher> match;  // of all patterns; never null in a parsed query
 
   // How many conditions there are that an older node does not know, and leaves out.
-  std::size_t conditions() const { return also.size() + without.size() + where.asking_text(); }
+  std::size_t conditions() const {
+    return also.size() + without.size() + where.asking_text() + (list ? 1 : 0);
+  }
   bool wants_topic(std::string_view topic) const;
   bool asks_topics() const { return !topics.empty() || where.asks_topics(); }
   // Whether each record comes with its labels.
@@ -112,7 +115,9 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 // out audit_topic, bucket=no the bucket. buckets: 1 to histogram_buckets_max. Other parameters are
 // ignored. `window` that cannot be read is its default, as in Go. Errors: invalid, with the
 // parameter's name, its value (escaped and cut), and what was expected.
-result<query> parse_query(const parameters& params, wall_time now);
+// list: the name of `list`, which the caller has looked up. Without that it is an error.
+result<query> parse_query(const parameters& params, wall_time now,
+                          std::shared_ptr<const entry_list> list = nullptr);
 // What another node must be told to find the same records: all but how they are shown, counted and
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node
 // does not know it names no limit: that one would count lines that are not wanted (K32).
@@ -128,8 +133,9 @@ result<ulid> parse_to(std::string_view text, wall_time now);
 
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
 // X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels,
-// X-Oklog-Search and X-Oklog-Bare.
+// X-Oklog-Search, X-Oklog-List and X-Oklog-Bare.
 inline constexpr std::string_view bare_header = "X-Oklog-Bare";
+inline constexpr std::string_view list_header = "X-Oklog-List";
 inline constexpr std::string_view search_header = "X-Oklog-Search";
 std::vector<std::pair<std::string, std::string>> echo_headers(const query& q);
 // What whoever asks may know of what it has cost.

@@ -8,6 +8,10 @@
 // alert shows only on the page and in the metrics. A rule with "new":"7d" reports shapes of lines
 // that were not seen for that long. It counts nothing, and has none of the members from "over" to
 // "expect".
+//
+// A rule with "list":"<SHA-256>" counts the lines of each entry of that list separately. Its
+// threshold is called "each_more_than": older versions, which would ignore the list and count every
+// line, find no threshold and refuse the rule.
 #pragma once
 
 #include <chrono>
@@ -31,6 +35,7 @@ inline constexpr std::uint64_t alert_ids_max = 2'000'000;
 
 struct alert_rule {
   std::string question;
+  std::string list;  // the name of a list (query/entry_list.h); usually empty
   duration over = std::chrono::minutes(5);
   std::optional<std::uint64_t> more_than;   // exactly one of these three is set
   std::optional<std::uint64_t> fewer_than;  // 1: none at all
@@ -56,12 +61,27 @@ struct alert_rule {
 result<alert_rule> parse_alert(std::string_view text);
 std::string to_json(const alert_rule& rule);
 
+// The name of the list in an alert's document; empty if it has none.
+std::string list_of_alert(std::string_view text);
+
+// In a rule with a list, what is counted is an entry and, if the line has it, a value of "by".
+struct listed_value {
+  std::string entry;
+  std::string value;
+};
+std::string encode_listed(std::string_view entry, std::string_view value);
+listed_value decode_listed(std::string_view encoded);
+
 // As people write it: "5m", "1h30m", where Go's form would be "5m0s".
 std::string short_duration(duration d);
 
 // A link to the alert's lines on the page, in the form of ui/src/search/search.ts. `page`: the base
 // URL. `value`: of the rule's field; empty for all. `from` and `to` are unix milliseconds.
 std::string page_link(const std::string& page, const alert_rule& rule, const std::string& value,
+                      std::int64_t from, std::int64_t to);
+
+// The same for the lines with one entry of the rule's list.
+std::string page_link(const std::string& page, const alert_rule& rule, const listed_value& seen,
                       std::int64_t from, std::int64_t to);
 
 // A condition (query/field_condition.h) that holds for lines with this value.

@@ -15,7 +15,9 @@ result<parameters> read_question(std::string_view text);
 
 // Parses it as a query over all times. Error: invalid, also if it has a time, a limit or an order,
 // which the caller sets.
-result<query> parse_question(std::string_view text);
+// `list` becomes the query's.
+result<query> parse_question(std::string_view text,
+                             std::shared_ptr<const entry_list> list = nullptr);
 
 // The reverse: keeps only the parameters that say what to look for.
 std::string format_question(const query& q);

@@ -58,8 +58,7 @@ picked_object pack_selection(std::unique_ptr<opened_object> opened, const select
       picked.stats.max_data_set_bytes += ref.raw_bytes;
       continue;
     }
-    picked.blocks.push_back({static_cast<std::uint32_t>(i), ref.absent_tests, !!ref.id_parts});
-    if (ref.id_parts) picked.id_parts = ref.id_parts;
+    picked.blocks.push_back({static_cast<std::uint32_t>(i), ref.absent_tests, ref.id_parts});
   }
   if (picked.blocks.empty() && !chosen.blocks.empty()) ++picked.stats.segments_queried;
   if (!picked.blocks.empty()) picked.opened = std::move(opened);
@@ -72,7 +71,7 @@ void picked_object::append_refs(std::vector<block_ref>& out) const {
   for (const block& b : blocks) {
     out.push_back(opened->segment().block(b.index));
     out.back().absent_tests = b.absent_tests;
-    if (b.within_ids) out.back().id_parts = id_parts;
+    out.back().id_parts = b.id_parts;
   }
 }
 

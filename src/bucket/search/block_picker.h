@@ -20,11 +20,10 @@ struct picked_object {
   struct block {
     std::uint32_t index = 0;
     std::uint32_t absent_tests = 0;
-    bool within_ids = false;
+    std::shared_ptr<const std::vector<std::string>> id_parts;
   };
   std::unique_ptr<opened_object> opened;  // null if no block is left
   std::vector<block> blocks;
-  std::shared_ptr<const std::vector<std::string>> id_parts;
   query_stats stats;  // of what was left out
 
   void append_refs(std::vector<block_ref>& out) const;

@@ -11,6 +11,7 @@
 #include "oklog/query/field_sample.h"
 #include "oklog/query/pattern_report.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/sightings.h"
 
 namespace oklog::node {
 
@@ -88,6 +89,7 @@ env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
       const pattern_report report{how.patterns.order, how.values_max, only_new, state};
       return to_json(report, all, covered, stats) + "\n";
     }
+    if (all.listed() != nullptr) return sightings_json(all, covered, stats, state) + "\n";
     if (all.calc() != nullptr) {
       return calc_json(all, covered, stats, how.values_max, how.over_time, state) + "\n";
     }

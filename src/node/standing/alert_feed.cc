@@ -163,6 +163,28 @@ found_matches read_values(const batch& records, const grouping& by) {
   return found;
 }
 
+// A line without the field still counts for its entries: no sighting may be lost.
+found_matches read_entries(const batch& records, const entry_list& list, const grouping* by) {
+  found_matches found;
+  std::optional<group_reader> reader;
+  if (by != nullptr) reader.emplace(*by);
+  std::vector<std::vector<std::string_view>> values(1);
+  std::vector<std::uint32_t> entries;
+  records.for_each([&](const record_view& r) {
+    const bool some = reader && split_groups(reader->read(origin_of(r), r.text), values) &&
+                      !values.front().empty();
+    if (reader && !some) ++found.without;
+    if (!some) values.front().assign(1, {});
+    list.find_all(r.text, entries);
+    for (const std::uint32_t entry : entries) {
+      for (const std::string_view value : values.front()) {
+        found.all.push_back({r.id, standing::encode_listed(list[entry], value), r.text});
+      }
+    }
+  });
+  return found;
+}
+
 std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
   std::vector<std::string> few(
       sentences.begin(),
@@ -176,12 +198,13 @@ std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
 }  // namespace
 
 alert_feed::alert_feed(env::environment env, std::string node, standing::alert_evaluator& evaluator,
-                       env::event& changed)
+                       env::event& changed, api::list_service* lists)
     : env_(env),
       node_(std::move(node)),
       client_(env),
       evaluator_(evaluator),
       changed_(changed),
+      lists_(lists),
       by_field_(!evaluator.rule().by.empty()),
       by_(grouping_by(evaluator.rule().by)),
       over_(ms_of(evaluator.rule().over)),
@@ -217,6 +240,10 @@ api::alert_status alert_feed::status_of(const standing::alert_key& about) const 
   } else {
     s.by = about.substr(1);
     s.count = evaluator_.count(s.by, now());
+    if (!evaluator_.rule().list.empty()) {
+      const standing::listed_value seen = standing::decode_listed(s.by);
+      s.by = seen.value.empty() ? seen.entry : seen.entry + ", " + seen.value;
+    }
   }
   return s;
 }
@@ -259,8 +286,17 @@ env::awaitable<void> alert_feed::follow() {
   }
 }
 
+env::awaitable<result<>> alert_feed::find_list() {
+  const std::string& name = evaluator_.rule().list;
+  if (name.empty() || list_) co_return result<>{};
+  if (lists_ == nullptr) co_return fail(errc::invalid, "this node cannot search for lists");
+  CO_TRY_LET(list_, co_await lists_->find(name, api::list_use::alert, std::nullopt));
+  co_return result<>{};
+}
+
 env::awaitable<result<>> alert_feed::follow_once() {
-  CO_TRY_LET(query q, standing::parse_question(evaluator_.rule().question));
+  CO_TRY(co_await find_list());
+  CO_TRY_LET(query q, standing::parse_question(evaluator_.rule().question, list_));
   q.from = ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, follow_from_)));
   q.from_given = true;
   q.labels = by_field_;
@@ -284,8 +320,11 @@ env::awaitable<result<>> alert_feed::follow_once() {
 env::awaitable<void> alert_feed::take(const batch& records) {
   const std::int64_t at = now();
   matches_ += records.records();
-  if (by_field_) {
-    const auto read = [&] { return read_values(records, by_); };
+  if (by_field_ || list_) {
+    const auto read = [&] {
+      return list_ ? read_entries(records, *list_, by_field_ ? &by_ : nullptr)
+                   : read_values(records, by_);
+    };
     const found_matches found = co_await env::offload(env_.loop, read);
     for (const found_match& m : found.all) evaluator_.add({m.id, m.value, m.text}, at);
     without_field_ += found.without;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/standing/alert_input.h"
+#include "oklog/api/list_api.h"
 #include "oklog/api/records_api.h"
 #include "oklog/env/event.h"
 #include "oklog/query/grouping.h"
@@ -17,9 +18,9 @@ namespace oklog::node {
 class alert_feed final : public alert_input {
  public:
   // `evaluator` and `changed` outlive it; `changed` is notified whenever the evaluator may have
-  // changed. `node`: the URL of a node's API.
+  // changed. `node`: the URL of a node's API. `lists` outlives it, too, unless it is null.
   alert_feed(env::environment env, std::string node, standing::alert_evaluator& evaluator,
-             env::event& changed);
+             env::event& changed, api::list_service* lists = nullptr);
 
   // Looks up the field's values of the last day, for a new rule about silence. Best effort.
   env::awaitable<void> prepare() override;
@@ -31,6 +32,7 @@ class alert_feed final : public alert_input {
   std::string trouble() const;
   duration behind() const;
   api::alert_status status_of(const standing::alert_key& about) const;
+  env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
   env::awaitable<void> take(const batch& records);
   void note_coverage(const coverage& covered);
@@ -45,6 +47,8 @@ class alert_feed final : public alert_input {
   http::client client_;
   standing::alert_evaluator& evaluator_;
   env::event& changed_;
+  api::list_service* lists_;
+  list_ptr list_;  // the rule's, once it is found
   const bool by_field_;
   const grouping by_;
   const std::int64_t over_;

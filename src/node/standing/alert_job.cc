@@ -33,6 +33,7 @@ class alert_job final : public standing_job {
         who_{std::move(name), how.page},
         own_api_(how.own_api),
         erasures_(how.erasures),
+        lists_(how.lists),
         journal_(journal),
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
@@ -63,6 +64,7 @@ class alert_job final : public standing_job {
   const alert_identity who_;
   const std::string own_api_;
   erasure_source* const erasures_;
+  api::list_service* lists_;
   state_journal& journal_;
   alert_gauges gauges_;
   std::optional<standing::alert_evaluator> counts_;
@@ -88,7 +90,7 @@ standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
 
 std::unique_ptr<alert_input> alert_job::make_feed() {
   if (shapes_) return std::make_unique<shape_feed>(env_, own_api_, *shapes_, changed_);
-  return std::make_unique<alert_feed>(env_, own_api_, counts_.value(), changed_);
+  return std::make_unique<alert_feed>(env_, own_api_, counts_.value(), changed_, lists_);
 }
 
 env::awaitable<void> alert_job::run() {

@@ -9,6 +9,7 @@
 #include "node/erased/erasure_source.h"
 #include "node/standing/standing_job.h"
 #include "oklog/api/alert_api.h"
+#include "oklog/api/list_api.h"
 #include "oklog/base/metrics.h"
 #include "oklog/env/env.h"
 
@@ -19,6 +20,7 @@ struct alert_setup {
   // The base URL of the page, for links in notifications.
   std::function<std::string()> page;
   erasure_source* erasures = nullptr;  // outlives the jobs; may be null
+  api::list_service* lists = nullptr;  // outlives the jobs; null: alerts cannot have lists
 };
 
 // `metrics` outlives the jobs.

@@ -33,6 +33,13 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
     n.field = rule.by;
     n.value = about.substr(1);
   }
+  const bool listed = n.problem.empty() && !rule.list.empty();
+  const standing::listed_value seen = standing::decode_listed(n.value);
+  if (listed) {
+    n.entry = seen.entry;
+    n.value = seen.value;
+    if (n.value.empty()) n.field.clear();
+  }
   n.count = record.count;
   n.lines = record.lines;
   n.missing = record.missing;
@@ -43,7 +50,8 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
     const bool dated = n.of_shapes && !record.held.empty();
     const standing::time_span shown =
         dated ? record.held.last() : standing::time_span{record.since - over, record.since + over};
-    n.link = standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
+    n.link = listed ? standing::page_link(who.page(), rule, seen, shown.begin, shown.end)
+                    : standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
   }
   // Stays the same when it is sent again after a crash, and when the alert is resolved.
   n.id = to_hex(xxh3_128(who.name + '\n' + about + '\n' + std::to_string(record.since)));
@@ -56,7 +64,8 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
   r.since = r.resolved = unix_ms(now);
   r.count = rule.of_shapes() ? 1 : rule.of_silence() ? 0 : rule.decisive();
   r.lines = {"This is a test: nothing has happened."};
-  output::notice n = notice_of(who, rule, rule.by.empty() ? "=" : "=test", r, true);
+  output::notice n =
+      notice_of(who, rule, rule.by.empty() && rule.list.empty() ? "=" : "=test", r, true);
   n.rule += " (test)";
   return n;
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "oklog/env/env.h"
+#include "oklog/standing/alert_rule.h"
 #include "oklog/store/placement.h"
 
 namespace oklog::node {
@@ -192,6 +193,13 @@ std::uint64_t weight_of(const document::title& of, const ulid& node) {
   return rendezvous_weight({xxh3_64(of.kind + "/" + of.name), 0}, format(node));
 }
 
+// An older node cannot read an alert with a list, and would only sit on it (rule K30).
+bool can_run_job(const cluster::member& m, const document::title& of, const document::edition& is) {
+  if (!can_run_jobs(m)) return false;
+  return cluster::keeps_up(cluster::abilities_of(m.data).reads, cluster::lists_format) ||
+         of.kind != "alert" || standing::list_of_alert(is.text).empty();
+}
+
 env::awaitable<void> pass_on(env::event& from, env::event& to) {
   bool stopped = false;
   while (!stopped) {
@@ -207,11 +215,12 @@ bool comes_before(const document::title& of, const ulid& a, const ulid& b) {
   return std::pair(weight_of(of, a), a) > std::pair(weight_of(of, b), b);
 }
 
-const cluster::member* who_runs(const document::title& of,
+const cluster::member* who_runs(const document::title& of, const document::edition& is,
                                 const std::vector<cluster::member>& all) {
   const cluster::member* first = nullptr;
   for (const cluster::member& m : all) {
-    if (can_run_jobs(m) && (first == nullptr || comes_before(of, m.id, first->id))) first = &m;
+    if (can_run_job(m, of, is) && (first == nullptr || comes_before(of, m.id, first->id)))
+      first = &m;
   }
   return first;
 }
@@ -267,7 +276,7 @@ void job_scheduler::find_wanted() {
   for (const auto& [kind, make] : kinds_) {
     for (const auto& [name, is] : documents_.shelf().all(kind)) {
       const document::title of{kind, name};
-      const cluster::member* const whose = who_runs(of, all);
+      const cluster::member* const whose = who_runs(of, *is, all);
       const bool ours = whose != nullptr && whose->id == members_.self().id;
       if (ours && !document::is_paused(is->text)) wanted_.emplace(of, *is);
     }
@@ -364,10 +373,15 @@ bool job_scheduler::is_yielded(const document::title& of) {
   return false;
 }
 
+bool job_scheduler::may_run(const cluster::member& m, const document::title& of) const {
+  const document::edition* const is = documents_.shelf().find(of);
+  return is == nullptr ? can_run_jobs(m) : can_run_job(m, of, *is);
+}
+
 // Whether every other node has stopped the job, or cannot be reached.
 bool job_scheduler::is_free(const document::title& of) const {
   return std::ranges::all_of(members_.others(), [&](const cluster::member& m) {
-    if (!can_run_jobs(m)) return true;
+    if (!may_run(m, of)) return true;
     const auto at = peers_.find(m.id);
     return at != peers_.end() && (at->second.failed || at->second.ended.contains(of));
   });
@@ -385,7 +399,7 @@ void job_scheduler::ask_peers() {
     if (p.asked || (p.failed && now - *p.failed < ask_peer_again)) continue;
     std::vector<document::title> which;
     for (const auto& [of, run] : runs_) {
-      if (!p.ended.contains(of) && wanted_.contains(of)) which.push_back(of);
+      if (!p.ended.contains(of) && wanted_.contains(of) && may_run(m, of)) which.push_back(of);
     }
     if (which.empty()) continue;
     p.asked = true;
@@ -411,15 +425,21 @@ env::awaitable<void> job_scheduler::ask_peer(ulid node, std::string api,
 env::awaitable<std::vector<document::title>> job_scheduler::hand_over(
     ulid taker, std::vector<document::title> which) {
   const boot_time now = env_.clock.boot();
+  // An older node is told that it may start such a job, or it would ask for ever. It then finds
+  // that it cannot read the rule, while the job goes on here.
+  std::set<document::title> kept;
+  const cluster::member* const to = members_.find(taker);
   for (const document::title& of : which) {
     const auto run = runs_.find(of);
-    if (!comes_before(of, taker, members_.self().id)) continue;
+    if (to != nullptr && can_run_jobs(*to) && !may_run(*to, of)) kept.insert(of);
+    if (kept.contains(of) || !comes_before(of, taker, members_.self().id)) continue;
     if (kinds_.contains(of.kind)) yielded_[of] = {taker, now};
     if (run != runs_.end()) run->second->stop();
   }
-  const auto runs = [this](const document::title& of) {
+  const auto runs = [this, &kept](const document::title& of) {
     const auto run = runs_.find(of);
-    return run != runs_.end() && run->second->begun() && !run->second->ended();
+    return !kept.contains(of) && run != runs_.end() && run->second->begun() &&
+           !run->second->ended();
   };
   while (std::any_of(which.begin(), which.end(), runs)) {
     const duration left = now + end_patience - env_.clock.boot();

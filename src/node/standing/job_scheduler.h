@@ -33,7 +33,8 @@ inline bool can_run_jobs(const cluster::member& m) {
 // Whether node `a` ranks before node `b` for this job.
 bool comes_before(const document::title& of, const ulid& a, const ulid& b);
 // The node that should run it; nullptr if none can.
-const cluster::member* who_runs(const document::title& of, const std::vector<cluster::member>& all);
+const cluster::member* who_runs(const document::title& of, const document::edition& is,
+                                const std::vector<cluster::member>& all);
 
 class job_runner;
 
@@ -79,6 +80,7 @@ class job_scheduler {
   bool is_yielded(const document::title& of);
   void ask_peers();
   env::awaitable<void> ask_peer(ulid node, std::string api, std::vector<document::title> which);
+  bool may_run(const cluster::member& m, const document::title& of) const;
   bool is_free(const document::title& of) const;
   duration rest() const;
 

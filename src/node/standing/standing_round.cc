@@ -60,7 +60,7 @@ api::standing_status standing_round::status_of(const document::title& of,
     if (one.answer) note(one.answer->standing);
   }
   const bool paused = document::is_paused(is.text);
-  const cluster::member* const whose = who_runs(of, members_.all());
+  const cluster::member* const whose = who_runs(of, is, members_.all());
   const std::string first = whose != nullptr ? format(whose->id) : "";
   std::stable_partition(told.begin(), told.end(), [&](const auto& s) { return s.node == first; });
   std::stable_partition(told.begin(), told.end(),
@@ -71,12 +71,13 @@ api::standing_status standing_round::status_of(const document::title& of,
   s.name = of.name;
   s.version = format(is.at);
   s.state = paused ? "paused" : "waiting";
-  if (!paused) s.error = who_is_to_run(of);
+  if (!paused) s.error = who_is_to_run(of, is);
   return s;
 }
 
-std::string standing_round::who_is_to_run(const document::title& of) const {
-  const cluster::member* const whose = who_runs(of, members_.all());
+std::string standing_round::who_is_to_run(const document::title& of,
+                                          const document::edition& is) const {
+  const cluster::member* const whose = who_runs(of, is, members_.all());
   if (whose == nullptr) return "no store that can run it is in service";
   for (const auto& one : answers_) {
     if (one.member.id == whose->id && !one.answer) {

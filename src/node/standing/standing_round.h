@@ -28,7 +28,7 @@ class standing_round final : public api::standing_service {
  private:
   env::awaitable<void> ask_all();
   api::standing_status status_of(const document::title& of, const document::edition& is) const;
-  std::string who_is_to_run(const document::title& of) const;
+  std::string who_is_to_run(const document::title& of, const document::edition& is) const;
 
   env::environment env_;
   const membership& members_;

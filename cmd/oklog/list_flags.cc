@@ -1,0 +1,62 @@
+#include "cmd/oklog/list_flags.h"
+
+#include "cmd/oklog/pattern_flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/refusal.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/query/list_file.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+
+void declare(flags& f, list_flags& l, const char* help) {
+  f.add("list", l.files, help);
+  f.add("list-column", l.column,
+        "the file of -list is CSV: take the column with this name, or this number if it has no "
+        "header");
+  f.add("list-exact", l.exact,
+        "find the lines of -list as grep -F -f does: in exactly that case, also inside words, with "
+        "no comments and no defanged forms");
+}
+
+std::optional<int> check(const flags& f, const list_flags& l) {
+  if (l.files.size() > 1) {
+    return f.wrong("list", "takes one file; to join several: -list <(cat a.txt b.txt)");
+  }
+  if (l.given() && f.typed("list-column") && l.column.empty()) {
+    return f.wrong("list-column", "needs the name or the number of a column");
+  }
+  for (const char* name : {"list-column", "list-exact"}) {
+    if (!l.given() && f.typed(name)) return f.wrong(name, "has no effect without -list");
+  }
+  return std::nullopt;
+}
+
+std::optional<int> read_list(const flags& f, const list_flags& l, env::filesystem& fs,
+                             list_ptr& into) {
+  const std::string& given = l.files.front();
+  const std::string name = given == "-" ? "standard input" : excerpt(given);
+  auto bytes = env::read_given_file(fs, given == "-" ? "/dev/stdin" : given, list_file_bytes_max);
+  if (!bytes) return f.wrong("list", bytes.error().what);
+  const list_format format{l.exact ? list_mode::exact : list_mode::words, l.column};
+  auto file = read_list_file(std::move(*bytes), format);
+  if (!file) return f.wrong("list", name + ": " + file.error().what);
+  for (const std::string& note : file->notes) {
+    (void)say(f.verb().c_str(), std::string(name).append(": ").append(note), exit_done);
+  }
+  auto list = api::named_list(std::move(file->text));
+  if (!list) return f.wrong("list", name + ": " + list.error().what);
+  into = std::move(*list);
+  return std::nullopt;
+}
+
+env::awaitable<result<>> hand_over_list(http::client by, std::string node, list_ptr list,
+                                        api::list_use use) {
+  const result<> sent = co_await api::send_list(by, node, list, use);
+  if (sent) co_return sent;
+  const errc code = sent.error().code;
+  if (code == errc::not_found) co_return fail(code, too_old_for("-list"));
+  co_return fail(code, "cannot send the list: " + with_place_for_token(sent.error().what));
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,215 @@
+#include "oklog/query/list_file.h"
+
+#include <algorithm>
+
+#include "oklog/base/ascii.h"
+#include "oklog/base/size_text.h"
+#include "oklog/base/text.h"
+#include "oklog/base/utf16.h"
+#include "oklog/query/terminal.h"
+#include "query/lists/list_column.h"
+#include "query/lists/refang.h"
+#include "query/lists/word_edges.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::size_t telling_bytes_min = 3;
+// What web pages and PDF files leave around a copied text: no-break and zero-width spaces, and the
+// byte order marks of files that were joined.
+constexpr std::string_view invisible_marks[] = {" ",        "\t",           "\r",
+                                                "\xc2\xa0", "\xe2\x80\x8b", "\xef\xbb\xbf"};
+
+std::string_view without_invisible_ends(std::string_view text) {
+  for (std::size_t before = text.npos; before != text.size();) {
+    before = text.size();
+    for (const std::string_view mark : invisible_marks) {
+      if (text.starts_with(mark)) text.remove_prefix(mark.size());
+      if (text.ends_with(mark)) text.remove_suffix(mark.size());
+    }
+  }
+  return text;
+}
+
+// A # in the middle of a word, as in a URL, begins no comment. Feeds for firewalls use ";".
+std::string_view without_list_comment(std::string_view line) {
+  if (line.starts_with('#') || line.starts_with(';') || line.starts_with("// ")) return {};
+  return line.substr(0, std::min({line.find(" #"), line.find("\t#"), line.find(" ; ")}));
+}
+
+// "10.0.0.0/8", "2001:db8::/32"
+bool looks_like_network(std::string_view entry) {
+  const std::string_view address = take_until(entry, '/');
+  const bool v4 = address.find_first_not_of("0123456789.") == address.npos;
+  const bool v6 = address.find_first_not_of("0123456789abcdef:") == address.npos;
+  return all_digits(entry) && entry.size() <= 3 &&
+         (v4 ? std::ranges::count(address, '.') == 3 : v6 && std::ranges::count(address, ':') >= 2);
+}
+
+// "*.evil.com" is ".evil.com", "evil.com." is "evil.com", and "1.2.3.4/32" is "1.2.3.4".
+std::string_view as_logs_write_it(std::string_view entry) {
+  if (entry.size() > 2 && entry.front() == '"' && entry.find('"', 1) == entry.size() - 1) {
+    entry = without_invisible_ends(entry.substr(1, entry.size() - 2));
+  }
+  if (entry.starts_with("*.")) entry.remove_prefix(1);
+  if (entry.ends_with('.') && looks_like_domain(entry.substr(0, entry.size() - 1))) {
+    entry.remove_suffix(1);
+  }
+  const bool one_address = entry.ends_with(entry.find(':') == entry.npos ? "/32" : "/128");
+  return one_address && looks_like_network(entry) ? entry.substr(0, entry.find('/')) : entry;
+}
+
+// How often something was met, and where first.
+class list_remark {
+ public:
+  void add(std::size_t line, std::string_view text) {
+    if (count_++ > 0) return;
+    first_ = "line " + std::to_string(line) + (text.empty() ? "" : ": " + excerpt(text, 60));
+  }
+  void say(const char* what, std::vector<std::string>& notes) const {
+    if (count_ == 0) return;
+    notes.push_back(what + (": " + with_commas(count_)) + (count_ > 1 ? " (first in " : " (") +
+                    first_ + ")");
+  }
+
+ private:
+  std::size_t count_ = 0;
+  std::string first_;
+};
+
+class list_gatherer {
+ public:
+  explicit list_gatherer(const list_format& format) : format_(format) {}
+
+  result<> take(std::string_view written, std::size_t line) {
+    const bool cell = !format_.column.empty();
+    if (format_.mode == list_mode::exact) {
+      if (written.empty()) empty_.add(line, {});
+      return written.empty() ? result<>() : keep(written, line);
+    }
+    written = without_invisible_ends(written);
+    if (!cell) written = without_invisible_ends(without_list_comment(written));
+    if (written.empty()) {
+      if (cell) empty_.add(line, {});
+      return {};
+    }
+    const std::string folded = fold_ascii(written);
+    const std::string plain = refanged(folded);
+    const std::string_view entry = as_logs_write_it(plain);
+    const auto tells = [](char c) { return is_alphanumeric(c) || (c & 0x80) != 0; };
+    if (std::ranges::none_of(entry, tells)) {
+      wordless_.add(line, written);
+      return {};
+    }
+    if (entry != folded) rewritten_.add(line, written);
+    if (looks_like_network(entry)) networks_.add(line, written);
+    if (!cell && entry.find_first_of(",;\t") != entry.npos) rows_.add(line, written);
+    if (entry.starts_with("0.0.0.0 ") || entry.starts_with("127.0.0.1 ")) hosts_.add(line, written);
+    return keep(entry, line);
+  }
+
+  result<list_file> finish() const {
+    std::vector<std::string_view> entries = split(kept_, '\n');
+    entries.pop_back();
+    const std::size_t read = entries.size();
+    std::sort(entries.begin(), entries.end());
+    entries.erase(std::unique(entries.begin(), entries.end()), entries.end());
+    if (entries.empty()) return fail(errc::invalid, "the list has no entries");
+    list_file file{list_text(format_.mode, entries), entries.size(), {}};
+    if (file.entries > list_entries_max || file.text.size() > list_bytes_max) {
+      return fail(errc::invalid, "the list has " + with_commas(file.entries) + " entries in " +
+                                     bytes_text(file.text.size()) + ", but may have " +
+                                     with_commas(list_entries_max) +
+                                     " in 16 MiB: split it, and search for each part");
+    }
+    if (read > file.entries) {
+      file.notes.push_back("repeated entries, searched once: " + with_commas(read - file.entries));
+    }
+    rewritten_.say("defanged or decorated entries, searched in their plain form", file.notes);
+    empty_.say(format_.column.empty() ? "empty lines, left out" : "empty cells, left out",
+               file.notes);
+    wordless_.say("entries without a letter or digit, left out", file.notes);
+    short_.say("entries of one or two characters, which may match many lines", file.notes);
+    networks_.say("networks, searched as text: addresses in them are NOT found", file.notes);
+    rows_.say("lines that look like CSV, searched whole; -list-column picks a column", file.notes);
+    hosts_.say("lines of a hosts file, searched whole; cut out the names first", file.notes);
+    return file;
+  }
+
+ private:
+  result<> keep(std::string_view entry, std::size_t line) {
+    if (entry.size() > list_entry_bytes_max) {
+      return fail(errc::invalid, "line " + std::to_string(line) + " has " +
+                                     with_commas(entry.size()) + " bytes, but an entry may have " +
+                                     with_commas(list_entry_bytes_max) + ": shorten it");
+    }
+    if (++lines_ > 10 * list_entries_max) {
+      return fail(errc::invalid, "the list has more than " + with_commas(lines_ - 1) +
+                                     " lines: remove repeats with sort -u, or split it");
+    }
+    if (entry.size() < telling_bytes_min) short_.add(line, entry);
+    kept_.append(entry) += '\n';
+    return {};
+  }
+
+  const list_format& format_;
+  std::string kept_;  // the entries, each with a line feed
+  std::size_t lines_ = 0;
+  list_remark rewritten_, empty_, wordless_, short_, networks_, rows_, hosts_;
+};
+
+// Some programs write UTF-16 without its mark. Then every second byte of ASCII is zero.
+std::string with_utf16_mark(std::string bytes) {
+  if (bytes.size() < 4 || bytes.size() % 2 != 0) return bytes;
+  const auto zero = [&bytes](std::size_t at) { return bytes[at] == '\0'; };
+  if (!zero(0) && zero(1) && !zero(2) && zero(3)) bytes.insert(0, utf16_little_mark);
+  if (zero(0) && !zero(1) && zero(2) && !zero(3)) bytes.insert(0, utf16_big_mark);
+  return bytes;
+}
+
+result<> check_list_is_text(std::string_view text, const list_format& format) {
+  if (text.starts_with("PK\x03\x04") || text.starts_with("\xd0\xcf\x11\xe0")) {
+    return fail(errc::invalid, "this is a workbook or a zip file: save it as CSV, or unpack it");
+  }
+  if (text.find('\0') != text.npos) {
+    return fail(errc::invalid, "this is not a text file; if it is compressed, unpack it first");
+  }
+  const std::string_view begin = trim_left(text);
+  const bool json = begin.starts_with("{\"") || begin.starts_with("[\"") ||
+                    begin.starts_with("[{") || trim(begin.substr(0, begin.find('\n'))) == "{" ||
+                    trim(begin.substr(0, begin.find('\n'))) == "[";
+  if (json && format.mode == list_mode::words) {
+    return fail(errc::invalid,
+                "this looks like JSON: write one entry in each line, for example with jq -r");
+  }
+  return {};
+}
+
+}  // namespace
+
+result<list_file> read_list_file(std::string bytes, const list_format& format) {
+  std::string text = saved_text(with_utf16_mark(std::move(bytes)));
+  TRY(check_list_is_text(text, format));
+  // Spreadsheets on a Mac may end lines with CR alone.
+  if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
+  const bool latin1 = format.mode == list_mode::words && !valid_utf8(text);
+  if (latin1) text = from_latin1(text);
+  list_gatherer all(format);
+  if (format.column.empty()) {
+    std::string_view rest = text;
+    for (std::size_t line = 1; !rest.empty(); ++line) {
+      std::string_view written = take_until(rest, '\n');
+      if (written.ends_with('\r')) written.remove_suffix(1);
+      TRY(all.take(written, line));
+    }
+  } else {
+    TRY(read_list_column(text, format.column, [&all](std::string_view cell, std::size_t line) {
+      return all.take(cell, line);
+    }));
+  }
+  TRY_LET(list_file file, all.finish());
+  if (latin1) file.notes.emplace_back("the file is not UTF-8, and was read as Windows-1252");
+  return file;
+}
+
+}  // namespace oklog

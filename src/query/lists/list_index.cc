@@ -1,0 +1,189 @@
+#include "query/lists/list_index.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstring>
+
+#include "oklog/base/ascii.h"
+#include "query/lists/word_edges.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::uint32_t no_entry = ~std::uint32_t{0};
+constexpr std::size_t slot_bytes = 4;
+// The filter has each entry's longest prefix of one of these sizes.
+constexpr std::array<std::size_t, 8> prefix_sizes{4, 5, 6, 8, 11, 16, 24, 32};
+
+// Capitals hash like small letters. So do some other pairs of bytes, which only costs a lookup.
+template <class Word>
+Word load_caseless(const char* at) {
+  Word word;
+  std::memcpy(&word, at, sizeof word);
+  return word | static_cast<Word>(0x2020202020202020ULL);
+}
+
+// Of its first and last bytes. REQUIRES: not empty.
+std::uint64_t prefix_hash(std::string_view prefix) {
+  const char* const end = prefix.data() + prefix.size();
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+  if (prefix.size() >= 8) {
+    first = load_caseless<std::uint64_t>(prefix.data());
+    last = load_caseless<std::uint64_t>(end - 8);
+  } else if (prefix.size() >= 4) {
+    first = load_caseless<std::uint32_t>(prefix.data());
+    last = load_caseless<std::uint32_t>(end - 4);
+  } else {
+    for (const char& c : prefix) first = first << 8 | load_caseless<std::uint8_t>(&c);
+  }
+  const std::uint64_t half = (first + prefix.size()) * 0x9e3779b97f4a7c15ULL;
+  const std::uint64_t both = (std::rotl(half, 32) ^ last) * 0xd6e8feb86659fd93ULL;
+  return (both ^ both >> 32) * 0x9e3779b97f4a7c15ULL;
+}
+
+// The bits that a hash sets in its word of the filter.
+std::uint64_t filter_bits(std::uint64_t hash) {
+  const auto bit = [hash](unsigned from) { return std::uint64_t{1} << (hash >> from & 63); };
+  return bit(24) | bit(30) | bit(36);
+}
+
+unsigned log2_within(std::size_t wanted, unsigned least, unsigned most) {
+  return std::clamp(static_cast<unsigned>(std::bit_width(wanted)), least, most);
+}
+
+}  // namespace
+
+void sort_numbers(std::vector<std::uint32_t>& numbers) {
+  std::sort(numbers.begin(), numbers.end());
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+}
+
+list_index::list_index(const entry_list& list)
+    : list_(list),
+      words_(list.mode() == list_mode::words),
+      slot_shift_(32 - log2_within(list.size() * 16, 12, 19)),
+      filter_shift_(64 - log2_within(list.size() / 4, 8, 18)),
+      lengths_(std::size_t{1} << (32 - slot_shift_)),
+      filter_(std::size_t{1} << (64 - filter_shift_)),
+      shorter_(list.size(), no_entry) {
+  for (std::uint32_t i = 0; i < list.size(); ++i) {
+    add(list[i]);
+    // Sorted: whatever begins this entry is the one before, or begins that one.
+    std::uint32_t other = i == 0 ? no_entry : i - 1;
+    while (other != no_entry && !list[i].starts_with(list[other])) other = shorter_[other];
+    shorter_[i] = other;
+  }
+}
+
+void list_index::add(std::string_view entry) {
+  with_punctuation_ = with_punctuation_ || !is_alphanumeric(entry.front());
+  if (entry.size() < slot_bytes) {
+    short_[load_caseless<std::uint8_t>(entry.data())] |=
+        static_cast<std::uint8_t>(1U << entry.size());
+  } else {
+    std::size_t longest = prefix_sizes.size() - 1;
+    while (prefix_sizes[longest] > entry.size()) --longest;
+    lengths_[slot_of(entry.data())] |= static_cast<std::uint8_t>(1U << longest);
+    entry = entry.substr(0, prefix_sizes[longest]);
+  }
+  const std::uint64_t hash = prefix_hash(entry);
+  filter_[hash >> filter_shift_] |= filter_bits(hash);
+}
+
+inline std::size_t list_index::slot_of(const char* four_bytes) const {
+  return load_caseless<std::uint32_t>(four_bytes) * 0x9e3779b1U >> slot_shift_;
+}
+
+// Has no branch that depends on the table, so that the loads overlap.
+inline std::uint64_t list_index::pass_table(const char* chunk, std::uint64_t starts) const {
+  const bool any_short = list_.shortest() < slot_bytes;
+  std::uint64_t passed = 0;
+  for (; starts != 0; starts &= starts - 1) {
+    const int at = std::countr_zero(starts);
+    unsigned lengths = lengths_[slot_of(chunk + at)];
+    if (any_short) lengths |= short_[load_caseless<std::uint8_t>(chunk + at)];
+    passed |= std::uint64_t{lengths != 0} << at;
+  }
+  return passed;
+}
+
+inline bool list_index::has_prefix(std::string_view prefix) const {
+  const std::uint64_t hash = prefix_hash(prefix);
+  const std::uint64_t bits = filter_bits(hash);
+  return (filter_[hash >> filter_shift_] & bits) == bits;
+}
+
+inline bool list_index::pass_filter(std::string_view rest) const {
+  const auto has = [&](std::size_t size) {
+    return size <= rest.size() && has_prefix({rest.data(), size});
+  };
+  for (unsigned n = short_[load_caseless<std::uint8_t>(rest.data())]; n != 0; n &= n - 1) {
+    if (has(static_cast<std::size_t>(std::countr_zero(n)))) return true;
+  }
+  if (rest.size() < slot_bytes) return false;
+  for (unsigned n = lengths_[slot_of(rest.data())]; n != 0; n &= n - 1) {
+    if (has(prefix_sizes[static_cast<std::size_t>(std::countr_zero(n))])) return true;
+  }
+  return false;
+}
+
+std::size_t list_index::common_size(std::string_view entry, std::string_view rest) const {
+  const std::size_t most = std::min(entry.size(), rest.size());
+  std::size_t n = 0;
+  while (n < most && entry[n] == (words_ ? fold_ascii(rest[n]) : rest[n])) ++n;
+  return n;
+}
+
+// Every entry that begins the rest of the text also begins the last entry that sorts before it.
+bool list_index::look_up(std::string_view text, std::size_t at,
+                         std::vector<std::uint32_t>* all) const {
+  const std::string_view rest = text.substr(at);
+  const auto byte = [](char c) { return static_cast<unsigned char>(c); };
+  std::uint32_t last = no_entry;
+  std::size_t common = 0;  // of that one and the rest
+  for (std::size_t low = 0, high = list_.size(); low < high;) {
+    const std::size_t middle = (low + high) / 2;
+    const std::string_view entry = list_[middle];
+    const std::size_t n = common_size(entry, rest);
+    if (n == entry.size() ||
+        (n < rest.size() && byte(entry[n]) < byte(words_ ? fold_ascii(rest[n]) : rest[n]))) {
+      last = static_cast<std::uint32_t>(middle);
+      common = n;
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  for (std::uint32_t i = last; i != no_entry; i = shorter_[i]) {
+    if (list_[i].size() > common || (words_ && !stands_by_itself(text, at, list_[i]))) continue;
+    if (all == nullptr) return true;
+    // A long line may repeat its entries many times.
+    if (all->size() >= 2 * list_.size() + edge_chunk_bytes) sort_numbers(*all);
+    all->push_back(i);
+  }
+  return false;
+}
+
+std::size_t list_index::search(std::string_view text, std::vector<std::uint32_t>* all) const {
+  word_starts edges(text, with_punctuation_);
+  std::array<char, edge_chunk_bytes + slot_bytes> padded;
+  for (std::size_t begin = 0; begin < text.size(); begin += edge_chunk_bytes) {
+    const char* chunk = text.data() + begin;
+    const std::size_t left = text.size() - begin;
+    if (left < padded.size()) {
+      padded.fill('\0');
+      std::memcpy(padded.data(), chunk, left);
+      chunk = padded.data();
+    }
+    std::uint64_t starts = words_ ? edges.next(chunk, begin) : ~std::uint64_t{0};
+    if (left < edge_chunk_bytes) starts &= (std::uint64_t{1} << left) - 1;
+    for (starts = pass_table(chunk, starts); starts != 0; starts &= starts - 1) {
+      const std::size_t at = begin + static_cast<std::size_t>(std::countr_zero(starts));
+      if (pass_filter({text.data() + at, text.size() - at}) && look_up(text, at, all)) return at;
+    }
+  }
+  return text.npos;
+}
+
+}  // namespace oklog

@@ -1,0 +1,53 @@
+// Finds the entries of a list in a text, in a time that hardly depends on their number. Immutable
+// and thread-safe.
+//
+// Each position at which an entry may begin passes three steps. A table, indexed by a hash of four
+// bytes, says which lengths the entries with that beginning have. A Bloom filter is asked for the
+// text's prefixes of those lengths. What is left is looked up in the sorted entries.
+//
+// An automaton would need a state for nearly every byte of the list, and would miss the cache at
+// each byte of the text. This takes about 20 bytes for an entry.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "oklog/query/entry_list.h"
+
+namespace oklog {
+
+// Sorts, and removes repeats.
+void sort_numbers(std::vector<std::uint32_t>& numbers);
+
+class list_index {
+ public:
+  // `list` outlives it.
+  explicit list_index(const entry_list& list);
+
+  // Without `all`: where the first entry begins, or npos. With it: appends the numbers of all
+  // entries that occur, in any order and possibly repeated.
+  std::size_t search(std::string_view text, std::vector<std::uint32_t>* all) const;
+
+ private:
+  void add(std::string_view entry);
+  std::size_t slot_of(const char* four_bytes) const;
+  std::uint64_t pass_table(const char* chunk, std::uint64_t starts) const;
+  bool pass_filter(std::string_view rest) const;
+  bool has_prefix(std::string_view prefix) const;
+  bool look_up(std::string_view text, std::size_t at, std::vector<std::uint32_t>* all) const;
+  std::size_t common_size(std::string_view entry, std::string_view rest) const;
+
+  const entry_list& list_;
+  const bool words_;
+  bool with_punctuation_ = false;  // some entry begins with neither a letter nor a digit
+  unsigned slot_shift_;
+  unsigned filter_shift_;
+  std::vector<std::uint8_t> lengths_;      // by slot: a bit for each of the prefix sizes
+  std::array<std::uint8_t, 256> short_{};  // by first byte: bit n for an entry of n < 4 bytes
+  std::vector<std::uint64_t> filter_;
+  std::vector<std::uint32_t> shorter_;  // for each entry: the longest other one that begins it
+};
+
+}  // namespace oklog
