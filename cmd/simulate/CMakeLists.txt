@@ -42,9 +42,14 @@ else()
            COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 100 --minutes 3)
   add_test(NAME cluster.bucket.more
            COMMAND simulate cluster --no-progress --jobs 2 --seed 7000101 --count 900 --minutes 20)
-  set_tests_properties(cluster.bucket cluster.bucket.more PROPERTIES PROCESSORS 4 COST 100 TIMEOUT 1500
-                       FAIL_REGULAR_EXPRESSION "never happened")
-  set_tests_properties(cluster.bucket.more PROPERTIES COST 600 LABELS long)
+  # From this one on lines are erased.
+  add_test(NAME cluster.erasure
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000001 --count 100 --minutes 3)
+  add_test(NAME cluster.erasure.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000101 --count 900 --minutes 20)
+  set_tests_properties(cluster.bucket cluster.bucket.more cluster.erasure cluster.erasure.more
+                       PROPERTIES PROCESSORS 4 COST 100 TIMEOUT 1500 FAIL_REGULAR_EXPRESSION "never happened")
+  set_tests_properties(cluster.bucket.more cluster.erasure.more PROPERTIES COST 600 LABELS long)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")

@@ -38,6 +38,33 @@ constexpr std::pair<const char*, std::uint64_t keeping_figures::*> keeping_count
     {"answers with lines from the bucket", &keeping_figures::searched},
     {"clusters adopted", &keeping_figures::adoptions}};
 
+using history::erasing_figures;
+
+constexpr std::pair<const char*, std::uint64_t erasing_figures::*> erasing_counters[] = {
+    {"histories with erasures", &erasing_figures::histories},
+    {"erasures confirmed", &erasing_figures::confirmed},
+    {"erasures whose command failed", &erasing_figures::failed},
+    {"erasures whose question excludes", &erasing_figures::excluding},
+    {"erasures that could not search everything", &erasing_figures::partial},
+    {"records erased", &erasing_figures::listed},
+    {"records erased that came late", &erasing_figures::late},
+    {"records erased that were sent again", &erasing_figures::repeated},
+    {"records erased that a backup brought back", &erasing_figures::restored},
+    {"records erased that the bucket had", &erasing_figures::in_bucket},
+    {"disks of which a receipt said gone", &erasing_figures::said_gone},
+    {"disks of which a receipt said not yet", &erasing_figures::said_left}};
+
+// `expected`: the tests fail if one of them is zero.
+template <class Counters, class Figures>
+void print_figures(const Counters& all, const Figures& figures, bool expected) {
+  if (figures.histories == 0) return;
+  for (const auto& [what, counter] : all) {
+    const std::uint64_t times = figures.*counter;
+    const char* const never = times == 0 && expected ? " (never happened)" : "";
+    std::printf("  %s: %" PRIu64 "%s\n", what, times, never);
+  }
+}
+
 }  // namespace
 
 void totals::add(const outcome& o) {
@@ -60,6 +87,8 @@ void totals::add(const totals& other) {
   for (const auto counter : counters) sum.*counter += other.sum.*counter;
   for (const auto& [what, counter] : keeping_counters)
     sum.keeping.*counter += other.sum.keeping.*counter;
+  for (const auto& [what, counter] : erasing_counters)
+    sum.erasing.*counter += other.sum.erasing.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -69,6 +98,7 @@ std::string totals::line() const {
       << sum.simulated.count() << ' ' << sum.until_quiet.count();
   for (const auto counter : counters) out << ' ' << sum.*counter;
   for (const auto& [what, counter] : keeping_counters) out << ' ' << sum.keeping.*counter;
+  for (const auto& [what, counter] : erasing_counters) out << ' ' << sum.erasing.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -87,6 +117,7 @@ bool totals::read(const std::string& line) {
   sum.until_quiet = duration(quiet);
   for (const auto counter : counters) in >> sum.*counter;
   for (const auto& [what, counter] : keeping_counters) in >> sum.keeping.*counter;
+  for (const auto& [what, counter] : erasing_counters) in >> sum.erasing.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -127,11 +158,8 @@ void totals::print(double real) const {
   if (s.column_histories > 0) {
     std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
   }
-  for (const auto& [what, counter] : keeping_counters) {
-    const std::uint64_t times = s.keeping.*counter;
-    const char* const never = times == 0 ? " (never happened)" : "";
-    if (s.keeping.histories > 0) std::printf("  %s: %" PRIu64 "%s\n", what, times, never);
-  }
+  print_figures(keeping_counters, s.keeping, s.erasing.histories == 0);
+  print_figures(erasing_counters, s.erasing, true);
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  refused by disks, and told: %" PRIu64 "\n  faults:",
               s.full, s.degraded, s.partial, s.none, s.streams, s.refusals);

@@ -216,6 +216,7 @@ std::string agents::some_lines(machine& m, prng& random, bool owed) {
       text += load::word(random.next()) + " ";
     const std::uint64_t line = book_.add(0, plan_.topics ? "t0" : "default", text + ".");
     book_.sent(line, by_agent, 0);
+    book_.label(line, m.host->name());
     if (owed) lines_.push_back(line);
     if (owed && is_followed(m)) m.written.push_back({line, unix_ms(m.host->env().clock.now())});
     bytes += book_[line].text + "\n";

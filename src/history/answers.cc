@@ -70,7 +70,25 @@ std::int64_t answer_claim::owes_from_ms(const sent_line& line) const {
 
 bool question::wants(const sent_line& line) const {
   if (!topic.empty() && line.topic != topic) return false;
-  return needle.empty() || line.text.find(needle) != std::string::npos;
+  if (!host.empty() && line.host != host) return false;
+  if (!without.empty() && line.text.find(without) != std::string::npos) return false;
+  return needle.empty() || (line.text.find(needle) != std::string::npos) != inverted;
+}
+
+std::string question::choice() const {
+  std::string p;
+  if (!topic.empty()) p += "&topic=" + topic;
+  if (!host.empty()) p += "&where=host%3D" + host;
+  if (!without.empty()) p += "&not=" + without;
+  if (inverted) p += "&invert=1";
+  if (!field.empty()) return p + "&where=" + field + "%3D" + needle;
+  return needle.empty() ? p : p + "&q=" + needle;
+}
+
+bool answer_claim::must_hide(const sent_line::record& r, duration asked) const {
+  return std::ranges::any_of(r.erased, [&](const auto& by) {
+    return by.second < asked && (coverage == claim::complete || knew.contains(by.first));
+  });
 }
 
 result<std::vector<answer_line>> read_lines(std::string_view body) {
@@ -106,6 +124,20 @@ result<> check_sound(const question& q, const std::vector<answer_line>& lines, l
   return {};
 }
 
+result<> check_hidden(const answer_claim& says, duration asked,
+                      const std::vector<answer_line>& lines, const ledger& book) {
+  for (const answer_line& l : lines) {
+    TRY_LET(const std::uint64_t number, book.identify(l.text));
+    for (const sent_line::record& r : book[number].records) {
+      if (r.id != l.id || !says.must_hide(r, asked)) continue;
+      return wrong("E5: it has " + format(r.id) + " of " + shown(book[number]) + ", erased by " +
+                   format(r.erased.begin()->first) + " at " +
+                   format_duration(r.erased.begin()->second));
+    }
+  }
+  return {};
+}
+
 result<> check_complete(const question& q, const answer_claim& says, duration asked,
                         const std::vector<answer_line>& lines, const ledger& book) {
   if (says.coverage != claim::complete) return {};
@@ -123,10 +155,10 @@ result<> check_complete(const question& q, const answer_claim& says, duration as
     if (!q.wants(line)) continue;
     const wanted_records w = wanted(q, says, asked, line);
     for (const ulid& id : w.committed) {
-      if (given.contains(id) || beyond(id)) continue;
+      if (given.contains(id) || beyond(id) || book.may_be_erased(line, id)) continue;
       return wrong("an answer that says it is complete lacks " + format(id) + " of " + shown(line));
     }
-    if (times[n] > 0 || !surely_in_range(q, says, line)) continue;
+    if (times[n] > 0 || !surely_in_range(q, says, line) || book.may_be_erased(line)) continue;
     const bool was_owed = line.given_up && std::max(line.kept_since, line.heard_since) <= asked;
     if (was_owed && !says.gives_up && !cut) {
       return wrong("an answer lacks " + shown(line) +
@@ -149,14 +181,20 @@ result<> check_count(const question& q, const answer_claim& says, duration asked
   for (std::uint64_t n = 0; n < book.size(); ++n) {
     const sent_line& line = book[n];
     if (!q.wants(line)) continue;
+    const auto hidden = [&](const sent_line::record& r) {
+      return r.id >= q.from && r.id <= q.to && says.must_hide(r, asked);
+    };
+    const auto stays = [&](const ulid& id) { return !book.may_be_erased(line, id); };
     most += most_in_range(q, line);
-    std::uint64_t surely = wanted(q, says, asked, line).committed.size();
+    most -= static_cast<std::uint64_t>(std::ranges::count_if(line.records, hidden));
+    const wanted_records w = wanted(q, says, asked, line);
+    auto surely = static_cast<std::uint64_t>(std::ranges::count_if(w.committed, stays));
     if (surely == 0 && book.answers_owe(n, asked) && surely_in_range(q, says, line)) surely = 1;
     least += surely;
   }
   if (count > most) {
     return wrong("counted " + std::to_string(count) + " records, and only " + std::to_string(most) +
-                 " were sent");
+                 " were sent and not erased");
   }
   if (says.coverage == claim::complete && count < least) {
     return wrong("an answer that says it is complete counts " + std::to_string(count) +
@@ -177,6 +215,7 @@ bool parted(const sent_line& a, const sent_line& b) {
 
 result<> check_context(const answer_claim& says, duration asked, std::uint64_t number,
                        const std::vector<answer_line>& lines, const ledger& book) {
+  TRY(check_hidden(says, asked, lines, book));
   const std::uint64_t batch = book[number].batch;
   std::set<std::uint64_t> shown_lines;
   for (const answer_line& l : lines) {

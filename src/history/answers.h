@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,10 +20,16 @@ struct question {
   ulid to = ulid_max;
   bool descending = false;
   std::uint64_t limit = ~0ULL;
-  std::string topic;   // empty: any
-  std::string needle;  // empty: everything
-  std::string field;   // not empty: the needle is asked for as the value of this field
+  std::string topic;      // empty: any
+  std::string needle;     // empty: everything
+  std::string field;      // not empty: the needle is asked for as the value of this field
+  std::string host;       // empty: any
+  std::string without;    // lines with this text are left out
+  bool inverted = false;  // lines without the needle
   bool wants(const sent_line& line) const;
+  bool excludes() const { return inverted || !without.empty(); }
+  // The parameters of a request that choose lines, without the range. Each begins with '&'.
+  std::string choice() const;
 };
 
 // What the answer says of itself.
@@ -33,7 +40,10 @@ struct answer_claim {
   bool gives_up = false;      // names what was given up by hand
   // Topics that the answer owes from an earlier time on, since their lines must still be kept.
   std::map<std::string, std::int64_t> kept_from_ms = {};
+  // Erasures that the node knew when it was asked. Others bind only an answer that is complete.
+  std::set<ulid> knew = {};
   std::int64_t owes_from_ms(const sent_line& line) const;
+  bool must_hide(const sent_line::record& r, duration asked) const;
 };
 
 struct answer_line {
@@ -47,6 +57,9 @@ result<std::vector<answer_line>> read_lines(std::string_view body);
 // Whatever it covers: sorted, each record once, none that was never sent. What it shows is entered
 // in the ledger.
 result<> check_sound(const question& q, const std::vector<answer_line>& lines, ledger& book);
+// Rule E5: it has no erased record.
+result<> check_hidden(const answer_claim& says, duration asked,
+                      const std::vector<answer_line>& lines, const ledger& book);
 // Where it claims to be complete: everything is there that was promised when it was asked.
 result<> check_complete(const question& q, const answer_claim& says, duration asked,
                         const std::vector<answer_line>& lines, const ledger& book);

@@ -244,7 +244,8 @@ void bucket_judge::check_object_deletion(std::size_t node, const std::string& ke
   for (const file_record& r : at->second.content.records) {
     // The object that took its place may have been lost since.
     const auto replaces = [&](const object* o) { return o != &at->second && o->listed; };
-    if (may_expire(r) || std::ranges::any_of(objects_with(r.id), replaces)) continue;
+    if (may_expire(r) || book_.may_be_erased(r.id)) continue;
+    if (std::ranges::any_of(objects_with(r.id), replaces)) continue;
     wrong_("B9, B10: " + text_of(node) + " deletes " + key + ", and with it " + format(r.id) +
            " of " + r.topic + ", which is not past its time and in no other object");
     return;
@@ -261,7 +262,7 @@ void bucket_judge::check_list_deletion(std::size_t node, const std::string& key)
       return other.first != key && other.second.find(e.object.name) != nullptr;
     };
     const auto may_go = [&](const file_record& r) {
-      return may_expire(r) || has_elsewhere(r.id, &named->second);
+      return may_expire(r) || book_.may_be_erased(r.id) || has_elsewhere(r.id, &named->second);
     };
     if (std::ranges::any_of(lists_, names_it)) continue;
     if (std::ranges::all_of(named->second.content.records, may_go)) continue;
@@ -330,6 +331,10 @@ void bucket_judge::accept_losses() {
       if (!has(r.id)) book_.give_up(r.id);
     }
   }
+}
+
+bool bucket_judge::is_neighbours(const std::string& key) {
+  return key.starts_with(neighbour_prefix);
 }
 
 void bucket_judge::add_neighbour() {

@@ -54,6 +54,7 @@ class bucket_judge {
 
   // Another cluster with the same prefix gets a copy of all objects, once there are some.
   void add_neighbour();
+  static bool is_neighbours(const std::string& key);
   // The id of the cluster of that node, by its disk; empty: it has none.
   std::string cluster_of(std::size_t node) const;
   // When the youngest id of a cluster that some node has was drawn.

@@ -13,6 +13,9 @@ namespace oklog::history {
 
 namespace {
 
+// A merge of a process that is paused, on a slow disk.
+constexpr duration longest_job = std::chrono::seconds(25);
+
 wall_time end_of(std::uint64_t window) {
   return from_unix_ms(static_cast<std::int64_t>((window + 1) * window_ms));
 }
@@ -29,17 +32,22 @@ std::string id_of(sim::disk& d, const std::string& dir) {
 }
 
 disk_judge::disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book,
-                       keep_times& times, bucket_judge& objects, keeping_figures& figures,
-                       std::function<void(std::string)> wrong)
+                       keep_times& times, bucket_judge& objects, erasure_judge& erasures,
+                       keeping_figures& figures, std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
       plan_(p),
       book_(book),
       times_(times),
       objects_(objects),
+      erasures_(erasures),
       figures_(figures),
       wrong_(std::move(wrong)) {
   objects.on_first_write = [this](std::size_t i) { check_all_are_able(i, "writes to the bucket"); };
+  erasures.on_first = [this](std::size_t i) { check_all_are_able(i, "erases"); };
+  erasures.on_write = [this](std::size_t i, const std::string& name) {
+    check_directory_uses(i, name, "erasure");
+  };
 }
 
 void disk_judge::watch(std::size_t i) {
@@ -79,6 +87,29 @@ void disk_judge::check_directory_uses(std::size_t i, const std::string& name,
          ", and older versions may open it");
 }
 
+// Rule E6. Work that began before the store knew the erasure may end a little later.
+void disk_judge::check_new_file(std::size_t i, const std::string& name) {
+  const holdings& h = holdings_[i];
+  const auto published = h.published.find(name);
+  if (!plan_.erases || published == h.published.end()) return;
+  const duration begun = published->second - longest_job;
+  const std::set<ulid> knew = erasures_.known_to(i, begun);
+  for (const ulid& id : h.files.at(name).records) {
+    if (!erasures_.first_listed_by(id, knew)) continue;
+    wrong_("E6: " + text_of(i) + " writes " + name + " with the erased " + format(id));
+    return;
+  }
+}
+
+std::map<std::string, std::string> disk_judge::sound_files(std::size_t i) {
+  std::map<std::string, std::string> files;
+  for (const auto& [name, file] : refresh(i).files) {
+    if (flipped_.contains({i, name})) continue;
+    files[name] = *nodes_.host(i).stored().synced_contents(store_dir + "/" + name);
+  }
+  return files;
+}
+
 disk_judge::holdings& disk_judge::refresh(std::size_t i) {
   holdings& h = holdings_[i];
   sim::disk& d = nodes_.host(i).stored();
@@ -107,12 +138,14 @@ disk_judge::holdings& disk_judge::refresh(std::size_t i) {
       const auto known = line ? book_.seen(*line, r.id) : result<>(line.error());
       if (!known) wrong_("on the disk of " + text_of(i) + ": " + known.error().what);
     }
+    check_new_file(i, name);
   }
   return h;
 }
 
 void disk_judge::on_name(std::size_t i, const std::string& from, const std::string& to) {
   note_clocks();
+  erasures_.on_rename(i, from, to);
   const std::string name = base_name(from);
   if (is_in(from, ingest_dir)) {
     const auto parsed = parse_ingest_name(name);
@@ -127,6 +160,7 @@ void disk_judge::on_name(std::size_t i, const std::string& from, const std::stri
   } else if (is_in(from, store_dir)) {
     const auto parsed = parse_store_name(name);
     if (parsed && parsed->state == segment_state::flushed) on_store_removal(i, name, to);
+    if (parsed && parsed->state == segment_state::active) ++files_written_;
     if (!to.empty()) holdings_[i].published[base_name(to)] = world_.elapsed();
   }
 }
@@ -249,7 +283,7 @@ void disk_judge::on_ingest_commit(std::size_t i, const std::string& name, bool r
       if (line && book_.seen(*line, r.id)) book_.drop(r.id);
       continue;
     }
-    if (expired_somewhere(r.id)) continue;
+    if (expired_somewhere(r.id) || erasures_.note_consumed(r)) continue;
     // A store that was quick may have deleted its copy already.
     const std::size_t had = left_for_bucket_.contains(r.id) ? wanted : stores_that_had(r.id, now);
     if (had < wanted && !still_here) still_here = queued_beside(i, name);
@@ -296,7 +330,7 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
   bool moved = false;
   objects_.refresh();
   for (const ulid& id : records) {
-    if (h.copies.contains(id)) continue;
+    if (h.copies.contains(id) || book_.may_be_erased(id)) continue;
     if (now.empty()) {
       now = refresh_all();
       wanted = copies_wanted();
@@ -369,6 +403,7 @@ void disk_judge::check_after_death(std::size_t i, bool power_lost) {
 }
 
 bool disk_judge::may_lose(std::size_t i) {
+  if (erasures_.knows_alone(i)) return false;
   if (!cluster::has_store(nodes_.role(i))) return true;
   const holdings& h = refresh(i);
   // What others have in their queues is not lost, but it is simpler to wait until it is handed
@@ -376,7 +411,7 @@ bool disk_judge::may_lose(std::size_t i) {
   objects_.refresh();
   for (const auto& [id, copies] : h.copies) {
     if (left_for_bucket_.contains(id) && objects_.has_listed(id)) continue;
-    if (!record_elsewhere(id, i)) return false;
+    if (!record_elsewhere(id, i) && !book_.is_erased(id)) return false;
   }
   return true;
 }
@@ -435,8 +470,9 @@ std::optional<disk_judge::flip_place> disk_judge::may_flip(std::size_t i, std::u
   const holdings& h = refresh(i);
   if (h.files.empty() || !proved(i)) return std::nullopt;
   const auto covered = [&](const std::vector<ulid>& records) {
-    return std::all_of(records.begin(), records.end(),
-                       [&](const ulid& id) { return record_elsewhere(id, i); });
+    return std::all_of(records.begin(), records.end(), [&](const ulid& id) {
+      return record_elsewhere(id, i) || book_.is_erased(id);
+    });
   };
   auto file = std::next(h.files.begin(), static_cast<long>(which % h.files.size()));
   for (std::size_t tries = 0; tries < h.files.size() && !covered(file->second.records); ++tries) {

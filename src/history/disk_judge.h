@@ -8,6 +8,8 @@
 //       or it is damaged
 //   B3  or its time on disk is over, and a listed object has held its records for long enough
 //   K30 no file has a class, and nothing is uploaded, while an older node counts
+//   E6  a store writes no file with a record that it knows to be erased
+//   E8  in all of this, a record that may be erased counts as present
 //
 // A disk may be lost, or a bit flipped, only where another copy of everything promised is left:
 // that is asked before.
@@ -20,6 +22,7 @@
 #include <vector>
 
 #include "history/bucket_judge.h"
+#include "history/erasure_judge.h"
 #include "history/fleet.h"
 #include "history/ledger.h"
 #include "oklog/base/hash.h"
@@ -46,7 +49,7 @@ class disk_judge {
  public:
   // `wrong` is told of each violation.
   disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book, keep_times& times,
-             bucket_judge& objects, keeping_figures& figures,
+             bucket_judge& objects, erasure_judge& erasures, keeping_figures& figures,
              std::function<void(std::string)> wrong);
 
   // A machine's disk begins another life.
@@ -104,11 +107,15 @@ class disk_judge {
   // Segments that ingesters have not handed over.
   std::size_t unconsumed(std::size_t i);
   const bucket_judge& objects() const { return objects_; }
+  const erasure_judge& erasures() const { return erasures_; }
+  // The data files of a store that a backup would get, by name; without damaged ones.
+  std::map<std::string, std::string> sound_files(std::size_t i);
   // That any node has had so far.
   wall_time newest_clock() {
     note_clocks();
     return newest_clock_;
   }
+  std::uint64_t files_written() const { return files_written_; }  // segments, by stores
   std::uint64_t commits() const { return commits_; }
   std::uint64_t columnar_blocks() const { return columnar_blocks_; }
   // Files in which a bit had flipped, that the store's present process has put aside.
@@ -133,6 +140,7 @@ class disk_judge {
   void drop_file(holdings& h, const std::string& name);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
   void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
+  void check_new_file(std::size_t i, const std::string& name);
   holdings& refresh(std::size_t i);
   void on_name(std::size_t i, const std::string& from, const std::string& to);
   void on_ingest_commit(std::size_t i, const std::string& name, bool removed);
@@ -175,6 +183,7 @@ class disk_judge {
   ledger& book_;
   keep_times& times_;
   bucket_judge& objects_;
+  erasure_judge& erasures_;
   keeping_figures& figures_;
   std::function<void(std::string)> wrong_;
   std::map<std::size_t, holdings> holdings_;
@@ -196,6 +205,7 @@ class disk_judge {
   std::set<ulid> left_for_bucket_;  // records that some store has deleted for that reason
   wall_time newest_clock_;
   std::uint64_t commits_ = 0;
+  std::uint64_t files_written_ = 0;
   std::uint64_t columnar_blocks_ = 0;
   std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
 };

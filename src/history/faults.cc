@@ -49,7 +49,9 @@ std::string_view name(fault f) {
                                                "bucket-deaf",
                                                "bucket-mute",
                                                "bucket-halves",
-                                               "bucket-lags"};
+                                               "bucket-lags",
+                                               "erase",
+                                               "restore"};
   static_assert(std::size(names) == std::size(all_faults));
   return names[static_cast<std::size_t>(f)];
 }

@@ -17,7 +17,11 @@ constexpr std::uint64_t reply_bytes_max = 16 * 1024 * 1024;
 }  // namespace
 
 fleet::fleet(sim::world& world, const plan& p)
-    : world_(world), plan_(p), client_(&world.add_host("client")), living_(world.loop()) {
+    : world_(world),
+      plan_(p),
+      client_(&world.add_host("client")),
+      asker_(p.erases ? &world.add_host("admin") : client_),
+      living_(world.loop()) {
   if (p.closed) admission_.emplace(p.seed, p.tls);
   for (const cluster::role r : p.roles) add(r);
   if (!p.bucket) return;
@@ -77,8 +81,9 @@ node::config fleet::config_of(std::size_t i) {
     client.keys = {sim::s3_server::key_id, sim::s3_server::secret, ""};
   }
   if (older(i)) {
-    const cluster::formats of_keeping = cluster::classes_format | cluster::bucket_format;
-    c.reads = plan_.keeps ? cluster::all_formats & ~of_keeping : cluster::labels_format;
+    const cluster::formats newer =
+        cluster::classes_format | cluster::bucket_format | cluster::erasure_format;
+    c.reads = plan_.keeps ? c.reads & ~newer : cluster::labels_format;
   } else if (plan_.columns && c.store) {
     c.st.columns = columns_flag(i);
     columns_asked_for_ |= c.st.columns.value_or(false);
@@ -233,7 +238,7 @@ env::awaitable<reply> fleet::ask(http::method how, std::string url, duration lim
 }
 
 env::awaitable<reply> fleet::ask(http::client_request what, duration limit) {
-  auto asking = exchange(person(), std::move(what));
+  auto asking = exchange(asker(), std::move(what));
   auto got = co_await env::with_timeout(world_.loop(), limit, "asking", std::move(asking));
   if (!got) co_return reply{};
   co_return std::move(*got);

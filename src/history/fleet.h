@@ -117,6 +117,8 @@ class fleet {
   env::awaitable<reply> ask(http::client_request what, duration limit);
   // Of who asks and sends: of a machine beside the cluster, and with a token where it is closed.
   env::environment person();
+  // Of who asks. Where lines are erased, no fault cuts that machine off.
+  env::environment asker() { return person(*asker_); }
   // The same on another machine.
   env::environment person(sim::host& at);
 
@@ -145,6 +147,7 @@ class fleet {
   sim::world& world_;
   const plan& plan_;
   sim::host* client_;
+  sim::host* asker_;
   std::vector<machine> machines_;
   std::optional<admission> admission_;  // where the cluster is closed
   std::optional<sim::s3_server> bucket_;

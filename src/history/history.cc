@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "history/agent_claims.h"
+#include "history/backups.h"
 #include "history/disk_judge.h"
+#include "history/erasing_admin.h"
 #include "history/fleet.h"
 #include "history/keeping_trouble.h"
 #include "history/late_lines.h"
@@ -39,6 +41,7 @@ constexpr duration agents_patience = 8min;
 constexpr duration keeping_round = 30s;
 constexpr int keeping_rounds = 15;
 constexpr duration rules_patience = 3min;
+constexpr int still_rounds = 4;
 
 class history {
  public:
@@ -54,12 +57,16 @@ class history {
         objects_(world_, nodes_, p, book_, times_, out_.keeping, tell()),
         operator_(world_, nodes_, objects_, times_, p, out_.keeping, tell()),
         keeping_trouble_(world_, nodes_, objects_, operator_, p),
-        disks_(world_, nodes_, p, book_, times_, objects_, out_.keeping, tell()),
+        erasures_(world_, nodes_, p, book_, objects_, times_, out_.erasing, tell()),
+        disks_(world_, nodes_, p, book_, times_, objects_, erasures_, out_.keeping, tell()),
         load_(world_, nodes_, disks_, p, book_),
-        late_(world_, nodes_, disks_, p, book_),
+        late_(world_, nodes_, disks_, p, book_, out_.erasing),
         questions_(world_, nodes_, disks_, p, book_, times_, tell()),
         trouble_(world_, nodes_, agents_, disks_, p),
-        quiet_(world_, nodes_, disks_, objects_, questions_, p),
+        remains_(nodes_, p, book_, erasures_),
+        backups_(world_, nodes_, disks_, remains_, p, book_, out_.erasing),
+        admin_(world_, nodes_, questions_, erasures_, remains_, p, out_.erasing, tell()),
+        quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
         transfers_(world_, nodes_, p, book_, tell()),
         senders_(world_.loop()),
         people_(world_.loop()),
@@ -67,6 +74,7 @@ class history {
     world_.print_logs(print_logs);
     nodes_.on_start = [this](std::size_t i) {
       disks_.watch(i);
+      erasures_.note_start(i);
       refusals_.watch(nodes_.host(i));
     };
   }
@@ -84,6 +92,7 @@ class history {
     if (well()) go_wrong();
     if (well()) calm_down();
     if (well() && plan_.keeps) let_days_pass();
+    if (well() && plan_.erases && !plan_.keeps && !plan_.closed) check_nothing_moves();
     if (well()) live_on();
     if (well() && plan_.fire) burn_and_adopt();
     if (well() && !agents_.stop_all()) wrong("a forwarder did not stop in order");
@@ -112,6 +121,7 @@ class history {
       const bool stopped = co_await env::is_cancelled();
       if (stopped) break;
       nodes_.tend();
+      erasures_.look();
       const std::string unsaid = refusals_.unsaid();
       if (!unsaid.empty()) wrong(unsaid);
     }
@@ -128,6 +138,7 @@ class history {
   void burn_and_adopt();
   void obey_all();
   void give_all();
+  void check_nothing_moves();
   void live_on();
   env::awaitable<void> check_stream(std::size_t node, std::vector<std::uint64_t> lines);
   env::awaitable<void> send_all(std::vector<std::vector<std::uint64_t>> batches,
@@ -147,11 +158,15 @@ class history {
   bucket_judge objects_;
   keeping_operator operator_;
   keeping_trouble keeping_trouble_;
+  erasure_judge erasures_;
   disk_judge disks_;
   load load_;
   late_lines late_;
   questions questions_;
   trouble trouble_;
+  erased_remains remains_;
+  backups backups_;
+  erasing_admin admin_;
   quiet quiet_;
   transfers transfers_;
   env::task_group senders_;
@@ -185,6 +200,13 @@ void history::go_wrong() {
     people_.spawn(keeping_trouble_.run());
     people_.spawn(operator_.work_for_ever());
   }
+  if (plan_.erases) {
+    for (const fault_event& e : plan_.events) {
+      if (e.what == fault::erase) senders_.spawn(admin_.erase(e));
+      if (e.what == fault::restore) senders_.spawn(backups_.make_and_restore(e));
+    }
+    asking.spawn(admin_.read_receipts_for_ever());
+  }
   agents_.start();
   if (plan_.managed) {
     people_.spawn(managers_.write_for_ever());
@@ -193,6 +215,7 @@ void history::go_wrong() {
   run_until([] { return false; }, plan_.trouble);
   load_.stop();
   late_.stop();
+  backups_.stop();
   agents_.stop_writing();
 }
 
@@ -317,6 +340,17 @@ void history::obey_all() {
   }
 }
 
+// Rule E7: no store goes on fetching or rewriting.
+void history::check_nothing_moves() {
+  const duration round = plan_.settings.st.repair_after + plan_.settings.st.erase_delay;
+  for (int tries = 0; tries < still_rounds && well(); ++tries) {
+    const std::uint64_t before = disks_.files_written();
+    run_until([] { return false; }, round);
+    if (disks_.files_written() == before) return;
+  }
+  wrong("E7: the stores of a quiet cluster go on writing files");
+}
+
 void history::give_all() {
   transfers_.begin_again();
   if (!run_until([this] { return transfers_.all_given(); }, giving_patience)) {
@@ -402,6 +436,7 @@ outcome history::summary() {
   out_.column_histories = plan_.columns ? 1 : 0;
   out_.columnar_blocks = disks_.columnar_blocks();
   out_.keeping.histories = plan_.keeps ? 1 : 0;
+  out_.erasing.histories = plan_.erases ? 1 : 0;
   out_.keeping.searched = a.from_bucket;
   out_.faults = trouble_.happened();
   return out_;

@@ -41,9 +41,24 @@ std::optional<std::size_t> late_lines::some_ingester(prng& random) const {
   return all[random.below(all.size())];
 }
 
-env::awaitable<result<>> late_lines::send_block(std::size_t ingester,
-                                                std::vector<std::uint64_t> lines,
-                                                std::uint64_t stream, std::uint64_t age_ms) {
+result<batch> late_lines::records_of(const late_block& b, std::size_t ingester, std::uint64_t ms) {
+  batch records;
+  std::uint64_t seq = 0;
+  for (const std::uint64_t n : b.lines) {
+    const ulid id = b.again ? book_[n].records.front().id : ulid::make(ms, b.stream, ++seq);
+    records.add(record_view{id, book_[n].topic, book_[n].text});
+    if (b.again) {
+      book_.repeated(n);
+      figures_.repeated += book_.is_erased(id) ? 1 : 0;
+    } else {
+      book_.sent(n, ingester, static_cast<std::int64_t>(ms));
+      TRY(book_.seen(n, id));
+    }
+  }
+  return records;
+}
+
+env::awaitable<result<>> late_lines::send_block(std::size_t ingester, late_block b) {
   const env::endpoint to{nodes_.host(ingester).ip(), 7652};
   CO_TRY_LET(const auto connection, co_await nodes_.person().net.connect(to));
   session::client talk({session::promise::durable, session::encoding::blocks, "", {}});
@@ -53,19 +68,15 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester,
   CO_TRY(co_await hear_until(*connection, talk, [&talk] { return talk.welcomed(); }));
 
   const auto right_ms = static_cast<std::uint64_t>(unix_ms(nodes_.now()));
-  const std::uint64_t ms = (plan_.keeps ? right_ms : talk.host()->time_ms) - age_ms;
-  batch records;
-  std::uint64_t seq = 0;
-  for (const std::uint64_t n : lines) {
-    const ulid id = ulid::make(ms, stream, ++seq);
-    records.add(record_view{id, book_[n].topic, book_[n].text});
-    book_.sent(n, ingester, static_cast<std::int64_t>(ms));
-    CO_TRY(book_.seen(n, id));
-  }
+  const std::uint64_t ms = (plan_.keeps ? right_ms : talk.host()->time_ms) - b.age_ms;
+  CO_TRY_LET(const batch records, records_of(b, ingester, ms));
   const std::string block = encode_block(records, block_compression_level).bytes;
+  const sent_line& first = book_[b.lines.front()];
+  std::vector<label> labels;
+  labels.push_back({std::string(host_label), first.host});
   out.clear();
-  talk.announce(out, stream, {book_[lines.front()].topic, std::make_shared<const label_set>()});
-  talk.begin_block(out, block.size(), false);
+  talk.announce(out, b.stream, {first.topic, std::make_shared<const label_set>(labels)});
+  talk.begin_block(out, block.size(), b.again);
   out += block;
   CO_TRY(co_await connection->write(out));
   co_return co_await hear_until(*connection, talk, [&talk] { return talk.answered() == 1; });
@@ -86,6 +97,26 @@ std::uint64_t late_lines::draw_age_ms(prng& random) {
   return age_ms;
 }
 
+late_lines::late_block late_lines::draw_block(prng& random) {
+  if (!acknowledged_.empty() && random.chance(1, 4)) {
+    late_block old = acknowledged_[random.below(acknowledged_.size())];
+    old.again = true;
+    return old;
+  }
+  std::string topic = plan_.topics ? "t1" : "default";
+  if (plan_.keeps) topic = "t" + std::to_string(random.below(3));
+  late_block b;
+  for (std::uint64_t n = 1 + random.below(plan_.erases ? 12 : 5); n > 0; --n) {
+    const std::string& word = load::word(random.next());
+    b.lines.push_back(plan_.erases ? book_.add(0, topic, "line=n", " level=info user=u-" + word)
+                                   : book_.add(0, topic, word));
+  }
+  b.stream = random.next() & ulid::stream_max;
+  b.age_ms = draw_age_ms(random);
+  for (const std::uint64_t n : b.lines) book_.label(n, plan_.erases ? host(b.stream) : "");
+  return b;
+}
+
 env::awaitable<void> late_lines::send_for_ever() {
   prng random(plan_.seed * 65'537 + 1);
   while (!stopping_) {
@@ -97,20 +128,15 @@ env::awaitable<void> late_lines::send_for_ever() {
     if (stopped || stopping_) break;
     const auto ingester = some_ingester(random);
     if (!ingester) continue;
-    std::string topic = plan_.topics ? "t1" : "default";
-    if (plan_.keeps) topic = "t" + std::to_string(random.below(3));
-    std::vector<std::uint64_t> lines;
-    for (std::uint64_t n = 1 + random.below(5); n > 0; --n) {
-      lines.push_back(book_.add(0, topic, load::word(random.next())));
-    }
-    const std::vector<std::uint64_t> sent = lines;
-    const std::uint64_t stream = random.next() & ulid::stream_max;
-    auto sending = send_block(*ingester, std::move(lines), stream, draw_age_ms(random));
+    const late_block block = draw_block(random);
+    auto sending = send_block(*ingester, block);
     const auto done =
         co_await env::with_timeout(world_.loop(), session_patience, "sending", std::move(sending));
-    if (!done) continue;
+    if (!done || block.again) continue;
+    if (plan_.erases) acknowledged_.push_back(block);
     const bool heard = disks_.heard(*ingester);
-    for (const std::uint64_t n : sent) book_.kept(n, promise::on_disk, world_.elapsed(), heard);
+    for (const std::uint64_t n : block.lines)
+      book_.kept(n, promise::on_disk, world_.elapsed(), heard);
   }
 }
 

@@ -8,8 +8,6 @@
 namespace oklog::history {
 namespace {
 
-constexpr std::size_t line_digits = 7;
-
 std::string shown(std::string_view text) {
   return "\"" + std::string(text.substr(0, 60)) + "\"";
 }
@@ -121,6 +119,42 @@ void ledger::drop_unseen(std::uint64_t number) {
   lines_[number].given_up = false;
 }
 
+sent_line::record& ledger::record_of(const ulid& id) {
+  return *std::ranges::find(lines_[numbers_.at(id)].records, id, &sent_line::record::id);
+}
+
+void ledger::erase(const ulid& id, const ulid& erasure, duration now) {
+  sent_line::record& r = record_of(id);
+  r.listed = true;
+  r.erased.try_emplace(erasure, now);
+}
+
+bool ledger::may_be_erased(const sent_line& line, const ulid& id) const {
+  const auto listed = [&id](const sent_line::record& r) { return r.id == id && r.listed; };
+  const auto takes = [&](const open_question& q) { return q.takes(line, id); };
+  return std::ranges::any_of(line.records, listed) || std::ranges::any_of(questions_, takes);
+}
+
+bool ledger::may_be_erased(const sent_line& line) const {
+  const auto known = [&](const sent_line::record& r) { return may_be_erased(line, r.id); };
+  const auto unseen = [&line](const open_question& q) {
+    return line.not_before_ms <= static_cast<std::int64_t>(q.to.ms()) && q.wants(line);
+  };
+  return std::ranges::any_of(line.records, known) ||
+         (line.records.size() < line.times_sent && std::ranges::any_of(questions_, unseen));
+}
+
+bool ledger::may_be_erased(const ulid& id) const {
+  const sent_line* line = line_of(id);
+  return line != nullptr && may_be_erased(*line, id);
+}
+
+bool ledger::is_erased(const ulid& id) const {
+  const sent_line* line = line_of(id);
+  const auto erased = [&id](const sent_line::record& r) { return r.id == id && !r.erased.empty(); };
+  return line != nullptr && std::ranges::any_of(line->records, erased);
+}
+
 const sent_line* ledger::line_of(const ulid& id) const {
   const auto at = numbers_.find(id);
   return at == numbers_.end() ? nullptr : &lines_[at->second];
@@ -137,7 +171,7 @@ result<std::uint64_t> ledger::identify(std::string_view text) const {
 
 bool ledger::owed(std::uint64_t number, duration when) const {
   const sent_line& l = lines_[number];
-  return l.kept != promise::none && l.kept_since <= when && !l.released;
+  return l.kept != promise::none && l.kept_since <= when && !l.released && !may_be_erased(l);
 }
 
 }  // namespace oklog::history

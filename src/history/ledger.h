@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,8 @@
 
 namespace oklog::history {
 
+inline constexpr std::size_t line_digits = 7;  // of its number
+
 // What a sender was told by the close of its connection.
 enum class promise { none, in_page_cache, on_disk };
 
@@ -26,8 +29,10 @@ inline constexpr std::size_t by_agent = 1000;
 struct sent_line {
   std::string text;  // of the record
   std::string topic;
+  std::string host;  // its label, if it has one
   std::uint64_t batch = 0;
   unsigned times_sent = 0;
+  unsigned repeats = 0;            // times that it was sent again with the same id
   std::size_t ingester = 0;        // the last one that it was sent to
   std::int64_t not_before_ms = 0;  // the least time that its records may bear
   promise kept = promise::none;    // at that one
@@ -41,8 +46,21 @@ struct sent_line {
   struct record {
     ulid id;
     std::optional<duration> committed;
+    bool listed = false;  // by an erasure on some disk: it may be missing
+    // Erasures because of which answers must not have it, and since when.
+    std::map<ulid, duration> erased = {};
   };
   std::vector<record> records;
+};
+
+// What an erasure asks of lines that arrive later (rule E2).
+struct open_question {
+  std::function<bool(const sent_line&)> wants;
+  ulid from;
+  ulid to;
+  bool takes(const sent_line& line, const ulid& id) const {
+    return id >= from && id <= to && wants(line);
+  }
 };
 
 class ledger {
@@ -74,6 +92,19 @@ class ledger {
   void drop(const ulid& id);
   // The same for a line of which nobody has seen a record.
   void drop_unseen(std::uint64_t number);
+  void label(std::uint64_t number, std::string host) { lines_[number].host = std::move(host); }
+  void repeated(std::uint64_t number) { ++lines_[number].repeats; }
+
+  // Erasures. REQUIRES of `list` and `erase`: the record was seen.
+  void ask(open_question q) { questions_.push_back(std::move(q)); }
+  void list(const ulid& id) { record_of(id).listed = true; }
+  void erase(const ulid& id, const ulid& erasure, duration now);
+  // Whether an erasure may have taken the record; the same of any record of the line.
+  bool may_be_erased(const sent_line& line, const ulid& id) const;
+  bool may_be_erased(const sent_line& line) const;
+  bool may_be_erased(const ulid& id) const;
+  // Whether answers must not have it.
+  bool is_erased(const ulid& id) const;
 
   std::size_t size() const { return lines_.size(); }
   const sent_line& operator[](std::uint64_t number) const { return lines_[number]; }
@@ -93,6 +124,9 @@ class ledger {
   }
 
  private:
+  sent_line::record& record_of(const ulid& id);
+
+  std::vector<open_question> questions_;
   std::vector<sent_line> lines_;
   std::map<ulid, std::uint64_t> numbers_;  // of the lines of records
   std::set<std::size_t> unheard_;          // ingesters

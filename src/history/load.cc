@@ -67,7 +67,7 @@ std::vector<std::uint64_t> load::new_batch(std::size_t lines, prng& random) {
   const std::string topic = plan_.topics ? "t" + std::to_string(batch % 3) : "default";
   std::vector<std::uint64_t> numbers;
   for (std::size_t i = 0; i < lines; ++i) {
-    if (plan_.columns && !random.chance(1, 50)) {
+    if (plan_.columns ? !random.chance(1, 50) : plan_.erases && random.chance(1, 2)) {
       numbers.push_back(add_structured(batch, topic, random));
       continue;
     }

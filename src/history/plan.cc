@@ -75,8 +75,9 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
+  const bool small = p.keeps || p.erases;
   const std::uint64_t drawn =
-      p.keeps ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
+      small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
   const std::uint64_t nodes = o.nodes != 0 ? o.nodes : drawn;
   const auto factor = static_cast<unsigned>(one_of(random, {1, 2, 2, 2, 2, 2, 3, 3}));
   p.factor = o.factor != 0 ? o.factor : factor;
@@ -136,7 +137,7 @@ void draw_weather(plan& p) {
   prng clock = prng_for(p.seed, 3);
   const duration hour_ends_in = between(clock, 5s, p.trouble);
   p.wall_begins = clock.chance(1, 2) ? 1h - hour_ends_in : between(clock, 10min, 50min);
-  if (p.faults.contains(fault::retention) && !p.keeps) {
+  if (p.faults.contains(fault::retention) && !p.keeps && !p.erases) {
     prng random = prng_for(p.seed, 4);
     // The hour ends soon, and a little later what was written in it is too old.
     if (random.chance(1, 4)) {
@@ -161,9 +162,9 @@ constexpr std::uint64_t first_closed = 3'000'000;
 
 void draw_access(plan& p) {
   prng random = prng_for(p.seed, 9);
-  p.closed = p.seed >= first_closed && random.chance(1, p.keeps ? 8 : 2);
+  p.closed = p.seed >= first_closed && random.chance(1, p.keeps || p.erases ? 8 : 2);
   // Standing queries ask so often that TLS takes most of a history's time.
-  p.tls = p.closed && !p.keeps && random.chance(1, p.standing > 0 ? 8 : 2);
+  p.tls = p.closed && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
 }
 
 // From this seed on there are standing queries.
@@ -177,6 +178,9 @@ constexpr std::uint64_t first_columns = 6'000'000;
 
 // From this one on topics have rules, and most clusters have a bucket, in place of that.
 constexpr std::uint64_t first_keeping = 7'000'000;
+
+// From this one on lines are erased, in a fifth of the histories with rules or a bucket.
+constexpr std::uint64_t first_erasing = 8'000'000;
 
 // Nobody dies or is taken for dead of these.
 constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
@@ -214,7 +218,7 @@ void draw_older(prng& random, plan& p) {
 }
 
 void draw_columns(plan& p) {
-  if (p.keeps) return;
+  if (p.keeps || (p.erases && p.seed % 4 != 0)) return;
   p.columns = p.seed >= first_columns;
   if (!p.columns) {
     p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
@@ -253,6 +257,66 @@ void draw_keeping(plan& p) {
   if (random.chance(1, 5)) draw_older(random, p);
 }
 
+void add_event(plan& p, const fault_event& e) {
+  if (p.faults.contains(e.what)) p.events.push_back(e);
+}
+
+// Most erasures meet a fault that is aimed at them. Some come in pairs, at two nodes.
+void add_erasure(prng& random, plan& p) {
+  const duration at = between(random, p.trouble / 4, p.trouble - 5s);
+  const std::uint64_t node = random.below(p.roles.size());
+  const std::uint64_t other = (node + 1 + random.below(p.roles.size() - 1)) % p.roles.size();
+  add_event(p, {fault::erase, at, 0s, node, random.next(), random.next()});
+  const fault_event second{fault::erase, at + between(random, 0s, 1s), 0s, other, random.next(),
+                           random.next()};
+  const duration before = at - between(random, 0s, 14s);
+  const duration after = at + between(random, 0s, p.settings.st.erase_delay + 2s);
+  const duration briefly = between(random, 500ms, 10s);
+  switch (random.below(8)) {
+    case 0:
+      return add_event(p, second);
+    case 1:
+    case 2:
+      add_event(p, second);
+      return add_event(p, {fault::partition, before, 30s, 0, 0, 1ULL << 60 | 1ULL << node});
+    case 3:  // it stays away until all is healed
+      return add_event(p, {fault::crash, before, p.trouble, other});
+    case 4:
+      return add_event(p, {fault::torn, after, briefly, random.next(), 0, random.next()});
+    case 5:
+      return add_event(p, {fault::wipe, after, briefly, node});
+    case 6:
+      return add_event(p, {fault::forwarder_pause, before, 25s, random.next()});
+    default:
+      return;
+  }
+}
+
+// A backup is restored `lasts` after it was made; in a third of the cases on an empty disk.
+void add_restore(prng& random, plan& p) {
+  const duration made = between(random, p.trouble / 6, p.trouble / 2);
+  const duration lasts = between(random, p.trouble / 4, p.trouble - made);
+  const std::uint64_t node = random.below(p.roles.size());
+  add_event(p, {fault::restore, made, lasts, node});
+  if (random.chance(1, 3)) add_event(p, {fault::wipe, made + lasts - 2s, 500ms, node});
+}
+
+void draw_erasing(plan& p) {
+  if (!p.erases) {
+    // Earlier seeds keep their histories.
+    p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format);
+    return;
+  }
+  prng random = prng_for(p.seed, 13);
+  p.late = true;
+  if (!p.keeps) p.records_per_second = 8;
+  p.settings.st.erase_delay = between(random, 1s, 12s);
+  // Only an erasure removes lines from such a trash.
+  if (random.chance(2, 3)) p.settings.st.log.retention.purge = 24h;
+  for (std::uint64_t n = 1 + random.below(3); n > 0; --n) add_erasure(random, p);
+  for (std::uint64_t n = random.below(3); n > 0; --n) add_restore(random, p);
+}
+
 void draw_events(plan& p) {
   for (const habit& h : habits) {
     if ((is_of_keeping(h.what) && !p.keeps) || (h.what >= fault::bucket_away && !p.bucket))
@@ -286,11 +350,13 @@ plan draw_plan(const plan_options& o) {
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
-  p.keeps = p.seed >= first_keeping;
+  p.erases = p.seed >= first_erasing;
+  p.keeps = p.erases ? p.seed % 5 == 0 : p.seed >= first_keeping;
   draw_standing(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
   p.trouble = between(random, 60s, 120s) + (p.keeps ? 30s : 0s);
+  if (p.erases && !p.keeps) p.trouble = p.trouble * 3 / 4;
   if (o.trouble > 0s) p.trouble = o.trouble;
   p.senders = static_cast<unsigned>(2 + random.below(4));
   p.topics = random.chance(1, 2) || p.keeps;
@@ -310,6 +376,7 @@ plan draw_plan(const plan_options& o) {
   draw_access(p);
   draw_columns(p);
   draw_keeping(p);
+  draw_erasing(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {
@@ -345,6 +412,7 @@ std::string describe(const plan& p) {
     add_line(out, "bucket hold", format_duration(b.timing.hold));
   }
   if (p.bucket_returns_last) add_line(out, "after the trouble", "the bucket is away");
+  if (p.erases) add_line(out, "erase delay", format_duration(p.settings.st.erase_delay));
   if (p.fire) add_line(out, "in the end", "all nodes burn");
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));

@@ -21,10 +21,7 @@ std::string parameters(const question& q, std::string_view to = {}) {
   std::string p = "from=" + format(q.from) + "&to=" + (to.empty() ? format(q.to) : std::string(to));
   if (q.descending) p += "&order=desc";
   if (q.limit != ~0ULL) p += "&limit=" + std::to_string(q.limit);
-  if (!q.topic.empty()) p += "&topic=" + q.topic;
-  if (!q.field.empty()) return p + "&where=" + q.field + "%3D" + q.needle;
-  if (!q.needle.empty()) p += "&q=" + q.needle;
-  return p;
+  return p + q.choice();
 }
 
 std::string numbered(std::uint64_t line) {
@@ -36,6 +33,7 @@ result<> check_answer(const question& q, const answer_claim& says, duration aske
                       const std::string& body, ledger& book) {
   TRY_LET(const auto lines, read_lines(body));
   TRY(check_sound(q, lines, book));
+  TRY(check_hidden(says, asked, lines, book));
   return check_complete(q, says, asked, lines, book);
 }
 
@@ -97,16 +95,17 @@ question questions::draw_question() {
   if (random_.chance(1, 4)) q.limit = 1 + random_.below(40);
   if (plan_.topics && random_.chance(1, 4)) q.topic = "t" + std::to_string(random_.below(3));
   if (random_.chance(1, 4)) q.needle = load::word(random_.next());
-  if (plan_.columns && random_.chance(1, 3)) {
+  if ((plan_.columns || plan_.erases) && random_.chance(1, 3)) {
     q.field = "user";
     q.needle = "u-" + load::word(random_.next());
   }
   return q;
 }
 
-answer_claim questions::claim_of(const reply& r) {
+answer_claim questions::claim_of(std::size_t node, duration asked, const reply& r) {
   ++figures_.asked;
   answer_claim says;
+  says.knew = disks_.erasures().known_to(node, asked);
   const std::string coverage = trailer(r, "X-Oklog-Coverage");
   if (r.status != 200 || coverage.empty()) {
     ++figures_.none;
@@ -171,7 +170,7 @@ env::awaitable<std::string> questions::ask_recent(std::size_t node) {
   // Too short for waiting for a bucket that is silent.
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), 2s);
   if (r.status != 200) co_return "no answer";
-  judge(node, target, r, check_answer(q, claim_of(r), asked, r.body, book_));
+  judge(node, target, r, check_answer(q, claim_of(node, asked, r), asked, r.body, book_));
   note_bucket(q, r);
   if (trailer(r, "X-Oklog-Coverage") == "full") co_return "";
   // Clocks that differ by minutes make the last day partial, with or without a bucket.
@@ -216,7 +215,7 @@ env::awaitable<void> questions::ask_lines(std::size_t node, question q) {
   const bool all = now_is_everything(node);
   const std::string target = "/store/query?" + parameters(q, ends_now ? "now" : "");
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
-  answer_claim says = claim_of(r);
+  answer_claim says = claim_of(node, asked, r);
   if (r.status != 200) co_return;
   if (ends_now && !(all && now_is_everything(node))) says.coverage = claim::partial;
   judge(node, target, r, check_answer(q, says, asked, r.body, book_));
@@ -228,7 +227,7 @@ env::awaitable<void> questions::ask_count(std::size_t node, question q) {
   const duration asked = begin();
   const std::string target = "/store/query?count=1&" + parameters(q);
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
-  const answer_claim says = claim_of(r);
+  const answer_claim says = claim_of(node, asked, r);
   if (r.status != 200) co_return;
   const std::uint64_t count = std::strtoull(r.body.c_str(), nullptr, 10);
   judge(node, target, r, check_count(q, says, asked, count, book_));
@@ -250,7 +249,7 @@ env::awaitable<void> questions::ask_histogram(std::size_t node, question q) {
   const auto& says_of_itself = body["answer"];
   as_query.trailers = {{"X-Oklog-Coverage", says_of_itself.value("coverage", "")},
                        {"X-Oklog-Summary", says_of_itself.dump()}};
-  const answer_claim says = claim_of(as_query);
+  const answer_claim says = claim_of(node, asked, as_query);
   const auto total = body.value("total", std::uint64_t{0});
   judge(node, target, as_query, check_count(q, says, asked, total, book_));
 }
@@ -263,7 +262,7 @@ env::awaitable<void> questions::ask_context(std::size_t node) {
   const std::string target =
       "/store/query?before=1&after=1&q=" + numbered(line) + "&" + parameters(question{});
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
-  const answer_claim says = claim_of(r);
+  const answer_claim says = claim_of(node, asked, r);
   if (r.status != 200) co_return;
   const auto lines = read_lines(r.body);
   const result<> verdict =
@@ -286,6 +285,20 @@ env::awaitable<void> questions::ask_one() {
   }
 }
 
+// Where labels are unknown, answers may differ from the ledger (rule K28): all lines are asked for.
+env::awaitable<void> questions::ask_about(std::size_t node, question q) {
+  q.host.clear();
+  co_await ask_count(node, q);
+  co_await ask_lines(node, q);
+}
+
+env::awaitable<std::optional<std::uint64_t>> questions::count_everything(std::size_t node) {
+  const std::string target = "/store/query?count=1&" + parameters(question{});
+  const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
+  if (r.status != 200) co_return std::nullopt;
+  co_return std::strtoull(r.body.c_str(), nullptr, 10);
+}
+
 env::awaitable<void> questions::ask_for_ever() {
   while (true) {
     const auto most = static_cast<std::uint64_t>((2 * plan_.ask_every).count());
@@ -302,7 +315,7 @@ env::awaitable<questions::whole_answer> questions::ask_everything(std::size_t no
   const duration asked = begin();
   const std::string target = "/store/query?" + parameters(everything);
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
-  whole.says = claim_of(r);
+  whole.says = claim_of(node, asked, r);
   whole.full = trailer(r, "X-Oklog-Coverage") == "full";
   whole.summary = r.status == 0 ? "no answer" : trailer(r, "X-Oklog-Summary");
   if (r.status != 200) co_return whole;
@@ -322,6 +335,7 @@ env::awaitable<questions::whole_answer> questions::ask_everything(std::size_t no
 env::awaitable<result<>> questions::read_stream_into(std::size_t node, std::string target,
                                                      std::vector<std::uint64_t>* out) {
   http::client client(nodes_.person());
+  const duration asked = world_.elapsed();
   CO_TRY_LET(auto answer, co_await client.get(nodes_.url(node, target)));
   ++figures_.streams;
   std::string pending;
@@ -331,6 +345,9 @@ env::awaitable<result<>> questions::read_stream_into(std::size_t node, std::stri
     pending += *piece;
     const std::size_t end = pending.rfind('\n') + 1;
     CO_TRY_LET(const auto lines, read_lines(std::string_view(pending).substr(0, end)));
+    answer_claim says;
+    says.knew = disks_.erasures().known_to(node, asked);
+    CO_TRY(check_hidden(says, asked, lines, book_));
     for (const answer_line& l : lines) {
       CO_TRY_LET(const std::uint64_t n, book_.identify(l.text));
       CO_TRY(book_.seen(n, l.id));
@@ -352,7 +369,7 @@ env::awaitable<std::vector<std::uint64_t>> questions::read_stream(std::size_t no
   }
   std::vector<unsigned> times(book_.size(), 0);
   for (const std::uint64_t n : lines) {
-    if (++times[n] <= book_[n].times_sent) continue;
+    if (++times[n] <= book_[n].times_sent + book_[n].repeats) continue;
     wrong_("the stream of n" + std::to_string(node) + " shows \"" + book_[n].text.substr(0, 30) +
            "\" " + std::to_string(times[n]) + " times, and it was sent " +
            std::to_string(book_[n].times_sent) + " times");

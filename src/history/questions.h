@@ -42,6 +42,9 @@ class questions {
     std::vector<std::uint64_t> lines;  // by number, as they came; without those past their time
   };
   env::awaitable<whole_answer> ask_everything(std::size_t node);
+  env::awaitable<std::optional<std::uint64_t>> count_everything(std::size_t node);
+  // The count and the lines of what an erasure has asked for.
+  env::awaitable<void> ask_about(std::size_t node, question q);
   // Asks for the lines that the bucket has no part in. Returns why the answer is not full; empty if
   // it is.
   env::awaitable<std::string> ask_recent(std::size_t node);
@@ -64,7 +67,7 @@ class questions {
   void check_since(answer_claim& says, const json& summary);
   void note_bucket(const question& q, const reply& r);
   std::optional<std::size_t> some_store();
-  answer_claim claim_of(const reply& r);
+  answer_claim claim_of(std::size_t node, duration asked, const reply& r);
   duration begin();
   void judge(std::size_t node, const std::string& target, const reply& r, const result<>& verdict);
   env::awaitable<result<>> read_stream_into(std::size_t node, std::string target,

@@ -25,8 +25,14 @@ double metric(const std::string& text, const std::string& name) {
 }  // namespace
 
 quiet::quiet(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects,
-             questions& asker, const plan& p)
-    : world_(world), nodes_(nodes), disks_(disks), objects_(objects), asker_(asker), plan_(p) {}
+             questions& asker, erasing_admin& admin, const plan& p)
+    : world_(world),
+      nodes_(nodes),
+      disks_(disks),
+      objects_(objects),
+      asker_(asker),
+      admin_(admin),
+      plan_(p) {}
 
 env::awaitable<void> quiet::look_for_ever(duration every) {
   while (true) {
@@ -37,7 +43,8 @@ env::awaitable<void> quiet::look_for_ever(duration every) {
     const std::uint64_t look_number = ++looks_;
     std::string found = co_await look();
     if (look_number != looks_) continue;
-    if (plan_.keeps && found != why_not_) nodes_.person().log.info("look", {{"found", found}});
+    if ((plan_.keeps || plan_.erases) && found != why_not_)
+      nodes_.person().log.info("look", {{"found", found}});
     why_not_ = std::move(found);
     if (why_not_.empty()) (at_rest_ ? reached_ : acquainted_) = true;
   }
@@ -83,6 +90,7 @@ env::awaitable<std::string> quiet::look() {
   std::string found = look_at_disks();
   if (found.empty()) found = co_await look_at_members();
   if (found.empty()) found = co_await look_at_stores();
+  if (found.empty() && plan_.erases) found = co_await admin_.unfinished(!bucket_away_);
   if (!found.empty()) co_return found;
   co_return co_await look_at_answers();
 }
@@ -199,6 +207,7 @@ std::string quiet::compare(const std::vector<store_catalogue>& all) const {
       const std::uint64_t most = largest == nullptr ? 0 : largest->digest.count;
       if (p != nullptr && p->digest.count > most) largest = p;
     }
+    if (largest == nullptr) return format(where) + " has only erased records";
     unsigned equal = 0;
     for (const store_catalogue& c : all) {
       const catalogue_partition* p = c.find(where);
@@ -230,6 +239,10 @@ env::awaitable<std::string> quiet::look_at_answers() {
       co_return label(i) + " does not answer in full: " + whole.summary;
     }
     if (any && whole.lines != first) co_return label(i) + " answers otherwise than others";
+    if (plan_.erases && !plan_.keeps) {
+      const auto count = co_await asker_.count_everything(i);
+      if (count != whole.lines.size()) co_return label(i) + " counts other lines than it shows";
+    }
     first = std::move(whole.lines);
     any = true;
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "history/disk_judge.h"
+#include "history/erasing_admin.h"
 #include "history/fleet.h"
 #include "history/questions.h"
 #include "oklog/store/catalogue.h"
@@ -19,7 +20,7 @@ namespace oklog::history {
 class quiet {
  public:
   quiet(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects, questions& asker,
-        const plan& p);
+        erasing_admin& admin, const plan& p);
 
   env::awaitable<void> look_for_ever(duration every);
   // Members whose disks are lost: an operator says so, at every node, until all have heard it.
@@ -59,6 +60,7 @@ class quiet {
   disk_judge& disks_;
   bucket_judge& objects_;
   questions& asker_;
+  erasing_admin& admin_;
   const plan& plan_;
   std::set<std::string> to_forget_;
   std::set<std::pair<std::size_t, std::string>> forgotten_;  // by whom

@@ -1,12 +1,19 @@
 #include "history/segment_files.h"
 
 #include "oklog/record/topic.h"
+#include "oklog/segment/block.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/segment/store_segment.h"
 #include "oklog/sim/disk.h"
 
 namespace oklog::history {
 namespace {
+
+void add_sent(const batch& records, std::vector<file_record>& out) {
+  records.for_each([&out](const record_view& r) {
+    if (r.topic != audit_topic) out.push_back({r.id, std::string(r.topic), std::string(r.text)});
+  });
+}
 
 void add_records(const std::vector<block_ref>& blocks, file_content& out) {
   for (const block_ref& b : blocks) {
@@ -16,10 +23,7 @@ void add_records(const std::vector<block_ref>& blocks, file_content& out) {
       continue;
     }
     out.columnar_blocks += b.columnar ? 1 : 0;
-    loaded->for_each([&out](const record_view& r) {
-      if (r.topic != audit_topic)
-        out.records.push_back({r.id, std::string(r.topic), std::string(r.text)});
-    });
+    add_sent(*loaded, out.records);
   }
 }
 
@@ -46,6 +50,22 @@ std::optional<file_content> read_ingest_file(const std::string& name, std::strin
   out.damaged = contents->damaged_blocks > 0;
   add_records(contents->blocks, out);
   return out;
+}
+
+std::vector<file_record> salvage_records(std::string_view bytes) {
+  std::vector<file_record> found;
+  for (std::size_t at = 0; at + block_probe_bytes <= bytes.size(); ++at) {
+    const std::string_view rest = bytes.substr(at);
+    const std::uint64_t frame = header_frame_size(rest);
+    if (frame == 0 || frame > rest.size()) continue;
+    const auto header = read_block_header(rest.substr(0, frame), at);
+    if (!header || header->bytes() > rest.size()) continue;
+    const auto records = decode_block(rest.substr(0, header->bytes()));
+    if (!records) continue;
+    add_sent(*records, found);
+    at += header->bytes() - 1;
+  }
+  return found;
 }
 
 }  // namespace oklog::history

@@ -26,5 +26,7 @@ struct file_content {
 };
 std::optional<file_content> read_store_file(const std::string& name, std::string bytes);
 std::optional<file_content> read_ingest_file(const std::string& name, std::string bytes);
+// Of all blocks that can still be read anywhere in these bytes, whatever kind of file they are.
+std::vector<file_record> salvage_records(std::string_view bytes);
 
 }  // namespace oklog::history

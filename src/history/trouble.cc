@@ -112,7 +112,7 @@ void trouble::begin(const fault_event& e) {
         return agents_.pause(e.where % agents_.size(), e.lasts);
       }
       return agents_.die(e.where % agents_.size(), e.what == fault::forwarder_crash, e.lasts);
-    default:  // no events, or those of keeping_trouble
+    default:  // no events, or those of keeping_trouble, erasing_admin and backups
       return;
   }
 }

@@ -181,3 +181,35 @@ TEST_CASE("answers: a record that the bucket lost may be missing only if that is
   CHECK_FALSE(check_complete({}, {claim::complete, 0, false}, 3s, {}, c.book));
   CHECK(check_complete({}, {claim::complete, 0, true}, 3s, {}, c.book));
 }
+
+TEST_CASE("answers: an erased line binds complete answers, and nodes that know of it (E5)",
+          "[history]") {
+  case_book c;
+  const ulid erasure = at(5000);
+  const std::string body = c.line(0, 1001) + c.line(1, 1002);
+  REQUIRE(c.judge(body));
+  c.book.erase(at(1001), erasure, 5s);
+  const auto lines = *read_lines(body);
+  answer_claim cut_off{claim::partial, 0};
+  CHECK(check_hidden({claim::complete, 0}, 4s, lines, c.book));
+  CHECK_FALSE(check_hidden({claim::complete, 0}, 6s, lines, c.book));
+  CHECK(check_hidden(cut_off, 6s, lines, c.book));
+  cut_off.knew = {erasure};
+  CHECK_FALSE(check_hidden(cut_off, 6s, lines, c.book));
+  CHECK(check_count({}, cut_off, 6s, 2, c.book));
+  CHECK_FALSE(check_count({}, cut_off, 6s, 3, c.book));
+}
+
+TEST_CASE("answers: only lines that an erasure lists or asks for may be missing (E1, E2)",
+          "[history]") {
+  case_book c;
+  REQUIRE(c.judge(c.line(0, 1001) + c.line(1, 1002)));
+  c.book.list(at(1001));
+  CHECK(c.judge(c.line(1, 1002)));
+  CHECK_FALSE(c.judge(c.line(0, 1001)));
+  const auto any_line = [](const sent_line&) { return true; };
+  c.book.ask({any_line, ulid_min, at(1001)});
+  CHECK_FALSE(c.judge(""));
+  c.book.ask({any_line, ulid_min, at(1002)});
+  CHECK(c.judge(""));
+}

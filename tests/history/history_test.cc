@@ -2,6 +2,7 @@
 // are run by `simulate cluster` (docs/simulation.md).
 #include "oklog/history/history.h"
 
+#include <algorithm>
 #include <catch2/catch.hpp>
 
 using namespace oklog;
@@ -54,6 +55,17 @@ TEST_CASE("history: only seeds from 7,000,000 on have rules, a bucket and their 
       for (const fault_event& e : p.events) keeps |= is_of_keeping(e.what);
     }
     CHECK(keeps == (first > 7'000'000));
+  }
+}
+
+TEST_CASE("history: only seeds from 8,000,000 on erase lines and restore backups", "[history]") {
+  for (const std::uint64_t first : {1, 6'000'001, 7'000'001, 8'000'001}) {
+    for (std::uint64_t seed = first; seed < first + 20; ++seed) {
+      const plan p = draw_plan(some_history(seed));
+      const auto erases = [](const fault_event& e) { return is_of_erasing(e.what); };
+      CHECK(std::ranges::any_of(p.events, erases) == (first > 8'000'000));
+      CHECK(((p.settings.reads & cluster::erasure_format) != 0) == (first > 8'000'000));
+    }
   }
 }
 

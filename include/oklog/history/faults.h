@@ -59,9 +59,15 @@ enum class fault {
   bucket_mute,       // it stores an object, and its answer is lost
   bucket_halves,     // it stores half of an object, and says that all is well
   bucket_lags,       // its listings are out of date
+  // Only where lines are erased:
+  erase,    // an admin erases lines
+  restore,  // the data files of an older backup are copied into a store's directory
 };
 inline bool is_of_keeping(fault f) {
-  return f >= fault::leap;
+  return f >= fault::leap && f <= fault::bucket_lags;
+}
+inline bool is_of_erasing(fault f) {
+  return f >= fault::erase;
 }
 
 inline constexpr fault all_faults[] = {fault::loss,
@@ -107,7 +113,9 @@ inline constexpr fault all_faults[] = {fault::loss,
                                        fault::bucket_deaf,
                                        fault::bucket_mute,
                                        fault::bucket_halves,
-                                       fault::bucket_lags};
+                                       fault::bucket_lags,
+                                       fault::erase,
+                                       fault::restore};
 
 std::string_view name(fault f);
 std::optional<fault> parse_fault(std::string_view name);

@@ -29,6 +29,22 @@ struct keeping_figures {
   std::uint64_t adoptions = 0;
 };
 
+// What has happened in histories with erasures.
+struct erasing_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t confirmed = 0;  // commands, as are the following
+  std::uint64_t failed = 0;
+  std::uint64_t excluding = 0;  // of the confirmed ones
+  std::uint64_t partial = 0;    // of the confirmed ones: their search did not reach every node
+  std::uint64_t listed = 0;     // records
+  std::uint64_t late = 0;       // records that were added to a list later
+  std::uint64_t repeated = 0;   // erased records that were sent again
+  std::uint64_t restored = 0;   // erased records that a backup brought back
+  std::uint64_t in_bucket = 0;  // records that were in the bucket when they were erased
+  std::uint64_t said_gone = 0;  // by a receipt, of one disk, and compared with it
+  std::uint64_t said_left = 0;
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -57,6 +73,7 @@ struct outcome {
   std::uint64_t column_histories = 0;  // 1 if the plan has columns
   std::uint64_t columnar_blocks = 0;   // that the judge has read on the stores' disks
   keeping_figures keeping;
+  erasing_figures erasing;
   std::map<fault, std::uint64_t> faults;
 };
 

@@ -45,6 +45,8 @@ struct plan {
   bool bucket = false;
   bool bucket_returns_last = false;  // it is away until the disks have come to rest
   bool fire = false;                 // in the end all nodes burn, and new ones adopt the bucket
+  // An admin erases lines. They have fields and labels, and some are sent twice with the same ids.
+  bool erases = false;
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
