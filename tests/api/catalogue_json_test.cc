@@ -158,3 +158,25 @@ TEST_CASE("catalogue: the fingerprint survives the wire, and whatever changes ch
     CHECK(changed.fingerprint() != said.fingerprint());
   }
 }
+
+TEST_CASE("E7: a catalogue says which lists it has counted, and nothing of them without any",
+          "[api]") {
+  const store_catalogue plain = sample_catalogue();
+  CHECK(api::to_json(plain).find("erased") == std::string::npos);
+  CHECK(api::to_json(plain).find("unchecked") == std::string::npos);
+
+  store_catalogue said = plain;
+  const int what = GENERATE(0, 1, 2);
+  if (what == 0) said.partitions[0].erased = {3, {1, 2}};
+  if (what == 1) said.partitions[0].unchecked = true;
+  if (what == 2) said.erased_elsewhere[window - 1] = {3, {1, 2}};
+  const auto read = api::parse_catalogue(api::to_json(said));
+  REQUIRE(read);
+  CHECK(read->partitions[0].erased == said.partitions[0].erased);
+  CHECK(read->partitions[0].unchecked == said.partitions[0].unchecked);
+  CHECK(read->erased_elsewhere == said.erased_elsewhere);
+  CHECK(read->fingerprint() == said.fingerprint());
+  CHECK(read->fingerprint() != plain.fingerprint());
+  CHECK(said.up_to(window - 1).fingerprint() == said.fingerprint(window - 1));
+  CHECK(said.fingerprint(window - 2) == plain.fingerprint(window - 2));
+}

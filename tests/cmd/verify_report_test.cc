@@ -160,3 +160,25 @@ TEST_CASE("K12, B4: below the floor, what a topic or the bucket still needs is c
   }
   CHECK(compare(in).under_replicated.size() == 1);
 }
+
+TEST_CASE("E7: verify does not compare copies that have counted different lists", "[cmd]") {
+  verify_input in = two_equal();
+  std::vector<catalogue_partition>& held = in.stores[1].held->partitions;
+  const set_digest erased{2, {0, 9}};
+  SECTION("one has left some records out") {
+    held[1] = copy(11, 4, 3);
+    held[1].erased = erased;
+  }
+  SECTION("one has left all of them out") {
+    held.pop_back();
+    in.stores[1].held->erased_elsewhere[11] = erased;
+  }
+  SECTION("one has not checked its files yet") {
+    held[1] = copy(11, 8, 3);
+    held[1].unchecked = true;
+  }
+  CHECK(exit_code(compare(in)) == 0);
+  CHECK(compare(in).changing == 1);
+  in.stores[1].held->partitions[0].digest.sum.lo = 7;
+  CHECK(exit_code(compare(in)) == 1);  // other hours are compared as ever
+}

@@ -14,6 +14,7 @@
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/filter_reader.h"
 #include "oklog/segment/ingest_segment.h"
+#include "oklog/segment/loose_file.h"
 #include "oklog/segment/names.h"
 #include "oklog/segment/rebuild.h"
 #include "oklog/segment/store_segment.h"
@@ -76,6 +77,16 @@ void read_tables(std::string_view bytes) {
   }
 }
 
+// Whatever is wrong with a file, its copy can be read again.
+void copy_loosely(const std::string& bytes) {
+  sim::disk disk;
+  disk.plant_file("/d/f", bytes);
+  const auto take = [](const batch& records) { must(!records.empty()); };
+  must(read_loose_file(disk, "/d", "f", take).has_value());
+  must(copy_loose_file(disk, "/d/f", "/d/copy", {}).has_value());
+  must(read_loose_file(disk, "/d", "copy", take).has_value());
+}
+
 // Out of whatever blocks there are: what comes of them is sound.
 void rebuild_from(const std::string& bytes) {
   sim::disk disk;
@@ -128,6 +139,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   rebuild_from(file_header(segment_kind::store) + input);
   scan_ingest(file_header(segment_kind::ingest) + input);
   scan_ingest(input);
+  copy_loosely(file_header(segment_kind::store) + input);
   read_tables(input);
   return 0;
 }

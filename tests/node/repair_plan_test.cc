@@ -273,4 +273,36 @@ TEST_CASE("repair: a lone store that wants two copies says that it has one", "[n
   CHECK(s.under_replicated() == 0);
 }
 
+TEST_CASE("E7: copies that have counted different lists are not compared, for a while", "[node]") {
+  const set_digest erased{5, {0, 9}};
+  planned_stores s({part({piece(0, 15, 1)}, 7)});
+  s.add(b, {part({piece(0, 20, 2)}, 8)});
+  SECTION("this store has left some records out") {
+    s.view.own.partitions[0].erased = erased;
+  }
+  SECTION("this store has left all of them out") {
+    s.view.own.partitions.clear();
+    s.view.own.erased_elsewhere[window] = erased;
+  }
+  SECTION("the other one has not checked its files yet") {
+    s.view.others[0].held.partitions[0].unchecked = true;
+  }
+  for (unsigned pass = 0; pass < s.view.patience; ++pass) {
+    CHECK(s.wanted().empty());
+    CHECK(s.under_replicated() == 0);
+    s.view.waits = plan_repair(s.view).waits;
+  }
+  CHECK(s.wanted() == hashes{2});
+  CHECK(s.under_replicated() == 1);
+}
+
+TEST_CASE("E7: an erasure that spreads hides no missing copy", "[node]") {
+  planned_stores s({part({piece(0, 15, 1)}, 7)});
+  s.view.own.partitions[0].unchecked = true;
+  CHECK(s.under_replicated() == 1);
+  s.add(b, {part({piece(0, 10, 2)}, 8)});
+  s.view.under_replicated.insert({window, 0});
+  CHECK(s.under_replicated() == 1);
+}
+
 }  // namespace oklog::node

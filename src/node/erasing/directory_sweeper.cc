@@ -82,7 +82,7 @@ directory_sweeper::known_file& directory_sweeper::memory_of(const unused_file& f
   const auto [at, fresh] = files_.try_emplace(file.path());
   known_file& known = at->second;
   if (fresh || known.bytes != file.bytes) {
-    known = known_file();
+    known.compared_with.reset();
     known.bytes = file.bytes;
     known.since = env_.clock.boot();
   }
@@ -99,11 +99,13 @@ env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr eras
     co_return std::move(left);
   }
   std::erase_if(*files, [this](const unused_file& file) { return in_use(file); });
+  const bool news = std::exchange(listed_with_, erasures) != erasures;
   std::set<std::string> present;
   for (const unused_file& file : *files) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
     present.insert(file.path());
+    if (news) memory_of(file).predates = true;
     co_await clear(file, erasures, due, left);
   }
   std::erase_if(files_, [&present](const auto& f) { return !present.contains(f.first); });
@@ -113,7 +115,11 @@ env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr eras
 env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_ptr erasures,
                                               bool due, std::vector<leftover>& left) {
   known_file& known = memory_of(file);
-  if (file.is == unused_kind::stray && env_.clock.boot() < known.since + stray_after) co_return;
+  if (file.is == unused_kind::stray && env_.clock.boot() < known.since + stray_after) {
+    // What was begun later passes the list (rule E6), and a busy store always has such a file.
+    if (known.predates) left.push_back(in_doubt(file, leftover::state::unchecked, ""));
+    co_return;
+  }
   const auto compared = co_await compare(file, known, erasures);
   if (!compared) {
     if (compared.error().code == errc::not_found) co_return;  // purged meanwhile
@@ -182,6 +188,7 @@ env::awaitable<bool> directory_sweeper::rewrite(const unused_file& file, known_f
   }
   env_.log.info("removed erased lines from a file that is not in use", {{"file", file.path()}});
   known.compared_with.reset();
+  known.failure.clear();
   co_return true;
 }
 

@@ -33,8 +33,9 @@ class directory_sweeper final : public swept_place {
  private:
   struct known_file : file_memory {
     std::uint64_t bytes = 0;
-    boot_time since{};    // it has had that size
-    std::string failure;  // of the last attempt to rewrite it
+    boot_time since{};      // it has had that size
+    bool predates = false;  // it was there when the erasures last changed
+    std::string failure;    // of the last attempt to rewrite it
     boot_time retry{};
   };
 
@@ -52,6 +53,7 @@ class directory_sweeper final : public swept_place {
   store_log* store_ = nullptr;  // one of the two is null
   const ingest::ingest_log* queue_ = nullptr;
   std::string dir_;
+  erasures_ptr listed_with_;                 // in force when the directory was last listed
   std::map<std::string, known_file> files_;  // by path
 };
 
