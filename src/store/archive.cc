@@ -3,9 +3,11 @@
 #include <iterator>
 #include <optional>
 
+#include "oklog/erasure/erasure_set.h"
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/segment/names.h"
+#include "oklog/store/erasure_files.h"
 #include "oklog/store/quarantine.h"
 
 namespace oklog {
@@ -114,6 +116,26 @@ void add_ingest(env::filesystem& fs, const member& m, archive& out) {
   }
 }
 
+void add_erased(const erased_ptr& more, archive& out) {
+  if (!more || more->empty()) return;
+  out.erased = out.erased
+                   ? std::make_shared<erased_records>(united(out.erased->keys(), more->keys()))
+                   : more;
+}
+
+result<> add_erasures(env::filesystem& fs, const member& m, archive& out) {
+  const erasure_files files(fs, m.path);
+  TRY_LET(const erasure_files::contents found, files.read());
+  erasure_set all;
+  (void)all.merge(found.intact);
+  add_erased(all.in_force()->listed, out);
+  for (const ulid& id : found.damaged) {
+    out.covered.add_missing(m.path + ": the list of erasure " + format(id) +
+                            " is damaged, so its lines may be shown");
+  }
+  return {};
+}
+
 }  // namespace
 
 void archive::add(archive other) {
@@ -121,12 +143,14 @@ void archive::add(archive other) {
   blocks.insert(blocks.end(), std::make_move_iterator(other.blocks.begin()),
                 std::make_move_iterator(other.blocks.end()));
   covered.add(other.covered);
+  add_erased(other.erased, *this);
 }
 
 result<archive> open_archive(env::filesystem& fs, const std::string& path) {
   TRY_LET(const std::vector<member> members, find_members(fs, path));
   archive out;
   for (const member& m : members) {
+    TRY(add_erasures(fs, m, out));
     if (m.kind == segment_kind::store) {
       add_store(fs, m, out);
     } else {

@@ -153,9 +153,10 @@ bool send_with_context(scan& s, context_writer& around, const answer_taker& take
   return true;
 }
 
-env::awaitable<archive_answer> scan_archive(env::environment e, const query& q, const archive& a,
+env::awaitable<archive_answer> scan_archive(env::environment e, query q, const archive& a,
                                             const answer_taker& take, time_histogram* counts) {
   const boot_time begun = e.clock.boot();
+  q.erased = a.erased;
   selection chosen = select_blocks(q, needed::of(*q.match), a.segments);
   add_unconsumed(a, q.from, q.to, chosen.blocks);
   chosen.stats.plan_time = e.clock.boot() - begun;

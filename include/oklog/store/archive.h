@@ -16,6 +16,7 @@ struct archive {
   std::vector<segment_ptr> segments;
   std::vector<block_ref> blocks;  // of ingest segments that no store has taken over yet
   coverage covered;               // names what could not be read
+  erased_ptr erased;              // for query::erased: the lists of all its directories
   void add(archive other);
 };
 
