@@ -11,7 +11,9 @@ namespace oklog {
 namespace {
 
 constexpr std::uint32_t no_entry = ~std::uint32_t{0};
-constexpr std::size_t slot_bytes = 4;
+// Of an entry, so many choose its slot: as many as all have, apart from the very short ones.
+constexpr std::size_t slot_bytes_min = 4;
+constexpr std::size_t slot_bytes_max = 8;
 // The filter has each entry's longest prefix of one of these sizes.
 constexpr std::array<std::size_t, 8> prefix_sizes{4, 5, 6, 8, 11, 16, 24, 32};
 
@@ -62,11 +64,16 @@ void sort_numbers(std::vector<std::uint32_t>& numbers) {
 list_index::list_index(const entry_list& list)
     : list_(list),
       words_(list.mode() == list_mode::words),
-      slot_shift_(32 - log2_within(list.size() * 16, 12, 19)),
+      slot_shift_(64 - log2_within(list.size() * 16, 12, 20)),
       filter_shift_(64 - log2_within(list.size() / 4, 8, 18)),
-      lengths_(std::size_t{1} << (32 - slot_shift_)),
+      lengths_(std::size_t{1} << (64 - slot_shift_)),
       filter_(std::size_t{1} << (64 - filter_shift_)),
       shorter_(list.size(), no_entry) {
+  std::size_t key_bytes = slot_bytes_max;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (list[i].size() >= slot_bytes_min) key_bytes = std::min(key_bytes, list[i].size());
+  }
+  std::memset(&slot_mask_, 0xff, key_bytes);
   for (std::uint32_t i = 0; i < list.size(); ++i) {
     add(list[i]);
     // Sorted: whatever begins this entry is the one before, or begins that one.
@@ -78,26 +85,29 @@ list_index::list_index(const entry_list& list)
 
 void list_index::add(std::string_view entry) {
   with_punctuation_ = with_punctuation_ || !is_alphanumeric(entry.front());
-  if (entry.size() < slot_bytes) {
+  if (entry.size() < slot_bytes_min) {
     short_[load_caseless<std::uint8_t>(entry.data())] |=
         static_cast<std::uint8_t>(1U << entry.size());
   } else {
     std::size_t longest = prefix_sizes.size() - 1;
     while (prefix_sizes[longest] > entry.size()) --longest;
-    lengths_[slot_of(entry.data())] |= static_cast<std::uint8_t>(1U << longest);
+    std::array<char, slot_bytes_max> key{};
+    (void)entry.copy(key.data(), key.size());
+    lengths_[slot_of(key.data())] |= static_cast<std::uint8_t>(1U << longest);
     entry = entry.substr(0, prefix_sizes[longest]);
   }
   const std::uint64_t hash = prefix_hash(entry);
   filter_[hash >> filter_shift_] |= filter_bits(hash);
 }
 
-inline std::size_t list_index::slot_of(const char* four_bytes) const {
-  return load_caseless<std::uint32_t>(four_bytes) * 0x9e3779b1U >> slot_shift_;
+inline std::size_t list_index::slot_of(const char* eight_bytes) const {
+  return (load_caseless<std::uint64_t>(eight_bytes) & slot_mask_) * 0x9e3779b97f4a7c15ULL >>
+         slot_shift_;
 }
 
 // Has no branch that depends on the table, so that the loads overlap.
 inline std::uint64_t list_index::pass_table(const char* chunk, std::uint64_t starts) const {
-  const bool any_short = list_.shortest() < slot_bytes;
+  const bool any_short = list_.shortest() < slot_bytes_min;
   std::uint64_t passed = 0;
   for (; starts != 0; starts &= starts - 1) {
     const int at = std::countr_zero(starts);
@@ -114,15 +124,14 @@ inline bool list_index::has_prefix(std::string_view prefix) const {
   return (filter_[hash >> filter_shift_] & bits) == bits;
 }
 
-inline bool list_index::pass_filter(std::string_view rest) const {
+inline bool list_index::pass_filter(std::string_view rest, std::size_t slot) const {
   const auto has = [&](std::size_t size) {
     return size <= rest.size() && has_prefix({rest.data(), size});
   };
   for (unsigned n = short_[load_caseless<std::uint8_t>(rest.data())]; n != 0; n &= n - 1) {
     if (has(static_cast<std::size_t>(std::countr_zero(n)))) return true;
   }
-  if (rest.size() < slot_bytes) return false;
-  for (unsigned n = lengths_[slot_of(rest.data())]; n != 0; n &= n - 1) {
+  for (unsigned n = lengths_[slot]; n != 0; n &= n - 1) {
     if (has(prefix_sizes[static_cast<std::size_t>(std::countr_zero(n))])) return true;
   }
   return false;
@@ -167,7 +176,7 @@ bool list_index::look_up(std::string_view text, std::size_t at,
 
 std::size_t list_index::search(std::string_view text, std::vector<std::uint32_t>* all) const {
   word_starts edges(text, with_punctuation_);
-  std::array<char, edge_chunk_bytes + slot_bytes> padded;
+  std::array<char, edge_chunk_bytes + slot_bytes_max> padded;
   for (std::size_t begin = 0; begin < text.size(); begin += edge_chunk_bytes) {
     const char* chunk = text.data() + begin;
     const std::size_t left = text.size() - begin;
@@ -180,7 +189,9 @@ std::size_t list_index::search(std::string_view text, std::vector<std::uint32_t>
     if (left < edge_chunk_bytes) starts &= (std::uint64_t{1} << left) - 1;
     for (starts = pass_table(chunk, starts); starts != 0; starts &= starts - 1) {
       const std::size_t at = begin + static_cast<std::size_t>(std::countr_zero(starts));
-      if (pass_filter({text.data() + at, text.size() - at}) && look_up(text, at, all)) return at;
+      const std::size_t slot = slot_of(chunk + (at - begin));
+      if (pass_filter({text.data() + at, text.size() - at}, slot) && look_up(text, at, all))
+        return at;
     }
   }
   return text.npos;

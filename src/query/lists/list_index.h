@@ -1,9 +1,9 @@
 // Finds the entries of a list in a text, in a time that hardly depends on their number. Immutable
 // and thread-safe.
 //
-// Each position at which an entry may begin passes three steps. A table, indexed by a hash of four
-// bytes, says which lengths the entries with that beginning have. A Bloom filter is asked for the
-// text's prefixes of those lengths. What is left is looked up in the sorted entries.
+// Each position at which an entry may begin passes three steps. A table, indexed by a hash of the
+// first bytes, says which lengths the entries with that beginning have. A Bloom filter is asked for
+// the text's prefixes of those lengths. What is left is looked up in the sorted entries.
 //
 // An automaton would need a state for nearly every byte of the list, and would miss the cache at
 // each byte of the text. This takes about 20 bytes for an entry.
@@ -32,9 +32,9 @@ class list_index {
 
  private:
   void add(std::string_view entry);
-  std::size_t slot_of(const char* four_bytes) const;
+  std::size_t slot_of(const char* eight_bytes) const;
   std::uint64_t pass_table(const char* chunk, std::uint64_t starts) const;
-  bool pass_filter(std::string_view rest) const;
+  bool pass_filter(std::string_view rest, std::size_t slot) const;
   bool has_prefix(std::string_view prefix) const;
   bool look_up(std::string_view text, std::size_t at, std::vector<std::uint32_t>* all) const;
   std::size_t common_size(std::string_view entry, std::string_view rest) const;
@@ -42,6 +42,7 @@ class list_index {
   const entry_list& list_;
   const bool words_;
   bool with_punctuation_ = false;  // some entry begins with neither a letter nor a digit
+  std::uint64_t slot_mask_ = 0;    // the bytes that choose a slot
   unsigned slot_shift_;
   unsigned filter_shift_;
   std::vector<std::uint8_t> lengths_;      // by slot: a bit for each of the prefix sizes
