@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "node/upkeep/repair.h"
 #include "oklog/base/ulid.h"
 #include "oklog/store/placement.h"
 
@@ -294,6 +295,15 @@ TEST_CASE("E7: copies that have counted different lists are not compared, for a 
   }
   CHECK(s.wanted() == hashes{2});
   CHECK(s.under_replicated() == 1);
+}
+
+TEST_CASE("E7: what was erased while its store is away is not out of reach", "[node]") {
+  planned_stores s({});
+  const std::map<std::string, store_catalogue> away{{b, {b, 0, {part({piece(0, 5, 1)}, 7)}}}};
+  s.view.own.erased_elsewhere[window] = {4, {0, 9}};
+  CHECK(find_out_of_reach(away, s.view).partitions == 1);
+  s.view.own.erased_elsewhere[window] = {5, {0, 9}};
+  CHECK(find_out_of_reach(away, s.view).partitions == 0);
 }
 
 TEST_CASE("E7: an erasure that spreads hides no missing copy", "[node]") {

@@ -10,7 +10,7 @@
 // And one that writes a damaged segment's blocks into a new one beside it (begin_anew, end_anew).
 //
 // A file is never removed because of damage. It lies in quarantine/ for people, and compared.json
-// says that no answer lacks anything because of it.
+// says that no answer lacks anything because of it. Only an erasure may delete it (rule E10).
 #pragma once
 
 #include <set>

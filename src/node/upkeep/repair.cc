@@ -387,7 +387,11 @@ out_of_reach find_out_of_reach(const std::map<std::string, store_catalogue>& abs
   for (const auto& [store, catalogue] : absent) {
     for (const catalogue_partition& p : catalogue.partitions) {
       const bool too_old = !p.awaits_bucket && there.own.passed(p.where.window, p.topics);
-      if (too_old || held(p.where)) continue;
+      // It may have been erased since that store was last heard (rule E7).
+      const std::uint64_t listed = there.own.erased_in(p.where.window).count;
+      const bool erased =
+          listed > 0 && listed >= p.digest.count + (p.unchecked ? 0 : p.erased.count);
+      if (too_old || erased || held(p.where)) continue;
       std::uint64_t& records = missed[p.where];
       records = std::max(records, p.digest.count);
     }
