@@ -36,6 +36,7 @@ std::string hint(const api::store_status& store, wall_time now) {
     return " (" + std::to_string(store.damaged) +
            " damaged segments hold it up: see `oklog status`)";
   }
+  if (store.segments == 0) return " (and " + std::to_string(store.case_files) + " files of cases)";
   if (!store.newest || now >= *store.newest + std::chrono::hours(1)) return "";
   return " (the current hour is handed over a few minutes after it ends)";
 }
@@ -56,7 +57,7 @@ env::awaitable<int> watch(env::environment env, seen_member of) {
       if (!store.draining) co_return say("drain", "somebody cancelled it", exit_failed);
       const std::uint64_t left = store.bytes;
       most = std::max(most, left);
-      if (store.segments == 0) {
+      if (store.segments == 0 && store.case_files == 0) {
         (void)write_out("drained: other stores hold everything it held; it can be stopped\n");
         const std::uint64_t odd = store.quarantined + store.unreadable;
         if (odd > 0) {

@@ -124,6 +124,14 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
     {"drain",
      "  oklog drain n3             a name that `oklog members` shows\n"
      "  oklog drain 01KAHX3V5Q     or the beginning of an id\n"},
+    {"case",
+     R"(  oklog case add leak trace_id=4bf92f35 -note 'ticket 812'   with 5 lines of context
+  oklog case add leak -where host=web1 -from 2d -C 0         grows the case
+  oklog query -case leak -top host                           search it
+  oklog case key keys                                        once
+  oklog case export leak leak-export -key keys/case.key
+  oklog case close leak
+)"},
     {"keep",
      R"(  oklog keep                              all topics: their times, sizes and oldest lines
   oklog keep debug -disk 1d               a day on disk, and never in the bucket

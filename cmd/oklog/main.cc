@@ -32,6 +32,7 @@ constexpr verb verbs[] = {
     {"patterns", "group lines by their shapes, to see what is rare or new", run_patterns},
     {"topics", "list the topics that lines belong to", run_topics},
     {"labels", "list where lines come from, and what each source costs", run_labels},
+    {"case", "keep the lines of an investigation beyond retention, and export them", run_case},
     {"mcp", "let an AI assistant search, over the Model Context Protocol", run_mcp},
     {nullptr, "SEND", nullptr},
     {"forward", "send standard input or files, line by line, to a node", run_forward, true},

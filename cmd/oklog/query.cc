@@ -3,6 +3,7 @@
 
 #include <cstdlib>
 
+#include "cmd/oklog/case/search.h"
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/pattern_flags.h"
@@ -44,6 +45,10 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
     const result<> sent = co_await hand_over_list(
         session.client, session.base, session.options.pattern.list, api::list_use::search);
     if (!sent) co_return complain("-store " + session.options.store + ": " + sent.error().what);
+  }
+  if (!session.options.in_case.empty()) {
+    const bool entered = co_await enter_case(session);
+    if (!entered) co_return code;
   }
   if (session.options.previous) {
     const auto narrowed = co_await ask_previous(session);

@@ -233,6 +233,19 @@ constexpr route_entry for_operators[] = {
      "Compares the bucket with its day lists, and with `read=1` reads every object."},
 };
 
+constexpr route_entry for_cases[] = {
+    {get, "/-/cases", admin, stores, "", "All open cases, with their sizes and copies."},
+    {get, "/-/cases/*", admin, stores, "",
+     "`/-/cases/NAME` shows a case. `/-/cases/NAME/store/query` searches it, with the parameters "
+     "of `/store/query`; likewise `histogram`, `fields`, `calc` and `patterns`."},
+    {post, "/-/cases/*", admin, stores, "manifest signer timestamp",
+     "`/-/cases/NAME` adds the matches of the question in the body, a form with the parameters of "
+     "`/store/query` and `note`. `/-/cases/NAME/exported` notes an export in the audit topic."},
+    {del, "/-/cases/*", admin, stores, "additions",
+     "Closes the case `/-/cases/NAME`, if it still has that many additions, and deletes its "
+     "files."},
+};
+
 constexpr route_entry for_page[] = {
     {get, "/", open, every_node, "",
      "Redirects to the page. Elasticsearch's clients get a greeting instead."},
@@ -306,6 +319,10 @@ constexpr route_entry between_nodes[] = {
     {post, "/standing/_notes/read", internal, stores, "kind name born", "Reads such a copy."},
     {get, "/-/keep/_own", internal, every_node, "usage topic disk",
      "The rules in force on this store, and its bytes of each topic."},
+    {get, "/-/cases/_files", internal, stores, "name",
+     "The names of the files of cases on this store, or the bytes of one."},
+    {post, "/-/cases/_files", internal, stores, "name from",
+     "Tells this store to fetch a file of a case from another one."},
     {get, "/agents/_own", internal, every_node, "since", "Agents that report to this node."},
     {post, "/agents/_forget", internal, every_node, "id",
      "Removes an agent from this node's list."},
@@ -317,6 +334,7 @@ constexpr route_chapter all_routes[] = {
     {"Sending lines", for_senders},
     {"Standing queries, alerts and the fleet", for_documents},
     {"Health and operation", for_operators},
+    {"Case files", for_cases},
     {"The page", for_page},
     {"Loki's read API: labels, volumes, fields and patterns", for_loki_browsing},
     {"What Elasticsearch's clients ask first", for_elastic_clients},

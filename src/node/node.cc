@@ -4,6 +4,7 @@
 
 #include "node/access/access_report.h"
 #include "node/access/page_login.h"
+#include "node/cases/case_services.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
 #include "node/erasing/directory_sweeper.h"
@@ -127,6 +128,7 @@ env::awaitable<result<>> process::impl::open() {
   fleet_ = std::make_unique<fleet_manager>(env_, members_, *documents_, authorizer_, registry_);
   co_await fleet_->open(home);
   CO_TRY(co_await open_lists(home));
+  CO_TRY(co_await open_cases());
   co_return co_await authorizer_.open();
 }
 
@@ -134,6 +136,15 @@ env::awaitable<result<>> process::impl::open_lists(std::string home) {
   if (!cluster::keeps_up(config_.reads, cluster::lists_format)) co_return result<>{};
   lists_ = std::make_unique<list_shelf>(env_, members_, registry_);
   co_return co_await lists_->open(std::move(home));
+}
+
+env::awaitable<result<>> process::impl::open_cases() {
+  if (!storer_ || !cluster::keeps_up(config_.reads, cluster::cases_format)) co_return result<>{};
+  const case_services::parts parts{members_,    *storer_,  disk_,      *formats_,     *documents_,
+                                   authorizer_, *queries_, *erasures_, config_.ingest};
+  cases_ = std::make_shared<case_services>(in_common_time(), parts);
+  erasing_->on_cases([this](erased_ptr list) { return cases_->touched_by(std::move(list)); });
+  co_return co_await cases_->open();
 }
 
 env::awaitable<void> process::impl::open_columns() {
@@ -311,6 +322,7 @@ env::awaitable<result<>> process::impl::start() {
     loops_.spawn(rules_->run());
     storer_->start(loops_, ingester_ ? own_address(api_->local()) : "");
     upkeep_->start(loops_);
+    if (cases_) loops_.spawn(cases_->run());
     eraser_->start(loops_);
     if (bucket_) bucket_->start(loops_);
   }
@@ -492,6 +504,7 @@ void process::impl::make_upkeep() {
   if (columns_) parts.columns = [this] { return column_notes(); };
   if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
   parts.add_erasures = [this](api::node_status& s) { erasing_->add_status(s); };
+  if (cases_) parts.add_cases = [this](api::node_status& s) { cases_->add_status(s); };
   parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   if (storer_) {
@@ -631,6 +644,7 @@ void process::impl::add_routes() {
     api::add_confirm_route(routes_, upkeep_->confirming());
     api::add_drain_route(routes_, [this](bool on) { return storer_->roster().set_draining(on); });
     api::add_cluster_route(routes_, "/store/_clusterstate", who);
+    if (cases_) cases_->add_routes(routes_);
     api::add_page_routes(routes_);
   }
 }

@@ -8,6 +8,7 @@
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/query/list_report.h"
+#include "oklog/api/case_api.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/search_filter.h"
@@ -224,6 +225,16 @@ std::optional<int> check_bucket(const flags& f, const query_options& o) {
                          {o.bucket_query_max == 0, "bucket.query-max", "must be more than 0"}});
 }
 
+std::optional<int> check_case(const flags& f, const query_options& o) {
+  if (o.in_case.empty() && !f.typed("case")) return std::nullopt;
+  if (const auto named = api::check_case_name(o.in_case); !named) {
+    return f.wrong("case", named.error().what);
+  }
+  return first_wrong(f, {{o.follow, "f", "follows new lines, so it cannot be combined with -case"},
+                         {!o.files.empty(), "case", "cannot be combined with files"},
+                         {o.pattern.disks_only, "disks-only", "has no effect with -case"}});
+}
+
 std::optional<int> check_files(const flags& f, const query_options& o) {
   if (auto code = check_bucket(f, o)) return code;
   if (const std::string stray = about_stray_words(f, o); !stray.empty()) {
@@ -269,6 +280,8 @@ void declare(flags& f, query_options& o) {
   f.add("to", o.to, "end of the range, in the same forms");
   declare(f, o.pattern);
   declare_disks_only(f, o.pattern);
+  f.add("case", o.in_case,
+        "search the case with this name (`oklog case`) instead; without -from, all of it");
   f.add("extract", o.pattern.extract,
         "make a field of each named group of this regular expression, for -calc, -by, -top, -where "
         "and -fields: 'took (?P<ms>\\d+)ms' (repeatable)");
@@ -338,6 +351,7 @@ std::optional<int> check(const flags& f, const query_options& o) {
   if (auto code = check_calc(f, o)) return code;
   if (auto code = check_table(f, o)) return code;
   if (auto code = check_extract(f, o)) return code;
+  if (auto code = check_case(f, o)) return code;
   return check_files(f, o);
 }
 

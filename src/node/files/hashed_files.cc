@@ -114,6 +114,7 @@ env::awaitable<result<>> hashed_files::write(const std::string& name, const std:
     bytes_ -= bytes.size();
     co_return written;
   }
+  forget(name);  // the unreadable file that this one replaces
   files_[name] = {bytes.size(), env_.clock.boot()};
   damaged_.erase(name);
   co_return result<>{};
@@ -200,10 +201,10 @@ env::awaitable<result<>> hashed_files::download(ulid from, std::string name) {
 
 env::awaitable<result<>> hashed_files::fetch_from(ulid from, std::string name) {
   const auto own = co_await read(name);
-  if (!own && own.error().code == errc::io) co_return own.error();
+  const bool unreadable = !own && own.error().code == errc::io;
   CO_TRY(co_await wait_until_free(name));
   const turn mine(*this, name);
-  if (!has(name)) co_return co_await download(from, name);
+  if (unreadable || !has(name)) co_return co_await download(from, name);
   files_[name].used = env_.clock.boot();
   co_return result<>{};
 }

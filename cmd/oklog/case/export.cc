@@ -1,0 +1,268 @@
+#include "cmd/oklog/case/export.h"
+
+#include <filesystem>
+
+#include "cmd/oklog/case/export_folder.h"
+#include "cmd/oklog/case/request.h"
+#include "cmd/oklog/case/screen.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/query/request.h"
+#include "oklog/base/text.h"
+#include "oklog/env/secret_file.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr std::uint64_t export_small_file_max = std::uint64_t{16} << 20;
+constexpr const char* export_about_name = "case.json";
+constexpr const char* export_signer_name = "signer.pub";
+constexpr const char* export_signature_name = "SHA256SUMS.sig";
+constexpr const char* export_request_name = "SHA256SUMS.tsq";
+constexpr const char* export_reply_name = "SHA256SUMS.tsr";
+
+struct exported_lines {
+  std::uint64_t count = 0;
+  coverage covered;
+};
+
+struct finished_export {
+  api::case_view view;
+  exported_lines lines;
+  api::export_note note;
+};
+
+std::string sha256_text(std::string_view bytes) {
+  return access::to_hex(access::sha256(bytes));
+}
+
+std::string shell_word(const std::string& text) {
+  constexpr std::string_view special = " \t\n'\"\\$`&|;<>()*?[]{}#~!";
+  if (text.find_first_of(special) == text.npos) return text;
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+// "TIME TOPIC HOST line". Further lines of a record are indented, so that none can pass for a
+// record of its own.
+void append_readable(std::string& out, const json& record) {
+  const std::string host = text_in(member_in(record, "labels"), "host");
+  out.append(text_in(record, "time")).append(" ").append(text_in(record, "topic")).append(" ");
+  append_printable(out, host.empty() ? "-" : host);
+  const std::string text = text_in(record, "line");
+  const char* before = " ";
+  for (const std::string_view line : split(text, '\n')) {
+    out += before;
+    append_printable(out, line);
+    before = "\n    ";
+  }
+  out += '\n';
+}
+
+env::awaitable<result<exported_lines>> export_lines(env::environment env, std::string url,
+                                                    export_folder& to) {
+  url += "/store/query?format=json&summary=1&to=" + format(ulid_max);
+  CO_TRY_LET(auto answer, co_await begin_case_request(env, http::method::get, std::move(url)));
+  answer.read_through(std::make_unique<summary_line>(true));
+  CO_TRY_LET(export_folder::file* const exact, to.create("lines.jsonl"));
+  CO_TRY_LET(export_folder::file* const readable, to.create("lines.txt"));
+  exported_lines done;
+  line_cutter lines;
+  while (true) {
+    CO_TRY_LET(const auto piece, co_await answer.next());
+    if (!piece) break;
+    std::string text;
+    lines.feed(*piece, [&](std::string_view line) {
+      ++done.count;
+      append_readable(text, parse_json(line));
+    });
+    CO_TRY(exact->append(*piece));
+    CO_TRY(readable->append(text));
+  }
+  done.covered = covered_by(answer);
+  co_return done;
+}
+
+std::string about_export(const finished_export& e, wall_time now) {
+  ordered_json additions = ordered_json::array();
+  for (const api::case_addition& a : e.view.additions) {
+    additions.push_back(api::case_addition_json.write(a));
+  }
+  const ordered_json about{{"case", e.view.name},
+                           {"exported", format_rfc3339(now)},
+                           {"version", OKLOG_VERSION},
+                           {"lines", e.lines.count},
+                           {"coverage", name(e.lines.covered.state)},
+                           {"missing", e.lines.covered.missing},
+                           {"additions", std::move(additions)}};
+  return json_text(about, 2) + "\n";
+}
+
+result<> seal_export(export_folder& to, const std::optional<access::signer_key>& key,
+                     api::export_note& note) {
+  if (key) {
+    TRY(to.add(export_signer_name, key->public_pem));
+    note.signer = sha256_text(key->public_pem);
+  }
+  TRY_LET(const std::string manifest, to.seal());
+  note.manifest = sha256_text(manifest);
+  if (key) {
+    TRY_LET(const std::string signature, access::sign_text(*key, manifest));
+    TRY(to.add_beside(export_signature_name, signature));
+  }
+  TRY_LET(const std::string request, access::timestamp_request(access::sha256(manifest)));
+  return to.add_beside(export_request_name, request);
+}
+
+// Returns where the node has noted it.
+env::awaitable<result<std::string>> note_export(env::environment env, std::string url,
+                                                api::export_note note) {
+  std::vector<http::parameter> said;
+  said.push_back({"manifest", note.manifest});
+  if (!note.signer.empty()) said.push_back({"signer", note.signer});
+  if (!note.timestamp.empty()) said.push_back({"timestamp", note.timestamp});
+  url += "/exported?" + http::format_query(said);
+  CO_TRY_LET(const std::string body, co_await ask_about_cases(env, http::method::post, url));
+  CO_TRY_LET(const api::export_noted noted, api::parse_export_noted(body));
+  co_return std::string(noted.in_topic ? "the topic oklog-audit"
+                                       : "the log of the node that was asked (it has no ingester)");
+}
+
+std::string export_screen(const export_order& order, const finished_export& e,
+                          const std::string& noted_in) {
+  const std::string dir = shell_word(order.dir);
+  std::string out = "Exported " + lines_text(e.lines.count) + " of the case " + order.name +
+                    " to " + order.dir + ".\n";
+  std::vector<std::string> warnings = partial_additions(e.view);
+  if (e.lines.covered.state == coverage_state::partial) {
+    warnings.emplace_back("the export is partial, and case.json says so");
+  }
+  warnings.insert(warnings.end(), e.lines.covered.missing.begin(), e.lines.covered.missing.end());
+  if (order.key.empty()) warnings.emplace_back("it is not signed: see `oklog case key`, and -key");
+  for (const std::string& why : warnings) out += wrapped(printable(why), "! ");
+  out += "\nSHA-256 of its manifest:\n  " + e.note.manifest + "\n";
+  out += wrapped("This hash is in " + noted_in +
+                 ". Note it elsewhere too, where nobody here can change it: only that, or a "
+                 "timestamp, proves the date.");
+  out += "\nTo check the export:\n  cd " + dir + "\n  sha256sum SHA256SUMS\n";
+  out += "  sha256sum -c SHA256SUMS\n";
+  if (!order.key.empty()) {
+    out += "  openssl dgst -sha256 -verify signer.pub -signature SHA256SUMS.sig SHA256SUMS\n";
+    out += "signer.pub must be the public key that you trust. Its SHA-256 is\n  " + e.note.signer;
+    out += "\n";
+  }
+  return out + "\nFor a timestamp, send SHA256SUMS.tsq to an authority (RFC 3161), then add its " +
+         "reply:\n  oklog case export " + order.name + " " + dir + " -timestamp REPLY.tsr\n";
+}
+
+result<std::optional<access::signer_key>> read_export_key(env::filesystem& fs,
+                                                          const std::string& path) {
+  if (path.empty()) return std::optional<access::signer_key>();
+  auto pem = env::read_secret_file(fs, path, export_small_file_max);
+  if (!pem) return fail(errc::invalid, "-key: " + pem.error().what);
+  auto key = access::read_signer_key(std::move(*pem));
+  if (!key) return with_context("-key " + path, key.error());
+  return std::optional(std::move(*key));
+}
+
+env::awaitable<result<int>> write_export(env::environment env, std::string base,
+                                         const export_order& order, export_folder& to) {
+  const std::string url = case_url(base, order.name);
+  CO_TRY_LET(const auto key, read_export_key(env.fs, order.key));
+  finished_export e;
+  CO_TRY_LET(e.view, co_await ask_for_case(env, base, order.name));
+  CO_TRY(to.begin());
+  CO_TRY_LET(e.lines, co_await export_lines(env, url, to));
+  CO_TRY_LET(const api::case_view after, co_await ask_for_case(env, base, order.name));
+  if (!std::ranges::equal(after.additions, e.view.additions, {}, &api::case_addition::id,
+                          &api::case_addition::id)) {
+    co_return fail(errc::invalid, "the case has changed during the export: run it again");
+  }
+  CO_TRY(to.add(export_about_name, about_export(e, env.clock.now())));
+  CO_TRY(seal_export(to, key, e.note));
+  CO_TRY_LET(const std::string noted_in, co_await note_export(env, url, e.note));
+  (void)write_out(export_screen(order, e, noted_in));
+  co_return e.lines.covered.state == coverage_state::partial ? exit_partial : exit_done;
+}
+
+result<api::export_note> store_timestamp(env::filesystem& fs, const export_order& order) {
+  const auto read = [&fs](const std::string& path) -> result<std::string> {
+    auto bytes = env::read_given_file(fs, path, export_small_file_max);
+    if (!bytes) return fail(errc::invalid, bytes.error().what);
+    return bytes;
+  };
+  const auto manifest = read(order.dir + "/" + manifest_name);
+  if (!manifest) {
+    return with_context("a timestamp is added to an export, so export without -timestamp first",
+                        manifest.error());
+  }
+  TRY_LET(const std::string about, read(order.dir + "/" + export_about_name));
+  if (text_in(parse_json(about), "case") != order.name) {
+    return fail(errc::invalid, order.dir + " is not an export of the case " + order.name);
+  }
+  TRY_LET(const std::string reply, read(order.timestamp));
+  const auto time = access::check_timestamp(reply, access::sha256(*manifest));
+  if (!time) return with_context(order.timestamp + " was not added", time.error());
+  const std::string path = order.dir + "/" + export_reply_name;
+  if (const auto old = read(path); !old) {
+    TRY(write_new_file(fs, path, reply));
+    TRY(fs.sync_dir(order.dir));
+  } else if (*old != reply) {
+    return fail(errc::invalid, path + " has another timestamp already, which is kept");
+  }
+  return api::export_note{sha256_text(*manifest), "", format_rfc3339(*time)};
+}
+
+result<std::string> write_case_key(env::filesystem& fs, const std::string& dir) {
+  const std::string secret = dir + "/case.key";
+  const std::string open = dir + "/case.pub";
+  if (fs.facts_of(secret) || fs.facts_of(open)) {
+    return fail(errc::invalid, dir + " has a key already, which is kept; for a new one, name " +
+                                   "another directory");
+  }
+  TRY_LET(const access::signer_key key, access::make_signer_key());
+  TRY(fs.make_dirs(dir));
+  TRY(write_new_file(fs, secret, key.private_pem));
+  TRY(write_new_file(fs, open, key.public_pem));
+  std::error_code why;
+  std::filesystem::permissions(open, std::filesystem::perms(0644), why);
+  if (why) return fail(errc::io, open + ": " + why.message());
+  TRY(fs.sync_dir(dir));
+  return secret + " signs exports. Keep it secret, and off the nodes:\n" +
+         "  oklog case export NAME DIR -key " + shell_word(secret) + "\nGive " + open +
+         " to those who will check them. Its SHA-256 is\n  " + sha256_text(key.public_pem) + "\n";
+}
+
+}  // namespace
+
+env::awaitable<int> export_case(env::environment env, std::string base, export_order order) {
+  export_folder to(env.fs, order.dir);
+  const result<int> code = co_await write_export(env, std::move(base), order, to);
+  if (code) co_return *code;
+  to.discard();
+  co_return say_case_failure(with_context("nothing was exported", code.error()));
+}
+
+env::awaitable<int> add_case_timestamp(env::environment env, std::string base, export_order order) {
+  const auto note = store_timestamp(env.fs, order);
+  if (!note) co_return say_case_failure(note.error());
+  (void)write_out("Added the timestamp: its authority saw the manifest at " + note->timestamp +
+                  ".\nTo check it, with the certificate of the CA that you trust for it:\n  cd " +
+                  shell_word(order.dir) +
+                  "\n  openssl ts -verify -data SHA256SUMS -in SHA256SUMS.tsr -CAfile CA.pem\n");
+  const auto noted = co_await note_export(env, case_url(base, order.name), *note);
+  if (noted) co_return exit_done;
+  co_return say("case", "it is not in the audit topic, so run this again: " + noted.error().what,
+                exit_error);
+}
+
+int make_case_key(env::filesystem& fs, const std::string& dir) {
+  const auto said = write_case_key(fs, dir);
+  if (!said) return say_case_failure(said.error());
+  (void)write_out(*said);
+  return exit_done;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,27 @@
+#include "node/cases/case_search.h"
+
+namespace oklog::node {
+
+env::awaitable<result<>> search_case_data(env::environment env, query_services& node,
+                                          pinned_data data, ulid first, std::string route,
+                                          http::request r, http::responder& out) {
+  if (route == "fields" && !r.param("name")) {
+    co_return fail(errc::invalid, "in a case this route needs 'name'");
+  }
+  if (!r.param("from") && !r.param("new_since")) r.query.push_back({"from", format(first)});
+  // Lines of the audit topic are in a case only if an addition named it, so they are not hidden.
+  access::principal reader = *r.who;
+  reader.role = access::role::node;
+  r.who = std::make_shared<const access::principal>(std::move(reader));
+
+  metrics_registry unseen;
+  membership alone(env.loop);
+  alone.set(std::vector<cluster::member>(1, node.members.self()));
+  local_data local(env, nullptr, nullptr, alone, unseen);
+  local.read_only(std::move(data));
+  const match_sources matches(env, local, alone);
+  client_queries engine(env, local, matches, node.streams, node.slots, alone);
+  co_return co_await api::answer_store_route(route, engine, env.clock, r, out);
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,318 @@
+#include "node/cases/case_services.h"
+
+#include <algorithm>
+
+#include "node/cases/case_reader.h"
+#include "node/cases/case_search.h"
+#include "oklog/base/size_text.h"
+#include "oklog/base/utf8.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr const char* cases_folder = "cases";
+constexpr duration case_addition_time_max = std::chrono::minutes(30);
+constexpr std::size_t case_searches_opening_max = 4;  // each has a whole file in memory
+constexpr std::size_t case_missing_kept = 10;
+constexpr std::size_t case_missing_bytes_max = 300;
+
+error no_such_case(const std::string& name, const std::vector<std::string>& unheard) {
+  std::string why = "there is no open case " + name;
+  if (!unheard.empty()) why += " on the stores that answered (" + unheard.front() + ")";
+  return fail(errc::not_found, std::move(why));
+}
+
+void describe_coverage(const coverage& covered, api::case_addition& to) {
+  to.coverage = name(covered.state);
+  to.since = covered.since;
+  std::vector<std::string> all = covered.missing;
+  all.insert(all.end(), covered.given_up.begin(), covered.given_up.end());
+  for (const std::string& why : all) {
+    if (to.missing.size() == case_missing_kept) {
+      to.missing.push_back(std::to_string(all.size() - case_missing_kept) + " more");
+      break;
+    }
+    to.missing.push_back(with_replacements(why.substr(0, case_missing_bytes_max)));
+  }
+}
+
+error nothing_for_case(const coverage& covered) {
+  std::string why = "no line matches in that time range, so nothing was added";
+  if (covered.state != coverage_state::partial) return fail(errc::not_found, std::move(why));
+  why += "; but the answer was partial";
+  if (!covered.missing.empty()) why += ": " + covered.missing.front();
+  return fail(errc::unavailable, std::move(why));
+}
+
+// Blocking.
+result<std::size_t> count_listed_in_case(const std::vector<segment_ptr>& segments,
+                                         const erased_records& list) {
+  std::set<record_key> held;
+  for (const segment_ptr& segment : segments) {
+    for (const block_ref& ref : segment->blocks(ulid_min, ulid_max)) {
+      if (!list.meets(ref.min, ref.max)) continue;
+      TRY_LET(const batch block, load_block(ref));
+      block.for_each([&](const record_view& r) {
+        if (list.has(r)) held.insert(key_of(r));
+      });
+    }
+  }
+  return held.size();
+}
+
+std::string case_touched(const open_case& c, std::size_t held, bool all_read) {
+  const std::string& opener = c.additions.front().by;
+  std::string text = "the case " + c.name;
+  if (held == 0) {
+    text += " may hold some of these lines (not all of its files could be read)";
+  } else {
+    text += std::string(all_read ? " holds " : " holds at least ") + with_commas(held) +
+            " of these lines";
+  }
+  return text + ", and cases are not erased; " + opener + ", who opened it on " +
+         format_rfc3339(c.additions.front().at).substr(0, 10) +
+         ", must decide: close the case (`oklog case close " + c.name + "`) or keep it";
+}
+
+}  // namespace
+
+case_services::case_services(env::environment env, parts of)
+    : env_(env),
+      of_(of),
+      files_(env, of.members, file_options()),
+      book_(env, of.members, of.store.roster(), of.documents),
+      copies_(env, {of.members, of.store, of.documents, book_, files_}),
+      fresh_for_erasures_(env.loop, env.clock, case_peer_wait, [this] { return catch_up(); }) {}
+
+env::awaitable<void> case_services::catch_up() {
+  (void)co_await book_.catch_up();
+}
+
+hashed_files::options case_services::file_options() {
+  // Both sides of a network split may have reached the limit.
+  const std::uint64_t limit = of_.store.options().cases_bytes_max;
+  return {cases_folder, case_file_suffix, case_file_bytes_max, std::max(limit, 2 * limit),
+          [this] { return before_write(); }};
+}
+
+env::awaitable<result<>> case_services::before_write() {
+  if (of_.disk.store_full()) co_return fail(errc::no_space, "the disk of the store is nearly full");
+  co_return co_await of_.formats.follow(cluster::cases_format);
+}
+
+std::string case_services::work_dir() const {
+  return of_.store.options().log.path + "/" + cases_folder + "/work";
+}
+
+env::awaitable<result<>> case_services::open() {
+  const std::string dir = work_dir() + "/";
+  const auto clear = [&]() -> result<> {
+    TRY_LET(const auto left_over, env_.fs.list(work_dir()));
+    for (const env::dir_entry& e : left_over) {
+      TRY(env_.fs.remove(dir + e.name));
+    }
+    return {};
+  };
+  const auto cleared = co_await env::offload(env_.loop, clear);
+  if (!cleared && cleared.error().code != errc::not_found) {
+    env_.log.warn("cannot delete the files of an interrupted addition to a case",
+                  {{"path", dir}, {"err", cleared.error().what}});
+  }
+  co_return co_await files_.open(of_.store.options().log.path);
+}
+
+void case_services::add_routes(http::router& routes) {
+  api::add_case_routes(routes, *this, env_.clock);
+  files_.add_routes(routes);
+}
+
+std::string case_services::name_of(const http::request& by) const {
+  return by.who->name.empty() ? of_.door.ip_of(by) : by.who->name;
+}
+
+void case_services::audit(const http::request& by, const std::string& name,
+                          const std::string& what) {
+  of_.door.audit().note_each({"case",
+                              "case " + name + ": " + what,
+                              by.who->name,
+                              std::string(access::name(by.who->by)),
+                              of_.door.ip_of(by),
+                              {}});
+}
+
+env::awaitable<api::case_list> case_services::list() {
+  co_await catch_up();  // the survey names the stores that do not answer
+  const case_survey found = co_await copies_.survey();
+  const auto ledger = book_.ledger();
+  api::case_list all;
+  all.cases.reserve(ledger->open.size());
+  for (const auto& each : ledger->open) {
+    all.cases.push_back(copies_.view_of(each.second, found));
+    all.cases.back().unheard.clear();
+  }
+  all.bytes = ledger->bytes;
+  all.bytes_max = of_.store.options().cases_bytes_max;
+  all.unheard = found.unheard;
+  co_return all;
+}
+
+env::awaitable<result<api::case_view>> case_services::show(std::string name) {
+  const std::vector<std::string> unheard = co_await book_.catch_up();
+  const auto ledger = book_.ledger();
+  const open_case* const c = ledger->find(name);
+  if (c == nullptr) co_return no_such_case(name, unheard);
+  const case_survey found = co_await copies_.survey();
+  co_return copies_.view_of(*c, found);
+}
+
+env::awaitable<case_collector::order> case_services::order_for(std::string name) {
+  co_await catch_up();  // lines of unknown additions are stored twice, and shown once
+  const auto ledger = book_.ledger();
+  const auto ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+  case_collector::order order;
+  order.id = {ulid::lowest(ms).hi | (env_.random.next() & 0xffff), env_.random.next()};
+  order.work_dir = work_dir();
+  order.bytes_used = ledger->bytes;
+  order.bytes_max = of_.store.options().cases_bytes_max;
+  order.files_used = ledger->needed.size();
+  if (const open_case* const c = ledger->find(name)) order.known = c->files;
+  pinned_data had = co_await open_case_files(env_, files_, order.known);
+  order.opened = std::move(had.stored.segments);
+  co_return order;
+}
+
+env::awaitable<result<api::case_added>> case_services::add(const http::request& by,
+                                                           api::case_request what,
+                                                           http::responder& out) {
+  if (adding_ > 0) {
+    co_return fail(errc::busy, "this node is adding to a case already: try again when it is done");
+  }
+  const scoped_count counted(adding_);
+  CO_TRY(co_await of_.formats.require(cluster::cases_format));
+  const auto pass = co_await of_.queries.slots.admit_query(out);
+  if (!pass) co_return fail(errc::busy, std::string(too_many_queries));
+  case_collector::order order = co_await order_for(what.name);
+  const ulid id = order.id;
+  case_collector collector(env_, files_, of_.erasures, std::move(order));
+  auto adding = add_with(collector, id, by, what, pass->bytes());
+  auto added = co_await env::with_timeout(env_.loop, case_addition_time_max, "the addition",
+                                          std::move(adding));
+  if (added) co_return added;
+  audit(by, what.name, "an addition failed (" + std::string(name(added.error().code)) + ")");
+  copies_.abandon(collector.written());
+  co_await copies_.sweep();
+  co_return added;
+}
+
+// The files are on enough stores before any document names them.
+env::awaitable<result<api::case_added>> case_services::add_with(case_collector& collector, ulid id,
+                                                                const http::request& by,
+                                                                const api::case_request& what,
+                                                                std::size_t memory) {
+  CO_TRY(co_await collector.collect(of_.queries.matches, what.q, memory));
+  if (collector.found() == 0) co_return nothing_for_case(collector.covered());
+  api::case_added outcome;
+  api::case_addition& a = outcome.addition;
+  a.id = id;
+  a.by = name_of(by);
+  a.at = from_unix_ms(static_cast<std::int64_t>(id.ms()));
+  a.note = what.note;
+  a.question = what.question;
+  a.found = collector.found();
+  a.added = collector.added();
+  describe_coverage(collector.covered(), a);
+  co_await copies_.spread(what.name, collector.files(), outcome);
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return fail(errc::cancelled, "the addition was stopped");
+  for (const auto& each : collector.files()) {
+    if (collector.written().contains(each.first) || book_.ledger()->needed.contains(each.first)) {
+      continue;
+    }
+    co_return fail(errc::conflict, "the case was closed meanwhile, so nothing was added");
+  }
+  auto documents = addition_documents(what.name, a, collector.files());
+  CO_TRY_LET(std::string warning, co_await book_.write(by, std::move(documents)));
+  if (!warning.empty()) outcome.warnings.push_back(std::move(warning));
+  const auto ledger = book_.ledger();
+  if (const open_case* const c = ledger->find(what.name)) outcome.lines = c->lines();
+  audit(by, what.name,
+        "addition " + format(id) + " found " + std::to_string(a.found) + " lines and added " +
+            std::to_string(a.added) + ", coverage " + a.coverage);
+  co_return outcome;
+}
+
+env::awaitable<result<api::case_view>> case_services::close(const http::request& by,
+                                                            std::string name,
+                                                            std::uint64_t additions) {
+  CO_TRY_LET(api::case_view was, co_await show(name));
+  const auto ledger = book_.ledger();
+  const open_case* const c = ledger->find(name);
+  if (c == nullptr || c->additions.size() != additions) {
+    co_return fail(errc::conflict, "the case has changed meanwhile, and was not closed");
+  }
+  const result<> closed = co_await book_.close(by, c->documents);
+  audit(
+      by, name,
+      (closed ? "closed with " : "closed in part; it had ") + std::to_string(was.lines) + " lines");
+  if (!closed) co_return closed.error();
+  co_await copies_.sweep();
+  co_return was;
+}
+
+env::awaitable<result<>> case_services::search(const http::request& r, std::string name,
+                                               std::string route, http::responder& out) {
+  const std::vector<std::string> unheard = co_await book_.catch_up();
+  const auto ledger = book_.ledger();
+  const open_case* const c = ledger->find(name);
+  if (c == nullptr) co_return no_such_case(name, unheard);
+  if (opening_ >= case_searches_opening_max) {
+    co_return fail(errc::busy, std::string(too_many_queries));
+  }
+  // With an access file, the request is in the audit topic already.
+  if (!of_.door.guards()) audit(r, name, "searched");
+  pinned_data data;
+  {
+    const scoped_count counted(opening_);
+    data = co_await open_case_files(env_, files_, c->files);
+  }
+  for (const std::string& gap : c->gaps) data.covered.add_missing(gap);
+  coverage others;
+  if (!unheard.empty()) others.state = coverage_state::degraded;
+  others.missing = unheard;
+  data.covered.add(others);
+  const ulid first = ulid::lowest(c->first().ms());
+  co_return co_await search_case_data(env_, of_.queries, std::move(data), first, std::move(route),
+                                      r, out);
+}
+
+result<api::export_noted> case_services::note_export(const http::request& by,
+                                                     const std::string& name,
+                                                     const api::export_note& what) {
+  std::string text = "exported, manifest sha256 " + what.manifest;
+  if (!what.signer.empty()) text += ", public key sha256 " + what.signer;
+  if (!what.timestamp.empty()) text += ", timestamp " + what.timestamp;
+  audit(by, name, text);
+  return api::export_noted{name_of(by), of_.has_ingester};
+}
+
+env::awaitable<std::vector<std::string>> case_services::touched_by(erased_ptr list) {
+  co_await fresh_for_erasures_.refresh();
+  const auto ledger = book_.ledger();
+  std::vector<std::string> sentences;
+  for (const auto& each : ledger->open) {
+    const open_case& c = each.second;
+    case_file_map near = c.files;
+    std::erase_if(near,
+                  [&list](const auto& f) { return !list->meets(f.second.first, f.second.last); });
+    if (near.empty() && c.gaps.empty()) continue;
+    const pinned_data data = co_await open_case_files(env_, files_, near);
+    const auto count = [&] { return count_listed_in_case(data.stored.segments, *list); };
+    const result<std::size_t> held = co_await env::offload(env_.loop, count, env::lane::search);
+    const bool all_read = held && c.gaps.empty() && data.covered.state == coverage_state::full;
+    if (all_read && *held == 0) continue;
+    sentences.push_back(case_touched(c, held ? *held : 0, all_read));
+  }
+  co_return sentences;
+}
+
+}  // namespace oklog::node

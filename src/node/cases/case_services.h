@@ -1,0 +1,76 @@
+// The parts of a store that keep case files, wired together, and what their routes do
+// (api/case_api.h). Loop thread only.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/cases/case_collector.h"
+#include "node/cases/case_copies.h"
+#include "node/cluster/ask_members.h"
+#include "node/cluster/new_formats.h"
+#include "node/disk/disk_watch.h"
+#include "node/query/query_services.h"
+
+namespace oklog::node {
+
+class case_services final : public api::case_service {
+ public:
+  struct parts {
+    const membership& members;
+    storer& store;
+    const disk_watch& disk;
+    new_formats& formats;
+    document_keeper& documents;
+    authorizer& door;
+    query_services& queries;
+    const erasure_source& erasures;
+    bool has_ingester;  // which takes the lines of the audit topic
+  };
+  // All outlive it.
+  case_services(env::environment env, parts of);
+
+  env::awaitable<result<>> open();
+  void add_routes(http::router& routes);
+  // Until its task is stopped.
+  env::awaitable<void> run() { return copies_.run(); }
+  void add_status(api::node_status& s) const { copies_.add_status(s); }
+  // A sentence for each open case that holds records of the list: how many, and who must decide.
+  env::awaitable<std::vector<std::string>> touched_by(erased_ptr list);
+
+  // --- api::case_service
+  env::awaitable<api::case_list> list() override;
+  env::awaitable<result<api::case_view>> show(std::string name) override;
+  env::awaitable<result<api::case_added>> add(const http::request& by, api::case_request what,
+                                              http::responder& out) override;
+  env::awaitable<result<api::case_view>> close(const http::request& by, std::string name,
+                                               std::uint64_t additions) override;
+  env::awaitable<result<>> search(const http::request& r, std::string name, std::string route,
+                                  http::responder& out) override;
+  result<api::export_noted> note_export(const http::request& by, const std::string& name,
+                                        const api::export_note& what) override;
+
+ private:
+  hashed_files::options file_options();
+  env::awaitable<result<>> before_write();
+  env::awaitable<void> catch_up();  // for callers that learn otherwise who is missing
+  env::awaitable<case_collector::order> order_for(std::string name);
+  env::awaitable<result<api::case_added>> add_with(case_collector& collector, ulid id,
+                                                   const http::request& by,
+                                                   const api::case_request& what,
+                                                   std::size_t memory);
+  std::string name_of(const http::request& by) const;
+  std::string work_dir() const;
+  void audit(const http::request& by, const std::string& name, const std::string& what);
+
+  env::environment env_;
+  parts of_;
+  hashed_files files_;
+  case_book book_;
+  case_copies copies_;
+  shared_round fresh_for_erasures_;  // a list of receipts asks once for each erasure
+  std::size_t adding_ = 0;
+  std::size_t opening_ = 0;  // searches that are checking their files
+};
+
+}  // namespace oklog::node
