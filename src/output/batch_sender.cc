@@ -198,6 +198,16 @@ env::awaitable<void> batch_sender::give(numbered_batch_ptr what) {
   news_.notify();
 }
 
+std::size_t batch_sender::count_erased(const ulid& min, const ulid& max) const {
+  const erased_ptr list = hooks_.erased ? hooks_.erased() : nullptr;
+  return list ? list->within(min, max).size() : 0;
+}
+
+std::string batch_sender::last_error() const {
+  if (count_erased(failed_min_, failed_max_) == failed_erased_) return state_.last_error;
+  return "the destination did not accept lines that have been erased since";
+}
+
 void batch_sender::drop_erased(batch& records) {
   const erased_ptr list = hooks_.erased ? hooks_.erased() : nullptr;
   if (!list || records.empty() || !list->meets(records.min(), records.max())) return;
@@ -218,9 +228,14 @@ env::awaitable<bool> batch_sender::give_once(numbered_batch& what) {
     co_return true;
   }
   begun_ = true;
+  const std::size_t erased = count_erased(what.records.min(), what.records.max());
   auto taken = co_await to_.give(what.records);
   if (!taken) {
-    if (taken.error().code != errc::cancelled) note_failure(taken.error());
+    if (taken.error().code == errc::cancelled) co_return false;
+    note_failure(taken.error());
+    failed_min_ = what.records.min();
+    failed_max_ = what.records.max();
+    failed_erased_ = erased;
     co_return false;
   }
   if (!taken->empty()) co_await keep_refused(what.records, std::move(*taken));
@@ -245,6 +260,8 @@ void batch_sender::note_failure(const error& e) {
   ++state_.failures;
   state_.trouble = e;
   state_.last_error = e.what;
+  failed_min_ = failed_max_ = ulid();
+  failed_erased_ = 0;
   state_.last_error_at = env_.clock.boot();
   const auto times = complaints_.note(env_.clock.boot());
   if (times == 0) return;

@@ -74,6 +74,8 @@ class batch_sender {
   env::awaitable<result<>> finish();
 
   const batch_sender_state& state() const { return state_; }
+  // state().last_error, unless records of its batch were erased since: it may quote them.
+  std::string last_error() const;
   // How long the oldest undelivered record has waited; 0 if there is none.
   duration behind() const;
 
@@ -97,6 +99,7 @@ class batch_sender {
   env::awaitable<void> give(numbered_batch_ptr what);
   env::awaitable<bool> give_once(numbered_batch& what);
   void drop_erased(batch& records);
+  std::size_t count_erased(const ulid& min, const ulid& max) const;
   env::awaitable<void> keep_refused(const batch& from, std::vector<refused_record> which);
   void note_failure(const error& e);
   void note_taken(numbered_batch& what);
@@ -112,6 +115,9 @@ class batch_sender {
   std::deque<numbered_batch_ptr> sealed_;
   std::map<std::uint64_t, numbered_batch_ptr> in_flight_;  // by number
   batch_sender_state state_;
+  ulid failed_min_;  // the ids of the batch that failed last,
+  ulid failed_max_;
+  std::size_t failed_erased_ = 0;  // and how many of them were listed when it was sent
   bool stopping_ = false;
   bool ended_ = false;              // run() has returned
   bool begun_ = false;              // something was sent since the output's last finish()

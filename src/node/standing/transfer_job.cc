@@ -104,7 +104,7 @@ api::standing_status transfer_job::status() const {
     s.given = given.given - given.refused;
     s.given_a_second = loop_->given_a_second();
     s.refused = given.refused;
-    s.error = given.last_error;
+    s.error = loop_->last_error();
     if (!given.last_error.empty()) s.error_ago = now - given.last_error_at;
     if (given.trouble) s.state = "retrying";
     if (!given.trouble && !read.missing.empty()) {

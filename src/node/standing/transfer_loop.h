@@ -35,6 +35,7 @@ class transfer_loop {
 
   reading_state read() const { return matches_.state(); }
   const output::batch_sender_state& given() const { return sender_.state(); }
+  std::string last_error() const { return sender_.last_error(); }
   // Over the last ten seconds.
   double given_a_second() const;
   // The age of the oldest match that has not been sent yet.
