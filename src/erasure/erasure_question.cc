@@ -22,9 +22,12 @@ bool has_condition(const query& q) {
 }
 
 // An unset shell variable must not erase a whole topic.
-bool is_empty_term(const std::string& name, const std::string& value) {
-  if (name == "search") return value.find_first_not_of(" \t\r\n") == std::string::npos;
-  return value.empty() && (name == "q" || name == "and" || name == "not");
+bool matches_any_line(const std::string& name, const std::string& value, bool regex) {
+  if (name != "q" && name != "and" && name != "search") return false;
+  const parameters alone{{name, value}, {"regex", regex && name != "search" ? "1" : "0"}};
+  const auto q = erasure_query(alone, ulid_min, ulid_max);
+  return q && q->where.empty() && q->topics.empty() && !excludes(*q) && q->match->matches("") &&
+         q->match->matches("x");
 }
 
 std::string shell_word(const std::string& value) {
@@ -47,14 +50,15 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
     if (std::ranges::find(choosing_parameters, name) == choosing_parameters.end()) {
       return fail(errc::invalid, "an erasure does not take '" + excerpt(name) + "'");
     }
-    if (is_empty_term(name, value)) {
-      return fail(errc::invalid, "a pattern is empty, and would match every line");
-    }
     request.question.emplace_back(name, value);
   }
   parameters ranged = params;
   ranged.emplace_back("from", format(ulid_min));  // the first one counts
   TRY_LET(request.asked, parse_query(ranged, now));
+  for (const auto& [name, value] : request.question) {
+    if (!matches_any_line(name, value, request.asked.regex)) continue;
+    return fail(errc::invalid, "a pattern is empty, or matches every line for another reason");
+  }
   if (!has_condition(request.asked)) {
     return fail(errc::invalid,
                 "say which lines to erase, with a pattern, a condition, a search or a topic");

@@ -1,0 +1,246 @@
+// An erasure as a value: its file, the union of copies, its question, and the limits.
+#include "oklog/erasure/erasure.h"
+
+#include <catch2/catch.hpp>
+
+#include "oklog/base/bytes.h"
+#include "oklog/base/prng.h"
+#include "oklog/erasure/erasure_question.h"
+#include "oklog/erasure/erasure_set.h"
+
+namespace oklog {
+namespace {
+
+const wall_time erasure_test_now = from_unix_ms(1'800'000'000'000);
+
+erased_ptr numbered_keys(std::uint64_t first, std::uint64_t count) {
+  std::vector<record_key> keys;
+  keys.reserve(count);
+  for (std::uint64_t n = first; n < first + count; ++n) {
+    keys.push_back({ulid::make(1000 + n, 1, n), {n, ~n}});
+  }
+  return std::make_shared<erased_records>(std::move(keys));
+}
+
+erasure plain_erasure(std::uint64_t number, erased_ptr list) {
+  erasure e;
+  e.facts.id = ulid::make(1, 1, number);
+  e.facts.to = ulid::highest(10'000'000);
+  e.question = {{"where", "user=" + std::to_string(number)}};
+  e.list = std::move(list);
+  return e;
+}
+
+// One of the copies that nodes may have of the same erasure.
+erasure random_copy(prng& random) {
+  erasure e = plain_erasure(1, numbered_keys(random.below(20), random.below(20)));
+  e.facts.who = "ann";
+  e.facts.confirmed = erasure_test_now;
+  e.facts.found.days = {{"web", "2026-12-22", 7}};
+  e.facts.found.hosts = {"web1", "web2"};
+  e.question.emplace_back("q", std::string("\xff\0\n", 3));
+  if (random.chance(1, 2)) e.question.clear();
+  e.question_deleted = e.question.empty() && random.chance(1, 2);
+  if (random.chance(1, 2)) {
+    const auto later = std::chrono::seconds(random.below(3));
+    e.end = erasure_end{random.below(3), erasure_test_now + later, random.below(2)};
+  }
+  return e;
+}
+
+std::string sealed_again(std::string bytes) {
+  bytes.resize(bytes.size() - 16);
+  const hash128 seal = xxh3_128(bytes);
+  put_int(bytes, seal.hi);
+  put_int(bytes, seal.lo);
+  return bytes;
+}
+
+result<erasure_request> erasure_of(const parameters& asked) {
+  return parse_erasure_request(asked, erasure_test_now);
+}
+
+TEST_CASE("erasure: its file gives back all that was written", "[erasure]") {
+  prng random(1);
+  for (int i = 0; i < 200; ++i) {
+    const erasure e = random_copy(random);
+    const auto read = decode_erasure(encode_erasure(e));
+    REQUIRE(read);
+    CHECK(read->facts == e.facts);
+    CHECK(read->question == e.question);
+    CHECK(read->question_deleted == e.question_deleted);
+    CHECK(read->end == e.end);
+    CHECK(std::ranges::equal(read->list->keys(), e.list->keys()));
+  }
+}
+
+TEST_CASE("erasure: a file with any changed or missing byte is damaged", "[erasure]") {
+  const std::string good = encode_erasure(plain_erasure(1, numbered_keys(0, 3)));
+  for (std::size_t at = 0; at < good.size(); ++at) {
+    std::string changed = good;
+    changed[at] = static_cast<char>(changed[at] ^ 0x10);
+    CHECK(decode_erasure(changed).error().code == errc::corruption);
+    CHECK(decode_erasure(good.substr(0, at)).error().code == errc::corruption);
+    // With a correct checksum it may be valid, but then it can be written again.
+    if (const auto read = decode_erasure(sealed_again(changed))) {
+      CHECK(decode_erasure(encode_erasure(*read))->state() == read->state());
+    }
+  }
+  std::string newer = good;
+  newer[8] = 2;
+  CHECK(decode_erasure(sealed_again(newer)).error().code == errc::invalid);
+}
+
+TEST_CASE("E1: a list names the whole record, and not its labels", "[erasure]") {
+  const labels_ptr labels = std::make_shared<label_set>(std::vector<label>{{"host", "web1"}});
+  const record_view line{ulid::make(5, 5, 5), "web", "user=1042", false, &labels};
+  const erased_records list(std::vector<record_key>{key_of(line)});
+  CHECK(list.has(record_view{line.id, "web", "user=1042"}));
+  CHECK_FALSE(list.has(record_view{line.id, "web", "user=1043"}));
+  CHECK_FALSE(list.has(record_view{line.id, "app", "user=1042"}));
+}
+
+TEST_CASE("E3: copies merge to the same erasure in any order, and lose nothing", "[erasure]") {
+  prng random(2);
+  for (int i = 0; i < 500; ++i) {
+    const erasure a = random_copy(random);
+    const erasure b = random_copy(random);
+    const erasure c = random_copy(random);
+    const erasure both = merged(a, b);
+    CHECK(encode_erasure(both) == encode_erasure(merged(b, a)));
+    CHECK(merged(both, c).state() == merged(a, merged(b, c)).state());
+    CHECK(merged(both, a).state() == both.state());
+    CHECK(merged(both, a).list == both.list);
+    CHECK(both.list->digest() == united(a.list->keys(), b.list->keys()).digest());
+    CHECK((a.state() == b.state()) == (encode_erasure(a) == encode_erasure(b)));
+  }
+}
+
+TEST_CASE("E13: a deleted question never comes back, but a missing one does", "[erasure]") {
+  const erasure whole = plain_erasure(1, numbered_keys(0, 3));
+  const std::string uploaded = encode_erasure(whole, false);
+  CHECK(uploaded.find("user=") == std::string::npos);
+  erasure_set all;
+  all.merge({decode_erasure(uploaded).value()});
+  CHECK_FALSE(all.in_force()->each.at(0).question);
+  all.merge({whole});
+  CHECK(all.in_force()->each.at(0).question);
+
+  erasure deleted = whole;
+  deleted.question_deleted = true;
+  all.merge({deleted});
+  CHECK(all.merge({whole}).empty());
+  CHECK_FALSE(all.in_force()->each.at(0).question);
+  CHECK(encode_erasure(*all.find(whole.facts.id)).find("user=") == std::string::npos);
+  CHECK(all.in_force()->listed->size() == 3);
+}
+
+TEST_CASE("E2: a question excludes if any part of it is negated", "[erasure]") {
+  const std::vector<parameters> excluding{{{"q", "a"}, {"not", "b"}},
+                                          {{"q", "a"}, {"invert", "1"}},
+                                          {{"where", "topic!=web"}},
+                                          {{"where", "user=1"}, {"where", "path!~health"}},
+                                          {{"where", "!user"}},
+                                          {{"search", "a -b"}},
+                                          {{"search", "NOT b"}},
+                                          {{"search", "host!=web1"}},
+                                          {{"search", "a OR -b"}},
+                                          {{"search", "a OR host!=web1"}},
+                                          {{"search", "a OR (b -(c d))"}},
+                                          {{"search", "-level:error"}},
+                                          {{"search", "-status>=500"}},
+                                          {{"q", "a"}, {"search", "-b"}}};
+  for (const parameters& asked : excluding) {
+    INFO(question_flags(asked));
+    CHECK(excludes(erasure_of(asked).value().asked));
+  }
+  const std::vector<parameters> including{{{"q", "a"}, {"q", "b"}, {"and", "c"}},
+                                          {{"q", "-a"}, {"invert", "no"}},
+                                          {{"where", "user=1042"}, {"where", "status>=500"}},
+                                          {{"topic", "web"}},
+                                          {{"search", "a OR (b host=web1)"}},
+                                          {{"search", "\"-a\" level:error"}}};
+  for (const parameters& asked : including) {
+    INFO(question_flags(asked));
+    CHECK_FALSE(excludes(erasure_of(asked).value().asked));
+  }
+}
+
+TEST_CASE("erasure: a question that would take everything is refused", "[erasure]") {
+  const std::vector<parameters> refused{{},
+                                        {{"from", "1h"}, {"i", "1"}},
+                                        {{"invert", "1"}},
+                                        {{"q", ""}, {"topic", "web"}},
+                                        {{"q", "a"}, {"q", ""}},
+                                        {{"search", " "}, {"topic", "web"}},
+                                        {{"search", "\"\""}, {"topic", "web"}},
+                                        {{"search", "*"}, {"topic", "web"}},
+                                        {{"q", "a|"}, {"regex", "1"}},
+                                        {{"q", "a"}, {"limit", "1"}},
+                                        {{"q", "a"}, {"bucket", "no"}},
+                                        {{"q", "a"}, {"from", "2030-01-01T00:00:00Z"}}};
+  for (const parameters& asked : refused) {
+    INFO(question_flags(asked));
+    CHECK_FALSE(erasure_of(asked));
+  }
+  const erasure_request all = erasure_of({{"q", "it's"}, {"i", "true"}, {"to", "1h"}}).value();
+  CHECK(all.asked.from == ulid_min);
+  CHECK(question_flags(all.question) == "-q 'it'\\''s' -i");
+}
+
+TEST_CASE("erasure: the question spares the audit topic, and lines after its range", "[erasure]") {
+  erasure e = plain_erasure(1, numbered_keys(20'000'000, 1));  // dated ahead
+  erasure_set all;
+  all.merge({e});
+  const erasure_in_force& is = all.in_force()->each.at(0);
+  CHECK(is.to == e.list->keys().back().id);
+  CHECK(is.question->to == e.facts.to);
+  CHECK(is.question->wants_topic("web"));
+  CHECK_FALSE(is.question->wants_topic("oklog-audit"));
+}
+
+TEST_CASE("erasure: past the limits new ones are refused, and late lines are kept", "[erasure]") {
+  erasure_set all;
+  CHECK(all.has_room_for(erasure_records_max));
+  CHECK_FALSE(all.has_room_for(erasure_records_max + 1));
+  all.merge({plain_erasure(1, numbered_keys(0, 1)), plain_erasure(2, numbered_keys(0, 1))});
+  const erased_ptr longest = numbered_keys(0, erasure_records_with_late_max);
+  all.merge({plain_erasure(1, longest)});
+  CHECK_FALSE(all.in_force()->each.at(0).question);
+  CHECK(all.in_force()->each.at(1).question);
+  CHECK(all.has_room_for(1));
+  erasure third = plain_erasure(3, longest);
+  erasure fourth = plain_erasure(4, longest);
+  all.merge({third, fourth});
+  CHECK_FALSE(all.has_room_for(1));
+  CHECK_FALSE(all.in_force()->each.at(1).question);
+}
+
+TEST_CASE("erasure: a change to one of a thousand leaves the others as they are", "[erasure]") {
+  std::vector<erasure> many;
+  many.reserve(1000);
+  for (std::uint64_t i = 0; i < 1000; ++i) {
+    many.push_back(plain_erasure(i, numbered_keys(i * 100, 100)));
+  }
+  erasure_set all;
+  CHECK(all.merge(many).size() == 1000);
+  const erasures_ptr before = all.in_force();
+  const hash128 digest = all.digest();
+  CHECK(all.merge(many).empty());
+
+  many[7].end = erasure_end{100, erasure_test_now, 3};
+  CHECK(all.merge(many).size() == 1);
+  CHECK(all.find(many[7].facts.id)->finished());
+  CHECK(all.digest() != digest);
+  CHECK(all.in_force() == before);
+
+  CHECK(all.merge({plain_erasure(7, numbered_keys(5'000'000, 1))}).size() == 1);
+  CHECK_FALSE(all.find(many[7].facts.id)->finished());
+  CHECK(all.in_force()->listed->size() == 100'001);
+  CHECK(all.records() == 100'001);
+  CHECK(all.in_force()->each[8].list == before->each[8].list);
+  CHECK(all.in_force()->each[7].question == before->each[7].question);
+}
+
+}  // namespace
+}  // namespace oklog

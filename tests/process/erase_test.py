@@ -1,0 +1,102 @@
+"""oklog erase: what it shows, asks and refuses, and its receipts."""
+import glob
+import json
+import os
+import pty
+import re
+import stat
+import subprocess
+import unittest
+
+import oklog
+
+LINES = b"".join(b"user=%d paid %d\n" % (1040 + i % 4, i) for i in range(20))
+
+
+class Erase(oklog.Case):
+    reader = None  # the environment of queries
+
+    def start(self, *flags):
+        self.n = self.node(*oklog.QUICK, "-store.erase-delay", "100ms", *flags).start()
+        self.n.forward(LINES)
+        oklog.until(lambda: self.count() == 20, "the lines are there")
+
+    def count(self, *flags):
+        return len(self.n.query(*flags, env=self.reader).stdout.splitlines())
+
+    def erase(self, *args, code=0, env=None):
+        """What it prints on stdout and stderr, with all white space as single spaces."""
+        done = oklog.run("erase", "-store", self.n.api, *args, env=env)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return " ".join((done.stdout + done.stderr).decode().split())
+
+    def answer(self, text, *args):
+        """The exit code, if that is typed at a terminal."""
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        process = self.popen("erase", "-store", self.n.api, *args, stdin=theirs, stderr=theirs, stdout=subprocess.PIPE)
+        os.close(theirs)
+        asked = b""
+        while b"[y/N]" not in asked:
+            asked += os.read(ours, 1000)
+        self.assertIn(b"Erase 5 lines? This cannot be undone.", asked)
+        os.write(ours, text)
+        return process.wait(oklog.PATIENCE)
+
+    def test_lines_go_and_the_receipt_says_so(self):
+        self.start()
+        self.assertEqual(self.erase("list"), "Nothing has been erased.")
+        dry = self.erase("-where", "user=1042", "-dry-run")
+        self.assertRegex(dry, r"^TOPIC DAY \(UTC\) LINES default \d{4}-\d\d-\d\d \d.* 5 lines would be erased\.")
+        self.assertIn("The cluster cannot erase: - ", dry)
+        self.assertEqual(json.loads(self.erase("-search", "user=1042 paid", "-dry-run", "-json"))["found"]["lines"], 5)
+        self.assertEqual(self.count(), 20)
+
+        done = self.erase("-where", "user=1042", "-yes")
+        self.assertIn("Erased 5 lines.", done)
+        self.assertEqual((self.count(), self.count("-q", "1042")), (15, 0))
+        name = re.search(r"oklog erase list (\w{26})$", done).group(1)
+        oklog.until(lambda: "finished" in self.erase("list", name), "the files are rewritten")
+        receipt = self.erase("list", name)
+        for part in ("question -where user=1042", "range everything stored until", "lines 5", "gone from 1 of 1 disk", "backups"):
+            self.assertIn(part, receipt)
+        self.assertRegex(self.erase("list"), name + r" .* 127\.0\.0\.1 5 -where user=1042 gone from 1 of 1 disk")
+        self.assertTrue(json.loads(self.erase("list", "-json"))["erasures"][0]["gone"])
+        path, = glob.glob(os.path.join(self.where, "store", "erasures", "*"))
+        self.assertEqual(stat.S_IMODE(os.stat(path).st_mode), 0o600)
+        self.assertNotIn("user=1042", self.n.log())
+
+    def test_at_a_terminal_it_asks(self):
+        self.start()
+        self.assertEqual(self.answer(b"\n", "-q", "user=1041"), 1)
+        self.assertEqual(self.count(), 20)
+        self.assertEqual(self.answer(b"y\n", "-q", "user=1041"), 0)
+        self.assertEqual(self.count(), 15)
+
+    def test_what_is_unclear_is_refused(self):
+        self.start()
+        self.assertRegex(self.erase("paid", "-yes", code=2), "oklog erase -q paid .* oklog erase -topic paid ")
+        self.assertRegex(self.erase("user=1042", code=2), "oklog erase -q user=1042 .* oklog erase -where user=1042 ")
+        self.assertIn("say which lines", self.erase("-from", "1h", "-yes", code=2))
+        self.assertIn("say which lines", self.erase("-yes", code=2, env={"OKLOG_TOPIC": "default"}))
+        self.assertIn("a pattern is empty", self.erase("-q", "", "-topic", "default", "-yes", code=2))
+        self.assertIn("no terminal", self.erase("-q", "paid", code=1))
+        self.assertIn("nothing to erase", self.erase("-q", "paid", "-not", "user", "-yes", code=1))
+        self.assertIn("has no effect", self.erase("list", "-q", "paid", code=2))
+        self.assertIn("no erasure with that id", self.erase("list", "01KAHX3V5Q8ZP4M2T7RB6N9CWD", code=1))
+        self.assertEqual(self.count(), 20)
+        self.assertEqual(self.erase("list"), "Nothing has been erased.")
+
+    def test_it_needs_an_admin(self):
+        access = self.private_file("access", "agents write * open\n")
+        self.reader = {"OKLOG_TOKEN": self.make_token(access, "ann", "-may", "read", "-topics", "*")}
+        admin = self.make_token(access, "ops", "-may", "admin")
+        self.start("-access", access)
+        self.assertIn("token", self.erase("-q", "paid", "-yes", code=2))
+        self.assertIn("admin", self.erase("list", code=2, env=self.reader))
+        self.assertEqual(json.loads(self.erase("-q", "paid", "-yes", "-json", env={"OKLOG_TOKEN": admin}))["lines"], 20)
+        self.assertIn(" ops 20 ", self.erase("list", env={"OKLOG_TOKEN": admin}))
+
+
+if __name__ == "__main__":
+    unittest.main()
