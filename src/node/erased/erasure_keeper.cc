@@ -17,6 +17,11 @@ bool uses_erasures(const cluster::member& m) {
   return cluster::keeps_up(abilities_of(m.data).in_force, cluster::erasure_format);
 }
 
+// Tests let a node act as an older version (config::reads).
+bool acts_older(const membership& members) {
+  return !members.all().empty() && !keeps_up(members.self(), cluster::erasure_format);
+}
+
 std::vector<ulid> differing_erasures(const erasure_index& theirs, const erasure_index& ours) {
   std::vector<ulid> ids;
   for (const auto& [id, state] : theirs) {
@@ -147,7 +152,8 @@ std::vector<cluster::member> erasure_keeper::peers() const {
 }
 
 bool erasure_keeper::caught_up() const {
-  if (heard_ || formats_ == nullptr) return heard_;
+  if (heard_ || acts_older(members_)) return true;
+  if (formats_ == nullptr) return false;
   const bool met = std::ranges::any_of(members_.others(), in_service);
   return peers().empty() && (met || env_.clock.boot() >= peers_expected_until_);
 }
@@ -244,6 +250,7 @@ env::awaitable<result<>> erasure_keeper::push(ulid peer, std::string api) {
 }
 
 env::awaitable<result<>> erasure_keeper::learn_from(ulid peer, std::string api) {
+  if (acts_older(members_)) co_return result<>{};
   const auto pulled = co_await pull(peer, std::move(api));
   // An older version has no erasures.
   if (!pulled && pulled.error().code != errc::not_found) co_return pulled.error();
