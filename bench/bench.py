@@ -14,6 +14,7 @@ import asked
 import asked_rows
 import bucket
 import cluster
+import erase
 import fleet
 import forward
 import gossip
@@ -34,9 +35,10 @@ import tls
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
-             "bucket": bucket}
+             "bucket": bucket, "erase": erase}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
-BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket"}
+BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
+                "erase"}
 NEED_DATA = {"ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 

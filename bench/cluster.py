@@ -27,10 +27,11 @@ BYTES_THAT_LAST = 100_000_000  # of fewer all may have been given before
 
 
 class Cluster:
-    def __init__(self, oklog):
+    def __init__(self, oklog, *flags):
+        self.flags = (*FLAGS, *flags)
         self.nodes = []
         for _ in range(NODES):
-            self.nodes.append(Node(oklog, *FLAGS, *self.peers()))
+            self.nodes.append(Node(oklog, *self.flags, *self.peers()))
 
     def __enter__(self):
         return self
@@ -50,7 +51,7 @@ class Cluster:
         node.process.wait()
 
     def bring_back(self, node):
-        node.flags = (*FLAGS, *self.peers(node))
+        node.flags = (*self.flags, *self.peers(node))
         node.start()
         self.wait(lambda: all(complete(n) for n in self.nodes), "complete answers")
 
