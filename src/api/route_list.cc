@@ -237,7 +237,7 @@ constexpr route_entry for_cases[] = {
     {get, "/-/cases", admin, stores, "", "All open cases, with their sizes and copies."},
     {get, "/-/cases/*", admin, stores, "",
      "`/-/cases/NAME` shows a case. `/-/cases/NAME/store/query` searches it, with the parameters "
-     "of `/store/query`; likewise `histogram`, `fields`, `calc` and `patterns`."},
+     "of `/store/query`; likewise `histogram`, `fields`, `calc`, `patterns` and `sightings`."},
     {post, "/-/cases/*", admin, stores, "manifest signer timestamp",
      "`/-/cases/NAME` adds the matches of the question in the body, a form with the parameters of "
      "`/store/query` and `note`. `/-/cases/NAME/exported` notes an export in the audit topic."},

@@ -61,9 +61,8 @@ constexpr duration clock_check_every = std::chrono::seconds(1);
 
 env::awaitable<result<>> process::impl::open() {
   CO_TRY(co_await tls_.files().open());
-  const env::memory memory =
-      co_await env::offload(env_.loop, [this] { return env::look_at_memory(env_.fs); });
-  const memory_limits room = limits_for(memory.total);
+  const auto measure = [this] { return limits_for(env::look_at_memory(env_.fs).total); };
+  const memory_limits room = co_await env::offload(env_.loop, measure);
   live_.limit(room.stream_shared);
   const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
   erasures_ = std::make_unique<erasure_keeper>(env_, members_, registry_);
@@ -140,8 +139,9 @@ env::awaitable<result<>> process::impl::open_lists(std::string home) {
 
 env::awaitable<result<>> process::impl::open_cases() {
   if (!storer_ || !cluster::keeps_up(config_.reads, cluster::cases_format)) co_return result<>{};
-  const case_services::parts parts{members_,    *storer_,  disk_,      *formats_,     *documents_,
-                                   authorizer_, *queries_, *erasures_, config_.ingest};
+  const case_services::parts parts{members_,     *storer_,      disk_,     *formats_,
+                                   *documents_,  authorizer_,   *queries_, *erasures_,
+                                   lists_.get(), config_.ingest};
   cases_ = std::make_shared<case_services>(in_common_time(), parts);
   erasing_->on_cases([this](erased_ptr list) { return cases_->touched_by(std::move(list)); });
   co_return co_await cases_->open();

@@ -3,8 +3,9 @@
 namespace oklog::node {
 
 env::awaitable<result<>> search_case_data(env::environment env, query_services& node,
-                                          pinned_data data, ulid first, std::string route,
-                                          http::request r, http::responder& out) {
+                                          api::list_service* lists, pinned_data data, ulid first,
+                                          std::string route, http::request r,
+                                          http::responder& out) {
   if (route == "fields" && !r.param("name")) {
     co_return fail(errc::invalid, "in a case this route needs 'name'");
   }
@@ -21,7 +22,7 @@ env::awaitable<result<>> search_case_data(env::environment env, query_services& 
   local.read_only(std::move(data));
   const match_sources matches(env, local, alone);
   client_queries engine(env, local, matches, node.streams, node.slots, alone);
-  co_return co_await api::answer_store_route(route, engine, env.clock, r, out);
+  co_return co_await api::answer_store_route(route, engine, env.clock, r, out, lists);
 }
 
 }  // namespace oklog::node

@@ -11,7 +11,7 @@ namespace oklog::node {
 
 // `route`: "query", "histogram" and so on. Without `from`, the range begins at `first`.
 env::awaitable<result<>> search_case_data(env::environment env, query_services& node,
-                                          pinned_data data, ulid first, std::string route,
-                                          http::request r, http::responder& out);
+                                          api::list_service* lists, pinned_data data, ulid first,
+                                          std::string route, http::request r, http::responder& out);
 
 }  // namespace oklog::node

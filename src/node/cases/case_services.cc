@@ -281,8 +281,8 @@ env::awaitable<result<>> case_services::search(const http::request& r, std::stri
   others.missing = unheard;
   data.covered.add(others);
   const ulid first = ulid::lowest(c->first().ms());
-  co_return co_await search_case_data(env_, of_.queries, std::move(data), first, std::move(route),
-                                      r, out);
+  co_return co_await search_case_data(env_, of_.queries, of_.lists, std::move(data), first,
+                                      std::move(route), r, out);
 }
 
 result<api::export_noted> case_services::note_export(const http::request& by,

@@ -25,7 +25,8 @@ class case_services final : public api::case_service {
     authorizer& door;
     query_services& queries;
     const erasure_source& erasures;
-    bool has_ingester;  // which takes the lines of the audit topic
+    api::list_service* lists;  // may be null
+    bool has_ingester;         // which takes the lines of the audit topic
   };
   // All outlive it.
   case_services(env::environment env, parts of);

@@ -1,0 +1,193 @@
+"""oklog case: lines are kept, searched, exported, and checked with the real sha256sum and openssl."""
+import base64
+import datetime
+import glob
+import hashlib
+import json
+import os
+import pty
+import re
+import subprocess
+import unittest
+import urllib.request
+
+import cluster
+import oklog
+
+AUTHORITY = """
+[tsa]
+default_tsa = here
+[here]
+serial = serial
+signer_cert = tsa.pem
+signer_key = tsa.key
+signer_digest = sha256
+default_policy = 1.2.3.4.1
+digests = sha256
+ess_cert_id_alg = sha256
+"""
+
+
+class Cases(cluster.ClusterCase):
+    def start(self, *flags):
+        self.n = self.member("n1", *flags).start()
+        self.wait_for_labels([self.n])
+        self.send()
+
+    def send(self):
+        """Forty lines of three hours ago, which a query without -from does not find."""
+        at = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=3)
+        body = b"".join(f"{at:%Y-%m-%dT%H:%M:%SZ} n={i} user={1042 if i == 20 else 7} took={i}\n".encode() for i in range(40))
+        body = body.replace(b"n=21 ", b"n=21 \xff\x1b[2J ")
+        urllib.request.urlopen(f"http://{self.n.api}/ingest/lines?topic=web&time=line&label.host=web1", body,
+                               oklog.PATIENCE).close()
+
+    def case(self, *args, code=0):
+        done = oklog.run("case", *args, "-store", self.n.api)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return (done.stdout + done.stderr).decode()
+
+    def path(self, name):
+        return os.path.join(self.where, name)
+
+    def read(self, name):
+        with open(self.path(name), "rb") as f:
+            return f.read()
+
+    def shell(self, script):
+        return subprocess.run(["sh", "-ec", script], cwd=self.where, capture_output=True, timeout=oklog.PATIENCE)
+
+    def printed_commands(self, said):
+        return "\n".join(re.findall(r"^  ((?:cd|sha256sum|openssl) .*)$", said, re.M))
+
+    def test_a_case_is_searched_with_every_form_of_output(self):
+        self.start()
+        self.assertIn("Added 11 lines to the case leak", self.case("add", "leak", "user=1042", "-note", "ticket 812"))
+        self.assertIn("Added 1 line to the case leak (it had 1 already)",
+                      self.case("add", "leak", "-where", "n~^(3|20)$", "-C", "0"))
+        shown = self.case("show", "leak")
+        for text in ("Case leak: 12 lines", "Copies: 1 of 1", "search='user=1042'", "note: ticket 812", "coverage full"):
+            self.assertIn(text, shown)
+        self.assertRegex(self.case("list"), r"leak +12 +[\d.]+ k?B +2 +1 of 1")
+
+        def query(*flags):
+            return self.n.lines("-case", "leak", *flags).decode(errors="replace")
+
+        self.assertEqual(self.n.lines("user="), b"")
+        self.assertEqual(query("-c"), "12\n")
+        self.assertEqual(re.findall(r"n=(\d+)", query("-C", "1", "user=1042")), ["19", "20", "21"])
+        self.assertEqual(re.findall(r"n=(\d+)", query("-n", "2")), ["24", "25"])
+        self.assertEqual(json.loads(query("-o", "json", "user=1042"))["labels"]["host"], "web1")
+        self.assertEqual(query("-fields", "n,host", "user=1042").split()[-2:], ["20", "web1"])
+        self.assertRegex(query("-top", "user"), r"11\s.*7|7\s+11")
+        self.assertIn("223", query("-calc", "sum(took)"))
+        self.assertEqual(len(re.findall(r"\b12$", query("-every", "1s"), re.M)), 1)
+        self.assertEqual(query("-c", "-from", "1h"), "0\n")
+        self.assertIn("user=1042", query("-list", self.private_file("list", "user=1042\nuser=5555\n")))
+
+    def test_an_export_is_checked_by_the_commands_that_it_prints(self):
+        self.start()
+        self.case("add", "leak", "user=1042")
+        self.case("key", self.path("keys"))
+        self.assertIn("has a key already", self.case("key", self.path("keys"), code=1))
+        out = self.path("my export")
+        said = self.case("export", "leak", out, "-key", self.path("keys/case.key"))
+        checks = self.printed_commands(said)
+        checked = self.shell(checks)
+        self.assertEqual(checked.returncode, 0, checked.stderr)
+        for text in (b"lines.jsonl: OK", b"lines.txt: OK", b"case.json: OK", b"Verified OK"):
+            self.assertIn(text, checked.stdout)
+        self.assertEqual(self.read("my export/signer.pub"), self.read("keys/case.pub"))
+        digest = hashlib.sha256(self.read("my export/SHA256SUMS")).hexdigest()
+        self.assertIn(digest, said)
+        self.assertIn(digest.encode(), self.n.lines("-topic", "oklog-audit", "exported"))
+        records = [json.loads(line) for line in self.read("my export/lines.jsonl").splitlines()]
+        self.assertEqual(len(records), 11)
+        self.assertIn(b"\xff\x1b[2J", base64.b64decode(records[6]["line_base64"]))
+        self.assertRegex(self.read("my export/lines.txt").decode().splitlines()[5], r"^\S+Z web web1 .* n=20 user=1042")
+        self.assertEqual(json.loads(self.read("my export/case.json"))["coverage"], "full")
+        self.assertIn("is not empty", self.case("export", "leak", out, code=1))
+        self.assertEqual(self.shell(checks).returncode, 0)
+
+        self.assertEqual(self.shell("cd my*; echo forged >> lines.txt").returncode, 0)
+        self.assertIn(b"lines.txt: FAILED", self.shell(checks).stdout)
+        self.assertEqual(self.shell("cd my*; sha256sum lines.* signer.pub case.json > SHA256SUMS").returncode, 0)
+        self.assertIn(b"Verification failure", self.shell(checks).stdout)
+
+    def test_a_timestamp_is_added_only_if_it_is_for_this_manifest(self):
+        self.start()
+        self.case("add", "leak", "user=1042")
+        out = self.path("out")
+        self.assertIn("it is not signed", self.case("export", "leak", out))
+        self.private_file("tsa.cnf", AUTHORITY)
+        made = self.shell("""
+            new="openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+            $new -subj /CN=ca -keyout ca.key -out out/CA.pem
+            $new -subj /CN=tsa -keyout tsa.key -out tsa.pem -CA out/CA.pem -CAkey ca.key \\
+                -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=critical,timeStamping
+            openssl ts -reply -config tsa.cnf -queryfile out/SHA256SUMS.tsq -out reply.tsr
+            openssl ts -query -data tsa.cnf -sha256 -cert -out other.tsq
+            openssl ts -reply -config tsa.cnf -queryfile other.tsq -out other.tsr
+            openssl ts -query -data out/SHA256SUMS -sha512 -out refused.tsq
+            openssl ts -reply -config tsa.cnf -queryfile refused.tsq -out refused.tsr""")
+        self.assertEqual(made.returncode, 0, made.stderr)
+        reply = self.read("reply.tsr")
+        for name, data in (("cut.tsr", reply[:200]), ("changed.tsr", reply[:-1] + bytes([reply[-1] ^ 1]))):
+            with open(self.path(name), "wb") as f:
+                f.write(data)
+        for name, why in (("other.tsr", "for something else"), ("refused.tsr", "has refused"), ("cut.tsr", "is not a reply"),
+                          ("changed.tsr", "signature is wrong")):
+            self.assertIn(why, self.case("export", "leak", out, "-timestamp", self.path(name), code=1))
+        self.assertFalse(os.path.exists(self.path("out/SHA256SUMS.tsr")))
+        checked = self.shell(self.printed_commands(self.case("export", "leak", out, "-timestamp", self.path("reply.tsr"))))
+        self.assertIn(b"Verification: OK", checked.stdout, checked.stderr)
+        self.assertIn(b", timestamp 2", self.n.lines("-topic", "oklog-audit", "exported"))
+
+    def test_closing_asks_and_then_the_files_go_from_both_stores(self):
+        self.n, other = self.three("ingeststore", "ingeststore")
+        self.see([self.n, other], "alive", "alive")
+        self.wait_for_labels([self.n, other])
+        self.send()
+        oklog.until(self.n.queue_is_empty, "both stores take copies")
+        self.assertIn("in 2 of 2 copies", self.case("add", "leak", "user=1042"))
+
+        def files():
+            return glob.glob(self.path("n?/store/cases/*.flushed"))
+
+        self.assertEqual(len(files()), 2)
+        self.assertEqual(oklog.run("cat", files()[0]).stdout.count(b"\n"), 11)
+        self.assertIn("add -yes", self.case("close", "leak", code=1))
+        for answer, code in ((b"n\n", 1), (b"y\n", 0)):
+            self.assertEqual(other.lines("-case", "leak", "-c"), b"11\n")
+            ours, theirs = pty.openpty()
+            self.addCleanup(os.close, ours)
+            self.addCleanup(os.close, theirs)
+            os.write(ours, answer)
+            asked = self.popen("case", "close", "leak", "-store", other.api, stdin=theirs, stderr=theirs,
+                               stdout=subprocess.DEVNULL)
+            self.assertEqual(asked.wait(oklog.PATIENCE), code)
+        oklog.until(lambda: not files(), "the files are gone")
+        self.assertIn("No case is open", self.case("list"))
+
+    def test_mistakes_get_a_clear_answer(self):
+        self.start("-store.cases-max", "100B")
+        for args, code, why in ((("add", "leak"), 2, "say which lines to keep"),
+                                (("add", "a/b", "x"), 2, "the name of a case"),
+                                (("open", "leak"), 2, "expected add, list"),
+                                (("show", "leak", "-note", "x"), 2, "has no effect in oklog case show"),
+                                (("export", "leak"), 2, "NAME DIR"),
+                                (("add", "leak", "nosuchword"), 1, "no line matches"),
+                                (("add", "leak", "user=1042"), 1, "-store.cases-max"),
+                                (("show", "leak"), 1, "there is no open case leak"),
+                                (("export", "leak", self.path("out"), "-key", self.private_file("k", "x")), 1, "not a private"),
+                                (("export", "leak", self.path("out"), "-timestamp", "x"), 1, "without -timestamp first")):
+            self.assertIn(why, self.case(*args, code=code))
+        self.assertFalse(os.path.exists(self.path("out")))
+        for flags, why in ((("-case", "leak"), b"there is no open case leak"), (("-case", "leak", "-f"), b"cannot be combined")):
+            done = self.n.query(*flags)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(why, done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
