@@ -85,6 +85,29 @@ TEST_CASE("E2 history 4: a repeated request with new ids is erased too, but not 
   CHECK(c.lines(0) == std::vector<std::string>{"secret of today"});
 }
 
+TEST_CASE("E2: late lines are on the list on disk before the ingester deletes them", "[node]") {
+  erasure_cluster c(1);
+  c.start_cluster();
+  store_lines(c, 0, c.lines_of_hour(c.hour() - 2, 4, "secret"));
+  REQUIRE(c.soon_gone(c.erase({{"q", "secret"}})));
+  sim::disk& disk = c.host(0).stored();
+  std::vector<std::size_t> listed_then;
+  disk.watch_names([&](const std::string& from, const std::string& to) {
+    const auto bytes = to.empty() ? disk.contents(from) : std::nullopt;
+    if (!bytes || !erasure_cluster::has_text(*bytes, "secret again")) return;
+    const std::string dir = c.config[0].st.log.path + "/erasures";
+    for (const std::string& name : disk.synced_names(dir)) {
+      std::string path = dir + "/";
+      path += name;
+      const auto kept = decode_erasure(disk.synced_contents(path).value_or(""));
+      if (kept) listed_then.push_back(kept->list->size());
+    }
+  });
+  store_lines(c, 0, c.lines_of_hour(c.hour() - 2, 3, "secret again"));
+  disk.watch_names({});
+  CHECK(listed_then == std::vector<std::size_t>{7});
+}
+
 TEST_CASE("E2 history 5: a question that excludes swallows no late lines", "[node]") {
   erasure_cluster c(1);
   c.start_cluster();
@@ -182,8 +205,8 @@ TEST_CASE("E9: erasures that keep coming put off a rewrite for ten minutes at mo
   for (const char* name : {"anna", "bert", "cleo"}) {
     CHECK_FALSE(c.files_with("anna").empty());
     c.erase({{"q", name}});
-    c.skip(205s);
     c.world.run_for(3s);
+    c.skip(205s);
   }
   CHECK(c.files_with("anna").empty());
   CHECK(c.metric(0, rewrites_metric) == "1");

@@ -77,6 +77,7 @@ struct erasing_store : erasing_disk, store_world {
   }
 
   void start(sim::disk& on) {
+    clock.pass(std::chrono::seconds(1));  // or new files would get the names of old ones
     REQUIRE(open(on));
     log().erasures().follow({[this] { return erasures.in_force(); }});
   }

@@ -332,7 +332,7 @@ TEST_CASE("E9: nothing of an erased record stays in the new file, and other bloc
   plain_records all = both_of(visits(0, 20'000), visits(0, 3, "annas-diary", 9));
   all[10'000] = with_user(all[10'000], "Quetzalcoatl-Wyszynski");
   const stream_labels labels = host_of_stream(9, "annas-laptop", host_of_stream(7, "web1"));
-  take_full_blocks(s, {all.begin(), all.end() - 100}, labels);
+  take_full_blocks(s, {all.begin(), all.end() - 50}, labels);
   take_full_blocks(s, {all.end() - 100, all.end()}, labels);
   s.clock.pass(3h);
   REQUIRE(s.compact_all() == 1);
