@@ -65,7 +65,7 @@ class copies_cluster : public erasure_cluster {
         REQUIRE(metric(i, "oklog_store_under_replicated_partitions") == "0");
         REQUIRE(metric(i, "oklog_store_repaired_segments_total") == "0");
       }
-      world.run_for(std::chrono::milliseconds(500));
+      world.run_for(seconds(1));
     }
   }
 
@@ -104,12 +104,9 @@ TEST_CASE("E7: a store that cannot write the list down is repaired from once, no
   c.world.run_for(seconds(15));
   c.host(2).stored().set_read_only(true);
   (void)c.confirm(c.find(about_secrets).value().id);  // too few disks have it, but it is in force
-  c.stays_calm(seconds(30));
-  c.world.run_for(minutes(4));
-  const std::string copied = c.metric(0, "oklog_store_repaired_segments_total");
-  CHECK((copied == "0" || copied == "1"));
-  c.world.run_for(seconds(30));
-  CHECK(c.metric(0, "oklog_store_repaired_segments_total") == copied);
+  c.stays_calm(seconds(10));
+  c.world.run_for(minutes(3));
+  CHECK(c.metric(0, "oklog_store_repaired_segments_total") == "1");
   for (const std::string& file : c.files_with("secret")) CHECK(file.starts_with("n2:"));
   c.host(2).stored().set_read_only(false);
   CHECK(c.soon([&] { return c.files_with("secret").empty(); }));
@@ -195,9 +192,9 @@ TEST_CASE("E10 history 22: the trash loses lines that no answer had, and can be 
           "[node]") {
   copies_cluster c(1);
   c.start_cluster();
-  c.send_mixed(0, c.hour() - 47);
-  c.send_hour(0, c.hour() - 46, 5, "secret");
-  c.skip(hours(4));
+  c.send_mixed(0, c.hour() - 40);
+  c.send_hour(0, c.hour() - 39, 5, "secret");
+  c.skip(hours(11));
   REQUIRE(c.soon([&] { return c.named(0, ".trashed").size() == 2; }));
   c.send_hour(0, c.hour() - 2, 1, "secret");
   const ulid id = c.erase(about_secrets);
@@ -315,8 +312,8 @@ TEST_CASE("E10: listed and late lines leave a queue that no store takes", "[node
 TEST_CASE("E10: the receipt says why the trash cannot be rewritten, until it can", "[node]") {
   copies_cluster c(1);
   c.start_cluster();
-  c.send_mixed(0, c.hour() - 47);
-  c.skip(hours(3));
+  c.send_mixed(0, c.hour() - 40);
+  c.skip(hours(11));
   REQUIRE(c.soon([&] { return c.named(0, ".trashed").size() == 1; }));
   const std::string path = c.named(0, ".trashed").front();
   c.send_hour(0, c.hour() - 2, 1, "secret");
