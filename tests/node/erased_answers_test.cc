@@ -47,11 +47,16 @@ class site_with_secrets : public erasure_cluster {
     return format_rfc3339(from_unix_ms(static_cast<std::int64_t>(begin_ms + minutes * 60'000)));
   }
   std::string url(std::size_t i) { return "http://" + host(i).ip() + ":7650"; }
-  bool has_columns() {
-    return std::ranges::any_of(segments_on_disk(0), [this](const std::string& name) {
-      return open_store_segment(host(0).stored(), config[0].st.log.path, name)
-          ->footer.has_columnar_blocks();
-    });
+  held_as form_on_disk() {
+    held_as form = held_as::queue;
+    for (std::size_t i = 0; i < config.size(); ++i) {
+      for (const std::string& name : segments_on_disk(i)) {
+        const auto segment = open_store_segment(host(i).stored(), config[i].st.log.path, name);
+        if (segment->footer.has_columnar_blocks()) return held_as::columns;
+        form = held_as::text;
+      }
+    }
+    return form;
   }
 
   std::uint64_t begin_ms = 0;
@@ -92,7 +97,7 @@ class site_with_secrets : public erasure_cluster {
   const bool with_secrets_;
 };
 
-// What it cost differs, and so do the marks around the data of an assistant.
+// What an answer has cost differs.
 void drop_costs(nlohmann::json& j) {
   if (j.is_object()) {
     for (const char* name : {"answer", "stats"}) j.erase(name);
@@ -276,6 +281,7 @@ class told_erasures final : public node::erasure_source {
   void add_keys(std::span<const record_key> keys) {
     auto next = std::make_shared<erasures_in_force>();
     next->listed = std::make_shared<erased_records>(united(known_->listed->keys(), keys));
+    next->each.emplace_back().list = next->listed;
     known_ = std::move(next);
     changed_.notify();
   }
@@ -286,7 +292,7 @@ class told_erasures final : public node::erasure_source {
 
   erasures_ptr in_force() const override { return known_; }
   env::event& changed() override { return changed_; }
-  bool caught_up() const override { return true; }
+  bool caught_up() const override { return !has_just_started; }
   awaitable<result<>> add(late_records) override { co_return result<>{}; }
   awaitable<result<>> learn_from(ulid peer, std::string) override {
     ++times_learning;
@@ -296,6 +302,7 @@ class told_erasures final : public node::erasure_source {
   }
 
   bool disk_is_full = false;
+  bool has_just_started = false;
   int times_learning = 0;
 
  private:
@@ -340,17 +347,14 @@ TEST_CASE("E5 history 10: every route answers as if the lines had never been the
     for (const read_route& route : routes) expected.push_back(route.ask(never, 0));
   }
   site_with_secrets c(nodes, form, true);
-  CHECK(c.has_columns() == (form == held_as::columns));
-  CHECK(c.segments_on_disk(0).empty() == (form == held_as::queue));
-  // Twice, so that whatever can be remembered is.
-  for (int round = 0; round < 2; ++round) {
-    for (std::size_t r = 0; r < routes.size(); ++r) {
-      INFO(routes[r].name << " must show the lines while they are there: " << expected[r]);
-      CHECK((routes[r].ask(c, round == 0 ? 0 : nodes - 1) != expected[r]));
-    }
+  REQUIRE(c.form_on_disk() == form);
+  // This also fills the caches.
+  for (std::size_t r = 0; r < routes.size(); ++r) {
+    INFO(routes[r].name << " must show the lines while they are there: " << expected[r]);
+    CHECK((routes[r].ask(c, 0) != expected[r]));
   }
   c.erase({{"q", "secret"}});
-  for (const std::size_t asked : {std::size_t{0}, nodes - 1}) {
+  for (std::size_t asked = 0; asked < nodes; asked += 2) {
     for (std::size_t r = 0; r < routes.size(); ++r) {
       INFO(routes[r].name << " of node " << asked);
       CHECK(routes[r].ask(c, asked) == expected[r]);
@@ -406,7 +410,7 @@ TEST_CASE("E5 history 9: a node that is asked learns what others know, before it
     c.put_into_store(0, lines);
     if (with_line) c.knows[2].erase(secret);
     const answer a = c.get(0, "/store/" + target + "&" + always.substr(1));
-    // The label of a node that knows less is not trusted; its lines are filtered.
+    // The third node still knows less: its lines are filtered, but its labels cannot be.
     if (target != "labels?") CHECK(a.header("X-Oklog-Coverage") == "full");
     return target.starts_with("histogram") ? counts_of(a) : comparable(a.body);
   };
@@ -446,6 +450,18 @@ TEST_CASE("E5: an answer is partial if another node's erasures cannot be learned
   const int before = c.knows[0].times_learning;
   CHECK(c.get(0, "/store/query?from=1h").header("X-Oklog-Coverage") == "full");
   CHECK(c.knows[0].times_learning == before);
+}
+
+TEST_CASE("E5: a node that has heard nobody since its start says that it may miss erasures",
+          "[node]") {
+  nodes_out_of_step c(2);
+  for (told_erasures& one : c.knows) one.erase(old_lines(c, 0, 1).front());
+  c.knows[0].has_just_started = true;
+  const bool alone = GENERATE(false, true);
+  if (alone) c.kill(1);
+  for (const char* route : {"/store/histogram", "/store/labels"}) {
+    CHECK(has(c.get(0, route + always).body, "erased while it was away") == alone);
+  }
 }
 
 TEST_CASE("E5: an answer that is being read loses what is erased meanwhile", "[node]") {

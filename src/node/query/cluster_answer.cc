@@ -65,8 +65,11 @@ env::awaitable<void> cluster_answer::open() {
     }
     co_await drop_sources();
   }
-  if (std::string why = own_.erasures().doubt(); !why.empty()) roll_.doubt(std::move(why));
   co_await ask_stores();
+  // A node that has answered was compared with this one.
+  const bool compared = answered_.size() > answered_.count(members_.self().id);
+  const std::string doubt = own_.erasures().doubt();
+  if (!compared && !doubt.empty()) roll_.doubt(doubt);
   begin_merge();
 }
 

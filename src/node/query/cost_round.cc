@@ -52,6 +52,7 @@ class cost_round {
   std::size_t memory_;
   api::part_ask what_;
   differing_nodes differing_;
+  bool compared_ = false;  // another node has said which erasures it knows
   line_costs costs_;
   std::vector<std::shared_ptr<stream_costs>> streams_;  // of each answer
   response_tally roll_;
@@ -71,7 +72,8 @@ env::awaitable<said_costs> cost_round::ask(api::part_ask what, std::string name)
   co_await stores_.ask(q.from, q.to, own_, memory_, members_asked_max, roll_, silent_);
   stores_.add_differing(q.erased, differing_);
   co_await ask_stores();
-  if (std::string why = own_.erasures().doubt(); !why.empty()) roll_.doubt(std::move(why));
+  const std::string doubt = own_.erasures().doubt();
+  if (!compared_ && !doubt.empty()) roll_.doubt(doubt);
   said_costs all{std::move(costs_), {}};
   accounting who = account_now(env_, members_, stores_.roster(), q);
   if (bucket_) bucket_->add_to(who);
@@ -92,6 +94,7 @@ void cost_round::add(const said_costs& said) {
 }
 
 bool cost_round::agrees(const said_costs& said, const ulid& member, const std::string& address) {
+  compared_ = true;
   if (said.erased == erased_mark(what_.q.erased, what_.q.from, what_.q.to)) return true;
   differing_[member] = address;
   return false;
