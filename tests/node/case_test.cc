@@ -195,6 +195,32 @@ TEST_CASE("cases: the copies of a lost store are made anew, with a notice meanwh
   CHECK(c.show(homes[1]).copies == 2);
 }
 
+TEST_CASE("K19 cases: with as many stores missing as there are copies, a search is partial",
+          "[node]") {
+  case_cluster c(3);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 5, 10);
+  c.add(0, "q=line");
+  c.kill(1);
+  CHECK(c.counted(0) == "10 degraded");
+  c.kill(2);
+  CHECK(c.counted(0) == "10 partial");
+}
+
+TEST_CASE("cases: a node whose documents were damaged keeps the files that they named", "[node]") {
+  case_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 5, 10);
+  c.add(0, "q=line+1");
+  REQUIRE(c.stop(0) == 0);
+  c.host(0).disk().bit_flip(c.config[0].st.log.path + "/documents.json", 0);
+  REQUIRE(c.start(0));
+  c.add(0, "q=line+2", "another");
+  c.skip(std::chrono::hours(2));
+  c.world.run_for(std::chrono::seconds(10));
+  CHECK(c.case_files(0).size() == 2);
+}
+
 TEST_CASE("K13 cases: a drained store gives up its files only once others have them", "[node]") {
   case_cluster c(3);
   c.start_cluster();

@@ -119,6 +119,10 @@ void case_copies::add_status(api::node_status& s) const {
 }
 
 env::awaitable<void> case_copies::run() {
+  const std::string aside = of_.store.options().log.path + "/" + documents_name + ".damaged";
+  const auto look = [&] { return env_.fs.open_read(aside); };
+  const auto found = co_await env::offload(env_.loop, look);
+  documents_whole_ = !found && found.error().code == errc::not_found;
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
@@ -239,8 +243,8 @@ void case_copies::abandon(const std::set<std::string>& files) {
 // A file that no document names is left over from a failed addition, unless this node lacks
 // documents. In doubt it stays.
 bool case_copies::may_delete_unknown(const case_ledger& ledger) const {
-  return ledger.ever_used && !ledger.has_unreadable && of_.documents.caught_up() &&
-         of_.book.absent_stores().empty();
+  return documents_whole_ && ledger.ever_used && !ledger.has_unreadable &&
+         of_.documents.caught_up() && of_.book.absent_stores().empty();
 }
 
 env::awaitable<void> case_copies::sweep() {
@@ -255,6 +259,7 @@ env::awaitable<void> case_copies::sweep() {
                      env_.clock.boot() - here->second.used >= unknown_case_file_kept;
     const bool done_with = ledger->closed.contains(file) || abandoned_.contains(file);
     if (!done_with && !(old && may_delete_unknown(*ledger))) continue;
+    if (!done_with) env_.log.info("deleting a file that belongs to no case", {{"file", file}});
     const auto removed = co_await of_.files.remove(file);
     if (!removed) report("cannot delete a file of a closed case", file, removed.error());
   }

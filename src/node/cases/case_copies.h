@@ -75,6 +75,7 @@ class case_copies {
   std::map<std::string, boot_time> surplus_since_;
   std::map<std::string, boot_time> checked_;
   std::vector<api::notice> notices_;
+  bool documents_whole_ = false;  // none were ever set aside as damaged
   seldom failures_;
 };
 

@@ -44,6 +44,16 @@ error nothing_for_case(const coverage& covered) {
   return fail(errc::unavailable, std::move(why));
 }
 
+// As many stores as there are copies may have made an addition that nobody else knows (rule K19).
+coverage coverage_without(const std::vector<std::string>& unheard, unsigned copies) {
+  coverage covered;
+  covered.missing = unheard;
+  if (!unheard.empty()) covered.state = coverage_state::degraded;
+  if (unheard.size() >= copies)
+    covered.add_missing("the case may have additions that only they know");
+  return covered;
+}
+
 // Blocking.
 result<std::size_t> count_listed_in_case(const std::vector<segment_ptr>& segments,
                                          const erased_records& list) {
@@ -276,10 +286,7 @@ env::awaitable<result<>> case_services::search(const http::request& r, std::stri
     data = co_await open_case_files(env_, files_, c->files);
   }
   for (const std::string& gap : c->gaps) data.covered.add_missing(gap);
-  coverage others;
-  if (!unheard.empty()) others.state = coverage_state::degraded;
-  others.missing = unheard;
-  data.covered.add(others);
+  data.covered.add(coverage_without(unheard, copies_.wanted()));
   const ulid first = ulid::lowest(c->first().ms());
   co_return co_await search_case_data(env_, of_.queries, of_.lists, std::move(data), first,
                                       std::move(route), r, out);
