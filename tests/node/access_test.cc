@@ -110,7 +110,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/erase/_own", scope::internal},
     {"/-/erase/_files", scope::internal},
     {"/-/cases", scope::admin},
-    {"/-/cases/*", scope::admin},
+    {"/-/cases/", scope::admin},
     {"/-/cases/_files", scope::internal},
     {"/-/drain", scope::admin},
     {"/-/forget", scope::admin},
