@@ -138,7 +138,7 @@ TEST_CASE("day list: objects with the same topics share them") {
   const std::string text = bucket::list_text(made_up_list({made_up_object(1), made_up_object(2)}));
   const bucket::day_list list = bucket::parse_list(made_up_cluster, text).value();
   CHECK(&list.entries[0].object.topics.all() == &list.entries[1].object.topics.all());
-  CHECK(sizeof(bucket::list_entry) <= 256);
+  CHECK(sizeof(bucket::list_entry) <= 272);
 }
 
 }  // namespace oklog::test

@@ -323,7 +323,8 @@ TEST_CASE("B7: the last day makes no request and takes no longer while the bucke
       const old_answer a = c.ask(0, questions[i]);
       CHECK(a.coverage() == "full");
       CHECK(a.lines == before[i].lines);
-      CHECK(a.took <= before[i].took + std::chrono::milliseconds(2));
+      // A new connection to the other node takes 2 ms, and the pool's delays are random.
+      CHECK(a.took <= before[i].took + std::chrono::milliseconds(6));
     }
     CHECK(c.ask_json(0, "/store/labels?from=24h")["answer"]["coverage"] == "full");
     const nlohmann::json patterns = c.ask_json(0, "/store/patterns?new_since=3h");

@@ -137,6 +137,7 @@ TEST_CASE("E15 history 29: the other lines survive the loss of all disks at ever
   const std::string step = GENERATE("PUT /hours/", "PUT /days/", "DELETE /hours/");
   const bool carried_out = GENERATE(false, true);
   const std::string first = c.keys("/hours/").at(0).substr(5, ulid::text_size);
+  c.refuse_objects();
   c.erase_secret();
   REQUIRE(c.soon([&] { return c.keys("/erasures/").size() == 1; }));
   bool reached = false;
@@ -249,11 +250,14 @@ TEST_CASE("E15: an object of a day without a list is replaced without one", "[no
 
 TEST_CASE("E2: an object that the search has missed is asked the question", "[node]") {
   erasing_bucket c;
+  c.config[0].st.bucket.cache_bytes = 0;
+  c.config[0].st.log.retention.purge = 1s;
   c.start_cluster();
   c.send_mixed(c.old);
   c.send_mixed(c.old + 1);
   c.wait_until_moved(2);
   c.skip(48 * c.hold);
+  REQUIRE(c.soon([&] { return c.files_with("secret").empty(); }));  // not even in the trash
   const std::string key = c.keys("/hours/").at(0);
   const sim::s3_object object = c.s3.objects().at(key);
   c.s3.objects().erase(key);
