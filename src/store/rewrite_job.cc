@@ -80,7 +80,7 @@ void store_log::end_deleting(const list_job& job) {
       continue;
     }
     erasures_->note_obstacle(name, "it cannot be deleted: " + failed->second.what);
-    log_->error("cannot delete a segment with erased lines",
+    log_->error("cannot delete a segment that is no longer needed",
                 {{"file", name}, {"err", failed->second.what}});
     delete_again_ = now + after_failure;
   }

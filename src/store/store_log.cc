@@ -1051,7 +1051,7 @@ void store_log::replace(const compacted& done, bool at_rest, const erased_ptr& l
   }
   for (const segment_ptr& s : done.inputs) {
     bytes += s->file_bytes;
-    if (done.erased > 0) erasures_->let_leave(s);
+    if (done.erased > 0 || !done.unremoved.empty()) erasures_->let_leave(s);
     erase(s->name);
   }
   const auto home = partitions_.find(where);  // gone if all its records were erased
@@ -1076,10 +1076,8 @@ void store_log::replace(const compacted& done, bool at_rest, const erased_ptr& l
                            {"copied_blocks", done.copied_blocks},
                            {"encoded_blocks", done.encoded_blocks}});
   for (const error& e : done.unremoved) {
-    log_->error(
-        "cannot remove a segment that was merged into others: it is merged again after the next "
-        "start",
-        {{"err", e.what}});
+    log_->error("cannot remove a segment that was merged into others: trying again later",
+                {{"err", e.what}});
   }
 }
 

@@ -546,6 +546,25 @@ TEST_CASE("E9: a partition is not merged and rewritten at once", "[store]") {
   CHECK(s.log().begin_rewrite(name).error().code == errc::busy);
 }
 
+TEST_CASE("E11: an input that a merge could not remove counts until it is deleted", "[store]") {
+  erasing_store s;
+  const plain_records all = visits(0, 60);
+  REQUIRE(s.consume(all));
+  REQUIRE(s.consume(all));
+  s.clock.pass(3h);
+  s.disk.watch_names([&s](const std::string&, const std::string& to) {
+    if (to.empty()) s.disk.fail_operation(s.disk.operations() + 1);  // the second removal
+  });
+  const auto done = s.compact();
+  s.disk.watch_names({});
+  REQUIRE(done.value().unremoved.size() == 1);
+  const ulid id = s.erasures.erase({all[9]});
+  s.rewrite_all();
+  s.list();
+  CHECK(s.gone(id));
+  CHECK(in_segment_files(s.disk) == as_record_set(all_but(all, {all[9]})));
+}
+
 TEST_CASE("E11: a staged piece counts until it is discarded", "[store]") {
   erasing_store s;
   const plain_records all = visits(0, 60);

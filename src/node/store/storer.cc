@@ -544,12 +544,21 @@ env::awaitable<void> storer::offer(std::string piece, std::string store) {
 // Pieces that this store is not to hold are needed no more once their round is over.
 env::awaitable<void> storer::discard_staged() {
   if (merged_pieces_.empty()) co_return;
+  std::vector<segment_ptr> pieces;
+  pieces.reserve(merged_pieces_.size());
+  for (const std::string& name : merged_pieces_) pieces.push_back(log_->find(name));
   discard_job job = log_->begin_discard(merged_pieces_);
   merged_pieces_.clear();
   if (job.paths.empty()) co_return;
   co_await env::offload(env_.loop, [&job] { job.run(); });
   for (const error& e : job.errors) {
     env_.log.warn("cannot remove a temporary segment that other stores hold", {{"err", e.what}});
+  }
+  if (job.errors.empty()) co_return;
+  // They are tried again, and until then no erasure of their lines counts as finished.
+  for (const segment_ptr& piece : pieces) {
+    const bool staged = piece && std::ranges::count(job.paths, piece->file->path) > 0;
+    if (staged) log_->erasures().let_leave(piece);
   }
 }
 
