@@ -14,6 +14,8 @@ CLIENTS = ["docs/grafana.md", "docs/assistants.md"]  # for those who read throug
 CLIENT_WORDS = 1_500
 KEEPING = ["docs/keeping.md"]
 KEEPING_WORDS = 1_400
+JOBS = ["docs/erasing.md", "docs/investigating.md"]  # of data protection officers and investigators
+JOB_WORDS = 2_000
 CODE = re.compile(r"```.*?```", re.S)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
@@ -55,6 +57,7 @@ def main() -> int:
     found = broken(pages) + too_long(list(manuals), WORDS, USERS) + too_long(list(details), DETAIL_WORDS, USERS)
     found += too_long([pages[TOP / page] for page in CLIENTS], CLIENT_WORDS, CLIENTS)
     found += too_long([pages[TOP / page] for page in KEEPING], KEEPING_WORDS, KEEPING)
+    found += too_long([pages[TOP / page] for page in JOBS], JOB_WORDS, JOBS)
     print("\n".join(found) or f"all links of {len(pages)} pages lead somewhere")
     return 1 if found else 0
 

@@ -122,6 +122,22 @@ TEST_CASE("B10: neither a restart nor a clock that is ahead shortens the delay",
   CHECK(c.disk_time(0, "debug") == 24h);  // nor does the delay begin again
 }
 
+TEST_CASE("R8: a store that was alone a moment ago drops no lines by its wrong clock", "[node]") {
+  keep_cluster c(3);
+  c.host(0).step_wall_clock(24h * 365);
+  REQUIRE(c.start(0));
+  c.world.run_for(70s);  // it has trusted its clock in a pass of retention
+  REQUIRE(c.start(1));
+  REQUIRE(c.start(2));
+  REQUIRE(c.all_see(3));
+  c.world.run_for(5s);
+  REQUIRE(c.set(1, "topic=audit&disk=90d").status == 200);
+  c.world.run_for(2s);
+  for (std::size_t i = 0; i < 12; ++i) c.send_hour(1 + i % 2, c.hour() - 1, 10);
+  CHECK_FALSE(c.logged(0, "older than their topic is kept"));
+  CHECK(c.get(1, "/store/query?from=3h&count=1") == "120\n");
+}
+
 TEST_CASE("keep: a node has its rules before it first deletes, even without its ledger", "[node]") {
   keep_cluster c(1);
   c.start_cluster();

@@ -287,6 +287,20 @@ TEST_CASE("B3: a lost object is uploaded again while a disk has its hour", "[nod
   CHECK(c.records_in_objects() == record_counts{100});
 }
 
+TEST_CASE("B3: an object whose footer breaks before its day has a list is uploaded again",
+          "[node]") {
+  upload_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 3, 100);
+  REQUIRE(c.uploaded(1));
+  c.world.run_for(c.hold);
+  std::string& bytes = c.s3.objects().at(c.keys("/hours/").front()).bytes;
+  bytes[bytes.size() - 40] ^= 1;
+  c.skip(std::chrono::hours(7));
+  REQUIRE(c.soon([&] { return c.uploads() == 2; }));
+  CHECK(c.records_in_objects() == record_counts{100});
+}
+
 TEST_CASE("B12 history 30: nothing depends on a server that checks conditions and hashes",
           "[node]") {
   upload_cluster c(2);

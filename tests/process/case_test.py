@@ -7,25 +7,14 @@ import json
 import os
 import pty
 import re
+import shutil
 import subprocess
 import unittest
 import urllib.request
 
 import cluster
 import oklog
-
-AUTHORITY = """
-[tsa]
-default_tsa = here
-[here]
-serial = serial
-signer_cert = tsa.pem
-signer_key = tsa.key
-signer_digest = sha256
-default_policy = 1.2.3.4.1
-digests = sha256
-ess_cert_id_alg = sha256
-"""
+import timestamp_authority
 
 
 class Cases(cluster.ClusterCase):
@@ -119,20 +108,13 @@ class Cases(cluster.ClusterCase):
         self.case("add", "leak", "user=1042")
         out = self.path("out")
         self.assertIn("it is not signed", self.case("export", "leak", out))
-        self.private_file("tsa.cnf", AUTHORITY)
-        made = self.shell("""
-            new="openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-            $new -subj /CN=ca -keyout ca.key -out out/CA.pem
-            $new -subj /CN=tsa -keyout tsa.key -out tsa.pem -CA out/CA.pem -CAkey ca.key \\
-                -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=critical,timeStamping
-            openssl ts -reply -config tsa.cnf -queryfile out/SHA256SUMS.tsq -out reply.tsr
-            openssl ts -query -data tsa.cnf -sha256 -cert -out other.tsq
-            openssl ts -reply -config tsa.cnf -queryfile other.tsq -out other.tsr
-            openssl ts -query -data out/SHA256SUMS -sha512 -out refused.tsq
-            openssl ts -reply -config tsa.cnf -queryfile refused.tsq -out refused.tsr""")
-        self.assertEqual(made.returncode, 0, made.stderr)
-        reply = self.read("reply.tsr")
-        for name, data in (("cut.tsr", reply[:200]), ("changed.tsr", reply[:-1] + bytes([reply[-1] ^ 1]))):
+        authority = timestamp_authority.Authority(self.where)
+        shutil.copy(self.path("tsa-ca.pem"), self.path("out/CA.pem"))
+        reply = authority.reply(self.read("out/SHA256SUMS.tsq"))
+        other = authority.reply(authority.openssl("ts -query -data tsa.cnf -sha256 -cert"))
+        refused = authority.reply(authority.openssl("ts -query -data out/SHA256SUMS -sha512"))
+        for name, data in (("reply.tsr", reply), ("other.tsr", other), ("refused.tsr", refused), ("cut.tsr", reply[:200]),
+                           ("changed.tsr", reply[:-1] + bytes([reply[-1] ^ 1]))):
             with open(self.path(name), "wb") as f:
                 f.write(data)
         for name, why in (("other.tsr", "for something else"), ("refused.tsr", "has refused"), ("cut.tsr", "is not a reply"),

@@ -1,5 +1,5 @@
-"""The tours of docs/{start,query,outputs,alerts,fleet,cluster,operating,keeping}.md, each followed line by line in one
-shell: each "$ command" must print what stands under it.
+"""The tours of the pages in docs/, each followed line by line in one shell: each "$ command" must print what stands
+under it.
 
 Blocks behind "<!-- tour -->" count. "..." stands for any text within a line; a line of "..." alone for any lines.
 Only ports are changed: the node is told by OKLOG_* variables to take free ones, and 7650, 7651, 7652 in the
@@ -20,6 +20,7 @@ import unittest
 import urllib.request
 
 import s3_servers
+import timestamp_authority
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 TOUR = r"<!-- {} -->\n```console\n(.*?)```"
@@ -225,6 +226,14 @@ class Readme(unittest.TestCase):
         self.ports_of_others = {"localhost:9000": f"127.0.0.1:{server.start().port}"}
         self.assertIsNone(self.shell.run("export OKLOG_BUCKET_HOLD=4s", lambda _: True))
         self.follow("docs/keeping.md")
+
+    def test_lines_are_erased_as_it_says(self):
+        self.assertIsNone(self.shell.run("export OKLOG_STORE_ERASE_DELAY=1s", lambda _: True))
+        self.follow("docs/erasing.md")
+
+    def test_an_investigation_from_the_list_to_the_export(self):
+        self.ports_of_others = {"https://tsa.example": timestamp_authority.Authority(self.where).serve(self)}
+        self.follow("docs/investigating.md")
 
     def follow(self, document, least=15):
         steps = read_tour((TOP / document).read_text())

@@ -1,0 +1,57 @@
+"""A timestamp authority (RFC 3161) of `openssl ts`, with a CA of its own."""
+import http.server
+import pathlib
+import subprocess
+import threading
+
+import oklog
+
+CONFIG = """
+[tsa]
+default_tsa = here
+[here]
+serial = serial
+signer_cert = tsa.pem
+signer_key = tsa.key
+signer_digest = sha256
+default_policy = 1.2.3.4.1
+digests = sha256
+ess_cert_id_alg = sha256
+"""
+NEW = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+
+
+class Authority:
+    """Its files lie in `where`; the CA's certificate is tsa-ca.pem."""
+
+    def __init__(self, where):
+        self.where = pathlib.Path(where)
+        (self.where / "tsa.cnf").write_text(CONFIG)
+        self.openssl(f"{NEW} -subj /CN=ca -keyout ca.key -out tsa-ca.pem")
+        self.openssl(f"{NEW} -subj /CN=tsa -keyout tsa.key -out tsa.pem -CA tsa-ca.pem -CAkey ca.key"
+                     " -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=critical,timeStamping")
+
+    def openssl(self, words):
+        return subprocess.run(["openssl", *words.split()], cwd=self.where, capture_output=True, check=True,
+                              timeout=oklog.PATIENCE).stdout
+
+    def reply(self, request):
+        (self.where / "asked.tsq").write_bytes(request)
+        return self.openssl("ts -reply -config tsa.cnf -queryfile asked.tsq")
+
+    def serve(self, test):
+        """Its URL, until the test ends."""
+        authority = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                reply = authority.reply(self.rfile.read(int(self.headers["Content-Length"])))
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(reply)
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        test.addCleanup(server.server_close)
+        test.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}"
