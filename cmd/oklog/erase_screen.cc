@@ -143,6 +143,7 @@ std::string erase_list_screen(const std::vector<api::erase_receipt>& all) {
   erase_rows rows{{"ID", "CONFIRMED", "BY", "LINES", "QUESTION", "STATE"}};
   for (const api::erase_receipt& r : all) {
     std::string state = progress_of_erasure(r);
+    if (!r.facts.found.searched_everything) state += "; the search was partial";
     if (!r.facts.found.cases.empty()) state += "; it touched a case";
     rows.push_back({format(r.facts.id), hour_text(r.facts.confirmed), printable(r.facts.who),
                     with_commas(r.lines),

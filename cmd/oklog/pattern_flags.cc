@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/shell_word.h"
 #include "oklog/query/entry_list.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/query.h"
@@ -88,11 +89,6 @@ std::string condition_in(const std::string& word) {
   return "";
 }
 
-std::string for_shell(const std::string& condition) {
-  const bool plain = condition.find_first_of(" <>~!*?[]()|&;$\\\"'`#") == condition.npos;
-  return plain ? excerpt(condition) : "'" + excerpt(condition) + "'";
-}
-
 // If some words look like conditions: a command line with -where for those, and the other words.
 std::string flags_for_conditions(const word_list& patterns) {
   std::string conditions;
@@ -101,7 +97,7 @@ std::string flags_for_conditions(const word_list& patterns) {
     for (const std::string& word : words_of(pattern)) {
       const std::string condition = condition_in(word);
       if (!condition.empty()) {
-        conditions += " -where " + for_shell(condition);
+        conditions += " -where " + shell_word(excerpt(condition));
       } else if (operator_flag(word).empty()) {
         others.push_back(as_typed(word));
       }

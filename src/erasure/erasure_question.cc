@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/base/shell_word.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
@@ -28,17 +29,6 @@ bool matches_any_line(const std::string& name, const std::string& value, bool re
   const auto q = erasure_query(alone, ulid_min, ulid_max);
   return q && q->where.empty() && q->topics.empty() && !excludes(*q) && q->match->matches("") &&
          q->match->matches("x");
-}
-
-std::string shell_word(const std::string& value) {
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("_-=.,:/@").find(c) != std::string_view::npos;
-  };
-  if (!value.empty() && std::ranges::all_of(value, is_plain)) return value;
-  std::string quoted = "'";
-  for (const char c : printable(value)) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
 }
 
 }  // namespace
@@ -89,9 +79,9 @@ std::string question_flags(const parameters& question) {
     text.append(text.empty() ? "-" : " -").append(name);
     const bool is_switch = name == "regex" || name == "i" || name == "invert";
     if (!is_switch) {
-      text.append(" ").append(shell_word(value));
+      text.append(" ").append(shell_word(printable(value)));
     } else if (value != "true" && value != "1") {
-      text.append("=").append(shell_word(value));
+      text.append("=").append(shell_word(printable(value)));
     }
   }
   return text;

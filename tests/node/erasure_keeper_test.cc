@@ -100,7 +100,8 @@ TEST_CASE("erase: the preview counts by topic and day, and changes nothing", "[n
   CHECK(preview.found.lines == 13);
   CHECK(preview.found.hosts == std::vector<std::string>{"web1"});
   CHECK(preview.found.outputs == std::vector<std::string>{"transfer old", "alert leak"});
-  CHECK_THAT(to_json(preview), Contains("spools on web1") && Contains("backups"));
+  CHECK_THAT(to_json(preview),
+             Contains("spools on web1") && Contains("with -by") && Contains("backups"));
   c.world.run_for(10s);
   CHECK(c.lines(0, "q=secret").size() == 13);
   CHECK(c.receipts().value().empty());
@@ -286,6 +287,21 @@ TEST_CASE("E12 history 24: a store that was away for a month does not bring line
   REQUIRE(c.stop(2) == 0);
   CHECK(c.receipt(id).gone);
   CHECK(c.receipt(id).end.value().disks == 3);
+}
+
+TEST_CASE("erase: the receipt names the disk of a node that was given up", "[node]") {
+  keeper_cluster c(3);
+  c.config[2].store = GENERATE(true, false);
+  c.start_with_lines();
+  const std::string lost = c.id(2);
+  c.kill(2);
+  REQUIRE(c.soon([&] { return c.count(0, "dead") == 1; }));
+  const ulid id = c.erase(secret_lines, 0, true);
+  CHECK_FALSE(c.soon([&] { return c.receipt(id).gone; }, 30s));
+  REQUIRE(c.post(0, "/-/forget?accept-loss=1&name=" + lost) == 200);
+  CHECK(c.soon_gone(id));
+  CHECK(c.receipt(id).disks == 2);
+  CHECK_THAT(to_json(c.receipts(0, id).value()), Contains("unless they return: n2"));
 }
 
 TEST_CASE("E12: a damaged file is put aside, and fetched again", "[node]") {

@@ -8,6 +8,7 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/request.h"
+#include "oklog/base/shell_word.h"
 #include "oklog/base/text.h"
 #include "oklog/env/secret_file.h"
 #include "oklog/query/terminal.h"
@@ -35,14 +36,6 @@ struct finished_export {
 
 std::string sha256_text(std::string_view bytes) {
   return access::to_hex(access::sha256(bytes));
-}
-
-std::string shell_word(const std::string& text) {
-  constexpr std::string_view special = " \t\n'\"\\$`&|;<>()*?[]{}#~!";
-  if (text.find_first_of(special) == text.npos) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
 }
 
 // "TIME TOPIC HOST line". Further lines of a record are indented, so that none can pass for a

@@ -197,9 +197,14 @@ env::awaitable<std::vector<std::string>> erasure_receipts::cases_with(erased_ptr
 }
 
 // They no longer count, because their records have enough other copies, or were given up.
-std::vector<std::string> erasure_receipts::former_stores() const {
+std::vector<std::string> erasure_receipts::former_nodes() const {
+  std::set<ulid> former;
+  for (const auto& [id, retired] : roster_.roster().retirements()) former.insert(id);
+  for (const auto& [id, ingester] : roster_.roster().ingesters()) {
+    if (ingester.given_up_ms > 0) former.insert(id);
+  }
   std::vector<std::string> names;
-  for (const auto& [id, retired] : roster_.roster().retirements()) {
+  for (const ulid& id : former) {
     const cluster::member* const m = members_.find(id);
     const bool present = m != nullptr && in_service(*m);
     if (!present && !roster_.roster().counts(id)) names.push_back(name_of(id));
@@ -215,12 +220,16 @@ std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& 
   if (!found.outputs.empty()) {
     all.push_back("what was sent to other systems by " + first_names(found.outputs));
   }
+  const auto is_alert = [](const std::string& name) { return name.starts_with("alert "); };
+  if (std::ranges::any_of(found.outputs, is_alert)) {
+    all.emplace_back("the values that an alert with -by remembers, until the alert is removed");
+  }
   if (found.audit_lines > 0) {
     all.push_back("the topic oklog-audit, which is never erased (matching lines: " +
                   std::to_string(found.audit_lines) + ")");
   }
-  if (const std::vector<std::string> former = former_stores(); !former.empty()) {
-    all.push_back("the disks of stores that have left the cluster, unless they return: " +
+  if (const std::vector<std::string> former = former_nodes(); !former.empty()) {
+    all.push_back("the disks of nodes that have left the cluster, unless they return: " +
                   first_names(former));
   }
   if (has_bucket_) all.emplace_back("old versions in a bucket with versioning, and its replicas");

@@ -46,7 +46,7 @@ class erasure_receipts {
   env::awaitable<std::vector<node_report>> ask_nodes(const std::vector<ulid>& ids) const;
   void add_absent(std::vector<node_report>& nodes) const;
   std::optional<wall_time> away_since(const ulid& node) const;
-  std::vector<std::string> former_stores() const;
+  std::vector<std::string> former_nodes() const;
   api::erase_receipt receipt_of(const erasure& e, const std::vector<node_report>& nodes) const;
 
   env::environment env_;

@@ -34,7 +34,8 @@ erasure_tally::erasure_tally(const document::shelf& documents) {
   }
   for (const auto& [name, is] : documents.all("alert")) {
     const auto rule = standing::parse_alert(is->text);
-    if (rule && !rule->notify.empty()) add_output("alert " + name, rule->question, 0);
+    const bool passes_on = rule && !(rule->notify.empty() && rule->by.empty());
+    if (passes_on) add_output("alert " + name, rule->question, 0);
   }
 }
 

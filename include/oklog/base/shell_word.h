@@ -1,0 +1,18 @@
+// Words in commands that are printed for people to copy.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace oklog {
+
+// In single quotes, unless a shell would take it as it is.
+inline std::string shell_word(std::string_view text) {
+  constexpr std::string_view special = " \t\n'\"\\$`&|;<>()*?[]{}#~!";
+  if (!text.empty() && text.find_first_of(special) == text.npos) return std::string(text);
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+}  // namespace oklog
