@@ -65,8 +65,7 @@ env::awaitable<result<>> process::impl::open() {
   const memory_limits room = co_await env::offload(env_.loop, measure);
   live_.limit(room.stream_shared);
   const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
-  erasures_ = std::make_unique<erasure_keeper>(env_, members_, registry_);
-  CO_TRY(co_await erasures_->open(home));
+  CO_TRY(co_await open_erasures(home));
   // The store first: it must know how often the ingester's directory was opened before.
   if (config_.store) {
     storer_ = std::make_unique<storer>(env_, config_.st, registry_, members_, disk_);
@@ -129,6 +128,14 @@ env::awaitable<result<>> process::impl::open() {
   CO_TRY(co_await open_lists(home));
   CO_TRY(co_await open_cases());
   co_return co_await authorizer_.open();
+}
+
+env::awaitable<result<>> process::impl::open_erasures(std::string home) {
+  erasures_ = std::make_unique<erasure_keeper>(env_, members_, registry_);
+  const auto opened = co_await erasures_->open(home);
+  if (opened) co_return opened;
+  const std::string flag = config_.store ? "-store.path " : "-ingest.path ";
+  co_return with_context(flag + home, opened.error());
 }
 
 env::awaitable<result<>> process::impl::open_lists(std::string home) {

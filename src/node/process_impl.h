@@ -100,6 +100,7 @@ class process::impl {
 
  private:
   env::awaitable<result<>> open();
+  env::awaitable<result<>> open_erasures(std::string home);
   env::awaitable<void> open_columns();
   env::awaitable<result<>> open_lists(std::string home);
   std::vector<api::notice> column_notes() const;
