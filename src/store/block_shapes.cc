@@ -80,6 +80,25 @@ bool block_shapes::keep_meeting(const where_clause& where, where_clause::conditi
   return true;
 }
 
+bool block_shapes::leave_out(const erased_lines& erased) {
+  erased_ = erased;
+  if (erased.empty()) return true;
+  enum class kind_is : std::uint8_t { unused, shown, without_example };
+  std::vector<kind_is> states(kinds_.size(), kind_is::unused);
+  auto next = erased.begin();
+  bytes_reader lines = lines_;
+  for (std::uint32_t number = 0; !lines.at_end(); ++number) {
+    kind_is& state = states[lines.take_varint()];
+    if (next == erased.end() || next->number != number) {
+      state = kind_is::shown;
+      continue;
+    }
+    ++next;
+    if (state == kind_is::shown) state = kind_is::without_example;
+  }
+  return std::ranges::count(states, kind_is::without_example) == 0;
+}
+
 std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_run>& runs,
                                   const stream_labels* labels, time_histogram& counts) {
   const histogram_axis& axis = counts.axis();
@@ -105,7 +124,10 @@ std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_r
 void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stream) {
   for (std::uint32_t i = 0; i < run.count; ++i) {
     kind& k = kinds_[lines_.take_varint()];
-    if (!k.wanted) continue;
+    const bool erased = !erased_.empty() && erased_.front().number == next_line_;
+    ++next_line_;
+    if (erased) erased_ = erased_.subspan(1);
+    if (erased || !k.wanted) continue;
     k.last = ulid::make(run.ms, run.stream, run.seq + i);
     if (k.lines++ == 0) k.first = k.last;
     k.level = std::max(k.level, of_stream.value_or(k.shape.level));

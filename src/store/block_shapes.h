@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "oklog/query/histogram.h"
 #include "oklog/query/where.h"
 #include "oklog/record/batch.h"
+#include "oklog/segment/erased_memo.h"
 
 namespace oklog {
 
@@ -25,6 +27,10 @@ class block_shapes {
   static bool can_decide(const where_clause& where, where_clause::condition_bits open);
   // Leaves out the lines that fail them. False if only their text can tell.
   bool keep_meeting(const where_clause& where, where_clause::condition_bits open);
+
+  // Leaves out these lines, which outlive it. False if one of them is the example for others: only
+  // the text has another.
+  bool leave_out(const erased_lines& erased);
 
   // Counts the remaining lines, and returns their number. `runs` are those of the block, in
   // ascending order; `labels` may be null.
@@ -49,7 +55,9 @@ class block_shapes {
   std::uint64_t flush(std::string_view topic, std::uint32_t bucket, time_histogram& counts);
 
   std::vector<kind> kinds_;
-  bytes_reader lines_;  // the number of each one's kind
+  bytes_reader lines_;                   // the number of each one's kind
+  std::span<const erased_line> erased_;  // those that count() has not passed yet
+  std::uint32_t next_line_ = 0;
 };
 
 }  // namespace oklog

@@ -34,6 +34,18 @@ bool can_count_here(const scan_block& block, const block_columns& columns) {
   return block.alone_in_topic && (block.ref.sorted || strictly_ascending(columns));
 }
 
+// Of a text whose records are lines.
+std::uint64_t count_erased_matches(const matcher& match, std::string_view text,
+                                   const erased_lines& erased) {
+  std::uint64_t matches = 0;
+  std::uint32_t number = 0;
+  for (const erased_line& line : erased) {
+    for (; number < line.number; ++number) text.remove_prefix(text.find('\n') + 1);
+    matches += match.count_in_lines(text.substr(0, text.find('\n') + 1));
+  }
+  return matches;
+}
+
 }  // namespace
 
 result<scan_found> block_searcher::search(const scan_block& block) {
@@ -53,7 +65,7 @@ result<scan_found> block_searcher::search(const scan_block& block) {
     TRY_LET(auto found, sample_without_text(block));
     if (found) return std::move(*found);
   }
-  if (hidden_.empty() && task_.may_use_shapes(block, wanted_)) {
+  if (task_.may_use_shapes(block, wanted_)) {
     TRY_LET(const bool counted, count_by_shapes(block.ref));
     if (counted) return scan_found{{}, true, choice_->unlabelled};
     columns_.reset();
@@ -177,14 +189,15 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
   }
   TRY(read_text(block.ref));
   if (!find_->everything()) {
-    const bool number = hidden_.empty() && task_.only_number_matters(block, wanted_);
+    const bool number = task_.only_number_matters(block, wanted_);
     if (number && !q_.regex && records_are_lines(block_.head())) {
       const scan_timer timed(task_.clock, stats_.search_time);
       stats_.text_bytes += block_.text().size();
-      return count_number(block, q_.match->count_in_lines(block_.text()));
+      return count_number(block, q_.match->count_in_lines(block_.text()) -
+                                     count_erased_matches(*q_.match, block_.text(), hidden_));
     }
     TRY(find_in_file());
-    if (number) return count_number(block, lines_.size() + hits_.size());
+    if (number && hidden_.empty()) return count_number(block, lines_.size() + hits_.size());
     if (lines_.empty() && hits_.empty()) return scan_found{};
   }
   const scan_timer timed(task_.clock, stats_.merge_time);
@@ -716,7 +729,7 @@ bool block_searcher::count_values(const scan_block& block) {
 // False where the lines have to be looked at one by one.
 result<bool> block_searcher::count_by_shapes(const block_ref& ref) {
   TRY(read_columns(ref));
-  TRY(choose(ref));
+  TRY_LET(choice_, chooser_.choose(ref, *columns_));  // `shapes` leaves out erased lines
   const auto open = open_for_all_runs();
   if (!open || !block_shapes::can_decide(q_.where, *open)) return false;
   const auto cached = ref.file->texts->find_shapes(ref.offset);
@@ -737,7 +750,7 @@ result<bool> block_searcher::count_by_shapes(const block_ref& ref) {
   }
   const scan_timer timed(task_.clock, stats_.merge_time);
   block_shapes shapes(cached ? cached->text : fresh);
-  if (!shapes.keep_meeting(q_.where, *open)) return false;
+  if (!shapes.keep_meeting(q_.where, *open) || !shapes.leave_out(hidden_)) return false;
   stats_.records_matched += shapes.count(ref.topic, columns_->runs, choice_->labels.get(), counts_);
   return true;
 }

@@ -162,7 +162,7 @@ class block_searcher {
   const query& q_;
   const key_range wanted_;
   const erased_ptr erased_;
-  // Of the block. choose() leaves them out; a shortcut that does not go by its runs needs none.
+  // Of the block. choose() leaves them out; a shortcut that ignores its runs must do so itself.
   erased_lines hidden_;
   column_counter& counter_;
   time_histogram& counts_;

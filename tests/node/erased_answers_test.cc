@@ -33,6 +33,7 @@ class site_with_secrets : public erasure_cluster {
     send_stream(nodes - 1, "web", 2, "web2", 400, 0);
     send_stream(nodes - 1, "web", 3, "secret-host", 20, 1);
     send_stream(0, "secret-topic", 4, "web1", 5, 1);
+    send_stream(0, "jobs", 6, "app1", 21, 10);
     send_stream(nodes / 2, "app", 5, "app1", 60, 7);
     batch clone;  // the id of an erased line, with another text (rule E1)
     clone.add({id_of(5, 14), "app", "a clone says hello"});
@@ -64,6 +65,8 @@ class site_with_secrets : public erasure_cluster {
  private:
   static std::string text_of(const std::string& topic, std::uint64_t n, bool secret) {
     const std::string number = std::to_string(n);
+    // One shape for all of them, whose newest line is secret.
+    if (topic == "jobs") return "job done by " + std::string(secret ? "secret" : "user") + number;
     if (topic != "web") {
       return secret ? "ERROR secret stolen by " + number + "\n  at vault" : "job done " + number;
     }
@@ -190,6 +193,8 @@ const std::vector<std::string> store_questions = {
     "calc?calc=sum(took),max(took),count()",
     "calc?calc=avg(took)&by=level",
     "patterns?",
+    "patterns?topic=jobs",
+    "histogram?buckets=1&q=e",
     "patterns?where=level%3Derror",
     "labels?",
     "labels?label=topic",
