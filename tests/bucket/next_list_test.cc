@@ -268,4 +268,16 @@ TEST_CASE_METHOD(one_listed_day, "E15: an object is deleted also if its replacem
   CHECK(garbage_after(1h).size() == 2);
 }
 
+TEST_CASE_METHOD(one_listed_day, "E15: an object goes if only its erased topic had kept it") {
+  news.erased[whole.name] = part.name.hash;
+  news.age = [this](const bucket::stored_object& object) {
+    return object.name == part.name ? object_age::past : object_age::young;
+  };
+  write({part, whole, other});
+  CHECK(state_of(part) == object_state::expired);
+  CHECK_FALSE(day.is_needed(whole.name));
+  CHECK_FALSE(has_news());
+  CHECK(garbage_after(1h).size() == 2);
+}
+
 }  // namespace oklog::test

@@ -53,7 +53,10 @@ const list_entry* stored_day::heir_of(const list_entry& merged) const {
 bool stored_day::is_orphan(const list_entry& entry) const {
   if (!names_heir(entry) || heir_of(entry) != nullptr) return false;
   const list_entry* last = last_heir(*this, entry);
-  return last == nullptr || last->state != object_state::erased;
+  if (last == nullptr) return true;
+  // What is left of an erased object has fewer topics, and may expire earlier.
+  if (entry.state == object_state::erased && last->state == object_state::expired) return false;
+  return last->state != object_state::erased;
 }
 
 bool stored_day::is_needed(const object_name& name) const {
