@@ -45,7 +45,20 @@ env::awaitable<std::vector<leftover>> queue_sweeper::sweep(erasures_ptr erasures
     auto rest = co_await clear(file, erasures, due);
     if (rest && in_.log().has_file(file.id)) left.push_back(std::move(*rest));
   }
+  passed_.clear();
+  for (const queued_file& file : files) {
+    if (!file.blocks.empty()) passed_[file.id] = file.blocks.back().offset;
+  }
   co_return std::move(left);
+}
+
+std::uint64_t queue_sweeper::new_files(const erasure_in_force& e) const {
+  const auto is_new = [&](const queued_file& file) {
+    if (file.blocks.empty() || !not_compared(file.blocks).concerns(e)) return false;
+    const auto seen = passed_.find(file.id);
+    return seen == passed_.end() || seen->second < file.blocks.back().offset;
+  };
+  return static_cast<std::uint64_t>(std::ranges::count_if(in_.log().files(e.from, e.to), is_new));
 }
 
 env::awaitable<std::optional<leftover>> queue_sweeper::clear(const queued_file& file,

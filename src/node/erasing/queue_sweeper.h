@@ -27,6 +27,7 @@ class queue_sweeper final : public swept_place {
   };
 
   env::awaitable<std::vector<leftover>> sweep(erasures_ptr erasures, bool due) override;
+  std::uint64_t new_files(const erasure_in_force& e) const override;
   // Nothing if it is clean.
   env::awaitable<std::optional<leftover>> clear(const queued_file& file, erasures_ptr erasures,
                                                 bool due);
@@ -37,7 +38,8 @@ class queue_sweeper final : public swept_place {
   std::string path_of(const std::string& id) const;
 
   ingester& in_;
-  std::map<std::string, known_file> files_;  // by id
+  std::map<std::string, known_file> files_;      // by id
+  std::map<std::string, std::uint64_t> passed_;  // by id: the last block that the last pass saw
 };
 
 }  // namespace oklog::node

@@ -74,6 +74,7 @@ env::awaitable<void> swept_place::tick() {
 erasure_remains swept_place::remains_of(const erasure_in_force& e) const {
   erasure_remains remains;
   if (!counted_before(swept_with_, e) || arrivals() != swept_arrivals_) remains.unchecked = 1;
+  remains.unchecked += new_files(e);
   for (const leftover& l : left_) {
     if (!l.concerns(e)) continue;
     if (l.is == leftover::state::unchecked) ++remains.unchecked;

@@ -46,6 +46,8 @@ class swept_place : public erasure_place {
   virtual env::awaitable<std::vector<leftover>> sweep(erasures_ptr erasures, bool due) = 0;
   // Changes whenever files have come in that the receipt must not overlook.
   virtual std::uint64_t arrivals() const { return 0; }
+  // Where files come in all the time: those since the last pass that concern this erasure.
+  virtual std::uint64_t new_files(const erasure_in_force& /*e*/) const { return 0; }
 
   // All lists, but only the questions that the file was not asked yet.
   static erasures_in_force news_for(const file_memory& file, const erasures_in_force& erasures);
