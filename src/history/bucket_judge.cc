@@ -241,10 +241,16 @@ bool bucket_judge::may_expire(const file_record& r) {
 void bucket_judge::check_object_deletion(std::size_t node, const std::string& key) {
   const auto at = objects_.find(key);
   if (at == objects_.end() || at->second.lost) return;
-  for (const file_record& r : at->second.content.records) {
+  const std::vector<file_record>& records = at->second.content.records;
+  // Rule E15: an erasure does not wait for the day's first list.
+  const auto erased = [this](const file_record& r) { return book_.may_be_erased(r.id); };
+  const bool needs_list = at->second.listed || std::ranges::none_of(records, erased);
+  for (const file_record& r : records) {
     // The object that took its place may have been lost since.
-    const auto replaces = [&](const object* o) { return o != &at->second && o->listed; };
-    if (may_expire(r) || book_.may_be_erased(r.id)) continue;
+    const auto replaces = [&](const object* o) {
+      return o != &at->second && (o->listed || !needs_list);
+    };
+    if (may_expire(r) || erased(r)) continue;
     if (std::ranges::any_of(objects_with(r.id), replaces)) continue;
     wrong_("B9, B10: " + text_of(node) + " deletes " + key + ", and with it " + format(r.id) +
            " of " + r.topic + ", which is not past its time and in no other object");
@@ -321,6 +327,15 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
 
 bool bucket_judge::has_damage() const {
   return !damaged_.empty();
+}
+
+void bucket_judge::delete_damaged(const std::string& named_in) {
+  for (const auto& [key, o] : objects_) {
+    if (!o.lost || named_in.find(without_prefix(key)) == std::string::npos) continue;
+    nodes_.bucket().objects().erase(key);
+    seen_.erase(key);
+    damaged_.erase(key);
+  }
 }
 
 void bucket_judge::accept_losses() {

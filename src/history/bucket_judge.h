@@ -49,6 +49,8 @@ class bucket_judge {
   bool has_lost() const { return has_lost_; }
   // Whether it still has an object in which a bit has flipped.
   bool has_damage() const;
+  // An operator deletes the damaged objects that this sentence names.
+  void delete_damaged(const std::string& named_in);
   // An operator is about to accept all losses: their lines are owed by nobody.
   void accept_losses();
 

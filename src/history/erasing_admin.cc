@@ -28,13 +28,21 @@ parameters parameters_of(const question& wish) {
   return all;
 }
 
+std::string places_in(api::erase_receipt r) {
+  r.facts.found = {};
+  r.beyond_reach.clear();
+  return api::to_json(std::vector{std::move(r)});
+}
+
 }  // namespace
 
-erasing_admin::erasing_admin(sim::world& world, fleet& nodes, questions& asker,
-                             erasure_judge& erasures, erased_remains& remains, const plan& p,
-                             erasing_figures& figures, std::function<void(std::string)> wrong)
+erasing_admin::erasing_admin(sim::world& world, fleet& nodes, bucket_judge& objects,
+                             questions& asker, erasure_judge& erasures, erased_remains& remains,
+                             const plan& p, erasing_figures& figures,
+                             std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
+      objects_(objects),
       asker_(asker),
       erasures_(erasures),
       remains_(remains),
@@ -53,8 +61,16 @@ bool erasing_admin::is_running_store(std::size_t i) const {
 
 // Erasing
 
+wall_time erasing_admin::earliest_clock() const {
+  wall_time earliest = wall_time::max();
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    earliest = std::min(earliest, nodes_.host(i).env().clock.now());
+  }
+  return earliest;
+}
+
 // No two have a word in common: by it the judge tells which erasure is which.
-question erasing_admin::draw_wish(const fault_event& e, std::size_t node) {
+question erasing_admin::draw_wish(const fault_event& e) {
   question wish;
   const std::uint64_t kind = e.other % 8;
   if (kind < 2) {
@@ -72,7 +88,7 @@ question erasing_admin::draw_wish(const fault_event& e, std::size_t node) {
     wish.topic = "t" + std::to_string(e.amount / 4 % 3);
   }
   if (e.amount / 16 % 5 == 0 || (wish.inverted && !plan_.topics)) {
-    const wall_time from = nodes_.host(node).env().clock.now() - 15s;
+    const wall_time from = earliest_clock() - 15s;
     wish.from = ulid::lowest(static_cast<std::uint64_t>(unix_ms(from)));
   }
   return wish;
@@ -109,7 +125,7 @@ env::awaitable<void> erasing_admin::erase(fault_event e) {
   for (std::size_t tries = 0; tries < nodes_.size() && !is_running_store(node); ++tries) {
     node = (node + 1) % nodes_.size();
   }
-  const question wish = draw_wish(e, node);
+  const question wish = draw_wish(e);
   erasures_.expect(wish);
   const duration thinks = e.amount / 128 % 3 * 1s;
   auto erasing = find_and_confirm(node, wish, thinks);
@@ -158,7 +174,7 @@ void erasing_admin::check_receipt(const api::erase_receipt& r, std::size_t asked
   for (const auto& [path, returned] : remains_.files_with_listed(node, r.facts.id)) {
     if (!had.contains(path) || (returned && !was_asked)) continue;
     return wrong_("the receipt of " + text_of(asked) + " says gone, and " + path + " of " +
-                  text_of(node) + " has erased lines: " + api::to_json(std::vector{r}));
+                  text_of(node) + " has erased lines: " + places_in(r));
   }
 }
 
@@ -188,7 +204,10 @@ env::awaitable<void> erasing_admin::read_receipts_for_ever() {
 }
 
 // What cannot be read stays an obstacle until a person deletes it.
-void erasing_admin::remove_quarantine(const api::erase_receipt& r) {
+void erasing_admin::remove_obstacles(const api::erase_receipt& r) {
+  if (r.bucket) {
+    for (const std::string& obstacle : r.bucket->obstacles) objects_.delete_damaged(obstacle);
+  }
   for (const api::place_receipt& place : r.nodes) {
     const auto node = node_of(place);
     if (!node || place.obstacles.empty()) continue;
@@ -206,9 +225,9 @@ void erasing_admin::remove_quarantine(const api::erase_receipt& r) {
 env::awaitable<std::string> erasing_admin::unfinished(bool with_bucket) {
   std::string left = erasures_.ignorant_node();
   if (left.empty()) left = remains_.on_disks();
-  if (left.empty() && with_bucket) left = remains_.in_bucket();
   if (!left.empty() || !with_bucket) co_return left;
-  erasures_.settle();
+  left = remains_.in_bucket();
+  if (left.empty()) erasures_.settle();
   const std::vector<ulid> all(erasures_.in_force().begin(), erasures_.in_force().end());
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (!is_running_store(i)) continue;
@@ -216,11 +235,12 @@ env::awaitable<std::string> erasing_admin::unfinished(bool with_bucket) {
       const auto r = co_await read_receipt(i, id);
       if (!r) co_return text_of(i) + " shows no receipt: " + r.error().what;
       if (r->gone) continue;
-      remove_quarantine(*r);
-      co_return text_of(i) + " does not say gone: " + api::to_json(std::vector{*r});
+      remove_obstacles(*r);
+      co_return left.empty() ? text_of(i) + " does not say gone: " + places_in(*r) : left;
     }
   }
-  co_return "";
+  if (!left.empty() && left == remains_.in_bucket()) wrong_("all receipts say gone, and " + left);
+  co_return left;
 }
 
 }  // namespace oklog::history

@@ -15,9 +15,9 @@ namespace oklog::history {
 
 class erasing_admin {
  public:
-  erasing_admin(sim::world& world, fleet& nodes, questions& asker, erasure_judge& erasures,
-                erased_remains& remains, const plan& p, erasing_figures& figures,
-                std::function<void(std::string)> wrong);
+  erasing_admin(sim::world& world, fleet& nodes, bucket_judge& objects, questions& asker,
+                erasure_judge& erasures, erased_remains& remains, const plan& p,
+                erasing_figures& figures, std::function<void(std::string)> wrong);
 
   // At the time of the event, whose numbers choose the node and the question.
   env::awaitable<void> erase(fault_event e);
@@ -28,19 +28,21 @@ class erasing_admin {
   env::awaitable<std::string> unfinished(bool with_bucket);
 
  private:
-  question draw_wish(const fault_event& e, std::size_t node);
+  wall_time earliest_clock() const;
+  question draw_wish(const fault_event& e);
   api::erase_client client_of(std::size_t node);
   env::awaitable<std::size_t> living_nodes(std::size_t seen_by);
   env::awaitable<result<>> find_and_confirm(std::size_t node, question wish, duration thinks);
   env::awaitable<result<api::erase_receipt>> read_receipt(std::size_t node, ulid id);
   void check_receipt(const api::erase_receipt& r, std::size_t asked, std::size_t node,
                      const erased_remains::files& had);
-  void remove_quarantine(const api::erase_receipt& r);
+  void remove_obstacles(const api::erase_receipt& r);
   std::optional<std::size_t> node_of(const api::place_receipt& place) const;
   bool is_running_store(std::size_t i) const;
 
   sim::world& world_;
   fleet& nodes_;
+  bucket_judge& objects_;
   questions& asker_;
   erasure_judge& erasures_;
   erased_remains& remains_;

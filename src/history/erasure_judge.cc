@@ -248,6 +248,10 @@ bool erasure_judge::must_go(const ulid& record) const {
                              [&](const ulid& name) { return all_.at(name).takes(line, record); });
 }
 
+void erasure_judge::note_fire() {
+  for (auto& [name, e] : all_) e.confirmed = !e.list.empty() && in_force_.contains(name);
+}
+
 void erasure_judge::settle() {
   for (const ulid& name : in_force_) {
     for (const ulid& id : all_.at(name).list) book_.erase(id, name, world_.elapsed());

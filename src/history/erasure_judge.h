@@ -64,6 +64,9 @@ class erasure_judge {
   // No disk has any of these any more: from now on no answer may.
   void settle();
 
+  // All disks are about to burn. The bucket has no erasure that lists nothing.
+  void note_fire();
+
   // Called with the node that writes the history's first erasure.
   std::function<void(std::size_t)> on_first;
   // Called with each node that writes one, and the name of the file.

@@ -65,7 +65,7 @@ class history {
         trouble_(world_, nodes_, agents_, disks_, p),
         remains_(nodes_, p, book_, erasures_),
         backups_(world_, nodes_, disks_, remains_, p, book_, out_.erasing),
-        admin_(world_, nodes_, questions_, erasures_, remains_, p, out_.erasing, tell()),
+        admin_(world_, nodes_, objects_, questions_, erasures_, remains_, p, out_.erasing, tell()),
         quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
         transfers_(world_, nodes_, p, book_, tell()),
         senders_(world_.loop()),
@@ -317,6 +317,7 @@ void history::burn_and_adopt() {
   for (std::size_t i = 0; old_cluster.empty(); ++i) old_cluster = objects_.cluster_of(i);
   objects_.accept_losses();
   disks_.note_fire();
+  erasures_.note_fire();
   nodes_.burn();
   objects_.burned();
   quiet_.note_new_cluster();
