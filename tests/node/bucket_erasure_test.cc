@@ -349,6 +349,7 @@ TEST_CASE("E15: an object that was merged into another does not wait for a day",
   c.send_hour(0, c.midnight - 30, 2, "late");
   REQUIRE(c.soon(
       [&] { return c.keys("/hours/").size() == 2 && c.without_node().objects.size() == 1; }));
+  c.world.run_for(c.hold / 2);  // until the store's own listing shows the mark
   REQUIRE(c.soon_gone(c.erase_secret(), 0, 2 * c.hold));
   CHECK_FALSE(c.bucket_has("secret"));
   CHECK(c.keys("/hours/").size() == 1);
