@@ -45,7 +45,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/calc", scope::read},
     {"/store/patterns", scope::read},
     {"/store/sightings", scope::read},
-    {"/store/lists/*", scope::read},
+    {"/store/lists/", scope::read},
     {"/-/lists/_files", scope::internal},
     {"/store/labels", scope::read},
     {"/store/search", scope::read},
