@@ -24,6 +24,7 @@ import ingest
 import inputs
 import latency
 import lines_file
+import lists
 import page
 import query
 import quiet
@@ -35,10 +36,10 @@ import tls
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
-             "bucket": bucket, "erase": erase}
+             "bucket": bucket, "erase": erase, "list": lists}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase"}
+                "erase", "list"}
 NEED_DATA = {"ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
@@ -58,7 +59,7 @@ def arguments():
     parser.add_argument("--before", type=pathlib.Path, help="asked: an older binary, measured in turn with this one")
     parser.add_argument("--rows", nargs="+", choices=asked_rows.NAMES, help="asked: only these rows")
     parser.add_argument("--best-of", type=int, default=7, help="asked, grafana: runs of each question")
-    parser.add_argument("--data", type=pathlib.Path, help="asked, grafana: where the lines are kept (BUILD/bench/data)")
+    parser.add_argument("--data", type=pathlib.Path, help="asked, grafana, list: where the lines are kept (BUILD/bench/data)")
     parser.add_argument("--days", type=int, default=30, help="bucket: days with lines")
     parser.add_argument("--day-bytes", type=int, default=500_000_000, help="bucket: bytes of lines in each")
     parser.add_argument("--kind", choices=["json", "mixed", "plain"], default="json", help="bucket: of these lines")

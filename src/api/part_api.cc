@@ -199,7 +199,10 @@ result<part_request> read_form(const std::vector<http::parameter>& form, wall_ti
 }
 
 env::awaitable<result<part_request>> read_request(const request& r, question_setting with) {
-  CO_TRY_LET(const auto form, http::parse_query(r.body));
+  CO_TRY_LET(auto form, http::parse_query(r.body));
+  // Like an older version, it then does not count the list among the conditions that it has
+  // understood, and the node that asks filters the records (rule K32).
+  if (with.lists == nullptr) std::erase_if(form, [](const auto& p) { return p.name == "list"; });
   parameters named;
   for (const http::parameter& p : form) {
     if (p.name == "list") named.emplace_back(p.name, p.value);

@@ -1,0 +1,31 @@
+// A first line with the mode and a column; the file of a list up to a form feed; lines to search.
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+
+#include "oklog/base/bytes.h"
+#include "oklog/query/sightings.h"
+#include "query/list_promises.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace oklog;
+  std::string_view input(reinterpret_cast<const char*>(data), size);
+  std::string_view head = take_until(input, '\n');
+  const list_mode mode = take_until(head, ' ') == "exact" ? list_mode::exact : list_mode::words;
+  const std::string file(take_until(input, '\f'));
+  const std::string broken = test::broken_list_promise(file, {mode, std::string(head)}, input);
+  if (!broken.empty()) {
+    std::fprintf(stderr, "not true: %s\n", broken.c_str());
+    std::abort();
+  }
+  // The same bytes as a client may send them, and as another node's sums.
+  if (const auto list = entry_list::parse(file, "name")) {
+    sightings table(*list);
+    bytes_reader sums(input);
+    (void)table.unpack(sums);
+    table.add(input, 1);
+    (void)table.rows();
+  }
+  return 0;
+}

@@ -1,0 +1,298 @@
+// Lists of entries: reading them, finding them in lines, and counting what was found.
+#include <catch2/catch.hpp>
+
+#include "oklog/base/json.h"
+#include "oklog/base/prng.h"
+#include "oklog/query/needed.h"
+#include "oklog/query/query.h"
+#include "oklog/query/sightings.h"
+#include "query/list_promises.h"
+
+using namespace oklog;
+
+namespace {
+
+using entry_texts = std::vector<std::string>;
+
+list_ptr list_from_file(const std::string& file, const list_format& format = {}) {
+  const auto read = read_list_file(file, format);
+  if (!read) FAIL(read.error().what);
+  return entry_list::parse(read->text, "name").value();
+}
+
+entry_texts entries_in_file(const std::string& file, const std::string& column = "") {
+  const list_ptr list = list_from_file(file, {list_mode::words, column});
+  entry_texts all;
+  all.reserve(list->size());
+  for (std::size_t i = 0; i < list->size(); ++i) all.emplace_back((*list)[i]);
+  return all;
+}
+
+// Its notes, or its error.
+std::string said_about_list(const std::string& file, const list_format& format = {}) {
+  const auto read = read_list_file(file, format);
+  if (!read) return read.error().what;
+  std::string all;
+  for (const std::string& note : read->notes) all.append(note) += '\n';
+  return all;
+}
+
+std::string in_utf16(std::string_view ascii, bool little) {
+  std::string out;
+  for (const char c : ascii) out += little ? std::string{c, '\0'} : std::string{'\0', c};
+  return out;
+}
+
+std::string random_pieces(prng& random, std::size_t most) {
+  static const entry_texts pieces{
+      "a",   "B",     "ab",   "1",       "12",       ".",   ".",       "-",
+      ":",   "::",    " ",    "%2F",     "%4",       "%41", "\\n",     "\\",
+      "_",   "[.]",   "\xc3", "\\u003e", "\x1b[31m", "\"",  ",",       "#",
+      "com", "abcde", "1.2",  "\t",      "@",        "`",   "hxxp://", "0123456789abcdef"};
+  std::string text;
+  for (std::uint64_t n = random.below(most + 1); n > 0; --n) {
+    text += pieces[random.below(pieces.size())];
+  }
+  return text;
+}
+
+query query_with_list(const list_ptr& list, parameters more = {}) {
+  more.emplace_back("list", list->name());
+  return parse_query(more, from_unix_ms(1'800'000'000'000), list).value();
+}
+
+time_histogram counts_by_list(const list_ptr& list) {
+  return {{}, {std::make_shared<const grouping>(grouping::by_list(list))}};
+}
+
+}  // namespace
+
+TEST_CASE("list: the same entries give the same text, however they were saved", "[query]") {
+  const std::string canonical = "oklog list 1 words\n1.2.3.4\nevil.com\n";
+  const std::string windows = "EVIL.com\r\n1.2.3.4\r\n";
+  for (const std::string& file :
+       {std::string("evil.com\n1.2.3.4"), windows, "\xef\xbb\xbf" + windows,
+        "\xff\xfe" + in_utf16(windows, true), "\xfe\xff" + in_utf16(windows, false),
+        in_utf16(windows, true), in_utf16(windows, false), std::string("evil.com\r1.2.3.4\r"),
+        std::string("# feed\n\n  evil.com\t# since May\n; so\n1.2.3.4 ; SBL1\n1.2.3.4\xc2\xa0\n"),
+        std::string("\"evil.com.\"\n1.2.3.4/32\n")}) {
+    CHECK(list_from_file(file)->text() == canonical);
+  }
+}
+
+TEST_CASE("list: defanged entries are searched in their plain form", "[query]") {
+  for (const auto& [written, meant] : std::vector<std::pair<std::string, std::string>>{
+           {"1.2.3[.]4", "1.2.3.4"},
+           {"1(.)2{.}3\\.4", "1.2.3.4"},
+           {"hXXps[:]//evil(dot)com[/]a#b", "https://evil.com/a#b"},
+           {"hxxp[://]evil [DOT] com", "http://evil.com"},
+           {"fxp://evil.com", "ftp://evil.com"},
+           {"bob[at]evil[.]com", "bob@evil.com"},
+           {"2001[:]db8[:][:]1", "2001:db8::1"},
+           {"*.evil.com", ".evil.com"},
+           {"hxxpd[1](x)", "hxxpd[1](x)"}}) {
+    CHECK(entries_in_file(written) == entry_texts{meant});
+  }
+}
+
+TEST_CASE("list: a column of CSV is found by its name or number", "[query]") {
+  const entry_texts both{"1.2.3.4", "evil.com"};
+  CHECK(entries_in_file("kind,IOC\r\nip,1.2.3.4\r\nname,evil[.]com\r\n", "ioc") == both);
+  CHECK(entries_in_file("sep=;\n\"a, b, c\";ioc\n\"x;\"\"y\"\"\nz\";1.2.3.4\n;evil.com", "ioc") ==
+        both);
+  CHECK(entries_in_file("ioc\tnote\n1.2.3.4\t5\" disk, old\nevil.com\n", "ioc") == both);
+  CHECK(entries_in_file("# Feed\n# \"seen\",\"ioc\"\n\"May\", \"1.2.3.4\"\n,evil.com\n# end",
+                        "ioc") == both);
+  CHECK(entries_in_file("ioc\n\"1.2.3.4\r\nevil.com\"\n", "ioc") == both);
+  CHECK(entries_in_file("x|1.2.3.4\ny|evil.com\n", "2") == both);
+  const list_format named{list_mode::words, "ioc"};
+  CHECK(said_about_list("a,b\n1,2\n", named) ==
+        "there is no column \"ioc\"; the first row is: a,b");
+  CHECK(said_about_list("ioc\nabc\n\"def\nghi\n", named) == "line 3: a quote is never closed");
+  CHECK(said_about_list("n,ioc\n\"a\nb\",abc\nshort\n", named) ==
+        "empty cells, left out: 1 (line 4)\n");
+}
+
+TEST_CASE("list: nothing is left out or changed without a note", "[query]") {
+  CHECK(said_about_list("# only\nabc\n\n").empty());
+  CHECK(said_about_list("abc\nABC\nabc\n") == "repeated entries, searched once: 2\n");
+  CHECK(said_about_list("abc\n-\n***\n") ==
+        "entries without a letter or digit, left out: 2 (first in line 2: -)\n");
+  CHECK_THAT(said_about_list("a\n"), Catch::StartsWith("entries of one or two characters"));
+  CHECK_THAT(said_about_list("a[.]com\n"), Catch::Contains("plain form: 1 (line 1: a[.]com)"));
+  CHECK_THAT(said_about_list("10.0.0.0/8\n"), Catch::Contains("addresses in them are NOT found"));
+  CHECK_THAT(said_about_list("1.2.3.4,bad\n"), Catch::Contains("-list-column"));
+  CHECK_THAT(said_about_list("0.0.0.0 evil.com\n"), Catch::Contains("hosts file"));
+  CHECK_THAT(said_about_list("m\xfcller\n"), Catch::Contains("Windows-1252"));
+  CHECK(entries_in_file("m\xfcller\n") == entry_texts{"m\xc3\xbcller"});
+  CHECK(said_about_list("abc\n\n", {list_mode::exact, ""}) ==
+        "empty lines, left out: 1 (line 2)\n");
+}
+
+TEST_CASE("list: what is not a list is refused, with what to do", "[query]") {
+  for (const char* file : {"", "\n\r\n", "# nothing\n", "\xff\xfe"}) {
+    CHECK(said_about_list(file) == "the list has no entries");
+  }
+  CHECK_THAT(said_about_list("PK\x03\x04..."), Catch::Contains("save it as CSV"));
+  CHECK_THAT(said_about_list(std::string("\x1f\x8b\x08\0\0", 5)), Catch::Contains("unpack it"));
+  CHECK_THAT(said_about_list("[\n \"1.2.3.4\"\n]"), Catch::Contains("JSON"));
+  CHECK_THAT(said_about_list("abc\n" + std::string(4097, 'x')),
+             Catch::StartsWith("line 2 has 4,097"));
+  std::string large;
+  for (int i = 0; i < 4200; ++i) large.append(std::to_string(i)).append(4000, 'x') += '\n';
+  CHECK_THAT(said_about_list(large, {list_mode::exact, ""}), Catch::Contains("split it"));
+}
+
+TEST_CASE("list: a node takes only the canonical text", "[query]") {
+  CHECK(entry_list::parse("oklog list 1 exact\nB\na\n", ""));
+  for (const char* text :
+       {"a\n", "oklog list 2 words\na\n", "oklog list 1 words\n", "oklog list 1 words\na",
+        "oklog list 1 words\nb\na\n", "oklog list 1 words\na\na\n", "oklog list 1 words\n\na\n",
+        "oklog list 1 words\nB\n"}) {
+    CHECK_FALSE(entry_list::parse(text, ""));
+  }
+}
+
+TEST_CASE("list: an entry is found where it stands by itself, in any case", "[query]") {
+  struct example {
+    const char* entry;
+    entry_texts with;
+    entry_texts without;
+  };
+  for (const example& e : std::vector<example>{
+           {"1.2.3.4",
+            {"1.2.3.4", "from 1.2.3.4:80.", "1.2.3.4.443 >", "::ffff:1.2.3.4", "1.2.3.1-1.2.3.4",
+             "\xe8\x87\xaa"
+             "1.2.3.4\xe7\x9a\x84",
+             "ip%3D1.2.3.4", "a\\n1.2.3.4", "\x1b[1;31m1.2.3.4"},
+            {"11.2.3.45", "11.2.3.4", "1.2.3.45", "9.1.2.3.4", "1x2x3x4", "%411.2.3.4"}},
+           {"evil.com",
+            {"WWW.Evil.COM", "bob@evil.com", "http%3a%2f%2fevil.com/", "evil.com.", "- evil.com -",
+             "evil.com.corp.example", "\\u003eevil.com", "\\x22evil.com\\x22"},
+            {"notevil.com", "not-evil.com", "evil.community", "evil.com-shop.net"}},
+           {".evil.com", {"a.evil.com", "a-b.evil.com"}, {"evil.com"}},
+           {"2001:db8::1",
+            {"[2001:DB8::1]:443", "2001:db8::1: reset"},
+            {"2001:db8::1:5", "2001:db8::1f"}},
+           {"::1", {"[::1]"}, {"2001:db8::1"}},
+           {"d41d8cd98f00b204e9800998ecf8427e",
+            {"f_D41D8CD98F00B204E9800998ECF8427E.exe", "a-d41d8cd98f00b204e9800998ecf8427e"},
+            {"0d41d8cd98f00b204e9800998ecf8427e", "d41d8cd98f00b204e9800998ecf8427"}},
+           {"a", {"a", "x A."}, {"ab", "ba", ""}}}) {
+    const list_ptr list = list_from_file(e.entry);
+    // At every distance from the edge of a chunk.
+    for (std::size_t indent = 0; indent < 70; ++indent) {
+      for (const entry_texts* lines : {&e.with, &e.without}) {
+        for (const std::string& line : *lines) {
+          if (list->occurs_in(std::string(indent, ' ') + line) == (lines == &e.with)) continue;
+          FAIL(e.entry << " in " << line << " after " << indent);
+        }
+      }
+    }
+  }
+}
+
+TEST_CASE("list: random lists find what a search for each entry finds", "[query]") {
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    prng random(seed);
+    std::string file;
+    std::string lines;
+    const std::size_t longest = 1 + random.below(12);
+    for (std::uint64_t n = random.below(40); n > 0; --n) {
+      const std::string entry = random_pieces(random, longest);
+      file.append(entry) += '\n';
+      lines.append(random_pieces(random, 30)).append(entry).append(random_pieces(random, 3)) +=
+          '\n';
+    }
+    const list_format format{random.chance(1, 3) ? list_mode::exact : list_mode::words,
+                             random.chance(1, 6) ? "1" : ""};
+    INFO("seed " << seed);
+    REQUIRE(test::broken_list_promise(file, format, lines) == std::string());
+  }
+}
+
+TEST_CASE("list: it is one more condition beside the patterns", "[query]") {
+  const list_ptr list = list_from_file("alice\nbob\n");
+  const std::string text = "alice in\ncarol in\nbob out\nBob in, Alice out\n";
+  for (const auto& [more, count] : std::vector<std::pair<parameters, std::size_t>>{
+           {{}, 3U},
+           {{{"q", "in"}}, 2U},
+           {{{"not", "out"}}, 1U},
+           {{{"q", "in"}, {"invert", "1"}}, 1U},
+           {{{"q", "i."}, {"and", "out"}, {"regex", "1"}}, 1U}}) {
+    const query q = query_with_list(list, more);
+    std::vector<line_hit> hits;
+    q.match->find_in_lines(text, hits);
+    CHECK(hits.size() == count);
+    CHECK(q.match->count_in_lines(text) == count);
+    const auto lines = split(text, '\n');
+    const auto matches = [&q](std::string_view line) { return q.match->matches(line); };
+    CHECK(static_cast<std::size_t>(std::ranges::count_if(lines, matches)) == count);
+  }
+}
+
+TEST_CASE("K32: a list is never ignored, and an answer that ignored it is noticed", "[query]") {
+  const list_ptr list = list_from_file("alice\n");
+  const wall_time now = from_unix_ms(1'800'000'000'000);
+  CHECK_FALSE(parse_query({{"list", "name"}}, now));
+  CHECK_FALSE(parse_query({{"list", "other"}}, now, list));
+  CHECK_FALSE(parse_query({{"list", "name"}, {"list", "other"}}, now, list));
+  const query q = query_with_list(list, {{"limit", "5"}});
+  parameters sent = to_peer_parameters(q);
+  CHECK(understands(first_word(parse_query(sent, now, list).value(), {}), q));
+  CHECK(std::erase_if(sent, [](const auto& p) { return p.first == "list"; }) == 1);
+  const query as_older = parse_query(sent, now).value();
+  CHECK(as_older.limit == no_limit);
+  CHECK_FALSE(understands(first_word(as_older, {}), q));
+}
+
+TEST_CASE("list: sightings are the same as lines, as stand-ins and as sums", "[query]") {
+  const list_ptr list = list_from_file("alice\nbob\nnobody\n");
+  const labels_ptr web = std::make_shared<const label_set>(std::vector<label>{{"host", "web1"}});
+  std::vector<record_view> lines{{ulid::lowest(3000), "t", "bob, Bob and alice"},
+                                 {ulid::lowest(1000), "t", "bob host=db1"},
+                                 {ulid::lowest(2000), "t", "bob"}};
+  lines[0].labels = &web;
+  time_histogram direct = counts_by_list(list);
+  time_histogram summed = direct.fresh();
+  for (record_view line : lines) {
+    direct.add(line);
+    time_histogram one = direct.fresh();
+    const std::string stand_in(one.stand_in(line));
+    line.text = stand_in;
+    one.add_stand_in(line);
+    REQUIRE(summed.add_packed(one.pack()));
+  }
+  const std::string said = sightings_json(direct, {}, {});
+  CHECK(sightings_json(summed, {}, {}) == said);
+  CHECK_THAT(said,
+             Catch::StartsWith(
+                 R"({"entries":3,"seen":2,"total":3,"rows":[{"entry":"bob","lines":3,)"
+                 R"("first":"1970-01-01T00:00:01.000Z","last":"1970-01-01T00:00:03.000Z",)"
+                 R"("hosts":["db1","web1"],"more_hosts":false},{"entry":"alice","lines":1,)"));
+  CHECK_FALSE(counts_by_list(list_from_file("alice\n")).add_packed(direct.pack()));
+}
+
+TEST_CASE("list: a row says that it has more hosts than it names", "[query]") {
+  time_histogram counts = counts_by_list(list_from_file("bob\n"));
+  for (std::size_t i = 0; i <= sighting_hosts_max; ++i) {
+    CHECK((i == 0 || !counts.listed()->rows().front().more_hosts));
+    const std::string text = "bob host=h" + std::to_string(i);
+    counts.add({ulid::lowest(1), "t", text});
+  }
+  const sightings::row row = counts.listed()->rows().front();
+  CHECK(row.lines == sighting_hosts_max + 1);
+  CHECK(row.hosts.size() == sighting_hosts_max);
+  CHECK(row.more_hosts);
+}
+
+TEST_CASE("list: too many different entries are refused, not cut off", "[query]") {
+  std::string text = "oklog list 1 words\n";
+  for (std::size_t i = 0; i <= sightings_max; ++i)
+    text.append(std::to_string(1'000'000 + i)) += '\n';
+  time_histogram counts = counts_by_list(entry_list::parse(text, "").value());
+  counts.add({ulid::lowest(1), "t", text});
+  CHECK(counts.full());
+  CHECK_THAT(text_in(parse_json(sightings_json(counts, {}, {})), "error"),
+             Catch::Contains("split"));
+}
