@@ -141,7 +141,7 @@ result<match_marker> marker_of_flags(const pattern_flags& p) {
   match_options options = p.matching();
   if (const auto search = parse_searches(p.search); search && !p.search.empty()) {
     const search_marks marks = marks_of(*search);
-    if (!setting_of_flags(p).has_patterns) options = {.ignore_case = true};
+    if (!setting_of_flags(p).has_patterns) options = {.ignore_case = true, .list = p.list};
     if (!options.regex && options.ignore_case) {
       options.also.insert(options.also.end(), marks.texts.begin(), marks.texts.end());
     }

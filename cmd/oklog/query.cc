@@ -178,7 +178,7 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
   env::real_world world(make_stderr_logger(log_level::warn), file_threads);
   read_times(o, world.env().clock.now());
   const int code = run_query_files(world, f, o);
-  if (code == exit_failed && stderr_is_terminal()) {
+  if (code == exit_failed && stderr_is_terminal() && !o.table.sightings) {
     return world.run(say_why_files_have_nothing(world.env(), o), end_by);
   }
   return code;

@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "oklog/base/utf8.h"
+#include "oklog/query/entry_list.h"
 #include "query/line_text.h"
 #include "query/regexes.h"
 
@@ -132,6 +133,7 @@ match_marker& match_marker::operator=(match_marker&&) noexcept = default;
 result<match_marker> match_marker::make(const std::vector<std::string>& patterns,
                                         const match_options& options) {
   match_marker m;
+  m.list_ = options.list;
   std::vector<std::string> given = patterns;
   if (!options.invert) given.insert(given.end(), options.also.begin(), options.also.end());
   if (!options.regex) {
@@ -148,6 +150,25 @@ result<match_marker> match_marker::make(const std::vector<std::string>& patterns
 }
 
 void match_marker::find(std::string_view line, std::vector<text_span>& out) const {
+  if (!list_) return find_patterns(line, out);
+  std::vector<text_span> all;
+  find_patterns(line, all);
+  list_->for_each_hit(line, [&](std::size_t at, std::uint32_t entry) {
+    all.push_back({at, at + (*list_)[entry].size()});
+    return false;
+  });
+  std::ranges::sort(all, {}, &text_span::begin);
+  const std::size_t before = out.size();
+  for (const text_span& span : all) {
+    if (out.size() > before && span.begin <= out.back().end) {
+      out.back().end = std::max(out.back().end, span.end);
+    } else {
+      out.push_back(span);
+    }
+  }
+}
+
+void match_marker::find_patterns(std::string_view line, std::vector<text_span>& out) const {
   if (!patterns_->regexes) {
     patterns_->find(line, out);
     return;

@@ -3,7 +3,7 @@
 
 #include "oklog/base/json.h"
 #include "oklog/base/prng.h"
-#include "oklog/query/needed.h"
+#include "oklog/query/match_marker.h"
 #include "oklog/query/query.h"
 #include "oklog/query/sightings.h"
 #include "query/list_promises.h"
@@ -229,6 +229,13 @@ TEST_CASE("list: it is one more condition beside the patterns", "[query]") {
     const auto matches = [&q](std::string_view line) { return q.match->matches(line); };
     CHECK(static_cast<std::size_t>(std::ranges::count_if(lines, matches)) == count);
   }
+}
+
+TEST_CASE("list: entries are colored beside the patterns, where they were found", "[query]") {
+  const auto marker = match_marker::make({"in"}, {.list = list_from_file("bob\nbob@x.org\n")});
+  std::vector<text_span> spans;
+  marker->find("bobby in Bob@x.org", spans);
+  CHECK(spans == std::vector<text_span>{{6, 8}, {9, 18}});
 }
 
 TEST_CASE("K32: a list is never ignored, and an answer that ignored it is noticed", "[query]") {

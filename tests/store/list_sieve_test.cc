@@ -63,7 +63,7 @@ struct sieved_store : sieved_disk, store_world {
 
 std::string sieved_json(const std::string& members) {
   return R"({"level":"info","path":"/api/v1/orders/list","status":200,)"
- R"("msg":"the request was served",)" +
+         R"("msg":"the request was served",)" +
          members + "}";
 }
 

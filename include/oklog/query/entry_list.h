@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -58,6 +59,9 @@ class entry_list {
   bool occurs_in(std::string_view record) const { return find(record, 0) != record.npos; }
   // The numbers of all entries that occur, ascending and each once.
   void find_all(std::string_view record, std::vector<std::uint32_t>& out) const;
+  // Every place of every entry, from left to right, until `hit` returns true.
+  using hit_taker = std::function<bool(std::size_t at, std::uint32_t entry)>;
+  void for_each_hit(std::string_view record, const hit_taker& hit) const;
 
  private:
   entry_list();

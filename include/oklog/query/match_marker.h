@@ -23,13 +23,16 @@ class match_marker {
 
   // Appends what the patterns match in the line: ascending, apart, none empty. Where several begin
   // at one place the longest counts. `options.also` count as patterns; inverted, the patterns alone
-  // are shown: they stand in the lines around the matches.
+  // are shown: they stand in the lines around the matches. So are the entries of a list.
   void find(std::string_view line, std::vector<text_span>& out) const;
 
  private:
   struct patterns;
   match_marker();
+  void find_patterns(std::string_view line, std::vector<text_span>& out) const;
+
   std::unique_ptr<patterns> patterns_;
+  std::shared_ptr<const entry_list> list_;
 };
 
 }  // namespace oklog

@@ -14,6 +14,11 @@ constexpr std::string_view list_head(list_mode mode) {
   return mode == list_mode::exact ? "oklog list 1 exact\n" : "oklog list 1 words\n";
 }
 
+void drop_repeated_entries(std::vector<std::uint32_t>& numbers) {
+  std::sort(numbers.begin(), numbers.end());
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+}
+
 error not_canonical(const std::string& why) {
   return fail(errc::invalid, "not a list in canonical form: " + why);
 }
@@ -82,14 +87,23 @@ result<> entry_list::read_entries() {
 }
 
 std::size_t entry_list::find(std::string_view text, std::size_t from) const {
-  const std::size_t at = index_->search(text.substr(from), nullptr);
+  const std::size_t at =
+      index_->search(text.substr(from), [](std::size_t, std::uint32_t) { return true; });
   return at == text.npos ? at : from + at;
 }
 
 void entry_list::find_all(std::string_view record, std::vector<std::uint32_t>& out) const {
   out.clear();
-  (void)index_->search(record, &out);
-  sort_numbers(out);
+  for_each_hit(record, [this, &out](std::size_t, std::uint32_t entry) {
+    if (out.size() >= 2 * size()) drop_repeated_entries(out);  // a long line may have millions
+    out.push_back(entry);
+    return false;
+  });
+  drop_repeated_entries(out);
+}
+
+void entry_list::for_each_hit(std::string_view record, const hit_taker& hit) const {
+  (void)index_->search(record, hit);
 }
 
 }  // namespace oklog

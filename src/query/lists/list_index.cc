@@ -56,11 +56,6 @@ unsigned log2_within(std::size_t wanted, unsigned least, unsigned most) {
 
 }  // namespace
 
-void sort_numbers(std::vector<std::uint32_t>& numbers) {
-  std::sort(numbers.begin(), numbers.end());
-  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
-}
-
 list_index::list_index(const entry_list& list)
     : list_(list),
       words_(list.mode() == list_mode::words),
@@ -146,7 +141,7 @@ std::size_t list_index::common_size(std::string_view entry, std::string_view res
 
 // Every entry that begins the rest of the text also begins the last entry that sorts before it.
 bool list_index::look_up(std::string_view text, std::size_t at,
-                         std::vector<std::uint32_t>* all) const {
+                         const entry_list::hit_taker& hit) const {
   const std::string_view rest = text.substr(at);
   const auto byte = [](char c) { return static_cast<unsigned char>(c); };
   std::uint32_t last = no_entry;
@@ -166,15 +161,12 @@ bool list_index::look_up(std::string_view text, std::size_t at,
   }
   for (std::uint32_t i = last; i != no_entry; i = shorter_[i]) {
     if (list_[i].size() > common || (words_ && !stands_by_itself(text, at, list_[i]))) continue;
-    if (all == nullptr) return true;
-    // A long line may repeat its entries many times.
-    if (all->size() >= 2 * list_.size() + edge_chunk_bytes) sort_numbers(*all);
-    all->push_back(i);
+    if (hit(at, i)) return true;
   }
   return false;
 }
 
-std::size_t list_index::search(std::string_view text, std::vector<std::uint32_t>* all) const {
+std::size_t list_index::search(std::string_view text, const entry_list::hit_taker& hit) const {
   word_starts edges(text, with_punctuation_);
   std::array<char, edge_chunk_bytes + slot_bytes_max> padded;
   for (std::size_t begin = 0; begin < text.size(); begin += edge_chunk_bytes) {
@@ -190,7 +182,7 @@ std::size_t list_index::search(std::string_view text, std::vector<std::uint32_t>
     for (starts = pass_table(chunk, starts); starts != 0; starts &= starts - 1) {
       const std::size_t at = begin + static_cast<std::size_t>(std::countr_zero(starts));
       const std::size_t slot = slot_of(chunk + (at - begin));
-      if (pass_filter({text.data() + at, text.size() - at}, slot) && look_up(text, at, all))
+      if (pass_filter({text.data() + at, text.size() - at}, slot) && look_up(text, at, hit))
         return at;
     }
   }

@@ -18,17 +18,14 @@
 
 namespace oklog {
 
-// Sorts, and removes repeats.
-void sort_numbers(std::vector<std::uint32_t>& numbers);
-
 class list_index {
  public:
   // `list` outlives it.
   explicit list_index(const entry_list& list);
 
-  // Without `all`: where the first entry begins, or npos. With it: appends the numbers of all
-  // entries that occur, in any order and possibly repeated.
-  std::size_t search(std::string_view text, std::vector<std::uint32_t>* all) const;
+  // Tells `hit` of each place of each entry, from left to right, until it returns true. Returns
+  // that place, or npos.
+  std::size_t search(std::string_view text, const entry_list::hit_taker& hit) const;
 
  private:
   void add(std::string_view entry);
@@ -36,7 +33,7 @@ class list_index {
   std::uint64_t pass_table(const char* chunk, std::uint64_t starts) const;
   bool pass_filter(std::string_view rest, std::size_t slot) const;
   bool has_prefix(std::string_view prefix) const;
-  bool look_up(std::string_view text, std::size_t at, std::vector<std::uint32_t>* all) const;
+  bool look_up(std::string_view text, std::size_t at, const entry_list::hit_taker& hit) const;
   std::size_t common_size(std::string_view entry, std::string_view rest) const;
 
   const entry_list& list_;
