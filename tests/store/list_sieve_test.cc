@@ -46,8 +46,8 @@ struct sieved_store : sieved_disk, store_world {
         parse_query({{"from", format(ulid_min)}, {"to", format(ulid_max)}}, clock.now(), list)
             .value();
     chosen = select_blocks(q, needed::of(*q.match), log().live());
-    const std::string found = answer(scan(q, chosen.blocks)).text;
-    CHECK(found == answer(scan(q, all_blocks())).text);
+    const std::string found = scan_world::answer(scan(q, chosen.blocks)).text;
+    CHECK(found == scan_world::answer(scan(q, all_blocks())).text);
     return static_cast<std::uint64_t>(std::ranges::count(found, '\n'));
   }
   std::vector<block_ref> all_blocks() {
