@@ -15,9 +15,9 @@ needed of(const texts& patterns, const match_options& options) {
   return needed::of(*m);
 }
 
-constexpr match_options as_is{};
-constexpr match_options folding{.ignore_case = true};
-constexpr match_options regex{.regex = true};
+const match_options as_is{};
+const match_options folding{.ignore_case = true};
+const match_options regex{.regex = true};
 
 // may_match() of a text that holds those literals, by what they ask of a block of ASCII.
 bool with(const needed& n, const texts& held) {
