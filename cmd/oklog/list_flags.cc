@@ -1,5 +1,9 @@
 #include "cmd/oklog/list_flags.h"
 
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/refusal.h"
@@ -8,6 +12,29 @@
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
+namespace {
+
+// A file, a pipe, or "-" for standard input.
+result<std::string> read_list_bytes(env::filesystem& fs, const std::string& path) {
+  std::error_code unknown;
+  if (path != "-" && !std::filesystem::is_other(path, unknown)) {
+    return env::read_given_file(fs, path, list_file_bytes_max);
+  }
+  std::ifstream pipe;
+  if (path != "-") pipe.open(path);
+  std::istream& in = path == "-" ? std::cin : pipe;
+  std::string bytes;
+  std::string piece(std::size_t{64} * 1024, '\0');
+  while (in && bytes.size() <= list_file_bytes_max) {
+    in.read(piece.data(), std::ssize(piece));
+    bytes.append(piece, 0, static_cast<std::size_t>(in.gcount()));
+  }
+  if (bytes.size() > list_file_bytes_max) return fail(errc::invalid, "it is larger than 256 MiB");
+  if (in.bad() || !in.eof()) return fail(errc::io, "cannot read " + excerpt(path));
+  return bytes;
+}
+
+}  // namespace
 
 void declare(flags& f, list_flags& l, const char* help) {
   f.add("list", l.files, help);
@@ -36,7 +63,7 @@ std::optional<int> read_list(const flags& f, const list_flags& l, env::filesyste
                              list_ptr& into) {
   const std::string& given = l.files.front();
   const std::string name = given == "-" ? "standard input" : excerpt(given);
-  auto bytes = env::read_given_file(fs, given == "-" ? "/dev/stdin" : given, list_file_bytes_max);
+  auto bytes = read_list_bytes(fs, given);
   if (!bytes) return f.wrong("list", bytes.error().what);
   const list_format format{l.exact ? list_mode::exact : list_mode::words, l.column};
   auto file = read_list_file(std::move(*bytes), format);
