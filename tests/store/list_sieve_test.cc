@@ -93,8 +93,8 @@ TEST_CASE("list: among random ids only the possible hashes are looked for, witho
                        '"');
   });
   REQUIRE(store.all_blocks().front().columnar);
-  CHECK(store.search(sieved_hash(5) + "\n" + sieved_uuid(61'999)) == 2);
-  CHECK(store.whole_texts() == 0);
+  CHECK(store.search(sieved_hash(5) + "\n" + sieved_uuid(57'000)) == 2);
+  REQUIRE(store.whole_texts() == 0);
   for (const block_ref& b : store.chosen.blocks) CHECK(b.id_parts->size() < 30);
   CHECK(store.search(sieved_hash(5).substr(2, 20)) == 0);
   CHECK(store.search(sieved_hash(5).substr(2, 20), list_mode::exact) == 1);
