@@ -73,8 +73,7 @@ def compare(args: argparse.Namespace, node: Node, raw: pathlib.Path, title: str,
         path.write_text("\n".join([*entries, *hashes(random.Random(f"run {run}"), 1)]) + "\n")  # the node has not seen it
         found = search(node, path, ours)
         report.check(not found, f"{title}: {len(found)} entries were found, and none is there")
-    scale = raw.stat().st_size / 1e9
-    report.figure(title, ours.wall, "s", f"{ours.cpu:.2f} CPU s, node's peak {ours.peak / 1e6:.0f} MB; aim {aim * scale:.2f} s")
+    report.figure(title, ours.wall, "s", f"{ours.cpu:.2f} CPU s, node's peak {ours.peak / 1e6:.0f} MB; aim for 1 GB: {aim} s")
     code, wall, cpu, peak = timed(["rg", "--no-config", "--no-mmap", "-a", "-c", "-F", "-f", str(path), str(raw)],
                                   args.work / "ripgrep.txt", RIPGREP_PATIENCE)
     note = f"{cpu:.2f} CPU s, peak {peak / 1e6:.0f} MB" if code in (0, 1) else "it did not finish"

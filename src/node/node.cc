@@ -113,7 +113,8 @@ env::awaitable<result<>> process::impl::open() {
   queries_->local.use_erasures(*erasures_);
   if (bucket_) queries_->local.use_bucket(std::make_shared<bucket_holder>(bucket_->parts()));
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
-  CO_TRY(co_await gossip_.open(std::move(before)));
+  auto opening = gossip_.open(std::move(before));
+  CO_TRY(co_await std::move(opening));
   co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
