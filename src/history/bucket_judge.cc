@@ -330,8 +330,11 @@ bool bucket_judge::has_damage() const {
 }
 
 void bucket_judge::delete_damaged(const std::string& named_in) {
-  for (const auto& [key, o] : objects_) {
-    if (!o.lost || named_in.find(without_prefix(key)) == std::string::npos) continue;
+  refresh();
+  for (const std::string& key : keys_with("/hours/")) {
+    const auto at = objects_.find(key);
+    const bool sound = at != objects_.end() && !at->second.lost;
+    if (sound || named_in.find(without_prefix(key)) == std::string::npos) continue;
     nodes_.bucket().objects().erase(key);
     seen_.erase(key);
     damaged_.erase(key);
