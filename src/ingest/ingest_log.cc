@@ -432,6 +432,7 @@ result<> ingest_log::end_move(move_job job) {
       metrics_->quarantined_files.add();
       lost_.put_aside(step.id);
     }
+    if (!step.outcome) lost_.note_left_behind();
     forget(*s);
   }
   measure_queue();

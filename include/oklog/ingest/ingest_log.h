@@ -59,6 +59,10 @@ class lost_segments {
   std::uint64_t version() const { return version_; }
   void note_quarantine(const result<std::set<std::string>>& ids, std::uint64_t version);
 
+  // Files of committed segments that could not be removed, and stay until the next start.
+  void note_left_behind() { ++left_behind_; }
+  std::uint32_t left_behind() const { return left_behind_; }
+
   std::size_t count() const { return aside_.size(); }
   // Nobody knows what lies in quarantine.
   bool unsure() const { return unsure_; }
@@ -72,6 +76,7 @@ class lost_segments {
   std::map<std::string, bool> aside_;  // whether each lies in quarantine
   std::uint64_t version_ = 0;
   bool unsure_ = false;
+  std::uint32_t left_behind_ = 0;
 };
 
 // Which shard a flushed segment is stamped with (rule K6): one number until 128 MiB of segments

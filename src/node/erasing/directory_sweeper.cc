@@ -20,6 +20,13 @@ bool is_ours_to_change(const unused_file& file) {
   return file.is != unused_kind::stray && file.is != unused_kind::foreign;
 }
 
+// Nobody writes to a queue's file after it was flushed.
+bool may_be_in_work(const unused_file& file) {
+  if (file.is != unused_kind::stray) return false;
+  const auto name = parse_ingest_name(file.name);
+  return !name || name->state == segment_state::active || name->state == segment_state::packing;
+}
+
 leftover in_doubt(const unused_file& file, leftover::state is, std::string obstacle) {
   return {is, nullptr, file.min, file.max, std::move(obstacle)};
 }
@@ -66,7 +73,8 @@ directory_sweeper::directory_sweeper(env::environment env, erasure_source& erasu
       dir_(queue.directory().path()) {}
 
 std::uint64_t directory_sweeper::arrivals() const {
-  return store_ != nullptr ? store_->files_put_away() : queue_->lost().version();
+  if (store_ != nullptr) return store_->files_put_away();
+  return queue_->lost().version() + queue_->lost().left_behind();
 }
 
 bool directory_sweeper::in_use(const unused_file& file) const {
@@ -115,7 +123,7 @@ env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr eras
 env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_ptr erasures,
                                               bool due, std::vector<leftover>& left) {
   known_file& known = memory_of(file);
-  if (file.is == unused_kind::stray && env_.clock.boot() < known.since + stray_after) {
+  if (may_be_in_work(file) && env_.clock.boot() < known.since + stray_after) {
     // What was begun later passes the list (rule E6), and a busy store always has such a file.
     if (known.predates) left.push_back(in_doubt(file, leftover::state::unchecked, ""));
     co_return;
