@@ -303,7 +303,7 @@ void add_restore(prng& random, plan& p) {
 
 void draw_erasing(plan& p) {
   if (!p.erases) {
-    // Earlier seeds keep their histories.
+    // The nodes of earlier seeds stay without these, and exchange nothing about them.
     p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format);
     return;
   }
