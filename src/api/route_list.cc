@@ -11,42 +11,28 @@ using enum answered_by;
 
 constexpr std::string_view query_parameters =
     "from to bucket search case q regex i invert and not list topic where extract order limit "
-    "before "
-    "after "
-    "context format "
-    "fields labels bare count summary continuation";
+    "before after context format fields labels bare count summary continuation";
 constexpr std::string_view stream_parameters =
     "from bucket search case q regex i invert and not list topic where extract labels bare format "
-    "fields "
-    "summary "
-    "continuation "
-    "window";
+    "fields summary continuation window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "The lines that match."},
     {get, "/store/stream", read, stores, stream_parameters, "Lines that match, as they come in."},
     {get, "/store/histogram", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract buckets every "
-     "zone "
-     "by limit "
-     "progress "
-     "summary",
+     "zone by limit progress summary",
      "How many lines match, over time."},
     {get, "/store/fields", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract name by limit "
-     "sample "
-     "progress",
+     "sample progress",
      "Which fields matching lines have, or how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract calc by every "
-     "zone "
-     "buckets "
-     "limit "
-     "progress summary",
+     "zone buckets limit progress summary",
      "Sums, averages, percentiles and other numbers from the fields of matching lines."},
     {get, "/store/patterns", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract sort new_since "
-     "buckets "
-     "limit progress summary",
+     "buckets limit progress summary",
      "Matching lines grouped by their shapes, or only the groups that are new."},
     {get, "/store/sightings", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract progress "
