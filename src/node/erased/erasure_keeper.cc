@@ -122,8 +122,13 @@ env::awaitable<result<>> erasure_keeper::merge(std::vector<erasure> more) {
     damaged_ = std::move(still_damaged);
     put_in_force(std::move(next));
   };
-  CO_TRY(co_await file_.change(steps));
-  co_return result<>{};
+  const result<bool> written = co_await file_.change(steps);
+  if (written) co_return result<>{};
+  // The caller may be another node's request, which logs nothing here.
+  if (written.error().code != errc::cancelled) {
+    env_.log.error("cannot write the file of an erasure", {{"err", written.error().what}});
+  }
+  co_return written.error();
 }
 
 env::awaitable<result<>> erasure_keeper::add(late_records found) {

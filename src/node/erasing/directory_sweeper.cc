@@ -102,6 +102,7 @@ env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr eras
   const auto list = [this] { return list_unused_files(env_.fs, dir_); };
   auto files = co_await env::offload(env_.loop, list, env::lane::search);
   if (!files) {
+    env_.log.warn("cannot list files that may hold erased lines", {{"err", files.error().what}});
     left.emplace_back().obstacle =
         "cannot list " + dir_ + " (" + files.error().what + "): look at that disk";
     co_return std::move(left);
@@ -131,6 +132,7 @@ env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_
   const auto compared = co_await compare(file, known, erasures);
   if (!compared) {
     if (compared.error().code == errc::not_found) co_return;  // purged meanwhile
+    env_.log.warn("cannot check a file for erased lines", {{"err", compared.error().what}});
     left.push_back(in_doubt(file, leftover::state::unchecked,
                             "cannot check " + file.path() + " (" + compared.error().what +
                                 "): look at that disk, or delete the file"));

@@ -74,6 +74,7 @@ env::awaitable<std::optional<leftover>> queue_sweeper::clear(const queued_file& 
   known_file& known = files_[file.id];
   const auto compared = co_await compare(file, known, erasures);
   if (!compared) {
+    env_.log.warn("cannot check a file for erased lines", {{"err", compared.error().what}});
     co_return not_compared(file.blocks, "cannot check " + path_of(file.id) + " (" +
                                             compared.error().what + "): look at that disk");
   }
