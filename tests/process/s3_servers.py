@@ -64,7 +64,7 @@ class Server:
             if any(p.poll() is not None for p in self.processes):
                 raise AssertionError("the S3 server has ended:\n" + self.log()[-4000:])
             return condition()
-        oklog.until(ready, what, patience=3 * oklog.PATIENCE)
+        return oklog.until(ready, what, patience=3 * oklog.PATIENCE)
 
     def stop(self):
         for process in reversed(self.processes):
@@ -85,7 +85,7 @@ class Server:
         """All keys that contain `part`."""
         found, after = [], ""
         while True:
-            page = ElementTree.fromstring(oklog.until(lambda: self.page_after(after), "a listing"))
+            page = ElementTree.fromstring(self.wait_for(lambda: self.page_after(after), "a listing"))
             found += [key.text for key in page.iterfind("{*}Contents/{*}Key")]
             if page.findtext("{*}IsTruncated") != "true":
                 return [key for key in found if part in key]
@@ -118,9 +118,12 @@ class S3rver(Server):
     def start(self, *flags):
         npm_clients.install()
         program = npm_clients.HOME / "node_modules" / "s3rver" / "bin" / "s3rver.js"
+        # It removes empty directories, and crashes if an upload is about to write into one.
+        with open(os.path.join(self.where, "keep_directories.js"), "w") as script:
+            script.write('require("fs").rmdir = (path, done) => done();')
         # It makes the tokens of long listings with DES.
-        self.spawn("node", "--openssl-legacy-provider", str(program), "--silent", "--directory", "objects",
-                   "--address", "127.0.0.1", "--port", str(self.port), "--no-vhost-buckets", *flags,
+        self.spawn("node", "--openssl-legacy-provider", "--require", "./keep_directories.js", str(program), "--silent",
+                   "--directory", "objects", "--address", "127.0.0.1", "--port", str(self.port), "--no-vhost-buckets", *flags,
                    "--configure-bucket", BUCKET)
         self.wait_for(self.listens, "s3rver")
         return self
