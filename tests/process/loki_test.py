@@ -162,6 +162,9 @@ class Clients(elastic_test.Node):
         client = self.begin("winston-loki", "transport.close()", options + "onConnectionError: (e) => console.log(e.code), ")
         self.say(client, range(100))
         oklog.until(lambda: len(self.numbers()) == 100, "the first batch")
+        # Lines are found before they are acknowledged, and without that the client would send them again.
+        answered = '{method="POST",path="/loki/api/v1/push",status_code="204"}'
+        oklog.until(lambda: self.n.metric("oklog_api_request_duration_seconds_count", answered), "its acknowledgement")
         self.n.kill()
         self.say(client, range(100, 200))
         # Reset: the connection that it kept was still open when the node died.
