@@ -703,6 +703,8 @@ void store_log::find_gone(const std::vector<env::dir_entry>& entries) {
   const auto lying = fs_->list(directory_->file("quarantine"));
   if (lying) {
     for (const env::dir_entry& e : *lying) aside.insert(live_name(e.name));
+  } else if (lying.error().code != errc::not_found) {
+    log_->error("cannot list the quarantine", {{"err", lying.error().what}});
   }
   std::erase_if(unnoted_, [&](const listed_segment& s) {
     // A power cut may have taken a name back before anybody was told that it is there.
