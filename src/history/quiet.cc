@@ -22,6 +22,19 @@ double metric(const std::string& text, const std::string& name) {
   return std::strtod(text.c_str() + at + name.size() + 2, nullptr);
 }
 
+// Of an hour that the other stores have moved to the bucket.
+bool has_damaged_last_copy(const std::vector<store_catalogue>& all) {
+  for (const store_catalogue& store : all) {
+    for (const catalogue_partition& p : store.partitions) {
+      const auto moved = [&p](const store_catalogue& c) {
+        return c.passed(p.where.window, p.topics);
+      };
+      if (p.damaged && std::ranges::any_of(all, moved)) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 quiet::quiet(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects,
@@ -165,10 +178,11 @@ env::awaitable<std::string> quiet::look_at_stores() {
   }
   const std::string differs = compare(held);
   if (!differs.empty()) co_return differs;
-  co_return co_await look_at_gauges();
+  const bool stranded = bucket_away_ && has_damaged_last_copy(held);
+  co_return co_await look_at_gauges(stranded);
 }
 
-env::awaitable<std::string> quiet::look_at_gauges() {
+env::awaitable<std::string> quiet::look_at_gauges(bool may_miss_copies) {
   std::uint64_t repaired = 0;
   for (const std::size_t i : present()) {
     if (!cluster::has_store(nodes_.role(i))) continue;
@@ -179,7 +193,7 @@ env::awaitable<std::string> quiet::look_at_gauges() {
     if (counted < static_cast<double>(disks_.replaced(i))) {
       co_return label(i) + " has not counted all damaged segments that it replaced";
     }
-    if (metric(r.body, "oklog_store_under_replicated_partitions") > 0) {
+    if (!may_miss_copies && metric(r.body, "oklog_store_under_replicated_partitions") > 0) {
       co_return label(i) + " says that copies are missing";
     }
     if (metric(r.body, "oklog_store_replication_factor") != plan_.factor) {

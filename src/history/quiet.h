@@ -48,7 +48,7 @@ class quiet {
   std::string look_at_disks();
   env::awaitable<std::string> look_at_members();
   env::awaitable<std::string> look_at_stores();
-  env::awaitable<std::string> look_at_gauges();
+  env::awaitable<std::string> look_at_gauges(bool may_miss_copies);
   env::awaitable<std::string> look_at_answers();
   env::awaitable<void> tell_to_forget();
   env::awaitable<void> tell_to_drain();
