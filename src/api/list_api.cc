@@ -76,7 +76,8 @@ void add_list_routes(http::router& routes, list_service& lists) {
       .body_bytes_max = list_bytes_max;
 }
 
-env::awaitable<result<>> send_list(http::client by, std::string node, list_ptr list, list_use use) {
+env::awaitable<result<>> send_list(http::client by, const std::string& node, const list_ptr& list,
+                                   list_use use) {
   http::client_request request;
   request.method = http::method::put;
   request.url = url_of_list(node, list->name(), use);
@@ -84,8 +85,8 @@ env::awaitable<result<>> send_list(http::client by, std::string node, list_ptr l
   return ask_about_list(std::move(by), std::move(request));
 }
 
-env::awaitable<result<>> announce_list(http::client by, std::string node, std::string name,
-                                       list_use use, ulid from) {
+env::awaitable<result<>> announce_list(http::client by, const std::string& node,
+                                       const std::string& name, list_use use, ulid from) {
   http::client_request request;
   request.method = http::method::get;
   request.url = url_of_list(node, name, use) + "&from=" + format(from);

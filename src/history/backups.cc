@@ -28,7 +28,7 @@ env::awaitable<void> backups::make_and_restore(fault_event e) {
 void backups::restore(std::size_t i, const std::map<std::string, std::string>& files) {
   sim::disk& d = nodes_.host(i).stored();
   for (const auto& [name, bytes] : files) {
-    const std::string path = store_dir + "/" + name;
+    const std::string path = std::string(store_dir).append("/").append(name);
     if (d.contents(path) || d.synced_contents(path)) continue;
     d.plant_file(path, bytes);
     for (const file_record& r : salvage_records(bytes)) {

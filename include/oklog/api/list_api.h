@@ -41,9 +41,10 @@ void add_list_routes(http::router& routes, list_service& lists);
 
 // `node` is a base URL. Errors: not_found (an older version), invalid (with the node's reason),
 // busy, unavailable, timeout, cancelled.
-env::awaitable<result<>> send_list(http::client by, std::string node, list_ptr list, list_use use);
+env::awaitable<result<>> send_list(http::client by, const std::string& node, const list_ptr& list,
+                                   list_use use);
 // Makes the node fetch the list from the member `from`.
-env::awaitable<result<>> announce_list(http::client by, std::string node, std::string name,
-                                       list_use use, ulid from);
+env::awaitable<result<>> announce_list(http::client by, const std::string& node,
+                                       const std::string& name, list_use use, ulid from);
 
 }  // namespace oklog::api
