@@ -11,7 +11,7 @@
 namespace oklog {
 namespace {
 
-constexpr std::uint64_t loose_step_bytes = 1024 * 1024;
+constexpr std::uint64_t loose_step_bytes = std::uint64_t{1024} * 1024;
 constexpr std::uint64_t loose_trailer_bytes_max = 256;
 
 // A block whose header can be read, or whatever lies between two of them.

@@ -477,7 +477,7 @@ TEST_CASE("E5: an answer that is being read loses what is erased meanwhile", "[n
   test::plain_records lines = old_lines(c, 0, 4000);
   for (test::plain_record& r : lines) r.text.append(1000, '.');
   c.put_into_store(nodes - 1, lines);
-  c.world.net().set_window(16 * 1024);
+  c.world.net().set_window(std::size_t{16} * 1024);
   c.world.net().set_latency("node0", "client", 20ms, 20ms);
   std::optional<answer> got;
   c.ask_later(0, "/store/query" + always + context, got);

@@ -36,7 +36,7 @@ class list_cluster : public erasure_cluster {
   }
   // "entry:lines:hosts " for each row, then the coverage.
   std::string sightings(std::size_t i, const list_ptr& list, const std::string& more = "") {
-    const std::string body =
+    std::string body =
         get(i, "/store/sightings?from=1970-01-01T00:00:00Z&list=" + list->name() + more);
     const auto said = nlohmann::json::parse(body, nullptr, false);
     if (!said.is_object()) return body;

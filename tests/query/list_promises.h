@@ -69,7 +69,9 @@ inline std::string broken_list_promise(const std::string& file, const list_forma
     (*list)->find_all(line, found);
     if (found != entries_found_slowly(**list, line)) return "all entries in " + excerpt(line);
     if ((*list)->occurs_in(line) == found.empty()) return "any entry in " + excerpt(line);
-    if (!found.empty() && first == lines.npos) first = line.data() - lines.data();
+    if (!found.empty() && first == lines.npos) {
+      first = static_cast<std::size_t>(line.data() - lines.data());
+    }
   }
   const std::size_t at = (*list)->find(lines, 0);
   const bool in_first =

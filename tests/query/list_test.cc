@@ -162,9 +162,7 @@ TEST_CASE("list: an entry is found where it stands by itself, in any case", "[qu
   for (const example& e : std::vector<example>{
            {"1.2.3.4",
             {"1.2.3.4", "from 1.2.3.4:80.", "1.2.3.4.443 >", "::ffff:1.2.3.4", "1.2.3.1-1.2.3.4",
-             "\xe8\x87\xaa"
-             "1.2.3.4\xe7\x9a\x84",
-             "ip%3D1.2.3.4", "a\\n1.2.3.4", "\x1b[1;31m1.2.3.4"},
+             "\350\207\2521.2.3.4\347\232\204", "ip%3D1.2.3.4", "a\\n1.2.3.4", "\x1b[1;31m1.2.3.4"},
             {"11.2.3.45", "11.2.3.4", "1.2.3.45", "9.1.2.3.4", "1x2x3x4", "%411.2.3.4"}},
            {"evil.com",
             {"WWW.Evil.COM", "bob@evil.com", "http%3a%2f%2fevil.com/", "evil.com.", "- evil.com -",
@@ -207,7 +205,9 @@ TEST_CASE("list: random lists find what a search for each entry finds", "[query]
     const list_format format{random.chance(1, 3) ? list_mode::exact : list_mode::words,
                              random.chance(1, 6) ? "1" : ""};
     INFO("seed " << seed);
-    REQUIRE(test::broken_list_promise(file, format, lines) == std::string());
+    const std::string broken = test::broken_list_promise(file, format, lines);
+    INFO(broken);
+    REQUIRE(broken.empty());
   }
 }
 

@@ -191,7 +191,8 @@ TEST_CASE("E6: what was written while the list grew counts as unchecked, and is 
     consume_job job = s.log().begin_consume({{{"ingester", "id"}, ingest_bytes(all)}});
     id = s.erasures.erase({all[200]});
     job.run();
-    REQUIRE(s.log().end_consume(std::move(job)));
+    const auto done = s.log().end_consume(std::move(job));
+    REQUIRE(done);
   }
   SECTION("merged") {
     REQUIRE(s.consume(all));

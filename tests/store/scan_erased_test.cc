@@ -84,7 +84,8 @@ TEST_CASE("E5: a scan that gets a new list gives none of it, and everything else
     s.hide(list);
     for (scan_work& one : under_way) one.run();
     s.absorb(std::move(under_way));
-    CHECK(answer(std::move(s)).text == expected(q, rows_without(rest, list)));
+    const auto got = answer(std::move(s));
+    CHECK(got.text == expected(q, rows_without(rest, list)));
   }
 }
 

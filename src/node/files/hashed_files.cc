@@ -230,11 +230,11 @@ env::awaitable<result<>> hashed_files::fetch(std::string name) {
   co_return why;
 }
 
-env::awaitable<result<>> hashed_files::copy_to(cluster::member to, std::string name) {
+env::awaitable<result<>> hashed_files::copy_to(const cluster::member& to, std::string name) {
   return client_.tell(format(to.data.api()), to.id, std::move(name), node());
 }
 
-env::awaitable<result<std::set<std::string>>> hashed_files::names_on(cluster::member other) {
+env::awaitable<result<std::set<std::string>>> hashed_files::names_on(const cluster::member& other) {
   return client_.names(format(other.data.api()), other.id);
 }
 

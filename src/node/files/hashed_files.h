@@ -61,8 +61,8 @@ class hashed_files final : public api::hashed_file_service {
   // A file that is here already is checked, and fetched only if it is damaged.
   env::awaitable<result<>> fetch_from(ulid from, std::string name) override;
   // Makes another member fetch a file of this node. Success: it has a sound copy on disk.
-  env::awaitable<result<>> copy_to(cluster::member to, std::string name);
-  env::awaitable<result<std::set<std::string>>> names_on(cluster::member other);
+  env::awaitable<result<>> copy_to(const cluster::member& to, std::string name);
+  env::awaitable<result<std::set<std::string>>> names_on(const cluster::member& other);
 
   ulid node() const override { return members_.self().id; }
   std::set<std::string> names() const override;
