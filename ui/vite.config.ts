@@ -35,6 +35,7 @@ export default defineConfig({
   build: {
     target: "es2022",
     minify: "terser",
+    terserOptions: { compress: { passes: 2 } },
     outDir: "dist",
     emptyOutDir: true,
     assetsInlineLimit: 0,
