@@ -18,12 +18,23 @@ import npm_clients
 import oklog
 
 BUCKET = "logs"
+PORTS = range(23000, 24000)  # below those that the kernel gives to whoever asks for any port
+reserved = []  # locks that keep other tests from the same port, until this process ends
 
 
 def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
+    """One that stays free while a server is starting, or is stopped for a while."""
+    for port in PORTS:
+        lock = socket.socket(socket.AF_UNIX)
+        try:
+            lock.bind(f"\0oklog-test-port-{port}")
+            socket.create_server(("127.0.0.1", port)).close()
+        except OSError:
+            lock.close()
+            continue
+        reserved.append(lock)
+        return port
+    raise AssertionError("no port is free")
 
 
 class Server:
