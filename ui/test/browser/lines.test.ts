@@ -308,8 +308,11 @@ test("lines: a link opens with its line marked, and back leads to where one was"
   const was = await first();
   await w.ask("2999");
   await w.text("#count", /^1 line$/);
+  mock.asked = [];
   await w.page.goBack();
   await w.text(".row .line", new RegExp(`^${was}$`));
+  // Only the lines on either side are loaded. More lines above could arrive before the scroll, and shift the view.
+  assert.equal(mock.asked.filter((a) => a.path === "/store/query").length, 2);
   await w.close();
 });
 

@@ -25,10 +25,10 @@ export function List({ results }: { results: Results }): JSX.Element {
   const rows = useRows(results, sort);
   const { box, lines, newest, virtual } = rows;
   const look = useLook(results, reading, rows.size.columns);
-  useLoadingNearEnds(rows);
   const updateFollowing = useFollowing(rows, reading);
   const savePlace = usePlace(rows, reading);
   const jump = useJump(rows); // after useFollowing: where both scroll, the jump wins
+  useLoadingNearEnds(rows); // after usePlace: the ends that count are those of the restored place
   const scrolled = () => {
     if (!box.current) return; // the last scroll event arrives after the list is gone
     savePlace();

@@ -8,10 +8,13 @@ import { edgePx, type Rows } from "./rows.ts";
 const nearRows = 40;
 const savePlaceMs = 200; // browsers refuse to write the history too often
 
-export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, virtual }: Rows): void {
+export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, box, size, virtual }: Rows): void {
   const inSight = virtual.range;
+  const searching = results.phase.value === "searching"; // as of this render: the effect may run after the search has ended
   useEffect(() => {
-    if (lines.length === 0 || sort || !inSight || results.phase.value === "searching") return;
+    if (lines.length === 0 || sort || !inSight || searching) return;
+    // The virtualizer learns of a scroll with the next frame. Lines added above before then would move the view.
+    if (Math.abs(box.current!.scrollTop - virtual.scrollOffset!) > size.row) return;
     // While following, the list will be at its end with the next frame.
     const shown = inSight.endIndex - inSight.startIndex;
     const above = results.following.value && !newest ? lines.length - shown : inSight.startIndex;
