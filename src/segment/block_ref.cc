@@ -59,12 +59,23 @@ result<batch> load_block(const block_ref& ref, columnar_details* details) {
   if (ref.memory != nullptr) return batch(*ref.memory);
   auto records = load_from_file(ref, details);
   // What a disk refuses once it may give the next time: that is for whoever asks again.
-  if (!records && records.error().code == errc::corruption) ref.file->doubt();
+  if (!records && records.error().code == errc::corruption) ref.file->doubt(records.error().what);
   return records;
 }
 
 void note_unreadable(const block_ref& ref, const error& why) {
-  if (ref.file && (why.code == errc::corruption || why.code == errc::io)) ref.file->doubt();
+  if (ref.file && (why.code == errc::corruption || why.code == errc::io)) ref.file->doubt(why.what);
+}
+
+void data_file::doubt(const std::string& why) {
+  doubted_.with([&why](std::optional<std::string>& first) {
+    if (!first) first = why;
+  });
+  if (doubts) *doubts = true;
+}
+
+std::optional<std::string> data_file::take_doubt() {
+  return doubted_.with([](std::optional<std::string>& why) { return std::exchange(why, {}); });
 }
 
 }  // namespace oklog

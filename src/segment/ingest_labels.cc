@@ -27,7 +27,7 @@ result<std::shared_ptr<const ingest_labels::gathered>> ingest_labels::load(
     if (labels) {
       all->labels.add(*labels);
     } else {
-      file_->doubt();
+      file_->doubt("a block's labels cannot be read");
     }
   }
   all->from = std::move(from);

@@ -16,7 +16,7 @@ result<std::string> segment_copy::next(std::size_t size) {
   std::string bytes(std::min<std::uint64_t>(size, segment_->file_bytes - at_), '\0');
   const auto read = segment_->file->file->read_at(at_, bytes.data(), bytes.size());
   if (!read) {
-    segment_->file->doubt();
+    segment_->file->doubt(read.error().what);
     return read.error();
   }
   const std::size_t got = *read;
@@ -27,7 +27,7 @@ result<std::string> segment_copy::next(std::size_t size) {
   footer_ += all.substr(before);
   at_ += got;
   const bool ended = got == 0 || done();
-  if (ended && !as_written()) segment_->file->doubt();
+  if (ended && !as_written()) segment_->file->doubt("it differs from what was written");
   return bytes;
 }
 

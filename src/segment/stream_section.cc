@@ -187,7 +187,7 @@ result<std::shared_ptr<const stream_table>> segment_streams::load() const {
   };
   auto table = read();
   if (!table) {
-    file_->doubt();
+    file_->doubt(table.error().what);
     return with_context(file_->path, table.error());
   }
   const std::size_t size =

@@ -135,7 +135,7 @@ result<partition_file> make_partition_file(env::filesystem& fs, const std::strin
   for (const segment_ptr& s : of.sound) {
     const auto checked = check_file_hash(*s);
     if (checked) continue;
-    s->file->doubt();
+    s->file->doubt(checked.error().what);
     return with_context(s->name, checked.error());
   }
   TRY_LET(const bool erasing, has_erased_records(of));

@@ -169,7 +169,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
   if (!within_ids) narrowed = within_ids.error();
   if (!narrowed) {
     candidates = met;
-    segment->file->doubt();
+    segment->file->doubt(narrowed.error().what);
     out.damaged_filters.push_back(narrowed.error());
   }
   out.stats.filter_bytes_read += reader.bytes_read() + (sieved ? sieved->bytes_read : 0);

@@ -443,7 +443,7 @@ bool store_log::note_damage(const std::string& name, const std::string& why) {
 void store_log::look_at_doubts() {
   if (!doubts_->exchange(false)) return;
   for (const auto& [name, segment] : live_) {
-    if (segment->file->take_doubt()) note_damage(name, "a query, a merge or a copy met it");
+    if (const auto why = segment->file->take_doubt()) note_damage(name, *why);
   }
 }
 

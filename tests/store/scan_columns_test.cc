@@ -373,7 +373,7 @@ TEST_CASE("K20: a damaged column is reported, and never changes an answer", "[st
       byte = static_cast<char>(~byte);
       const bool partial = a.covered.state == coverage_state::partial;
       REQUIRE(a.text == (partial ? without : whole));
-      REQUIRE(second.file->take_doubt() == partial);
+      REQUIRE(second.file->take_doubt().has_value() == partial);
       if (partial) CHECK(a.covered.missing.front().starts_with("block at "));
       noticed += partial ? 1 : 0;
     }

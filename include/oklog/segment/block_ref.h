@@ -6,10 +6,12 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "oklog/env/fs.h"
+#include "oklog/env/guarded.h"
 #include "oklog/segment/block.h"
 #include "oklog/segment/erased_memo.h"
 #include "oklog/segment/index_cache.h"
@@ -31,15 +33,12 @@ struct data_file {
 
   // Some of it cannot be read, or is not what it was: every reader that meets that says so, on any
   // thread, and whoever keeps the file looks into it.
-  void doubt() {
-    doubted_ = true;
-    if (doubts) *doubts = true;
-  }
-  // Whether somebody has said so since the last call.
-  bool take_doubt() { return doubted_.exchange(false); }
+  void doubt(const std::string& why);
+  // The first reason that somebody has given since the last call, if any.
+  std::optional<std::string> take_doubt();
 
  private:
-  std::atomic<bool> doubted_ = false;
+  env::guarded<std::optional<std::string>> doubted_{std::nullopt};
 };
 
 // The labels of a file's streams, as far as its index knows them. Any thread.

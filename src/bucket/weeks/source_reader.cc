@@ -63,7 +63,7 @@ env::awaitable<result<>> source_reader::fetch(const source_range& range, std::st
     };
     const result<std::size_t> got = co_await env::offload(env_.loop, read, env::lane::search);
     if (got && *got == range.size) co_return result<>();
-    local->file->doubt();
+    local->file->doubt(got ? "the file is shorter than expected" : got.error().what);
   }
   const filter_source& source = sources_.sources()[range.object];
   const byte_range bytes{range.offset, range.size};
