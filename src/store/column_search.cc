@@ -13,8 +13,8 @@ column_search& column_search::of_this_thread() {
 
 result<line_selection> column_search::select(const block_ref& ref, const block_columns& ids,
                                              const block_choice& choice, const where_clause& where,
-                                             const key_range& wanted) {
-  return selector_.select(block_, ref, ids.runs, choice, where, wanted);
+                                             const key_range& wanted, const erased_lines& erased) {
+  return selector_.select(block_, ref, ids.runs, choice, where, wanted, erased);
 }
 
 result<std::string_view> column_search::assemble(std::span<const std::uint32_t> lines,

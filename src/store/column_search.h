@@ -22,7 +22,7 @@ class column_search {
   // See line_selector. REQUIRES: block() uses `ref`.
   result<line_selection> select(const block_ref& ref, const block_columns& ids,
                                 const block_choice& choice, const where_clause& where,
-                                const key_range& wanted);
+                                const key_range& wanted, const erased_lines& erased);
   columnar_block& block() { return block_; }
 
   // Assembles these lines, and those of unknown labels, which the selection has.

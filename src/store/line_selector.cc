@@ -68,10 +68,11 @@ bool needs_text(const field_name& name, const label_set* labels) {
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
                                              const std::vector<id_run>& runs,
                                              const block_choice& choice, const where_clause& where,
-                                             const key_range& ids) {
+                                             const key_range& ids, const erased_lines& erased) {
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
   choose_runs(runs, choice);
+  for (const erased_line& line : erased) verdicts_[line.number] = line_verdict::no;
   if (!ids.holds(ref.min) || !ids.holds(ref.max)) keep_range(runs, ids);
   if (ref.id_parts) {
     TRY(keep_id_parts(block, *ref.id_parts));

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "oklog/query/query.h"
+#include "oklog/segment/erased_memo.h"
 #include "store/column_condition.h"
 #include "store/columnar_block.h"
 #include "store/scan_labels.h"
@@ -34,11 +35,12 @@ bool needs_text(const field_name& name, const label_set* labels);
 // For one thread at a time; keeps its buffers.
 class line_selector {
  public:
-  // `ids`: the range of ids that is wanted. The result is valid until the next call. Errors are
-  // those of the block.
+  // `ids`: the range of ids that is wanted. `erased` lines never are. The result is valid until the
+  // next call. Errors are those of the block.
   result<line_selection> select(columnar_block& block, const block_ref& ref,
                                 const std::vector<id_run>& runs, const block_choice& choice,
-                                const where_clause& where, const key_range& ids);
+                                const where_clause& where, const key_range& ids,
+                                const erased_lines& erased);
 
  private:
   // Consecutive lines whose labels leave the same conditions open.

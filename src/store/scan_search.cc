@@ -244,10 +244,10 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
   const bool may_find_none = many_runs && (q_.where.asks_text() || ref.id_parts);
-  if (!whole || !hidden_.empty() || !(counts || may_find_none)) return std::optional<scan_found>();
+  if (!whole || !(counts || may_find_none)) return std::optional<scan_found>();
   TRY_LET(columns_, decode_streams(head_));
-  TRY_LET(const bool some, choose(ref));
-  if (!some || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
+  TRY_LET(choice_, chooser_.choose(ref, *columns_));  // select_lines() leaves out erased lines
+  if (!choice_->any || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
     return std::optional<scan_found>();
   }
   columns_->runs.resize(1);
@@ -267,7 +267,7 @@ result<line_selection> block_searcher::select_lines(const block_ref& ref, column
   const ulid first = task_.order.id(wanted_.first);
   const ulid last = task_.order.id(wanted_.last);
   const key_range ids{std::min(first, last), std::max(first, last)};
-  return search.select(ref, *columns_, *choice_, q_.where, ids);
+  return search.select(ref, *columns_, *choice_, q_.where, ids, hidden_);
 }
 
 // False if their text is needed.

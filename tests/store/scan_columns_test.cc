@@ -79,6 +79,7 @@ struct question_for_twins {
   std::optional<std::string> calc = {};
   std::uint32_t buckets = 0;  // 0: lines are wanted
   std::size_t memory = scan_pending_bytes_max;
+  erased_ptr erased = {};
 };
 
 answered answer_with_context(const query& q, const std::vector<block_ref>& blocks) {
@@ -100,6 +101,7 @@ answered answer_with_context(const query& q, const std::vector<block_ref>& block
 
 answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref>& blocks) {
   query q = make_query(asked.params);
+  q.erased = asked.erased;
   if (q.context.wanted()) return answer_with_context(q, blocks);
   if (asked.buckets == 0) return answer(scan(q, blocks, memory_of(asked.memory)));
   q.labels = true;
@@ -301,6 +303,27 @@ TEST_CASE("columns: random questions get the answers that the text gives", "[sto
   CHECK(questions == 2400);
   CHECK(with_matches > questions / 2);
   CHECK(spared_text > questions / 4);
+}
+
+TEST_CASE("E5: columns skip the same erased records as the text does", "[store]") {
+  const twin_files twins = json_blocks(3, 100'000);
+  std::vector<record_key> keys;
+  for (std::size_t i = 0; i < twins.rows.size(); i += 7) {
+    keys.push_back(key_of(twins.rows[i].view()));
+  }
+  const erased_ptr erased = std::make_shared<erased_records>(std::move(keys));
+  std::vector<question_for_twins> questions{{{{"where", "duration_ms>9"}, {"count", "1"}}},
+                                            {{{"where", "duration_ms>9"}}},
+                                            {{}, {"path"}, {}, 1},
+                                            {{}, {"service"}, "sum(duration_ms)", 5}};
+  for (question_for_twins& asked : questions) {
+    INFO(describe(asked));
+    const std::string with_all = ask_blocks(asked, twins.columns.blocks).text;
+    asked.erased = erased;
+    const std::string by_columns = ask_blocks(asked, twins.columns.blocks).text;
+    CHECK(by_columns == ask_blocks(asked, twins.text.blocks).text);
+    CHECK(by_columns != with_all);
+  }
 }
 
 TEST_CASE("columns: counts read a small part of the blocks", "[store]") {
