@@ -64,6 +64,18 @@ TEST_CASE_METHOD(client_bench, "client: a file is sent in pieces, also when answ
              Catch::Contains("s3:PutObject"));
 }
 
+TEST_CASE_METHOD(client_bench,
+                 "client: a misread file is not sent, even if the server checks nothing") {
+  write_file("small", "0123456789");
+  const auto file = host.env().fs.open_read("/small").value();
+  server.faults().deaf = true;
+  host.disk().spoil_operation(host.disk().operations() + 2, sim::spoiled_read::misplaced);
+  const auto sent = world.run(client->put("small", *file, 10));
+  REQUIRE_FALSE(sent);
+  CHECK_THAT(sent.error().what, Catch::Contains("two reads"));
+  CHECK_FALSE(server.objects().contains("prod/small"));
+}
+
 TEST_CASE_METHOD(filled_client_bench, "client: a range comes with the size of its object") {
   CHECK(get(2, 3).value().bytes == "234");
   CHECK(get(8, 100).value().bytes == "89");

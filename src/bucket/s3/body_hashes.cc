@@ -7,6 +7,7 @@
 
 #include "oklog/access/digest.h"
 #include "oklog/base/base64.h"
+#include "oklog/base/hash.h"
 
 namespace oklog::bucket {
 namespace {
@@ -50,6 +51,13 @@ class both_hashes {
   running_hash md5_{EVP_md5()};
 };
 
+result<std::string> read_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes) {
+  std::string piece(std::min<std::uint64_t>(body_piece_bytes, bytes - offset), '\0');
+  TRY_LET(const std::size_t got, body.read_at(offset, piece.data(), piece.size()));
+  if (got < piece.size()) return fail(errc::io, "the file to upload is shorter than expected");
+  return piece;
+}
+
 }  // namespace
 
 body_hashes hash_body(std::string_view body) {
@@ -60,17 +68,21 @@ body_hashes hash_body(std::string_view body) {
 
 result<body_hashes> hash_body(env::file& body, std::uint64_t bytes) {
   both_hashes hashes;
+  std::vector<std::uint64_t> pieces;
   for (std::uint64_t offset = 0; offset < bytes; offset += body_piece_bytes) {
     TRY_LET(const std::string piece, read_body_piece(body, offset, bytes));
     hashes.add(piece);
+    pieces.push_back(xxh3_64(piece));
   }
-  return hashes.finish();
+  body_hashes all = hashes.finish();
+  all.pieces = std::move(pieces);
+  return all;
 }
 
-result<std::string> read_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes) {
-  std::string piece(std::min<std::uint64_t>(body_piece_bytes, bytes - offset), '\0');
-  TRY_LET(const std::size_t got, body.read_at(offset, piece.data(), piece.size()));
-  if (got < piece.size()) return fail(errc::io, "the file to upload is shorter than expected");
+result<std::string> reread_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes,
+                                      std::uint64_t hash) {
+  TRY_LET(std::string piece, read_body_piece(body, offset, bytes));
+  if (xxh3_64(piece) != hash) return fail(errc::io, "two reads of the file to upload differ");
   return piece;
 }
 

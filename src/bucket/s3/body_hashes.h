@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "oklog/env/fs.h"
 
@@ -13,12 +14,15 @@ inline constexpr std::size_t body_piece_bytes = std::size_t{256} * 1024;
 struct body_hashes {
   std::string sha256;  // in hex
   std::string md5;     // in base64; empty if this machine's OpenSSL does not offer MD5
+  // Of a file: the XXH3 of each piece. Some servers check neither hash, so the sender checks these.
+  std::vector<std::uint64_t> pieces;
 };
 
 body_hashes hash_body(std::string_view body);
 result<body_hashes> hash_body(env::file& body, std::uint64_t bytes);
-// At most body_piece_bytes of the first `bytes`, from `offset` on. Error: io, if the file is
-// shorter.
-result<std::string> read_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes);
+// Reads the piece of the first `bytes` that begins at `offset` once more. Error: io, also if its
+// XXH3 is no longer `hash`.
+result<std::string> reread_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes,
+                                      std::uint64_t hash);
 
 }  // namespace oklog::bucket

@@ -33,8 +33,10 @@ env::awaitable<result<std::string>> piece_of_text(std::shared_ptr<const std::str
 }
 
 env::awaitable<result<std::string>> piece_of_file(env::scheduler& loop, env::file& file,
-                                                  std::uint64_t offset, std::uint64_t bytes) {
-  auto piece = co_await env::offload(loop, [&] { return read_body_piece(file, offset, bytes); });
+                                                  std::uint64_t offset, std::uint64_t bytes,
+                                                  std::uint64_t hash) {
+  const auto read = [&] { return reread_body_piece(file, offset, bytes, hash); };
+  auto piece = co_await env::offload(loop, read);
   if (!piece) co_return fail(errc::io, piece.error().what);
   co_return piece;
 }
@@ -180,8 +182,9 @@ env::awaitable<result<>> client::put(std::string key, env::file& body, std::uint
   env::scheduler& loop = impl_->env.loop;
   const auto hash = [&] { return hash_body(body, bytes); };
   CO_TRY_LET(body_hashes hashes, co_await env::offload(loop, hash));
-  http::body_source source{bytes, [&loop, &body, bytes](std::uint64_t at) {
-                             return piece_of_file(loop, body, at, bytes);
+  http::body_source source{bytes, [&loop, &body, bytes, pieces = hashes.pieces](std::uint64_t at) {
+                             return piece_of_file(loop, body, at, bytes,
+                                                  pieces[at / body_piece_bytes]);
                            }};
   co_return co_await impl_->put(std::move(key), std::move(source), std::move(hashes));
 }
