@@ -48,8 +48,9 @@ struct ingest_log::segment {
   bool moving = false;  // a move job has it
   bool reading = false;
   bool damaged = false;
-  bool doubted = false;  // by a query that could not read all of it
-  bool packed = false;   // or that was tried
+  bool doubted = false;   // by a query that could not read all of it
+  bool packed = false;    // or that was tried
+  bool has_tail = false;  // see queued_file
   boot_time deadline{};
   unsigned expired = 0;  // times that a lease ran out
   ulid min = ulid_max;
@@ -554,6 +555,7 @@ void ingest_log::add_flushed(active_segment& done, std::uint64_t bytes, std::uin
   s->first_serial = done.first_serial;
   s->last_serial = done.last_serial;
   s->packed = retiring_ != nullptr;  // what a copy's trailer says it does not say itself
+  s->has_tail = retiring_ != nullptr;
   if (done.reason != nullptr) done.reason->add();
   add_segment(std::move(s));
 }
@@ -787,6 +789,7 @@ void ingest_log::end_pack(pack_job job, boot_time now) {
     by_id_.emplace(job.content.id, s->order);
     s->file_name = flushed_name(job.content.id);
     s->content = std::move(job.content);
+    s->has_tail = false;
   }
   measure_queue();
 }
@@ -841,16 +844,19 @@ std::vector<const ingest_log::active_segment*> ingest_log::unflushed() const {
 
 std::vector<ingest_log::queued_file> ingest_log::files(const ulid& min, const ulid& max) const {
   std::vector<queued_file> all;
-  const auto add = [&](const std::string& id, const std::vector<block_ref>& refs, bool damaged) {
-    queued_file file{id, {}, damaged};
+  const auto add = [&](queued_file file, const std::vector<block_ref>& refs) {
     add_meeting(file.blocks, refs, min, max);
-    if (damaged || !file.blocks.empty()) all.push_back(std::move(file));
+    if (file.damaged || file.has_tail || !file.blocks.empty()) all.push_back(std::move(file));
   };
   for (const auto& [order, s] : queue_) {
     const bool meets = s->min <= max && min <= s->max;
-    if (meets || s->damaged) add(s->content.id, *s->content.blocks, s->damaged);
+    if (!meets && !s->damaged && !s->has_tail) continue;
+    add({s->content.id, {}, s->damaged, s->has_tail}, *s->content.blocks);
   }
-  for (const active_segment* a : unflushed()) add(a->id, a->refs, false);
+  for (const active_segment* a : unflushed()) {
+    const bool poisoned = a != active_.get() && a != flushing_.get();
+    add({a->id, {}, false, poisoned}, a->refs);
+  }
   return all;
 }
 

@@ -309,6 +309,28 @@ TEST_CASE("E10: listed and late lines leave a queue that no store takes", "[node
   CHECK(c.lines(1, "where=host%3Dweb1").size() == 40);
 }
 
+TEST_CASE("E10: lines leave the end of a file of the queue whose sync has failed", "[node]") {
+  copies_cluster c(2);
+  c.config[0].in.log.flush_age = seconds(10);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 5, 1, "other");
+  c.world.run_for(seconds(15));
+  REQUIRE(c.stop(1) == 0);  // one store is too few
+  c.world.run_for(seconds(15));
+  c.send_hour(0, c.hour() - 2, 5, "plain");
+  sim::disk& disk = c.host(0).disk();
+  disk.watch_failures([&disk](const std::string&, const std::string&) { disk.fail_syncs(false); });
+  disk.fail_syncs(true);
+  c.send_hour(0, c.hour() - 2, 5, "secret");
+  c.world.run_for(seconds(15));
+  REQUIRE(c.files_with("secret").size() == 2);
+
+  const ulid id = c.erase(about_secrets, 0, true);
+  CHECK(c.soon([&] { return c.receipt(id).gone_from == 1; }));
+  CHECK(c.files_with("secret").empty());
+  CHECK(c.files_with("plain").size() == 1);
+}
+
 TEST_CASE("E10: the receipt says why the trash cannot be rewritten, until it can", "[node]") {
   copies_cluster c(1);
   c.start_cluster();

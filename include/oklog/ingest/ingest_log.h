@@ -238,8 +238,9 @@ class ingest_log {
   // The same by file, without what is only in memory.
   struct queued_file {
     std::string id;
-    std::vector<block_ref> blocks;  // never empty, unless it is damaged
+    std::vector<block_ref> blocks;  // never empty, unless one of the following holds
     bool damaged = false;           // it has more, which cannot be read
+    bool has_tail = false;  // lines whose sync failed may follow; they are in a later file, too
   };
   std::vector<queued_file> files(const ulid& min, const ulid& max) const;
   // Whether the segment with that id is being written, or waits.

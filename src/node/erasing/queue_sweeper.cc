@@ -10,9 +10,11 @@ namespace {
 constexpr duration queue_idle_pause = std::chrono::seconds(10);
 constexpr duration queue_retry_pause = std::chrono::minutes(1);
 
-leftover not_compared(const std::vector<block_ref>& blocks, std::string obstacle = {}) {
+// A file's tail cannot be compared at all: only a rewrite gets rid of it.
+leftover not_compared(const ingest::ingest_log::queued_file& file, std::string obstacle = {}) {
   leftover left{leftover::state::unchecked, nullptr, ulid_max, ulid_min, std::move(obstacle)};
-  for (const block_ref& ref : blocks) {
+  if (file.has_tail) std::swap(left.min, left.max);
+  for (const block_ref& ref : file.blocks) {
     left.min = std::min(left.min, ref.min);
     left.max = std::max(left.max, ref.max);
   }
@@ -54,7 +56,7 @@ env::awaitable<std::vector<leftover>> queue_sweeper::sweep(erasures_ptr erasures
 
 std::uint64_t queue_sweeper::new_files(const erasure_in_force& e) const {
   const auto is_new = [&](const queued_file& file) {
-    if (file.blocks.empty() || !not_compared(file.blocks).concerns(e)) return false;
+    if (file.blocks.empty() || !not_compared(file).concerns(e)) return false;
     const auto seen = passed_.find(file.id);
     return seen == passed_.end() || seen->second < file.blocks.back().offset;
   };
@@ -70,20 +72,21 @@ env::awaitable<std::optional<leftover>> queue_sweeper::clear(const queued_file& 
                     " is damaged and may hold erased lines: start a store that takes the queue";
     co_return std::move(left);
   }
-  if (!due && !files_.contains(file.id)) co_return not_compared(file.blocks);
+  if (!due && !files_.contains(file.id)) co_return not_compared(file);
   known_file& known = files_[file.id];
   const auto compared = co_await compare(file, known, erasures);
   if (!compared) {
     env_.log.warn("cannot check a file for erased lines", {{"err", compared.error().what}});
-    co_return not_compared(file.blocks, "cannot check " + path_of(file.id) + " (" +
-                                            compared.error().what + "): look at that disk");
+    co_return not_compared(file, "cannot check " + path_of(file.id) + " (" + compared.error().what +
+                                     "): look at that disk");
   }
-  if (known.found.held->empty()) co_return std::nullopt;
+  if (known.found.held->empty() && !file.has_tail) co_return std::nullopt;
   const bool again = !known.failure.empty() && env_.clock.boot() >= known.retry;
   if (again || (due && known.failure.empty())) {
     const bool gone = co_await rewrite(file.id, known);
     if (gone) co_return std::nullopt;
   }
+  if (file.has_tail) co_return not_compared(file, known.failure);
   leftover left{leftover::state::holding, known.found.held};
   left.obstacle = known.failure;
   co_return std::move(left);
