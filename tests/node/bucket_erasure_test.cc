@@ -198,6 +198,18 @@ TEST_CASE("E12: a list that the bucket has lost or damaged is written again", "[
   CHECK(c.soon([&] { return c.s3.objects().contains(key); }));
 }
 
+TEST_CASE("E12: a list of which the bucket stored only half is written again at once", "[node]") {
+  erasing_bucket c;
+  c.start_with_old_hour();
+  c.s3.on_request([&c](const sim::s3_request& r) {
+    const bool first = r.key.find("/erasures/") != r.key.npos && c.keys("/erasures/").empty();
+    c.s3.faults().half_stored = first ? 1 : 0;
+  });
+  REQUIRE(c.soon_gone(c.erase_secret()));
+  CHECK(c.requests("PUT", "/erasures/") == 2);
+  CHECK(c.damage_by_verify() == 0);
+}
+
 TEST_CASE("E5: counts and labels of objects leave out erased lines, before and after", "[node]") {
   erasing_bucket c;
   c.start_with_old_hour();
@@ -282,6 +294,15 @@ TEST_CASE("E2: an erasure reaches the objects of a cluster that is adopted later
   c.erase_secret();
   REQUIRE(c.post(0, "/-/bucket/adopt?id=" + first) == 200);
   REQUIRE(c.soon([&] { return !c.bucket_has("secret"); }));
+  CHECK(c.answer() == "10 full");
+}
+
+TEST_CASE("E15: an object that the bucket has dated in the future is replaced, too", "[node]") {
+  erasing_bucket c;
+  c.start_with_old_hour();
+  c.s3.objects().at(c.keys("/hours/").at(0)).modified += 72h;
+  CHECK(c.soon_gone(c.erase_secret()));
+  CHECK_FALSE(c.bucket_has("secret"));
   CHECK(c.answer() == "10 full");
 }
 

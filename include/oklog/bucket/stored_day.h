@@ -13,6 +13,7 @@ struct seen_object {
   object_name name;
   std::uint64_t bytes = 0;
   wall_time modified{};
+  bool misdated = false;  // `modified` lies in the bucket's own future
 };
 
 struct seen_list {

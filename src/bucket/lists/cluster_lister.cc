@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t steps_at_once = 64;
 constexpr std::size_t new_weeks_one_by_one = 4;
 constexpr std::uint64_t life_bytes_max = 4096;
+constexpr duration date_slack = std::chrono::minutes(1);
 
 struct shared_steps {
   std::size_t count;
@@ -226,11 +227,13 @@ env::awaitable<result<>> cluster_lister::list_hours(day_span span) {
   for (auto at = known_.days.lower_bound(span.from); at != known_.days.upper_bound(span.to); ++at) {
     by_day[at->first];
   }
+  const std::optional<wall_time> now = client_.clock();
   for (const entry& e : found.objects) {
     const auto name = parse_object_key(e.key);
     if (!name) continue;
     const std::uint64_t day = day_of(name->where.window);
-    if (span.from <= day && day <= span.to) by_day[day].push_back({*name, e.bytes, e.modified});
+    if (day < span.from || span.to < day) continue;
+    by_day[day].push_back({*name, e.bytes, e.modified, now && e.modified > *now + date_slack});
   }
   for (auto& of_day : by_day) {
     std::vector<seen_object>& objects = of_day.second;

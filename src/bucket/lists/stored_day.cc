@@ -41,7 +41,10 @@ const list_entry* stored_day::entry(const object_name& name) const {
 bool stored_day::is_marked(const list_entry& entry) const {
   if (entry.state == object_state::live) return false;
   const seen_object* object = seen(entry.object.name);
-  return object == nullptr || !entry.marked || object->modified <= *entry.marked;
+  if (object == nullptr || !entry.marked) return true;
+  // No list would ever be newer than a misdated object, and erased lines must not stay for that.
+  return object->modified <= *entry.marked ||
+         (object->misdated && entry.state == object_state::erased);
 }
 
 const list_entry* stored_day::heir_of(const list_entry& merged) const {

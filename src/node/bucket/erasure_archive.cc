@@ -3,16 +3,18 @@
 #include <algorithm>
 
 #include "oklog/env/repeat.h"
-#include "oklog/erasure/erasure_set.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr duration archive_look_every_max = std::chrono::seconds(10);
 
-bool is_list_in_force(const erasures_in_force& all, const bucket::erasure_name& name) {
-  const erasure_in_force* e = find_erasure(all, name.id);
-  return e != nullptr && !e->list->empty() && bucket::name_erasure(e->id, *e->list) == name;
+// An erasure finishes only after its list was read back, so a start need not read that again.
+bool is_finished_list(const erasure_keeper& erasures, const bucket::erasure_name& name) {
+  const auto at = erasures.all().find(name.id);
+  if (at == erasures.all().end()) return false;
+  const erasure& e = *at->second;
+  return e.finished() && !e.list->empty() && bucket::name_erasure(name.id, *e.list) == name;
 }
 
 }  // namespace
@@ -124,8 +126,8 @@ env::awaitable<result<>> erasure_archive::learn(ulid cluster) {
   std::set<bucket::erasure_name> included;
   std::vector<erasure> news;
   for (const bucket::erasure_name& name : names) {
-    const bool known = (cluster == cluster_ && stored_.contains(name)) ||
-                       is_list_in_force(*parts_.erasures.in_force(), name);
+    const bool known =
+        (cluster == cluster_ && stored_.contains(name)) || is_finished_list(parts_.erasures, name);
     if (!known) {
       CO_TRY_LET(std::optional<erasure> got, co_await read(cluster, name));
       if (!got) continue;
