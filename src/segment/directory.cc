@@ -83,11 +83,10 @@ struct manifest {
   unsigned uses = 0;
 };
 
-constexpr std::array<std::pair<unsigned, const char*>, 6> use_names{{{uses_columns, "columns"},
+constexpr std::array<std::pair<unsigned, const char*>, 5> use_names{{{uses_columns, "columns"},
                                                                      {uses_classes, "classes"},
                                                                      {uses_bucket, "bucket"},
                                                                      {uses_erasure, "erasure"},
-                                                                     {uses_lists, "lists"},
                                                                      {uses_cases, "cases"}}};
 
 // Nothing if the list is missing, or names something unknown.
@@ -107,7 +106,7 @@ std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
 
 // The lowest that will do, so that as many versions as possible can open the directory.
 unsigned format_for(unsigned uses) {
-  if ((uses & (uses_erasure | uses_lists | uses_cases)) != 0) return directory_format_erasure;
+  if ((uses & (uses_erasure | uses_cases)) != 0) return directory_format_erasure;
   if ((uses & (uses_classes | uses_bucket)) != 0) return directory_format_uses;
   if ((uses & uses_columns) != 0) return directory_format_columns;
   return uses == 0 ? directory_format_first : directory_format_labels;

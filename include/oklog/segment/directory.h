@@ -58,8 +58,7 @@ inline constexpr unsigned uses_columns = 2;
 inline constexpr unsigned uses_classes = 4;
 inline constexpr unsigned uses_bucket = 8;
 inline constexpr unsigned uses_erasure = 16;
-inline constexpr unsigned uses_lists = 32;
-inline constexpr unsigned uses_cases = 64;
+inline constexpr unsigned uses_cases = 32;
 
 class data_directory {
  public:

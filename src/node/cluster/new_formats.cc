@@ -8,7 +8,7 @@
 namespace oklog::node {
 namespace {
 
-constexpr int raise_tries = 100;
+constexpr int raise_tries = 250;
 constexpr duration raise_retry_pause = std::chrono::milliseconds(20);
 constexpr duration formats_look_every = std::chrono::seconds(1);
 constexpr duration require_patience = std::chrono::seconds(5);
@@ -22,7 +22,7 @@ struct format_switch {
   const char* older_version;  // what it does wrong
 };
 
-constexpr std::array<format_switch, 7> format_switches{{
+constexpr std::array<format_switch, 6> format_switches{{
     {cluster::labels_format, uses_labels,
      "cannot enable labels in the data directory: they are not kept yet",
      "labels are kept from here on, and sessions are accepted: older versions can no longer open "
@@ -44,10 +44,6 @@ constexpr std::array<format_switch, 7> format_switches{{
      "cannot enable erasure in the data directory: this node cannot keep erasures yet",
      "erasure is enabled: older versions can no longer open this node's data",
      "would ignore the erasures"},
-    {cluster::lists_format, uses_lists,
-     "cannot enable lists in the data directory: alerts cannot use them yet",
-     "lists are enabled: older versions can no longer open this node's data",
-     "would ignore the lists"},
     {cluster::cases_format, uses_cases,
      "cannot enable cases in the data directory: none can be kept here yet",
      "cases are enabled: older versions can no longer open this node's data",
@@ -183,9 +179,10 @@ env::awaitable<result<>> new_formats::require(cluster::formats what) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped || env_.clock.boot() >= until) {
       co_return fail(errc::unavailable,
-                     failing_ ? switch_of(what).failed
-                              : "this node does not know all members of its cluster yet: try "
-                                "again soon, or see `oklog status`");
+                     (failing_ & what) != 0
+                         ? switch_of(what).failed
+                         : "this node does not know all members of its cluster yet: try "
+                           "again soon, or see `oklog status`");
     }
     co_await env_.loop.sleep(require_pause);
   }
@@ -193,16 +190,8 @@ env::awaitable<result<>> new_formats::require(cluster::formats what) {
 }
 
 env::awaitable<result<>> new_formats::follow(cluster::formats what) {
-  const boot_time until = env_.clock.boot() + require_patience;
-  while (!enabled(what)) {
-    co_await begin(what);
-    if (enabled(what)) break;
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped || failing_ || env_.clock.boot() >= until) {
-      co_return fail(errc::io, switch_of(what).failed);
-    }
-    co_await env_.loop.sleep(require_pause);
-  }
+  if (!enabled(what)) co_await begin(what);
+  if (!enabled(what)) co_return fail(errc::io, switch_of(what).failed);
   co_return result<>{};
 }
 
@@ -223,11 +212,12 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
     raised = co_await env::offload(env_.loop, raise);
   }
   if (!raised) {
-    if (raised.error().code == errc::busy || std::exchange(failing_, true)) co_return;
+    if (raised.error().code == errc::busy || (failing_ & what) != 0) co_return;
+    failing_ |= what;
     env_.log.error(how.failed, {{"err", raised.error().what}});
     co_return;
   }
-  failing_ = false;
+  failing_ &= ~what;
   if (before) co_return;
   env_.log.info(how.begun);
 }

@@ -82,7 +82,7 @@ class new_formats {
   std::function<void(cluster::formats)> begun_;
   std::set<ulid> warned_;
   cluster::formats wanted_ = 0;
-  bool failing_ = false;
+  cluster::formats failing_ = 0;  // their last raising failed, and that was logged
 };
 
 }  // namespace oklog::node
