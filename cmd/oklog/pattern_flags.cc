@@ -200,7 +200,7 @@ void declare_question(flags& f, pattern_flags& p) {
   f.add("not", p.without, "leave out lines that match this (repeatable)");
   f.add("regex", p.regex, "patterns are regular expressions (RE2), not literal text");
   f.add("i", p.ignore_case, "ignore case");
-  f.add("invert", p.invert, "show the lines that do not match (grep's -v)");
+  f.add("invert", p.invert, "only lines that do not match (grep's -v)");
   f.add("topic", p.topics, "only lines of this topic (repeatable)");
   f.add("where", p.where,
         "only lines whose field or label meets this condition: status=502, 'status>=500', "

@@ -100,12 +100,12 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
 }
 
 // Where "14:00" may have meant another day's, or an hour is there twice, a person is told.
-void read_times(query_options& o, wall_time now) {
+void read_times(const char* verb, query_options& o, wall_time now) {
   const read_time from = typed_time(o.from, false, now);
   const read_time to = o.from_given ? typed_end(o.to, from.text, now) : typed_time(o.to, true, now);
   // It is a month in Grafana and Elasticsearch, but released versions read a minute.
   if (o.from.ends_with('M') && from.text.ends_with('m')) {
-    (void)complain("-from " + o.from + " is read as minutes; write a month as 30d");
+    say(verb, "-from " + o.from + " is read as minutes; write a month as 30d", exit_done);
   }
   o.from = from.text;
   o.to = to.text;
@@ -113,15 +113,15 @@ void read_times(query_options& o, wall_time now) {
   const auto begin = parse_from(o.from, now);
   const auto end = parse_to(o.to, now);
   if (begin && end) {
-    (void)complain("searching from " + format_local(begin->ms()) + " to " +
-                   format_local(end->ms()));
+    say(verb, "searching from " + format_local(begin->ms()) + " to " + format_local(end->ms()),
+        exit_done);
   }
 }
 
 }  // namespace
 
 std::optional<int> read_range(const flags& f, query_options& o, wall_time now) {
-  read_times(o, now);
+  read_times(f.verb().c_str(), o, now);
   for (const auto& [flag, text] : {std::pair("from", &o.from), std::pair("to", &o.to)}) {
     const std::string two = two_days(*text);
     if (!two.empty()) return f.wrong(flag, "\"" + *text + "\" could be two days: write " + two);
@@ -176,7 +176,7 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
   }
   if (o.files.empty()) return search_store(f, o);
   env::real_world world(make_stderr_logger(log_level::warn), file_threads);
-  read_times(o, world.env().clock.now());
+  read_times("query", o, world.env().clock.now());
   const int code = run_query_files(world, f, o);
   if (code == exit_failed && stderr_is_terminal() && !o.table.sightings) {
     return world.run(say_why_files_have_nothing(world.env(), o), end_by);

@@ -82,6 +82,7 @@ class Erase(oklog.Case):
         self.assertIn("a pattern is empty", self.erase("-q", "", "-topic", "default", "-yes", code=2))
         self.assertIn("no terminal", self.erase("-q", "paid", code=1))
         self.assertIn("nothing to erase", self.erase("-q", "paid", "-not", "user", "-yes", code=1))
+        self.assertIn("oklog erase: -from 1M is read as minutes", self.erase("-q", "paid", "-from", "1M", code=1))
         self.assertIn("has no effect", self.erase("list", "-q", "paid", code=2))
         self.assertIn("no erasure with that id", self.erase("list", "01KAHX3V5Q8ZP4M2T7RB6N9CWD", code=1))
         self.assertEqual(self.count(), 20)
