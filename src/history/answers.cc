@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
+
+#include "oklog/store/context.h"
 
 namespace oklog::history {
 namespace {
@@ -203,11 +206,14 @@ result<> check_count(const question& q, const answer_claim& says, duration asked
   return {};
 }
 
-// A clock that is put back begins another stream, also within a connection.
+// A clock that is put back begins another stream, also within a connection. One that leaps ahead
+// takes the next line out of the reach of context.
 bool parted(const sent_line& a, const sent_line& b) {
   const auto in_b = [&b](const auto& r) {
-    return std::any_of(b.records.begin(), b.records.end(),
-                       [&r](const auto& s) { return s.id.stream() == r.id.stream(); });
+    return std::ranges::any_of(b.records, [&r](const auto& s) {
+      const std::uint64_t apart = std::max(r.id.ms(), s.id.ms()) - std::min(r.id.ms(), s.id.ms());
+      return s.id.stream() == r.id.stream() && std::cmp_less(apart, context_reach.count());
+    });
   };
   return !a.records.empty() && !b.records.empty() &&
          std::none_of(a.records.begin(), a.records.end(), in_b);

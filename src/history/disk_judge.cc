@@ -20,6 +20,13 @@ wall_time end_of(std::uint64_t window) {
   return from_unix_ms(static_cast<std::int64_t>((window + 1) * window_ms));
 }
 
+bool has_lost_labels(const sim::host& machine, const partition& where) {
+  return std::ranges::any_of(machine.log(), [name = format(where)](const auto& line) {
+    return line.text.find("labels are lost here") != std::string::npos &&
+           line.text.find(name) != std::string::npos;
+  });
+}
+
 }  // namespace
 
 // {"format": 1, "kind": "store", "store_id": "<ULID>"}
@@ -339,7 +346,8 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     // Of what it lets go of, others may have thrown away theirs.
     const bool old = to.ends_with(".released") ? expired_somewhere(id) : expired(i, id);
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
-    if (!to.empty() && (old || enough)) continue;
+    // A rewritten file is deleted a moment later, when its successor may have expired.
+    if ((old && plan_.erases) || (!to.empty() && (old || enough))) continue;
     if (!to.empty() && may_leave_for_bucket(id)) {
       left_for_bucket_.insert(id);
       moved = true;
@@ -479,6 +487,11 @@ std::optional<disk_judge::flip_place> disk_judge::may_flip(std::size_t i, std::u
     if (++file == h.files.end()) file = h.files.begin();
   }
   if (!covered(file->second.records)) return std::nullopt;
+  // If this may be the last copy of some labels, the store would keep the damaged file for good.
+  const partition where = parse_store_name(file->first)->partition;
+  for (std::size_t other = 0; other < nodes_.size(); ++other) {
+    if (other != i && has_lost_labels(nodes_.host(other), where)) return std::nullopt;
+  }
   return place_in(i, file->first, amount);
 }
 
@@ -610,9 +623,13 @@ bool disk_judge::flip_queue(std::size_t i, std::uint64_t which, std::uint64_t am
 bool disk_judge::read_before_flip(std::size_t i, const std::string& name) {
   const std::set<std::uint64_t> waiting = lines_in_queue(i);
   const auto flipped = rotten_.find(parse_ingest_name(name)->id);
-  return flipped != rotten_.end() &&
-         std::all_of(flipped->second.begin(), flipped->second.end(), [&](std::uint64_t n) {
-           return waiting.contains(n) || elsewhere(n, nodes_.size());
+  const auto dropped_for_age = [this](const sent_line& l) {
+    const auto is_old = [&](const auto& r) { return times_.past_time(l.topic, r.id.ms()); };
+    return plan_.keeps && (too_old(l) || std::ranges::any_of(l.records, is_old));
+  };
+  return flipped != rotten_.end() && std::ranges::all_of(flipped->second, [&](std::uint64_t n) {
+           return waiting.contains(n) || elsewhere(n, nodes_.size()) ||
+                  book_.may_be_erased(book_[n]) || dropped_for_age(book_[n]);
          });
 }
 
