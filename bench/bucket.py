@@ -24,6 +24,7 @@ WEEK = 7 * DAY
 DELAY = 0.05
 URL = f"s3://{BUCKET}/bench"
 HOLD = "6s"
+QUIET_BEFORE_LAST_MERGE = 120  # seconds
 PATIENCE = 400
 KEYS = {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench", "AWS_SESSION_TOKEN": "", "AWS_REGION": "us-east-1"}
 COMMON_WORD = {"json": "payment", "mixed": "payment", "plain": "2025-"}
@@ -98,10 +99,10 @@ class Run:
             for at, one in zip(times, self.ids):
                 send(args, node, ["echo", f"request {one} was slow"], 1, at, 1)
         wait_until_merged(node, 3)
-        self.intake_cpu = node.cpu_clock() - before
-        node.restart()  # the last merge of an hour waits for two quiet minutes, or for a start
+        report.progress("waiting for the last merges, which would otherwise count as uploading")
+        time.sleep(QUIET_BEFORE_LAST_MERGE)
         wait_until_merged(node, 3)
-        self.intake_cpu += node.cpu_clock()
+        self.intake_cpu = node.cpu_clock() - before
         for at in times[len(self.ids):]:
             line = self.ask(True, "-from", date(at - 3600), "-to", date(at), "-n", "1", "-q", '"trace_id"')[1]
             self.ids += re.findall(r'"trace_id":"(\w{32})"', line)

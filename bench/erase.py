@@ -23,7 +23,9 @@ ERASURES = 1000
 SEARCHES = {"a rare id": ("-c", "-q", "4bf92f3577b34da6a3ce929d0e0e4736"),
             "the last 100 of a common word": ("-n", "100", "-q", "payment"),
             "count by field": ("-c", "-where", "status=599")}
+REPEAT_FOR = 4  # seconds for each search; all three fit into the wait before the first rewrite
 PATIENCE = 900
+WRITTEN = "oklog_store_written_bytes_total"
 
 
 def ask(node: Node, target: str, body: str | None = None) -> Any:
@@ -50,35 +52,46 @@ def seconds_of(node: Node, flags: tuple[str, ...]) -> float:
     return time.monotonic() - begun
 
 
+class Timing:
+    """One search, for REPEAT_FOR, in turn with a node that erases nothing: that takes the machine's drift out of `relative`."""
+
+    def __init__(self, node: Node, control: Node, flags: tuple[str, ...]) -> None:
+        until, pairs = time.monotonic() + REPEAT_FOR, []
+        while time.monotonic() < until:
+            pairs.append((seconds_of(node, flags), seconds_of(control, flags)))
+        self.seconds = statistics.median(ours for ours, _ in pairs)
+        self.relative = statistics.median(ours / other for ours, other in pairs)
+
+
 class Run:
-    def __init__(self, args: argparse.Namespace, cluster: Cluster) -> None:
-        self.args, self.cluster, self.node = args, cluster, cluster.nodes[0]
+    def __init__(self, args: argparse.Namespace, cluster: Cluster, control: Node) -> None:
+        self.args, self.cluster, self.node, self.control = args, cluster, cluster.nodes[0], control
         self.first = int(time.time()) - SPAN - 2 * 3600
-        self.before: dict[str, float] = {}
+        self.before: dict[str, Timing] = {}
 
     def take_in(self) -> None:
         report.progress("sending the lines")
-        send(self.args, self.node, generator(self.args, self.args.bytes), self.args.bytes, self.first, SPAN)
-        for node in self.cluster.nodes:
-            wait_until_merged(node, 3)
-        for node in self.cluster.nodes:  # the last merge of an hour waits for two quiet minutes, or for a start
-            node.stop()
-            self.cluster.bring_back(node)
+        for node, size in ((self.control, self.args.bytes // 5), (self.node, self.args.bytes)):
+            send(self.args, node, generator(self.args, size), size, self.first, SPAN)
+        report.progress("waiting for the last merges")
+        for node in (self.control, *self.cluster.nodes):
+            self.cluster.wait(node.is_merged, "one file for each hour", PATIENCE)
         self.rest()
         self.before = self.search_times()
+        self.compare("once more before erasing", self.search_times(), "1: the rest is noise")
 
     def rest(self) -> None:
         for node in self.cluster.nodes:
             wait_until_merged(node, 3)
 
-    def search_times(self) -> dict[str, float]:
-        return {name: statistics.median(seconds_of(self.node, flags) for _ in range(self.args.runs))
-                for name, flags in SEARCHES.items()}
+    def search_times(self) -> dict[str, Timing]:
+        return {name: Timing(self.node, self.control, flags) for name, flags in SEARCHES.items()}
 
-    def compare(self, when: str, times: dict[str, float], aim: str) -> None:
-        for name, seconds in times.items():
-            report.figure(f"{name}, {when}", seconds / self.before[name], "x",
-                          f"{seconds:.3f} s, before {self.before[name]:.3f} s; aim {aim}")
+    def compare(self, when: str, times: dict[str, Timing], aim: str) -> None:
+        for name, now in times.items():
+            before = self.before[name]
+            report.figure(f"{name}, {when}", now.relative / before.relative, "x",
+                          f"{now.seconds:.3f} s, before {before.seconds:.3f} s; aim {aim}")
 
     def erase_a_user(self) -> None:
         total, lines = self.node.count(), self.node.count("", "-where", USER)
@@ -100,28 +113,29 @@ class Run:
 
     def erase_many(self) -> None:
         """One line each, spread over all hours."""
-        rewritten = metric(self.node, "oklog_store_erasure_rewrites_total")
-        files, found = len(self.node.segments()), []
+        found = []
         for number in range(ERASURES):
             report.progress(f"finding {number} of {ERASURES}")
             at = self.first + SPAN * (number + 1) // (ERASURES + 1)
             line = self.node.query("-from", date(at - 60), "-to", date(at), "-n", "1", "-q", '"trace_id"').stdout.decode()
             found.append(re.findall(r'"trace_id":"(\w{32})"', line)[0])
+        written = metric(self.node, WRITTEN)
         for trace in found:
             confirm(self.node, find(self.node, where=f"trace_id={trace}"))
         self.cluster.wait(lambda: all_gone(self.node), "the receipts", PATIENCE)
         self.rest()
-        rewritten = metric(self.node, "oklog_store_erasure_rewrites_total") - rewritten
-        report.figure(f"rewrites of each file, for {ERASURES:,} erasures", rewritten / files, "x", "aim 1")
+        written = metric(self.node, WRITTEN) - written
+        report.figure(f"written for {ERASURES:,} erasures", written / self.node.store_bytes(), "x",
+                      f"of a store's {len(self.node.segments())} files; aim 1")
         self.compare(f"after {ERASURES:,} erasures", self.search_times(), "1.05")
 
 
 def run(args: argparse.Namespace, _: object) -> None:
     report.say(f"erase: {args.bytes:,} bytes of JSON lines in three copies, all on this machine")
-    with Cluster(args.oklog, *COPIES) as cluster:
+    with Cluster(args.oklog, *COPIES) as cluster, Node(args.oklog) as control:
         cluster.wait(lambda: all(metric(n, "oklog_cluster_size") == len(cluster.nodes) for n in cluster.nodes), "a cluster")
         cluster.wait(lambda: all(complete(n) for n in cluster.nodes), "complete answers")
-        measured = Run(args, cluster)
+        measured = Run(args, cluster, control)
         measured.take_in()
         measured.erase_a_user()
         measured.erase_many()

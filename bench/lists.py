@@ -17,7 +17,7 @@ from lines_file import LinesFile
 from measure import Measure
 from node_under_test import Node
 
-RIPGREP_PATIENCE = 120  # seconds
+RIPGREP_PATIENCE = 60  # seconds
 PRESENT = 5
 
 
@@ -68,11 +68,14 @@ def search(node: Node, entries: pathlib.Path, into: Measure) -> dict[str, int]:
 def compare(args: argparse.Namespace, node: Node, raw: pathlib.Path, title: str, entries: list[str], aim: float) -> None:
     path = args.work / "entries.txt"
     ours = Measure()
+    found: set[str] = set()
     node.restart()
     for run in range(args.runs):
         path.write_text("\n".join([*entries, *hashes(random.Random(f"run {run}"), 1)]) + "\n")  # the node has not seen it
-        found = search(node, path, ours)
-        report.check(not found, f"{title}: {len(found)} entries were found, and none is there")
+        found |= search(node, path, ours).keys()
+    for entry in found:  # the plain lines have random addresses, too
+        occurs = subprocess.run(["rg", "--no-config", "-a", "-q", "-F", entry, str(raw)]).returncode == 0
+        report.check(occurs, f"{title}: {entry} was found, and is not there")
     report.figure(title, ours.wall, "s", f"{ours.cpu:.2f} CPU s, node's peak {ours.peak / 1e6:.0f} MB; aim for 1 GB: {aim} s")
     code, wall, cpu, peak = timed(["rg", "--no-config", "--no-mmap", "-a", "-c", "-F", "-f", str(path), str(raw)],
                                   args.work / "ripgrep.txt", RIPGREP_PATIENCE)

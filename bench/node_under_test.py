@@ -128,6 +128,11 @@ class Node:
     def segments(self):
         return list((self.dir / "store").rglob("*.flushed"))
 
+    def is_merged(self):
+        """Whether each partition is one file. The last merge of an hour waits for two quiet minutes."""
+        partitions = [file.name.rpartition("-")[0] for file in self.segments()]
+        return bool(partitions) and len(set(partitions)) == len(partitions)
+
     def store_bytes(self):
         return sum(p.stat().st_size for p in self.segments())
 
