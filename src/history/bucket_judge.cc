@@ -20,6 +20,16 @@ bool is_below(const std::string& key, const std::string& cluster) {
   return !cluster.empty() && key.starts_with(key_prefix + cluster + "/");
 }
 
+bool some_disk_has(fleet& nodes, const std::string& bytes) {
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (nodes.gone(i)) continue;
+    sim::disk& d = nodes.host(i).stored();
+    const auto is_it = [&](const std::string& path) { return d.contents(path) == bytes; };
+    if (std::ranges::any_of(d.files(), is_it)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bucket_judge::bucket_judge(sim::world& world, fleet& nodes, const plan& p, ledger& book,
@@ -66,7 +76,10 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
   name.replace(name.rfind('.'), name.npos, ".flushed");
   auto content = read_store_file(name, bytes);
   if (!content || content->damaged) {
-    if (!plan_.has(fault::bucket_halves)) wrong_("B1: the new object " + key + " is unreadable");
+    // A store that can read nothing of a partition uploads its damaged file as it is.
+    if (!plan_.has(fault::bucket_halves) && !some_disk_has(nodes_, bytes)) {
+      wrong_("B1: the new object " + key + " is unreadable");
+    }
     // If its partition changes or expires before the next attempt, only an operator gets rid of it.
     has_lost_ = true;
     return note_lost(key);

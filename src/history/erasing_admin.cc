@@ -216,7 +216,8 @@ void erasing_admin::remove_obstacles(const api::erase_receipt& r) {
       const auto names_it = [&path](const std::string& obstacle) {
         return obstacle.find(base_name(path)) != std::string::npos;
       };
-      if (!is_in(path, store_dir + "/quarantine")) continue;
+      const bool in_trash = path.ends_with(".released") || path.ends_with(".trashed");
+      if (!in_trash && !is_in(path, store_dir + "/quarantine")) continue;
       if (std::ranges::any_of(place.obstacles, names_it)) (void)d.remove(path);
     }
   }
