@@ -35,8 +35,8 @@ bool needs_text(const field_name& name, const label_set* labels);
 // For one thread at a time; keeps its buffers.
 class line_selector {
  public:
-  // `ids`: the range of ids that is wanted. `erased` lines never are. The result is valid until the
-  // next call. Errors are those of the block.
+  // `ids`: the range of ids that is wanted. `erased` lines are left out. The result is valid until
+  // the next call. Errors are those of the block.
   result<line_selection> select(columnar_block& block, const block_ref& ref,
                                 const std::vector<id_run>& runs, const block_choice& choice,
                                 const where_clause& where, const key_range& ids,

@@ -42,7 +42,7 @@ bool stored_day::is_marked(const list_entry& entry) const {
   if (entry.state == object_state::live) return false;
   const seen_object* object = seen(entry.object.name);
   if (object == nullptr || !entry.marked) return true;
-  // No list would ever be newer than a misdated object, and erased lines must not stay for that.
+  // An object dated in the future looks newer than every list. If it is erased, it must still go.
   return object->modified <= *entry.marked ||
          (object->misdated && entry.state == object_state::erased);
 }

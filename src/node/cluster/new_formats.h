@@ -82,7 +82,7 @@ class new_formats {
   std::function<void(cluster::formats)> begun_;
   std::set<ulid> warned_;
   cluster::formats wanted_ = 0;
-  cluster::formats failing_ = 0;  // their last raising failed, and that was logged
+  cluster::formats failing_ = 0;  // formats that could not be enabled; each is logged once
 };
 
 }  // namespace oklog::node

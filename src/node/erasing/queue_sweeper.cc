@@ -13,7 +13,7 @@ constexpr duration queue_retry_pause = std::chrono::minutes(1);
 // A file's tail cannot be compared at all: only a rewrite gets rid of it.
 leftover not_compared(const ingest::ingest_log::queued_file& file, std::string obstacle = {}) {
   leftover left{leftover::state::unchecked, nullptr, ulid_max, ulid_min, std::move(obstacle)};
-  if (file.has_tail) std::swap(left.min, left.max);
+  if (file.has_tail) std::swap(left.min, left.max);  // it may have any id
   for (const block_ref& ref : file.blocks) {
     left.min = std::min(left.min, ref.min);
     left.max = std::max(left.max, ref.max);
