@@ -32,9 +32,18 @@ export class Agents {
   polls = 0;
   obeys = true; // at once
   previews = true; // false: it refuses to say whom a change reaches
+  private held?: Promise<void>;
   constructor(private readonly documents: Documents) {}
 
-  answer(path: string, url: URL, req: IncomingMessage, res: ServerResponse): void {
+  // Like a slow node: no answers until the returned function is called.
+  hold(): () => void {
+    let release: () => void;
+    this.held = new Promise((released) => (release = released));
+    return () => release();
+  }
+
+  async answer(path: string, url: URL, req: IncomingMessage, res: ServerResponse): Promise<void> {
+    await this.held;
     const id = decodeURIComponent(path.split("/")[2] ?? "");
     const say = (status: number, body: unknown) =>
       void res.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));

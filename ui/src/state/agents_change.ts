@@ -97,8 +97,8 @@ export class Change {
         for (let s = others.shift(); s; s = others.shift()) await this.write(s);
       };
       await Promise.all(Array.from({ length: atOnce }, next));
+      await lookAtAgents();
     }
-    await lookAtAgents();
     this.phase.value = "written";
   }
 

@@ -99,10 +99,12 @@ test("agents: who edits what another has changed sees both, and a refusal stands
   await w.page.getByLabel("Topic").fill("mine");
   await w.page.getByRole("button", { name: "Continue" }).click();
   await w.text(".differences", /^Topicwebmine$/);
+  const release = mock.agents.hold(); // the token is accepted even while the list of agents is loading
   await w.page.getByRole("button", { name: "Save" }).click();
   mock.documents.refusal = 'topic: "mine" is no topic';
   await w.page.getByLabel(/admin token/).fill("oklog_ops");
   await w.page.keyboard.press("Enter");
+  release();
   await w.text("div:has(> #agents-topic) .error", /^topic: "mine" is no topic$/);
   assert.equal(await w.page.evaluate(() => document.activeElement!.id), "agents-topic");
   mock.documents.refusal = "";
