@@ -275,6 +275,26 @@ TEST_CASE(
   CHECK(has(c.get(0, query_target("q=line&summary=1")), "30 records of") != uploaded_before);
 }
 
+TEST_CASE("B3: a store that was away replaces an object of which nothing can be read", "[node]") {
+  upload_cluster c(2);
+  c.start_cluster();
+  c.s3.faults().away = true;
+  c.send_hour(0, c.old, 100);
+  REQUIRE(c.soon([&] { return !c.hours_on_disk(0).empty() && !c.hours_on_disk(1).empty(); }));
+  const std::string file = c.path_of_segment(0);
+  c.avoid_clock_doubt();
+  REQUIRE(c.stop(1) == 0);
+  c.host(0).disk().bit_flip(file, 150);
+  REQUIRE(c.post(0, "/store/_verify") == 200);
+  c.s3.faults().away = false;
+  c.skip(std::chrono::hours(9));
+  REQUIRE(c.soon([&] { return c.says(0, "1 object in the bucket lacks lines"); }));
+
+  REQUIRE(c.start(1));
+  CHECK(c.old_hour_leaves());
+  CHECK(c.found(0, "line") == 100);
+}
+
 TEST_CASE("B3: a lost object is uploaded again while a disk has its hour", "[node]") {
   upload_cluster c(1);
   c.start_cluster();

@@ -1,7 +1,5 @@
 #include "node/bucket/copy_ledger.h"
 
-#include <set>
-
 namespace oklog::node {
 namespace {
 
@@ -75,6 +73,7 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
   const boot_time now = clock_.boot();
   if (std::exchange(cluster_, index_.cluster()) != index_.cluster()) {
     sightings_.clear();
+    distrusted_.clear();
     days_listed_since_.clear();
   }
   std::set<bucket::object_name> names;
@@ -85,11 +84,13 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
   const auto not_held = [&names](const auto& entry) { return !names.contains(entry.first); };
   std::erase_if(sightings_, not_held);
   std::erase_if(merged_, not_held);
+  std::erase_if(distrusted_, [&names](const auto& name) { return !names.contains(name); });
   std::erase_if(asked_for_, [now](const auto& ask) { return now - ask.second > asked_for_lasts; });
   const bucket::contents_ptr known = fresh();
   if (!known) return;
   observe_days(*known);
   for (const catalogue_partition& p : held) {
+    distrust_if_unreadable(*known, p);
     const bucket::object_name name = name_of(p);
     sighting& seen = sightings_[name];
     if (!is_listed(*known, p)) {
@@ -100,6 +101,17 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
     const bool vanished = seen.footer_read && !read_lately(name) && !known->object(name);
     if (vanished) note_fault(name, object_fault::gone);
   }
+}
+
+// A store that can read nothing of a partition uploads its damaged file, which has the same name
+// and footer as a sound copy. The list keeps its count of lost records, so it is replaced only
+// once.
+void copy_ledger::distrust_if_unreadable(const bucket::contents& known,
+                                         const catalogue_partition& p) {
+  if (p.damaged) return;
+  const bucket::object_ptr object = known.object(name_of(p));
+  if (!object || object->lost_records == 0 || object->lost_records < object->digest.count) return;
+  if (distrusted_.insert(object->name).second) note_fault(object->name, object_fault::damaged);
 }
 
 void copy_ledger::observe_days(const bucket::contents& known) {

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "oklog/bucket/index.h"
 #include "oklog/store/bucket_copies.h"
@@ -64,6 +65,7 @@ class copy_ledger final : public bucket_copies {
   const merged_object* merged_of(const catalogue_partition& p) const;
   bool is_listed(const bucket::contents& known, const catalogue_partition& p) const;
   bool read_after_hold(const sighting& seen) const;
+  void distrust_if_unreadable(const bucket::contents& known, const catalogue_partition& p);
   void observe_days(const bucket::contents& known);
 
   const env::clock& clock_;
@@ -72,6 +74,7 @@ class copy_ledger final : public bucket_copies {
   ulid cluster_;  // of all that follows
   std::map<bucket::object_name, sighting> sightings_;
   std::map<bucket::object_name, merged_object> merged_;  // by the plain name
+  std::set<bucket::object_name> distrusted_;
   std::map<std::uint64_t, boot_time> days_listed_since_;
   mutable std::map<partition, boot_time> asked_for_;
 };
