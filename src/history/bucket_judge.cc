@@ -20,11 +20,21 @@ bool is_below(const std::string& key, const std::string& cluster) {
   return !cluster.empty() && key.starts_with(key_prefix + cluster + "/");
 }
 
-bool some_disk_has(fleet& nodes, const std::string& bytes) {
+bool has_reported_damage(const sim::host& machine, const std::string& path) {
+  return std::ranges::any_of(machine.log(), [name = base_name(path)](const auto& line) {
+    return line.text.find("a segment is damaged") != std::string::npos &&
+           line.text.find(name) != std::string::npos;
+  });
+}
+
+// Whether some store has a file with these bytes, and knows that it is damaged.
+bool is_known_damaged_file(fleet& nodes, const std::string& bytes) {
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (nodes.gone(i)) continue;
     sim::disk& d = nodes.host(i).stored();
-    const auto is_it = [&](const std::string& path) { return d.contents(path) == bytes; };
+    const auto is_it = [&](const std::string& path) {
+      return d.contents(path) == bytes && has_reported_damage(nodes.host(i), path);
+    };
     if (std::ranges::any_of(d.files(), is_it)) return true;
   }
   return false;
@@ -77,7 +87,9 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
   auto content = read_store_file(name, bytes);
   if (!content || content->damaged) {
     // A store that can read nothing of a partition uploads its damaged file as it is.
-    if (!plan_.has(fault::bucket_halves) && !some_disk_has(nodes_, bytes)) {
+    const bool nothing_readable = !content || content->records.empty();
+    const bool as_it_is = nothing_readable && is_known_damaged_file(nodes_, bytes);
+    if (!plan_.has(fault::bucket_halves) && !as_it_is) {
       wrong_("B1: the new object " + key + " is unreadable");
     }
     // If its partition changes or expires before the next attempt, only an operator gets rid of it.
