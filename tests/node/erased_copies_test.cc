@@ -324,6 +324,12 @@ TEST_CASE("E10: lines leave the end of a file of the queue whose sync has failed
   c.send_hour(0, c.hour() - 2, 5, "secret");
   c.world.run_for(seconds(15));
   REQUIRE(c.files_with("secret").size() == 2);
+  const bool restarted = GENERATE(false, true);
+  if (restarted) {
+    REQUIRE(c.stop(0) == 0);
+    REQUIRE(c.start(0));
+    c.world.run_for(seconds(15));
+  }
 
   const ulid id = c.erase(about_secrets, 0, true);
   CHECK(c.soon([&] { return c.receipt(id).gone_from == 1; }));
