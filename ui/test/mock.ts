@@ -1,10 +1,13 @@
 // A node that answers as a test tells it to: it serves the built page as the real one does, finds
 // what it `holds`, or hands the call to the test, and keeps what was asked.
 
+import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { extname, join, normalize } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { Agents } from "./agents.ts";
 import { Documents } from "./documents.ts";
 import { Tokens } from "./tokens.ts";
@@ -89,6 +92,7 @@ export function plainText(text: string, exactCase = false): object {
 
 export class Mock {
   asked: { path: string; params: URLSearchParams }[] = [];
+  private readonly events = new EventEmitter();
   private lines: Stored[] = [];
   query: Answer = async (p, res) => {
     ok(res);
@@ -112,7 +116,11 @@ export class Mock {
   readonly tokens = new Tokens();
   readonly documents = new Documents();
   readonly agents = new Agents(this.documents);
-  private readonly server = createServer((req, res) => void this.serve(req, res));
+  private readonly server = createServer((req, res) => {
+    this.serve(req, res).catch((e: unknown) => {
+      if (e !== req.errored) throw e; // a page may close while it is sending a request
+    });
+  });
 
   holds(...lines: Line[]): void {
     this.lines.push(...lines.map(stored));
@@ -120,6 +128,13 @@ export class Mock {
   // The parameters of what was asked last, or before that.
   last(route = "query", before = 0): URLSearchParams {
     return this.asked.filter((a) => a.path === `/store/${route}`).at(-1 - before)!.params;
+  }
+  // Waits until the last query has these values. The page shows a change before its request arrives.
+  async receives(parameter: string, ...values: string[]): Promise<void> {
+    const signal = AbortSignal.timeout(20_000);
+    const sent = () => this.asked.filter((a) => a.path === "/store/query").at(-1)?.params.getAll(parameter);
+    while (!signal.aborted && !isDeepStrictEqual(sent(), values)) await once(this.events, "asked", { signal }).catch(() => {});
+    assert.deepEqual(sent(), values);
   }
 
   async start(): Promise<string> {
@@ -153,6 +168,7 @@ export class Mock {
       return json(res, this.parsed.get(typed!) ?? plainText(typed!, url.searchParams.has("case")));
     if (typed !== null && this.knowsSearch) res.setHeader("X-Oklog-Search", "1");
     this.asked.push({ path: url.pathname, params: url.searchParams });
+    this.events.emit("asked");
     const conditions = url.searchParams.getAll("where").length;
     if (conditions > 0) res.setHeader("X-Oklog-Where", String(conditions));
     if (url.pathname === "/store/query") return void (await this.query(url.searchParams, res, req));

@@ -70,8 +70,8 @@ test("bars: draw over some to see their time, click for one, and step back", asy
   await w.text("#bars .told", /^11:03 – 11:06: 3,001 lines$/);
   await w.page.mouse.up();
   await w.page.waitForURL(/from=/);
-  const times = () => [mock.last().get("q"), mock.last().get("from"), mock.last().get("to")];
-  assert.deepEqual(times(), ["tea", "2026-11-21T10:03:00.000Z", "2026-11-21T10:05:59.999Z"]);
+  await mock.receives("from", "2026-11-21T10:03:00.000Z");
+  assert.deepEqual([mock.last().get("q"), mock.last().get("to")], ["tea", "2026-11-21T10:05:59.999Z"]);
   await w.text("#bars .told", /per bar, up to [\d,]+ lines$/);
   await w.page.mouse.click(...(await atBar(w.page, 4)));
   await w.page.waitForURL(/from=2026-11-21T10%3A04/);

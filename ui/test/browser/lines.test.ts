@@ -252,7 +252,7 @@ test("lines: an opened line is a table of names and values, and each can be a co
   await w.text(".row .field", /^1234567890123456789$/);
   await rows.nth(2).getByText("−").click();
   await w.text("#conditions", /^status!=502$/);
-  assert.equal(mock.last().get("where"), "status!=502");
+  await mock.receives("where", "status!=502");
   assert.match(w.page.url(), /column=id/);
   await w.close();
 });

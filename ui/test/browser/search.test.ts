@@ -22,12 +22,12 @@ test("search: a line's label is a click away from being asked for, and the link 
   await w.page.locator(".fields tr", { hasText: "source" }).getByText("+").click();
   await w.text("#conditions", /env!=devsource=\/var\/log\/<b>\.log/);
   const both = ["env!=dev", "source=/var/log/<b>.log"];
-  assert.deepEqual(mock.last().getAll("where"), both);
+  await mock.receives("where", ...both);
   assert.deepEqual(new URL(w.page.url()).searchParams.getAll("where"), both);
   await w.page.locator(".chip .remove").first().click();
   await w.text("#conditions", /^source=\/var\/log\/<b>\.log$/);
   await w.text("#count", /^1 line$/);
-  assert.deepEqual(mock.last().getAll("where"), both.slice(1));
+  await mock.receives("where", ...both.slice(1));
   await w.close();
 });
 
@@ -152,7 +152,7 @@ test("search: the address holds the search, exactly, and is enough to repeat it"
   await w.page.locator("#range").selectOption("3d");
   await w.ask(q);
   await w.text("#count", /^1 line$/);
-  assert.equal(mock.last().get("q"), q);
+  await mock.receives("q", q);
   assert.equal(mock.last().get("where"), "topic=x&y");
   assert.equal(mock.last().get("from"), "72h");
   const again = await Watched.open(browser, w.page.url());
@@ -190,7 +190,7 @@ test("search: absolute times are local in the form and UTC on the wire", async (
   await w.page.getByLabel(/^To\b/).fill("2026-07-01T13:30");
   await w.ask("");
   await w.text("#count", /^1 line$/);
-  assert.equal(mock.last().get("from"), "2026-07-01T10:00:00.000Z");
+  await mock.receives("from", "2026-07-01T10:00:00.000Z");
   assert.equal(mock.last().get("to"), "2026-07-01T11:29:59.999Z");
   await w.close();
 });
@@ -203,7 +203,7 @@ test("search: times are taken as people paste them, and the range is shown as it
   };
   const w = await Watched.open(browser, `${home}?q=&from=2026-07-01 12:00:34,042&to=12:05`);
   await w.text("#period", /^2026-07-01 12:00:34.042 – 2026-07-01 12:05:59$/);
-  assert.equal(mock.last().get("from"), "2026-07-01T10:00:34.042Z");
+  await mock.receives("from", "2026-07-01T10:00:34.042Z");
   assert.equal(await w.page.locator("#from").inputValue(), "2026-07-01 12:00:34.042");
   await w.page.locator("#from").fill("2026-07-01T14:00:34,042123456+02:00");
   await w.page.locator("#to").fill("2026-07-01 15:00");

@@ -9,10 +9,12 @@ export const findError: Job = {
   mouse: (p) => p.click(p.button(/^error/)),
   keyboard: (p) => p.type("error"),
   async sees(p) {
+    // The answer to the page's first search may still be shown.
+    await p.page.waitForFunction(() => {
+      const lines = [...document.querySelectorAll(".row .one")];
+      return lines.length > 5 && lines.every((line) => /error/i.test(line.textContent ?? ""));
+    });
     await p.counts();
-    const lines = await p.page.locator(".row .one").allTextContents();
-    assert.ok(lines.length > 5);
-    for (const line of lines) assert.match(line, /error/i);
   },
 };
 
