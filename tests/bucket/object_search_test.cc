@@ -182,6 +182,26 @@ TEST_CASE_METHOD(object_bench, "B13: a block without its hash makes the answer p
   CHECK(finds_all({}));  // although the cache has the damaged block
 }
 
+TEST_CASE_METHOD(object_bench, "B13: another sound block of the same size is not believed") {
+  add_hours(1, 20'000);
+  std::vector<store_block> blocks = segments[0]->footer.blocks;
+  const auto sizes = [](const store_block& b) {
+    return std::pair(b.header.header_frame_bytes, b.header.text_frame_bytes);
+  };
+  std::ranges::stable_sort(blocks, {}, sizes);
+  const auto replaced = std::ranges::adjacent_find(blocks, {}, sizes);
+  REQUIRE(replaced != blocks.end());
+  std::string& bytes = stored(objects[0]).bytes;
+  std::string other = bytes.substr(std::next(replaced)->offset, replaced->header.bytes());
+  place_block(other, replaced->offset, 0);
+  bytes.replace(replaced->offset, other.size(), other);
+
+  const searched found = find({});
+  CHECK(count_lines_of(found.text) == 20'000 - replaced->header.records);
+  CHECK(found.covered.state == coverage_state::partial);
+  CHECK_THAT(found.covered.missing.at(0), Contains("is damaged") && Contains("the footer's"));
+}
+
 TEST_CASE_METHOD(object_bench, "search: damaged filters hide no line") {
   add_hours(1, 30'000);
   const store_block& last = segments[0]->footer.blocks.back();
