@@ -63,7 +63,7 @@ for (const job of jobs) {
 }
 
 test("jobs: a node dies while one looks, and one line says what is known", { skip, timeout: 60_000 }, async () => {
-  const p = await Person.at(browser, `${cluster.nodes[0]!.page}?q=receipt`, "mouse");
+  const p = await Person.at(browser, `${cluster.nodes[0]!.page}?q=receipt&window=12h`, "mouse"); // no line leaves that range
   const chinese = await Watched.open(browser, cluster.nodes[1]!.page, { locale: "zh-CN", colorScheme: "dark" });
   const before = await p.watched.text("#count", /^\d+ lines$/);
   await cluster.nodes[2]!.kill();
