@@ -68,6 +68,7 @@ class Forwarder(member.Case):
 
     def freeze_one(self, rate):
         nodes = self.group("ingeststore", "ingeststore", "ingeststore")
+        oklog.until(lambda: all("sessions are accepted" in n.log() for n in nodes), "all nodes to accept sessions")
         process, api = self.forwarder(nodes[0].durable)
         typist = Typist(process.stdin, rate)
         typist.start()
@@ -81,6 +82,10 @@ class Forwarder(member.Case):
             oklog.until(lambda: typist.lines > seen + 2 * rate, "two more seconds of lines")
             typist.end()
             self.assertEqual(process.wait(oklog.PATIENCE), 0, process.stderr.read())
+        except AssertionError as failed:
+            process.kill()
+            logs = [process.stderr.read().decode(errors="replace"), *(n.log() for n in nodes)]
+            raise AssertionError("\n".join([str(failed), *logs])) from None
         finally:
             taker.process.send_signal(signal.SIGCONT)
         self.check_lines(nodes[0], typist.lines)
