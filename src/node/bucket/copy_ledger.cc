@@ -104,8 +104,8 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
 }
 
 // A store that can read nothing of a partition uploads its damaged file, which has the same name
-// and footer as a sound copy. The list keeps its count of lost records, so it is replaced only
-// once.
+// and footer as a sound copy. The day list still counts the lost records after the object has been
+// replaced, so `distrusted_` keeps this store from uploading it again and again.
 void copy_ledger::distrust_if_unreadable(const bucket::contents& known,
                                          const catalogue_partition& p) {
   if (p.damaged) return;
