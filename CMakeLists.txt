@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(oklog VERSION 0.1.0 LANGUAGES CXX)
+project(oklog VERSION 0.4.0 LANGUAGES CXX)
 
 option(OKLOG_UNIT_TESTS "build the unit and simulation tests" ON)
 option(OKLOG_NODES "build the node, the programs and their tests, not only the modules below them" ON)

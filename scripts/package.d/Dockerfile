@@ -1,6 +1,6 @@
 # An image of oklog, from the Debian package:
-#   scripts/package && docker build -f scripts/package.d/Dockerfile -t oklog:0.1.0 build
-#   docker run -p 7650-7652:7650-7652 -v oklog:/var/lib/oklog oklog:0.1.0
+#   scripts/package && docker build -f scripts/package.d/Dockerfile -t oklog:0.4.0 build
+#   docker run -p 7650-7652:7650-7652 -v oklog:/var/lib/oklog oklog:0.4.0
 FROM debian:12-slim
 COPY oklog_*.deb /tmp/
 RUN apt-get update \

@@ -36,7 +36,7 @@ spec:
         - operator: Exists
       containers:
         - name: agent
-          image: oklog:0.1.0
+          image: oklog:0.4.0
           command: [oklog, forward, -config=/etc/oklog/agent.yaml, -spool=/var/lib/oklog-agent, -label=host=$(NODE)]
           # Logs belong to root and to others, and so does what it notes: it may read all of them, and nothing more.
           securityContext:

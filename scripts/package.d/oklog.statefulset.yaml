@@ -67,7 +67,7 @@ spec:
                   matchLabels: {app: oklog}
       containers:
         - name: oklog
-          image: oklog:0.1.0
+          image: oklog:0.4.0
           args:
             - ingeststore
             - -peer=oklog-nodes.oklog.svc
