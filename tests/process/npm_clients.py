@@ -26,11 +26,11 @@ def install() -> None:
         os.utime(INSTALLED)
 
 
-def start(program: str, *args: str, env: dict[str, str] | None = None) -> subprocess.Popen[str]:
-    """A program of tests/clients, under way; what it says on both outputs is to be read."""
+def start(program: str, *args: str, env: dict[str, str] | None = None, stderr: int | None = None) -> subprocess.Popen[str]:
+    """Starts a program of tests/clients. By default its warnings and errors go to the stderr of the test."""
     install()
     return subprocess.Popen(["node", str(HOME / program), *args], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                            stderr=subprocess.STDOUT, env=oklog.environment(env), text=True)
+                            stderr=stderr, env=oklog.environment(env), text=True)
 
 
 def read_line(client: subprocess.Popen[str]) -> str:
@@ -45,12 +45,12 @@ def read_line(client: subprocess.Popen[str]) -> str:
 
 
 def run(program: str, *args: str, stdin: str = "", env: dict[str, str] | None = None) -> str:
-    """What it said, once it has ended well."""
-    with start(program, *args, env=env) as client:
+    """Its standard output, once it has ended well."""
+    with start(program, *args, env=env, stderr=subprocess.PIPE) as client:
         try:
-            said = client.communicate(stdin, timeout=oklog.PATIENCE)[0]
+            said, errors = client.communicate(stdin, timeout=oklog.PATIENCE)
         finally:
             client.kill()
     if client.returncode != 0:
-        raise AssertionError(f"{program} ended with {client.returncode}:\n{said}")
+        raise AssertionError(f"{program} ended with {client.returncode}:\n{said}{errors}")
     return said
