@@ -1,0 +1,44 @@
+"""The tests that scripts/check chooses for a changed file."""
+import pathlib
+import subprocess
+import sys
+import unittest
+
+TOP = pathlib.Path(__file__).resolve().parent.parent.parent
+
+
+def chosen(*changed):
+    done = subprocess.run([sys.executable, TOP / "scripts/lib/affected_tests.py"], input="\n".join(changed), text=True,
+                          capture_output=True, check=True)
+    return done.stdout.splitlines()
+
+
+class Choice(unittest.TestCase):
+    def test_a_module_has_all_its_tests_run(self):
+        for file in ("src/store/compact.cc", "include/oklog/store/catalogue.h", "tests/store/gone_test.cc"):
+            self.assertEqual(chosen(file), ["module store"], file)
+
+    def test_a_folder_of_the_node_has_those_that_are_named_for_it(self):
+        tests = chosen("src/node/keep/change_plan.cc")
+        self.assertLessEqual({"node keep_test", "node keep_plan_test", "ctest process.release.keep"}, set(tests))
+        self.assertNotIn("node gossip_test", tests)
+
+    def test_every_folder_of_the_node_has_some(self):
+        for folder in (TOP / "src/node").iterdir():
+            if folder.is_dir():
+                tests = chosen(*(str(file.relative_to(TOP)) for file in folder.iterdir()))
+                self.assertTrue([test for test in tests if test.startswith("node ")], folder.name)
+
+    def test_a_helper_has_the_tests_that_use_it(self):
+        self.assertIn("node case_test", chosen("tests/node/bucket_cluster.h"))  # through erasure_cluster.h
+        self.assertIn("ctest process.release.mcp", chosen("tests/process/npm_clients.py"))
+
+    def test_a_page_has_the_test_that_runs_its_commands(self):
+        self.assertIn("ctest process.release.access_tour", chosen("docs/access.md"))
+
+    def test_other_files_have_none(self):
+        self.assertEqual(chosen("LICENSE", "tests/process/gone_test.py", "tests/node/gone_test.cc"), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
