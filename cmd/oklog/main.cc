@@ -11,6 +11,9 @@
 #include "cmd/oklog/spelling.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/query/terminal.h"
+#include "oklog/segment/directory.h"
+
+extern const char* const built_from;  // the commit: cmake/write_commit.cmake defines it
 
 namespace {
 
@@ -149,7 +152,8 @@ int run(std::vector<std::string> args) {
   std::string first = args.front();
   args.erase(args.begin());
   if (first == "--version" || first == "-version" || first == "version" || first == "-V") {
-    std::puts("oklog " OKLOG_VERSION);
+    std::printf("oklog %s (commit %s, data formats up to %u)\n", OKLOG_VERSION, built_from,
+                oklog::directory_format_last);
     return exit_done;
   }
   if (first == "help" || first == "-h" || first == "-help" || first == "--help") {
