@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/api/loki_question.h"
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
 #include "oklog/query/coverage.h"
@@ -18,6 +19,10 @@ std::string error_message(const error& e);
 
 // One sentence for each thing that an answer lacks. A degraded answer lacks nothing.
 std::vector<std::string> warnings_of(const coverage& covered);
+// The entry of the header X-Query-Tags by which any client accepts a partial answer.
+inline constexpr std::string_view allow_partial_tag = "partial=allow";
+// Fails if a warning begins with "partial: " and the asker would not see it. Error: unavailable.
+result<> check_complete(const asker& by, const std::vector<std::string>& warnings);
 // Appends `,"warnings":[...]`, unless there are none.
 void append_warnings(std::string& out, const std::vector<std::string>& warnings);
 

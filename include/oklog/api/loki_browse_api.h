@@ -22,6 +22,7 @@ using answer_maker =
     std::function<std::string(const Found& found, const std::vector<std::string>& warnings)>;
 
 struct streams_question {
+  asker by;
   query asked;
   std::vector<logql::pipeline> selectors;  // a stream must pass one of them
   histogram_axis axis;
@@ -40,6 +41,7 @@ struct patterns_over_time {
 };
 
 struct patterns_question {
+  asker by;
   engine_query lines;
   logql::pipeline selector;
   duration step;

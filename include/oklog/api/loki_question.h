@@ -18,7 +18,8 @@ struct asker {
   access::principal_ptr who = access::anybody();
   std::vector<std::string> tenants = {};  // of X-Scope-OrgID; empty: all
   bool categorizes_labels = false;        // wants the type of each label
-  bool accepts_cut = false;  // Drilldown: over a limit it wants a warning instead of an error
+  bool accepts_cut = false;      // Drilldown: over a limit it wants a warning instead of an error
+  bool refuses_partial = false;  // it shows no warnings, and has not allowed a partial answer
   wall_time now = {};
 };
 

@@ -76,6 +76,20 @@ std::vector<std::string> warnings_of(const coverage& covered) {
   return warnings;
 }
 
+result<> check_complete(const asker& by, const std::vector<std::string>& warnings) {
+  if (!by.refuses_partial) return {};
+  constexpr std::string_view mark = "partial: ";
+  std::string missing;
+  for (const std::string& sentence : warnings) {
+    if (!sentence.starts_with(mark)) continue;
+    missing += (missing.empty() ? "" : "; ") + sentence.substr(mark.size());
+  }
+  if (missing.empty()) return {};
+  // The advice comes first, because a long message is cut off.
+  return fail(errc::unavailable, "the answer is partial (--query-tags " +
+                                     std::string(allow_partial_tag) + " accepts it): " + missing);
+}
+
 void append_warnings(std::string& out, const std::vector<std::string>& warnings) {
   if (warnings.empty()) return;
   out += R"(,"warnings":[)";

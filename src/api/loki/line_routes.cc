@@ -86,7 +86,7 @@ result<patterns_question> read_loki_patterns(const request& r) {
   TRY_LET(lines.selector, read_selector(r, select_all::refused));
   TRY_LET(logql::pipeline selector, compile_selector(r.by(), lines.selector));
   TRY_LET(engine_query asked, to_engine_query(r.by(), lines, range));
-  return patterns_question{std::move(asked), std::move(selector), step, patterns_answer};
+  return patterns_question{r.by(), std::move(asked), std::move(selector), step, patterns_answer};
 }
 
 env::awaitable<result<>> handle_loki_patterns(browse_service& service, const request& r,

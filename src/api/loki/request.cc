@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "api/params.h"
+#include "oklog/api/loki_answer.h"
 #include "oklog/api/loki_query_api.h"
 #include "oklog/base/ascii.h"
 #include "oklog/http/negotiation.h"
@@ -39,6 +40,12 @@ result<std::vector<http::parameter>> form_in_body(const http::request& r) {
   auto form = http::parse_query(r.body);
   if (!form) return with_context("could not parse the body", form.error());
   return form;
+}
+
+// These clients never show the warnings of an answer.
+bool hides_warnings(const http::request& r) {
+  const std::string_view client = r.header("User-Agent").value_or("");
+  return client.starts_with("loki-logcli/") || client.starts_with("mcp-grafana/");
 }
 
 wall_time within_calendar(wall_time t) {
@@ -88,6 +95,8 @@ result<request> request::read(const http::request& r, wall_time now) {
   read.by_.categorizes_labels =
       http::lists(r.headers, "X-Loki-Response-Encoding-Flags", "categorize-labels");
   read.by_.accepts_cut = http::lists(r.headers, "X-Query-Tags", "Source=grafana-lokiexplore-app");
+  read.by_.refuses_partial =
+      hides_warnings(r) && !http::lists(r.headers, "X-Query-Tags", allow_partial_tag);
   read.by_.now = now;
   return read;
 }

@@ -26,6 +26,7 @@ constexpr std::string_view shard_label = "__stream_shard__";
 result<streams_question> ask_about_streams(const request& r, const selector_list& any_of) {
   TRY_LET(const time_range range, r.range());
   streams_question q;
+  q.by = r.by();
   q.selectors.reserve(any_of.size());
   for (const auto& selector : any_of) {
     TRY_LET(logql::pipeline p, compile_selector(r.by(), selector));

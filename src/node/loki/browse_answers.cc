@@ -69,9 +69,11 @@ env::awaitable<result<std::string>> browse_answers::list_streams(
       co_await gather_streams(env_, queries_.members, queries_.local, q.asked, q.axis, memory / 2);
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return fail(errc::cancelled, "the search was stopped");
-  const auto render = [&] {
+  const auto render = [&]() -> result<std::string> {
     const logql::stream_list streams(*found.streams, q.selectors);
-    return q.answer(streams, warnings_about_streams(found, streams));
+    const std::vector<std::string> warnings = warnings_about_streams(found, streams);
+    TRY(api::loki::check_complete(q.by, warnings));
+    return q.answer(streams, warnings);
   };
   co_return co_await env::offload(env_.loop, render, env::lane::search);
 }
@@ -106,6 +108,7 @@ env::awaitable<result<std::string>> browse_answers::detect_fields(
     warnings.push_back("partial: the fields are so large that only the newest " +
                        std::to_string(lines) + " lines were read");
   }
+  CO_TRY(api::loki::check_complete(q.lines.by, warnings));
   const auto render = [&] { return q.answer(summary, warnings); };
   co_return co_await env::offload(env_.loop, render);
 }

@@ -37,6 +37,7 @@ env::awaitable<result<std::string>> log_answers::make_answer(const api::loki::lo
   CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
   log_search search(env_.loop, matches_, q, compiled, memory);
   CO_TRY_LET(found_lines found, co_await search.run());
+  CO_TRY(api::loki::check_complete(q.by, found.warnings));
   const duration took = env_.clock.boot() - begun;
   const auto render = [&] { return log_answer_json(q.encoding, std::move(found), took); };
   co_return co_await env::offload(env_.loop, render);

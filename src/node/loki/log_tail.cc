@@ -174,6 +174,13 @@ std::optional<std::string> log_tail::next_message() {
 
 env::awaitable<void> log_tail::send_queued() {
   while (sending_) {
+    const result<> complete = api::loki::check_complete(q_.history.by, warnings_);
+    if (!complete) {
+      const std::string reason = api::loki::error_message(complete.error());
+      co_await socket_.close_with_error(reason);
+      sending_ = false;
+      break;
+    }
     const std::optional<std::string> message = next_message();
     taken_.notify();
     if (message) {

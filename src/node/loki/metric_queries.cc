@@ -114,6 +114,7 @@ class metric_queries::job {
     TRY_LET(const logql::metric_result found,
             plan_.evaluate(tables, q_.by.accepts_cut, &cancelled_));
     const std::vector<std::string> warnings = warnings_about(found);
+    TRY(api::loki::check_complete(q_.by, warnings));
     ranges_.clear();
     std::string json;
     logql::append_result_json(json, found);

@@ -129,6 +129,7 @@ env::awaitable<result<std::string>> pattern_search::run() {
     CO_TRY(co_await count(coarse));
   }
   const std::vector<std::string> noted = warnings();
+  CO_TRY(api::loki::check_complete(q_.by, noted));
   std::optional<logql::pattern_sampler> sampler;
   const auto choose = [&] { sampler.emplace(std::move(*counts_.shapes())); };
   co_await env::offload(env_.loop, choose, env::lane::search);
