@@ -1,5 +1,6 @@
 #include "oklog/api/bucket_api.h"
 
+#include "api/guest_query.h"
 #include "api/json_codecs.h"
 #include "oklog/api/route_list.h"
 
@@ -46,8 +47,12 @@ error store_without_bucket() {
               "this store has no bucket: start it with -bucket s3://BUCKET/PREFIX");
 }
 
-env::awaitable<result<>> handle_bucket_report(bucket_admin* admin, const http::request&,
+env::awaitable<result<>> handle_bucket_report(bucket_admin* admin, const http::request& r,
                                               http::responder& out) {
+  if (!sees_totals(*r.who)) {
+    co_return co_await out.send_error(
+        403, "the bucket holds all topics, and you may see only some of them");
+  }
   if (admin == nullptr) co_return store_without_bucket();
   const bucket_report report = co_await admin->report();
   co_return co_await out.send_json(200, json_text(to_json(report)) + "\n",

@@ -73,11 +73,27 @@ env::awaitable<result<>> handle_records_stream(records_service& service, questio
   co_return result<>{};
 }
 
+// Leaves out the floors of other topics, and the hours that are kept only for those.
+void limit_hours_to(const access::topic_limit& topics, hour_digests& all) {
+  if (topics.every() || !all.by_topic) return;
+  topic_floors::by_topic own = all.by_topic->named();
+  std::erase_if(own, [&topics](const auto& floor) { return !topics.allows(floor.first); });
+  all.by_topic = topic_floors(all.by_topic->others(), std::move(own));
+  all.floor = all.by_topic->lowest();
+  if (all.by_topic->named().empty()) all.by_topic.reset();
+  std::erase_if(all.hours, [&all](const hour_digest& h) { return h.hour < all.floor; });
+}
+
 env::awaitable<result<>> handle_hours(records_service& service, question_setting with,
                                       const request& r, responder& out) {
   CO_TRY_LET(const auto q, read_query(r, with.clock));
-  co_await service.answer_hours(window_of(q.from), window_of(q.to), out);
-  co_return result<>{};
+  CO_TRY_LET(hour_digests all, co_await service.digests_of(window_of(q.from), window_of(q.to)));
+  limit_hours_to(r.who->topics, all);
+  out.set("Content-Type", "application/json");
+  out.set("Cache-Control", "no-store");
+  out.set("X-Oklog-Coverage", name(all.covered.state));
+  const std::string body = to_json(all);
+  co_return co_await out.send(200, body);
 }
 
 // Long enough for the node to ask all others, and to give up on silent ones.

@@ -93,12 +93,23 @@ bool ends_longer_name(std::string_view text, std::size_t at) {
   return !before.empty() && is_alphanumeric(before.back());
 }
 
+// Whether the word at `at` is a label or a field, as in label.topic. A condition on it does not
+// limit a query to a topic, but may well name one.
+bool follows_scope(std::string_view text, std::size_t at) {
+  const std::string_view before = text.substr(0, at);
+  return before.ends_with("label.") || before.ends_with("text.");
+}
+
+bool begins_condition(std::string_view rest) {
+  rest = trim_left(rest, "\" ");
+  return rest.find_first_of("=!~:<>") == 0 || rest.starts_with("：");
+}
+
 // `rest`: what follows the word "topic". True for =web, ="web" and =web,db, whose names are noted.
 // Any other condition counts as indirect, which errs on the side of hiding a document.
 bool add_topic_condition(std::string_view rest, topic_use& use) {
+  if (!begins_condition(rest)) return false;
   rest = trim_left(rest, "\" ");
-  const bool is_condition = rest.find_first_of("=!~:<>") == 0 || rest.starts_with("：");
-  if (!is_condition) return false;
   const std::string_view value = trim_left(rest.substr(1));
   const auto names = split(trim(value.substr(0, value.find_first_of(" )")), "\""), ',');
   const bool plain = rest.front() == '=' && std::ranges::all_of(names, valid_topic);
@@ -113,8 +124,10 @@ bool add_topic_conditions(std::string_view text, topic_use& use) {
   constexpr std::string_view word = "topic";
   bool limits = false;
   for (std::size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
+    const std::string_view rest = text.substr(at + word.size());
+    use.indirect = use.indirect || (follows_scope(text, at) && begins_condition(rest));
     if (ends_longer_name(text, at)) continue;
-    const bool plain = add_topic_condition(text.substr(at + word.size()), use);
+    const bool plain = add_topic_condition(rest, use);
     limits = limits || (plain && (at == 0 || text[at - 1] == ' '));
   }
   const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };

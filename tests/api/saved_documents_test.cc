@@ -101,8 +101,9 @@ TEST_CASE("saved: the topics of its queries decide who sees it and who may chang
   CHECK(rights_to(has_all, with_parameter("search", "topic=web,db")) == "-w");
   CHECK(rights_to(has_all, with_parameter("search", "topic=web OR error")) == "rr");
   CHECK(rights_to(has_all, with_parameter("off", "where topic=db")) == "-r");
-  for (const char* condition : {"topic=billing", "topic!=billing", "-topic=billing", "topic ~ ^b",
-                                "topic=bill*", "topic:billing", "\"topic\"=billing"}) {
+  for (const char* condition :
+       {"topic=billing", "topic!=billing", "-topic=billing", "topic ~ ^b", "topic=bill*",
+        "topic:billing", "\"topic\"=billing", "label.topic=billing", "text.topic=billing"}) {
     INFO(condition);
     CHECK(rights_to(has_all, with_parameter("search", condition)) == "--");
   }

@@ -97,8 +97,9 @@ class records_service {
   virtual env::awaitable<void> answer_records(query q, http::responder& out) = 0;
   // q.from_given says whether stored records are wanted first.
   virtual env::awaitable<void> follow_records(query q, http::responder& out) = 0;
-  virtual env::awaitable<void> answer_hours(std::uint64_t first, std::uint64_t last,
-                                            http::responder& out) = 0;
+  // Hours since 1970, both included. The answer covers all topics. Error: cancelled.
+  virtual env::awaitable<result<hour_digests>> digests_of(std::uint64_t first,
+                                                          std::uint64_t last) = 0;
 };
 
 // All outlive the router. Without `lists`, list= is refused.

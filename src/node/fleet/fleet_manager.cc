@@ -5,6 +5,7 @@
 #include "node/fleet/agent_views.h"
 #include "node/fleet/fleet_kinds.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/json.h"
 #include "oklog/env/repeat.h"
 #include "oklog/fleet/input_document.h"
 
@@ -14,7 +15,8 @@ namespace {
 constexpr std::size_t places_told = 64;
 constexpr duration gauges_every = std::chrono::seconds(5);
 constexpr duration lost_of_late_for = std::chrono::hours(24);
-constexpr std::uint64_t many_lost = 10;  // or a tenth of all
+constexpr duration withheld_shown_for = std::chrono::minutes(2);  // agents report more often
+constexpr std::uint64_t many_lost = 10;                           // or a tenth of all
 
 constexpr std::array agent_states{api::agent_state::ok, api::agent_state::late,
                                   api::agent_state::lost, api::agent_state::stopped};
@@ -134,6 +136,7 @@ std::vector<std::string> fleet_manager::attention() const {
   for (const std::uint64_t n : now.in_state) all += n;
   const std::uint64_t lost = now.lost_of_late;
   std::vector<std::string> out;
+  if (env_.clock.boot() < withheld_until_) out.push_back(withheld_);
   if (!now.twice.empty()) {
     out.push_back("two agents report as " + now.twice.front() + ", as on a cloned machine" +
                   (now.twice.size() == 1
@@ -194,6 +197,21 @@ api::agent_answer fleet_manager::answer_to(const std::string& id, bool secure) c
   return a;
 }
 
+// An agent chooses its own id and tags, so only its token can limit what it is told.
+void fleet_manager::withhold_other_topics(const access::principal& who, const std::string& id,
+                                          fleet::orders& orders) {
+  if (who.topics.every()) return;
+  std::erase_if(orders.inputs, [&](const fleet::order& o) {
+    const std::string topic = text_in(parse_json(o.input), "topic");
+    if (topic.empty() || who.topics.allows(topic)) return false;
+    withheld_ = "the agent " + id + " does not get the input " + o.name + ", because " + who.name +
+                " may not write its topic " + topic +
+                ": add the topic to that line of the access file, or change the input";
+    withheld_until_ = env_.clock.boot() + withheld_shown_for;
+    return true;
+  });
+}
+
 env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::request& by,
                                                               fleet::agent_report how,
                                                               std::string known, duration wait) {
@@ -205,6 +223,7 @@ env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::reques
   const boot_time until = env_.clock.boot() + wait;
   while (true) {
     fleet::orders orders = maker().make(how.id, how.host, how.tags, has);
+    withhold_other_topics(*by.who, how.id, orders);
     std::string digest = digest_of(orders);
     const boot_time now = env_.clock.boot();
     if (digest != known || now >= until) {

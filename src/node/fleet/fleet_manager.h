@@ -59,6 +59,8 @@ class fleet_manager final : public api::fleet_service {
   // For the current documents.
   const fleet::order_maker& maker();
   api::agent_answer answer_to(const std::string& id, bool secure) const;
+  void withhold_other_topics(const access::principal& who, const std::string& id,
+                             fleet::orders& orders);
   env::awaitable<void> watch_documents();
   env::awaitable<void> update_gauges();
   env::awaitable<result<>> judge_share(document::title of, std::string next);
@@ -75,6 +77,8 @@ class fleet_manager final : public api::fleet_service {
   std::uint64_t made_for_ = 0;
   api::written_documents_ptr made_of_;
   std::optional<fleet::order_maker> maker_;
+  std::string withheld_;  // the warning about the last input that an agent was not given
+  boot_time withheld_until_{};
 };
 
 }  // namespace oklog::node

@@ -258,17 +258,9 @@ env::awaitable<void> client_queries::answer_labels(query q, std::string name,
   (void)co_await out.send(200, body);
 }
 
-env::awaitable<void> client_queries::answer_hours(std::uint64_t first, std::uint64_t last,
-                                                  http::responder& out) {
-  const auto found = co_await hours_.get(first, last);
-  if (!found) {
-    out.abort();
-    co_return;
-  }
-  out.set("Content-Type", "application/json");
-  out.set("Cache-Control", "no-store");
-  out.set("X-Oklog-Coverage", name(found->covered.state));
-  (void)co_await out.send(200, api::to_json(*found));
+env::awaitable<result<api::hour_digests>> client_queries::digests_of(std::uint64_t first,
+                                                                     std::uint64_t last) {
+  return hours_.get(first, last);
 }
 
 // --- streams

@@ -25,8 +25,8 @@ class client_queries final : public api::query_service, public api::records_serv
   env::awaitable<void> answer_stream(query q, api::breadth b, http::responder& out) override;
   env::awaitable<void> answer_records(query q, http::responder& out) override;
   env::awaitable<void> follow_records(query q, http::responder& out) override;
-  env::awaitable<void> answer_hours(std::uint64_t first, std::uint64_t last,
-                                    http::responder& out) override;
+  env::awaitable<result<api::hour_digests>> digests_of(std::uint64_t first,
+                                                       std::uint64_t last) override;
   env::awaitable<void> answer_labels(query q, std::string name, http::responder& out) override;
 
  private:

@@ -1,0 +1,229 @@
+// Walks the table of routes with tokens for one topic, while another topic is marked everywhere.
+#include <map>
+#include <set>
+
+#include "node/bucket_cluster.h"
+#include "node/raw_request.h"
+#include "node/rights.h"
+#include "oklog/api/route_list.h"
+#include "oklog/http/url.h"
+
+namespace oklog::node_test {
+namespace {
+
+// It is in the other topic's name, lines, fields and documents, and in the bucket's address.
+constexpr std::string_view secret_mark = "zzmark";
+constexpr std::uint8_t full_admin = 1, web_reader = 2, web_writer = 3;
+
+struct marked_cluster : bucket_cluster {
+  marked_cluster() : bucket_cluster(2) {
+    const std::string rights = by_token("ops admin *", full_admin) +
+                               by_token("ana read web", web_reader) +
+                               by_token("agents write web", web_writer) + open_line;
+    for (std::size_t i = 0; i < config.size(); ++i) {
+      config[i].access.file = "access";
+      config[i].st.bucket.client.where.prefix = secret_mark;
+      host(i).disk().plant_file("access", rights);
+    }
+    start_cluster();
+    make("PUT /-/keep?topic=zzmark&disk=3d&bucket=30d");
+    make("PUT /documents/search/by-topic", R"({"title":"zzmark","query":"?topic=zzmark"})");
+    make("PUT /documents/search/by-label",
+         R"({"title":"zzmark","query":"?where=label.topic%3Dzzmark"})");
+    make("PUT /documents/board/one",
+         R"({"title":"zzmark","panels":[{"kind":"list","query":"?topic=zzmark"}]})");
+    make("PUT /documents/alert/zzmark",
+         R"({"question":"topic=zzmark","over":"1m","more_than":0,"notify":[]})");
+    make("PUT /documents/input/zzmark",
+         R"({"path":["/var/log/zzmark.log"],"topic":"zzmark","tags":["web"]})");
+    make("POST /agents/zzmark", report_of("zzmark"));
+    world.run_for(std::chrono::seconds(20));
+    for (const std::uint64_t window : {hour() - 40, hour()}) {
+      send_hour(0, window, 3, "zzmark=zzmark shared", "zzmark");
+      send_hour(1, window, 3, "user=ana shared", "web");
+    }
+    REQUIRE(soon([this] { return keys("/hours/").size() == 2; }));
+    make("POST /-/cases/zzmark", "topic=zzmark");
+  }
+
+  static std::string report_of(const std::string& id) {
+    return R"({"id":")" + id + R"(","host":")" + id + R"(","version":"0.4.0","tags":["web"]})";
+  }
+  void make(const std::string& line, const std::string& body = "") {
+    http::header_list headers = bearer(full_admin);
+    headers.push_back({"If-None-Match", "*"});
+    const std::string answer = raw_request(*this, 0, line, headers, body).whole();
+    CAPTURE(line, answer);
+    REQUIRE(status_in(answer) == 200);
+  }
+};
+
+struct route_probe {
+  std::string line;
+  std::string body = {};
+};
+
+// What may stand for the "*" of a path.
+std::vector<std::string> paths_of(std::string_view route) {
+  static const std::map<std::string_view, std::vector<std::string>> endings = {
+      {"/documents/*", {"alert", "transfer", "input", "agent", "keep", "search", "board"}},
+      {"/documents/search/*", {"by-topic", "by-label"}},
+      {"/documents/board/*", {"one"}},
+      {"/agents/*", {"web1"}},
+      {"/store/lists/*", {std::string(64, '0')}}};
+  if (!route.ends_with("*")) return {std::string(route)};
+  const auto known = endings.find(route);
+  std::vector<std::string> paths =
+      known != endings.end() ? known->second
+                             : std::vector<std::string>{"topic/values", "service_name/values"};
+  for (std::string& path : paths) path.insert(0, route.substr(0, route.size() - 1));
+  return paths;
+}
+
+// No probe contains the mark, so an answer that does has revealed it.
+std::vector<std::string> questions_for(const api::route_entry& route) {
+  const std::string all = R"({topic=~".+"})";
+  const std::vector<std::vector<http::parameter>> choices = {
+      {{"from", "7d"}},
+      {{"from", "7d"}, {"q", "shared"}, {"before", "5"}, {"after", "5"}, {"context", "all"}},
+      {{"from", "7d"}, {"format", "json"}, {"labels", "1"}, {"summary", "1"}},
+      {{"from", "7d"}, {"by", "topic"}},
+      {{"from", "7d"}, {"name", "topic"}},
+      {{"from", "7d"}, {"label", "topic"}},
+      {{"from", "7d"}, {"calc", "count"}, {"by", "topic"}},
+      {{"search", "shared"}},
+      {{"topic", "web"}, {"disk", "3d"}},
+      {{"nodes", "1"}},
+      {{"history", "1"}},
+      {{"query", all}},
+      {{"query", all}, {"since", "168h"}},
+      {{"query", "count_over_time(" + all + "[1h])"}},
+      {{"match[]", all}}};
+  const std::vector<std::string_view> names = split(route.parameters, ' ');
+  const auto is_taken = [&](const http::parameter& p) {
+    return std::ranges::count(names, p.name) > 0;
+  };
+  std::vector<std::string> questions{""};
+  for (const auto& choice : choices) {
+    if (std::ranges::all_of(choice, is_taken)) questions.push_back(http::format_query(choice));
+  }
+  return questions;
+}
+
+std::vector<std::string> bodies_for(std::string_view route) {
+  if (route == "/agents/*") return {marked_cluster::report_of("web1")};
+  if (route != "/mcp") return {""};
+  std::vector<std::string> calls;
+  for (const std::string tool :
+       {"search_lines", "count_lines", "find_patterns", "list_fields", "cluster_status"}) {
+    calls.push_back(R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":")" + tool +
+                    R"(","arguments":{}}})");
+  }
+  return calls;
+}
+
+std::vector<route_probe> probes_of(const api::route_entry& route) {
+  using enum http::method;
+  http::method how = get;
+  for (const http::method m : {head, del, put, post, get}) {
+    if (route.methods.has(m)) how = m;
+  }
+  std::vector<route_probe> probes;
+  for (const std::string& path : paths_of(route.path)) {
+    for (const std::string& question : questions_for(route)) {
+      for (const std::string& body : bodies_for(route.path)) {
+        probes.push_back({std::string(http::name(how)) + " " + path + "?" + question, body});
+      }
+    }
+  }
+  return probes;
+}
+
+struct route_findings {
+  std::string revealed;     // the first answer with the mark
+  bool understood = false;  // some probe was a valid request
+};
+
+route_findings probe_route(marked_cluster& c, const api::route_entry& route, std::uint8_t token) {
+  http::header_list headers = bearer(token);
+  headers.push_back({"Content-Type", "application/json"});
+  if (route.path.ends_with("/tail")) {
+    headers.insert(headers.end(), websocket_upgrade.begin(), websocket_upgrade.end());
+  }
+  route_findings found;
+  for (const route_probe& probe : probes_of(route)) {
+    const std::string answer = raw_request(c, 0, probe.line, headers, probe.body).whole();
+    if (found.revealed.empty() && mentions(answer, secret_mark)) {
+      found.revealed = probe.line + "\n" + answer;
+    }
+    found.understood = found.understood || (status_in(answer) != 0 && status_in(answer) != 400);
+  }
+  return found;
+}
+
+}  // namespace
+
+TEST_CASE("access: a token for one topic learns nothing of another on any route", "[node]") {
+  marked_cluster c;
+  std::set<std::string_view> tell_an_admin;
+  for (const api::route_chapter& chapter : api::route_list()) {
+    for (const api::route_entry& route : chapter.routes) {
+      CAPTURE(route.path);
+      // Only admins and nodes may use the others, and both have all topics.
+      if (route.needs == http::scope::admin || route.needs == http::scope::internal) continue;
+      const bool writes = route.needs == http::scope::write;
+      const route_findings found = probe_route(c, route, writes ? web_writer : web_reader);
+      CHECK(found.revealed.empty());
+      if (!found.revealed.empty()) WARN(found.revealed);
+      // If this fails for a new route, teach questions_for() what it needs.
+      const bool needs_list = route.path == "/store/sightings" || route.path == "/store/lists/*";
+      if (route.needs == http::scope::read && !needs_list) CHECK(found.understood);
+      if (!probe_route(c, route, full_admin).revealed.empty()) tell_an_admin.insert(route.path);
+    }
+  }
+  // The probes do find the mark where they may.
+  for (const std::string_view path : {"/store/query",
+                                      "/store/stream",
+                                      "/store/histogram",
+                                      "/store/fields",
+                                      "/store/calc",
+                                      "/store/patterns",
+                                      "/store/labels",
+                                      "/store/records",
+                                      "/store/hours",
+                                      "/mcp",
+                                      "/loki/api/v1/query_range",
+                                      "/loki/api/v1/query",
+                                      "/loki/api/v1/tail",
+                                      "/loki/api/v1/label/*",
+                                      "/loki/api/v1/series",
+                                      "/loki/api/v1/index/volume",
+                                      "/loki/api/v1/detected_fields",
+                                      "/documents/*",
+                                      "/documents/search/*",
+                                      "/documents/board/*",
+                                      "/documents/_reach",
+                                      "/standing",
+                                      "/agents",
+                                      "/agents/*",
+                                      "/-/status",
+                                      "/-/keep",
+                                      "/-/bucket"}) {
+    CAPTURE(path);
+    CHECK(tell_an_admin.contains(path));
+  }
+}
+
+TEST_CASE("access: the status names an input that an agent's token may not write", "[node]") {
+  marked_cluster c;
+  const std::string report = marked_cluster::report_of("web1");
+  const std::string told =
+      raw_request(c, 0, "POST /agents/web1", bearer(web_writer), report).whole();
+  CHECK(status_in(told) == 200);
+  const std::string warning = "the agent web1 does not get the input zzmark";
+  CHECK(mentions(c.get(0, "/-/status"), warning));
+  c.world.run_for(std::chrono::minutes(3));
+  CHECK_FALSE(mentions(c.get(0, "/-/status"), warning));
+}
+
+}  // namespace oklog::node_test
