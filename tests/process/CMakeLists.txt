@@ -38,6 +38,7 @@ set(cost_outputs 30)
 set(cost_pipeline 30)
 set(cost_transfer 30)
 set(cost_package 60)
+set(cost_released 40)
 set(cost_transfer_kill 65)
 
 string(TOLOWER "${CMAKE_BUILD_TYPE}" build)

@@ -14,6 +14,7 @@ import urllib.request
 
 import cluster
 import oklog
+import released
 
 # A message, its metadata, and the text that is stored.
 PUSHED = [
@@ -133,7 +134,7 @@ class Cluster(cluster.ClusterCase):
         self.assertEqual(lines_of(copy, "-bare"), BARE)
 
 
-@unittest.skipUnless(os.environ.get("OKLOG_RELEASED"), "OKLOG_RELEASED is not set")
+@unittest.skipUnless(released.is_older_than("query", "-bare"), "OKLOG_RELEASED does not name a version without -bare")
 class Mixed(cluster.ClusterCase):
     def pair(self, older_verb, newer_verb):
         older = self.member("older", verb=older_verb)

@@ -14,6 +14,7 @@ import unittest
 
 import member
 import oklog
+import released
 import s3_servers
 
 DAYS = range(4, 20)  # ago
@@ -243,7 +244,7 @@ class Flags(oklog.Case):
             self.assertIn(why, done.stderr)
 
 
-@unittest.skipUnless(os.environ.get("OKLOG_RELEASED"), "OKLOG_RELEASED does not name an older version")
+@unittest.skipUnless(released.is_older_than("store", "-bucket"), "OKLOG_RELEASED does not name a version without buckets")
 class Mixed(WithServer):
     def test_uploads_and_rules_wait_for_an_older_node(self):
         self.server.start()

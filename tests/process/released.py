@@ -68,6 +68,18 @@ class Agent:
         self.process.wait()
 
 
+def knows(binary: str, command: str, flag: str) -> bool:
+    """Whether that version's command has the flag."""
+    said = subprocess.run([binary, command, "-h"], capture_output=True, text=True, check=False).stdout
+    return re.search(rf"^  {re.escape(flag)}\b(?![.-])", said, re.M) is not None
+
+
+def is_older_than(command: str, flag: str) -> bool:
+    """Whether OKLOG_RELEASED names a version from before that flag."""
+    older = os.environ.get("OKLOG_RELEASED")
+    return bool(older) and not knows(str(older), command, flag)
+
+
 def settled_lines() -> bytes:
     """Everything that a line may hold: other bytes, none, Windows' ends, and one that is cut into records."""
     odd = [b"", b"tab\tand \x1b[31mred", b"caf\xe9 in latin-1", "café in UTF-8".encode(), b"a NUL \0 within", b"from Windows\r",
@@ -140,7 +152,8 @@ def make_values(where: pathlib.Path, node: oklog.Node) -> None:
     def merged() -> bool:
         return any(has_values(segment) for segment in (where / "store").glob("*.flushed"))
 
-    oklog.until(merged, "a merge that keeps what was counted", 300)
+    if not node.metric("oklog_store_writes_columns"):  # columns are counted directly
+        oklog.until(merged, "a merge that keeps what was counted", 300)
 
 
 def make_cluster(where: pathlib.Path, node: oklog.Node) -> None:

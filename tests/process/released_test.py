@@ -8,6 +8,8 @@ import unittest
 
 import oklog
 import released
+import released_archive
+import s3_servers
 
 
 def records(answer):
@@ -103,6 +105,45 @@ class GoesOn(Case):
                     released.append(where / name, released.numbered(name, end, end + 1))
             self.assertRegex(released.do(where, node, "agents", "inputs"), r"app +web +1 of 1")
             agent.kill()
+        self.each(check)
+
+
+class Archive(Case):
+    """Columns, rules, erasures, a case and a bucket, of the versions that had them."""
+
+    def each(self, check):
+        """`check` is given the data, the node on a copy of it, and its S3 server."""
+        versions = sorted(released.RELEASED.glob("*/" + released_archive.ARCHIVE))
+        self.assertTrue(versions)
+        for data in versions:
+            with self.subTest(data.parent.name):
+                where = pathlib.Path(self.where) / data.parent.name
+                shutil.copytree(data, where)
+                server = s3_servers.S3rver(str(where / "s3"))
+                self.addCleanup(server.stop)
+                released_archive.fill_bucket(server.start(), data)
+                node = released_archive.node_at(where, server)
+                self.addCleanup(node.kill)
+                check(data, node.start(), server)
+
+    def test_all_of_it_holds_and_the_upgrade_deletes_nothing(self):
+        def check(data, node, server):
+            where = pathlib.Path(node.where)
+            facts = json.loads((data / released_archive.FACTS).read_text(encoding="ascii"))
+            answer = records(released.answer_of(data))
+            self.assertEqual({topic for _, _, topic, _, _ in answer}, {"web", "db", "audit"})
+            objects = server.keys("/hours/")
+            asked = (*released.EVERYTHING, "-to", facts["until"])
+            for _ in ("as it was", "after a restart"):
+                oklog.until(lambda: node.query(*asked).returncode == 0, "a listing of the bucket")
+                self.assertEqual(records(node.lines(*asked)), answer)
+                self.assertEqual(released_archive.facts(where, node, facts["until"]), facts)
+                self.assertEqual(node.stop(), 0)
+                node.start()
+            self.assertLessEqual(set(objects), set(server.keys("/hours/")))
+            self.assertEqual((where / "store/oklog.json").read_bytes(), (data / "store/oklog.json").read_bytes())
+            without_node = oklog.run("query", "-files", "s3://logs/prod", *server.flags(), *asked, env=server.env())
+            self.assertEqual(records(without_node.stdout), [r for r in answer if r[2] != "audit"], without_node.stderr)
         self.each(check)
 
 

@@ -8,7 +8,9 @@ If the older version knows no labels, they come into force once the last node is
 binary is refused its former directory, and gets nothing where it joins with an empty one. A version that knows them keeps them,
 and the cluster's alerts, through every mixture of versions, and can be put back, also after -store.columns off.
 
-At the end one node is started with -store.columns on. Columns come into force on all, and the older binary is kept out.
+If it knows no columns, one node is started with -store.columns on at the end. Columns come into force on all, and the older
+binary is kept out. A version that knows them also knows rules of retention, erasures and cases: those that either version makes
+hold on every node, in every mixture, and the upgrade leaves the format of the directories as it was.
 """
 import argparse
 import collections
@@ -23,12 +25,14 @@ import unittest
 import member
 import numbered
 import oklog
+import released
 
 NODES = 3
 MIXED = 8.0    # seconds that each mixture of versions runs
 IN_VAIN = 5.0  # that an older store waits to be admitted
 LABELS = 2     # the format of a directory that may hold labels
 COLUMNS = 3    # and of one that may hold columns
+ERASURES = 5   # and of one that may hold erasures and cases
 FORWARDED = 500
 STRUCTURED = 3000
 
@@ -39,20 +43,26 @@ class Upgrade(member.Case):
     released: str = ""
     seed: int = 0
     labels = False  # whether the older version knows them
+    columns = False  # and these
 
     def setUp(self) -> None:
         super().setUp()
         self.alerts: list = []
+        self.topics: list = []  # each has a rule, an erasure and a case
 
     def runTest(self) -> None:
         self.addCleanup(setattr, oklog.Node, "binary", oklog.Node.binary)
         newer, oklog.Node.binary = oklog.Node.binary, self.released
-        self.labels = b"  -label " in subprocess.run([self.released, "forward", "-h"], capture_output=True, check=False).stdout
+        self.labels = released.knows(self.released, "forward", "-label")
+        self.columns = released.knows(self.released, "store", "-store.columns")
         nodes = self.group(*["ingeststore"] * NODES)
         if self.labels:
-            oklog.until(lambda: self.formats(nodes) == {LABELS}, "labels to come into force")
+            oklog.until(lambda: min(self.formats(nodes)) >= LABELS, "labels to come into force")
             self.add_alert(self.released, "older", nodes[-1])
         account = numbered.Account()
+        if self.columns:
+            self.keep_and_erase(self.released, "older", nodes[-1], nodes, account)
+        expected_formats = {ERASURES if self.columns else LABELS}
         producers = [numbered.Producer(f"p{i}", nodes, account, self.seed) for i in range(2)]
         askers = [numbered.Asker(f"q{i}", nodes, account, self.seed) for i in range(2)]
         with numbered.at_work(producers + askers):
@@ -65,10 +75,12 @@ class Upgrade(member.Case):
                     self.add_alert(newer, f"step-{number}", node)
                 elif number < NODES:
                     self.waits_for_others(nodes, number)
+                if self.columns:
+                    self.keep_and_erase(newer, f"step-{number}", node, nodes, account)
                 time.sleep(MIXED)
                 for worker in producers + askers:
                     worker.check()
-            oklog.until(lambda: self.formats(nodes) == {LABELS}, "labels to come into force")
+            oklog.until(lambda: self.formats(nodes) == expected_formats, "labels to come into force")
             print("labels are in force on all nodes", flush=True)
             if not self.labels:
                 self.join_in_vain(nodes)
@@ -81,15 +93,17 @@ class Upgrade(member.Case):
             self.keeps_the_rest(nodes, newer)
             self.choose_columns(nodes[0], "off")
             self.send_structured(nodes, account, "off")
-            self.assertEqual(self.formats(nodes), {LABELS})
+            self.assertEqual(self.formats(nodes), expected_formats)
             self.replace(nodes[0], self.released)
             print("the older binary goes on with what the newer one has written", flush=True)
             self.settle(nodes, account)
+            self.all_keep_and_erase(nodes)
             self.replace(nodes[0], newer)
             self.keeps_the_rest(nodes, newer)
         else:
             self.refuse_released(nodes[0])
-        self.begin_columns(nodes, account)
+        if not self.columns:
+            self.begin_columns(nodes, account)
         self.settle(nodes, account)
         print(f"nothing is lost, doubled or altered: {account.acknowledged_lines()} lines at the end")
 
@@ -148,6 +162,34 @@ class Upgrade(member.Case):
                               capture_output=True, timeout=oklog.PATIENCE, env=oklog.environment(), check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.alerts.append(name)
+
+    def do(self, binary: str, node: member.Member, *words: str, stdin: str = "") -> str:
+        done = subprocess.run([binary, *words], input=stdin, capture_output=True, text=True, timeout=oklog.PATIENCE,
+                              env=oklog.environment({"OKLOG_STORE": node.api}), check=False)
+        self.assertEqual(done.returncode, 0, f"{words} at {node.api}: {done.stderr}")
+        return done.stdout
+
+    def keep_and_erase(self, binary: str, topic: str, node: member.Member, nodes: list, account: numbered.Account) -> None:
+        """A new topic gets a rule and one line, which goes into a case and is then erased."""
+        account.sending(account.open([b"user=ana paid"]))  # answers may have it for a moment
+        self.do(binary, node, "forward", "-topic", topic, "tcp://" + node.durable, stdin="user=ana paid\n")
+        oklog.until(lambda: json.loads(node.get("/-/keep")[2])["in_force"], "rules to take effect")
+        self.do(binary, node, "keep", topic, "-disk", "90d")
+        self.do(binary, node, "case", "add", topic, "-topic", topic, "-where", "user=ana")
+        self.do(binary, node, "erase", "-yes", "-topic", topic, "-where", "user=ana")
+        self.topics.append(topic)
+        self.all_keep_and_erase(nodes)
+
+    def all_keep_and_erase(self, nodes: list) -> None:
+        def has_rules(node: member.Member) -> bool:
+            return {t["topic"] for t in json.loads(node.get("/-/keep")[2])["topics"] if t.get("rule")} == set(self.topics)
+
+        for node in nodes:
+            oklog.until(lambda n=node: has_rules(n), f"all rules at {node.api}")
+            self.assertEqual(len(json.loads(node.get("/-/erase")[2])["erasures"]), len(self.topics), node.api)
+            for topic in self.topics:
+                self.assertEqual(node.query("-topic", topic).stdout, b"", node.api)
+                self.assertEqual(self.do(node.binary, node, "query", "-case", topic), "user=ana paid\n")
 
     def keeps_the_rest(self, nodes: list, binary: str) -> None:
         """Each node finds lines by their labels, and has all alerts."""
