@@ -672,6 +672,7 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   order.starts = rule.starts;
   const duration quiet = now - f.grown;
   order.bytes = f.bytes;
+  order.empty_copy = f.bytes == 0 && f.state->offset == 0 && has_rotated_name(*f.state);
   order.quiet = quiet >= record_wait;
   order.last = quiet >= (f.gone ? gone_wait : f.rotated() ? quiet_wait : written_wait);
   order.last_unless_written = !f.gone && quiet >= quiet_wait;

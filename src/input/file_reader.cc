@@ -87,6 +87,9 @@ class reader {
       const auto named = fs_.facts_of(state_.place);
       out_.named = named && named->inode == out_.facts.inode;
     }
+    if (order_.empty_copy && out_.named && out_.facts.bytes > 0) {
+      return stop(outcome::replaced, "it may have been overwritten");
+    }
     TRY(find_text());
     TRY(find_place(fresh));
     std::size_t size = order_.bytes_max;

@@ -35,6 +35,7 @@ struct read_order {
   bool quiet = false;                // see cut_rules; both apply only if the size is still `bytes`
   bool last = false;
   bool last_unless_written = false;  // `last`, if nobody has it open for writing
+  bool empty_copy = false;           // it was rotated and empty: a survey must judge any text
   std::uint64_t bytes = 0;
   std::size_t bytes_max = sink::add_bytes_max;
   std::uint64_t now = 0;     // unix ms
@@ -55,7 +56,7 @@ struct file_reading {
   enum class outcome {
     read,      // perhaps nothing, if no line was complete
     missing,   // there is no such file
-    replaced,  // it has another inode
+    replaced,  // it has another inode, or may be another file
     changed,   // it holds another text, or less than was read
     no_text,   // nothing that we can read: `why` says what it is
     failed,

@@ -52,10 +52,12 @@ bool extends(const std::string& path, const std::string& known) {
 //
 //   known file      file on disk                                   verdict    what is read
 //   --------------  ---------------------------------------------  ---------  -----------------
-//   has its inode   same name, or another name and the same text   same       the rest
+//   has its inode   same live name, or the same text               same       the rest
+//   has its inode   rotated and changed; none of it was read yet   same       all, if it is no copy
 //   any             packed, and written in the last 10 s           waits      nothing yet
 //   any             renamed during the survey                      waits      nothing yet
 //   gone            rotated name, and the text agrees              successor  the rest
+//   gone, rotated   packed, with all the text that was read        successor  the rest
 //   gone            replaces it, with all the text that was read   successor  the rest
 //   still there     settled copy, all of whose text was read       copy       only what is added
 //   still there     any other copy                                 waits      nothing yet
@@ -122,7 +124,8 @@ class survey_run {
     out_.files.push_back(std::move(s));
   }
 
-  // By its inode. Under another name it must hold the same text, since inodes are given out again.
+  // By its inode. Inodes are given out again, so the text must agree too, unless the file still has
+  // its live name: then the reader checks that.
   bool take_known(found_file& f) {
     if (!taken_.insert(key_of(f.facts)).second) return true;  // another name of one that we have
     const auto [first, last] = by_inode_.equal_range(key_of(f.facts));
@@ -135,12 +138,43 @@ class survey_run {
         const bool moved = k.state->place != f.place;
         const bool unread = k.state->offset == 0 && renamed_unread(f, k);
         if ((moved || several) && !unread && !holds_all(f, *k.state)) continue;
-        present_.emplace(at->second, f.place);
-        add(verdict::same, std::move(f), k.id);
+        if (!moved && !several && was_overwritten(f, k)) continue;
+        if (!read && !unread && may_be_copy(f)) {
+          unproven_.emplace(f.place, at->second);
+          return false;
+        }
+        take_same(std::move(f), at->second);
         return true;
       }
     }
     return false;
+  }
+
+  void take_same(found_file f, std::size_t number) {
+    present_.emplace(number, f.place);
+    add(verdict::same, std::move(f), order_.known[number].id);
+  }
+
+  // Name and inode can both recur: app.log.1 moves on and is deleted, and the next app.log.1 gets
+  // its inode. Only the head is compared, since a power cut may have taken the end.
+  bool was_overwritten(const found_file& f, const known_file& k) {
+    const file_state& known = *k.state;
+    if (known.offset == 0 || (!known.complete && !has_rotated_name(known))) return false;
+    if (k.bytes == f.facts.bytes && k.modified == f.facts.modified) return false;
+    if (static_cast<std::int64_t>(known.modified) == unix_ms(f.facts.modified)) return false;
+    const auto text = open(f);
+    return text && !head_fits(*text, known);
+  }
+
+  static bool head_fits(file_text& text, const file_state& known) {
+    std::string buffer;
+    const auto head = text.load(0, known.head.bytes, buffer);
+    return head && known.head.fits(*head);
+  }
+
+  static bool may_be_copy(const found_file& f) {
+    const grep::rotated_name name = grep::read_rotated_name(f.place);
+    return f.facts.bytes > 0 && !name.doubtful && name.set != f.place;
   }
 
   // It was renamed since it was found: what we read under its name was another file.
@@ -160,11 +194,8 @@ class survey_run {
     if (known.offset == 0) return f.place == known.place || extends(f.place, known.place);
     const auto text = open(f);
     if (!text) return false;
-    if (known.complete) {  // to unpack all of it at each rotation would take long
-      std::string buffer;
-      const auto head = text->load(0, known.head.bytes, buffer);
-      return head && known.head.fits(*head);
-    }
+    // To unpack all of it at each rotation would take long.
+    if (known.complete) return head_fits(*text, known);
     return compare_text(*text, known).is == text_likeness::degree::whole;
   }
 
@@ -283,6 +314,10 @@ class survey_run {
       out_.files.push_back(std::move(*found));
       return;
     }
+    if (const auto known = unproven_.find(f.place); known != unproven_.end()) {
+      take_same(std::move(f), known->second);
+      return;
+    }
     surveyed fresh;
     fresh.source = live_name(f);
     if (const auto beside = beside_.find(f.path); beside != beside_.end()) {
@@ -357,7 +392,10 @@ class survey_run {
     if (k.state->offset == 0 || says_too_little(f, *k.state)) return std::nullopt;
     const text_likeness like = compare_text(*text, *k.state);
     if (like.is == text_likeness::degree::other) return std::nullopt;
-    if (!longer && !replaces(f, *k.state, like)) return std::nullopt;
+    // It may have been renamed again before it was packed, or afterwards.
+    const bool was_packed =
+        like.is == text_likeness::degree::whole && text->packed() && has_rotated_name(*k.state);
+    if (!longer && !was_packed && !replaces(f, *k.state, like)) return std::nullopt;
     inherited_.insert(number);
     return successor_of(f, *text, k, like);
   }
@@ -472,6 +510,8 @@ class survey_run {
   std::multimap<std::string, std::size_t> by_set_;  // places in order_.known
   std::multimap<inode_key, std::size_t> by_inode_;
   std::map<std::size_t, std::string> present_;  // with the place where it is now
+  // By place: unread known files whose inode is there. They have no text to prove who they are.
+  std::map<std::string, std::size_t> unproven_;
   std::set<std::size_t> inherited_;
   std::set<inode_key> taken_;
   std::map<std::string, std::vector<env::dir_entry>> entries_;  // by directory
@@ -483,6 +523,10 @@ class survey_run {
 };
 
 }  // namespace
+
+bool has_rotated_name(const file_state& state) {
+  return state.place != state.source && grep::read_rotated_name(state.place).set != state.place;
+}
 
 survey_result survey_files(env::filesystem& fs, const survey_order& order,
                            const directory_watch& watch) {

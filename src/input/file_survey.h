@@ -25,6 +25,10 @@ struct known_file {
   wall_time modified{};
 };
 
+// Whether the file has a name that rotation gave it. Other files take such names, and even such
+// inodes, all the time, and their text is rarely new: only a survey can tell what they hold.
+bool has_rotated_name(const file_state& state);
+
 // What earlier surveys have shown of a pattern's files.
 struct pattern_look {
   // Unix ms. An unknown rotated file that was last written before this has nothing for us.

@@ -205,15 +205,18 @@ followed_file* file_table::find(std::string_view id) {
   return at == files_.end() ? nullptr : &at->second;
 }
 
+void file_table::free_place(const followed_file& f) {
+  const auto at = ids_.find(f.state->place);
+  if (at != ids_.end() && at->second == f.id) ids_.erase(at);
+}
+
 void file_table::place(followed_file& f, const found_file& found, boot_time now) {
   const bool moved = f.state->place != found.place;
   const bool changed = f.bytes != found.facts.bytes || f.modified != found.facts.modified;
   const bool resumed = !f.active || f.gone;
   if (moved) {
     f.tried = 0;  // its last line may be final now
-    if (const auto at = ids_.find(f.state->place); at != ids_.end() && at->second == f.id) {
-      ids_.erase(at);
-    }
+    free_place(f);
     file_state s = *f.state;
     s.place = found.place;
     f.state = std::make_shared<const file_state>(std::move(s));
@@ -278,9 +281,7 @@ void file_table::missing(const std::string& id, boot_time now) {
   f->gone = now;
   f->tried = 0;
   if (f->other) f->forget_other_text();
-  if (const auto at = ids_.find(f->state->place); at != ids_.end() && at->second == id) {
-    ids_.erase(at);
-  }
+  free_place(*f);
   // What is open can still be read to its end.
   f->news = f->opened != nullptr;
   wake(*f);
@@ -306,7 +307,7 @@ void file_table::all_changed() {
   for (auto& [id, f] : files_) changed(f);
 }
 
-followed_file& file_table::split(followed_file& f, const std::string& new_id, boot_time now) {
+void file_table::add_truncated(const followed_file& f, const std::string& new_id, boot_time now) {
   file_state fresh;
   fresh.place = f.state->place;
   fresh.source = f.state->source;
@@ -325,6 +326,13 @@ followed_file& file_table::split(followed_file& f, const std::string& new_id, bo
   next.read_to = f.read_to;
   next.news = true;
   ids_[next.state->place] = next.id;
+  wake(next);
+}
+
+void file_table::split(followed_file& f, const std::string& new_id, boot_time now) {
+  free_place(f);
+  // If it is gone, a survey has judged the new text already.
+  if (!f.gone && !has_rotated_name(*f.state)) add_truncated(f, new_id, now);
   file_state left = *f.state;
   left.device = 0;  // its inode is that of the other one
   left.inode = 0;
@@ -335,8 +343,6 @@ followed_file& file_table::split(followed_file& f, const std::string& new_id, bo
   f.opened.reset();
   f.forget_other_text();
   wake(f);
-  wake(next);
-  return next;
 }
 
 }  // namespace oklog::input

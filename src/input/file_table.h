@@ -156,12 +156,15 @@ class file_table {
   void changed(followed_file& f);
   void all_changed();
 
-  // The file was truncated: its inode continues as a new file, which is returned. The old text may
-  // turn up elsewhere.
-  followed_file& split(followed_file& f, const std::string& new_id, boot_time now);
+  // The file's inode holds another text; the old one may turn up elsewhere. A live file was
+  // truncated, and continues as a new file. Of any other, a survey must judge the new text: it may
+  // be a copy of lines that were read.
+  void split(followed_file& f, const std::string& new_id, boot_time now);
 
  private:
   void place(followed_file& f, const found_file& found, boot_time now);
+  void add_truncated(const followed_file& f, const std::string& new_id, boot_time now);
+  void free_place(const followed_file& f);
   void index(followed_file& f);
   void remove_from_index(followed_file& f);
   void add_relatives(const std::string& path, file_set& to);

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "input/memory_sink.h"
+#include "input/packed.h"
 #include "oklog/input/files.h"
 #include "oklog/sim/world.h"
 
@@ -51,6 +52,10 @@ class machine {
   }
   void truncate(const std::string& path) { REQUIRE((*disk().open_append(path))->truncate(0)); }
   void copy(const std::string& from, const std::string& to) { write(to, *disk().contents(from)); }
+  void copy_and_truncate(const std::string& from, const std::string& to) {
+    copy(from, to);
+    truncate(from);
+  }
 
   sim::disk& disk() { return host_.disk(); }
   memory_sink& kept() { return kept_; }
@@ -72,25 +77,6 @@ class machine {
   std::unique_ptr<file_input> input_;
   std::unique_ptr<env::task_group> tasks_;
 };
-
-// gzip's format, with the text as it is.
-std::string packed(std::string_view text) {
-  std::uint32_t crc = 0xffffffff;
-  for (const char c : text) {
-    crc ^= static_cast<unsigned char>(c);
-    for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1) ^ ((crc & 1) != 0 ? 0xedb88320 : 0);
-  }
-  std::string out("\x1f\x8b\x08\0\0\0\0\0\0\xff\x01", 11);
-  const auto put = [&out](std::uint64_t n, int bytes) {
-    for (int i = 0; i < bytes; ++i) out += static_cast<char>((n >> (8 * i)) & 0xff);
-  };
-  put(text.size(), 2);
-  put(~text.size(), 2);
-  out += text;
-  put(~crc, 4);
-  put(text.size(), 4);
-  return out;
-}
 
 const file_rule all_logs{{"/var/log/**/*.log*"}};
 const file_rule live_logs{{"/var/log/**/*.log"}};
@@ -283,6 +269,63 @@ TEST_CASE("files: copied and truncated, the rest is read of the copy, and nothin
   m.start();
   m.pass(3min);
   CHECK(m.read_sorted() == strings{"1", "2", "3", "4"});
+}
+
+TEST_CASE("K4: a copy with the name and the inode of an earlier one is not read twice", "[input]") {
+  const file_rule rule = GENERATE(all_logs, live_logs);
+  const bool packed_long_ago = GENERATE(false, true);
+  machine m({rule}, "1\n");
+  m.write("/var/log/a.log", "2\n");
+  m.copy_and_truncate("/var/log/a.log", "/var/log/a.log.1");
+  m.write("/var/log/a.log", "3\n");
+  m.pass(3min);
+  REQUIRE(m.read_sorted() == strings{"1", "2", "3"});
+  m.stop();
+  m.disk().plant_file("/var/log/a.log.2.gz", packed("1\n2\n"));
+  m.truncate("/var/log/a.log.1");  // as if it were deleted, and the next copy got its inode
+  if (packed_long_ago) m.pass(1min);
+  m.write("/var/log/a.log", "4\n");
+  m.copy_and_truncate("/var/log/a.log", "/var/log/a.log.1");
+  m.start();
+  m.pass(3min);
+  CHECK(m.read_sorted() == strings{"1", "2", "3", "4"});
+}
+
+TEST_CASE("K4: a copy that overwrites the previous one is not read twice", "[input]") {
+  const std::string copy = GENERATE("/var/log/a.log.1", "/var/log/a.log.old");
+  const bool first_is_empty = GENERATE(false, true);
+  const bool same_head = GENERATE(false, true);
+  const strings banner(same_head ? 1 : 0, std::string(2000, '#'));
+  machine m({all_logs}, "");
+  strings all;
+  for (int round = 0; round < 3; ++round) {
+    strings lines = banner;
+    lines.push_back("read before the copy " + std::to_string(round));
+    lines.push_back("only in the copy " + std::to_string(round));
+    if (round == 0 && first_is_empty) lines.clear();
+    for (const std::string& line : lines) {
+      m.pass(2s);
+      m.write("/var/log/a.log", line + "\n");
+      all.push_back(line);
+    }
+    if (round > 0) m.truncate(copy);
+    m.copy_and_truncate("/var/log/a.log", copy);
+    m.pass(3min);
+  }
+  CHECK(m.read() == all);
+}
+
+TEST_CASE("K4: a packed file with the name and the inode of an earlier one is read", "[input]") {
+  machine m({all_logs});
+  m.write("/var/log/a.log.1.gz", packed("1\n"));
+  m.start();
+  m.pass(1min);
+  m.stop();
+  m.truncate("/var/log/a.log.1.gz");
+  m.write("/var/log/a.log.1.gz", packed("2\n"));
+  m.start();
+  m.pass(1min);
+  CHECK(m.read() == strings{"1", "2"});
 }
 
 TEST_CASE("files: what was written between a truncation and a rename is read", "[input]") {

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "input/memory_sink.h"
+#include "input/packed.h"
 #include "input/told_disk.h"
 #include "oklog/input/files.h"
 #include "oklog/sim/world.h"
@@ -17,12 +18,13 @@ using namespace std::chrono_literals;
 
 class rotation_history {
  public:
-  // `told`: somebody tells of changes.
-  rotation_history(std::uint64_t seed, bool told)
+  // `told`: somebody tells of changes. `hasty`: files rotate faster than copies settle.
+  rotation_history(std::uint64_t seed, bool told, bool hasty)
       : world_(seed),
         host_(world_.add_host("web1")),
         told_disk_(host_),
         told_(told),
+        hasty_(hasty),
         random_(world_.random().fork()) {
     rule_.paths = {"/var/log/*.log*"};
     for (const log& l : logs_) told_disk_.set_writer(l.path, true);
@@ -34,22 +36,29 @@ class rotation_history {
     start();
     for (int i = 0; i < steps; ++i) {
       step();
-      world_.run_for(random_.chance(1, 4) ? duration(random_.below(90) * 1s)
-                                          : duration(random_.below(3000) * 1ms));
+      world_.run_for(pause());
     }
     if (!alive_) start();
-    world_.run_for(10min);
+    world_.run_for(3min);
     end_agent();
     check();
   }
 
  private:
+  static constexpr int generations = 30;
+
   struct log {
     std::string path;
     std::string partial;  // a line without its line feed
   };
 
   sim::disk& disk() { return host_.disk(); }
+
+  duration pause() {
+    if (hasty_) return random_.below(500) * 1ms;
+    if (random_.chance(1, 4)) return random_.below(90) * 1s;
+    return random_.below(3000) * 1ms;
+  }
 
   void start() {
     if (!host_.alive()) host_.start();
@@ -74,10 +83,13 @@ class rotation_history {
   void step() {
     const std::size_t which = random_.below(logs_.size());
     log& l = logs_[which];
-    switch (random_.below(12)) {
+    switch (random_.below(14)) {
       case 0:
         return rename(l);
+      case 5:
+        return pack_oldest(l);
       case 1:
+      case 6:
         return copy_and_truncate(l);
       case 2:
         return remove_oldest(l);
@@ -112,7 +124,7 @@ class rotation_history {
     std::string text = std::move(l.partial);
     const std::string before = text;
     l.partial.clear();
-    const std::size_t lines = random_.below(random_.chance(1, 8) ? 3000 : 6);
+    const std::size_t lines = random_.below(random_.chance(1, 8) ? (hasty_ ? 200 : 3000) : 6);
     for (std::size_t i = 0; i < lines; ++i) {
       text += l.path + " line " + std::to_string(++written_[l.path]) + "\n";
     }
@@ -133,11 +145,27 @@ class rotation_history {
   }
 
   void shift(const log& l) {
-    for (int n = 8; n > 0; --n) {
-      const std::string from = l.path + "." + std::to_string(n);
-      if (disk().contents(from)) {
-        REQUIRE(disk().rename(from, l.path + "." + std::to_string(n + 1)));
+    for (int n = generations; n > 0; --n) {
+      for (const std::string ending : {"", ".gz"}) {
+        const std::string from = numbered(l, n) + ending;
+        if (disk().facts_of(from)) REQUIRE(disk().rename(from, numbered(l, n + 1) + ending));
       }
+    }
+  }
+
+  static std::string numbered(const log& l, int n) { return l.path + "." + std::to_string(n); }
+
+  // This frees an inode for the next file.
+  void pack_oldest(const log& l) {
+    for (int n = generations; n > 0; --n) {
+      const std::string path = numbered(l, n);
+      const auto text = disk().contents(path);
+      if (!text) continue;
+      trace("pack " + path);
+      append(path + ".gz", packed(*text));
+      REQUIRE(disk().remove(path));
+      REQUIRE(disk().sync_dir("/var/log"));
+      return;
     }
   }
 
@@ -168,7 +196,7 @@ class rotation_history {
   // Only what was read long ago, as people's settings have it.
   void remove_oldest(const log& l) {
     const std::string path = l.path + ".9";
-    if (!alive_ || !disk().contents(path)) return;
+    if (hasty_ || !alive_ || !disk().contents(path)) return;
     world_.run_for(5min);
     trace("remove " + path);
     if (disk().contents(path)) REQUIRE(disk().remove(path));
@@ -208,6 +236,7 @@ class rotation_history {
   sim::host& host_;
   told_disk told_disk_;
   bool told_;
+  bool hasty_;
   prng random_;
   file_rule rule_;
   std::vector<log> logs_{{"/var/log/a.log", {}}, {"/var/log/b.log", {}}};
@@ -230,7 +259,7 @@ TEST_CASE("K4: whatever is rotated, killed and cut, each line of a file is read 
   const std::uint64_t first = number_from("OKLOG_SEED", 1);
   const std::uint64_t count = number_from("OKLOG_SEEDS", 20);
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
-    rotation_history(seed, seed % 2 == 0).run(60);
+    rotation_history(seed, seed % 2 == 0, seed % 4 < 2).run(60);
   }
 }
 
