@@ -103,6 +103,30 @@ const file_rule told_logs{{"/var/log/**/*.log"}};
 
 }  // namespace
 
+TEST_CASE("K4: a truncation that a survey sees before the reader adds the file once", "[input]") {
+  told_machine m({told_logs});
+  const auto rewrite = [&m](std::string_view text) {
+    REQUIRE((*m.disk().open_append("/var/log/a.log"))->truncate(0));
+    m.write("/var/log/a.log", text);
+  };
+  m.write("/var/log/a.log", "1\n");
+  m.start();
+  m.pass(2s);
+  rewrite("2\n");
+  m.pass(2s);
+  // Two saved positions now name its inode, so that surveys compare its text.
+  m.stop();
+  m.start();
+  m.pass(2s);
+  m.write("/var/log/a.log", "3\n");
+  m.pass(1s);
+  m.write("/var/log/a.log.1", "brings on a survey\n");
+  rewrite("4\n");
+  m.pass(1min);
+  const strings all = m.read();
+  CHECK(std::count(all.begin(), all.end(), "4") == 1);
+}
+
 TEST_CASE("files: those in which nothing happens are not looked at", "[input]") {
   told_machine m({told_logs});
   constexpr int count = 1500;
