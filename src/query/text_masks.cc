@@ -8,11 +8,11 @@
 
 #include "oklog/query/matcher.h"
 #include "query/regexes.h"
+#include "query/text_secrets.h"
 
 namespace oklog {
 namespace {
 
-constexpr std::string_view masked = "***";
 constexpr char escape = '\x1b';
 
 // The most groups of one pattern that are masked.
@@ -58,20 +58,18 @@ class mask {
                      count);
   }
 
-  // False if nothing matches; `out` must then be ignored.
-  bool apply(std::string_view text, std::string& out) const {
+  // What to hide: ascending, and without overlaps.
+  std::vector<secret> secrets_in(std::string_view text) const {
+    std::vector<secret> secrets;
     re2::StringPiece found[groups_max + 1];
-    if (!finds(text, 0, nullptr, 0)) return false;
-    out.clear();
-    std::size_t copied = 0;
+    if (!finds(text, 0, nullptr, 0)) return secrets;
     for (std::size_t from = 0; from <= text.size();) {
       if (!finds(text, from, found, groups_ + 1)) break;
       const std::size_t end = place(text, found[0]) + found[0].size();
-      copied = hide(text, found, copied, out);
+      add_match(text, found, secrets);
       from = found[0].empty() ? end + 1 : end;
     }
-    out.append(text.substr(copied));
-    return true;
+    return secrets;
   }
 
  private:
@@ -84,9 +82,8 @@ class mask {
     return static_cast<std::size_t>(part.data() - text.data());
   }
 
-  // Appends the text from `copied` to the end of the masked part, and returns that position.
-  std::size_t hide(std::string_view text, const re2::StringPiece* found, std::size_t copied,
-                   std::string& out) const {
+  void add_match(std::string_view text, const re2::StringPiece* found,
+                 std::vector<secret>& to) const {
     std::array<re2::StringPiece, groups_max> parts;
     const auto end = std::copy_if(found + 1, found + 1 + groups_, parts.begin(),
                                   [](const re2::StringPiece& p) { return p.data() != nullptr; });
@@ -94,17 +91,14 @@ class mask {
     std::sort(parts.begin(), end, [](const re2::StringPiece& x, const re2::StringPiece& y) {
       return std::pair(x.data(), y.size()) < std::pair(y.data(), x.size());
     });
-    if (end == parts.begin()) return hide_part(text, found[0], copied, out);
-    for (auto p = parts.begin(); p != end; ++p) copied = hide_part(text, *p, copied, out);
-    return copied;
+    if (end == parts.begin()) add_part(text, found[0], to);
+    for (auto p = parts.begin(); p != end; ++p) add_part(text, *p, to);
   }
-  static std::size_t hide_part(std::string_view text, const re2::StringPiece& part,
-                               std::size_t copied, std::string& out) {
+  static void add_part(std::string_view text, const re2::StringPiece& part,
+                       std::vector<secret>& to) {
     const std::size_t at = place(text, part);
-    if (part.empty() || at < copied) return copied;  // inside one that is already masked
-    // Never make a line longer: it has already been checked against the limits.
-    out.append(text.substr(copied, at - copied)).append(masked.substr(0, part.size()));
-    return at + part.size();
+    const bool hidden = !to.empty() && at < to.back().end;
+    if (!part.empty() && !hidden) to.push_back({at, at + part.size()});
   }
 
   re2::RE2 re_;
@@ -133,7 +127,10 @@ class masking_filter final : public text_filter {
       text = room;
     }
     for (const auto& m : masks_) {
-      if (!m->apply(text, other)) continue;
+      const std::vector<secret> secrets = m->secrets_in(text);
+      if (secrets.empty()) continue;
+      other.clear();
+      hide_secrets(text, secrets, other);
       room.swap(other);
       text = room;
     }

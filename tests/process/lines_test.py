@@ -3,6 +3,7 @@ import gzip
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import threading
@@ -112,6 +113,16 @@ class Masks(oklog.Case):
         flags = ("-mask", self.CARD, "-strip-color", "-spool", spool)
         n.forward(pathlib.Path(file).read_bytes(), *flags)
         self.assertEqual(n.lines(), b"paid *** ok\nred\n")
+
+    def test_the_masks_of_the_manual_spare_times_and_other_fields(self):
+        manual = (TOP / "docs/inputs.md").read_text()
+        example = next(line for line in manual.splitlines() if line.startswith("oklog ingeststore -strip-color"))
+        n = self.node(*oklog.QUICK, *shlex.split(example)[2:]).start()
+        times = b'{"status":502,"ms":1797811474123,"us":1797811474123456,"day":"20261220101010","at":"10:10:10.423456789"}\n'
+        cards = b'{"status":502,"card":4111111111111111,"token":null,"msg":"3782 822463 10005 or 5500-0000-0000-0004"}\n'
+        n.forward(times + cards)
+        self.assertEqual(n.lines(), times + b'{"status":502,"card":"***","token":"**","msg":"*** or ***"}\n')
+        self.assertEqual(n.lines("-c", "-where", "status=502"), b"2\n")
 
     def test_a_wrong_regex_is_named_at_the_start(self):
         wrong = ("-mask", "fine", "-mask", "a(b")

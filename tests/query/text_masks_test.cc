@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "oklog/base/json.h"
+
 using namespace oklog;
 
 namespace {
@@ -30,6 +32,39 @@ TEST_CASE("masks: what matches becomes stars, of groups only what they hold") {
   CHECK(masked({"one", "two"}, "one two") == "*** ***");
   CHECK(masked({"x*"}, "abc") == "abc");
   CHECK(masked({"^a.*$"}, "b\nabcd\nc") == "b\n***\nc");
+}
+
+TEST_CASE("masks: in JSON only names and values change, and a bare value becomes a string") {
+  const std::string digits = R"(\b\d(?:[ -]?\d){12,15}\b)";
+  CHECK(masked({digits}, R"({"time":1797811474123,"status":502,"card":"4111111111111111"})") ==
+        R"({"time":"***","status":502,"card":"***"})");
+  CHECK(masked({R"((\d{12})\d{4})"}, R"({"a":[4111111111111111]})") == R"({"a":["***1111"]})");
+  CHECK(masked({"7+"}, R"({"a":7,"b":77,"c":777,"d":-1.75})") ==
+        R"({"a":0,"b":"","c":"*","d":"***"})");
+  const std::string token = R"((?i)(?:password|token)["=: ]+([^"&\s]+))";
+  CHECK(masked({token}, R"({"token":null,"a":1})") == R"({"token":"**","a":1})");
+  CHECK(masked({token}, R"({"token":{"a":1},"password":""})") ==
+        R"({"token":{"a":1},"password":""})");
+  CHECK(masked({token}, R"({"msg":"token=abc\" x"})") == R"({"msg":"token=*** x"})");
+  CHECK(masked({R"("pin":"\w+")"}, R"({"pin":"abcd","a":1})") == R"({"***":"***","a":1})");
+  CHECK(masked({"key=(.*)"}, R"(key=abcd {"a":true})") == R"(key=*** {"*":"**"})");
+  CHECK(masked({digits}, R"([{"a":4111111111111111},)") == R"([{"a":"***"},)");
+  CHECK(masked({digits}, R"({"a":4111111111111111 broken})") == R"({"a":*** broken})");
+}
+
+TEST_CASE("masks: JSON stays valid and grows no longer, whichever part of it matches") {
+  const std::string line =
+      R"({"a":-1.5e3,"b\n":["x\\\"\ud83d\ude00\u00e9",null,7,{}], "c":{"d":false,"":""}})";
+  for (std::size_t begin = 0; begin < line.size(); ++begin) {
+    for (const int size : {1, 2, 3, 9, 80}) {
+      const std::string pattern =
+          "^.{" + std::to_string(begin) + "}(.{1," + std::to_string(size) + "})";
+      const std::string text = masked({pattern}, line);
+      INFO(pattern << " gives " << text);
+      CHECK(parse_json(text).is_object());
+      CHECK(text.size() <= line.size());
+    }
+  }
 }
 
 TEST_CASE("masks: text without a match is the same text, not a copy") {

@@ -12,7 +12,8 @@ namespace oklog {
 
 struct text_rules {
   // RE2 patterns. A match is replaced by "***", or fewer stars if it was shorter. If the pattern
-  // has groups, only those are replaced. `^` and `$` match at the ends of lines.
+  // has groups, only those are replaced. `^` and `$` match at the ends of lines. JSON stays
+  // valid.
   std::vector<std::string> masks;
   bool strip_color = false;  // and all other terminal escape sequences
 };
