@@ -45,6 +45,16 @@ void put_year_first(std::vector<member>& set) {
   }
 }
 
+// Whether numbers count up, judging by the names alone.
+bool named_upwards(const std::vector<member>& set) {
+  const member* lowest = nullptr;
+  for (const member& m : set) {
+    if (m.name.is != kind::numbered) continue;
+    if (lowest == nullptr || m.name.number < lowest->name.number) lowest = &m;
+  }
+  return lowest != nullptr && lowest->name.doubtful;
+}
+
 // Whether the highest number is the youngest.
 bool counts_up(const std::vector<member>& set) {
   std::vector<const member*> numbered;
@@ -56,7 +66,7 @@ bool counts_up(const std::vector<member>& set) {
   if (numbered.empty()) return false;
   std::sort(numbered.begin(), numbered.end(),
             [](const member* a, const member* b) { return a->name.number < b->name.number; });
-  const bool by_name = numbered.front()->name.doubtful;
+  const bool by_name = named_upwards(set);
   if (current == nullptr) return by_name;
   bool up = true;
   bool down = true;
@@ -69,9 +79,7 @@ bool counts_up(const std::vector<member>& set) {
   return up == down ? by_name : up;
 }
 
-void sort_by_age(std::vector<member>& set) {
-  put_year_first(set);
-  const bool up = counts_up(set);
+void sort_by_name(std::vector<member>& set, bool up) {
   std::stable_sort(set.begin(), set.end(), [up](const member& a, const member& b) {
     const rotated_name& x = a.name;
     const rotated_name& y = b.name;
@@ -81,9 +89,40 @@ void sort_by_age(std::vector<member>& set) {
   });
 }
 
+bool times_agree(const std::vector<member>& set) {
+  const auto not_older = [](const member& a, const member& b) { return a.written >= b.written; };
+  return std::adjacent_find(set.begin(), set.end(), not_older) == set.end();
+}
+
+// Files without a date keep their places.
+void sort_by_dates(std::vector<member>& set, const std::vector<log_file>& files,
+                   const first_date& date_of) {
+  std::vector<std::size_t> slots;
+  std::vector<std::pair<std::uint64_t, std::size_t>> dated;  // with their slots
+  for (std::size_t i = 0; i < set.size(); ++i) {
+    const std::uint64_t ms = date_of(files[set[i].place].path);
+    if (ms == 0) continue;
+    slots.push_back(i);
+    dated.emplace_back(ms, i);
+  }
+  std::sort(dated.begin(), dated.end());
+  const std::vector<member> before = set;
+  for (std::size_t i = 0; i < slots.size(); ++i) set[slots[i]] = before[dated[i].second];
+}
+
+void sort_by_age(std::vector<member>& set, const std::vector<log_file>& files,
+                 const first_date& date_of) {
+  put_year_first(set);
+  sort_by_name(set, named_upwards(set));
+  if (times_agree(set)) return;
+  sort_by_name(set, counts_up(set));
+  if (date_of) sort_by_dates(set, files, date_of);
+}
+
 }  // namespace
 
-std::vector<std::size_t> oldest_first(const std::vector<log_file>& files) {
+std::vector<std::size_t> oldest_first(const std::vector<log_file>& files,
+                                      const first_date& date_of) {
   const std::vector<rotated_name> names = read_names(files);
   std::map<std::string, std::vector<member>> sets;
   for (std::size_t i = 0; i < files.size(); ++i) {
@@ -93,7 +132,7 @@ std::vector<std::size_t> oldest_first(const std::vector<log_file>& files) {
   for (auto& [name, set] : sets) {
     std::vector<std::size_t> places;
     for (const member& m : set) places.push_back(m.place);
-    sort_by_age(set);
+    sort_by_age(set, files, date_of);
     for (std::size_t i = 0; i < set.size(); ++i) order[places[i]] = set[i].place;
   }
   return order;

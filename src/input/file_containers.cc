@@ -181,10 +181,6 @@ file_format format_of(std::string_view line) {
   return file_format::plain;
 }
 
-bool is_container_log(std::string_view path) {
-  return path.ends_with("-json.log") || !container_labels(path).empty();
-}
-
 std::vector<label> container_labels(std::string_view path) {
   const auto parts = split(path, '/');
   const std::size_t n = parts.size();

@@ -42,9 +42,6 @@ class container_lines {
   std::uint64_t second_ms_ = 0;
 };
 
-// By the name that Docker and Kubernetes give it.
-bool is_container_log(std::string_view path);
-
 // namespace, pod and container, from names as Kubernetes gives them in /var/log/containers and
 // /var/log/pods; none for other paths.
 std::vector<label> container_labels(std::string_view path);

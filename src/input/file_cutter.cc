@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "input/file_containers.h"
@@ -70,6 +71,14 @@ std::size_t add_records(std::string_view lines, const cut_rules& rules, const da
   return lines.size();
 }
 
+// Where the record that includes the line before `at` ends.
+std::size_t end_of_record(std::string_view lines, std::size_t at, const record_starts& rule) {
+  std::vector<std::uint32_t> starts;
+  rule.find(lines, starts);
+  const auto next = std::lower_bound(starts.begin(), starts.end(), at);
+  return next == starts.end() ? lines.size() : *next;
+}
+
 // The end of the lines for one add(): many lines, or one long one. 0 if there is no line feed.
 std::size_t end_of_lines(std::string_view text) {
   std::size_t feed = text.rfind('\n');
@@ -123,6 +132,8 @@ class cutter {
   }
 
   void cut_plain(std::string_view text) {
+    pass(rules_.skip[0]);
+    text.remove_prefix(rules_.skip[0]);
     const std::size_t holes = std::min(text.find_first_not_of('\0'), text.size());
     if (holes == text.size() && !rules_.last) return;  // text may still overwrite the zeros
     pass(holes);
@@ -145,9 +156,28 @@ class cutter {
       text.remove_prefix(byte_order_mark.size());
       end -= std::min(end, byte_order_mark.size());
     }
-    take_lines(text.substr(0, end));
     const std::string_view rest = text.substr(end);
+    if (rest.empty() && take_with_next(text)) return;
+    take_lines(text.substr(0, end));
     if (rest.find('\n') == none) take_unfinished(rest);
+  }
+
+  // Takes the file's last lines together with the rest of their record. False if the next file has
+  // no such rest.
+  bool take_with_next(std::string_view lines) {
+    const std::string_view next = rules_.next.substr(0, rules_.next.find('\0'));
+    if (!rules_.starts || lines.empty() || next.empty() || from_.taken[0] != 0) return false;
+    std::string& joined = out_.made.emplace_back(lines);
+    joined += next.substr(0, end_of_lines(next));
+    joined.resize(end_of_record(joined, lines.size(), *rules_.starts));
+    if (joined.size() == lines.size()) return false;
+    if (rules_.times) rules_.times->look_ahead(joined);
+    std::vector<piece> pieces;
+    add_records(joined, rules_, own_dates(), false, pieces);
+    out_.after.taken[0] = joined.size() - lines.size();
+    pass(lines.size());
+    add_part(std::move(pieces));
+    return true;
   }
 
   void take_lines(std::string_view lines) {
@@ -263,11 +293,11 @@ class cutter {
     if (end == 0 && (rules_.last || text.size() >= rules_.line_bytes_max)) end = text.size();
     if (end == 0) return;
     std::array<stream_text, 2> streams;
-    for (stream_text& s : streams) {
-      s.text = &out_.made.emplace_back();
-      s.done = from_.offset;
+    for (std::size_t i = 0; i < streams.size(); ++i) {
+      const std::uint64_t done = from_.ahead_stream == i + 1 ? from_.ahead : from_.offset;
+      streams[i].text = &out_.made.emplace_back();
+      streams[i].done = std::max(done, rules_.skip[i]);
     }
-    if (from_.ahead_stream != 0) streams[from_.ahead_stream - 1U].done = from_.ahead;
     read_parts(text.substr(0, end), streams);
     for (const std::uint8_t i : {std::uint8_t{0}, std::uint8_t{1}}) {
       take_stream(i, from_.offset + end, end >= sink::add_bytes_max / 2, streams);
@@ -302,9 +332,9 @@ class cutter {
     // A record that started at the beginning of this read and is still open would block all
     // progress.
     full = full && !s.marks.empty() && s.marks.front().place == from_.offset;
+    take_rest(number, s);
     if (s.open) {
       if (rules_.quiet || rules_.last || (full && s.marks.size() == 1)) {
-        done += take_rest(number, s);
         *s.text += '\n';
       } else {
         done = s.marks.back().place;
@@ -337,27 +367,42 @@ class cutter {
     out_.parts.push_back({std::move(pieces), static_cast<std::uint8_t>(number + 1), out_.after});
   }
 
-  // Completes a line from the next file. Returns the bytes used of that file; 0 if the line does
-  // not end there.
-  std::uint64_t take_rest(std::uint8_t number, stream_text& s) {
-    if (next_taken_) return 0;  // by the other stream: only one can be ahead
+  // Completes the stream's last line, and its last record, from the next file.
+  void take_rest(std::uint8_t number, stream_text& s) {
+    const bool may_go_on = s.open || (rules_.starts != nullptr && !s.marks.empty());
+    if (!may_go_on || rules_.next.empty() || from_.taken[number] != 0) return;
+    std::string joined = *s.text;
+    const std::map<std::size_t, std::uint64_t> ends = append_next(number, joined);
+    if (ends.empty()) return;
+    joined.resize(ends.rbegin()->first);
+    std::size_t end = s.open ? ends.begin()->first : s.text->size();
+    if (rules_.starts) end = end_of_record(joined, end, *rules_.starts);
+    const auto place = ends.find(end);
+    const bool too_much = end > sink::add_bytes_max && s.marks.size() > 1;
+    if (place == ends.end() || too_much) return;
+    *s.text = joined.substr(0, end);
+    s.open = false;
+    out_.after.taken[number] = place->second;
+  }
+
+  // Appends the stream's text from the next file. Returns where each line ends, in `text` and in
+  // that file.
+  std::map<std::size_t, std::uint64_t> append_next(std::uint8_t number, std::string& text) const {
+    std::map<std::size_t, std::uint64_t> ends;
     container_lines lines(format_);
-    std::string rest;
     std::string part_text;
     std::string_view next = rules_.next;
-    for (std::size_t feed = next.find('\n'); feed != none; feed = next.find('\n')) {
+    while (next.find('\n') != none) {
       part_text.clear();
-      const container_part part = lines.read(next.substr(0, feed), part_text);
-      next.remove_prefix(feed + 1);
-      if (part.ms == 0) return 0;
+      const container_part part = lines.read(take_until(next, '\n'), part_text);
+      if (part.ms == 0) break;
       if (part.stream != number + 1) continue;
-      rest += part_text;
+      text += part_text;
       if (part.goes_on) continue;
-      s.text->append(rest);
-      next_taken_ = true;
-      return rules_.next.size() - next.size();
+      text += '\n';
+      ends.emplace(text.size(), rules_.next.size() - next.size());
     }
-    return 0;
+    return ends;
   }
 
   void note_progress(const std::array<stream_text, 2>& streams) {
@@ -372,7 +417,6 @@ class cutter {
   file_format format_;
   const cut_rules& rules_;
   cut_text out_;
-  bool next_taken_ = false;
 };
 
 }  // namespace

@@ -22,9 +22,11 @@ struct cut_rules {
   bool quiet = false;
   // No more is expected: a line without a line feed also counts as complete.
   bool last = false;
-  // The start of the file that replaced this one, where a container's split line may end. That
-  // stream's position is then beyond this file's end, by what was taken from the next.
+  // The start of the log's next file, where an open line or record may end. Only with `quiet` or
+  // `last`.
   std::string_view next = {};
+  // How much of this file's start was read with the previous file, and is skipped.
+  by_stream<std::uint64_t> skip = {};
   // Longer lines continue in the next record.
   std::size_t line_bytes_max = std::size_t{1024} * 1024;
 };
@@ -35,6 +37,7 @@ struct cut_position {
   std::uint8_t ahead_stream = 0;
   std::uint64_t ahead = 0;
   bool within_line = false;
+  by_stream<std::uint64_t> taken = {};  // bytes of the next file
   friend bool operator==(const cut_position&, const cut_position&) = default;
 };
 

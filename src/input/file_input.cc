@@ -110,6 +110,8 @@ class file_input::impl {
   env::awaitable<void> read_live();
   env::awaitable<void> read_backlog();
   files oldest_backlog();
+  bool joins_lines(const followed_file& f) const;
+  bool may_go_on_in(const followed_file& older, const followed_file& f) const;
   bool waits_for_older(const followed_file& f) const;
   env::awaitable<bool> read_news();
   env::awaitable<void> read(files which);
@@ -117,6 +119,10 @@ class file_input::impl {
   env::awaitable<bool> take(followed_file& f, file_reading& reading);
   void take_outcome(followed_file& f, const file_reading& reading, std::uint64_t before);
   void take_other_text(followed_file& f);
+  void move_on(followed_file& f, state_ptr to);
+  void add_taken_starts(const followed_file& f, read_order& order) const;
+  std::string lend_next(const followed_file& f, read_order& order);
+  env::awaitable<void> settle_taken(const followed_file& f, const file_reading& reading);
   bool has_room(followed_file& f);
   std::uint64_t stream_of(followed_file& f, std::uint8_t stream);
   void close_streams(followed_file& f);
@@ -385,14 +391,12 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
     next = std::min(next, since + wait);
     return false;
   };
-  const bool joins_lines =
-      f.active && (rules_[f.rule].starts || f.state->format >= file_format::docker);
   const bool readable = f.active && !f.passed_over && (!f.gone || f.opened) && f.left() > 0;
   const int tries = f.gone || f.rotated() ? 2 : 3;
   if (readable && f.tried < tries && is_over(f.grown, last_line_wait(f))) {
     f.tried = f.tried < 2 ? 2 : 3;
     f.news = true;
-  } else if (readable && joins_lines && f.tried < 1 && is_over(f.grown, record_wait)) {
+  } else if (readable && joins_lines(f) && f.tried < 1 && is_over(f.grown, record_wait)) {
     f.tried = 1;
     f.news = true;
   }
@@ -576,11 +580,29 @@ bool file_input::impl::has_room(followed_file& f) {
   return false;
 }
 
-// Its first line may have begun in the previous file, and is then read with that one.
+bool file_input::impl::joins_lines(const followed_file& f) const {
+  return f.active && (rules_[f.rule].starts || f.from_container());
+}
+
+// Whether the last record of `older` is still to be read, and may end in the log's next file, `f`.
+bool file_input::impl::may_go_on_in(const followed_file& older, const followed_file& f) const {
+  if (f.state->offset > 0 || f.state->ahead > 0 || f.busy || f.lent) return false;
+  if (!joins_lines(older) || older.passed_over || !older.trouble.empty()) return false;
+  if (older.gone && !older.opened) return !older.looked_for;  // its copy may turn up
+  // Two files that are written side by side do not continue each other.
+  if (older.grown != older.found && older.grown - f.found >= gone_wait) return false;
+  // New lines wait only so long for old ones, unless they share a limit anyway.
+  const bool is_new = !f.in_backlog() || (!f.rotated() && f.left() <= sink::add_bytes_max);
+  const bool overtakes = older.in_backlog() && is_new &&
+                         rules_[older.rule].is.bytes_a_second == 0 &&
+                         env_.clock.boot() - f.found >= quiet_wait;
+  return !overtakes && (older.news || (older.left() > 0 && older.tried == 0));
+}
+
+// Its first lines may belong to a record of the previous file, and are then read with that one.
 bool file_input::impl::waits_for_older(const followed_file& f) const {
   const followed_file* const older = f.state->offset == 0 ? table_.before(f) : nullptr;
-  return older != nullptr && older->active && !older->passed_over && older->left() > 0 &&
-         env_.clock.boot() - older->grown < quiet_wait;
+  return f.lent || (older != nullptr && may_go_on_in(*older, f));
 }
 
 env::awaitable<void> file_input::impl::read_live() {
@@ -621,11 +643,13 @@ env::awaitable<bool> file_input::impl::read_news() {
 // The oldest of the backlog: one, or several small ones.
 file_input::impl::files file_input::impl::oldest_backlog() {
   const auto waits = [this](const followed_file& f) {
-    return f.news && f.active && !f.busy && f.in_backlog() && !waits_for_older(f);
+    return f.news && f.active && !f.busy && f.in_backlog();
   };
   files next;
   std::uint64_t bytes = 0;
   for (int round = 0; round < 2 && next.empty(); ++round) {
+    bool blocked =
+        false;  // by an older file, which may have joined the backlog since it was sorted
     for (auto id = backlog_.begin(); id != backlog_.end() && next.size() < small_files_at_once;) {
       followed_file* f = table_.find(*id);
       if (f == nullptr || !waits(*f)) {
@@ -633,16 +657,17 @@ file_input::impl::files file_input::impl::oldest_backlog() {
         continue;
       }
       ++id;
+      if (waits_for_older(*f)) {
+        blocked = true;
+        continue;
+      }
       if (!has_room(*f)) continue;  // a rate-limited file lets others pass
       bytes += f->left();
       if (!next.empty() && bytes > sink::add_bytes_max) break;
       next.push_back(f);
     }
-    if (!backlog_.empty()) break;
-    std::vector<std::pair<wall_time, std::string>> waiting;
-    for (const followed_file* f : table_.in_backlog()) waiting.emplace_back(f->modified, f->id);
-    std::sort(waiting.begin(), waiting.end());
-    for (auto& [modified, id] : waiting) backlog_.push_back(std::move(id));
+    if (round > 0 || !next.empty() || (!backlog_.empty() && !blocked)) break;
+    backlog_ = table_.backlog_by_age();
   }
   return next;
 }
@@ -675,6 +700,7 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   order.empty_copy = f.bytes == 0 && f.state->offset == 0 && has_rotated_name(*f.state);
   order.quiet = quiet >= record_wait;
   order.last = quiet >= (f.gone ? gone_wait : f.rotated() ? quiet_wait : written_wait);
+  order.gone = f.gone.has_value();
   order.last_unless_written = !f.gone && quiet >= quiet_wait;
   const bool late = f.within_old_bytes() || now - f.all_read > just_written;
   order.dated = rule.is.time == line_time::line || (rule.is.time == line_time::automatic && late);
@@ -691,23 +717,44 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   // Lines of the live file sort after those of the rotated one.
   order.stamp = sink_->by_ingesters_clock(order.now) - (f.rotated() ? 1 : 0);
   order.booted = booted();
-  if (const followed_file* const next = table_.behind(f)) order.next = next->state->place;
-  const followed_file* const before = f.state->offset == 0 ? table_.before(f) : nullptr;
-  const bool ahead =
-      before != nullptr && before->left() == 0 && before->state->ahead > before->bytes;
-  if (ahead) order.before = before->state;
+  if (f.state->offset == 0) add_taken_starts(f, order);
   order.columns = !f.columns && is_csv_name(f.state->source);
   return order;
+}
+
+void file_input::impl::add_taken_starts(const followed_file& f, read_order& order) const {
+  for (const followed_file* other : table_.all_of_log(f)) {
+    if (other->state->taken != taken_start{}) order.taken.push_back(other->state->taken);
+  }
+  // Older versions saved a position beyond the end of the previous file.
+  const followed_file* const older = table_.before(f);
+  if (older != nullptr && older->state->offset == older->bytes &&
+      older->state->ahead > older->bytes) {
+    order.before = older->state;
+  }
+}
+
+// Lets the reading of `f` take the start of its log's next file. Returns that file's id, if any.
+std::string file_input::impl::lend_next(const followed_file& f, read_order& order) {
+  followed_file* const next = f.rotated() || f.gone ? table_.behind(f) : nullptr;
+  if (next == nullptr || next->gone || !may_go_on_in(f, *next)) return {};
+  next->lent = true;
+  order.next = next->state;
+  return next->id;
 }
 
 env::awaitable<void> file_input::impl::read(files which) {
   const boot_time now = env_.clock.boot();
   std::vector<read_order> orders;
   std::vector<file_reading> readings(which.size());
+  std::vector<std::string> lent;
   for (followed_file* f : which) {
     f->busy = true;
     table_.wake(*f);
+  }
+  for (followed_file* f : which) {
     orders.push_back(order_for(*f, now));
+    lent.push_back(lend_next(*f, orders.back()));
   }
   std::vector<std::string> buffers(which.size());
   for (std::string& buffer : buffers) {
@@ -730,6 +777,7 @@ env::awaitable<void> file_input::impl::read(files which) {
     const std::uint64_t before = f.state->offset;
     if (going && f.active) going = co_await take(f, readings[i]);
     f.under_way.reset();
+    if (followed_file* const next = table_.find(lent[i])) next->lent = false;
     if (buffers_.size() < files_at_once) buffers_.push_back(std::move(readings[i].buffer));
     if (going && f.anew) {
       co_await begin_anew(f);
@@ -772,15 +820,44 @@ env::awaitable<bool> file_input::impl::take(followed_file& f, file_reading& read
       reading.why = f.trouble;
       co_return true;
     }
-    const std::uint64_t bytes = part.after->offset - std::min(f.state->offset, part.after->offset);
     for (const piece& p : part.pieces) f.lines_read += std::max<std::uint32_t>(p.lines, 1);
-    f.bytes_read += bytes;
-    if (f.waits_for_limit) f.held_back += bytes;
-    f.state = part.after;
+    move_on(f, part.after);
     if (!f.active) co_return true;  // configured anew meanwhile
-    rules_[f.rule].room -= static_cast<double>(bytes);
   }
+  if (!reading.skipped.empty() && reading.after->offset > 0) co_await settle_taken(f, reading);
   co_return true;
+}
+
+// Saves f's position, and then forgets which of its text other files took: a later file may begin
+// with the same text.
+env::awaitable<void> file_input::impl::settle_taken(const followed_file& f,
+                                                    const file_reading& reading) {
+  position own{f.id, to_text(*reading.after)};
+  co_await note(std::move(own));
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return;
+  std::vector<position> notes;
+  for (followed_file* other : table_.all_of_log(f)) {
+    const auto& skipped = reading.skipped;
+    const bool took =
+        std::find(skipped.begin(), skipped.end(), other->state->taken) != skipped.end();
+    if (!took || other->busy || other->news) continue;
+    file_state settled = *other->state;
+    settled.taken = {};
+    other->state = std::make_shared<const file_state>(std::move(settled));
+    notes.push_back({other->id, to_text(*other->state)});
+  }
+  for (position& at : notes) co_await note(std::move(at));
+}
+
+// Counts the bytes up to the new position, also against the limit. A container's position is that
+// of its slower stream, so it often moves only after the last part of a reading.
+void file_input::impl::move_on(followed_file& f, state_ptr to) {
+  const std::uint64_t bytes = to->offset - std::min(f.state->offset, to->offset);
+  f.bytes_read += bytes;
+  if (f.waits_for_limit) f.held_back += bytes;
+  if (f.active) rules_[f.rule].room -= static_cast<double>(bytes);
+  f.state = std::move(to);
 }
 
 void file_input::impl::take_outcome(followed_file& f, const file_reading& reading,
@@ -818,13 +895,13 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   }
   f.bytes = reading.facts.bytes;
   f.modified = reading.facts.modified;
-  f.state = reading.after;
+  move_on(f, reading.after);
   f.other.reset();
   f.trouble = reading.why;
   f.failures = 0;
   f.waits_for_limit = false;
   f.opened = reading.opened;
-  const bool moved = f.state->offset != before;
+  const bool moved = f.state->offset != before || !reading.parts.empty();
   if (reading.ended) {
     file_state done = *f.state;
     done.complete = true;
@@ -1274,8 +1351,11 @@ followed_file& file_input::impl::add_fresh(const surveyed& s, std::optional<file
   const bool written_now = s.file.facts.modified + just_written > env_.clock.now();
   f.bytes_when_found = surveyed_ && written_now ? 0 : s.file.facts.bytes;
   f.backlog = true;
+  f.opening = s.opening;
   f.all_read = now;
   f.read_to = read_until_.value_or(boot_time());
+  // A live file is read once before it joins the backlog: that is all that a small one needs.
+  if (f.rotated()) table_.wake(f);
   return f;
 }
 

@@ -4,7 +4,10 @@
 
 #include "input/file_containers.h"
 #include "input/file_search.h"
+#include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
 #include "oklog/grep/text_source.h"
+#include "oklog/input/first_date.h"
 #include "oklog/query/csv_columns.h"
 
 namespace oklog::input {
@@ -25,7 +28,7 @@ std::uint64_t ms_of(wall_time t) {
 }
 
 cut_position position_of(const file_state& s) {
-  return {s.offset, s.ahead_stream, s.ahead, s.within_line};
+  return {s.offset, s.ahead_stream, s.ahead, s.within_line, {s.taken[0].bytes, s.taken[1].bytes}};
 }
 
 bool is_wide(file_format format) {
@@ -53,10 +56,6 @@ class reader {
   }
 
   file_reading run() {
-    if (order_.before && state_.offset == 0 && state_.ahead_stream == 0) {
-      state_.ahead_stream = order_.before->ahead_stream;
-      state_.ahead = order_.before->ahead - order_.before->offset;
-    }
     const result<> done = read();
     if (!done && out_.is == outcome::read) {
       out_.is = outcome::failed;
@@ -92,18 +91,47 @@ class reader {
     }
     TRY(find_text());
     TRY(find_place(fresh));
-    std::size_t size = order_.bytes_max;
-    if (is_wide(state_.format)) size /= 2;
-    TRY(cut(size));
-    const bool stuck = out_.parts.empty() && state_.offset == order_.state->offset;
-    // The line is long, or the file is at its end: then this costs little.
-    if (stuck && full_) {
-      TRY(cut(line_bytes_max));
-    }
+    TRY(find_skip());
+    TRY(cut_some());
     if (order_.columns && !out_.parts.empty()) {
       TRY(find_columns());
     }
     return check_again();
+  }
+
+  // Finds how much of our start was read with another file. Only the text can tell: files may have
+  // been renamed, packed or deleted since.
+  result<> find_skip() {
+    if (const state_ptr& before = order_.before) {
+      skip_[before->ahead_stream == standard_error ? 1 : 0] = before->ahead - before->offset;
+    }
+    for (const taken_start& taken : order_.taken) {
+      bool fits = true;
+      for (const text_hash& one : taken) {
+        TRY_LET(const std::string_view start, out_.opened->text->load(0, one.bytes, out_.buffer));
+        fits = fits && (one.bytes == 0 || one.fits(start));
+      }
+      if (!fits) continue;
+      out_.skipped.push_back(taken);
+      for (std::size_t i = 0; i < skip_.size(); ++i) {
+        skip_[i] = std::max<std::uint64_t>(skip_[i], taken[i].bytes);
+      }
+    }
+    return {};
+  }
+
+  // Reads more than was ordered where that holds no whole record.
+  result<> cut_some() {
+    const std::size_t share = is_wide(state_.format) ? 2 : 1;
+    const std::size_t most = sink::add_bytes_max / share;
+    const auto stuck = [&] { return out_.parts.empty() && state_.offset == order_.state->offset; };
+    for (std::size_t size = order_.bytes_max / share;; size = std::min(4 * size, most)) {
+      TRY(cut(size));
+      if (!stuck()) return {};
+      if (!full_ || size >= most) break;
+    }
+    // A line is long, or only the record that may end in the next file is left.
+    return full_ || order_.next ? cut(line_bytes_max) : result<>();
   }
 
   // Uses its own buffer, since the pieces point into the main one.
@@ -197,12 +225,13 @@ class reader {
     file_text& text = *out_.opened->text;
     const std::size_t known = state_.notes.empty() ? 0 : state_.notes.back().before.bytes;
     const std::uint64_t from = state_.offset - known;
-    TRY_LET(const std::string_view window, text.load(from, known + size, out_.buffer));
+    const std::size_t wanted = known + size + std::max(skip_[0], skip_[1]);
+    TRY_LET(const std::string_view window, text.load(from, wanted, out_.buffer));
     if (known > 0 && !text.packed() && !state_.notes.back().before.fits(window.substr(0, known))) {
       if (went_back_ || !go_back()) return other_text();
       return cut(size);
     }
-    full_ = window.size() == known + size;
+    full_ = window.size() == wanted;
     const std::string_view news = window.substr(std::min(known, window.size()));
     const bool hole =
         full_ && state_.offset == 0 && !text.packed() && news.find_first_not_of('\0') == news.npos;
@@ -216,16 +245,11 @@ class reader {
     if (state_.format == file_format::unknown && state_.offset == 0) {
       state_.format = detect_format(news);
     }
-    cut_rules rules;
-    rules.starts = order_.starts.get();
-    const bool still = order_.bytes == out_.facts.bytes;
-    rules.quiet = order_.quiet && still;
-    rules.last = !full_ && (text.packed() || (order_.last && still));
-    rules.line_bytes_max = line_bytes_max;
-    std::string next;
-    const bool ends = rules.quiet || rules.last;
-    if (ends && !order_.next.empty()) next = beginning_of(order_.next);
-    rules.next = next;
+    cut_rules rules = rules_for(size);
+    if (news.size() < rules.skip[0]) rules.skip = {};  // it was truncated meanwhile
+    const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
+    if (ends && order_.next) next_ = beginning_of(*order_.next);
+    rules.next = next_;
     TRY_LET(cut_text lines, cut_dated(news, rules));
     state_.at_end = !full_;
     take(std::move(lines), window, from);
@@ -234,10 +258,27 @@ class reader {
     return {};
   }
 
+  // For the text that was just loaded. Only the end of the file completes an open record, or the
+  // largest read. A record that may end in the next file is left to that read, too.
+  cut_rules rules_for(std::size_t size) const {
+    cut_rules rules;
+    rules.starts = order_.starts.get();
+    rules.line_bytes_max = line_bytes_max;
+    rules.skip = skip_;
+    if (size < line_bytes_max && (full_ || order_.next)) return rules;
+    const bool still = order_.bytes == out_.facts.bytes;
+    // A file that was just renamed may go on in one that we do not know yet.
+    rules.quiet = order_.quiet && still && (out_.named || order_.gone);
+    rules.last = !full_ && (out_.opened->text->packed() || (order_.last && still));
+    return rules;
+  }
+
   // Empty where it cannot be read: then what is here stands alone.
-  std::string beginning_of(const std::string& place) {
-    auto file = open_place(fs_, order_.within, place);
+  std::string beginning_of(const file_state& next) {
+    auto file = open_place(fs_, order_.within, next.place);
     if (!file) return {};
+    const auto facts = (*file)->facts();
+    if (!facts || facts->inode != next.inode) return {};
     const auto text = open_text(std::shared_ptr<env::file>(std::move(*file)));
     if (!text) return {};
     std::string buffer;
@@ -344,6 +385,10 @@ class reader {
       state_.ahead_stream = to.ahead_stream;
       state_.ahead = to.ahead;
       state_.within_line = to.within_line;
+      for (std::size_t i = 0; i < to.taken.size(); ++i) {
+        if (to.taken[i] == state_.taken[i].bytes) continue;
+        state_.taken[i] = hash_of(std::string_view(next_).substr(0, to.taken[i]));
+      }
       state_.modified = ms_of(out_.facts.modified);
       state_.booted = order_.booted;
       state_.device = out_.facts.device;
@@ -388,6 +433,8 @@ class reader {
   file_reading out_;
   bool full_ = false;  // the read filled its buffer
   bool went_back_ = false;
+  by_stream<std::uint64_t> skip_{};  // see cut_rules
+  std::string next_;
   file_dates::source by_ = file_dates::source::none;  // of the lines that were cut last
 };
 
@@ -416,6 +463,35 @@ text_likeness compare_text(file_text& text, const file_state& known) {
     fits = true;
   }
   return {degree::whole, known.offset};
+}
+
+file_opening opening_of(file_text& text, wall_time written) {
+  constexpr std::size_t opening_bytes = std::size_t{32} * 1024;  // two parts of a container's line
+  std::string buffer;
+  const auto first = text.load(0, opening_bytes, buffer);
+  if (!first) return {};
+  file_opening out{detect_format(*first), 0};
+  std::string decoded;
+  std::string_view lines = *first;
+  if (out.format == file_format::docker || out.format == file_format::cri) {
+    out.ms = container_lines(out.format).read(take_until(lines, '\n'), decoded).ms;
+    return out;
+  }
+  if (is_wide(out.format)) lines = decoded = decode_utf16(lines, out.format);
+  if (lines.starts_with(byte_order_mark)) lines.remove_prefix(byte_order_mark.size());
+  event_time dates(ms_of(written) + day_ms);  // their zone may be ahead of UTC
+  while (!lines.empty() && out.ms == 0) {
+    out.ms = dates.own_date(take_until(lines, '\n')).value_or(0);
+  }
+  return out;
+}
+
+std::uint64_t first_date_in(env::filesystem& fs, const std::string& path) {
+  auto file = fs.open_given(path);
+  if (!file) return 0;
+  const auto facts = (*file)->facts();
+  const auto text = open_text(std::move(*file));
+  return facts && text ? opening_of(**text, facts->modified).ms : 0;
 }
 
 result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,

@@ -34,6 +34,7 @@ struct read_order {
   env::time_zones* zones = nullptr;  // of this machine
   bool quiet = false;                // see cut_rules; both apply only if the size is still `bytes`
   bool last = false;
+  bool gone = false;                 // a survey has found it under no name
   bool last_unless_written = false;  // `last`, if nobody has it open for writing
   bool empty_copy = false;           // it was rotated and empty: a survey must judge any text
   std::uint64_t bytes = 0;
@@ -41,9 +42,11 @@ struct read_order {
   std::uint64_t now = 0;     // unix ms
   std::uint64_t stamp = 0;   // the same by the clock that dates lines; 0: by ours
   std::uint64_t booted = 0;  // boot time of this machine, in seconds
-  std::string next = {};     // path of the file that replaced it; may be empty
-  state_ptr before = {};     // of the file that it replaced, if that read part of this one
-  bool columns = false;      // read the CSV header
+  state_ptr next = {};       // of the log's next file, if none of that is read yet
+  // What other files of the log have read of some file's start, which may be this one.
+  std::vector<taken_start> taken = {};
+  state_ptr before = {};  // of the previous file, if an older version read part of this one with it
+  bool columns = false;   // read the CSV header
 };
 
 struct read_part {
@@ -70,6 +73,7 @@ struct file_reading {
   std::vector<read_part> parts;
   std::optional<std::string> columns;  // where they were wanted, and could be read
   state_ptr after;                     // of all parts, and of what was passed over
+  std::vector<taken_start> skipped;    // those of the order that fit this file
   bool ended = false;                  // packed, and read to its end
   std::string buffer;                  // pieces lie here,
   std::deque<std::string> made;        // here, or in `opened`
@@ -85,6 +89,14 @@ struct text_likeness {
   std::uint64_t end = 0;  // of the part that is known
 };
 text_likeness compare_text(file_text& text, const file_state& known);
+
+// What the first lines of a file tell.
+struct file_opening {
+  file_format format = file_format::unknown;
+  std::uint64_t ms = 0;  // their first date; 0: none
+};
+// Blocks. `written`: when the file was last changed.
+file_opening opening_of(file_text& text, wall_time written);
 
 // The state for reading only what is appended from now on. Blocks.
 result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,

@@ -108,7 +108,13 @@ std::string to_text(const file_state& s) {
   }
   put_number(out, s.place.size());
   put_number(out, s.source.size());
-  return out + s.place + s.source;
+  out += s.place + s.source;
+  if (s.taken == taken_start{}) return out;
+  for (const text_hash& taken : s.taken) {
+    put_number(out, taken.bytes);
+    put_number(out, taken.hash);
+  }
+  return out;
 }
 
 result<file_state> parse_file_state(std::string_view text) {
@@ -145,6 +151,9 @@ result<file_state> parse_file_state(std::string_view text) {
   in.read(source);
   in.read_text(s.place, place);
   in.read_text(s.source, source);
+  if (!in.at_end()) {
+    for (text_hash& taken : s.taken) in.read_hash(taken);
+  }
   const bool known = of_version == 1 && format <= static_cast<unsigned>(file_format::cri);
   if (!in.at_end() || !known) {
     return fail(errc::corruption, "the saved position of a file cannot be read");

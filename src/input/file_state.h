@@ -2,6 +2,7 @@
 // and of the text before saved positions. The inode is only a hint, since inodes are reused.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -35,6 +36,13 @@ struct file_note {
 // How lines are wrapped by whoever wrote the file.
 enum class file_format : std::uint8_t { unknown, plain, utf16_little, utf16_big, docker, cri };
 
+// Per stream of a container; other files use only the first.
+template <class T>
+using by_stream = std::array<T, 2>;
+
+// The start of a log's next file, as far as it was read with the last record of the previous one.
+using taken_start = by_stream<text_hash>;
+
 struct file_state {
   std::string place;   // where it was last seen
   std::string source;  // the name that its lines go by: that of the live file, once it is rotated
@@ -53,6 +61,8 @@ struct file_state {
 
   text_hash head;
   std::vector<file_note> notes;  // ascending; the last is of `offset`
+
+  taken_start taken{};  // kept until that file has a position of its own
 
   file_dates dates;
   bool at_end = false;  // not saved: the last read reached the end

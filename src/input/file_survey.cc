@@ -100,6 +100,7 @@ class survey_run {
     find_renamed(others);
     find_unseen(others);
     for (found_file& f : others) judge(std::move(f));
+    for (surveyed& s : out_.files) read_opening(s);
     for (std::size_t i = 0; i < order_.known.size(); ++i) {
       if (present_.contains(i) || rule_of(*order_.known[i].state) == order_.rules.size()) continue;
       out_.missing.push_back(order_.known[i].id);
@@ -151,8 +152,20 @@ class survey_run {
   }
 
   void take_same(found_file f, std::size_t number) {
+    const known_file& k = order_.known[number];
     present_.emplace(number, f.place);
-    add(verdict::same, std::move(f), order_.known[number].id);
+    const bool unread = !k.state->complete && k.state->offset != f.facts.bytes;
+    if (unread && !k.has_opening && f.path != k.state->source) unopened_.insert(k.id);
+    add(verdict::same, std::move(f), k.id);
+  }
+
+  // The first lines tell where a rotated file belongs among those of its log.
+  void read_opening(surveyed& s) {
+    const bool fresh = s.is == verdict::fresh && !s.at_end && s.source != s.file.path;
+    const bool known = s.is == verdict::same && unopened_.contains(s.id);
+    if (!fresh && !known && s.is != verdict::successor) return;
+    const auto text = open(s.file);
+    s.opening = text ? opening_of(*text, s.file.facts.modified) : file_opening();
   }
 
   // Name and inode can both recur: app.log.1 moves on and is deleted, and the next app.log.1 gets
@@ -512,6 +525,7 @@ class survey_run {
   std::map<std::size_t, std::string> present_;  // with the place where it is now
   // By place: unread known files whose inode is there. They have no text to prove who they are.
   std::map<std::string, std::size_t> unproven_;
+  std::set<std::string> unopened_;  // ids of rotated files whose first lines are wanted
   std::set<std::size_t> inherited_;
   std::set<inode_key> taken_;
   std::map<std::string, std::vector<env::dir_entry>> entries_;  // by directory

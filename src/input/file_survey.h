@@ -8,9 +8,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "input/file_reader.h"
 #include "input/file_search.h"
 #include "input/file_state.h"
 
@@ -23,6 +25,7 @@ struct known_file {
   // As it was last seen.
   std::uint64_t bytes = 0;
   wall_time modified{};
+  bool has_opening = false;  // a survey has read its first lines
 };
 
 // Whether the file has a name that rotation gave it. Other files take such names, and even such
@@ -61,6 +64,7 @@ struct surveyed {
   state_ptr state;
   std::string source;   // fresh: the name of the live file, where it is a rotated one of it
   bool at_end = false;  // fresh: it predates the agent, so only appended text is read
+  std::optional<file_opening> opening;  // once, of a rotated file with unread text
 };
 
 struct survey_result {

@@ -4,8 +4,7 @@
 #include <functional>
 
 #include "grep/rotated_name.h"
-
-#include "input/file_containers.h"
+#include "oklog/grep/rotated_names.h"
 
 namespace oklog::input {
 namespace {
@@ -14,13 +13,43 @@ namespace {
 constexpr std::uint64_t small_bytes = std::uint64_t{1024} * 1024;
 
 known_file as_known(const followed_file& f, boot_time now) {
-  return {f.id, f.latest(), f.gone && now - *f.gone > search_time, f.bytes, f.modified};
+  return {f.id,    f.latest(), f.gone && now - *f.gone > search_time,
+          f.bytes, f.modified, f.opening.has_value()};
 }
 
 std::string without_packing(const std::string& path) {
   const std::size_t dot = path.rfind('.');
   const std::string ending = dot == path.npos ? "" : path.substr(dot);
   return ending == ".gz" || ending == ".zst" || ending == ".zstd" ? path.substr(0, dot) : path;
+}
+
+// Rotated files come first, then a truncated one whose copy is still looked for, then the live one.
+std::vector<followed_file*> oldest_first(const file_set& log) {
+  std::vector<followed_file*> rotated;
+  std::vector<followed_file*> live;
+  std::vector<grep::log_file> names;
+  std::map<std::string, std::uint64_t> dates;
+  for (followed_file* f : log) {
+    if (f->gone && f->looked_for && !f->opened) continue;
+    if (!f->rotated()) {
+      live.insert(f->gone || !f->active ? live.begin() : live.end(), f);
+    } else if (f->bytes > 0) {
+      rotated.push_back(f);
+      names.push_back({f->state->place, f->modified.time_since_epoch().count()});
+      if (f->opening) dates[f->state->place] = f->opening->ms;
+    }
+  }
+  // The live file shows which way the numbers count.
+  if (!live.empty()) {
+    names.push_back({live.back()->state->place, live.back()->modified.time_since_epoch().count()});
+  }
+  std::vector<followed_file*> out;
+  const auto date_of = [&dates](const std::string& place) { return dates[place]; };
+  for (const std::size_t i : grep::oldest_first(names, date_of)) {
+    if (i < rotated.size()) out.push_back(rotated[i]);
+  }
+  out.insert(out.end(), live.begin(), live.end());
+  return out;
 }
 
 void put_in(file_set& set, followed_file& f, bool in) {
@@ -59,28 +88,54 @@ void file_table::restore(std::string id, file_state state) {
   f.id = std::move(id);
   f.path = state.source;
   f.state = std::make_shared<const file_state>(std::move(state));
+  reorder(f);
   wake(f);
 }
 
-const followed_file* file_table::before(const followed_file& f) const {
-  const auto set = sets_.find(f.state->source);
-  if (f.rotated() || set == sets_.end() || !is_container_log(f.state->source)) return nullptr;
-  const followed_file* last = nullptr;
-  for (const followed_file* other : set->second) {
-    const bool older = other->rotated() && !other->gone && other->state->source == f.state->source;
-    if (older && (last == nullptr || last->modified < other->modified)) last = other;
-  }
-  return last;
+// Call this when a file's place in its log may have changed.
+void file_table::reorder(followed_file& f) {
+  rotated_log& log = logs_[f.state->source];
+  log.files.insert(&f);
+  log.in_order.clear();
 }
 
-const followed_file* file_table::behind(const followed_file& f) const {
-  const auto set = sets_.find(f.state->source);
-  if (!f.rotated() || f.left() == 0 || set == sets_.end()) return nullptr;
-  for (const followed_file* other : set->second) {
-    const bool live = !other->rotated() && !other->gone && other->state->source == f.state->source;
-    if (live) return before(*other) == &f ? other : nullptr;
+const std::vector<followed_file*>& file_table::log_of(const followed_file& f) const {
+  const rotated_log& log = logs_.at(f.state->source);
+  if (log.in_order.empty()) log.in_order = oldest_first(log.files);
+  return log.in_order;
+}
+
+const followed_file* file_table::before(const followed_file& f) const {
+  const std::vector<followed_file*>& log = log_of(f);
+  const auto at = std::find(log.begin(), log.end(), &f);
+  return at == log.end() || at == log.begin() ? nullptr : *std::prev(at);
+}
+
+followed_file* file_table::behind(const followed_file& f) {
+  const std::vector<followed_file*>& log = log_of(f);
+  const auto at = std::find(log.begin(), log.end(), &f);
+  return at == log.end() || std::next(at) == log.end() ? nullptr : *std::next(at);
+}
+
+// Sorts by the time of the last change. The files of each log then share out their places in the
+// log's own order, since copying changes those times.
+std::deque<std::string> file_table::backlog_by_age() const {
+  std::vector<followed_file*> by_time(backlog_.begin(), backlog_.end());
+  std::stable_sort(
+      by_time.begin(), by_time.end(),
+      [](const followed_file* a, const followed_file* b) { return a->modified < b->modified; });
+  std::map<std::string_view, std::size_t> next_of_log;
+  std::deque<std::string> ids;
+  for (const followed_file* f : by_time) {
+    const std::vector<followed_file*>& log = log_of(*f);
+    if (std::find(log.begin(), log.end(), f) != log.end()) {
+      std::size_t& next = next_of_log[f->state->source];
+      while (!backlog_.contains(log[next])) ++next;
+      f = log[next++];
+    }
+    ids.push_back(f->id);
   }
-  return nullptr;
+  return ids;
 }
 
 std::vector<known_file> file_table::known(boot_time now) const {
@@ -190,6 +245,10 @@ void file_table::forget(const std::string& id) {
   followed_file* f = find(id);
   if (f == nullptr) return;
   remove_from_index(*f);
+  reorder(*f);
+  const auto log = logs_.find(f->state->source);
+  log->second.files.erase(f);
+  if (log->second.files.empty()) logs_.erase(log);
   for (file_set* set : {&awake_, &news_, &backlog_}) set->erase(f);
   alarms_.erase({f->alarm, id});
   files_.erase(id);
@@ -214,6 +273,14 @@ void file_table::place(followed_file& f, const found_file& found, boot_time now)
   const bool moved = f.state->place != found.place;
   const bool changed = f.bytes != found.facts.bytes || f.modified != found.facts.modified;
   const bool resumed = !f.active || f.gone;
+  if (resumed) {
+    f.found = now;
+    f.grown = now;
+    f.tried = 0;
+  }
+  // Its last record may go on in the file that takes its name.
+  if (!f.rotated() && found.path != f.path) f.grown = now;
+  if (moved || changed || resumed || found.path != f.path) reorder(f);
   if (moved) {
     f.tried = 0;  // its last line may be final now
     free_place(f);
@@ -252,6 +319,10 @@ followed_file& file_table::add(std::string id, file_state state, const found_fil
 void file_table::take(const surveyed& found, boot_time now, bool first) {
   followed_file* f = find(found.id);
   if (f == nullptr) return;
+  if (found.opening) {
+    f->opening = found.opening;
+    reorder(*f);
+  }
   if (f->busy) {
     f->told = true;
     return;
@@ -259,6 +330,7 @@ void file_table::take(const surveyed& found, boot_time now, bool first) {
   const bool successor = found.is == surveyed::verdict::successor;
   if (successor) {
     f->opened.reset();
+    free_place(*f);
     f->state = found.state;
     f->other.reset();
     f->backlog = true;
@@ -277,6 +349,7 @@ void file_table::missing(const std::string& id, boot_time now) {
   followed_file* f = find(id);
   if (f == nullptr || f->busy) return;
   f->looked_for = true;
+  reorder(*f);
   if (f->gone) return;
   f->gone = now;
   f->tried = 0;
@@ -322,10 +395,12 @@ void file_table::add_truncated(const followed_file& f, const std::string& new_id
   next.bytes = f.bytes;
   next.modified = f.modified;
   next.grown = now;
+  next.found = now;
   next.all_read = now;
   next.read_to = f.read_to;
   next.news = true;
   ids_[next.state->place] = next.id;
+  reorder(next);
   wake(next);
 }
 
@@ -342,6 +417,7 @@ void file_table::split(followed_file& f, const std::string& new_id, boot_time no
   f.news = false;
   f.opened.reset();
   f.forget_other_text();
+  reorder(f);
   wake(f);
 }
 

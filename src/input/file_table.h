@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -36,6 +37,7 @@ struct followed_file {
   std::uint64_t bytes = 0;
   wall_time modified{};
   boot_time grown{};                   // when we last saw it change
+  boot_time found{};                   // when we began to follow it
   boot_time all_read{};                // when we last saw that nothing was left
   std::uint64_t bytes_when_found = 0;  // this much is dated by its own lines
   bool backlog = false;                // read after the others, one such file at a time
@@ -52,6 +54,8 @@ struct followed_file {
   bool looked_for = false;         // under other names, since it went missing
   std::optional<boot_time> other;  // since when its text differs from ours
   std::shared_ptr<open_file> opened;
+  std::optional<file_opening> opening;  // of a rotated file
+  bool lent = false;                    // a running read of the previous file may take its start
 
   // All that was written to it before `read_to` has been handed over; and all that was written
   // before `seen` once it is read up to `seen_bytes`.
@@ -94,6 +98,10 @@ struct followed_file {
   bool in_backlog() const { return backlog && within_old_bytes(); }
   // Its live name belongs to another file by now.
   bool rotated() const { return path != state->source; }
+  bool from_container() const {
+    return state->format >= file_format::docker ||
+           (opening && opening->format >= file_format::docker);
+  }
   void will_not_be_read(std::string why);
   // `bytes` was the size of the text that took the place of ours.
   void forget_other_text();
@@ -114,10 +122,18 @@ class file_table {
   // Restores a state saved by an earlier run.
   void restore(std::string id, file_state state);
 
-  // For container logs, whose lines may span two files: the file that had this name before, and the
-  // one that has it now. Null if there is none.
+  // A rotated log is one text in several files. These are the files of f's log, oldest first,
+  // except those that cannot hold a part of it. Valid until the table changes.
+  const std::vector<followed_file*>& log_of(const followed_file& f) const;
+  // All of them, in no order.
+  const file_set& all_of_log(const followed_file& f) const {
+    return logs_.at(f.state->source).files;
+  }
+  // The neighbours in the log. Null if there is none.
   const followed_file* before(const followed_file& f) const;
-  const followed_file* behind(const followed_file& f) const;
+  followed_file* behind(const followed_file& f);
+  // The ids of the backlog, oldest first.
+  std::deque<std::string> backlog_by_age() const;
 
   std::vector<known_file> known(boot_time now) const;
   // The files that may be related to the scope. Adds their paths to the scope.
@@ -162,6 +178,12 @@ class file_table {
   void split(followed_file& f, const std::string& new_id, boot_time now);
 
  private:
+  struct rotated_log {
+    file_set files;
+    mutable std::vector<followed_file*> in_order;  // a cache; empty: not sorted yet
+  };
+
+  void reorder(followed_file& f);
   void place(followed_file& f, const found_file& found, boot_time now);
   void add_truncated(const followed_file& f, const std::string& new_id, boot_time now);
   void free_place(const followed_file& f);
@@ -174,6 +196,7 @@ class file_table {
   std::map<std::string, std::string, std::less<>> ids_;  // by place, of those that are there
   std::map<std::string, file_set, std::less<>> sets_;    // by live name: with those rotated from it
   std::map<std::pair<std::uint64_t, std::uint64_t>, file_set> inodes_;
+  std::map<std::string, rotated_log, std::less<>> logs_;  // by source
   file_set awake_;
   file_set news_;
   file_set backlog_;

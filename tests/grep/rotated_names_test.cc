@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <catch2/catch.hpp>
+#include <map>
 
 #include "oklog/base/prng.h"
 
@@ -105,4 +106,25 @@ TEST_CASE("rotated names: who counts the other way is told by the times of writi
         names{"a.log.2", "a.log.1", "a.log"});
   CHECK(in_place({{"a.log", 4}, {"a.log.1", 4}, {"a.log.2", 4}}) ==
         names{"a.log.2", "a.log.1", "a.log"});
+}
+
+TEST_CASE("rotated names: where names and times disagree, the lines' dates decide", "[grep]") {
+  using places = std::vector<std::size_t>;
+  std::map<std::string, std::uint64_t> dates{{"a.log.2", 1}, {"a.log.1", 2}, {"a.log", 3}};
+  int asked = 0;
+  const auto date_of = [&](const std::string& path) {
+    ++asked;
+    return dates[path];
+  };
+  const auto order = [&](std::int64_t first, std::int64_t second, std::int64_t live) {
+    return grep::oldest_first({{"a.log.1", first}, {"a.log.2", second}, {"a.log", live}}, date_of);
+  };
+  CHECK(order(2, 1, 3) == places{1, 0, 2});
+  CHECK(asked == 0);
+  CHECK(order(1, 2, 3) == places{1, 0, 2});  // copied in this order
+  dates["a.log.1"] = 1;
+  dates["a.log.2"] = 2;
+  CHECK(order(4, 4, 4) == places{0, 1, 2});  // they count up, and were copied at once
+  dates.clear();
+  CHECK(order(1, 2, 3) == places{0, 1, 2});
 }

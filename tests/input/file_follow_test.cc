@@ -3,6 +3,7 @@
 
 #include "input/memory_sink.h"
 #include "input/packed.h"
+#include "oklog/base/json.h"
 #include "oklog/input/files.h"
 #include "oklog/sim/world.h"
 
@@ -77,6 +78,15 @@ class machine {
   std::unique_ptr<file_input> input_;
   std::unique_ptr<env::task_group> tasks_;
 };
+
+// One part of a line, as Docker or Kubernetes writes it. `ends`: it is the last.
+std::string container_line(bool docker, const std::string& stream, const std::string& text,
+                           bool ends) {
+  const std::string time = "2026-01-01T00:00:00.1Z";
+  if (!docker) return time + " " + stream + (ends ? " F " : " P ") + text + "\n";
+  const ordered_json line{{"log", ends ? text + "\n" : text}, {"stream", stream}, {"time", time}};
+  return json_text(line) + "\n";
+}
 
 const file_rule all_logs{{"/var/log/**/*.log*"}};
 const file_rule live_logs{{"/var/log/**/*.log"}};
@@ -444,6 +454,91 @@ TEST_CASE("files: a container's long line that a rotation cuts is one record", "
   }
 }
 
+TEST_CASE("files: a container's line or record stays one over a rotation", "[input]") {
+  const bool docker = GENERATE(false, true);
+  const bool multiline = GENERATE(false, true);
+  const std::string agent = GENERATE("runs", "restarts", "is down", "starts later");
+  CAPTURE(docker, multiline, agent);
+  const auto part = [docker](const std::string& stream, const std::string& text, bool ends) {
+    return container_line(docker, stream, text, ends);
+  };
+  file_rule rule{{agent == "starts later" ? "/srv/0.log*" : "/srv/0.log"}};
+  rule.multiline = multiline ? "auto" : "";
+  machine m({rule});
+  if (agent != "starts later") m.start();
+  m.write("/srv/0.log", part("stdout", "begin", true));
+  m.pass(3s);
+  if (agent == "is down") m.stop();
+  m.write("/srv/0.log", part("stdout", "order 7 ", false) + part("stderr", "ERROR ", false));
+  m.pass(300ms);
+  REQUIRE(m.disk().rename("/srv/0.log", "/srv/0.log.20260101-000003"));
+  m.write("/srv/0.log", part("stderr", "x", true) + part("stdout", "is paid", true) +
+                            part("stderr", "\tat y", true) + part("stdout", "order 8 ", false));
+  m.pass(400ms);
+  REQUIRE(m.disk().rename("/srv/0.log", "/srv/0.log.20260101-000004"));
+  m.write("/srv/0.log", part("stdout", "is sent", true));
+  if (agent != "runs") m.restart();
+  m.pass(5s);
+  strings all{"ERROR x\n\tat y", "begin", "order 7 is paid", "order 8 is sent"};
+  if (!multiline) all = {"\tat y", "ERROR x", "begin", "order 7 is paid", "order 8 is sent"};
+  CHECK(m.read_sorted() == all);
+  m.stop();
+  REQUIRE(m.disk().remove("/srv/0.log.20260101-000004"));
+  m.start();
+  m.pass(2min);
+  CHECK(m.read_sorted() == all);
+}
+
+TEST_CASE("files: a record of several lines stays one over a rotation", "[input]") {
+  const std::string how = GENERATE("renamed", "copied", "packed");
+  const std::string starts = GENERATE("auto", "^[A-Z]");
+  CAPTURE(how, starts);
+  file_rule rule = live_logs;
+  rule.multiline = starts;
+  machine m({rule}, "INFO a\n");
+  m.write("/var/log/a.log", "ERROR x\n\tat y\n");
+  m.pass(400ms);
+  if (how == "copied") {
+    m.copy_and_truncate("/var/log/a.log", "/var/log/a.log.1");
+  } else if (how == "renamed") {
+    REQUIRE(m.disk().rename("/var/log/a.log", "/var/log/a.log.1"));
+  } else {
+    m.stop();
+    m.write("/var/log/a.log.1.gz", packed(*m.disk().contents("/var/log/a.log")));
+    REQUIRE(m.disk().remove("/var/log/a.log"));
+    m.pass(1min);
+  }
+  m.write("/var/log/a.log", "\tat z\nINFO b\n");
+  if (how == "packed") m.start();
+  m.pass(2min);
+  CHECK(m.read() == strings{"INFO a", "ERROR x\n\tat y\n\tat z", "INFO b"});
+  // A later file that begins with the same text loses none of it.
+  m.stop();
+  REQUIRE(m.disk().remove("/var/log/a.log"));
+  m.write("/var/log/a.log", "\tat z\n");
+  m.start();
+  m.pass(2min);
+  CHECK(m.read().back() == "\tat z");
+  CHECK(m.read().size() == 4);
+}
+
+TEST_CASE("files: copied files are read in the order of their lines' dates", "[input]") {
+  machine m({all_logs});
+  m.write("/var/log/a.log.4", "2025-12-22 10:00:00 d\n");
+  m.pass(2s);
+  m.write("/var/log/a.log.1", "2025-12-19 10:00:00 a\n");
+  m.pass(2s);
+  m.write("/var/log/a.log.3.gz", packed("2025-12-21 10:00:00 c\n"));
+  m.pass(2s);
+  m.write("/var/log/a.log.2", "2025-12-20 10:00:00 b\n");
+  m.write("/var/log/a.log", "");
+  m.pass(1min);
+  m.start();
+  m.pass(5s);
+  CHECK(m.read().size() == 4);
+  CHECK(m.read() == m.read_sorted());
+}
+
 TEST_CASE("files: a last line without a line feed waits an hour, or until its file is rotated",
           "[input]") {
   machine m({live_logs});
@@ -493,6 +588,38 @@ TEST_CASE("files: a limit holds one rule's files back, and no others", "[input]"
   CHECK(m.read().size() == 30'001);
   const auto all = m.input().status();
   CHECK(all[0].held_back > 50'000);
+}
+
+TEST_CASE("files: a limit holds a container's lines back, and cuts none", "[input]") {
+  const bool docker = GENERATE(false, true);
+  const std::string stream = GENERATE("stdout", "stderr");
+  file_rule slow = live_logs;
+  slow.bytes_a_second = 10'000;
+  machine m({slow});
+  const std::string half(1'500, 'x');
+  const std::string line =
+      container_line(docker, stream, half, false) + container_line(docker, stream, half, true);
+  for (int i = 0; i < 100; ++i) m.write("/var/log/a.log", line);
+  m.start();
+  m.pass(6s);
+  CHECK(m.read().size() > 10);
+  CHECK(m.read().size() < 30);
+  m.pass(40s);
+  CHECK((m.read() == strings(100, half + half)));
+  CHECK(m.input().status()[0].bytes == 100 * line.size());
+}
+
+TEST_CASE("files: a limit cuts no record of several lines", "[input]") {
+  file_rule slow = live_logs;
+  slow.bytes_a_second = 2'000;
+  slow.multiline = "auto";
+  std::string record = "ERROR x";
+  for (int i = 0; i < 1000; ++i) record += "\n\tat y";
+  machine m({slow});
+  for (int i = 0; i < 10; ++i) m.write("/var/log/a.log", record + "\n");
+  m.start();
+  m.pass(1min);
+  CHECK((m.read() == strings(10, record)));
 }
 
 TEST_CASE("files: rules may change while it runs, and a file goes on where it was left",

@@ -8,6 +8,7 @@
 #include "input/memory_sink.h"
 #include "input/packed.h"
 #include "input/told_disk.h"
+#include "oklog/base/text.h"
 #include "oklog/input/files.h"
 #include "oklog/sim/world.h"
 
@@ -27,6 +28,8 @@ class rotation_history {
         hasty_(hasty),
         random_(world_.random().fork()) {
     rule_.paths = {"/var/log/*.log*"};
+    // Records of up to ten lines, which rotations cut anywhere.
+    if (random_.chance(1, 2)) rule_.multiline = "0$";
     for (const log& l : logs_) told_disk_.set_writer(l.path, true);
     REQUIRE(disk().make_dirs("/var/log"));
     REQUIRE(disk().sync_dir("/var"));
@@ -210,7 +213,9 @@ class rotation_history {
 
   void check() {
     std::map<std::string, int> times;
-    for (const std::string& text : kept_.texts()) ++times[text];
+    for (const std::string& text : kept_.texts()) {
+      for (const std::string_view line : split(text, '\n')) ++times[std::string(line)];
+    }
     std::size_t lost = 0;
     std::size_t doubled = 0;
     std::string first;

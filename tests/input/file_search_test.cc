@@ -146,6 +146,8 @@ TEST_CASE("file state: is noted and read again, and damage is seen", "[input]") 
   CHECK(s.notes.front().ms <= 150'000);
   const std::string text = to_text(s);
   CHECK(*parse_file_state(text) == s);
+  s.taken[1] = hash_of("of the next file");
+  CHECK(*parse_file_state(to_text(s)) == s);
   for (std::size_t cut = 0; cut < text.size(); ++cut) {
     CHECK_FALSE(parse_file_state(text.substr(0, cut)));
   }

@@ -134,6 +134,14 @@ class TextFiles(oklog.Case):
         by_shell = [f"{pattern[:-1]}{end}" for end in ("", ".1", ".10.gz", ".2.gz", ".3.zst")]
         self.assertEqual([line.split(b":", 1)[1] for line in self.query("-files", *by_shell).splitlines()], lines)
 
+    def test_the_dates_of_their_lines_order_copied_files(self):
+        copied = (("app.log.1", 20, bytes), ("app.log.2.gz", 19, gzip.compress), ("app.log", 21, bytes))
+        for second, (name, day, pack) in enumerate(copied):
+            path = self.write(name, pack(b"a banner\n2024-12-%d 10:00:00 ERROR on day %d\n" % (day, day)))
+            os.utime(path, (time.time() - 10 + second,) * 2)
+        found = self.query("-q", "ERROR", "-files", os.path.join(self.where, "app.log*"))
+        self.assertEqual([line.split()[-1] for line in found.splitlines()], [b"19", b"20", b"21"])
+
     def test_it_ends_when_its_reader_has_gone(self):
         path = self.write("f", b"yes\n")
         for files, flags in ((["-"], []), ([path, "-"], []), ([path, "-"], ["-m1"]), (["-"], ["-o", "json"])):

@@ -45,6 +45,24 @@ class Rotation(member.Case):
         self.assertIn('"source":"' + path + '"', found.replace(" ", ""))
         self.assertIn('"env":"test"', found.replace(" ", ""))
 
+    def test_a_line_in_parts_stays_one_when_the_file_behind_a_link_is_rotated(self):
+        node = self.node(*oklog.QUICK).start()
+        path, link = os.path.join(self.where, "0.log"), os.path.join(self.where, "containers", "web.log")
+        os.mkdir(os.path.dirname(link))
+        os.symlink(path, link)
+
+        def write(*parts):
+            with open(path, "a") as f:
+                f.writelines(time.strftime("%Y-%m-%dT%H:%M:%S.1Z", time.gmtime()) + f" stdout {part}\n" for part in parts)
+        write("F begin")
+        rotated.Agent(self, node, os.path.join(self.where, "containers", "*.log")).spawn()
+        oklog.until(lambda: rotated.stored(node) == [b"begin"], "the first line")
+        write("P order 7 ")
+        os.rename(path, path + ".20261222-100000")
+        write("F is paid", "F end")
+        oklog.until(lambda: len(rotated.stored(node)) >= 3, "the other lines")
+        self.assertEqual(sorted(rotated.stored(node)), [b"begin", b"end", b"order 7 is paid"])
+
     def test_config_is_checked_followed_and_read_again(self):
         node = self.node(*oklog.QUICK).start()
         config = os.path.join(self.where, "agent.yaml")

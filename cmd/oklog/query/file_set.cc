@@ -8,7 +8,9 @@
 #include <iterator>
 #include <optional>
 
+#include "oklog/env/real.h"
 #include "oklog/grep/rotated_names.h"
+#include "oklog/input/first_date.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -61,7 +63,9 @@ void put_oldest_first(std::vector<named_file>& all) {
     files.push_back(with_time(all[i].name));
   }
   const std::vector<named_file> given = all;
-  const std::vector<std::size_t> order = grep::oldest_first(files);
+  const auto disk = env::real_filesystem();
+  const auto date_of = [&](const std::string& path) { return input::first_date_in(*disk, path); };
+  const std::vector<std::size_t> order = grep::oldest_first(files, date_of);
   for (std::size_t i = 0; i < order.size(); ++i) all[places[i]] = given[places[order[i]]];
 }
 
