@@ -22,12 +22,15 @@ struct erase_options {
   query_options search;  // the node, the range, and the flags that choose lines
   bool yes = false;
   bool dry_run = false;
+  bool once = false;
   bool json = false;
   std::vector<std::string> words;
-  parameters question;          // derived, like the next one
-  std::optional<ulid> receipt;  // of `list ID`
+  parameters question;  // derived, like the next two
+  bool excludes = false;
+  std::optional<ulid> erasure;  // of `list ID` and `end ID`
 
   bool lists() const { return !words.empty() && words.front() == "list"; }
+  bool ends() const { return !words.empty() && words.front() == "end"; }
 };
 
 void declare_erase(flags& f, erase_options& o) {
@@ -41,6 +44,9 @@ void declare_erase(flags& f, erase_options& o) {
   declare_question(f, s.pattern);
   f.add("extract", s.pattern.extract,
         "make a field of each named group of this regular expression, for -where (repeatable)");
+  f.add("once", o.once,
+        "keep lines that arrive later, and delete the question as soon as all disks are done; use "
+        "it for a password");
   f.add("yes", o.yes, "do not ask");
   f.add("dry-run", o.dry_run, "only show what would be erased");
   f.add("allow-partial", s.allow_partial,
@@ -65,14 +71,22 @@ int say_erase_failure(const error& why, const std::string& base) {
 
 env::awaitable<int> list_erasures(env::environment env, std::string base, erase_options o) {
   api::erase_client client = erase_client_for(env, base);
-  const auto all = co_await client.receipts(o.receipt);
+  const auto all = co_await client.receipts(o.erasure);
   if (!all) co_return say_erase_failure(all.error(), base);
   if (o.json) {
     (void)write_out(to_json(*all));
   } else {
-    const bool one = o.receipt && all->size() == 1;
+    const bool one = o.erasure && all->size() == 1;
     (void)write_out(one ? erase_receipt_screen(all->front()) : erase_list_screen(*all));
   }
+  co_return exit_done;
+}
+
+env::awaitable<int> end_erasure(env::environment env, std::string base, erase_options o) {
+  api::erase_client client = erase_client_for(env, base);
+  const auto done = co_await client.end(*o.erasure);
+  if (!done) co_return say_erase_failure(done.error(), base);
+  (void)write_out(o.json ? to_json(*done) : erase_ended_screen(*done));
   co_return exit_done;
 }
 
@@ -87,7 +101,7 @@ env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const er
                                                   const api::erase_preview& preview) {
   const erasure_findings& found = preview.found;
   const bool refused = !found.searched_everything && !o.search.allow_partial;
-  const bool pointless = found.lines == 0 && !found.takes_late_lines;
+  const bool pointless = found.lines == 0 && o.excludes;
   end_progress();
   if (!o.json) {
     (void)write_out(erase_preview_screen(preview));
@@ -97,10 +111,12 @@ env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const er
     std::fputs(erase_preview_screen(preview).c_str(), stderr);
   }
   if (refused) {
-    co_return say("erase",
-                  "nothing was erased, because the search was partial: try again when `oklog "
-                  "status` is well, or add -allow-partial",
-                  exit_partial);
+    co_return say(
+        "erase",
+        std::string("nothing was erased, because the search was partial: try again when `oklog "
+                    "status` is well") +
+            (o.once ? "" : ", or add -allow-partial"),
+        exit_partial);
   }
   if (o.dry_run) {
     if (!o.json) (void)write_out("\nNothing was erased: this was a dry run.\n");
@@ -109,6 +125,7 @@ env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const er
   if (pointless) co_return say("erase", "there is nothing to erase", exit_failed);
   if (o.yes) co_return std::nullopt;
   std::string question = "\nErase matching lines that arrive late?";
+  if (o.once) question = "\nErase matching lines from the trash and other unused files?";
   if (found.lines > 0) question = "\nErase " + erased_lines_text(found.lines) + "?";
   question += " This cannot be undone.";
   const bool agreed = co_await person_agrees(loop, std::move(question));
@@ -120,6 +137,9 @@ env::awaitable<int> erase_lines(env::environment env, std::string base, erase_op
   api::erase_client client = erase_client_for(env, base);
   api::erase_client::progress_fn progress = show_erase_progress;
   const auto preview = co_await client.find(o.question, o.dry_run, std::move(progress));
+  if (!preview && o.once && preview.error().what.ends_with("does not take 'once'")) {
+    co_return say("erase", "that node runs an older version, which has no -once", exit_failed);
+  }
   if (!preview) co_return say_erase_failure(preview.error(), base);
   const std::optional<int> code = co_await review_erasure(env.loop, o, *preview);
   if (code) co_return *code;
@@ -134,18 +154,21 @@ env::awaitable<int> erase_lines(env::environment env, std::string base, erase_op
   co_return exit_done;
 }
 
-std::optional<int> check_erase_list(const flags& f, erase_options& o) {
-  for (const char* flag : {"from", "to", "search", "q", "and", "not", "regex", "i", "invert",
-                           "topic", "where", "extract", "yes", "dry-run", "allow-partial"}) {
-    if (f.typed(flag)) return f.wrong(flag, "has no effect on `oklog erase list`");
+// `list` and `end`.
+std::optional<int> check_erase_verb(const flags& f, erase_options& o) {
+  const std::string& verb = o.words.front();
+  for (const char* flag :
+       {"from", "to", "search", "q", "and", "not", "regex", "i", "invert", "topic", "where",
+        "extract", "once", "yes", "dry-run", "allow-partial"}) {
+    if (f.typed(flag)) return f.wrong(flag, "has no effect on `oklog erase " + verb + "`");
   }
-  if (o.words.size() == 1) return std::nullopt;
-  const auto id = parse_ulid(o.words[1]);
-  if (!id || o.words.size() > 2) {
-    return say("erase", "list takes the id of one erasure, as `oklog erase list` shows it",
+  if (o.lists() && o.words.size() == 1) return std::nullopt;
+  const auto id = parse_ulid(o.words.back());
+  if (!id || o.words.size() != 2) {
+    return say("erase", verb + " takes the id of one erasure, as `oklog erase list` shows it",
                exit_usage);
   }
-  o.receipt = *id;
+  o.erasure = *id;
   return std::nullopt;
 }
 
@@ -163,8 +186,13 @@ std::optional<int> make_erase_question(const flags& f, erase_options& o, wall_ti
   for (const http::parameter& p : asked) {
     if (p.name != "continuation") o.question.emplace_back(p.name, p.value);
   }
-  if (const auto request = parse_erasure_request(o.question, now); !request) {
-    return say("erase", request.error().what, exit_usage);
+  if (o.once) o.question.emplace_back("once", "1");
+  const auto request = parse_erasure_request(o.question, now);
+  if (!request) return say("erase", request.error().what, exit_usage);
+  o.excludes = excludes(request->asked);
+  if (o.once && s.allow_partial) {
+    return f.wrong("allow-partial",
+                   "cannot be used with -once, which keeps no question to search the rest with");
   }
   if (o.yes && o.dry_run) return f.wrong("yes", "has no effect with -dry-run");
   if (o.yes || o.dry_run || can_ask_person()) return std::nullopt;
@@ -182,20 +210,23 @@ int run_erase(const std::vector<std::string>& args) {
       "erase",
       "Erases the lines that match: from all answers at once, and then from all disks and the\n"
       "bucket. It first shows how many there are, and asks. This cannot be undone. `oklog erase\n"
-      "list` shows the receipts. Both need an admin. Exit code: 0 done, 1 refused, 2 error,\n"
-      "3 the search was partial.",
-      "[flags] | list [ID]");
+      "list` shows the receipts. `oklog erase end` deletes the question of a finished erasure,\n"
+      "which then takes no more late lines. All need an admin. Exit code: 0 done, 1 refused,\n"
+      "2 error, 3 the search was partial.",
+      "[flags] | list [ID] | end ID");
   declare_erase(f, o);
   if (auto code = f.parse(args)) return *code;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const wall_time now = world.env().clock.now();
-  if (auto code = o.lists() ? check_erase_list(f, o) : make_erase_question(f, o, now)) return *code;
+  const bool has_verb = o.lists() || o.ends();
+  if (auto code = has_verb ? check_erase_verb(f, o) : make_erase_question(f, o, now)) return *code;
   const auto base = store_url(o.search.store);
   if (!base) return f.wrong("store", base.error().what);
   command_caller self(world.env(), o.search.who);
   if (auto code = self.begin(f, *base)) return *code;
-  auto work = o.lists() ? list_erasures(self.env(), *base, o) : erase_lines(self.env(), *base, o);
-  return world.run(std::move(work), [](int signal) { end_by(signal); });
+  auto* work = erase_lines;
+  if (has_verb) work = o.lists() ? list_erasures : end_erasure;
+  return world.run(work(self.env(), *base, o), [](int signal) { end_by(signal); });
 }
 
 }  // namespace oklog::cmd

@@ -76,6 +76,9 @@ std::string progress_of_erasure(const api::erase_receipt& r) {
   std::string text =
       "gone from " + with_commas(r.gone_from) + " of " + erase_count(r.disks, "disk");
   if (r.bucket && r.bucket->gone()) text += ", and from the bucket";
+  if (r.bucket && r.bucket->gone() && !r.other_clusters.empty()) {
+    text += ", except for the objects of other clusters";
+  }
   std::size_t left = 0;
   for (const api::place_receipt& p : r.nodes) {
     if (p.gone() || ++left > listed_nodes_max) continue;
@@ -94,8 +97,9 @@ std::string question_of_receipt(const api::erase_receipt& r) {
 std::string late_lines_of_receipt(const api::erase_receipt& r) {
   if (r.takes_late_lines) return "are erased too, if they match and are dated in the range";
   if (r.full) return "are kept, because the limit of listed lines was reached: erase them again";
-  if (!r.facts.found.takes_late_lines) return "are kept, because the question excludes";
-  if (r.question_deleted) return "of this range are too old to be stored";
+  if (!r.facts.found.takes_late_lines)
+    return "are kept, because of -once, or because the question excludes";
+  if (r.question_deleted) return "are no longer erased, because the question is deleted";
   return "are kept, because this node does not have the question, or cannot read it";
 }
 
@@ -109,6 +113,34 @@ std::vector<std::string> obstacles_of_receipt(const api::erase_receipt& r) {
   return all;
 }
 
+std::string about_other_lines(const api::erase_preview& preview) {
+  if (!preview.others) return "";
+  const std::uint64_t lines = preview.others->lines;
+  std::string text = lines > erasure_records_max ? "At least " : "";
+  text += erase_count(lines, "other line") + (lines == 1 ? " contains" : " contain") +
+          " the condition as text, and would stay. The text may also be a part of a longer value, "
+          "so check the preview of the command that takes them:";
+  return "\n" + wrapped(text) + "  oklog erase " + printable(preview.others->question) +
+         (preview.once ? " -once\n" : "\n");
+}
+
+std::string about_later_lines(const api::erase_preview& preview) {
+  if (preview.once) {
+    return "Lines that arrive later would be kept, and the question would be deleted as soon as "
+           "all disks are done.";
+  }
+  const std::string for_secrets =
+      " For a password or another secret, add -once, which does not keep it.";
+  if (preview.found.takes_late_lines) {
+    return "Matching lines of this time range that arrive later would be erased too, so every node "
+           "keeps the question." +
+           for_secrets;
+  }
+  return "Lines that arrive later would be kept, because the question excludes (-not, !=, "
+         "-invert). Every node keeps the question." +
+         for_secrets;
+}
+
 }  // namespace
 
 std::string erased_lines_text(std::uint64_t lines) {
@@ -120,10 +152,12 @@ std::string erase_preview_screen(const api::erase_preview& preview) {
   std::string out = table_of_days(found);
   out += found.lines == 0 ? "No stored line matches.\n"
                           : erased_lines_text(found.lines) + " would be erased.\n";
-  out += found.takes_late_lines
-             ? "Matching lines of this time range that arrive later would be erased too.\n"
-             : "Lines that arrive later would be kept, because the question excludes (-not, !=, "
-               "-invert).\n";
+  if (preview.parts > 0) {
+    out += "That includes " + erase_count(preview.parts, "other part") +
+           " of long lines: all parts of a line go together.\n";
+  }
+  for (const std::string& line : preview.samples) out += "  | " + printable(line) + "\n";
+  out += about_other_lines(preview) + "\n" + wrapped(about_later_lines(preview));
   return out + what_stays(found, preview.beyond_reach);
 }
 
@@ -136,6 +170,17 @@ std::string erase_done_screen(const api::erase_confirmation& done) {
                    "! ");
   }
   return out + "The receipt: oklog erase list " + format(done.id) + "\n";
+}
+
+std::string erase_ended_screen(const api::erase_confirmation& done) {
+  std::string out =
+      "The question is deleted. The erased lines stay gone, and lines that arrive later are "
+      "kept.\n";
+  for (const std::string& node : done.untold) {
+    out += wrapped(
+        printable(node) + " did not answer, and keeps the question until it hears of this", "! ");
+  }
+  return out;
 }
 
 std::string erase_list_screen(const std::vector<api::erase_receipt>& all) {

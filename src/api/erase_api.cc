@@ -26,10 +26,19 @@ constexpr json_struct erase_progress_json([](auto& f, auto& p) {
   f("text_bytes", p.text_bytes);
 });
 
+constexpr json_struct other_lines_json([](auto& f, auto& o) {
+  f("lines", o.lines);
+  f("question", o.question);
+});
+
 constexpr json_struct erase_preview_json([](auto& f, auto& p) {
   f("id", p.id);
   f("found", p.found, erasure_findings_json);
   f("beyond_reach", p.beyond_reach);
+  f.added("samples", p.samples);
+  f.optional("parts", p.parts);
+  f.optional("others", p.others, other_lines_json);
+  f.optional("once", p.once);
 });
 
 constexpr json_struct erase_confirmation_json([](auto& f, auto& c) {
@@ -55,6 +64,7 @@ constexpr json_struct erase_receipt_json([](auto& f, auto& r) {
   f("lines", r.lines);
   f("late_lines", r.late_lines);
   f("takes_late_lines", r.takes_late_lines);
+  f.optional("once", r.once);
   f("full", r.full);
   f("gone", r.gone);
   f("finished", r.end, erasure_end_json);
@@ -62,6 +72,7 @@ constexpr json_struct erase_receipt_json([](auto& f, auto& r) {
   f("gone_from", r.gone_from);
   f("nodes", r.nodes, place_receipt_json);
   f("bucket", r.bucket, place_receipt_json);
+  f.optional("other_clusters", r.other_clusters);
   f("beyond_reach", r.beyond_reach);
 });
 
@@ -74,6 +85,7 @@ constexpr json_struct erasure_on_node_json([](auto& f, auto& e) {
   f("list", e.list);
   f("disk", e.disk, place_receipt_json);
   f.optional("bucket", e.bucket, place_receipt_json);
+  f.optional("has_question", e.has_question);
 });
 
 constexpr json_struct node_remains_json([](auto& f, auto& all) {
@@ -118,6 +130,15 @@ env::awaitable<result<>> handle_erase_confirm(erase_service& service, const http
   if (!id) co_return bad_request("'id' must be the id of a preview from /-/erase/find");
   const bool allow_partial = r.param("allow-partial") == "1";
   CO_TRY_LET(const erase_confirmation done, co_await service.confirm(r, *id, allow_partial));
+  co_return co_await out.send_json(200, to_json(done), http::json_headers::utf8_no_store);
+}
+
+env::awaitable<result<>> handle_erase_end(erase_service& service, const http::request& r,
+                                          http::responder& out) {
+  if (!r.who->topics.every()) co_return co_await out.send_error(403, needs_all_topics);
+  const auto id = parse_ulid(r.param("id").value_or(""));
+  if (!id) co_return bad_request("'id' is not the id of an erasure");
+  CO_TRY_LET(const erase_confirmation done, co_await service.end(r, *id));
   co_return co_await out.send_json(200, to_json(done), http::json_headers::utf8_no_store);
 }
 
@@ -200,6 +221,7 @@ void add_erase_routes(http::router& routes, erase_service& service, const env::c
   add_route(routes, method::post, "/-/erase/find", handle_erase_find, std::ref(service),
             std::cref(clock));
   add_route(routes, method::post, "/-/erase", handle_erase_confirm, std::ref(service));
+  add_route(routes, method::post, "/-/erase/end", handle_erase_end, std::ref(service));
   add_route(routes, method::get, "/-/erase", handle_erase_receipts, std::ref(service));
 }
 
@@ -240,7 +262,7 @@ env::awaitable<result<http::client_response>> erase_client::ask(http::method how
   }
   if (status == 404 || status == 405) {
     co_return fail(errc::unavailable,
-                   "the node has no store, or runs an older version, which cannot erase");
+                   "the node has no store, or runs an older version, which cannot do this");
   }
   if (!explain_) co_return fail(errc::unavailable, std::to_string(status) + " " + sentence);
   std::string why = co_await explain_(status, std::move(said));
@@ -273,6 +295,14 @@ env::awaitable<result<erase_preview>> erase_client::find(parameters question, bo
 env::awaitable<result<erase_confirmation>> erase_client::confirm(ulid id, bool allow_partial) {
   std::string target = "/-/erase?id=" + format(id);
   if (allow_partial) target += "&allow-partial=1";
+  return post(std::move(target));
+}
+
+env::awaitable<result<erase_confirmation>> erase_client::end(ulid id) {
+  return post("/-/erase/end?id=" + format(id));
+}
+
+env::awaitable<result<erase_confirmation>> erase_client::post(std::string target) {
   CO_TRY_LET(auto answer, co_await ask(http::method::post, std::move(target), std::string()));
   CO_TRY_LET(const std::string body, co_await answer.read_all(erase_answer_bytes_max));
   co_return read_erase_answer<erase_confirmation>(parse_json(body), erase_confirmation_json);

@@ -30,11 +30,22 @@ hash128 erasure::state() const {
   return xxh3_128(bytes);
 }
 
+void forget_hosts(erasure_findings& found) {
+  found.hosts.clear();
+  found.more_hosts = 0;
+}
+
 erasure merged(const erasure& a, const erasure& b) {
   erasure both = a;
   both.question_deleted = a.question_deleted || b.question_deleted;
   if (both.question.empty()) both.question = b.question;
   if (both.question_deleted) both.question.clear();
+  erasure_findings& found = both.facts.found;
+  if (found.hosts.empty()) {
+    found.hosts = b.facts.found.hosts;
+    found.more_hosts = b.facts.found.more_hosts;
+  }
+  if (both.question.empty()) forget_hosts(found);
   if (b.end && (!a.end || supersedes(*b.end, *a.end))) both.end = b.end;
   const std::span<const record_key> ours = a.list->keys();
   const std::span<const record_key> theirs = b.list->keys();

@@ -15,6 +15,20 @@ constexpr json_struct erasure_head_json([](auto& f, auto& e) {
   f("end", e.end, erasure_end_json);
 });
 
+// The hosts are written outside `facts`, because older versions copy those into the bucket.
+constexpr json_struct erasure_senders_json([](auto& f, auto& found) {
+  f.optional("senders", found.hosts);
+  f.optional("more_senders", found.more_hosts);
+});
+
+ordered_json head_of_erasure(erasure e, bool with_hosts) {
+  const ordered_json senders = erasure_senders_json.write(e.facts.found);
+  forget_hosts(e.facts.found);
+  ordered_json head = erasure_head_json.write(e);
+  if (with_hosts) head.update(senders);
+  return head;
+}
+
 void put_halves(std::string& out, std::uint64_t hi, std::uint64_t lo) {
   put_int(out, hi);
   put_int(out, lo);
@@ -55,9 +69,9 @@ result<erased_ptr> take_list(bytes_reader& in) {
 std::string encode_erasure(const erasure& e, bool with_question) {
   std::string out(erasure_magic);
   put_int(out, erasure_version);
-  put_text(out, json_text(erasure_head_json.write(e)));
+  const parameters question = with_question && !e.question_deleted ? e.question : parameters();
+  put_text(out, json_text(head_of_erasure(e, !question.empty())));
   // Not in the JSON, because a pattern need not be UTF-8.
-  const parameters question = with_question ? e.question : parameters();
   put_varint(out, question.size());
   for (const auto& [name, value] : question) {
     put_text(out, name);
@@ -85,7 +99,9 @@ result<erasure> decode_erasure(std::string_view bytes) {
     return fail(errc::invalid, "this erasure was written by a newer oklog: upgrade this one");
   }
   erasure e;
-  if (!erasure_head_json.read(parse_json(take_text(in)), e) || e.facts.from > e.facts.to) {
+  const json head = parse_json(take_text(in));
+  if (!erasure_head_json.read(head, e) || !erasure_senders_json.read(head, e.facts.found) ||
+      e.facts.from > e.facts.to) {
     return damaged_erasure("its head is invalid");
   }
   e.question = take_question(in);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 #include "oklog/base/shell_word.h"
+#include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
@@ -31,12 +33,48 @@ bool matches_any_line(const std::string& name, const std::string& value, bool re
          q->match->matches("x");
 }
 
+// "user=1042" for a condition that asks for that one value; otherwise empty.
+std::string condition_as_text(const std::string& condition) {
+  const auto made = field_condition::make(condition, false);
+  if (!made || made->name().is_topic()) return {};
+  const std::string* const value = made->only_value();
+  return value == nullptr || value->empty() ? std::string() : made->name().name() + "=" + *value;
+}
+
+// Moves such conditions from a search to `texts`, and returns the rest of it.
+std::string take_texts_of_search(const std::string& search, std::vector<std::string>& texts) {
+  auto terms = parse_search(search);
+  if (!terms) return search;
+  std::erase_if(terms->children, [&texts](const search_term& term) {
+    if (term.kind != term_kind::condition || term.conditions.size() != 1) return false;
+    std::string text = condition_as_text(term.conditions.front());
+    if (text.empty()) return false;
+    texts.push_back(std::move(text));
+    return true;
+  });
+  return search_text(*terms);
+}
+
+std::string regex_of_text(std::string_view text) {
+  std::string pattern;
+  for (const char c : text) {
+    if (std::ispunct(static_cast<unsigned char>(c)) != 0) pattern += '\\';
+    pattern += c;
+  }
+  return pattern;
+}
+
 }  // namespace
 
 result<erasure_request> parse_erasure_request(const parameters& params, wall_time now) {
   erasure_request request;
   for (const auto& [name, value] : params) {
     if (name == "from" || name == "to") continue;
+    if (name == "once") {
+      if (value != "1") return fail(errc::invalid, "'once' must be 1, or be left out");
+      request.once = true;
+      continue;
+    }
     if (std::ranges::find(choosing_parameters, name) == choosing_parameters.end()) {
       return fail(errc::invalid, "an erasure does not take '" + excerpt(name) + "'");
     }
@@ -71,6 +109,42 @@ bool excludes(const query& q) {
   }
   const search_filter* const search = q.where.search();
   return search != nullptr && has_negation(search->root());
+}
+
+std::shared_ptr<const query> once_question(const erasure& e) {
+  if (e.facts.found.takes_late_lines || e.question.empty()) return nullptr;
+  auto q = erasure_query(e.question, e.facts.from, e.facts.to);
+  return q && !excludes(*q) ? std::make_shared<const query>(std::move(*q)) : nullptr;
+}
+
+parameters question_as_text(const erasure_request& request) {
+  const query& q = request.asked;
+  if (excludes(q)) return {};
+  std::vector<std::string> texts;
+  parameters rest;
+  for (const auto& [name, value] : request.question) {
+    if (name == "search") {
+      std::string left = take_texts_of_search(value, texts);
+      if (!left.empty()) rest.emplace_back(name, std::move(left));
+    } else if (name == "where" && !condition_as_text(value).empty()) {
+      texts.push_back(condition_as_text(value));
+    } else {
+      rest.emplace_back(name, value);
+    }
+  }
+  if (texts.empty()) return {};
+  // Several `q` would be alternatives.
+  const bool has_pattern = std::ranges::any_of(rest, [](const auto& p) { return p.first == "q"; });
+  const bool regex =
+      q.regex && std::ranges::any_of(rest, [](const auto& p) { return p.first == "regex"; });
+  parameters all;
+  for (const std::string& text : texts) {
+    all.emplace_back(all.empty() && !has_pattern ? "q" : "and", regex ? regex_of_text(text) : text);
+  }
+  all.insert(all.end(), rest.begin(), rest.end());
+  if (q.from.ms() > 0) all.emplace_back("from", format_ulid_time(q.from));
+  if (q.ahead_ms == 0) all.emplace_back("to", format_ulid_time(q.to));
+  return all;
 }
 
 std::string question_flags(const parameters& question) {

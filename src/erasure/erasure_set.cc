@@ -22,6 +22,10 @@ std::shared_ptr<const query> compiled_question(const erasure& e) {
   return q ? std::make_shared<const query>(std::move(*q)) : nullptr;
 }
 
+std::size_t growing_records_of(const erasure& e) {
+  return e.facts.found.takes_late_lines && !e.question.empty() ? e.list->size() : 0;
+}
+
 }  // namespace
 
 const erasure_in_force* find_erasure(const erasures_in_force& all, const ulid& id) {
@@ -35,6 +39,12 @@ erasure_ptr erasure_set::find(const ulid& id) const {
   return at == all_.end() ? nullptr : at->second;
 }
 
+std::size_t erasure_set::records() const {
+  std::size_t sum = 0;
+  for (const auto& [id, e] : all_) sum += e->list->size();
+  return sum;
+}
+
 std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
   std::map<ulid, erasure_ptr> by_id;
   for (const erasure& e : more) {
@@ -43,7 +53,8 @@ std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
     auto next = std::make_shared<const erasure>(known ? merged(*known, e) : e);
     const hash128 state = next->state();
     if (known && state == index_[id]) continue;
-    records_ += next->list->size() - (known ? known->list->size() : 0);
+    growing_records_ += growing_records_of(*next);
+    if (known) growing_records_ -= growing_records_of(*known);
     index_[id] = state;
     by_id[id] = next;
     all_[id] = std::move(next);
@@ -79,8 +90,12 @@ void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
     const erasure_in_force* const before = find_erasure(*in_force_, id);
     const erasure_findings& found = e->facts.found;
     erasure_in_force now{id, e->facts.from, e->facts.to, e->list, {}, found.searched_everything};
-    // The search also finds lines that a wrong clock has dated ahead.
-    if (!e->list->empty()) now.to = std::max(now.to, e->list->keys().back().id);
+    // The search also finds lines that a wrong clock has dated ahead, and a long line may begin
+    // before the range.
+    if (!e->list->empty()) {
+      now.from = std::min(now.from, e->list->keys().front().id);
+      now.to = std::max(now.to, e->list->keys().back().id);
+    }
     if (found.takes_late_lines && !e->question.empty() && !is_full(*e)) {
       const bool compiled = before != nullptr && before->question;
       now.question = compiled ? before->question : compiled_question(*e);
@@ -94,29 +109,37 @@ void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
   in_force_ = std::move(next);
 }
 
-result<> erasure_set::has_room_for(std::size_t records) const {
+result<> erasure_set::has_room_for(std::size_t records, const ulid& oldest) const {
   if (records > erasure_records_max) {
-    return fail(errc::invalid,
-                "more than " + std::to_string(erasure_records_max) +
-                    " lines match, which is the limit of one erasure: erase them in "
-                    "parts with -from and -to, or let `oklog keep` delete the topic");
+    return fail(errc::invalid, "more than " + std::to_string(erasure_records_max) +
+                                   " lines match, which is the limit of one erasure: erase them in "
+                                   "parts with -from and -to");
   }
-  if (all_.size() >= erasures_max) {
+  std::size_t erasures = 0;
+  std::size_t listed = 0;
+  for (const auto& [id, e] : all_) {
+    const bool storable = e->list->meets(oldest, ulid_max);
+    if (storable) listed += e->list->size();
+    if (storable || !e->question.empty()) ++erasures;
+  }
+  if (erasures >= erasures_max) {
     return fail(errc::invalid, "the cluster has " + std::to_string(erasures_max) +
-                                   " erasures, which is the limit");
+                                   " erasures, which is the limit; one stops counting when its "
+                                   "lines are too old to be stored and its question is deleted");
   }
-  if (records_ + records > erased_records_max) {
+  if (listed + records > erased_records_max) {
     return fail(errc::invalid,
                 "all erasures together can list " + std::to_string(erased_records_max) +
-                    " lines, and " + std::to_string(records_) +
-                    " are listed: erase fewer, or let `oklog keep` delete the topic");
+                    " lines, and " + std::to_string(listed) +
+                    " are listed: erase fewer; a list stops counting when its lines are too old "
+                    "to be stored");
   }
   return {};
 }
 
 bool erasure_set::is_full(const erasure& e) const {
   return e.list->size() >= erasure_records_with_late_max ||
-         records_ >= erased_records_with_late_max;
+         growing_records_ >= erased_records_with_late_max;
 }
 
 }  // namespace oklog

@@ -9,6 +9,7 @@
 #include "node/cluster/gossip.h"
 #include "node/erasing/directory_sweeper.h"
 #include "node/erasing/queue_sweeper.h"
+#include "node/erasing/refused_sweeper.h"
 #include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
 #include "node/lists/alert_lists.h"
@@ -342,6 +343,12 @@ void process::impl::start_sweepers() {
     sweepers_.push_back(
         std::make_shared<directory_sweeper>(env_, *erasures_, delay, storer_->log()));
   }
+  if (job_scrubber_) {
+    const auto drop = [this](refused_sweeper::questions all) {
+      return job_scrubber_->refused().drop_matching(std::move(all));
+    };
+    sweepers_.push_back(std::make_shared<refused_sweeper>(env_, *erasures_, drop));
+  }
   if (ingester_) {
     sweepers_.push_back(std::make_shared<queue_sweeper>(env_, *erasures_, delay, *ingester_));
     sweepers_.push_back(
@@ -583,6 +590,11 @@ void process::impl::make_erasing() {
   const erase_answers::parts parts{members_,    *erasures_,  *formats_,    *queries_,
                                    *documents_, authorizer_, storer_.get()};
   erasing_ = std::make_unique<erase_answers>(in_common_time(), parts, registry_);
+  if (!bucket_) return;
+  erasing_->on_other_clusters([this] {
+    const bucket::contents_ptr known = bucket_->parts().index.current();
+    return known ? known->strangers() : std::vector<ulid>();
+  });
 }
 
 void process::impl::add_keeping() {

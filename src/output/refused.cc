@@ -1,7 +1,10 @@
 #include "oklog/output/refused.h"
 
 #include <algorithm>
+#include <functional>
 
+#include "oklog/base/base64.h"
+#include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
@@ -58,18 +61,65 @@ bool is_erased_refusal(std::string_view line, const erased_records& list) {
   return id && list.meets(*id, *id);
 }
 
+labels_ptr labels_of_refusal(const json& record) {
+  const json& written = member_in(record, "labels");
+  if (!written.is_object()) return nullptr;
+  std::vector<label> labels;
+  for (const auto& one : written.items())
+    labels.push_back({one.key(), text_in(written, one.key())});
+  return std::make_shared<const label_set>(std::move(labels));
+}
+
+// A line that a crash has cut off is searched as it is.
+bool is_matching_refusal(std::string_view line,
+                         const std::vector<std::shared_ptr<const query>>& questions) {
+  const json refusal = parse_json(line);
+  const json& record = member_in(refusal, "record");
+  const result<ulid> id = parse_ulid(text_in(record, "ulid"));
+  if (!id) {
+    return std::ranges::any_of(questions, [line](const auto& q) {
+      return !q->patterns.empty() && q->match->matches(line);
+    });
+  }
+  const std::string topic = text_in(record, "topic");
+  std::string text = from_base64(text_in(record, "line_base64")).value_or("");
+  if (text.empty()) text = text_in(record, "line");
+  const labels_ptr labels = labels_of_refusal(record);
+  const record_view r{*id, topic, text, false, labels ? &labels : nullptr};
+  return std::ranges::any_of(questions, [&r](const auto& q) {
+    return q->from <= r.id && r.id <= q->to && q->wants_topic(r.topic) &&
+           q->match->matches(r.text) && q->where.decide(r) == wanted::yes;
+  });
+}
+
+using refusal_test = std::function<bool(std::string_view line)>;
+
 result<> drop_erased_lines(env::filesystem& fs, const std::string& directory,
-                           const env::dir_entry& file, const erased_records& list) {
+                           const env::dir_entry& file, const refusal_test& goes) {
   TRY_LET(const std::string all, env::read_file(fs, directory + "/" + file.name, file.bytes));
   std::string left;
   bool dropped = false;
   for (std::string_view rest = all; !rest.empty();) {
     const std::string_view line = take_until(rest, '\n');
-    const bool erased = is_erased_refusal(line, list);
+    const bool erased = goes(line);
     if (!erased) left.append(line).push_back('\n');
     dropped = dropped || erased;
   }
   return dropped ? env::write_file(fs, directory, file.name, left) : result<>{};
+}
+
+result<> drop_refusals(env::filesystem& fs, const std::string& directory,
+                       const refusal_test& goes) {
+  const auto files = fs.list(directory);
+  if (!files) return files.error().code == errc::not_found ? result<>{} : files.error();
+  result<> all;
+  for (const env::dir_entry& file : *files) {
+    if (file.kind != env::file_kind::regular) continue;
+    // Also what a crash has left of an earlier rewrite, unless this one has just replaced it.
+    result<> one = drop_erased_lines(fs, directory, file, goes);
+    if (!one && one.error().code != errc::not_found) all = std::move(one);
+  }
+  return all;
 }
 
 class refused_files final : public refused_records {
@@ -162,16 +212,15 @@ class refused_files final : public refused_records {
 
 result<> drop_erased_refusals(env::filesystem& fs, const std::string& directory,
                               const erased_records& list) {
-  const auto files = fs.list(directory);
-  if (!files) return files.error().code == errc::not_found ? result<>{} : files.error();
-  result<> all;
-  for (const env::dir_entry& file : *files) {
-    if (file.kind != env::file_kind::regular) continue;
-    // Also what a crash has left of an earlier rewrite, unless this one has just replaced it.
-    result<> one = drop_erased_lines(fs, directory, file, list);
-    if (!one && one.error().code != errc::not_found) all = std::move(one);
-  }
-  return all;
+  return drop_refusals(fs, directory,
+                       [&list](std::string_view line) { return is_erased_refusal(line, list); });
+}
+
+result<> drop_matching_refusals(env::filesystem& fs, const std::string& directory,
+                                const std::vector<std::shared_ptr<const query>>& questions) {
+  return drop_refusals(fs, directory, [&questions](std::string_view line) {
+    return is_matching_refusal(line, questions);
+  });
 }
 
 std::unique_ptr<refused_records> refused_in(env::environment env, std::string directory,

@@ -1,5 +1,6 @@
 #include "oklog/store/erased_findings.h"
 
+#include "oklog/erasure/long_lines.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
 #include "oklog/store/segment_rewrite.h"
@@ -27,6 +28,20 @@ block_ref ref_in_memory(const batch& records) {
   ref.raw_bytes = static_cast<std::uint32_t>(records.bytes());
   ref.memory = std::make_shared<const batch>(records);
   return ref;
+}
+
+// Rule E1: the parts of a long line are usually in different blocks.
+result<> add_parts_in_file(env::filesystem& fs, const std::string& dir, const std::string& name,
+                           const erased_records& listed, late_records& late) {
+  for (auto& [erasure, keys] : late) {
+    other_parts parts(keys);
+    const auto look = [&parts](const batch& records) {
+      records.for_each([&parts](const record_view& r) { parts.look_at(r); });
+    };
+    TRY(read_loose_file(fs, dir, name, look));
+    parts.append_to(keys, listed);
+  }
+  return {};
 }
 
 result<erased_findings> look_through_index(env::filesystem& fs, const std::string& dir,
@@ -82,6 +97,7 @@ result<erased_findings> look_through_file(env::filesystem& fs, const std::string
   };
   TRY_LET(std::vector<unreadable_part> unreadable, read_loose_file(fs, dir, name, take));
   TRY(asked);
+  TRY(add_parts_in_file(fs, dir, name, *erasures.listed, late));
   erased_findings found = findings_of(std::move(keys), std::move(late));
   found.unreadable = std::move(unreadable);
   return found;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/erasure/long_lines.h"
 #include "oklog/record/label_digest.h"
 #include "oklog/store/scan.h"
 #include "oklog/store/select.h"
@@ -60,8 +61,8 @@ query plain_question(const erasure_in_force& e) {
   return q;
 }
 
-result<> add_matches(const query& q, std::vector<block_ref> blocks, const ulid& erasure,
-                     const erased_records& listed, late_records& found) {
+template <class Visit>
+result<> visit_matches(const query& q, std::vector<block_ref> blocks, const Visit& visit) {
   if (blocks.empty()) return {};
   scan_options options;
   options.as_records = true;
@@ -73,13 +74,49 @@ result<> add_matches(const query& q, std::vector<block_ref> blocks, const ulid& 
     for (scan_work& w : work) w.run();
     search.absorb(std::move(work));
     search.take_records([&](const record_view& r) {
-      const record_key key = key_of(r);
-      if (!listed.has(key)) found[erasure].push_back(key);
+      visit(r);
       return true;
     });
   }
   if (!unread.empty()) return fail(errc::corruption, unread);
   return {};
+}
+
+// Rule E1: a long line goes with all its parts, as far as `blocks` have them.
+result<> add_other_parts(std::vector<block_ref> blocks, const erased_records& listed,
+                         std::vector<record_key>& found) {
+  other_parts parts(found);
+  std::erase_if(blocks, [&](const block_ref& ref) { return !parts.may_be_in(ref.min, ref.max); });
+  TRY_LET(const query around, parts.surroundings());
+  const auto look = [&parts](const record_view& r) { parts.look_at(r); };
+  result<> read = visit_matches(around, std::move(blocks), look);
+  parts.append_to(found, listed);
+  return read;
+}
+
+// `chosen`: the blocks that may match. `all_blocks()` also has those that may hold other parts.
+template <class AllBlocks>
+result<> ask_question(const erasure_in_force& e, std::vector<block_ref> chosen,
+                      const AllBlocks& all_blocks, const erased_records& listed,
+                      late_records& found) {
+  std::vector<record_key> keys;
+  const auto add = [&](const record_view& r) {
+    const record_key key = key_of(r);
+    if (!listed.has(key)) keys.push_back(key);
+  };
+  const result<> asked = visit_matches(plain_question(e), std::move(chosen), add);
+  if (keys.empty()) return asked;
+  const result<> completed = add_other_parts(all_blocks(), listed, keys);
+  found[e.id].insert(found[e.id].end(), keys.begin(), keys.end());
+  return asked ? completed : asked;
+}
+
+std::vector<block_ref> every_block_of(const store_segment& segment) {
+  std::vector<block_ref> blocks;
+  blocks.reserve(segment.footer.blocks.size());
+  for (std::uint32_t i = 0; i < segment.footer.blocks.size(); ++i)
+    blocks.push_back(segment.block(i));
+  return blocks;
 }
 
 }  // namespace
@@ -122,7 +159,8 @@ result<> ask_questions(const segment_ptr& segment, std::span<const erasure_in_fo
     if (!asks_about(e, segment->footer.min, segment->footer.max)) continue;
     const query q = plain_question(e);
     selection chosen = select_blocks(q, needed::of(*q.match), {segment});
-    const result<> asked = add_matches(q, std::move(chosen.blocks), e.id, listed, found);
+    const auto all_blocks = [&segment] { return every_block_of(*segment); };
+    const result<> asked = ask_question(e, std::move(chosen.blocks), all_blocks, listed, found);
     if (!asked) all = asked;
   }
   return all;
@@ -138,7 +176,8 @@ result<> ask_questions(const std::vector<block_ref>& blocks,
       if (asks_about(e, ref.min, ref.max)) met.push_back(ref);
     }
     if (met.empty()) continue;
-    const result<> asked = add_matches(plain_question(e), std::move(met), e.id, listed, found);
+    const auto all_blocks = [&blocks] { return blocks; };
+    const result<> asked = ask_question(e, std::move(met), all_blocks, listed, found);
     if (!asked) all = asked;
   }
   return all;

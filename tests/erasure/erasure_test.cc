@@ -37,9 +37,9 @@ erasure random_copy(prng& random) {
   e.facts.who = "ann";
   e.facts.confirmed = erasure_test_now;
   e.facts.found.days = {{"web", "2026-12-22", 7}};
-  e.facts.found.hosts = {"web1", "web2"};
   e.question.emplace_back("q", std::string("\xff\0\n", 3));
   if (random.chance(1, 2)) e.question.clear();
+  if (!e.question.empty()) e.facts.found.hosts = {"web1", "web2"};
   e.question_deleted = e.question.empty() && random.chance(1, 2);
   if (random.chance(1, 2)) {
     const auto later = std::chrono::seconds(random.below(3));
@@ -135,6 +135,37 @@ TEST_CASE("E13: a deleted question never comes back, but a missing one does", "[
   CHECK(all.in_force()->listed->size() == 3);
 }
 
+TEST_CASE("E13: hosts are written only with the question, and not where older versions read them",
+          "[erasure]") {
+  erasure e = plain_erasure(1, numbered_keys(0, 3));
+  e.facts.found.hosts = {"laptop"};
+  CHECK_THAT(encode_erasure(e), Catch::Contains("laptop") && Catch::Contains(R"("hosts":[])"));
+  CHECK_THAT(encode_erasure(e, false), !Catch::Contains("laptop"));
+  erasure deleted = e;
+  deleted.question_deleted = true;
+  CHECK(merged(e, deleted).facts.found.hosts.empty());
+  CHECK_THAT(encode_erasure(deleted), !Catch::Contains("laptop"));
+}
+
+TEST_CASE("erasure: conditions on one value become texts, and the rest of the question stays",
+          "[erasure]") {
+  const auto as_text = [](const parameters& asked) {
+    return question_flags(question_as_text(erasure_of(asked).value()));
+  };
+  CHECK(as_text({{"where", "user=1042"}}) == "-q user=1042");
+  CHECK(as_text({{"search", "user=1042 paid"}}) == "-q user=1042 -search paid");
+  CHECK(as_text({{"where", "a=1"}, {"where", "b=2"}, {"topic", "web"}}) ==
+        "-q a=1 -and b=2 -topic web");
+  CHECK(as_text({{"q", "x+"}, {"regex", "1"}, {"where", "ip=1.2"}}) ==
+        R"(-and 'ip\=1\.2' -q x+ -regex)");
+  CHECK(as_text(
+            {{"where", "a=1"}, {"from", "2026-01-01T00:00:00Z"}, {"to", "2026-01-02T00:00:00Z"}}) ==
+        "-q a=1 -from 2026-01-01T00:00:00.000Z -to 2026-01-02T00:00:00.000Z");
+  for (const char* condition : {"user!=1", "user>1", "user", "topic=web"}) {
+    CHECK(as_text({{"where", condition}}).empty());
+  }
+}
+
 TEST_CASE("E2: a question excludes if any part of it is negated", "[erasure]") {
   const std::vector<parameters> excluding{{{"q", "a"}, {"not", "b"}},
                                           {{"q", "a"}, {"invert", "1"}},
@@ -214,6 +245,27 @@ TEST_CASE("erasure: past the limits new ones are refused, and late lines are kep
   all.merge({third, fourth});
   CHECK_FALSE(all.has_room_for(1));
   CHECK_FALSE(all.in_force()->each.at(1).question);
+}
+
+TEST_CASE("E12: lists that are too old to be stored stop counting, but stay in force",
+          "[erasure]") {
+  const erased_ptr longest = numbered_keys(0, erasure_records_with_late_max);
+  const ulid later = ulid::lowest(longest->keys().back().id.ms() + 1);
+  std::vector<erasure> old;
+  old.reserve(erasures_max);
+  for (std::uint64_t i = 1; i <= erasures_max; ++i) {
+    old.push_back(plain_erasure(i, i <= 3 ? longest : numbered_keys(0, 1)));
+    old.back().question.clear();
+    old.back().question_deleted = true;
+  }
+  erasure_set all;
+  all.merge(old);
+  CHECK_FALSE(all.has_room_for(1, ulid_min));
+  CHECK_FALSE(all.has_room_for(1, longest->keys().back().id));
+  CHECK(all.has_room_for(erasure_records_max, later));
+  all.merge({plain_erasure(0, numbered_keys(5'000'000, 1))});
+  CHECK(all.in_force()->each.at(0).question);
+  CHECK(all.in_force()->listed->has(longest->keys().front()));
 }
 
 TEST_CASE("erasure: a change to one of a thousand leaves the others as they are", "[erasure]") {

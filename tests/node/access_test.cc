@@ -107,6 +107,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/erase/_exchange", scope::internal},
     {"/-/erase", scope::admin},
     {"/-/erase/find", scope::admin},
+    {"/-/erase/end", scope::admin},
     {"/-/erase/_own", scope::internal},
     {"/-/erase/_files", scope::internal},
     {"/-/cases", scope::admin},

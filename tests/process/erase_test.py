@@ -66,6 +66,30 @@ class Erase(oklog.Case):
         self.assertEqual(stat.S_IMODE(os.stat(path).st_mode), 0o600)
         self.assertNotIn("user=1042", self.n.log())
 
+    def test_the_preview_shows_lines_and_names_those_that_stay(self):
+        self.start()
+        self.n.forward(b"GET /cart?user=1042\nGET /pay?user=1042\n")
+        oklog.until(lambda: self.count() == 22, "the lines are there")
+        dry = self.erase("-where", "user=1042", "-dry-run")
+        self.assertIn("| user=1042 paid 2 | user=1042 paid 6 | user=1042 paid 10 2 other lines contain", dry)
+        self.assertIn("oklog erase -q user=1042 ", dry)
+        self.assertIn("For a password or another secret, add -once", dry)
+
+    def test_questions_are_forgotten(self):
+        self.start()
+        self.assertIn("cannot be used with -once", self.erase("-q", "paid", "-once", "-allow-partial", "-yes", code=2))
+        self.assertIn("end takes the id", self.erase("end", code=2))
+        kept, once = (json.loads(self.erase(*flags, "-yes", "-json"))["id"]
+                      for flags in (["-q", "user=1041"], ["-q", "user=1042", "-once"]))
+        oklog.until(lambda: all("finished" in self.erase("list", name) for name in (kept, once)), "both are finished")
+        self.assertIn("question (deleted)", self.erase("list", once))
+        self.assertIn("`oklog erase end %s`" % kept, self.erase("list", kept))
+        self.assertIn("The question is deleted.", self.erase("end", kept))
+        for path in glob.glob(os.path.join(self.where, "store", "erasures", "*")):
+            with open(path, "rb") as file:
+                self.assertNotIn(b"user=", file.read())
+        self.assertEqual(self.count(), 10)
+
     def test_at_a_terminal_it_asks(self):
         self.start()
         self.assertEqual(self.answer(b"\n", "-q", "user=1041"), 1)

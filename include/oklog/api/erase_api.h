@@ -2,13 +2,17 @@
 //
 //   POST /-/erase/find[?dry-run=1]
 //       The body has the parameters of a query that choose lines, form-encoded, so that the
-//       question is in no URL and no audit line (rule E13). 200 lines of JSON: {"progress":...} now
-//       and then, and at last {"preview":...} or {"error":...}. Unless it is a dry run, the node
-//       keeps what it found for half an hour.
+//       question is in no URL and no audit line (rule E13). It may also have once=1. 200 lines of
+//       JSON: {"progress":...} now and then, and at last {"preview":...} or {"error":...}. Unless
+//       it is a dry run, the node keeps what it found for half an hour.
 //   POST /-/erase?id=ULID[&allow-partial=1]
 //       Confirms that preview, on the same node; the erasure gets its id. It may be repeated.
 //       200 an erase_confirmation. 404 no such preview. 409 the search was partial, or a node is
 //       too old. 504 too few disks have it so far (rule E4).
+//   POST /-/erase/end?id=ULID
+//       Deletes the question of that erasure, which then takes no more late lines. It may be
+//       repeated. 200 an erase_confirmation. 404 no such erasure. 409 it is not finished. 504 too
+//       few disks know of it so far.
 //   GET /-/erase[?id=ULID]
 //       200 {"erasures":[erase_receipt, ...]}, oldest first. Without `id` they leave out the
 //       numbers by day, and the disks from which the lines are gone.
@@ -34,10 +38,22 @@ struct erase_progress {
   std::uint64_t text_bytes = 0;  // searched so far
 };
 
+// Lines that stay, although they have the text of a condition, such as "user=1042".
+struct other_lines {
+  std::uint64_t lines = 0;  // counting stops beyond erasure_records_max
+  std::string question;     // as flags: the erasure that would take them
+};
+
+// Only `found` goes into the erasure's file. The rest must reach no disk and no log (rule E13).
 struct erase_preview {
   ulid id;
   erasure_findings found;
   std::vector<std::string> beyond_reach;  // sentences: copies that the cluster cannot erase
+  std::vector<std::string> samples;       // the beginnings of the first few lines, escaped
+  std::uint64_t parts =
+      0;  // of found.lines: they do not match, but belong to a long line that does
+  std::optional<other_lines> others;
+  bool once = false;
 };
 
 struct erase_confirmation {
@@ -74,6 +90,7 @@ struct erase_receipt {
   std::uint64_t lines = 0;        // on the list
   std::uint64_t late_lines = 0;   // of these, added after the search
   bool takes_late_lines = false;  // at present
+  bool once = false;              // its question is deleted as soon as all disks are done
   bool full = false;              // it takes none because of a limit
   bool gone = false;              // from all disks, and from the bucket
   std::optional<erasure_end> end;
@@ -81,6 +98,7 @@ struct erase_receipt {
   std::uint64_t gone_from = 0;  // of these disks
   std::vector<place_receipt> nodes;
   std::optional<place_receipt> bucket;
+  std::vector<ulid> other_clusters;  // their objects are in the same bucket, and were not searched
   std::vector<std::string> beyond_reach;
 };
 
@@ -90,6 +108,7 @@ struct erasure_on_node {
   std::string list;  // the digest of its list there
   place_receipt disk;
   std::optional<place_receipt> bucket;
+  std::optional<bool> has_question;  // nothing: an older version, which does not know -once
 };
 using node_remains = std::vector<erasure_on_node>;
 
@@ -106,6 +125,8 @@ class erase_service {
                                         http::responder& out) = 0;
   virtual env::awaitable<result<erase_confirmation>> confirm(const http::request& by, ulid id,
                                                              bool allow_partial) = 0;
+  // Errors: not_found; conflict; timeout.
+  virtual env::awaitable<result<erase_confirmation>> end(const http::request& by, ulid id) = 0;
   // Error: not_found.
   virtual env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id) = 0;
   // Of all erasures if `ids` is empty. Those that this node does not know are left out.
@@ -115,7 +136,7 @@ env::awaitable<result<>> begin_erase_search(http::responder& out);
 env::awaitable<result<>> send_erase_progress(http::responder& out, erase_progress now);
 env::awaitable<result<>> end_erase_search(http::responder& out, result<erase_preview> preview);
 
-// The arguments outlive the router. Only stores have the first three routes.
+// The arguments outlive the router. Only stores have the first four routes.
 void add_erase_routes(http::router& routes, erase_service& service, const env::clock& clock);
 void add_erase_remains_route(http::router& routes, const erase_service& service);
 
@@ -137,9 +158,11 @@ class erase_client {
   env::awaitable<result<erase_preview>> find(parameters question, bool dry_run = false,
                                              progress_fn on_progress = {});
   env::awaitable<result<erase_confirmation>> confirm(ulid id, bool allow_partial = false);
+  env::awaitable<result<erase_confirmation>> end(ulid id);
   env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id);
 
  private:
+  env::awaitable<result<erase_confirmation>> post(std::string target);
   env::awaitable<result<http::client_response>> ask(http::method how, std::string target,
                                                     std::string body);
 

@@ -1,4 +1,4 @@
-// The lists of erasures in the bucket, which never have their questions (rules E12, E13;
+// The lists of erasures in the bucket, which never have their questions or hosts (rules E12, E13;
 // docs/format.md, "Buckets"). Loop thread only.
 #pragma once
 
@@ -22,6 +22,7 @@ struct erasure_name {
 };
 // REQUIRES: the list is not empty.
 erasure_name name_erasure(const ulid& id, const erased_records& list);
+std::string erasures_folder_of(const ulid& cluster);
 std::string key_of(const ulid& cluster, const erasure_name& name);
 std::optional<erasure_name> parse_erasure_key(std::string_view key);
 

@@ -36,17 +36,18 @@ struct erasure_findings {
   std::vector<lines_of_day> days;    // by topic, then day
   std::uint64_t more_days = 0;       // rows that `days` had no room for
   std::uint64_t audit_lines = 0;     // matches in the audit topic, which stay
-  std::vector<std::string> hosts;    // that sent the lines
+  std::vector<std::string> hosts;    // that sent the lines; kept only with the question (rule E13)
   std::uint64_t more_hosts = 0;      // further ones
   std::vector<std::string> outputs;  // "transfer NAME", "alert NAME": they match some of the lines
   std::vector<std::string> cases;    // a sentence for each case that has some of the lines
   std::vector<std::string> missing;  // what the search could not reach
   bool searched_everything = true;
-  bool takes_late_lines = true;  // false if the question excludes (rule E2)
+  bool takes_late_lines = true;  // false if the question excludes, and with -once (rule E2)
   friend bool operator==(const erasure_findings&, const erasure_findings&) = default;
 };
+void forget_hosts(erasure_findings& found);
 
-// What never changes once it is confirmed.
+// What never changes once it is confirmed, except that the hosts are deleted with the question.
 struct erasure_facts {
   ulid id;
   std::string who;
@@ -84,6 +85,7 @@ using erasure_ptr = std::shared_ptr<const erasure>;
 // no records, the result shares the list of `a`.
 erasure merged(const erasure& a, const erasure& b);
 
+// Without a question the file has no hosts either.
 std::string encode_erasure(const erasure& e, bool with_question = true);
 // Errors, which quote nothing of the file: corruption; invalid, if a newer version wrote it.
 result<erasure> decode_erasure(std::string_view bytes);

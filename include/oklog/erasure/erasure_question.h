@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "oklog/erasure/erasure.h"
 #include "oklog/query/query.h"
 
 namespace oklog {
@@ -10,10 +11,11 @@ namespace oklog {
 struct erasure_request {
   parameters question;  // those that choose lines, without the range
   query asked;          // with the range, and the audit topic
+  bool once = false;    // it takes no late lines, and its question is not kept (rule E13)
 };
 
-// Takes the parameters of a query that choose lines. Without `from` it covers all that is stored.
-// Error: invalid, also for any other parameter, an empty pattern, or no condition at all.
+// Takes the parameters of a query that choose lines, and once=1. Without `from` it covers all that
+// is stored. Error: invalid, also for any other parameter, an empty pattern, or no condition.
 result<erasure_request> parse_erasure_request(const parameters& params, wall_time now);
 
 // The question for that range, without the audit topic. Error: invalid.
@@ -22,6 +24,16 @@ result<query> erasure_query(parameters question, const ulid& from, const ulid& t
 // Whether any part of it chooses lines by what they lack. Nobody can foresee which late lines that
 // would match.
 bool excludes(const query& q);
+
+// The question of an erasure with -once, which is kept until the files that no query reads have
+// been searched with it. Null for any other erasure, and once the question is deleted. The file
+// needs no flag for this: no other erasure refuses late lines although its question excludes
+// nothing.
+std::shared_ptr<const query> once_question(const erasure& e);
+
+// The same question and range, but each condition NAME=VALUE is looked for as a text. Empty if
+// there is no such condition, or if the question excludes.
+parameters question_as_text(const erasure_request& request);
 
 // As the flags of a command, for people: "-where user=1042".
 std::string question_flags(const parameters& question);

@@ -22,13 +22,14 @@ class erasure_set {
   const erasure_index& index() const { return index_; }
   const hash128& digest() const { return digest_; }  // of the index
   // The sum of the sizes of all lists.
-  std::size_t records() const { return records_; }
+  std::size_t records() const;
 
   // Merges them in (rule E3), and returns the erasures that this has changed.
   std::vector<erasure_ptr> merge(const std::vector<erasure>& more);
 
-  // Whether a new erasure of that many records is within the limits. Error: invalid.
-  result<> has_room_for(std::size_t records) const;
+  // Whether a new erasure of that many records is within the limits. `oldest`: no store or bucket
+  // takes a lower id. Lists that end before it stay in force, but do not count. Error: invalid.
+  result<> has_room_for(std::size_t records, const ulid& oldest = ulid_min) const;
   // Whether that one has reached a limit, and takes no more late lines.
   bool is_full(const erasure& e) const;
 
@@ -40,7 +41,7 @@ class erasure_set {
   erasures_ptr in_force_ = std::make_shared<erasures_in_force>();
   erasure_index index_;
   hash128 digest_;
-  std::size_t records_ = 0;
+  std::size_t growing_records_ = 0;  // on the lists that may still get late lines
 };
 
 // Null if it is not there.

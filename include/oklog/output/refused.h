@@ -13,6 +13,7 @@
 
 #include "oklog/env/env.h"
 #include "oklog/output/output.h"
+#include "oklog/query/query.h"
 #include "oklog/record/erased_records.h"
 
 namespace oklog::output {
@@ -41,5 +42,8 @@ std::unique_ptr<refused_records> refused_in(env::environment env, std::string di
 // io, no_space.
 result<> drop_erased_refusals(env::filesystem& fs, const std::string& directory,
                               const erased_records& list);
+// The same for the records that any of these questions matches in its range.
+result<> drop_matching_refusals(env::filesystem& fs, const std::string& directory,
+                                const std::vector<std::shared_ptr<const query>>& questions);
 
 }  // namespace oklog::output

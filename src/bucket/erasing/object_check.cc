@@ -2,6 +2,7 @@
 
 #include "bucket/search/opened_object.h"
 #include "oklog/bucket/object_search.h"
+#include "oklog/erasure/long_lines.h"
 #include "oklog/store/scan.h"
 
 namespace oklog::bucket {
@@ -31,13 +32,15 @@ query question_as_search(const erasure_in_force& e) {
   return q;
 }
 
-env::awaitable<result<>> add_late_of_span(env::environment env, object_search& search,
-                                          search_span span, std::vector<record_key>& found) {
+using record_visitor = std::function<void(const record_view&)>;
+
+env::awaitable<result<>> visit_span(env::environment env, object_search& search, search_span span,
+                                    const record_visitor& visit) {
   scan_options options;
   options.as_records = true;
   scan s(std::move(span.q), std::move(span.blocks), std::move(options));
   const auto take = [&](const record_view& r) {
-    found.push_back(oklog::key_of(r));
+    visit(r);
     return true;
   };
   while (!s.done()) {
@@ -53,6 +56,18 @@ env::awaitable<result<>> add_late_of_span(env::environment env, object_search& s
   }
   if (!s.covered().missing.empty()) co_return fail(errc::corruption, s.covered().missing.front());
   co_return result<>();
+}
+
+env::awaitable<result<>> visit_object(env::environment env, fetcher& from, object_ptr object,
+                                      query q, const record_visitor& visit) {
+  object_search search(env, from, std::move(q), std::vector<object_ptr>(1, object), {});
+  while (true) {
+    std::optional<search_span> span = co_await search.next_span();
+    if (!span) break;
+    CO_TRY(co_await visit_span(env, search, std::move(*span), visit));
+  }
+  CO_TRY(co_await check_not_stopped());
+  co_return check_all_read(from, search.gone(), search.covered());
 }
 
 }  // namespace
@@ -75,15 +90,16 @@ env::awaitable<result<bool>> has_listed_records(env::environment env, fetcher& f
 env::awaitable<result<std::vector<record_key>>> find_late_records(env::environment env,
                                                                   fetcher& from, object_ptr object,
                                                                   erasure_in_force e) {
-  object_search search(env, from, question_as_search(e), std::vector<object_ptr>(1, object), {});
   std::vector<record_key> found;
-  while (true) {
-    std::optional<search_span> span = co_await search.next_span();
-    if (!span) break;
-    CO_TRY(co_await add_late_of_span(env, search, std::move(*span), found));
-  }
-  CO_TRY(co_await check_not_stopped());
-  CO_TRY(check_all_read(from, search.gone(), search.covered()));
+  const record_visitor add = [&found](const record_view& r) { found.push_back(oklog::key_of(r)); };
+  query asked = question_as_search(e);
+  CO_TRY(co_await visit_object(env, from, object, std::move(asked), add));
+  if (found.empty()) co_return std::move(found);
+  other_parts parts(found);  // rule E1
+  CO_TRY_LET(query around, parts.surroundings());
+  const record_visitor look = [&parts](const record_view& r) { parts.look_at(r); };
+  CO_TRY(co_await visit_object(env, from, object, std::move(around), look));
+  parts.append_to(found, *e.list);
   co_return std::move(found);
 }
 

@@ -9,7 +9,6 @@
 namespace oklog::bucket {
 namespace {
 
-constexpr const char* erasures_folder = "erasures/";
 // A list is deleted once a longer one is there, which a new listing shows.
 constexpr unsigned erasure_listings_max = 3;
 
@@ -66,10 +65,13 @@ erasure_name name_erasure(const ulid& id, const erased_records& list) {
           name_hash(std::to_string(digest.count) + " " + to_hex(digest.sum))};
 }
 
+std::string erasures_folder_of(const ulid& cluster) {
+  return folder_of(cluster) + "erasures/";
+}
+
 std::string key_of(const ulid& cluster, const erasure_name& name) {
-  return folder_of(cluster) + erasures_folder + format(name.id) + "-" +
-         std::to_string(name.first_window) + "-" + std::to_string(name.last_window) + "-" +
-         format(name.hash);
+  return erasures_folder_of(cluster) + format(name.id) + "-" + std::to_string(name.first_window) +
+         "-" + std::to_string(name.last_window) + "-" + format(name.hash);
 }
 
 std::optional<erasure_name> parse_erasure_key(std::string_view key) {
@@ -86,7 +88,7 @@ std::optional<erasure_name> parse_erasure_key(std::string_view key) {
 }
 
 env::awaitable<result<std::vector<erasure_name>>> list_erasures(client& from, ulid cluster) {
-  list_request request{folder_of(cluster) + erasures_folder};
+  list_request request{erasures_folder_of(cluster)};
   CO_TRY_LET(const listing found, co_await from.list(std::move(request)));
   std::vector<erasure_name> names;
   for (const entry& e : found.objects) {

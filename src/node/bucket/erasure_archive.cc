@@ -17,6 +17,17 @@ bool is_finished_list(const erasure_keeper& erasures, const bucket::erasure_name
   return e.finished() && !e.list->empty() && bucket::name_erasure(name.id, *e.list) == name;
 }
 
+// Whether this version would write that many bytes for it, before or after it was finished.
+bool has_size_without_hosts(erasure e, std::uint64_t bytes) {
+  const std::uint64_t list_bytes = e.list->size() * sizeof(record_key);
+  e.list = std::make_shared<erased_records>();
+  const auto fits = [&] { return encode_erasure(e, false).size() + list_bytes == bytes; };
+  if (fits()) return true;
+  e.end.reset();
+  e.question_deleted = false;
+  return fits();
+}
+
 }  // namespace
 
 erasure_archive::erasure_archive(const bucket_parts& parts) : parts_(parts) {
@@ -41,12 +52,19 @@ bool erasure_archive::has(const erasure_in_force& e) const {
 // Every store does it at once: the lists are small, and the nodes may burn at any time.
 env::awaitable<void> erasure_archive::round() {
   const erasures_ptr all = parts_.erasures.in_force();
-  if (std::ranges::all_of(all->each, [this](const erasure_in_force& e) { return has(e); })) {
+  const bool complete =
+      std::ranges::all_of(all->each, [this](const erasure_in_force& e) { return has(e); });
+  if (complete && (stored_.empty() || without_hosts_ == cluster_)) {
     failure_.clear();
     co_return;
   }
   if (!parts_.index.fresh() || !parts_.may_write()) co_return;
-  const result<> written = co_await write_missing();
+  result<> written;
+  if (complete) {
+    written = co_await remove_hosts(cluster_);
+  } else {
+    written = co_await write_missing();
+  }
   if (written || written.error().code == errc::cancelled) co_return;
   if (failure_.empty()) {
     parts_.env.log.error("cannot write the list of an erasure to the bucket; trying again",
@@ -65,6 +83,25 @@ env::awaitable<result<>> erasure_archive::write_missing() {
     if (has(e) || whole == parts_.erasures.all().end()) continue;
     CO_TRY(co_await write(cluster, whole->second));
   }
+  co_return result<>();
+}
+
+// Rule E13: older versions wrote the names of hosts into the lists. Only lists whose size is in
+// doubt are read.
+env::awaitable<result<>> erasure_archive::remove_hosts(ulid cluster) {
+  bucket::list_request request{bucket::erasures_folder_of(cluster)};
+  CO_TRY_LET(const bucket::listing found, co_await parts_.client.list(std::move(request)));
+  for (const bucket::entry& object : found.objects) {
+    const auto name = bucket::parse_erasure_key(object.key);
+    if (!name) continue;
+    const erasure_ptr known = parts_.erasures.written()->find(name->id);
+    if (known && has_size_without_hosts(*known, object.bytes)) continue;
+    CO_TRY_LET(std::optional<erasure> stored, co_await read(cluster, *name));
+    if (!stored || stored->facts.found.hosts.empty()) continue;
+    const erasure_ptr again = std::make_shared<const erasure>(std::move(*stored));
+    CO_TRY(co_await bucket::write_erasure(parts_.env, parts_.client, cluster, again));
+  }
+  without_hosts_ = cluster;
   co_return result<>();
 }
 

@@ -32,6 +32,7 @@ class erasure_archive {
  private:
   env::awaitable<void> round();
   env::awaitable<result<>> write_missing();
+  env::awaitable<result<>> remove_hosts(ulid cluster);
   env::awaitable<result<>> learn(ulid cluster);
   // Nothing if it cannot be used.
   env::awaitable<result<std::optional<erasure>>> read(ulid cluster, bucket::erasure_name name);
@@ -42,6 +43,7 @@ class erasure_archive {
   ulid cluster_;
   std::set<bucket::erasure_name> stored_;
   std::string failure_;
+  ulid without_hosts_;  // the cluster for which remove_hosts() has succeeded since the start
 };
 
 }  // namespace oklog::node

@@ -45,7 +45,8 @@ erasure_keeper::erasure_keeper(env::environment env, membership& members,
       erasures_(registry.make_gauge("oklog_erasures", "Erasures that this node knows.")),
       records_(
           registry.make_gauge("oklog_erasure_listed_records",
-                              "Records on the lists of all erasures; the limit is 5,000,000.")),
+                              "Records on the lists of all erasures; at most 5,000,000 of them may "
+                              "be young enough to be stored.")),
       late_records_(registry.make_counter(
           "oklog_erasure_late_records_total",
           "Records that this node added to erasures because they arrived late.")) {}
@@ -74,7 +75,15 @@ env::awaitable<void> erasure_keeper::begin(ulid own, new_formats& formats, bool 
         {{"put_aside", path}});
   }
   // Neither failure may stop a node whose disk is full or failing: its data has to be taken off.
-  const auto tidy = [this] { return files_->tidy(damaged_); };
+  const auto tidy = [this]() -> result<> {
+    TRY(files_->tidy(damaged_));
+    // Older versions have kept the hosts after the question was gone (rule E13).
+    for (const auto& [id, e] : all()) {
+      if (!e->question.empty() || e->facts.found.hosts.empty()) continue;
+      TRY(files_->write(*e));
+    }
+    return {};
+  };
   result<> done = co_await env::offload(env_.loop, tidy);
   // The files may have been copied from a backup into a new directory.
   if (done && !all().empty()) done = co_await formats.follow(cluster::erasure_format);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "oklog/env/task_group.h"
+#include "oklog/erasure/erasure_set.h"
 #include "oklog/segment/names.h"
 #include "oklog/store/erasure_checks.h"
 
@@ -60,15 +61,17 @@ std::string advice_for(const unused_file& file) {
 
 }  // namespace
 
-directory_sweeper::directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+directory_sweeper::directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                                      store_log& store)
     : swept_place(env, erasures, delay, directory_idle_pause),
+      once_(erasures),
       store_(&store),
       dir_(store.directory().path()) {}
 
-directory_sweeper::directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+directory_sweeper::directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                                      const ingest::ingest_log& queue)
     : swept_place(env, erasures, delay, directory_idle_pause),
+      once_(erasures),
       queue_(&queue),
       dir_(queue.directory().path()) {}
 
@@ -150,6 +153,7 @@ env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_
   if (holds && !cleared) {
     leftover& l = left.emplace_back(leftover{leftover::state::holding, known.found.held});
     l.obstacle = is_ours_to_change(file) ? known.failure : advice_for(file);
+    l.matched_by = known.matched_by;
   }
   if (!goes_whole) {
     left.insert(left.end(), doubts.begin(), doubts.end());
@@ -161,7 +165,14 @@ env::awaitable<void> directory_sweeper::clear(const unused_file& file, erasures_
 env::awaitable<result<>> directory_sweeper::compare(const unused_file& file, known_file& known,
                                                     erasures_ptr erasures) {
   if (known.compared_with == erasures) co_return result<>{};
-  const erasures_in_force news = news_for(known, *erasures);
+  erasures_in_force news = news_for(known, *erasures);
+  std::set<ulid> once;
+  for (erasure_in_force& e : news.each) {
+    const erasure_in_force& whole = *find_erasure(*erasures, e.id);
+    if (!whole.question || find_erasure(*erasures_.in_force(), e.id)->question) continue;
+    once.insert(e.id);
+    if (known.matched_by.contains(e.id)) e.question = whole.question;  // no list remembers them
+  }
   const auto look = [&]() -> result<erased_findings> {
     if (file.is == unused_kind::foreign) {
       TRY_LET(const bool segment, begins_like_a_segment(env_.fs, file.path()));
@@ -172,14 +183,17 @@ env::awaitable<result<>> directory_sweeper::compare(const unused_file& file, kno
                  : look_through_file(env_.fs, file.dir, file.name, news);
   };
   CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::search));
+  std::erase_if(once, [&found](const ulid& id) { return found.late.erase(id) == 0; });
+  known.matched_by = std::move(once);
   co_return co_await remember(known, erasures, std::move(found));
 }
 
 env::awaitable<bool> directory_sweeper::rewrite(const unused_file& file, known_file& known) {
   const bool trash = file.is == unused_kind::trash && store_ != nullptr;
   if (trash && !store_->begin_sweep()) co_return false;
-  const erased_ptr listed = erasures_.in_force()->listed;
+  erased_ptr listed = erasures_.in_force()->listed;
   const auto work = [&]() -> result<std::uint64_t> {
+    if (!known.matched_by.empty()) listed = known.found.held;  // its listed records are among them
     if (file.is == unused_kind::compared) return delete_unused(env_.fs, file.dir, file.name);
     return trash ? erase_from_trash(env_.fs, dir_, file.name, *listed)
                  : erase_from_file(env_.fs, dir_, file.dir, file.name, *listed);

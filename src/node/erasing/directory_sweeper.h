@@ -5,12 +5,15 @@
 //                   again with its other lines and its unreadable bytes, which the receipt names
 //   anything else   is never changed (rule C8), but named in the receipt if it holds such lines
 //
-// Questions are asked here too, since these lines were in no answer. Loop thread only.
+// Questions are asked here too, since these lines were in no answer. What the question of an
+// erasure with -once matches leaves these files, but goes on no list: it may be the copy of a line
+// that came later. Loop thread only.
 #pragma once
 
 #include <map>
 #include <string>
 
+#include "node/erasing/once_questions.h"
 #include "node/erasing/swept_place.h"
 #include "node/erasing/unused_files.h"
 #include "oklog/ingest/ingest_log.h"
@@ -21,9 +24,9 @@ namespace oklog::node {
 class directory_sweeper final : public swept_place {
  public:
   // All outlive it.
-  directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+  directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                     store_log& store);
-  directory_sweeper(env::environment env, erasure_source& erasures, duration delay,
+  directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                     const ingest::ingest_log& queue);
 
   std::string name() const override {
@@ -37,9 +40,11 @@ class directory_sweeper final : public swept_place {
     bool predates = false;  // it was there when the erasures last changed
     std::string failure;    // of the last attempt to rewrite it
     boot_time retry{};
+    std::set<ulid> matched_by;  // erasures with -once
   };
 
   env::awaitable<std::vector<leftover>> sweep(erasures_ptr erasures, bool due) override;
+  erasures_ptr applied() const override { return once_.added_to_those_in_force(); }
   std::uint64_t arrivals() const override;
   bool in_use(const unused_file& file) const;
   known_file& memory_of(const unused_file& file);
@@ -50,6 +55,7 @@ class directory_sweeper final : public swept_place {
   // True if the file is gone, or holds no listed record any more.
   env::awaitable<bool> rewrite(const unused_file& file, known_file& known);
 
+  mutable once_questions once_;
   store_log* store_ = nullptr;  // one of the two is null
   const ingest::ingest_log* queue_ = nullptr;
   std::string dir_;

@@ -17,14 +17,18 @@ erase_answers::erase_answers(env::environment env, const parts& of, metrics_regi
   if (of.store == nullptr) return;
   receipts_ = std::make_unique<erasure_receipts>(env, of.members, of.store->roster(), keeper_,
                                                  of.store->options().bucket.on());
-  const erasure_maker::parts making{keeper_,      of.formats, of.queries,
-                                    of.documents, of.access,  *receipts_};
+  const erasure_maker::parts making{keeper_,   of.formats, of.queries, of.documents,
+                                    of.access, *receipts_, *of.store};
   maker_ = std::make_unique<erasure_maker>(env, making);
   watch_ = std::make_unique<erasure_watch>(env, keeper_, *receipts_, *of.store, registry);
 }
 
 void erase_answers::on_cases(case_finder find) {
   if (receipts_) receipts_->on_cases(std::move(find));
+}
+
+void erase_answers::on_other_clusters(cluster_finder find) {
+  if (receipts_) receipts_->on_other_clusters(std::move(find));
 }
 
 void erase_answers::add_routes(http::router& routes) {
@@ -61,6 +65,11 @@ env::awaitable<result<api::erase_confirmation>> erase_answers::confirm(const htt
                                                                        ulid id,
                                                                        bool allow_partial) {
   return maker_->confirm(by, id, allow_partial);
+}
+
+env::awaitable<result<api::erase_confirmation>> erase_answers::end(const http::request& by,
+                                                                   ulid id) {
+  return maker_->end(by, id);
 }
 
 env::awaitable<result<std::vector<api::erase_receipt>>> erase_answers::receipts(

@@ -26,6 +26,7 @@ class erase_answers final : public api::erase_service {
   erase_answers(env::environment env, const parts& of, metrics_registry& registry);
 
   void on_cases(case_finder find);
+  void on_other_clusters(cluster_finder find);
   void add_routes(http::router& routes);
   void add_status(api::node_status& s) const;
   // Until its task is stopped.
@@ -35,6 +36,7 @@ class erase_answers final : public api::erase_service {
   env::awaitable<result<>> find(erasure_request what, bool dry_run, http::responder& out) override;
   env::awaitable<result<api::erase_confirmation>> confirm(const http::request& by, ulid id,
                                                           bool allow_partial) override;
+  env::awaitable<result<api::erase_confirmation>> end(const http::request& by, ulid id) override;
   env::awaitable<result<std::vector<api::erase_receipt>>> receipts(std::optional<ulid> id) override;
   api::node_remains remains(const std::vector<ulid>& ids) const override;
 

@@ -3,21 +3,33 @@
 #include "node/access/authorizer.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
-#include "node/erasing/erasure_tally.h"
+#include "node/erasing/erasure_search.h"
+#include "node/erasing/erasure_watch.h"
 #include "node/query/query_services.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
 namespace {
 
-constexpr duration erase_progress_every = std::chrono::milliseconds(500);
-constexpr std::size_t erase_missing_max = 20;  // sentences
 // Lines may be dated a little before they arrive.
 constexpr std::uint64_t since_preview_margin_ms = 60'000;
 constexpr duration since_preview_patience = std::chrono::seconds(3);
 // Long enough for gossip to notice a node that has just died; a long list gets more time.
 constexpr duration erase_spread_patience = std::chrono::seconds(8);
 constexpr duration erase_spread_per_record = std::chrono::microseconds(50);
+
+// A condition finds fields, but the same text may also be in a URL or a sentence.
+env::awaitable<result<std::optional<api::other_lines>>> count_other_lines(
+    erasure_search& search, const erasure_request& what, erased_ptr list, wall_time now) {
+  const parameters as_text = question_as_text(what);
+  std::optional<api::other_lines> others;
+  if (as_text.empty()) co_return others;
+  const auto wider = parse_erasure_request(as_text, now);
+  if (!wider) co_return others;  // it has more patterns than a query takes
+  CO_TRY_LET(const std::uint64_t lines, co_await search.count_unlisted(wider->asked, list));
+  if (lines > 0) others = api::other_lines{lines, question_flags(as_text)};
+  co_return others;
+}
 
 }  // namespace
 
@@ -45,30 +57,8 @@ env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
   co_return co_await api::end_erase_search(out, std::move(preview));
 }
 
-env::awaitable<result<coverage>> erasure_maker::search(const query& q, std::size_t memory,
-                                                       erasure_tally& tally, http::responder* out) {
-  const auto matches = of_.queries.matches.read(q, match_form(), memory);
-  const match_source::taker take = [&] {
-    matches->take_records([&tally](const record_view& r) { return tally.add(r); });
-    return std::string();
-  };
-  co_await matches->open();
-  boot_time next_progress = env_.clock.boot() + erase_progress_every;
-  bool stopped = co_await env::is_cancelled();
-  while (!stopped && !matches->done() && !tally.overflows()) {
-    const auto stepped = co_await matches->step(take, env::lane::search);
-    result<> told;
-    if (stepped && out != nullptr && env_.clock.boot() >= next_progress) {
-      const api::erase_progress now{tally.keys().size(), matches->stats().text_bytes};
-      told = co_await api::send_erase_progress(*out, now);
-      next_progress = env_.clock.boot() + erase_progress_every;
-    }
-    stopped = co_await env::is_cancelled();
-    stopped = stopped || !stepped || !told;
-  }
-  co_await matches->finish();
-  if (stopped) co_return fail(errc::cancelled, "the search was stopped");
-  co_return matches->covered();
+result<> erasure_maker::check_room(std::size_t records) const {
+  return of_.keeper.written()->has_room_for(records, oldest_id_taken(of_.store));
 }
 
 env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_request what,
@@ -81,26 +71,36 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   e.facts.id = {ulid::lowest(now.ms()).hi | (env_.random.next() & 0xffff), env_.random.next()};
   e.facts.from = what.asked.from;
   e.facts.to = std::max(e.facts.from, std::min(what.asked.to, now));
-  e.question = std::move(what.question);
+  e.question = what.question;
   shown.asked_to = what.asked.to;
+  shown.once = what.once;
+  // The trash is never searched with a question that excludes, so nothing needs it.
+  e.question_deleted = what.once && excludes(what.asked);
+  if (e.question_deleted) e.question.clear();
 
-  what.asked.labels = true;  // for the hosts
   erasure_tally tally(of_.documents.shelf());
-  CO_TRY_LET(coverage covered, co_await search(what.asked, memory, tally, &out));
-  CO_TRY(of_.keeper.written()->has_room_for(tally.keys().size()));
+  erasure_search search(env_, of_.queries.matches, memory, tally, &out);
+  CO_TRY(co_await search.find(what.asked));
+  CO_TRY(check_room(tally.keys().size()));
   erasure_findings& found = e.facts.found;
   const auto sum_up = [&] {
     found = tally.findings();
-    e.list = std::make_shared<erased_records>(tally.take_keys());
+    e.list = std::make_shared<erased_records>(tally.keys());
   };
   co_await env::offload(env_.loop, sum_up);
-  found.takes_late_lines = !excludes(what.asked);
-  found.searched_everything = covered.state != coverage_state::partial;
-  if (covered.missing.size() > erase_missing_max) covered.missing.resize(erase_missing_max);
-  if (!found.searched_everything) found.missing = std::move(covered.missing);
+  found.takes_late_lines = !excludes(what.asked) && !what.once;
+  found.searched_everything = search.reached_all();
+  found.missing = search.missing();
   found.cases = co_await of_.receipts.cases_with(e.list);
 
-  api::erase_preview preview{e.facts.id, found, of_.receipts.beyond_reach(found)};
+  api::erase_preview preview;
+  preview.id = e.facts.id;
+  preview.found = found;
+  preview.beyond_reach = of_.receipts.beyond_reach(found);
+  preview.samples = tally.samples();
+  preview.parts = tally.parts();
+  preview.once = what.once;
+  CO_TRY_LET(preview.others, co_await count_other_lines(search, what, e.list, env_.clock.now()));
   shown.since = env_.clock.boot();
   if (!dry_run) previews_.add(std::move(shown));
   co_return preview;
@@ -114,7 +114,8 @@ env::awaitable<void> erasure_maker::add_lines_since_preview(erasure& e, ulid sea
   if (!q) co_return;
   const document::shelf none;
   erasure_tally tally(none);
-  auto searching = search(*q, query_memory_least, tally, nullptr);
+  erasure_search search(env_, of_.queries.matches, query_memory_least, tally, nullptr);
+  auto searching = search.find(*q);
   (void)co_await env::with_timeout(env_.loop, since_preview_patience, "the search",
                                    std::move(searching));
   if (tally.keys().empty()) co_return;
@@ -128,10 +129,9 @@ env::awaitable<void> erasure_maker::add_lines_since_preview(erasure& e, ulid sea
 env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_erasure shown) {
   erasure& e = shown.found;
   CO_TRY(check_members());
-  CO_TRY(of_.keeper.written()->has_room_for(e.list->size()));
+  CO_TRY(check_room(e.list->size()));
   CO_TRY(co_await of_.formats.require(cluster::erasure_format));
-  const std::string ip = of_.access.ip_of(by);
-  e.facts.who = by.who->name.empty() ? ip : by.who->name;
+  e.facts.who = name_of(by);
   e.facts.confirmed = from_unix_ms(unix_ms(env_.clock.now()));
   const ulid searched_to = e.facts.to;
   const ulid until = std::min(shown.asked_to, last_id_now());
@@ -147,12 +147,18 @@ env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_e
   const std::string id = format(e.facts.id);
   const std::uint64_t lines = e.list->size();
   env_.log.info("lines are erased", {{"erasure", id}, {"lines", lines}, {"by", e.facts.who}});
-  if (of_.access.guards()) {
-    const std::string what = "erasure " + id + ": " + std::to_string(lines) + " lines";
-    const std::string proof(access::name(by.who->by));
-    of_.access.audit().note_each({"erase", what, by.who->name, proof, ip, {}});
-  }
+  audit(by, "erasure " + id + ": " + std::to_string(lines) + " lines");
   co_return result<>{};
+}
+
+std::string erasure_maker::name_of(const http::request& by) const {
+  return by.who->name.empty() ? of_.access.ip_of(by) : by.who->name;
+}
+
+void erasure_maker::audit(const http::request& by, const std::string& what) {
+  if (!of_.access.guards()) return;
+  const std::string proof(access::name(by.who->by));
+  of_.access.audit().note_each({"erase", what, by.who->name, proof, of_.access.ip_of(by), {}});
 }
 
 env::awaitable<result<api::erase_confirmation>> erasure_maker::confirm(const http::request& by,
@@ -166,7 +172,13 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::confirm(const htt
                      "this node has no such preview: it has expired, or the node was restarted; "
                      "nothing was erased, so search again");
     }
-    if (!shown->found.facts.found.searched_everything && !allow_partial) {
+    const bool partial = !shown->found.facts.found.searched_everything;
+    if (partial && shown->once) {
+      co_return fail(errc::conflict,
+                     "the search was partial, so nothing was erased: -once cannot search the rest "
+                     "later, so try again when `oklog status` is well");
+    }
+    if (partial && !allow_partial) {
       co_return fail(errc::conflict,
                      "the search was partial, so nothing was erased: try again when all nodes are "
                      "back, or go ahead with -allow-partial");
@@ -177,6 +189,31 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::confirm(const htt
     if (!written) co_return written.error();
     previews_.remove(id);
   }
+  co_return co_await tell_all(id);
+}
+
+env::awaitable<result<api::erase_confirmation>> erasure_maker::end(const http::request& by,
+                                                                   ulid id) {
+  const erasure_ptr known = of_.keeper.written()->find(id);
+  if (!known) co_return fail(errc::not_found, "this node has no erasure with that id");
+  if (!known->question_deleted) {
+    if (!known->finished()) {
+      co_return fail(
+          errc::conflict,
+          "the erasure is not finished, and still needs its question: `oklog erase list " +
+              format(id) + "` says what it waits for");
+    }
+    std::vector<erasure> one(1, *known);
+    one.front().question_deleted = true;
+    CO_TRY(co_await of_.keeper.merge(std::move(one)));
+    env_.log.info("the question of an erasure is deleted",
+                  {{"erasure", format(id)}, {"by", name_of(by)}});
+    audit(by, "erasure " + format(id) + ": ended");
+  }
+  co_return co_await tell_all(id);
+}
+
+env::awaitable<result<api::erase_confirmation>> erasure_maker::tell_all(ulid id) {
   api::erase_confirmation done;
   done.id = id;
   done.lines = of_.keeper.written()->find(id)->list->size();

@@ -1,5 +1,5 @@
 // Makes new erasures: searches the cluster, keeps the preview, and on confirmation writes the
-// erasure and tells all nodes. Loop thread only.
+// erasure and tells all nodes. It also ends them. Loop thread only.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,7 @@ namespace oklog::node {
 
 class authorizer;
 class document_keeper;
-class erasure_tally;
+class storer;
 struct query_services;
 
 class erasure_maker {
@@ -26,6 +26,7 @@ class erasure_maker {
     const document_keeper& documents;
     authorizer& access;
     const erasure_receipts& receipts;
+    storer& store;
   };
   // The clock of `env` is the one that dates lines.
   erasure_maker(env::environment env, const parts& of) : env_(env), of_(of) {}
@@ -34,18 +35,20 @@ class erasure_maker {
   env::awaitable<result<>> find(erasure_request what, bool dry_run, http::responder& out);
   env::awaitable<result<api::erase_confirmation>> confirm(const http::request& by, ulid id,
                                                           bool allow_partial);
+  env::awaitable<result<api::erase_confirmation>> end(const http::request& by, ulid id);
   void expire_previews() { previews_.expire(env_.clock.boot()); }
 
  private:
   result<> check_members() const;
   ulid last_id_now() const;
-  // `out` is told the progress, and may be null.
-  env::awaitable<result<coverage>> search(const query& q, std::size_t memory, erasure_tally& tally,
-                                          http::responder* out);
+  result<> check_room(std::size_t records) const;
   env::awaitable<result<api::erase_preview>> make_preview(erasure_request what, bool dry_run,
                                                           std::size_t memory, http::responder& out);
   env::awaitable<void> add_lines_since_preview(erasure& e, ulid searched_to);
   env::awaitable<result<>> write(const http::request& by, waiting_erasure shown);
+  env::awaitable<result<api::erase_confirmation>> tell_all(ulid id);
+  std::string name_of(const http::request& by) const;
+  void audit(const http::request& by, const std::string& what);
 
   env::environment env_;
   parts of_;

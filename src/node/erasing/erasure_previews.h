@@ -13,6 +13,7 @@ namespace oklog::node {
 struct waiting_erasure {
   erasure found;  // without `who` and `confirmed`; its range ends where the search began
   ulid asked_to;  // the end that was asked for, which may be later
+  bool once = false;
   boot_time since{};
 };
 

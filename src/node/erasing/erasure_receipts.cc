@@ -69,7 +69,9 @@ api::node_remains remains_here(const erasure_keeper& keeper, const std::vector<u
   const erasures_ptr all = keeper.in_force();
   api::node_remains remains;
   for (const erasure_in_force& e : all->each) {
-    if (ids.empty() || wanted.contains(e.id)) remains.push_back(remains_in(keeper.places(), e));
+    if (!ids.empty() && !wanted.contains(e.id)) continue;
+    remains.push_back(remains_in(keeper.places(), e));
+    remains.back().has_question = !keeper.all().at(e.id)->question.empty();
   }
   return remains;
 }
@@ -143,11 +145,36 @@ env::awaitable<std::vector<erasure_receipts::node_report>> erasure_receipts::ask
   co_return nodes;
 }
 
+// Where the question still is; empty if it is nowhere.
+std::string erasure_receipts::about_question(const erasure& e, bool once,
+                                             const std::vector<node_report>& nodes) {
+  if (once)
+    return "the question of this erasure, on every node, until all disks were searched with it";
+  if (!e.question.empty()) {
+    return "the question of this erasure, which every node keeps until lines of its range are too "
+           "old to be stored; `oklog erase end " +
+           format(e.facts.id) + "` deletes it sooner";
+  }
+  std::vector<std::string> names;
+  for (const node_report& n : nodes) {
+    const auto said = n.said.find(e.facts.id);
+    const bool unheard = n.place.state == api::erase_away || n.place.state == api::erase_silent;
+    if (unheard || (said != n.said.end() && said->second.has_question == true)) {
+      names.push_back(n.place.name);
+    }
+  }
+  if (names.empty() || !e.question_deleted) return {};
+  return "the question of this erasure, on nodes that may not have heard that it was deleted: " +
+         first_names(names);
+}
+
 api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
                                                 const std::vector<node_report>& nodes) const {
   api::erase_receipt r;
   r.facts = e.facts;
+  if (e.question.empty()) forget_hosts(r.facts.found);  // an older version may have sent them
   r.question = question_flags(e.question);
+  r.once = once_question(e) != nullptr;
   r.question_deleted = e.question_deleted;
   r.lines = e.list->size();
   r.late_lines = r.lines - std::min(r.lines, e.facts.found.lines);
@@ -158,7 +185,10 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
   for (const node_report& n : nodes) {
     api::place_receipt& p = r.nodes.emplace_back(n.place);
     const auto said = n.said.find(e.facts.id);
-    if (said != n.said.end() && said->second.list == list) {
+    if (r.once && said != n.said.end() && said->second.has_question != true) {
+      // It has not searched its trash.
+      p.state = said->second.has_question.has_value() ? api::erase_behind : api::erase_older;
+    } else if (said != n.said.end() && said->second.list == list) {
       p.unchecked = said->second.disk.unchecked;
       p.holding = said->second.disk.holding;
       p.obstacles = said->second.disk.obstacles;
@@ -166,7 +196,7 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
       if (said->second.bucket) add_view_of_bucket(r.bucket, *said->second.bucket);
     } else if (p.state.empty()) {
       p.state = api::erase_behind;
-    } else if (e.finished() && p.state != api::erase_older) {
+    } else if (e.finished() && !r.once && p.state != api::erase_older) {
       p.state = api::erase_gone;  // it said so before it went away
       p.obstacles.clear();
     }
@@ -175,7 +205,10 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
   r.disks = r.nodes.size();
   r.gone =
       r.gone_from == r.disks && (!r.bucket || r.bucket->gone()) && roster_.roster().introduced();
-  r.beyond_reach = beyond_reach(e.facts.found);
+  r.other_clusters = other_clusters();
+  r.beyond_reach = beyond_reach(r.facts.found);
+  std::string question = about_question(e, r.once, nodes);
+  if (!question.empty()) r.beyond_reach.insert(r.beyond_reach.begin(), std::move(question));
   return r;
 }
 
@@ -212,6 +245,10 @@ std::vector<std::string> erasure_receipts::former_nodes() const {
   return names;
 }
 
+std::vector<ulid> erasure_receipts::other_clusters() const {
+  return find_clusters_ ? find_clusters_() : std::vector<ulid>();
+}
+
 std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& found) const {
   std::vector<std::string> all;
   all.push_back(found.hosts.empty() ? "the files and spools of the machines that sent the lines"
@@ -227,6 +264,14 @@ std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& 
   if (found.audit_lines > 0) {
     all.push_back("the topic oklog-audit, which is never erased (matching lines: " +
                   std::to_string(found.audit_lines) + ")");
+  }
+  std::vector<std::string> clusters;
+  for (const ulid& id : other_clusters()) clusters.push_back(format(id));
+  if (!clusters.empty()) {
+    all.push_back("the objects of other clusters in the same bucket, which were not searched: " +
+                  first_names(clusters) +
+                  ". Erase there too; or, if such a cluster is lost, run `oklog bucket adopt ID` "
+                  "and erase again");
   }
   if (const std::vector<std::string> former = former_nodes(); !former.empty()) {
     all.push_back("the disks of nodes that have left the cluster, unless they return: " +

@@ -16,6 +16,9 @@ class roster_keeper;
 // Returns a sentence for each case that has some of these records.
 using case_finder = std::function<env::awaitable<std::vector<std::string>>(erased_ptr list)>;
 
+// Returns the other clusters that have objects in this cluster's bucket.
+using cluster_finder = std::function<std::vector<ulid>()>;
+
 // What this node's places say. Of all erasures if `ids` is empty.
 api::node_remains remains_here(const erasure_keeper& keeper, const std::vector<ulid>& ids);
 
@@ -27,6 +30,7 @@ class erasure_receipts {
       : env_(env), members_(members), roster_(roster), keeper_(keeper), has_bucket_(has_bucket) {}
 
   void on_cases(case_finder find) { find_cases_ = std::move(find); }
+  void on_other_clusters(cluster_finder find) { find_clusters_ = std::move(find); }
 
   // One for each of `ids` that this node knows, in their order.
   env::awaitable<std::vector<api::erase_receipt>> gather(std::vector<ulid> ids) const;
@@ -47,6 +51,9 @@ class erasure_receipts {
   void add_absent(std::vector<node_report>& nodes) const;
   std::optional<wall_time> away_since(const ulid& node) const;
   std::vector<std::string> former_nodes() const;
+  std::vector<ulid> other_clusters() const;
+  static std::string about_question(const erasure& e, bool once,
+                                    const std::vector<node_report>& nodes);
   api::erase_receipt receipt_of(const erasure& e, const std::vector<node_report>& nodes) const;
 
   env::environment env_;
@@ -54,7 +61,8 @@ class erasure_receipts {
   const roster_keeper& roster_;
   const erasure_keeper& keeper_;
   bool has_bucket_;
-  case_finder find_cases_;  // may be empty
+  case_finder find_cases_;  // may be empty, like the next one
+  cluster_finder find_clusters_;
 };
 
 }  // namespace oklog::node

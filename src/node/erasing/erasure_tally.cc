@@ -1,6 +1,7 @@
 #include "node/erasing/erasure_tally.h"
 
 #include "oklog/query/record_writer.h"
+#include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 #include "oklog/standing/alert_rule.h"
 #include "oklog/standing/question.h"
@@ -12,6 +13,7 @@ namespace {
 constexpr std::uint64_t tally_day_ms = 86'400'000;
 constexpr std::size_t tally_rows_max = 2000;
 constexpr std::size_t tally_hosts_max = 200;
+constexpr std::size_t tally_samples_max = 3;
 
 std::string date_of_day(std::uint64_t day) {
   const std::string time = format_ulid_time(ulid::lowest(day * tally_day_ms));
@@ -56,6 +58,7 @@ bool erasure_tally::add(const record_view& r) {
     return true;
   }
   keys_.push_back(key_of(r));
+  if (samples_.size() < tally_samples_max) samples_.emplace(keys_.back(), excerpt(r.text));
   auto topic = by_topic_and_day_.find(r.topic);
   if (topic == by_topic_and_day_.end()) {
     topic = by_topic_and_day_.try_emplace(std::string(r.topic)).first;
@@ -66,6 +69,29 @@ bool erasure_tally::add(const record_view& r) {
   }
   for (output& o : outputs_) o.matched = o.matched || !o.asks || may_have_matched(*o.asks, r);
   return !overflows();
+}
+
+void erasure_tally::add_part(const record_key& key, const std::string& topic) {
+  keys_.push_back(key);
+  ++by_topic_and_day_[topic][key.id.ms() / tally_day_ms];
+  ++parts_;
+}
+
+void erasure_tally::remove(const std::map<record_key, std::string>& topics) {
+  std::erase_if(keys_, [&topics](const record_key& key) { return topics.contains(key); });
+  for (const auto& [key, topic] : topics) {
+    samples_.erase(key);
+    auto& days = by_topic_and_day_[topic];
+    const std::uint64_t day = key.id.ms() / tally_day_ms;
+    if (--days[day] == 0) days.erase(day);
+  }
+}
+
+std::vector<std::string> erasure_tally::samples() const {
+  std::vector<std::string> texts;
+  texts.reserve(samples_.size());
+  for (const auto& [key, text] : samples_) texts.push_back(text);
+  return texts;
 }
 
 erasure_findings erasure_tally::findings() const {

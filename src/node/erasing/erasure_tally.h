@@ -20,11 +20,17 @@ class erasure_tally {
 
   // False once there are more matches than one erasure can take.
   bool add(const record_view& r);
+  // A record that does not match, but belongs to a long line that does.
+  void add_part(const record_key& key, const std::string& topic);
+  // Takes matches back. `topics` has the topic of each.
+  void remove(const std::map<record_key, std::string>& topics);
   bool overflows() const { return keys_.size() > erasure_records_max; }
   const std::vector<record_key>& keys() const { return keys_; }
   std::vector<record_key> take_keys() { return std::move(keys_); }
   // All that the matches themselves tell.
   erasure_findings findings() const;
+  std::vector<std::string> samples() const;
+  std::uint64_t parts() const { return parts_; }
 
  private:
   struct output {
@@ -38,6 +44,8 @@ class erasure_tally {
   std::vector<record_key> keys_;
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>, std::less<>> by_topic_and_day_;
   std::set<std::string> hosts_;
+  std::map<record_key, std::string> samples_;
+  std::uint64_t parts_ = 0;
   std::uint64_t audit_lines_ = 0;
   std::vector<output> outputs_;
 };

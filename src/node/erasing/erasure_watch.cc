@@ -31,6 +31,16 @@ std::string places_waited_for(const api::erase_receipt& r) {
 
 }  // namespace
 
+// By the store and the topic that are kept longest, in the bucket too.
+ulid oldest_id_taken(storer& store) {
+  duration longest = store.log().rules().longest().longest();
+  for (const cluster::store_entry* s : store.roster().roster().counted()) {
+    const std::chrono::milliseconds kept(static_cast<std::int64_t>(s->retain_ms));
+    longest = std::max<duration>(longest, kept);
+  }
+  return ulid::lowest(oldest_window(store.log().old_by(), longest) * window_ms);
+}
+
 erasure_watch::erasure_watch(env::environment env, erasure_keeper& keeper,
                              const erasure_receipts& receipts, storer& store,
                              metrics_registry& registry)
@@ -53,9 +63,18 @@ env::awaitable<void> erasure_watch::look() {
   co_await delete_questions();
 }
 
+bool erasure_watch::asks_once(const erasure& e) {
+  if (e.facts.found.takes_late_lines || e.question.empty()) return false;
+  if (excluding_.contains(e.facts.id)) return false;
+  if (once_question(e)) return true;
+  excluding_.insert(e.facts.id);
+  return false;
+}
+
 void erasure_watch::list_unfinished() {
   for (const auto& [id, e] : keeper_.all()) {
-    if (e->finished()) {
+    // An older store may call an erasure with -once finished before its question was asked.
+    if (e->finished() && !asks_once(*e)) {
       unfinished_.erase(id);
     } else if (!unfinished_.contains(id)) {
       // One that was finished before has just got late lines.
@@ -75,31 +94,26 @@ env::awaitable<void> erasure_watch::note_ends() {
   std::vector<erasure> ended;
   for (const api::erase_receipt& r : receipts) {
     unfinished_[r.facts.id].waits_for = places_waited_for(r);
-    if (!r.gone || r.end) continue;
+    const bool ends = r.gone && !r.end;
+    // The bucket needs only the list.
+    const bool asked_everywhere =
+        r.once && r.gone_from == r.disks && store_.roster().roster().introduced();
+    if (!ends && !asked_everywhere) continue;
     erasure& e = ended.emplace_back(*keeper_.all().at(r.facts.id));
-    e.end = erasure_end{r.lines, from_unix_ms(unix_ms(env_.clock.now())), r.disks};
+    if (ends) e.end = erasure_end{r.lines, from_unix_ms(unix_ms(env_.clock.now())), r.disks};
+    if (asked_everywhere) e.question_deleted = true;
   }
   co_await save(std::move(ended));
 }
 
-// By the store and the topic that are kept longest, in the bucket too.
-std::uint64_t erasure_watch::oldest_window_taken() const {
-  duration longest = store_.log().rules().longest().longest();
-  for (const cluster::store_entry* s : store_.roster().roster().counted()) {
-    const std::chrono::milliseconds kept(static_cast<std::int64_t>(s->retain_ms));
-    longest = std::max<duration>(longest, kept);
-  }
-  return oldest_window(store_.log().old_by(), longest);
-}
-
-bool erasure_watch::may_delete_question(const erasure& e, std::uint64_t oldest) const {
-  if (e.question.empty() || window_of(e.facts.to) >= oldest) return false;
+bool erasure_watch::may_delete_question(const erasure& e, const ulid& oldest) const {
+  if (e.question.empty() || e.facts.to >= oldest) return false;
   return e.finished() || env_.clock.now() - e.facts.confirmed > question_kept_unfinished;
 }
 
 env::awaitable<void> erasure_watch::delete_questions() {
   if (keeper_.all().empty()) co_return;
-  const std::uint64_t oldest = oldest_window_taken();
+  const ulid oldest = oldest_id_taken(store_);
   std::vector<erasure> changed;
   for (const auto& [id, e] : keeper_.all()) {
     if (may_delete_question(*e, oldest)) changed.emplace_back(*e).question_deleted = true;

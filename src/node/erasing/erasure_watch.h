@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,9 @@
 namespace oklog::node {
 
 class storer;
+
+// No store of the cluster, and no bucket, keeps a record with a lower id.
+ulid oldest_id_taken(storer& store);
 
 class erasure_watch {
  public:
@@ -30,9 +34,9 @@ class erasure_watch {
   };
 
   void list_unfinished();
+  bool asks_once(const erasure& e);
   env::awaitable<void> note_ends();
-  bool may_delete_question(const erasure& e, std::uint64_t oldest) const;
-  std::uint64_t oldest_window_taken() const;
+  bool may_delete_question(const erasure& e, const ulid& oldest) const;
   env::awaitable<void> delete_questions();
   env::awaitable<void> save(std::vector<erasure> changed);
 
@@ -41,6 +45,7 @@ class erasure_watch {
   const erasure_receipts& receipts_;
   storer& store_;
   std::map<ulid, unfinished> unfinished_;
+  std::set<ulid> excluding_;  // known not to have -once, although they take no late lines
   boot_time next_round_{};
   duration pause_{};
   bool failing_ = false;  // the last write failed, and that was logged

@@ -14,7 +14,8 @@ constexpr duration sweep_busy_pause = std::chrono::seconds(2);
 constexpr duration sweep_wait_max = std::chrono::minutes(10);
 
 bool asked_before(const erasures_ptr& before, const erasure_in_force& e) {
-  return before && find_erasure(*before, e.id) != nullptr;
+  const erasure_in_force* was = before ? find_erasure(*before, e.id) : nullptr;
+  return was != nullptr && was->question;
 }
 
 // Lists only grow (rule E3).
@@ -26,6 +27,7 @@ bool counted_before(const erasures_ptr& before, const erasure_in_force& e) {
 }  // namespace
 
 bool leftover::concerns(const erasure_in_force& e) const {
+  if (matched_by.contains(e.id)) return true;
   if (is == state::holding) {
     const std::span<const record_key> keys = held->within(e.from, e.to);
     return std::ranges::any_of(keys, [&e](const record_key& key) { return e.list->has(key); });
@@ -50,7 +52,7 @@ bool swept_place::rewriting_is_due() const {
 }
 
 env::awaitable<void> swept_place::tick() {
-  const erasures_ptr erasures = erasures_.in_force();
+  const erasures_ptr erasures = applied();
   const std::uint64_t arrived = arrivals();
   if (erasures != swept_with_) changed_ = env_.clock.boot();
   const bool due = rewriting_is_due();
@@ -71,9 +73,14 @@ env::awaitable<void> swept_place::tick() {
   next_pass_ = now + (waiting ? sweep_busy_pause : idle_pause_);
 }
 
-erasure_remains swept_place::remains_of(const erasure_in_force& e) const {
+erasure_remains swept_place::remains_of(const erasure_in_force& in_force) const {
+  const erasures_ptr all = applied();
+  const erasure_in_force* const as_applied = find_erasure(*all, in_force.id);
+  const erasure_in_force& e = as_applied != nullptr ? *as_applied : in_force;
+  const bool swept =
+      counted_before(swept_with_, e) && (!e.question || asked_before(swept_with_, e));
   erasure_remains remains;
-  if (!counted_before(swept_with_, e) || arrivals() != swept_arrivals_) remains.unchecked = 1;
+  if (!swept || arrivals() != swept_arrivals_) remains.unchecked = 1;
   remains.unchecked += new_files(e);
   for (const leftover& l : left_) {
     if (!l.concerns(e)) continue;

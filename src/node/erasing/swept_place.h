@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,8 @@ struct leftover {
   erased_ptr held = nullptr;  // if holding
   ulid min = ulid_min;        // otherwise: the ids that may lie there
   ulid max = ulid_max;
-  std::string obstacle = {};  // for people; empty if it is only waiting
+  std::string obstacle = {};       // for people; empty if it is only waiting
+  std::set<ulid> matched_by = {};  // erasures whose matches it holds, although no list has them
 
   bool concerns(const erasure_in_force& e) const;
 };
@@ -33,7 +35,7 @@ class swept_place : public erasure_place {
       : env_(env), erasures_(erasures), delay_(delay), idle_pause_(idle_pause) {}
 
   env::awaitable<void> run();
-  erasure_remains remains_of(const erasure_in_force& e) const final;
+  erasure_remains remains_of(const erasure_in_force& in_force) const final;
 
  protected:
   // What is known of one file.
@@ -44,6 +46,8 @@ class swept_place : public erasure_place {
 
   // One pass. `due`: files are to be rewritten now.
   virtual env::awaitable<std::vector<leftover>> sweep(erasures_ptr erasures, bool due) = 0;
+  // The erasures that passes apply. Each change makes a new value.
+  virtual erasures_ptr applied() const { return erasures_.in_force(); }
   // Changes whenever files have come in that the receipt must not overlook.
   virtual std::uint64_t arrivals() const { return 0; }
   // Where files come in all the time: those since the last pass that concern this erasure.

@@ -58,6 +58,15 @@ env::awaitable<result<>> refused_directory::scrub() {
   co_return std::move(done);
 }
 
+env::awaitable<result<>> refused_directory::drop_matching(
+    std::vector<std::shared_ptr<const query>> questions) {
+  CO_TRY(co_await take_turn());
+  const auto rewrite = [&] { return output::drop_matching_refusals(env_.fs, path_, questions); };
+  result<> done = co_await env::offload(env_.loop, rewrite);
+  end_turn();
+  co_return std::move(done);
+}
+
 env::awaitable<result<>> refused_directory::take_turn() {
   while (busy_) {
     co_await freed_.wait();

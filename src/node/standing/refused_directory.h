@@ -22,6 +22,8 @@ class refused_directory {
   // Removes the erased records from all files, also those of transfers that are gone. Errors: io,
   // no_space, cancelled.
   env::awaitable<result<>> scrub();
+  // The same for the records that these questions match.
+  env::awaitable<result<>> drop_matching(std::vector<std::shared_ptr<const query>> questions);
 
  private:
   class files;
