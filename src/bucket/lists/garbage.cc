@@ -31,7 +31,14 @@ void add_marked_objects(std::vector<garbage>& found, const stored_day& day,
                         const garbage_rules& rules) {
   for (const list_entry& entry : day.named->entries) {
     if (!entry.marked || !day.is_marked(entry) || day.seen(entry.object.name) == nullptr) continue;
-    const duration waited = rules.bucket_now - *entry.marked;
+    wall_time marked = *entry.marked;
+    if (entry.state == object_state::erased && marked > rules.bucket_now) {
+      // The bucket's clock was ahead. The mark is at least as old as a current list that has it.
+      for (const seen_list& list : day.lists) {
+        if (!list.replaced() && list.content == day.named) marked = std::min(marked, list.modified);
+      }
+    }
+    const duration waited = rules.bucket_now - marked;
     if (entry.state == object_state::expired && waited >= rules.times.hold &&
         rules.is_past(entry.object)) {
       found.push_back({entry.object.key()});
