@@ -103,6 +103,7 @@ std::vector<std::string> agent_attention(const ordered_json& status) {
   if (const std::string error = agent_text(s, "error"); !error.empty()) {
     all.push_back("the spool cannot be written to, so nothing is read: " + error);
   }
+  if (std::string wait = agent_text(s, "warning"); !wait.empty()) all.push_back(std::move(wait));
   if (const auto n = count_in(s, "blocks_set_aside"); n > 0) {
     all.push_back(count_text(n) + " blocks are refused by the ingesters, and retried every hour");
   }

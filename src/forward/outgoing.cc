@@ -4,9 +4,9 @@
 
 namespace oklog {
 
-outgoing::outgoing(spool& s) : spool_(s) {
+outgoing::outgoing(spool& s, boot_time now) : spool_(s) {
   // They count as added before everything that is added now.
-  groups_.push_back({0, 0});
+  groups_.push_back({0, 0, now});
   for (const auto& [number, block] : s.blocks()) {
     if (block.aside) continue;
     waiting_.insert(number);
@@ -15,8 +15,8 @@ outgoing::outgoing(spool& s) : spool_(s) {
   }
 }
 
-void outgoing::add(std::uint64_t mark, const std::vector<std::uint64_t>& numbers) {
-  if (groups_.empty() || groups_.back().mark != mark) groups_.push_back({mark, 0});
+void outgoing::add(std::uint64_t mark, const std::vector<std::uint64_t>& numbers, boot_time now) {
+  if (groups_.empty() || groups_.back().mark != mark) groups_.push_back({mark, 0, now});
   groups_.back().left += numbers.size();
   for (const std::uint64_t number : numbers) {
     group_of_.emplace(number, mark);
@@ -94,6 +94,11 @@ void outgoing::settled(std::uint64_t number) {
     safe_ = groups_.front().mark;
     groups_.pop_front();
   }
+}
+
+std::optional<boot_time> outgoing::waiting_since() const {
+  const auto first = std::ranges::find_if(groups_, [](const group& g) { return g.left > 0; });
+  return first == groups_.end() ? std::nullopt : std::optional(first->since);
 }
 
 duration outgoing::refused_for(std::uint64_t number, boot_time now) {

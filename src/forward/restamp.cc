@@ -22,7 +22,20 @@ struct parted_stream {
   bool keeps_some = false;
 };
 
+// The date that `old` gives to this record; 0: none.
+std::uint64_t old_date_for(const ulid& id, const old_datings& old) {
+  const auto found = old.find(id.stream());
+  return found != old.end() && id.ms() < found->second.since ? found->second.to : 0;
+}
+
 }  // namespace
+
+result<std::uint64_t> count_too_old(std::string_view block, const old_datings& old) {
+  TRY_LET(const batch records, decode_block(block));
+  std::uint64_t count = 0;
+  records.for_each([&](const record_view& r) { count += old_date_for(r.id, old) != 0 ? 1 : 0; });
+  return count;
+}
 
 bool may_restamp(const spooled_block& block, std::uint64_t since_ms, duration refused_for) {
   const bool long_gone = block.oldest_ms + window_ms + clocks_apart_ms < since_ms;
@@ -30,7 +43,7 @@ bool may_restamp(const spooled_block& block, std::uint64_t since_ms, duration re
 }
 
 result<open_block> restamp(std::string_view block, const std::vector<sent_stream_ptr>& streams,
-                           const dates& when, prng& random) {
+                           const dates& when, prng& random, const old_datings& old) {
   std::map<std::uint64_t, parted_stream> by_id;
   for (const sent_stream_ptr& s : streams) {
     sent_stream fresh = *s;
@@ -45,9 +58,12 @@ result<open_block> restamp(std::string_view block, const std::vector<sent_stream
     known = known && found != by_id.end();
     if (!known) return;
     parted_stream& of = found->second;
-    const bool in_range = r.id.ms() >= when.since && r.id.ms() <= when.now + ahead_ms;
+    const std::uint64_t old_date = old_date_for(r.id, old);
+    const std::uint64_t date = old_date != 0 ? old_date : when.now;
+    const bool in_range =
+        old_date == 0 && r.id.ms() >= when.since && r.id.ms() <= when.now + ahead_ms;
     of.keeps_some = of.keeps_some || in_range;
-    const ulid id = in_range ? r.id : ulid::make(when.now, of.fresh->id, of.next_seq++);
+    const ulid id = in_range ? r.id : ulid::make(date, of.fresh->id, of.next_seq++);
     out.records.add(id, out.records.topic_index(r.topic), r.text, r.continuation, r.added);
   });
   if (!known)

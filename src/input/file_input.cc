@@ -775,6 +775,9 @@ env::awaitable<void> file_input::impl::read(files which) {
   for (std::size_t i = 0; i < which.size(); ++i) {
     followed_file& f = *which[i];
     const std::uint64_t before = f.state->offset;
+    if (going && f.active) {
+      co_await f.old_lines.redate(env_, *sink_, rules_[f.rule].is.topic, orders[i], readings[i]);
+    }
     if (going && f.active) going = co_await take(f, readings[i]);
     f.under_way.reset();
     if (followed_file* const next = table_.find(lent[i])) next->lent = false;

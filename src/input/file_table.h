@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "input/file_old_lines.h"
 #include "input/file_reader.h"
 #include "input/file_survey.h"
 #include "oklog/base/time.h"
@@ -76,6 +77,7 @@ struct followed_file {
   std::array<std::uint64_t, 3> streams{};
   std::optional<std::string> columns;  // of CSV; nothing: not read yet
 
+  file_old_lines old_lines;
   std::uint64_t lines_read = 0;
   std::uint64_t bytes_read = 0;
   std::uint64_t held_back = 0;

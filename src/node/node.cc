@@ -12,10 +12,12 @@
 #include "node/erasing/refused_sweeper.h"
 #include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
+#include "node/ingest/label_gate.h"
 #include "node/lists/alert_lists.h"
 #include "node/memory_limits.h"
 #include "node/process_impl.h"
 #include "node/query/bucket_holder.h"
+#include "node/session_briefing.h"
 #include "node/standing/alert_job.h"
 #include "node/standing/search_check.h"
 #include "node/standing/transfer_job.h"
@@ -102,7 +104,7 @@ env::awaitable<result<>> process::impl::open() {
   formats_ = std::make_unique<new_formats>(env_, members_, storer_ ? &storer_->roster() : nullptr,
                                            new_formats::directories{queue, kept});
   formats_->on_begin([this](cluster::formats all) { gossip_.set_in_force(all); });
-  if (ingester_) ingester_->on_no_sessions([this] { return formats_->not_yet(); });
+  if (ingester_) ingester_->labels().follow([this] { return formats_->not_yet(); });
   co_await open_columns();
   co_await disk_.look();
   if (storer_ && config_.st.bucket.on()) {
@@ -321,7 +323,10 @@ env::awaitable<result<>> process::impl::start() {
   if (can_erase()) loops_.spawn(erasing_->run());
   if (lists_) loops_.spawn(keep_alert_lists(env_.loop, *documents_, *lists_));
   loops_.spawn(queries_->local.holdings().run());
-  if (ingester_) ingester_->start(loops_);
+  if (ingester_) {
+    ingester_->start(loops_);
+    loops_.spawn(brief_sessions(env_, members_, *documents_, storer_.get(), ingester_->updates()));
+  }
   if (clock_) loops_.spawn(clock_->run());
   if (storer_) {
     storer_->roster().on_restored([this] { loops_.spawn(take_new_id()); });

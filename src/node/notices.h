@@ -306,6 +306,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"fleet_problem", "{detail}"},
     {"local_input_failing", "{detail}"},
     {"foreign_node_refused", "{detail}"},
+    {"labels_waiting", "{detail}"},
     {"old_node_excluded", "{detail}"},
     {"upgrade_incomplete", "{detail}"},
 });

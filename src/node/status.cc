@@ -9,6 +9,7 @@
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/prediction.h"
 #include "node/forward/own_agent.h"
+#include "node/ingest/label_gate.h"
 #include "node/notices.h"
 #include "node/query/bucket_holder.h"
 #include "oklog/env/repeat.h"
@@ -218,6 +219,10 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
   if (of_.formats != nullptr) {
     add_notices(s.attention, "old_node_excluded", of_.formats->shut_out());
     add_notices(s.notes, "upgrade_incomplete", of_.formats->holds_up());
+  }
+  if (const std::string wait = of_.in != nullptr ? of_.in->labels().report() : ""; !wait.empty()) {
+    auto& list = of_.in->labels().has_affected_senders() ? s.attention : s.notes;
+    list.push_back(make_notice("labels_waiting", {{"detail", wait}}));
   }
   if (of_.columns) add_notices(s.notes, of_.columns());
   if (of_.auth != nullptr) {

@@ -60,6 +60,7 @@ result<std::optional<reply>> client::next() {
 
 result<> client::apply(const reply& r) {
   if (const auto* w = std::get_if<welcome>(&r)) {
+    if (host_ && how_.wants_updates && w->node == host_->node) return {};
     if (host_) return broken("a second welcome");
     host_ = *w;
     window_ = w->window;

@@ -1,5 +1,6 @@
 #include "oklog/session/greeting.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "oklog/base/assert.h"
@@ -11,6 +12,8 @@ namespace {
 
 constexpr std::string_view welcome_begin = "OK";
 constexpr std::string_view stream_begin = "STREAM";
+constexpr std::string_view keep_prefix = "keep.";
+constexpr std::size_t keep_words_bytes_max = 4096;  // the ingesters need the rest of the line
 
 constexpr std::pair<promise, std::string_view> promises[] = {
     {promise::fast, "fast"}, {promise::durable, "durable"}, {promise::replicated, "replicated"}};
@@ -65,6 +68,43 @@ void put_peers(std::string& out, const std::vector<peer>& peers) {
   if (tls.find('1') != tls.npos) put_word(out, "tls", tls);
 }
 
+// Short times come first: they are the ones that would cost lines if they were left out.
+void put_kept(std::string& out, const kept_times& kept) {
+  std::vector<std::pair<std::uint64_t, std::string_view>> by_time;
+  by_time.reserve(kept.topics.size());
+  for (const auto& [topic, ms] : kept.topics) by_time.emplace_back(ms, topic);
+  std::sort(by_time.begin(), by_time.end());
+  const std::size_t end = out.size() + keep_words_bytes_max;
+  std::uint64_t others = kept.others_ms;
+  for (const auto& [ms, topic] : by_time) {
+    if (out.size() >= end) {
+      others = others == 0 ? ms : std::min(others, ms);
+      break;
+    }
+    put_word(out, std::string(keep_prefix).append(topic), ms);
+  }
+  put_word(out, "keep", others);
+  if (kept.alerts_ms != 0) put_word(out, "alerts", kept.alerts_ms);
+}
+
+result<std::optional<kept_times>> read_kept(const std::vector<word>& words) {
+  kept_times kept;
+  bool known = false;
+  for (const word& w : words) {
+    if (w.name != "keep" && w.name != "alerts" && !w.name.starts_with(keep_prefix)) continue;
+    TRY_LET(const std::uint64_t ms, read_number(w.value, w.name));
+    if (w.name == "keep") {
+      kept.others_ms = ms;
+      known = true;
+    } else if (w.name == "alerts") {
+      kept.alerts_ms = ms;
+    } else {
+      kept.topics.emplace(w.name.substr(keep_prefix.size()), ms);
+    }
+  }
+  return known ? std::optional(std::move(kept)) : std::nullopt;
+}
+
 result<> read_if_named(const word& w, std::string_view name, std::uint64_t& out) {
   if (w.name != name) return {};
   TRY_LET(out, read_number(w.value, name));
@@ -77,6 +117,8 @@ std::string format(const greeting& g) {
   std::string out(greeting_begin.substr(0, greeting_begin.size() - 1));
   if (g.ack != promise::of_the_port) put_word(out, "ack", name_of(promises, g.ack));
   put_word(out, "enc", name_of(encodings, g.enc));
+  if (g.wants_updates) put_word(out, "updates", 1);
+  if (g.has_labels) put_word(out, "labels", 1);
   if (!g.token.empty()) put_word(out, "token", g.token);
   if (g.enc == encoding::lines) put_origin(out, g.from);
   return out + '\n';
@@ -96,6 +138,8 @@ result<greeting> parse_greeting(std::string_view line) {
       return fail(errc::invalid, "enc must be lines or blocks");
     }
     if (w.name == "token") g.token = w.value;
+    if (w.name == "updates") g.wants_updates = w.value == "1";
+    if (w.name == "labels") g.has_labels = w.value == "1";
   }
   TRY_LET(g.from, read_origin(words));
   return g;
@@ -113,6 +157,8 @@ std::string format(const welcome& w) {
   if (!w.topic.empty()) put_word(out, "topic", w.topic);
   if (w.dynamic_topics) put_word(out, "topics", "dynamic");
   if (w.hears_holdings) put_word(out, "held", 1);
+  if (w.sends_updates) put_word(out, "updates", 1);
+  if (w.kept) put_kept(out, *w.kept);
   put_peers(out, w.ingesters);
   return out + '\n';
 }
@@ -121,6 +167,7 @@ result<welcome> parse_welcome(std::string_view line) {
   if (take_until(line, ' ') != welcome_begin) return fail(errc::invalid, "no welcome");
   TRY_LET(const std::vector<word> words, read_words(line));
   welcome w;
+  TRY_LET(w.kept, read_kept(words));
   std::string tls;
   for (const word& one : words) {
     TRY(read_if_named(one, "window", w.window));
@@ -138,6 +185,8 @@ result<welcome> parse_welcome(std::string_view line) {
       w.dynamic_topics = one.value == "dynamic";
     } else if (one.name == "held") {
       w.hears_holdings = one.value == "1";
+    } else if (one.name == "updates") {
+      w.sends_updates = one.value == "1";
     } else if (one.name == "ingesters") {
       TRY_LET(w.ingesters, read_peers(one.value));
     } else if (one.name == "tls") {

@@ -18,6 +18,12 @@ TEST_CASE("status: an agent shows what its fleet has it read, and what it does n
         std::vector<std::string>{"app: version 3 is not in force here: no permission"});
 }
 
+TEST_CASE("status: lines that wait at an agent need attention, even while it has a session") {
+  const auto status = nlohmann::ordered_json::parse(R"({"sessions":[{"address":"n1:7652"}],
+      "spool":{"lines":3,"warning":"lines have waited for 1m5s"},"inputs":[]})");
+  CHECK(agent_attention(status) == std::vector<std::string>{"lines have waited for 1m5s"});
+}
+
 TEST_CASE("status: an agent that no node answers goes on") {
   const auto status = nlohmann::ordered_json::parse(R"({"sessions":[],"spool":{},"inputs":[],
       "fleet":{"id":"web7","answers":false,"error":"http://n1:7650: refused"}})");

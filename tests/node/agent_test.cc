@@ -41,6 +41,14 @@ bool comes_to_have(whole_nodes& c, std::size_t node, std::size_t lines) {
   return false;
 }
 
+awaitable<std::string> body_at(env::environment env, std::string url) {
+  http::client client(env);
+  auto answer = co_await client.get(url);
+  if (!answer) co_return answer.error().what;
+  const auto body = co_await answer->read_all(1 << 20);
+  co_return body ? *body : body.error().what;
+}
+
 // A file of numbered lines that grows: it knows how far it was read, as a real one does.
 class growing_file final : public input::input {
  public:
@@ -209,6 +217,91 @@ TEST_CASE("forward: an ingester that stands still gives way to another, and noth
     c.world.run_for(10s);
     CHECK((found_at(c, 1) == numbered_texts(lines)));
   }
+}
+
+TEST_CASE("forward: an agent leaves its first node for one that has only just joined", "[node]") {
+  const bool frozen = GENERATE(false, true);
+  INFO((frozen ? "frozen" : "killed"));
+  whole_nodes c(2);
+  for (node::config& one : c.config) one.st.replication_factor = 1;
+  REQUIRE(c.start(0));
+  agent_lives a(c.world, "sender", {"n0"});
+  a.pipe("before\n", false);
+  REQUIRE(comes_to_have(c, 0, 1));
+  c.world.run_for(10min);  // the agent has settled down
+  REQUIRE(c.start(1));
+  c.world.run_for(100ms);
+  if (frozen) {
+    c.host(0).pause();
+  } else {
+    c.kill(0);
+  }
+  a.input->ended = true;
+  a.type("after\n");
+  CHECK(a.ends(20s) == 0);
+  if (frozen) c.host(0).resume();
+  const sorted_texts found = found_at(c, 1);
+  CHECK(std::count(found.begin(), found.end(), "after") == 1);
+}
+
+TEST_CASE_METHOD(with_one_ingester,
+                 "forward: an ingester that sends no updates is asked for new nodes within 20 s",
+                 "[node]") {
+  a.pipe("before\n", false);
+  world.run_for(10min);
+  REQUIRE(one.blocks.size() == 1);
+  fake_ingester two(world, "two");
+  one.welcome.ingesters.push_back({two.welcome.node, "two:7652"});
+  world.run_for(20s);
+  one.host.kill();
+  a.input->ended = true;
+  a.type("after\n");
+  CHECK(a.ends(10s) == 0);
+  REQUIRE(two.blocks.size() == 1);
+  CHECK(two.blocks.front().text() == "after\n");
+}
+
+TEST_CASE("forward: an agent warns once its lines have waited for a minute", "[node]") {
+  whole_nodes c(1);
+  c.start_all();
+  agent_lives a(c.world, "sender", {"n0"});
+  a.config.host = "sender";
+  a.config.api = env::endpoint{"0.0.0.0", 7660};
+  a.tail();
+  const auto spool = [&] {
+    const std::string url = "http://" + a.host.ip() + ":7660/-/status";
+    return nlohmann::json::parse(c.world.run(body_at(c.client_env(), url)))["spool"];
+  };
+  c.world.run_for(5s);
+  c.host(0).pause();
+  c.world.run_for(5min);  // nothing waits yet
+  a.lines = 10;
+  c.world.run_for(55s);
+  CHECK_FALSE(spool().contains("warning"));
+  CHECK_FALSE(a.logged("lines have waited"));
+  c.world.run_for(11s);
+  CHECK(spool().value("warning", "").starts_with("lines have waited for 1m"));
+  CHECK(a.logged("lines have waited for 1m"));
+  c.host(0).resume();
+  c.world.run_for(30s);
+  CHECK_FALSE(spool().contains("warning"));
+  CHECK(a.logged("lines no longer wait"));
+}
+
+TEST_CASE("forward: labels are not given up for an ingester that has no store yet", "[node]") {
+  whole_nodes c(2);
+  c.config[0].store = c.config[1].ingest = false;
+  c.config[1].st.replication_factor = 1;
+  REQUIRE(c.start(0));
+  agent_lives a(c.world, "sender", {"n0"});
+  a.config.labels = {{"app", "pay"}};
+  a.pipe("one\n", true);
+  c.world.run_for(30s);
+  CHECK_FALSE(a.code);
+  CHECK(a.logged("no store has joined"));
+  REQUIRE(c.start(1));
+  CHECK(a.ends(2min) == 0);
+  CHECK(lines_of(parse_records(c.get(1, query_target("where=app%3Dpay")))) == sorted_texts{"one"});
 }
 
 TEST_CASE("forward: 90 forwarders that know one of three ingesters spread over all of them",

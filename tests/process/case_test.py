@@ -20,7 +20,6 @@ import timestamp_authority
 class Cases(cluster.ClusterCase):
     def start(self, *flags):
         self.n = self.member("n1", *flags).start()
-        self.wait_for_labels([self.n])
         self.send()
 
     def send(self):
@@ -128,7 +127,6 @@ class Cases(cluster.ClusterCase):
     def test_closing_asks_and_then_the_files_go_from_both_stores(self):
         self.n, other = self.three("ingeststore", "ingeststore")
         self.see([self.n, other], "alive", "alive")
-        self.wait_for_labels([self.n, other])
         self.send()
         oklog.until(self.n.queue_is_empty, "both stores take copies")
         self.assertIn("in 2 of 2 copies", self.case("add", "leak", "user=1042"))

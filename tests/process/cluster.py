@@ -28,8 +28,3 @@ class ClusterCase(oklog.Case):
 
     def see(self, nodes, *states):
         oklog.until(lambda: all(self.states(n) == sorted(states) for n in nodes), f"{states} from each")
-
-    @staticmethod
-    def wait_for_labels(nodes):
-        """A new cluster keeps labels once its members know that all of them can."""
-        oklog.until(lambda: all("labels are kept from here on" in n.log() for n in nodes), "labels")

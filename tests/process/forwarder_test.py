@@ -68,7 +68,6 @@ class Forwarder(member.Case):
 
     def freeze_one(self, rate):
         nodes = self.group("ingeststore", "ingeststore", "ingeststore")
-        oklog.until(lambda: all("sessions are accepted" in n.log() for n in nodes), "all nodes to accept sessions")
         process, api = self.forwarder(nodes[0].durable)
         typist = Typist(process.stdin, rate)
         typist.start()

@@ -209,7 +209,6 @@ class InACluster(Actions, cluster.ClusterCase):
         super().setUp()
         self.nodes = self.three("ingeststore", "ingeststore", "ingeststore")
         self.see(self.nodes, "alive", "alive", "alive")
-        self.wait_for_labels(self.nodes)
         self.n = self.nodes[1]
         self.source = grafana.DataSource(self.nodes[0].api, START, END)
         fill(self.n)

@@ -282,7 +282,6 @@ class Cluster(ClusterCase, Paging):
     def test_paging_and_a_tail_see_the_lines_of_all_nodes(self):
         nodes = self.three("ingeststore", "ingeststore", "ingeststore")
         self.see(nodes, "alive", "alive", "alive")
-        self.wait_for_labels(nodes)
         sent = push_crowded(nodes, 2)
         self.check_paging(nodes[0], sent)
         self.assertNotIn("warnings", ask(nodes[0], '{app="crowd"} != "n=1"', limit=3))

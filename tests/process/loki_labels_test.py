@@ -195,7 +195,6 @@ class ThreeNodes(ClusterCase):
     def test_copies_count_once_and_a_missing_node_is_named(self):
         nodes = self.three("ingeststore", "ingeststore", "ingeststore")
         self.see(nodes, "alive", "alive", "alive")
-        self.wait_for_labels(nodes)
         push(nodes[0], {"app": "pay", "host": "a"}, PAY)
         push(nodes[1], {"app": "cart", "host": "b"}, CART)
         oklog.until(lambda: all(n.queue_is_empty() for n in nodes), "the stores to take the lines")

@@ -43,15 +43,6 @@ class TransferKill(member.Case):
         done = oklog.run("standing", "add", name, "-store", self.nodes[0].api, "-from", "1h", "-q", "tea", to)
         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def wait_for_labels(self):
-        """New nodes keep them once all others are known to read them; what is given twice has them both times."""
-        def kept():
-            for n in self.nodes:
-                oklog.send(n.durable, b"are there labels?\n")
-            last = self.nodes[0].query("-from", "1h", "-n", str(NODES), "-o", "json")  # one of each
-            return last.stdout.count(b'"labels"') == NODES
-        oklog.until(kept, "labels")
-
     def work(self, account, victims):
         """How many were killed."""
         producers = [numbered.Producer(f"p{i}", self.nodes, account, self.seed, size=75) for i in range(2)]
@@ -80,7 +71,6 @@ class TransferKill(member.Case):
 
     def test_each_line_arrives_whoever_is_killed(self):
         self.nodes = self.group(*["ingeststore"] * NODES, flags=kill_loop.FLAGS)
-        self.wait_for_labels()
         search, mirror = self.elsewhere("search", NODES), self.elsewhere("mirror", NODES + 1)
         self.add("to-search", f"es://{search.api}/logs-%Y.%m.%d")
         self.add("to-mirror", f"tcp://{mirror.durable}")

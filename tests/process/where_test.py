@@ -214,7 +214,6 @@ class OlderNode(oklog.Case):
 class WhereInCluster(ClusterCase):
     def test_every_node_knows_where_all_lines_come_from(self):
         nodes = self.three("ingeststore", "ingeststore", "ingeststore")
-        self.wait_for_labels(nodes)
         stream = self.popen("stream", "-store", nodes[0].api, "-where", "host=127.0.0.2", "-m", "30", stdout=subprocess.PIPE)
         oklog.until(lambda: nodes[0].metric("oklog_store_streams") == 1, "the stream")
         for to, n in enumerate(nodes):

@@ -112,6 +112,20 @@ TEST_CASE("greeting: the answer comes back, with as many ingesters as fit", "[se
   CHECK_FALSE(back->ingesters[198].tls);
 }
 
+TEST_CASE("greeting: kept times come back, and none seems longer if some do not fit", "[session]") {
+  welcome w;
+  CHECK_FALSE(parse_welcome(unended(format(w))).value().kept);
+  w.kept = kept_times{7000, {{"debug", 1000}, {"audit", 90'000}}, 315};
+  CHECK((parse_welcome(unended(format(w))).value().kept == w.kept));
+  for (std::uint64_t i = 0; i < 1000; ++i) w.kept->topics["topic" + std::to_string(i)] = 2000 + i;
+  REQUIRE(format(w).size() < line_bytes_max / 2);
+  const kept_times back = parse_welcome(unended(format(w))).value().kept.value();
+  CHECK(back.topics.at("debug") == 1000);
+  for (const auto& [topic, ms] : w.kept->topics) {
+    REQUIRE((back.topics.contains(topic) ? back.topics.at(topic) : back.others_ms) <= ms);
+  }
+}
+
 TEST_CASE("replies: each comes back, and no text of theirs ends a line", "[session]") {
   const auto back = [](const reply& r) {
     auto got = parse_reply(unended(format(r)));

@@ -18,10 +18,10 @@ namespace oklog {
 class outgoing {
  public:
   // What an earlier run has left is sent first. `s` outlives it.
-  explicit outgoing(spool& s);
+  explicit outgoing(spool& s, boot_time now = {});
 
   // New blocks in the spool, which complete everything up to `mark`.
-  void add(std::uint64_t mark, const std::vector<std::uint64_t>& numbers);
+  void add(std::uint64_t mark, const std::vector<std::uint64_t>& numbers, boot_time now = {});
   // A block that takes the place of another, which is gone.
   void add_instead(std::uint64_t number, std::uint64_t of);
 
@@ -49,6 +49,8 @@ class outgoing {
   std::optional<std::uint64_t> droppable() const;
 
   std::uint64_t safe() const { return safe_; }
+  // When the oldest block that is not settled yet was added; nothing if there is none.
+  std::optional<boot_time> waiting_since() const;
   std::size_t under_way() const { return under_way_.size(); }
   std::uint64_t acknowledged_records() const { return acknowledged_records_; }
 
@@ -56,6 +58,7 @@ class outgoing {
   struct group {
     std::uint64_t mark;
     std::size_t left;  // blocks
+    boot_time since;
   };
   void sort_by_age(std::uint64_t now_ms);
 

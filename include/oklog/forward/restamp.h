@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -17,10 +18,20 @@ namespace oklog {
 // it, and clocks differ: until both are ruled out, ask other ingesters instead.
 bool may_restamp(const spooled_block& block, std::uint64_t since_ms, duration refused_for);
 
-// The same records in the same order. A date outside of `when` becomes now, and its record gets a
-// new id; others keep theirs, so that they merge with copies. `streams`: those of the block.
-// Decompresses, so not for the loop. Error: corruption.
+// For a stream whose old records must not look new: a date before `since` becomes `to`.
+struct old_dating {
+  std::uint64_t since = 0;
+  std::uint64_t to = 0;
+};
+using old_datings = std::map<std::uint64_t, old_dating>;  // by stream id
+
+// How many records `old` would give another date. Decompresses. Error: corruption.
+result<std::uint64_t> count_too_old(std::string_view block, const old_datings& old);
+
+// The same records in the same order. A date outside of `when` becomes now, unless `old` says
+// otherwise, and its record gets a new id; others keep theirs, so that they merge with copies.
+// `streams`: those of the block. Decompresses, so not for the loop. Error: corruption.
 result<open_block> restamp(std::string_view block, const std::vector<sent_stream_ptr>& streams,
-                           const dates& when, prng& random);
+                           const dates& when, prng& random, const old_datings& old = {});
 
 }  // namespace oklog

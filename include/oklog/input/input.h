@@ -54,6 +54,13 @@ struct position {
   std::string state;
 };
 
+// How the lines of a followed file are dated if they are older than the stores keep. Unix ms.
+struct date_limits {
+  std::uint64_t since = 0;     // an older line needs another date; 0: none does
+  std::uint64_t earliest = 0;  // that date leaves the line half of its topic's time
+  std::uint64_t latest = 0;    // and, where that allows, is too old for alerts to count it
+};
+
 using stream_number = std::uint64_t;  // of this run; not the id in the records
 using mark = std::uint64_t;           // goes up with every add()
 
@@ -83,6 +90,12 @@ class sink {
     co_return result<std::uint64_t>(std::uint64_t{0});
   }
 
+  // `topic` as in origin. Soon after the start it waits a few seconds for an ingester to report
+  // them.
+  virtual env::awaitable<date_limits> limits_for(std::string /*topic*/) { co_return date_limits{}; }
+  // Counts lines that an input has given another date by these limits.
+  virtual void count_redated(std::uint64_t /*lines*/) {}
+
   virtual stream_number open(const origin& of) = 0;
   virtual void close(stream_number stream) = 0;
 
@@ -92,7 +105,8 @@ class sink {
   // neither. Without pieces it saves only the position, and `to` may be 0. Waits while there is no
   // room. One call at a time per source. A date in the future or beyond retention becomes the
   // current time, and is counted; with an identity it becomes the start of this minute or hour, so
-  // that other agents mostly agree. Errors: cancelled; invalid (too much at once).
+  // that other agents mostly agree. In a followed file, a date beyond retention becomes
+  // date_limits::earliest instead. Errors: cancelled; invalid (too much at once).
   virtual env::awaitable<result<mark>> add(stream_number to, std::span<const piece> pieces,
                                            position after) = 0;
   // Everything up to this mark is acknowledged.

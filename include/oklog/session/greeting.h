@@ -9,6 +9,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,7 +47,9 @@ struct greeting {
   promise ack = promise::of_the_port;
   encoding enc = encoding::lines;
   std::string token;
-  origin from;  // of all lines. Streams of blocks are announced one by one
+  origin from;                 // of all lines. Streams of blocks are announced one by one
+  bool wants_updates = false;  // it understands further welcomes during the session
+  bool has_labels = false;     // it has labels of its own, which plain lines would lose
 };
 // With its line feed. REQUIRES: labels that make a line within line_bytes_max, as every label_set
 // does.
@@ -59,7 +63,18 @@ struct peer {
   bool tls = false;     // it has a certificate, and takes TLS there
 };
 
-// The reply to an accepted greeting.
+// What a sender needs to know to date lines that are older than the stores keep.
+struct kept_times {
+  std::uint64_t others_ms = 0;  // how long topics without a rule are kept; 0: without a limit
+  // Topics with a rule. If not all fit into a welcome, the longest are left out, and no topic is
+  // reported as kept for longer than it is.
+  std::map<std::string, std::uint64_t, std::less<>> topics;
+  std::uint64_t alerts_ms = 0;  // alerts count lines that are up to this old
+  friend bool operator==(const kept_times&, const kept_times&) = default;
+};
+
+// The reply to an accepted greeting. A sender that wants updates gets another one whenever the
+// ingesters or the kept times change.
 struct welcome {
   std::uint64_t window = 0;    // bytes of blocks that may be sent and not be answered yet
   std::uint64_t max_line = 0;  // longer lines are split; blocks may hold longer records
@@ -72,7 +87,9 @@ struct welcome {
   std::string topic;
   bool dynamic_topics = false;
   bool hears_holdings = false;  // it understands HELD (holdings.h)
-  std::vector<peer> ingesters;  // others. As many as fit into the line
+  bool sends_updates = false;
+  std::optional<kept_times> kept;  // only with updates, and once the node knows them
+  std::vector<peer> ingesters;     // others. As many as fit into the line
 };
 std::string format(const welcome& w);
 // Error: invalid.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
 
 namespace oklog::node {
 namespace {
@@ -11,6 +11,7 @@ namespace {
 constexpr int raise_tries = 250;
 constexpr duration raise_retry_pause = std::chrono::milliseconds(20);
 constexpr duration formats_look_every = std::chrono::seconds(1);
+constexpr duration labels_look_every = std::chrono::milliseconds(100);  // while senders wait
 constexpr duration require_patience = std::chrono::seconds(5);
 constexpr duration require_pause = std::chrono::milliseconds(50);
 
@@ -223,7 +224,14 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
 }
 
 env::awaitable<void> new_formats::run() {
-  return env::every(env_.loop, formats_look_every, [this] { return look_and_warn(); });
+  while (true) {
+    co_await look_and_warn();
+    const bool hurry = failing_ == 0 && !not_yet().empty();
+    const duration pause = hurry ? labels_look_every : formats_look_every;
+    co_await env_.loop.sleep(pause);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+  }
 }
 
 env::awaitable<void> new_formats::look_and_warn() {
@@ -276,14 +284,21 @@ std::vector<std::string> new_formats::waits_for(const std::vector<ulid>& nodes,
 }
 
 std::string new_formats::not_yet() const {
-  if (in_force() != 0 || !outdated(cluster::labels_format).empty()) return "";
+  if (enabled(cluster::labels_format)) return "";
+  if ((failing_ & cluster::labels_format) != 0) return switch_of(cluster::labels_format).failed;
+  if (may_begin_labels()) return "this node has just started";
+  if (!outdated(cluster::labels_format).empty()) return "";
   std::string peers;
   for (const std::string& p : members_.unmet_peers()) peers += (peers.empty() ? "" : ", ") + p;
   if (!peers.empty()) {
     return "-peer " + peers + " was never met: start it, or take it out of this node's settings";
   }
   if (!members_.doubt().empty()) return members_.doubt();
-  return keeper_ == nullptr ? "" : "this node has just started";
+  const auto is_store = [](const cluster::member& m) {
+    return in_service(m) && has_store(m.data.role);
+  };
+  if (std::ranges::none_of(members_.all(), is_store)) return "no store has joined: start one";
+  return "the stores of this new cluster have not all met yet";
 }
 
 // An ingester never sees a columnar block.

@@ -51,9 +51,8 @@ class new_formats {
   // upgrade. shut_out(): nodes that are too old for the formats in force.
   std::vector<std::string> holds_up() const;
   std::vector<std::string> shut_out() const;
-  // Why labels are not enabled although no outdated node is known. Empty if they are enabled,
-  // if an outdated node must be upgraded first, or if this is an ingester that knows no store,
-  // since senders should not wait for that.
+  // What labels are waiting for. Empty if they are enabled, or if an outdated node must be upgraded
+  // first, since senders should not wait for that.
   std::string not_yet() const;
 
   // Whether this node has a store, and its roster names all that count.

@@ -18,6 +18,10 @@ constexpr duration last_wait = std::chrono::seconds(5);
 // be the same one: a node offers them a second or two after its first start.
 constexpr duration newer_wait = std::chrono::seconds(3);
 constexpr duration look_for_adoption_each = std::chrono::seconds(2);
+// An ingester that sends no updates is asked this often which others there are.
+constexpr duration ask_older_each = std::chrono::seconds(15);
+constexpr duration long_wait_min = std::chrono::minutes(1);
+constexpr duration long_wait_logged_each = std::chrono::minutes(10);
 constexpr duration contact_check = std::chrono::milliseconds(100);
 constexpr std::uint16_t durable_port_of_ingesters = 7652;
 constexpr std::uint64_t home_file_bytes_max = std::uint64_t{1024} * 1024;
@@ -39,6 +43,19 @@ std::string host_of(const forward_config& config) {
   return host;
 }
 
+agent_sink::settings sink_settings(const forward_config& config) {
+  agent_sink::settings how;
+  how.topic = config.topic;
+  how.host = config.host;
+  how.labels = config.labels;
+  how.prefix = config.prefix;
+  how.spool_bytes = config.spool_bytes;
+  how.on_full = config.on_full;
+  how.filter = config.filter;
+  how.follows_files = !config.ends && !config.dates;
+  return how;
+}
+
 bool name_only_tls(const std::vector<env::address>& all) {
   return std::all_of(all.begin(), all.end(), [](const env::address& at) { return at.tls; });
 }
@@ -52,10 +69,12 @@ agent::agent(env::environment env, const forward_config& config, forward_metrics
       news_(env.loop),
       tasks_(env.loop),
       feeding_(env.loop),
-      greeter_(env, config.ack,
-               [this](const session::welcome& host, const ingester_target& target) {
-                 return admit(host, target);
-               }),
+      greeter_(
+          env, config.ack, !config.labels.empty(),
+          [this](const session::welcome& host, const ingester_target& target) {
+            return admit(host, target);
+          },
+          [this](const session::welcome& update) { learn_cluster(update); }),
       only_tls_(name_only_tls(config.targets.empty() ? config.fleet.nodes : config.targets)) {}
 
 env::awaitable<result<>> agent::start() {
@@ -91,15 +110,8 @@ env::awaitable<result<>> agent::start() {
     env_.log.error("the spool is damaged: unreadable lines are lost, the rest will be sent",
                    {{"lines", d.records}, {"blocks", d.blocks}, {"bytes", d.bytes}});
   }
-  out_ = std::make_unique<outgoing>(*spool_);
-  agent_sink::settings how;
-  how.topic = config_.topic;
-  how.host = config_.host;
-  how.labels = config_.labels;
-  how.prefix = config_.prefix;
-  how.spool_bytes = config_.spool_bytes;
-  how.on_full = config_.on_full;
-  how.filter = config_.filter;
+  out_ = std::make_unique<outgoing>(*spool_, env_.clock.boot());
+  agent_sink::settings how = sink_settings(config_);
   how.answered = [this] {
     return output_lane_ ? output_lane_->answers() : lane_ && lane_->current() != nullptr;
   };
@@ -134,6 +146,7 @@ void agent::begin_lanes() {
   tasks_.spawn(run_lane(old_lane_.get()));
   tasks_.spawn(balancer_->run());
   tasks_.spawn(retrier_->run());
+  tasks_.spawn(env::every(env_.loop, ask_older_each, [this] { return ask_older_ingester(); }));
   tasks_.spawn(save_home());
   if (config_.spool.empty()) return;
   tasks_.spawn(
@@ -145,6 +158,9 @@ result<> agent::begin_output() {
   // There is no ingester to tell the time and the retention.
   const std::int64_t now = std::max<std::int64_t>(unix_ms(env_.clock.now()), 0);
   sink_->set_clock(static_cast<std::uint64_t>(now), 0);
+  session::welcome unlimited;
+  unlimited.kept.emplace();
+  sink_->learn_kept_times(unlimited);
   output_lane_ =
       std::make_unique<output_lane>(*parts_, std::move(to), output::shown(config_.output));
   tasks_.spawn(output_lane_->run());
@@ -181,7 +197,9 @@ result<> agent::admit(const session::welcome& host, const ingester_target& targe
   return {};
 }
 
-void agent::learn(const session::welcome& host, const ingester_target& target) {
+// The part of a welcome that changes during a session. Its time is ignored, since an update may
+// have been on its way for long.
+void agent::learn_cluster(const session::welcome& host) {
   std::vector<ulid> ids;
   for (const session::peer& p : host.ingesters) {
     auto at = env::parse_address(p.address, ingester_port());
@@ -203,15 +221,30 @@ void agent::learn(const session::welcome& host, const ingester_target& target) {
     return known.first != host.node && std::find(ids.begin(), ids.end(), known.first) == ids.end();
   };
   if (names_all) std::erase_if(learned_, is_gone);
+  if (home_->admits(host.cluster, host.node)) {
+    home_changed_ = home_->learn(host.cluster, host.node, ids) || home_changed_;
+  }
+  sink_->learn_kept_times(host);
+  news_.notify();
+}
+
+// The welcome of a second session tells what an update would.
+env::awaitable<void> agent::ask_older_ingester() {
+  const session_ptr link = lane_->current();
+  if (!link || link->talk.host()->sends_updates) co_return;
+  const auto second = co_await greeter_.open_beside(*link);
+  if (second) (*second)->stream->close();  // a failure shows on the session itself
+}
+
+void agent::learn(const session::welcome& host, const ingester_target& target) {
+  learn_cluster(host);
   if (target.id) learned_.insert_or_assign(host.node, ingester_target{target.at, host.node});
-  home_changed_ = home_->learn(host.cluster, host.node, ids) || home_changed_;
   sink_->set_clock(host.time_ms, host.since_ms);
   plain_topics topics;
   if (!host.topic.empty()) topics.topic = host.topic;
   topics.dynamic = host.dynamic_topics;
   sink_->set_plain_topics(std::move(topics));
   sink_->set_line_bytes_max(host.max_line);
-  news_.notify();
 }
 
 std::uint16_t agent::ingester_port() const {
@@ -461,7 +494,32 @@ env::awaitable<void> agent::measure_rates() {
   }
 }
 
+duration agent::waited() const {
+  const auto since = out_ ? out_->waiting_since() : std::nullopt;
+  return since ? env_.clock.boot() - *since : duration::zero();
+}
+
+std::string agent::long_wait() const {
+  if (waited() < long_wait_min) return "";
+  std::string why = output_lane_ ? output_lane_->error() : lane_->error();
+  if (!output_lane_ && lane_->current()) {
+    why = "the ingester at " + format(lane_->current()->place) + " has not acknowledged them";
+  }
+  return "lines have waited for " +
+         format_duration(std::chrono::floor<std::chrono::seconds>(waited())) +
+         (why.empty() ? "" : ": " + why);
+}
+
 void agent::show_waiting() {
+  if (const std::string wait = long_wait(); !wait.empty()) {
+    if (!wait_warnings_) wait_warnings_.emplace(long_wait_logged_each);
+    if (wait_warnings_->note(env_.clock.boot()) > 0) {
+      env_.log.warn(wait, {{"lines", waiting_records()}});
+    }
+  } else if (std::exchange(wait_warnings_, std::nullopt)) {
+    env_.log.info("lines no longer wait");
+  }
+  metrics_.waiting_seconds.set(in_seconds(waited()));
   metrics_.waiting_bytes.set(static_cast<double>(spool_->bytes()));
   metrics_.waiting_records.set(static_cast<double>(waiting_records()));
 }
@@ -520,6 +578,8 @@ fleet::agent_report agent::describe() const {
     r.error = output_lane_->shown() + " takes no lines: " + output_lane_->error();
   } else if (!lane_->current() && !lane_->error().empty()) {
     r.error = "no ingester takes lines: " + lane_->error();
+  } else {
+    r.error = long_wait();
   }
   std::map<std::string, fleet::input_report> by_name;
   for (const input::source_status& s : sources()) {
@@ -659,6 +719,8 @@ std::string agent::status_json() const {
     s["lines"] = waiting_records();
     const std::uint64_t now = sink_->now_ms();
     s["oldest_seconds"] = oldest == 0 || now < oldest ? 0 : (now - oldest) / 1000;
+    s["waited_seconds"] = waited() / std::chrono::seconds(1);
+    if (const std::string wait = long_wait(); !wait.empty()) s["warning"] = wait;
     s["blocks_set_aside"] = aside;
     s["acknowledged"] = out_->acknowledged_records();
     s["dropped"] = sink_->dropped();

@@ -14,6 +14,7 @@
 #include "node/forward/holdings_reporter.h"
 #include "node/forward/output_lane.h"
 #include "node/forward/session_lane.h"
+#include "oklog/base/seldom.h"
 #include "oklog/forward/home.h"
 #include "oklog/node/forward.h"
 
@@ -81,6 +82,8 @@ class agent {
   std::string status_json() const;
   // "NAME: why it cannot be read", for the first few.
   std::vector<std::string> failing_sources() const;
+  // A sentence if lines have waited for a minute or more; else empty.
+  std::string long_wait() const;
   // Per source, in Prometheus' text format.
   std::string source_metrics() const;
 
@@ -96,6 +99,8 @@ class agent {
 
   result<> admit(const session::welcome& host, const ingester_target& target);
   void learn(const session::welcome& host, const ingester_target& target);
+  void learn_cluster(const session::welcome& host);
+  env::awaitable<void> ask_older_ingester();
   std::uint16_t ingester_port() const;
   std::vector<ingester_target> others() const;
   std::vector<ingester_target> everybody() const;
@@ -119,6 +124,7 @@ class agent {
   std::uint64_t read_until_ms() const;
   bool all_read() const;
   std::uint64_t waiting_records() const;
+  duration waited() const;
   void show_waiting();
   void stop_inputs();
   int report();
@@ -149,6 +155,7 @@ class agent {
   std::uint64_t adoption_inode_ = 0;   // so that a file that cannot be removed counts once
   bool logged_other_cluster_ = false;
   bool logged_old_ = false;
+  std::optional<seldom> wait_warnings_;  // set while lines have waited for too long
   bool home_changed_ = false;
   bool input_failed_ = false;
   bool stopping_ = false;

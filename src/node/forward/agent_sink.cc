@@ -43,6 +43,9 @@ namespace {
 constexpr duration batching_time = std::chrono::milliseconds(15);
 // Finished blocks are recorded on disk after this long without another write.
 constexpr duration note_after = std::chrono::seconds(1);
+// After that, files are read without knowing the limits, and old lines are dated when they are
+// sent.
+constexpr duration limits_wait = std::chrono::seconds(10);
 constexpr duration disk_pause = std::chrono::seconds(1);
 // Before a block that was already redated is redated again.
 constexpr backoff redate_pauses(std::chrono::seconds(1), std::chrono::seconds(64));
@@ -80,6 +83,7 @@ input::stream_number agent_sink::open(const input::origin& of) {
   const auto set = std::make_shared<const label_set>(std::move(labels));
   const input::stream_number stream = batcher_.open(topic, set, may_drop, of.identity);
   if (may_drop) droppable_.insert(stream);
+  if (is_followed_file(set)) followed_.insert(stream);
   return stream;
 }
 
@@ -89,6 +93,7 @@ void agent_sink::close(input::stream_number stream) {
     add_drop_notice(stream);
     work_.notify();
   }
+  followed_.erase(stream);
   batcher_.close(stream);
 }
 
@@ -107,20 +112,61 @@ std::uint64_t agent_sink::by_ingesters_clock(std::uint64_t own_ms) const {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(theirs, 0));
 }
 
-// Keeps lines in order if the clock is set back a little.
-dates agent_sink::today() {
+// It goes by the labels, since the spool keeps nothing else about a stream's source.
+bool agent_sink::is_followed_file(const labels_ptr& labels) const {
+  const std::string* const source = labels->find(source_label);
+  return how_.follows_files && source != nullptr && source->starts_with('/');
+}
+
+// Keeps lines in order if the clock is set back a little. The old lines of followed files must not
+// get the current time: see old_dates_in().
+dates agent_sink::today(input::stream_number of) {
   const std::uint64_t now = now_ms();
   const bool a_little = now < last_ms_ && last_ms_ - now < clock_back_max_ms;
   if (!a_little) last_ms_ = now;
-  return {last_ms_, since_ms_};
+  return {last_ms_, followed_.contains(of) ? 0 : kept_dates_.since()};
 }
 
 void agent_sink::set_clock(std::uint64_t ingester_ms, std::uint64_t since_ms) {
   const std::int64_t off = static_cast<std::int64_t>(ingester_ms) - unix_ms(env_.clock.now());
   clock_offset_ms_ = std::abs(off) < clock_error_min_ms ? 0 : off;
-  since_ms_ = since_ms;
+  kept_dates_.set_since(since_ms);
   met_ingester_ = true;
   room_.notify();
+}
+
+void agent_sink::learn_kept_times(const session::welcome& said) {
+  kept_dates_.learn(said);
+  room_.notify();
+}
+
+void agent_sink::set_plain_topics(plain_topics how) {
+  plain_topics_ = how;
+  batcher_.set_plain_topics(std::move(how));
+}
+
+env::awaitable<input::date_limits> agent_sink::limits_for(std::string topic) {
+  if (!limits_awaited_until_) limits_awaited_until_ = env_.clock.boot() + limits_wait;
+  while (!kept_dates_.known() && env_.clock.boot() < *limits_awaited_until_) {
+    (void)co_await room_.wait_for(*limits_awaited_until_ - env_.clock.boot());
+    const auto stopped = co_await env::is_cancelled();
+    if (stopped) break;
+  }
+  if (topic.empty()) topic = how_.topic;
+  if (topic.empty() && !plain_topics_.dynamic) topic = plain_topics_.topic;
+  co_return kept_dates_.for_reading(topic, now_ms());
+}
+
+old_datings agent_sink::old_dates_in(const spooled_block& block,
+                                     std::uint64_t refused_before) const {
+  old_datings all;
+  for (const sent_stream_ptr& s : block.streams) {
+    if (!is_followed_file(s->labels)) continue;
+    old_dating how = kept_dates_.for_sending(s->topic, now_ms(), block.again);
+    how.since = std::max(how.since, refused_before);
+    if (block.oldest_ms < how.since && how.to >= how.since) all.emplace(s->id, how);
+  }
+  return all;
 }
 
 void agent_sink::set_line_bytes_max(std::uint64_t bytes) {
@@ -213,7 +259,7 @@ env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
 void agent_sink::add_drop_notice(input::stream_number to) {
   const std::string says = "oklog forward: " + std::to_string(unreported_drops_) +
                            " lines are missing here: they were dropped because the spool was full";
-  batcher_.begin(to, says.size() + 1, 0, today());
+  batcher_.begin(to, says.size() + 1, 0, today(to));
   batcher_.add_record(says, 0, false);
   ++added_;
   unreported_drops_ = 0;
@@ -225,7 +271,7 @@ void agent_sink::put(input::stream_number to, std::span<const input::piece> piec
     put_long_record(to, pieces.front());
     return;
   }
-  batcher_.begin(to, m.bytes, m.oldest_ms, today());
+  batcher_.begin(to, m.bytes, m.oldest_ms, today(to));
   added_ += m.records;
   for (const input::piece& p : pieces) {
     if (p.lines > 0) {
@@ -271,7 +317,7 @@ void agent_sink::put_long_record(input::stream_number to, const input::piece& p)
   std::uint64_t part_number = 0;
   for (bool continuation = p.continuation; !rest.empty(); continuation = true) {
     const std::string_view part = rest.substr(0, record_bytes_max);
-    batcher_.begin(parts, part.size() + 1, p.ms, today());
+    batcher_.begin(parts, part.size() + 1, p.ms, today(to));
     batcher_.add_record(part, p.ms, continuation, part_number++);
     rest.remove_prefix(part.size());
   }
@@ -284,7 +330,7 @@ env::awaitable<result<std::uint64_t>> agent_sink::kept_since_ms() {
     const auto stopped = co_await env::is_cancelled();
     if (stopped) co_return fail(errc::cancelled, "the agent is stopping");
   }
-  co_return since_ms_;
+  co_return kept_dates_.since();
 }
 
 env::awaitable<result<>> agent_sink::until_safe(input::mark wanted) {
@@ -379,7 +425,7 @@ void agent_sink::take_written(const std::vector<std::uint64_t>& numbers,
       out_.add_instead(numbers[i], replaced[i].front());
     }
   }
-  out_.add(mark, fresh);
+  out_.add(mark, fresh, env_.clock.boot());
   kept_ = std::max(kept_, mark);
   sendable_.notify();
   room_.notify();
@@ -401,9 +447,10 @@ env::awaitable<void> agent_sink::redate_block(std::uint64_t number, std::uint64_
   }
   prng random = env_.random.fork();
   const dates when{now_ms, since_ms};
+  const old_datings old = old_dates_in(block, since_ms);
   const auto work = [&]() -> result<open_block> {
     TRY_LET(const auto data, spool_.load(block));
-    return restamp(*data, block.streams, when, random);
+    return restamp(*data, block.streams, when, random, old);
   };
   auto fresh = co_await env::offload(env_.loop, work);
   if (!fresh) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/forward/forward_metrics.h"
+#include "node/forward/kept_dates.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
 #include "oklog/forward/outgoing.h"
@@ -28,7 +29,8 @@ class agent_sink final : public input::sink {
     std::uint64_t spool_bytes = 0;
     full_policy on_full = full_policy::block;
     std::shared_ptr<const text_filter> filter;  // of all text; null: none
-    std::function<bool()> answered;             // whether the spool is being delivered
+    bool follows_files = false;      // it runs until it is stopped, and is not fed by a pipe
+    std::function<bool()> answered;  // whether the spool is being delivered
   };
   // All references outlive it. `sendable` is notified when blocks enter the spool.
   agent_sink(env::environment env, settings how, spool& store, outgoing& out,
@@ -45,6 +47,10 @@ class agent_sink final : public input::sink {
   input::mark added() const { return mark_; }  // the last
   input::mark safe() const override { return out_.safe(); }
   env::awaitable<result<std::uint64_t>> kept_since_ms() override;
+  env::awaitable<input::date_limits> limits_for(std::string topic) override;
+  void count_redated(std::uint64_t lines) override {
+    metrics_.redated.add(static_cast<double>(lines));
+  }
   env::awaitable<result<>> until_safe(input::mark wanted) override;
   env::awaitable<result<>> until_kept(input::mark wanted) override;
 
@@ -58,9 +64,13 @@ class agent_sink final : public input::sink {
   // From an ingester's answer: its clock, the oldest time it accepts, and its topics for plain
   // lines.
   void set_clock(std::uint64_t ingester_ms, std::uint64_t since_ms);
-  void set_plain_topics(plain_topics how) { batcher_.set_plain_topics(std::move(how)); }
+  void learn_kept_times(const session::welcome& said);
+  void set_plain_topics(plain_topics how);
   void set_line_bytes_max(std::uint64_t bytes);
   std::size_t line_bytes_max() const override { return line_bytes_max_; }
+  // How to date the lines of followed files in `block` if they are too old by now, or older than
+  // `refused_before`. Empty if the block can have no such lines.
+  old_datings old_dates_in(const spooled_block& block, std::uint64_t refused_before = 0) const;
   // Replaces a block that was refused for its dates by one with new dates.
   env::awaitable<void> redate_block(std::uint64_t number, std::uint64_t now_ms,
                                     std::uint64_t since_ms);
@@ -85,7 +95,8 @@ class agent_sink final : public input::sink {
     std::uint64_t oldest_ms = 0;  // 0: now
     bool old = false;
   };
-  dates today();
+  bool is_followed_file(const labels_ptr& labels) const;
+  dates today(input::stream_number of);
   measure measure_pieces(std::span<const input::piece> pieces) const;
   bool has_room(bool old) const;
   bool make_room();
@@ -113,7 +124,9 @@ class agent_sink final : public input::sink {
   std::uint64_t mark_ = 0;
   std::uint64_t kept_ = 0;  // the last mark that is in the spool
   std::int64_t clock_offset_ms_ = 0;
-  std::uint64_t since_ms_ = 0;
+  kept_dates kept_dates_;
+  std::optional<boot_time> limits_awaited_until_;
+  plain_topics plain_topics_;
   std::uint64_t last_ms_ = 0;  // the last time given to a line
   std::uint64_t redated_ = 0;  // already added to the metric
   std::uint64_t added_ = 0;    // records, and of them:
@@ -121,6 +134,7 @@ class agent_sink final : public input::sink {
   std::uint64_t dropped_ = 0;
   std::uint64_t unreported_drops_ = 0;  // not yet named in a notice
   std::set<input::stream_number> droppable_;
+  std::set<input::stream_number> followed_;  // the streams of followed files
   std::size_t line_bytes_max_ = line_bytes_max_default;
   bool finishing_ = false;
   bool writing_ = false;

@@ -19,7 +19,7 @@ forward_metrics::forward_metrics(metrics_registry& r)
                              "Blocks that an ingester has refused.")),
       redated(r.make_counter(
           "oklog_forward_redated_records_total",
-          "Lines given the current time because their own was in the future or beyond retention.")),
+          "Lines given another date because their own was in the future or beyond retention.")),
       dropped(r.make_counter("oklog_forward_dropped_records_total",
                              "Lines dropped because the spool was full (-on-full).")),
       moves(
@@ -29,6 +29,8 @@ forward_metrics::forward_metrics(metrics_registry& r)
                                  "Compressed bytes that wait for an acknowledgement.")),
       waiting_records(
           r.make_gauge("oklog_forward_spool_records", "Lines that wait for an acknowledgement.")),
+      waiting_seconds(r.make_gauge("oklog_forward_spool_wait_seconds",
+                                   "How long the longest-waiting line has been in the spool.")),
       aside(r.make_gauge("oklog_forward_blocks_set_aside",
                          "Blocks that several ingesters have refused; tried again each hour.")) {
   r.alias_untyped("oklog_forward_disconnects_total", "oklog_forward_disconnects");

@@ -23,6 +23,7 @@ struct forward_metrics {
   gauge sessions;
   gauge waiting_bytes;
   gauge waiting_records;
+  gauge waiting_seconds;
   gauge aside;
 };
 

@@ -82,6 +82,9 @@ void own_agent::reload() {
 std::vector<std::string> own_agent::attention() const {
   if (!agent_) return {};
   std::vector<std::string> all = agent_->failing_sources();
+  if (const std::string wait = agent_->long_wait(); !wait.empty()) {
+    all.push_back("in this node's own agent, " + wait);
+  }
   if (ended_) {
     all.push_back(
         "this node no longer reads the logs of its machine: its log says why; fix that and start "

@@ -225,6 +225,8 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
     parts_.out.unanswered(number);
     co_return result<>{};
   }
+  const bool replaced = co_await redate_old_lines(block, **data);
+  if (replaced) co_return result<>{};
   std::string out;
   const std::uint64_t n = write_block(out, link->talk, block, **data, block.again);
   link->unanswered.push_back({n, number, parts_.env.clock.boot()});
@@ -235,9 +237,30 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
   co_return co_await link->stream->write(out);
 }
 
+// Lines of files may have been read before any ingester answered, or have waited for long. An
+// ingester would acknowledge them if any topic is kept that long, and the stores would drop them.
+env::awaitable<bool> session_lane::redate_old_lines(const spooled_block& block,
+                                                    const std::string& data) {
+  const old_datings old = parts_.sink.old_dates_in(block);
+  if (old.empty()) co_return false;
+  const auto count = [&] { return count_too_old(data, old); };
+  const auto lines = co_await env::offload(parts_.env.loop, count);
+  if (!lines || *lines == 0) co_return false;  // the ingester reports a damaged block
+  old_lines_ += *lines;
+  co_await parts_.sink.redate_block(block.number, parts_.sink.now_ms(), 0);
+  co_return true;
+}
+
+void session_lane::log_old_lines() {
+  if (old_lines_ == 0) return;
+  parts_.env.log.warn("lines in the spool were older than the stores keep, and got a later date",
+                      {{"lines", std::exchange(old_lines_, 0)}});
+}
+
 env::awaitable<void> session_lane::hear(session_ptr link) {
   std::string buffer(std::size_t{16} * 1024, '\0');
-  while (!link->ended) {
+  const bool in_order = read_replies(*link);  // those that came together with the welcome
+  while (in_order && !link->ended) {
     const auto n = co_await link->stream->read_some(buffer.data(), buffer.size());
     if (!n && n.error().code != errc::cancelled) error_ = n.error().what;
     if (!n || *n == 0) break;
@@ -262,6 +285,10 @@ bool session_lane::read_replies(session_link& link) {
       return false;
     }
     if (!*reply) return true;
+    if (const auto* update = std::get_if<session::welcome>(&**reply)) {
+      if (!link.leaving && !link.aside) link.hear_update(*update);
+      continue;  // it is no sign that blocks are being answered
+    }
     const boot_time now = parts_.env.clock.boot();
     const auto* busy = std::get_if<session::busy>(&**reply);
     if (busy != nullptr) {
@@ -282,6 +309,7 @@ bool session_lane::read_replies(session_link& link) {
 void session_lane::answered(session_link& link, const session::ack& a) {
   if (link.heard >= link.busy_until) link.being_replaced = false;
   finder_.lines_taken();
+  log_old_lines();
   while (!link.unanswered.empty() && link.unanswered.front().n <= a.n) {
     const std::uint64_t number = link.unanswered.front().block;
     link.unanswered.pop_front();

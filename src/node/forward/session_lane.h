@@ -66,10 +66,12 @@ class session_lane {
   env::awaitable<void> look_elsewhere(session_ptr link);
   void leave(const session_ptr& link);
   env::awaitable<void> close_gracefully(session_ptr link);
+  void log_old_lines();
   void give_up(session_link& link);
   env::awaitable<void> give(session_ptr link);
   env::awaitable<result<>> send_holdings(session_ptr link);
   env::awaitable<result<>> send_block(session_ptr link, std::uint64_t number);
+  env::awaitable<bool> redate_old_lines(const spooled_block& block, const std::string& data);
   env::awaitable<void> hear(session_ptr link);
   bool read_replies(session_link& link);
   void answered(session_link& link, const session::ack& a);
@@ -87,6 +89,7 @@ class session_lane {
   boot_time busy_at_{};            // when there was last something to send
   boot_time ask_again_{};          // earliest time for the next search
   std::string error_;
+  std::uint64_t old_lines_ = 0;  // redated in the spool, and not logged yet
 };
 
 }  // namespace oklog::node

@@ -78,11 +78,14 @@ env::awaitable<result<session_ptr>> session_greeter::greet_once(std::unique_ptr<
   session::greeting how;
   how.ack = ack_;
   how.enc = session::encoding::blocks;
+  how.wants_updates = true;
+  how.has_labels = has_labels_;
   const bool may_be_old = !stream->secure();  // TLS is younger than sessions
   if (env_.self != nullptr) how.token = env_.self->token(at, *stream);
   auto link = std::make_shared<session_link>(how);
   link->place = std::move(place);
   link->at = std::move(at);
+  link->hear_update = hear_update_;
   link->stream = std::move(stream);
   std::string greeting;
   link->talk.greet(greeting);

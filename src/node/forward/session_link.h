@@ -12,6 +12,8 @@
 namespace oklog::node {
 
 struct session_link final : ingester_link {
+  using update_handler = std::function<void(const session::welcome&)>;
+
   explicit session_link(const session::greeting& how) : talk(how) {}
 
   struct sent_block {
@@ -21,6 +23,7 @@ struct session_link final : ingester_link {
   };
 
   session::client talk;
+  update_handler hear_update;         // whoever reads the replies passes further welcomes to it
   env::address at;                    // as it was named
   std::deque<sent_block> unanswered;  // oldest first
   boot_time heard{};                  // its last answer
@@ -40,8 +43,14 @@ class session_greeter final : public ingester_greeter {
   // Learns from an ingester's welcome, and decides whether it may get lines.
   using judge = std::function<result<>(const session::welcome&, const ingester_target&)>;
 
-  session_greeter(env::environment env, session::promise ack, judge admit)
-      : env_(env), ack_(ack), admit_(std::move(admit)) {}
+  // `has_labels`: see session::greeting.
+  session_greeter(env::environment env, session::promise ack, bool has_labels, judge admit,
+                  session_link::update_handler hear_update)
+      : env_(env),
+        ack_(ack),
+        has_labels_(has_labels),
+        admit_(std::move(admit)),
+        hear_update_(std::move(hear_update)) {}
 
   env::awaitable<result<link_ptr>> greet(std::unique_ptr<env::stream> stream,
                                          ingester_target target, env::endpoint place,
@@ -69,7 +78,9 @@ class session_greeter final : public ingester_greeter {
 
   env::environment env_;
   session::promise ack_;
+  bool has_labels_;
   judge admit_;
+  session_link::update_handler hear_update_;
   std::set<env::endpoint> denied_;
   // No token is sent over a plain connection until some ingester has answered a greeting: Go's
   // ingesters store greetings as lines.

@@ -6,6 +6,8 @@
 
 #include "node/cluster/addresses.h"
 #include "node/cluster/new_formats.h"
+#include "node/ingest/label_gate.h"
+#include "node/ingest/session_updates.h"
 #include "node/ingest/shortage.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
@@ -150,6 +152,8 @@ ingester::ingester(env::environment env, const ingest_options& options, metrics_
       disk_(disk),
       live_(live),
       members_(members),
+      labels_(std::make_unique<label_gate>(env, members)),
+      updates_(std::make_unique<session_updates>()),
       met_(env),
       old_records_(env, members),
       arrived_(env.loop),

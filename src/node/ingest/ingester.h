@@ -36,6 +36,9 @@
 
 namespace oklog::node {
 
+class label_gate;
+class session_updates;
+
 // Whether this ingester has ever seen two live stores at once. From then on it hands nothing to a
 // single store (rule K8), even if it finds only one after a restart, such as the first node of a
 // cluster that has lost its disk and knows nobody. Recorded in the file `met-stores` in
@@ -126,9 +129,8 @@ class ingester final : public api::ingest_service {
 
   // Who may send; before the ports are open. Without it everybody may.
   void guard(authorizer& door) { authorizer_ = &door; }
-  // Asked while sessions are not in force: why not yet. Empty: an older version is in the way.
-  void on_no_sessions(std::function<std::string()> why) { no_sessions_ = std::move(why); }
-  std::string why_no_sessions() const { return no_sessions_ ? no_sessions_() : ""; }
+  label_gate& labels() const { return *labels_; }
+  session_updates& updates() const { return *updates_; }
   // Opens and recovers the directory.
   env::awaitable<result<>> open();
   // Listens. Errors name the flag and the address.
@@ -264,7 +266,8 @@ class ingester final : public api::ingest_service {
   live_feed& live_;
   const membership& members_;
   authorizer* authorizer_ = nullptr;
-  std::function<std::string()> no_sessions_;
+  std::unique_ptr<label_gate> labels_;
+  std::unique_ptr<session_updates> updates_;
   std::unique_ptr<ingest::line_source> audit_;  // from the first line on
   stores_met met_;
   old_records old_records_;

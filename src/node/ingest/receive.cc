@@ -5,6 +5,7 @@
 // until what came is on disk; meanwhile others may bring theirs, so one sync serves all who wait.
 #include "node/ingest/ingester.h"
 #include "node/ingest/input_stats.h"
+#include "node/ingest/label_gate.h"
 #include "oklog/ingest/line_source.h"
 #include "oklog/session/reply.h"
 
@@ -233,6 +234,7 @@ ingest::line_origin plain_origin(const env::stream& from, const line_sender& who
 env::awaitable<read_turn> read_lines_from(ingester& in, env::stream& from,
                                           ingest::line_source& lines, line_sender& who,
                                           promise port, read_turn first) {
+  if (!first.begun.empty()) co_await in.labels().wait_briefly();
   (void)co_await in.until_may_read();  // what was received is kept, though we are stopping
   const env::environment& env = in.environment();
   const auto what = lines.feed(first.begun, env.clock.now(), env.clock.boot());

@@ -11,6 +11,7 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/input_stats.h"
 #include "node/ingest/session_terms.h"
+#include "node/ingest/session_updates.h"
 #include "oklog/ingest/line_source.h"
 #include "oklog/session/block_check.h"
 #include "oklog/session/reply.h"
@@ -208,6 +209,8 @@ class open_session {
   std::optional<boot_time> busy_sent_;
   env::event wake_writer_;
   env::event wake_reader_;
+  session::greeting greeting_;  // without its token
+  std::optional<session_updates::subscription> updates_;
 };
 
 open_session::open_session(ingester& in, env::stream& peer, promise port)
@@ -339,13 +342,16 @@ void open_session::greet(const session::greeting& g) {
     return;
   }
   promise_ = g.ack == promise::of_the_port ? port_ : g.ack;
-  const session::reply answer = answer_greeting(in_, promise_, port_);
+  const session::reply answer = answer_greeting(in_, g, *sender_.who(), port_);
   if (const auto* no = std::get_if<session::refusal>(&answer)) {
     end_with(static_cast<reason>(no->code), no->text);
     return;
   }
   welcomed_ = true;
   outgoing_ += format(answer);
+  greeting_ = g;
+  greeting_.token.clear();
+  if (g.wants_updates) updates_.emplace(in_.updates(), wake_writer_);
   if (in_.members().clock_wrong()) send_busy();
   wake_writer_.notify();
   if (g.enc == session::encoding::blocks) return;
@@ -571,6 +577,9 @@ std::string open_session::take_outgoing() {
   if (waits && now() - owed_.front().since >= busy_for) send_busy();
   std::string text = std::exchange(outgoing_, {});
   text += answers_.take();
+  if (updates_ && updates_->take_change()) {
+    text += format(welcome_now(in_, greeting_, *sender_.who(), port_));
+  }
   if (in_.draining() && !bye_sent_ && welcomed_) {
     bye_sent_ = true;
     text += format(session::reply(session::bye{}));

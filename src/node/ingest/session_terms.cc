@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "node/ingest/label_gate.h"
+#include "node/ingest/session_updates.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/identity.h"
 
@@ -59,10 +61,13 @@ dates dates_now(const ingester& in, bool again) {
   return {{again ? in.members().copies_since_ms() : *since, latest}, true};
 }
 
-session::reply answer_greeting(const ingester& in, session::promise as, session::promise port) {
+session::reply answer_greeting(const ingester& in, const session::greeting& g,
+                               const line_sender& who, session::promise port) {
+  const session::promise as = g.ack == session::promise::of_the_port ? port : g.ack;
   if (!in.labels_in_force()) {
-    const std::string why = in.why_no_sessions();
-    if (!why.empty()) {
+    const std::string why = in.labels().why();
+    // A sender without labels need not wait for the first store: it can send plain lines.
+    if (!why.empty() && (g.has_labels || !in.labels().lacks_only_store())) {
       return refuse_greeting(session::reason::unavailable, "no sessions yet: " + why);
     }
     return refuse_greeting(session::reason::not_supported,
@@ -72,9 +77,14 @@ session::reply answer_greeting(const ingester& in, session::promise as, session:
     std::string why = in.lacks_stores();
     if (!why.empty()) return refuse_greeting(session::reason::unavailable, std::move(why));
   }
+  return welcome_now(in, g, who, port);
+}
+
+session::welcome welcome_now(const ingester& in, const session::greeting& g, const line_sender& who,
+                             session::promise port) {
   const ingest::receiver_options& lines = in.receive_options();
   session::welcome w;
-  w.window = window_of(as);
+  w.window = window_of(g.ack == session::promise::of_the_port ? port : g.ack);
   w.max_line = lines.line_bytes_max;
   w.time_ms = clock_ms(in);
   w.since_ms = in.members().since_ms().value_or(0);
@@ -89,6 +99,11 @@ session::reply answer_greeting(const ingester& in, session::promise as, session:
   w.dynamic_topics = lines.mode == ingest::topic_mode::dynamic;
   w.hears_holdings = true;
   w.ingesters = other_ingesters(in, port);
+  w.sends_updates = g.wants_updates;
+  if (g.wants_updates) w.kept = in.updates().kept();
+  // A token learns nothing of other topics.
+  const auto is_foreign = [&who](const auto& rule) { return !who.may_write(rule.first); };
+  if (w.kept) std::erase_if(w.kept->topics, is_foreign);
   return w;
 }
 

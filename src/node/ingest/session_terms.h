@@ -13,8 +13,12 @@ namespace oklog::node {
 // larger; what waits for it is on disk, not in memory.
 std::uint64_t window_of(session::promise as);
 
-// A welcome or a refusal. `as`: the promise for this session; never `of_the_port`.
-session::reply answer_greeting(const ingester& in, session::promise as, session::promise port);
+// A welcome or a refusal.
+session::reply answer_greeting(const ingester& in, const session::greeting& g,
+                               const line_sender& who, session::promise port);
+// The welcome alone, which is also sent as an update.
+session::welcome welcome_now(const ingester& in, const session::greeting& g, const line_sender& who,
+                             session::promise port);
 
 // The dates that a record may have now (rule K5). Until a store has reported its retention, the
 // last hour is accepted and `known` is false: older records may be fine, and must not be given new

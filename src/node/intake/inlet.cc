@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/ingest/label_gate.h"
 #include "node/ingest/session_terms.h"
 #include "oklog/intake/unpack.h"
 #include "oklog/record/topic.h"
@@ -15,6 +16,7 @@ using session::promise;
 // Clients give up after 10 s, and then send the request again.
 constexpr duration answer_within = std::chrono::seconds(8);
 constexpr duration ready_within = std::chrono::seconds(2);
+constexpr duration labels_within = std::chrono::seconds(5);
 
 constexpr std::string_view busy = "this node is busy; try again";
 // The protocols of the other ports cannot carry a token.
@@ -153,10 +155,22 @@ env::awaitable<std::optional<inlet::refusal>> inlet::until_ready(line_sender& wh
   const auto may = co_await env::with_timeout(env.loop, ready_within, "", std::move(allowed));
   if (!may && may.error().code == errc::conflict) co_return refusal{403, may.error().what};
   if (!may) co_return refusal{429, "you have sent more than your line of the access file allows"};
+  const auto labelled = co_await in_.labels().until_open(labels_within);
+  if (!labelled) co_return refusal{503, labelled.error().what};
   auto room = in_.until_may_read();
   const auto ready = co_await env::with_timeout(env.loop, ready_within, "", std::move(room));
   if (!ready) co_return refusal{503, "the disk is full or too slow; try again"};
   co_return std::nullopt;
+}
+
+env::awaitable<result<>> inlet::until_may_read() {
+  CO_TRY(co_await in_.labels().until_open());
+  co_return co_await in_.until_may_read();
+}
+
+env::awaitable<result<>> inlet::until_may_receive() {
+  co_await in_.labels().wait_briefly();
+  co_return co_await in_.until_may_read();
 }
 
 api::intake_answer inlet::refuse(const push_source& by, refusal why) {

@@ -98,8 +98,10 @@ class inlet final : public api::intake_service {
   result<admitted_sender> admit(const authorizer::sender& from, std::string input);
   // The terms for one delivery. They contain the current time, so use them at once.
   intake::delivery_terms terms_of(const push_source& by, const line_sender& who);
-  // Waits while there is no room for more. Errors: cancelled.
-  env::awaitable<result<>> until_may_read() { return in_.until_may_read(); }
+  // Waits while there is no room for more, or labels cannot be kept yet. Errors: cancelled.
+  env::awaitable<result<>> until_may_read();
+  // The same for datagrams, which would be lost in a long wait for labels.
+  env::awaitable<result<>> until_may_receive();
   // Puts the whole delivery into the log at once, even while the node is stopping, because a port
   // cannot give back what it has read.
   kept_mark put(intake::delivery all, const push_source& by, session::promise as);

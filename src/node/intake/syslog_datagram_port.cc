@@ -61,12 +61,12 @@ env::awaitable<void> syslog_datagram_port::run() {
       co_await env_.loop.sleep(receive_again);
       continue;
     }
+    auto room = to_.until_may_receive();
+    const auto ready = co_await std::move(room);
+    if (!ready) break;
     came += collect_all();
     keep_collected();
     count_lost();
-    auto room = to_.until_may_read();
-    const auto ready = co_await std::move(room);
-    if (!ready) break;
     if (came >= many) co_await env_.loop.sleep(gather);
   }
   // Store what is left in the kernel's buffer.

@@ -435,10 +435,13 @@ peer_places::peer_places(env::environment env, std::vector<env::address> named,
       named_(std::move(named)),
       by_tls_(
           std::all_of(named_.begin(), named_.end(), [](const env::address& at) { return at.tls; })),
-      greeter_(env, ack, [this](const session::welcome& host, const ingester_target&) {
-        learn(host);
-        return result<>{};
-      }) {}
+      greeter_(
+          env, ack, true,
+          [this](const session::welcome& host, const ingester_target&) {
+            learn(host);
+            return result<>{};
+          },
+          [this](const session::welcome& update) { learn(update); }) {}
 
 void peer_places::learn(const session::welcome& host) {
   std::map<ulid, ingester_target> others;

@@ -207,6 +207,7 @@ result<> peer_session::handle_replies() {
   while (true) {
     TRY_LET(const auto reply, link_->talk.next());
     if (!reply) return {};
+    if (const auto* update = std::get_if<session::welcome>(&*reply)) link_->hear_update(*update);
     if (const auto* b = std::get_if<session::busy>(&*reply)) busy_ = b->pause;
     if (const auto* a = std::get_if<session::ack>(&*reply)) answered(a->n);
     if (const auto* no = std::get_if<session::nak>(&*reply)) refused(*no);

@@ -1,0 +1,54 @@
+// Tells open sessions when their welcome is out of date: an ingester has come or gone, or the
+// stores keep lines for another time. Loop thread only.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/cluster/membership.h"
+#include "oklog/env/event.h"
+#include "oklog/session/greeting.h"
+
+namespace oklog::node {
+
+class session_updates {
+ public:
+  // While it lives, `wake` is notified of each change. Both arguments outlive it.
+  class subscription {
+   public:
+    subscription(session_updates& of, env::event& wake);
+    ~subscription() { of_.waiting_.erase(place_); }
+    subscription(const subscription&) = delete;
+    subscription& operator=(const subscription&) = delete;
+
+    // Whether anything has changed since the last call.
+    bool take_change();
+
+   private:
+    session_updates& of_;
+    std::list<env::event*>::iterator place_;
+    std::uint64_t seen_;
+  };
+
+  // Notifies the sessions if a welcome would differ from that of the last call.
+  void look(const membership& members, std::optional<session::kept_times> kept);
+  const std::optional<session::kept_times>& kept() const { return last_.kept; }
+
+ private:
+  struct facts {
+    std::vector<std::string> ingesters;  // sorted
+    ulid cluster;
+    std::uint64_t since_steps = 0;
+    std::optional<session::kept_times> kept;
+    friend bool operator==(const facts&, const facts&) = default;
+  };
+
+  facts last_;
+  std::uint64_t version_ = 0;
+  std::list<env::event*> waiting_;
+};
+
+}  // namespace oklog::node

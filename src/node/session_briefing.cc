@@ -1,0 +1,99 @@
+#include "node/session_briefing.h"
+
+#include <algorithm>
+
+#include "node/documents/document_keeper.h"
+#include "node/ingest/session_updates.h"
+#include "node/keep/rule_document.h"
+#include "node/keep/rule_keeper.h"
+#include "node/store/storer.h"
+#include "oklog/api/keep_api.h"
+#include "oklog/base/backoff.h"
+#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+#include "oklog/standing/alert_rule.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration briefing_every = std::chrono::seconds(1);
+constexpr duration briefing_asks_every = std::chrono::minutes(1);
+
+std::uint64_t briefed_ms(duration d) {
+  return static_cast<std::uint64_t>(std::max(d, duration::zero()) / std::chrono::milliseconds(1));
+}
+
+duration longest_alert(const document::shelf& documents) {
+  duration longest{};
+  for (const auto& [name, is] : documents.all("alert")) {
+    const auto rule = standing::parse_alert(is->text);
+    if (rule) longest = std::max(longest, rule->over + rule->delay);
+  }
+  return longest;
+}
+
+class briefing {
+ public:
+  briefing(env::environment env, membership& members, const document_keeper& documents,
+           storer* store)
+      : env_(env), members_(members), documents_(documents), store_(store) {}
+
+  // A rule counts as it is written: a shorter time that is still pending will apply to the lines
+  // that are sent now.
+  std::optional<session::kept_times> kept() {
+    if (store_ != nullptr) others_ = store_->log().rules().others();
+    if (!others_) return std::nullopt;
+    if (std::exchange(read_version_, documents_.version()) != documents_.version()) {
+      kept_.topics.clear();
+      for (const auto& [topic, time] : written_rules(documents_.shelf())) {
+        kept_.topics.emplace(topic, briefed_ms(time.longest()));
+      }
+      kept_.alerts_ms = briefed_ms(longest_alert(documents_.shelf()));
+    }
+    kept_.others_ms = briefed_ms(others_->longest());
+    return kept_;
+  }
+
+  // Asks for the time of topics without a rule, which is a flag of the stores. Returns the pause
+  // before the next question. Without an answer, senders go by the `since` of the welcome.
+  env::awaitable<duration> ask_store() {
+    std::vector<cluster::member> stores = members_.others(serves_store_now);
+    if (stores.empty()) co_return briefing_every;
+    const cluster::member& one = stores[env_.random.below(stores.size())];
+    api::keeping_question only_rules;
+    auto asking = api::ask_keeping(env_, format(one.data.api()), one.id, std::move(only_rules));
+    const auto theirs = co_await std::move(asking);
+    if (theirs) others_ = theirs->others;
+    co_return others_ ? briefing_asks_every : retries_.next();
+  }
+
+ private:
+  env::environment env_;
+  membership& members_;
+  const document_keeper& documents_;
+  storer* store_;
+  std::optional<keep_time> others_;
+  std::optional<std::uint64_t> read_version_;  // of the documents
+  session::kept_times kept_;
+  backoff retries_{briefing_every, briefing_asks_every};
+};
+
+}  // namespace
+
+env::awaitable<void> brief_sessions(env::environment env, membership& members,
+                                    const document_keeper& documents, storer* store,
+                                    session_updates& sessions) {
+  briefing known(env, members, documents, store);
+  env::task_group asking(env.loop);
+  if (store == nullptr) asking.spawn(env::repeat(env.loop, [&known] { return known.ask_store(); }));
+  while (true) {
+    sessions.look(members, known.kept());
+    (void)co_await members.changed().wait_for(briefing_every);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+  }
+  asking.stop();
+  co_await asking.join();
+}
+
+}  // namespace oklog::node

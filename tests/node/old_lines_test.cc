@@ -1,0 +1,172 @@
+// Lines of a followed file that are older than the stores keep: they are kept, in order, and do not
+// look new.
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+#include "node/whole_nodes.h"
+#include "oklog/input/files.h"
+#include "oklog/node/forward.h"
+
+// Its short names are its own: files of tests are compiled together.
+namespace oklog::node_test::old_lines_tests {
+namespace {
+
+using namespace std::chrono_literals;
+using file_texts = std::vector<std::string>;
+
+constexpr duration whole_day = 24h;
+
+// n0 keeps lines for a week; n1 is an ingester alone. An agent follows /logs/app.log.
+struct followed_log : whole_nodes {
+  followed_log() : whole_nodes(2), machine(world.add_host("sender")), tasks(world.loop()) {
+    config[0].st.replication_factor = 1;
+    config[0].st.log.retention.retain = 7 * whole_day;
+    config[0].st.keep_delay = 1s;
+    config[1].store = false;
+    start_all();
+    world.run_for(10s);
+    begun = machine.env().clock.now();
+  }
+  ~followed_log() {
+    if (agent) agent->stop();
+    if (!world.run_until([this] { return tasks.size() == 0; }, 1min)) FAIL_CHECK("it does not end");
+  }
+
+  std::string line(duration ago, const std::string& text) const {
+    return format_rfc3339(begun - ago) + " " + text + "\n";
+  }
+  void follow(const std::string& content, const std::string& node = "n0") {
+    REQUIRE(machine.disk().make_dirs("/logs"));
+    REQUIRE(env::write_file(machine.disk(), "/logs", "app.log", content));
+    node::forward_config how;
+    how.host = "sender";
+    how.targets.push_back({node, 7652, env::lookup_kind::system});
+    input::file_rule rule;
+    rule.paths = {"/logs/app.log"};
+    rule.topic = "app";
+    std::vector<std::unique_ptr<input::input>> inputs;
+    inputs.push_back(std::make_unique<input::file_input>(machine.env(), std::vector{rule}));
+    agent = std::make_unique<node::forwarder>(machine.env(), how, std::move(inputs));
+    tasks.spawn(live());
+    world.run_for(40s);
+  }
+  void put(const std::string& target, const std::string& body = "") {
+    http::client_request r;
+    r.method = http::method::put;
+    r.url = "http://" + host(0).ip() + ":7650" + target;
+    r.headers = {{"Content-Type", "application/json"}, {"If-None-Match", "*"}};
+    r.body = body;
+    REQUIRE(world.run(status_of(std::move(r))) / 100 == 2);
+    world.run_for(10s);
+  }
+
+  std::vector<found> stored() { return parse_records(get(0, query_target(""))); }
+  // Without their dates.
+  file_texts stored_texts() {
+    file_texts all = lines_of(stored());
+    for (std::string& one : all) one.erase(0, one.find(' ') + 1);
+    return all;
+  }
+  duration age_of(const found& record) const {
+    return begun - from_unix_ms(static_cast<std::int64_t>(parse_ulid(record.id).value().ms()));
+  }
+  duration age_of(std::string_view text) {
+    const std::vector<found> all = stored();
+    const auto it =
+        std::ranges::find_if(all, [&](const found& f) { return f.line.ends_with(text); });
+    REQUIRE(it != all.end());
+    return age_of(*it);
+  }
+  bool agent_logged(std::string_view first, std::string_view second) const {
+    return std::ranges::any_of(machine.log(), [&](const sim::log_line& l) {
+      return l.text.find(first) != l.text.npos && l.text.find(second) != l.text.npos;
+    });
+  }
+
+  sim::host& machine;
+  env::task_group tasks;
+  wall_time begun;
+  std::unique_ptr<node::forwarder> agent;
+
+ private:
+  awaitable<void> live() { (void)co_await agent->run(); }
+  awaitable<unsigned> status_of(http::client_request r) {
+    http::client client(client_env());
+    const auto answer = co_await client.send(std::move(r));
+    co_return answer ? answer->status() : 0;
+  }
+};
+
+TEST_CASE_METHOD(followed_log, "old lines: they get the date of the first line that is kept",
+                 "[node]") {
+  // The larger number fills several reads and blocks.
+  const int count = GENERATE(2, 6000);
+  std::string content;
+  file_texts wanted;
+  for (int i = 0; i < count; ++i) {
+    wanted.push_back("old " + std::to_string(i) + std::string(100, '.'));
+    content += line(400 * whole_day - i * 1s, wanted.back());
+  }
+  follow(content + line(2 * whole_day, "first kept") + line(20min, "last"));
+  wanted.insert(wanted.end(), {"first kept", "last"});
+  REQUIRE((stored_texts() == wanted));
+  CHECK(age_of(stored().front()) == age_of("first kept"));
+  CHECK(std::chrono::round<std::chrono::minutes>(age_of("first kept")) == 2 * whole_day);
+  CHECK(agent_logged("older than the stores keep", "lines=" + std::to_string(count)));
+}
+
+TEST_CASE_METHOD(followed_log, "old lines: half of their time remains, even against the order",
+                 "[node]") {
+  const bool any_kept = GENERATE(true, false);
+  follow(line(400 * whole_day, "old") + (any_kept ? line(6 * whole_day, "kept") : ""));
+  CHECK(age_of("old") <= 84h);
+  CHECK(age_of("old") > 83h);
+  if (any_kept) CHECK(age_of("kept") >= 6 * whole_day);
+}
+
+TEST_CASE_METHOD(followed_log, "old lines: a topic's short rule drops none of them", "[node]") {
+  const std::string node = GENERATE("n0", "n1");
+  put("/-/keep?topic=app&disk=1d");
+  follow(line(400 * whole_day, "ancient") + line(3 * whole_day, "old for app") + line(2h, "kept"),
+         node);
+  CHECK(stored_texts() == file_texts{"ancient", "old for app", "kept"});
+  CHECK(age_of("ancient") == age_of("kept"));
+}
+
+TEST_CASE_METHOD(followed_log, "old lines: another topic's long rule drops none of them",
+                 "[node]") {
+  const std::string node = GENERATE("n0", "n1");
+  put("/-/keep?topic=audit&disk=90d");
+  follow(line(30 * whole_day, "old") + line(2h, "kept"), node);
+  CHECK(stored_texts() == file_texts{"old", "kept"});
+  CHECK(age_of("old") == age_of("kept"));
+}
+
+TEST_CASE_METHOD(followed_log, "old lines: they are dated before the span of every alert",
+                 "[node]") {
+  duration span = 5min + 15s;  // of an alert that may be added later
+  if (GENERATE(false, true)) {
+    put("/documents/alert/errors", R"({"question":"q=ERROR","over":"2h","more_than":0})");
+    span = 2h;
+  }
+  follow(line(400 * whole_day, "ERROR old") + line(0s, "fresh"));
+  CHECK(stored_texts() == file_texts{"ERROR old", "fresh"});
+  CHECK(age_of("ERROR old") >= span);
+  CHECK(age_of("ERROR old") < span + 2min);
+}
+
+TEST_CASE_METHOD(followed_log,
+                 "old lines: those read while no node answered do not look new either", "[node]") {
+  const bool short_rule = GENERATE(false, true);
+  if (short_rule) put("/-/keep?topic=app&disk=1d");
+  host(0).pause();
+  follow(line((short_rule ? 3 : 400) * whole_day, "old") + line(2h, "kept"));
+  host(0).resume();
+  world.run_for(2min);
+  CHECK(stored_texts() == file_texts{"old", "kept"});
+  CHECK(age_of("old") <= (short_rule ? 12h : 84h));
+  CHECK(agent_logged("older than the stores keep", "lines=1"));
+}
+
+}  // namespace
+}  // namespace oklog::node_test::old_lines_tests
