@@ -10,6 +10,9 @@
 
 namespace oklog::node {
 
+// Of the whole cluster, since one store may have to run them all.
+inline constexpr std::size_t alert_rules_max = 2000;
+
 struct memory_limits {
   std::size_t queries = queries_max;                     // at once
   std::size_t parts = query_parts_max;                   // at once, for other nodes' queries
@@ -18,6 +21,11 @@ struct memory_limits {
   std::size_t stream_queue = stream_queue_max;          // bytes, of each
   std::size_t stream_shared = stream_shared_max;        // bytes, of all
   std::size_t pushed = std::size_t{256} * 1024 * 1024;  // bytes of text under way
+  std::size_t rules = alert_rules_max;                  // further alert rules are refused
+  std::size_t rule_queries = 8;                         // at once: so many short, and so many long
+
+  // Bytes of matches that the query of one alert rule may buffer.
+  std::size_t rule_matches() const { return matches / 8 / rule_queries; }
 };
 
 // `total`: the memory that this process may use; 0: unknown.
@@ -35,7 +43,9 @@ inline memory_limits limits_for(std::uint64_t total) {
   lower(m.streams, total / (16 * mib), 4);
   lower(m.stream_queue, total / 256, mib / 4);
   lower(m.stream_shared, total / 16, 4 * mib);
-  lower(m.pushed, total / 4, 64 * mib);  // the largest request always fits
+  lower(m.pushed, total / 4, 64 * mib);             // the largest request always fits
+  lower(m.rules, total / (448 * mib / 1024), 100);  // a machine of 1 GB has a little less
+  lower(m.rule_queries, total / (112 * mib), 2);
   return m;
 }
 

@@ -567,6 +567,12 @@ void process::impl::add_kinds() {
   };
   documents_->add_kind("alert", with_list_check(with_search_check(check_any_alert, *formats_),
                                                 lists_.get(), *formats_));
+  const std::size_t rules = queries_->slots.limits().rules;
+  documents_->limit_kind(
+      "alert", rules,
+      (rules < alert_rules_max ? "this node has memory for " : "a cluster may have ") +
+          std::to_string(rules) +
+          ": remove one first, or let one rule with -by or -list replace several");
   documents_->add_saved_kinds([outdated] { return outdated().empty(); });
   fleet_->add_kinds();
   if (!storer_) return;
@@ -582,8 +588,8 @@ void process::impl::add_kinds() {
   const std::string own_api = http::url_of(own_address(api_->local()), "");
   job_scheduler_->add_kind(
       "transfer", transfer_maker(in_common_time(), own_api, job_scrubber_->refused(), *erasures_));
-  const alert_setup alerts{own_api, [this] { return page_address(); }, erasures_.get(),
-                           lists_.get()};
+  const alert_setup alerts{own_api, [this] { return page_address(); }, &queries_->rules,
+                           erasures_.get(), lists_.get()};
   job_scheduler_->add_kind("alert", alert_maker(in_common_time(), alerts, registry_));
   const auto may_test = [this](const http::request& by) {
     return documents_->may_reach_machine(by, {"alert", ""}, by.body);

@@ -109,6 +109,13 @@ result<std::optional<env::proof_header>> read_proof(env::filesystem& fs, const s
   return proof;
 }
 
+// This machine's authorities take about 1 MiB, so all clients share them. OpenSSL still finds those
+// that are added to its directory later.
+result<std::shared_ptr<const env::tls_keys>> machine_keys() {
+  static const auto keys = env::read_tls_keys({});
+  return keys;
+}
+
 result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_tls) {
   secrets s;
   TRY_LET(s.proof, read_proof(fs, how));
@@ -120,7 +127,7 @@ result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_t
     if (!text) return fail(errc::invalid, "ca.file: " + text.error().what);
     pem.ca = std::move(*text);
   }
-  auto keys = env::read_tls_keys(pem);
+  auto keys = pem.ca.empty() ? machine_keys() : env::read_tls_keys(pem);
   if (!keys) return with_context("ca.file", keys.error());
   s.keys = std::move(*keys);
   return s;
@@ -248,6 +255,10 @@ env::awaitable<result<external_response>> external_client::send(http::client_req
   const auto pause = http::retry_after(answer->status, answer->headers, i.env.clock.now());
   if (pause) co_await i.env.loop.sleep(std::min(*pause, retry_after_max));
   co_return std::move(answer);
+}
+
+void external_client::close_idle() {
+  impl_->idle.clear();
 }
 
 env::awaitable<result<std::unique_ptr<env::stream>>> external_client::connect(env::address to) {

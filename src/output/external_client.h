@@ -47,6 +47,8 @@ class external_client {
   // a password that would travel unencrypted), unavailable, timeout (a minute without a response,
   // or 30 s between two pieces of it), closed, cancelled.
   env::awaitable<result<external_response>> send(http::client_request what);
+  // Closes the connections that are kept for the next request.
+  void close_idle();
   // For other protocols: only `ca.file` counts.
   env::awaitable<result<std::unique_ptr<env::stream>>> connect(env::address to);
 

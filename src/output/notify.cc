@@ -84,6 +84,7 @@ class hook final : public notifier {
 
   std::size_t at_once() const override { return 1; }
   bool needs_repeats() const override { return false; }
+  void close_connections() override { server_.close_idle(); }
   env::awaitable<result<std::string>> send(std::vector<notice> all) override;
 
  private:
@@ -195,6 +196,7 @@ class alertmanager final : public notifier {
 
   std::size_t at_once() const override { return alerts_per_request; }
   bool needs_repeats() const override { return true; }
+  void close_connections() override { server_.close_idle(); }
   env::awaitable<result<std::string>> send(std::vector<notice> all) override;
 
  private:

@@ -22,11 +22,18 @@ result<std::string> decode_form(std::string_view text) {
 
 }  // namespace
 
+bool is_marked(std::string_view text) {
+  while (!text.empty()) {
+    if (take_until(text, '&') == upgraded_only) return true;
+  }
+  return false;
+}
+
 result<parameters> read_question(std::string_view text) {
   parameters all;
   while (!text.empty()) {
     std::string_view pair = take_until(text, '&');
-    if (pair.empty()) continue;
+    if (pair.empty() || pair == upgraded_only) continue;
     TRY_LET(std::string name, decode_form(take_until(pair, '=')));
     TRY_LET(std::string value, decode_form(pair));
     all.emplace_back(std::move(name), std::move(value));

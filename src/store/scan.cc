@@ -46,6 +46,7 @@ struct scan::state {
   std::size_t next = 0;
   std::multiset<ulid> under_way;  // the lowest key of each piece of work not absorbed yet
   std::size_t work_blocks = 1;    // in the next piece, where few matches may be enough
+  std::size_t table_blocks = 1;   // the same where tables are charged between pieces
 
   scan_pending pending;
   std::unique_ptr<record_packer> packer;
@@ -70,6 +71,7 @@ struct scan::state {
   void absorb(scan_work::state::outcome outcome);
   void absorb_unread(std::size_t number, const error& failure);
   void count_ready();
+  void pace_tables(const column_counter& used);
   std::uint64_t left() const { return q.limit - stats.records_matched; }
 };
 
@@ -160,6 +162,7 @@ void scan::absorb(std::vector<scan_work> works) {
     s.under_way.erase(s.under_way.find(work.blocks.front().first));
     for (auto& outcome : work.outcomes) s.absorb(std::move(outcome));
     s.stats.add(work.stats);
+    s.pace_tables(*work.counter.counter);
     s.counters.give_back(std::move(work.counter));
   }
   s.skip_blocks();
@@ -367,7 +370,9 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   work->wanted = wanted;
   work->erased = erased;
   std::size_t bytes = 0;
-  const std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
+  std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
+  if (counts.by_fields() && counts.question().memory)
+    blocks_max = std::min(blocks_max, table_blocks);
   for (skip_blocks(); has_blocks(); skip_blocks()) {
     const std::size_t more = task->work_bytes(blocks[next]);
     const bool full = bytes + more > scan_work_bytes_target || work->blocks.size() >= blocks_max;
@@ -377,6 +382,13 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   }
   work_blocks = std::min(work_blocks * 2, work_blocks_max);
   return work;
+}
+
+// The columns of 64 blocks are quickly read, and can fill a table before anybody may stop it. So
+// pieces grow only while their counts stay small.
+void scan::state::pace_tables(const column_counter& used) {
+  constexpr std::size_t small_bytes = std::size_t{1024} * 1024;
+  table_blocks = used.bytes() > small_bytes ? 1 : std::min(table_blocks * 2, work_blocks_max);
 }
 
 void scan::state::absorb_unread(std::size_t number, const error& failure) {

@@ -82,10 +82,32 @@ class hook_host {
   env::task_group tasks_{world_.loop()};
 };
 
+// Follows a node over its API, so that the rule outlives the node.
+class lines_over_api final : public node::rule_source {
+ public:
+  explicit lines_over_api(one_node& n) : n_(n), turns_(n.world.loop(), 1) {}
+
+  awaitable<result<>> follow(query q, const taker& take) override {
+    const http::client client(n_.client.env());
+    CO_TRY_LET(auto stream, co_await api::follow_records(client, n_.api(), std::move(q)));
+    while (true) {
+      CO_TRY_LET(auto piece, co_await stream.next());
+      if (!piece) co_return result<>{};
+      const node::rule_piece whole{std::move(*piece), ""};
+      CO_TRY(co_await take(whole));
+    }
+  }
+  node::turns& turns_for(duration) override { return turns_; }
+
+ private:
+  one_node& n_;
+  node::turns turns_;
+};
+
 // A rule that is run beside a node, as a node would run it.
 class alert_runner {
  public:
-  alert_runner(one_node& n, const std::string& parts) : n_(n) {
+  alert_runner(one_node& n, const std::string& parts) : n_(n), lines_(n) {
     const std::string times = parts.starts_with(R"("new")") ? "" : R"("over":"10s","delay":"2s",)";
     document_.text = R"({"question":"q=bad","notify":["http://hook/"],)" + times + parts + "}";
     const auto fit = node::check_alert(document_.text);
@@ -96,7 +118,7 @@ class alert_runner {
 
   void begin() {
     const auto make = node::alert_maker(
-        n_.client.env(), {n_.api(), [] { return std::string("https://logs"); }}, metrics);
+        n_.client.env(), {n_.api(), [] { return std::string("https://logs"); }, &lines_}, metrics);
     job = make("oom", document_, journal);
     tasks_.emplace(n_.world.loop());
     tasks_->spawn(job->run());
@@ -117,6 +139,7 @@ class alert_runner {
 
  private:
   one_node& n_;
+  lines_over_api lines_;
   document::edition document_;
   std::optional<env::task_group> tasks_;
 };
@@ -232,6 +255,27 @@ TEST_CASE("alert job: silence, and a cluster that cannot say whether there is an
   CHECK(std::count_if(hook.calls.begin() + 3, hook.calls.end(), [](const hook_call& c) {
           return c.body["state"] == "resolved" && c.body["problem"] == "unjudged";
         }) == 1);
+}
+
+TEST_CASE("alert job: a rule that cannot follow its lines for a minute is unjudged", "[node]") {
+  one_node n(12);
+  REQUIRE(n.start());
+  send_dated_line(n, 30h, "all is well");
+  alert_runner alert(n, GENERATE(R"("more_than":0)", R"("new":"7d")"));
+  alert.begin();
+  n.world.run_for(2min);
+  REQUIRE(n.stop() == 0);
+  n.world.run_for(50s);
+  CHECK(alert.job->status().alerts.empty());
+  n.world.run_for(20s);
+  const api::standing_status now = alert.job->status();
+  REQUIRE(now.alerts.size() == 1);
+  CHECK(now.alerts[0].state == "unjudged");
+  CHECK(now.alerts[0].error.starts_with("cannot follow new lines"));
+  CHECK(alert.metrics.text().find("oklog_alert_unjudged{name=\"oom\"} 1") != std::string::npos);
+  REQUIRE(n.start());
+  n.world.run_for(20s);
+  CHECK(alert.job->status().alerts.empty());
 }
 
 TEST_CASE("alert job: new patterns are told once, a minute apart, also across a crash", "[node]") {

@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "node/job_nodes.h"
+#include "oklog/base/json.h"
+#include "oklog/standing/question.h"
 #include "oklog/store/placement.h"
 
 using namespace oklog;
@@ -375,6 +377,47 @@ TEST_CASE(
   c.world.run_for(1min);
   c.write(1, "late", "{}");
   CHECK(c[0].documents.shelf().digest() == c[1].documents.shelf().digest());
+}
+
+TEST_CASE("K30: a node that predates search= is never given such a job, which keeps its state") {
+  job_nodes c(0);
+  const std::size_t newest = c.join(2);
+  const std::size_t released = c.join(1);  // as 11d3a88d
+  for (const std::size_t i : {newest, released}) {
+    set_abilities(c[i].member.data, {cluster::all_formats, 0});
+  }
+  c.tell();
+  const std::string text = R"({"question":"search=a:b"})";
+  std::vector<document::title> all;
+  for (int i = 0; i < 12; ++i) {
+    all.push_back({"transfer", "t" + std::to_string(i)});
+    c.write(newest, all.back().name, text);
+  }
+  c.write(newest, "plain", R"({"question":"q=a"})");
+  c.world.run_for(30s);
+  const document::shelf before = c[newest].documents.shelf();
+  std::set<std::size_t> runners;
+  for (const document::title& of : all) {
+    CHECK(before.find(of)->text == text);
+    for (const std::size_t i : c.runners(of.name)) runners.insert(i);
+  }
+  CHECK(runners == std::set{newest, released});
+
+  // It asks before gossip has reported it, and after.
+  const std::size_t old = c.join(1);  // as d87743d
+  CHECK(c.world.run(c[newest].scheduler.hand_over(c[old].member.id, all)).empty());
+  c.tell();
+  c.world.run_for(1min);
+  CHECK(c.world.run(c[newest].scheduler.hand_over(c[old].member.id, all)).empty());
+  for (const document::title& of : all) {
+    const document::edition& is = *c[old].documents.shelf().find(of);
+    CHECK(standing::is_marked(text_in(parse_json(is.text), "question")));
+    CHECK(is.at.number == 2);
+    CHECK(is.born == before.find(of)->born);
+    CHECK(c.runners(of.name) == std::vector{newest});
+    CHECK_FALSE(c.numbers.has_gap(of.name));
+  }
+  CHECK(c[old].documents.shelf().find({"transfer", "plain"})->at.number == 1);
 }
 
 TEST_CASE("job scheduler: one that does not get on is said in the status, with its error") {

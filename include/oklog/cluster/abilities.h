@@ -65,7 +65,7 @@ void set_takes_tls(member_data& d, bool takes);
 
 // Which kinds of documents it keeps and executes. A version that adds a kind raises the number. 0:
 // it predates documents.
-inline constexpr std::uint8_t documents_known = 1;  // transfer, alert
+inline constexpr std::uint8_t documents_known = 2;  // 1: transfer, alert; 2: marked questions
 std::uint8_t documents_known_by(const member_data& d);
 void set_documents_known(member_data& d, std::uint8_t number);
 

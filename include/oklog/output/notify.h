@@ -42,6 +42,8 @@ class notifier {
   virtual std::size_t at_once() const = 0;
   // Whether the receiver resolves an alert by itself unless it is sent again regularly.
   virtual bool needs_repeats() const = 0;
+  // Thousands of rules must not each keep one open. The next send() connects again.
+  virtual void close_connections() = 0;
 };
 
 // http:// and https:// (a webhook), alertmanager://HOST[:9093] and alertmanager+https://.

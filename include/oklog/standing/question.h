@@ -10,7 +10,11 @@
 
 namespace oklog::standing {
 
-// Splits and decodes the parameters. Error: invalid, for a broken escape.
+// A parameter without any effect, for which versions up to 11d3a88d refuse the whole question.
+inline constexpr std::string_view upgraded_only = "window=upgraded-nodes-only";
+bool is_marked(std::string_view text);
+
+// Splits and decodes the parameters, except that one. Error: invalid, for a broken escape.
 result<parameters> read_question(std::string_view text);
 
 // Parses it as a query over all times. Error: invalid, also if it has a time, a limit or an order,

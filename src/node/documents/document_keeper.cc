@@ -212,6 +212,9 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   const bool saved = document::is_saved_kind(of.kind);
   const bool mixed = saved && !upgraded_();
   const auto put = [&](document::shelf& all) -> result<bool> {
+    if (!next.deleted) {
+      TRY(check_room(rules, all, of));
+    }
     TRY_LET(done, saved ? api::write_saved(all, of, next, fresh, by.who->topics)
                         : all.write(of, next, fresh));
     // Older nodes would make room for it by dropping old versions of alerts and inputs (rule K30).
@@ -222,6 +225,36 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   audit_change(by, of, done);
   CO_TRY(co_await spread());
   co_return done;
+}
+
+// A document that exists may always be changed, even if there are too many.
+result<> document_keeper::check_room(const kind_rules& rules, const document::shelf& all,
+                                     const document::title& of) {
+  if (rules.most == 0 || all.find(of) != nullptr) return {};
+  const std::size_t now = all.all(of.kind).size();
+  if (now < rules.most) return {};
+  return fail(errc::no_space,
+              "there are " + std::to_string(now) + " " + of.kind + "s, and " + rules.why_no_more);
+}
+
+env::awaitable<result<>> document_keeper::amend(std::string kind, amendment rewrite) {
+  const auto put = [&](document::shelf& all) -> result<bool> {
+    const document::shelf before = all;
+    for (const auto& [name, is] : before.all(kind)) {
+      std::optional<std::string> text = rewrite({kind, name}, is->text);
+      if (!text) continue;
+      document::edition next;
+      next.before = is->at;
+      next.author = "oklog";
+      next.written_ms = is->written_ms;
+      next.text = std::move(*text);
+      // Lower than the id of any later write.
+      TRY(all.write({kind, name}, std::move(next), ulid{is->at.id.hi, is->at.id.lo + 1}));
+    }
+    return all != before;
+  };
+  CO_TRY(co_await change(put));
+  co_return result<>{};
 }
 
 // A node that has just started may have missed changes, which its next write would undo. The wait

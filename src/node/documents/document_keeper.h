@@ -59,6 +59,11 @@ class document_keeper final : public api::document_service,
     const auto any = [](std::string_view) { return result<>{}; };
     kinds_[std::move(kind)] = {any, nullptr, false, nullptr, true};
   }
+  // Refuses a new document of this kind once there are `most`. `why` ends the sentence.
+  void limit_kind(const std::string& kind, std::size_t most, std::string why) {
+    kinds_.at(kind).most = most;
+    kinds_.at(kind).why_no_more = std::move(why);
+  }
   // Saved searches and boards. `upgraded` says whether all nodes know these kinds.
   void add_saved_kinds(std::function<bool()> upgraded);
   // `dir`: the data directory of this node, whose id is `own`. A damaged file is renamed, since the
@@ -70,6 +75,13 @@ class document_keeper final : public api::document_service,
   // Whether the sender of `by` may have that text executed as the document `of`. Error: invalid.
   result<> may_reach_machine(const http::request& by, const document::title& of,
                              std::string_view text) const;
+
+  // Returns another text for the document, or nothing. It runs on the pool, and its result depends
+  // only on its arguments.
+  using amendment = std::optional<std::string> (*)(const document::title&, std::string_view text);
+  // Rewrites documents of a kind in the name of the node. All nodes make the same versions, and a
+  // concurrent change by a person wins over them. Errors: io, no_space, cancelled.
+  env::awaitable<result<>> amend(std::string kind, amendment rewrite);
 
   // Notified at each change, wherever it was written; version() goes up with it.
   env::event& changed() { return changed_; }
@@ -98,9 +110,13 @@ class document_keeper final : public api::document_service,
     bool for_nodes = true;
     review look = nullptr;  // instead of the others
     bool is_private = false;
+    std::size_t most = 0;  // 0: only the limits of all documents hold
+    std::string why_no_more = {};
   };
   using change_fn = std::function<result<bool>(document::shelf&)>;
 
+  static result<> check_room(const kind_rules& rules, const document::shelf& all,
+                             const document::title& of);
   env::awaitable<result<>> set_aside(std::string path, error why);
   // `fn` runs on the pool, and returns whether it has changed anything.
   env::awaitable<result<bool>> change(change_fn fn);

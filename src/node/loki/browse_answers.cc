@@ -58,7 +58,7 @@ env::awaitable<result<>> browse_answers::answer_fields(const api::loki::fields_q
 env::awaitable<result<>> browse_answers::answer_patterns(const api::loki::patterns_question& q,
                                                          http::responder& out) {
   const question_runner::work work = [&](std::size_t memory) {
-    return search_patterns(env_, queries_.matches, q, memory);
+    return search_patterns(env_, queries_.matches, q, memory, queries_.slots.tables());
   };
   co_return co_await runner_.answer(out, work);
 }

@@ -83,7 +83,7 @@ env::awaitable<void> log_tail::run(live_streams& streams) {
 
 env::awaitable<void> log_tail::follow(live_streams& streams) {
   const query live = endless(compiled_.engine.asked);
-  live_streams::history_sender history = [this](std::size_t memory) { return add_history(memory); };
+  history_sender history = [this](std::size_t memory) { return add_history(memory); };
   co_await streams.follow(live, api::breadth::cluster, *this, std::move(history));
   sender_.stop();
   co_await sender_.join();

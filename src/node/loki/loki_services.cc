@@ -6,7 +6,7 @@ loki_services::loki_services(env::environment env, query_services& queries)
     : env_(env),
       runner_(env, queries.slots),
       logs_(env, runner_, queries.matches, queries.streams, queries.slots),
-      metrics_(env, runner_, queries.matches, queries.slots.series_budget()),
+      metrics_(env, runner_, queries.matches, queries.slots.tables().memory()),
       browsing_(env, runner_, queries) {}
 
 void loki_services::add_routes(http::router& routes) {

@@ -18,8 +18,8 @@ constexpr duration example_lookup_time = std::chrono::seconds(2);
 class pattern_search {
  public:
   pattern_search(env::environment env, const match_sources& matches,
-                 const api::loki::patterns_question& q, std::size_t memory)
-      : env_(env), matches_(matches), q_(q), memory_(memory) {}
+                 const api::loki::patterns_question& q, std::size_t memory, table_budget& tables)
+      : env_(env), matches_(matches), q_(q), memory_(memory), room_(tables) {}
 
   env::awaitable<result<std::string>> run();
 
@@ -29,7 +29,9 @@ class pattern_search {
   std::uint64_t step_ms() const;
   histogram_axis axis_of(std::uint64_t spans) const;
   env::awaitable<result<>> count(histogram_axis axis);
-  env::awaitable<result<coverage>> read(query asked, const record_taker& take);
+  env::awaitable<result<bool>> try_count(histogram_axis axis);
+  env::awaitable<result<coverage>> read(query asked, const record_taker& take,
+                                        std::function<bool()> enough = {});
   env::awaitable<result<>> sample(logql::pattern_sampler& sampler);
   std::vector<std::string> warnings() const;
 
@@ -37,6 +39,7 @@ class pattern_search {
   const match_sources& matches_;
   const api::loki::patterns_question& q_;
   std::size_t memory_;
+  question_room room_;
   time_histogram counts_;
   coverage covered_;
 };
@@ -54,24 +57,41 @@ histogram_axis pattern_search::axis_of(std::uint64_t spans) const {
 }
 
 env::awaitable<result<>> pattern_search::count(histogram_axis axis) {
-  count_question by_shapes;
-  by_shapes.fields = std::make_shared<const grouping>(grouping::by_shapes());
-  counts_ = time_histogram(axis, std::move(by_shapes));
-  if (!q_.lines.exact) {  // the engine would count other streams, too
-    const record_taker add = [this](const record_view& r) { counts_.add(r); };
-    CO_TRY_LET(covered_, co_await read(q_.lines.asked, add));
-    co_return result<>{};
-  }
-  match_form form;
-  form.counts = &counts_;
-  const auto matches = matches_.read(q_.lines.asked, std::move(form), memory_);
-  const match_source::taker take = [&] { return matches->take_output(); };
-  CO_TRY(co_await read_matches(*matches, take, env::lane::prompt));
-  covered_ = matches->covered();
+  CO_TRY_LET(const bool counted, co_await try_count(axis));
+  if (counted) co_return result<>{};
+  counts_ = time_histogram();
+  CO_TRY(co_await room_.wait());
+  CO_TRY(co_await try_count(axis));  // now everything fits
   co_return result<>{};
 }
 
-env::awaitable<result<coverage>> pattern_search::read(query asked, const record_taker& take) {
+// False if there was no room for the table.
+env::awaitable<result<bool>> pattern_search::try_count(histogram_axis axis) {
+  count_question by_shapes;
+  by_shapes.fields = std::make_shared<const grouping>(grouping::by_shapes());
+  counts_ = time_histogram(axis, room_.charged(std::move(by_shapes)));
+  std::unique_ptr<match_source> matches;
+  bool fits = true;
+  const std::function<bool()> no_room = [&] {
+    fits = room_.fits(counts_, matches ? matches->pending_counts() : nullptr);
+    return !fits;
+  };
+  if (!q_.lines.exact) {  // the engine would count other streams, too
+    const record_taker add = [this](const record_view& r) { counts_.add(r); };
+    CO_TRY_LET(covered_, co_await read(q_.lines.asked, add, no_room));
+    co_return fits;
+  }
+  match_form form;
+  form.counts = &counts_;
+  matches = matches_.read(q_.lines.asked, std::move(form), memory_);
+  const match_source::taker take = [&] { return matches->take_output(); };
+  CO_TRY(co_await read_matches(*matches, take, env::lane::prompt, no_room));
+  covered_ = matches->covered();
+  co_return fits;
+}
+
+env::awaitable<result<coverage>> pattern_search::read(query asked, const record_taker& take,
+                                                      std::function<bool()> enough) {
   const auto matches = matches_.read(asked, match_form(), memory_);
   logql::pipeline_run selector(q_.selector);
   const match_source::taker take_all = [&] {
@@ -81,7 +101,7 @@ env::awaitable<result<coverage>> pattern_search::read(query asked, const record_
     });
     return std::string();
   };
-  CO_TRY(co_await read_matches(*matches, take_all, env::lane::search));
+  CO_TRY(co_await read_matches(*matches, take_all, env::lane::search, std::move(enough)));
   co_return matches->covered();
 }
 
@@ -145,8 +165,8 @@ env::awaitable<result<std::string>> pattern_search::run() {
 env::awaitable<result<std::string>> search_patterns(env::environment env,
                                                     const match_sources& matches,
                                                     const api::loki::patterns_question& q,
-                                                    std::size_t memory) {
-  pattern_search search(env, matches, q, memory);
+                                                    std::size_t memory, table_budget& tables) {
+  pattern_search search(env, matches, q, memory, tables);
   co_return co_await search.run();
 }
 

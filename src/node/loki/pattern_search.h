@@ -4,6 +4,7 @@
 #include <string>
 
 #include "node/query/match_sources.h"
+#include "node/query/table_budget.h"
 #include "oklog/api/loki_browse_api.h"
 
 namespace oklog::node {
@@ -13,6 +14,6 @@ namespace oklog::node {
 env::awaitable<result<std::string>> search_patterns(env::environment env,
                                                     const match_sources& matches,
                                                     const api::loki::patterns_question& q,
-                                                    std::size_t memory);
+                                                    std::size_t memory, table_budget& tables);
 
 }  // namespace oklog::node

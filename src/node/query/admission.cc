@@ -1,7 +1,6 @@
 #include "node/query/admission.h"
 
 #include "oklog/env/task_group.h"
-#include "oklog/query/series_memory.h"
 
 namespace oklog::node {
 
@@ -25,7 +24,7 @@ admission::admission(env::environment env, metrics_registry& registry, const mem
       limits_(limits),
       queries_(limits.queries, limits.matches),
       peer_queries_(limits.parts, limits.matches),
-      series_budget_(std::make_shared<series_memory>(limits.matches)),
+      tables_(env.loop, limits.matches),
       refused_(registry.make_counter(
           "oklog_store_queries_refused_total",
           "Queries and streams refused with 429 because too many were running.")),

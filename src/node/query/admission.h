@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "node/memory_limits.h"
+#include "node/query/table_budget.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/metrics.h"
 #include "oklog/base/seldom.h"
@@ -131,8 +132,7 @@ class admission {
 
   const memory_limits& limits() const { return limits_; }
   bool idle() const { return queries_.empty() && peer_queries_.empty(); }
-  // What the tables of all metric queries on this node share.
-  const std::shared_ptr<series_memory>& series_budget() const { return series_budget_; }
+  table_budget& tables() { return tables_; }
 
   // These wait a little for a slot. If they get none, they answer 429 and return nothing.
   env::awaitable<pass> admit_query(http::responder& out);
@@ -146,6 +146,7 @@ class admission {
   env::awaitable<void> make_room_for_stream(const std::size_t& running, const slow_readers& all);
 
   env::awaitable<void> refuse(http::responder& out, std::string_view why);
+  void note_refusal() { refused_.add(); }
   void note_slow_stream(const http::responder& out);
 
  private:
@@ -157,7 +158,7 @@ class admission {
   const memory_limits limits_;
   query_gate queries_;
   query_gate peer_queries_;
-  std::shared_ptr<series_memory> series_budget_;
+  table_budget tables_;
   std::size_t waiting_for_room_ = 0;
   seldom cut_offs_;  // limits the log lines
   counter refused_;

@@ -138,14 +138,15 @@ class blocks_writer final : public answer_writer {
   env::awaitable<void> end(const coverage& covered, const query_stats& stats,
                            result<> sent) override;
   void send_keep_alives(bool yes) override;
-  packer_maker packer() const override;
-  bool heartbeat_due(boot_time now) const override { return now >= due_; }
-  std::string heartbeat(boot_time now, const stream_state& is) override;
+  packer_maker packer() const override { return make_block_packer; }
+  bool heartbeat_due(boot_time now) const override { return heartbeats_.due(now); }
+  std::string heartbeat(boot_time now, const stream_state& is) override {
+    return heartbeats_.frame(now, is);
+  }
 
  private:
   const query q_;
-  boot_time due_{};  // the first heartbeat marks the end of the history
-  std::uint64_t times_late_ = 0;
+  frame_heartbeats heartbeats_;
 };
 
 env::awaitable<result<>> blocks_writer::begin(const coverage& covered, const query_stats& stats,
@@ -176,20 +177,20 @@ void blocks_writer::send_keep_alives(bool yes) {
   out().say_while_silent(yes ? frame_of(api::part_kind::alive, "") : "");
 }
 
-packer_maker blocks_writer::packer() const {
-  return [] { return std::make_unique<block_packer>(); };
+}  // namespace
+
+std::unique_ptr<record_packer> make_block_packer() {
+  return std::make_unique<block_packer>();
 }
 
 // Late lines are reported once, since the client can then query for them. A node that is away is
 // reported for as long as it is.
-std::string blocks_writer::heartbeat(boot_time now, const stream_state& is) {
+std::string frame_heartbeats::frame(boot_time now, const stream_state& is) {
   due_ = now + stream_heartbeat_every;
   const bool more_late = std::exchange(times_late_, is.times_late) != is.times_late;
   const coverage covered = more_late ? is.with_late() : is.covered;
   return frame_of(api::part_kind::covers, to_json(covered, {}));
 }
-
-}  // namespace
 
 std::unique_ptr<answer_writer> make_lines_writer(http::responder& out, query q,
                                                  answer_writer::length length,

@@ -24,6 +24,7 @@ struct stream_state {
   // and a number that grows whenever there are more of them.
   std::vector<std::string> late;
   std::uint64_t times_late = 0;
+  std::string unfollowed;  // live_followers::unfollowed()
 
   coverage with_late() const {
     coverage all = covered;
@@ -32,25 +33,20 @@ struct stream_state {
   }
 };
 
-class answer_writer {
+// What a live stream needs of its reader.
+class stream_writer {
  public:
-  enum class length { whole, stream };
-
-  explicit answer_writer(http::responder& out) : out_(out) {}
-  virtual ~answer_writer() = default;
-  answer_writer(const answer_writer&) = delete;
-  answer_writer& operator=(const answer_writer&) = delete;
-  http::responder& out() { return out_; }
-  bool cancelled() const { return out_.cancelled(); }
+  stream_writer() = default;
+  virtual ~stream_writer() = default;
+  stream_writer(const stream_writer&) = delete;
+  stream_writer& operator=(const stream_writer&) = delete;
+  virtual bool cancelled() const = 0;
 
   // Sends the headers, and whatever precedes the records.
   virtual env::awaitable<result<>> begin(const coverage& covered, const query_stats& stats,
                                          duration took) = 0;
   // Sends what a packer or heartbeat() has made.
-  virtual env::awaitable<result<>> write(std::string_view piece) { return out_.write(piece); }
-  // Sends the summary. If `sent` is an error, aborts the response instead.
-  virtual env::awaitable<void> end(const coverage& covered, const query_stats& stats,
-                                   result<> sent) = 0;
+  virtual env::awaitable<result<>> write(std::string_view piece) = 0;
   // Whether to send keep-alives while a search finds nothing.
   virtual void send_keep_alives(bool yes) = 0;
 
@@ -63,10 +59,38 @@ class answer_writer {
   // It also reports changes of the coverage.
   virtual bool heartbeat_due(boot_time now) const = 0;
   virtual std::string heartbeat(boot_time now, const stream_state& is) = 0;
+};
+
+class answer_writer : public stream_writer {
+ public:
+  enum class length { whole, stream };
+
+  explicit answer_writer(http::responder& out) : out_(out) {}
+  http::responder& out() { return out_; }
+  bool cancelled() const final { return out_.cancelled(); }
+
+  env::awaitable<result<>> write(std::string_view piece) override { return out_.write(piece); }
+  // Sends the summary. If `sent` is an error, aborts the response instead.
+  virtual env::awaitable<void> end(const coverage& covered, const query_stats& stats,
+                                   result<> sent) = 0;
 
  private:
   http::responder& out_;
 };
+
+// The heartbeats of a stream of frames. The first one marks the end of the history.
+class frame_heartbeats {
+ public:
+  bool due(boot_time now) const { return now >= due_; }
+  std::string frame(boot_time now, const stream_state& is);
+
+ private:
+  boot_time due_{};
+  std::uint64_t times_late_ = 0;
+};
+
+// Packs records into frames of blocks.
+std::unique_ptr<record_packer> make_block_packer();
 
 // Text, JSON, CSV or bare lines (query/record_writer.h). `clock` outlives the writer.
 std::unique_ptr<answer_writer> make_lines_writer(http::responder& out, query q,

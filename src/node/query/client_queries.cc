@@ -7,6 +7,7 @@
 #include "node/query/cost_round.h"
 #include "node/query/look_back.h"
 #include "node/query/send_matches.h"
+#include "oklog/base/json.h"
 #include "oklog/query/calc_json.h"
 #include "oklog/query/field_sample.h"
 #include "oklog/query/pattern_report.h"
@@ -135,7 +136,33 @@ env::awaitable<std::string> render_new_patterns(env::scheduler& loop, look_back&
   co_return co_await render_counts(loop, q, how, counts, matches, true, &*patterns);
 }
 
+void set_count_headers(const query& q, const api::count_ask& how, http::responder& out) {
+  out.set("Content-Type", how.progress ? lines_of_json : "application/json");
+  out.set("Cache-Control", "no-store");
+  for (const auto& [name, value] : echo_headers(q)) out.set(name, value);
+}
+
+env::awaitable<void> send_counts(http::responder& out, std::string_view body, bool too_many,
+                                 coverage_state covered) {
+  if (!out.begun()) {
+    out.set("X-Oklog-Coverage", name(covered));
+    const unsigned status = too_many ? 400 : 200;
+    (void)co_await out.send(status, body);
+    co_return;
+  }
+  const result<> sent = co_await out.write(body);
+  if (sent) (void)co_await out.end();
+}
+
 }  // namespace
+
+struct client_queries::counting {
+  const query& q;
+  const api::count_ask& how;
+  std::size_t memory;  // for the matches that wait
+  question_room& room;
+  look_back& earlier;
+};
 
 env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask how,
                                                       http::responder& out) {
@@ -144,31 +171,53 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   if (how.asked.fields) q.labels = true;
   const auto pass = co_await slots_.admit_query(out);
   if (!pass) co_return;
-  look_back earlier(env_, [&](const query& asked, match_form as) {
+  question_room room(slots_.tables());
+  const look_back::reader read = [&](const query& asked, match_form as) {
     return matches_.read(asked, std::move(as), pass->bytes(), api::breadth::cluster);
-  });
+  };
+  look_back earlier(env_, read, room);
   const bool has_start = co_await find_start(earlier, q, how, out);
   if (!has_start) co_return;
-  out.set("Content-Type", how.progress ? lines_of_json : "application/json");
-  out.set("Cache-Control", "no-store");
-  for (const auto& [name, value] : echo_headers(q)) out.set(name, value);
   if (q.summary_line || how.progress) {
+    set_count_headers(q, how, out);
     // JSON allows empty lines in front of it.
     out.say_while_silent("\n");
     const result<> begun = co_await out.begin(200);
     if (!begun) co_return;
   }
-  time_histogram counts(how.axis, how.asked);
+  const counting what{q, how, pass->bytes(), room, earlier};
+  bool may_start = true;
+  if (how.asked.fields) may_start = co_await room.start();
+  bool answered = false;
+  if (may_start) answered = co_await count(what, out);
+  if (answered) co_return;
+  const result<> waited = co_await room.wait();
+  if (waited) {
+    (void)co_await count(what, out);  // now everything fits
+  } else if (waited.error().code == errc::busy) {
+    co_await refuse_count(out, waited.error().what);
+  } else {
+    out.abort();
+  }
+}
+
+// False if there was no room for its tables. Then nothing but progress was sent.
+env::awaitable<bool> client_queries::count(const counting& what, http::responder& out) {
+  const query& q = what.q;
+  const api::count_ask& how = what.how;
+  time_histogram counts(how.axis, what.room.charged(how.asked));
   match_form form;
   form.counts = &counts;
-  const auto matches = matches_.read(q, std::move(form), pass->bytes(), api::breadth::cluster);
+  const auto matches = matches_.read(q, std::move(form), what.memory, api::breadth::cluster);
   boot_time reported = env_.clock.boot();
   co_await matches->open();
   const match_source::taker take = [&] { return matches->take_output(); };
   result<> sent;
-  while (sent && !matches->done() && !is_full(counts, *matches)) {
+  bool fits = true;
+  while (sent && fits && !matches->done() && !is_full(counts, *matches)) {
     sent = co_await send_next(*matches, take, out);
-    if (how.patterns.only_new) continue;
+    fits = what.room.fits(counts, matches->pending_counts());
+    if (!fits || how.patterns.only_new) continue;
     if (!sent || !how.progress || env_.clock.boot() - reported < count_progress_every) continue;
     const std::string line = co_await render_counts(env_.loop, q, how, counts, *matches, false);
     sent = co_await out.write(line);
@@ -177,22 +226,31 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   co_await matches->finish();
   if (!sent || out.cancelled()) {
     out.abort();
-    co_return;
+    co_return true;
   }
+  if (!fits) co_return false;
   std::string body;
   if (how.patterns.only_new) {
-    body = co_await render_new_patterns(env_.loop, earlier, q, how, counts, *matches);
+    body = co_await render_new_patterns(env_.loop, what.earlier, q, how, counts, *matches);
   } else {
     body = co_await render_counts(env_.loop, q, how, counts, *matches, true);
   }
+  if (!out.begun()) set_count_headers(q, how, out);
+  co_await send_counts(out, body, counts.full(), matches->covered().state);
+  co_return true;
+}
+
+// An answer that has begun says why in a line, and then breaks off: older commands look for no
+// "error" in counts by value, and would take the line for an empty result.
+env::awaitable<void> client_queries::refuse_count(http::responder& out, std::string why) {
   if (!out.begun()) {
-    out.set("X-Oklog-Coverage", name(matches->covered().state));
-    const unsigned status = counts.full() ? 400 : 200;
-    (void)co_await out.send(status, body);
+    co_await slots_.refuse(out, why);
     co_return;
   }
-  sent = co_await out.write(body);
-  if (sent) (void)co_await out.end();
+  slots_.note_refusal();
+  const std::string line = json_text(ordered_json{{"error", why}}) + "\n";
+  (void)co_await out.write(line);
+  out.abort();
 }
 
 // --- fields, labels and hours

@@ -30,7 +30,11 @@ class client_queries final : public api::query_service, public api::records_serv
   env::awaitable<void> answer_labels(query q, std::string name, http::responder& out) override;
 
  private:
+  struct counting;
+
   env::awaitable<void> answer(const query& q, api::breadth b, answer_writer& to);
+  env::awaitable<bool> count(const counting& what, http::responder& out);
+  env::awaitable<void> refuse_count(http::responder& out, std::string why);
 
   env::environment env_;
   local_data& local_;

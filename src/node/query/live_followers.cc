@@ -148,6 +148,12 @@ void live_followers::add_late(stream_state& is) const {
   }
 }
 
+std::string live_followers::unfollowed() const {
+  const auto lost = std::ranges::find_if(
+      followers_, [](const auto& f) { return f.second->tried && f.second->lost; });
+  return lost == followers_.end() ? "" : lost->first;
+}
+
 // An ingester that predates labels ignores conditions on them (rule K32).
 void live_followers::note_version(const std::string& address, const std::string& begun) {
   const auto said = parse_summary(begun);

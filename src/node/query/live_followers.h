@@ -42,6 +42,8 @@ class live_followers {
   // that is missing for good.
   void add_missing(coverage& covered) const;
   void add_late(stream_state& is) const;
+  // The address of an ingester that is in service and cannot be followed; empty if there is none.
+  std::string unfollowed() const;
 
  private:
   struct follower {

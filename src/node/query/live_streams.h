@@ -4,21 +4,14 @@
 
 #include "node/ingest/live.h"
 #include "node/query/admission.h"
-#include "node/query/answer_writer.h"
-#include "node/query/match_sources.h"
+#include "node/query/live_stream.h"
 
 namespace oklog::node {
-
-// The same query without an end, a limit or context.
-query endless(query q);
 
 class live_streams {
  public:
   live_streams(env::environment env, local_data& local, const match_sources& matches,
                admission& slots, live_feed& live, membership& members, metrics_registry& registry);
-
-  // Sends the stored lines that a stream begins with. `memory`: for the matches that wait.
-  using history_sender = std::function<env::awaitable<result<>>(std::size_t memory)>;
 
   // Until the client leaves or is cut off. Answers 429 if there are too many streams. `q` is
   // endless(). `history` replaces the usual one, which is all matches from q.from on; its lines may
@@ -27,7 +20,9 @@ class live_streams {
                               history_sender history = {});
 
  private:
-  class stream;
+  env::awaitable<void> run(const query& q, api::breadth b, answer_writer& to,
+                           history_sender history, admission::pass pass);
+  env::awaitable<result<>> catch_up(live_stream& stream, http::responder& out);
 
   env::environment env_;
   local_data& local_;

@@ -54,7 +54,9 @@ env::awaitable<result<ulid>> look_back::first_line(const query& q, const std::st
 env::awaitable<void> look_back::drop_old(new_patterns& patterns, bool disks_only) {
   using doubt = new_patterns::doubt;
   const boot_time deadline = env_.clock.boot() + look_back_max;
-  const count_question by_shapes{std::make_shared<const grouping>(grouping::by_shapes())};
+  const count_question by_shapes =
+      room_.charged({std::make_shared<const grouping>(grouping::by_shapes())});
+  room_.keep();
   doubt lacking = doubt::none;
   std::optional<wall_time> on_disks_since;
   while (lacking != doubt::time_limit) {
@@ -68,11 +70,17 @@ env::awaitable<void> look_back::drop_old(new_patterns& patterns, bool disks_only
       form.counts = &counts;
       const auto matches = read_(*earlier, std::move(form));
       const match_source::taker take = [&] { return matches->take_output(); };
-      auto reading = read_matches(*matches, take, env::lane::prompt);
+      bool cramped = false;
+      const std::function<bool()> no_room = [&] {
+        cramped = !room_.fits(counts, matches->pending_counts());
+        return cramped;
+      };
+      auto reading = read_matches(*matches, take, env::lane::prompt, no_room);
       const result<> read =
           co_await env::with_timeout(env_.loop, left, "the search", std::move(reading));
       const coverage covered = matches->covered();
-      if (read) lacking = covered.state == coverage_state::partial ? doubt::partial : doubt::none;
+      if (read && !cramped)
+        lacking = covered.state == coverage_state::partial ? doubt::partial : doubt::none;
       on_disks_since = std::max(on_disks_since, covered.on_disks_since);
     }
     // What an unfinished search has found is old all the same.

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "node/query/match_source.h"
+#include "node/query/table_budget.h"
 #include "oklog/env/env.h"
 #include "oklog/query/new_patterns.h"
 
@@ -18,18 +18,21 @@ class look_back {
  public:
   using reader = std::function<std::unique_ptr<match_source>(const query&, match_form)>;
 
-  look_back(env::environment env, reader read) : env_(env), read_(std::move(read)) {}
+  // `room` outlives it.
+  look_back(env::environment env, reader read, question_room& room)
+      : env_(env), read_(std::move(read)), room_(room) {}
 
   // The first line on the disks in the topics of `q` that meets the condition. Errors: invalid,
   // with a sentence for the client; cancelled.
   env::awaitable<result<ulid>> first_line(const query& q, const std::string& condition);
-  // Searches earlier lines for the patterns, for at most look_back_max. A question about the last
-  // days must not wait for the bucket, so it passes `disks_only`.
+  // Searches earlier lines for the patterns, for at most look_back_max, and only while there is
+  // room. A question about the last days must not wait for the bucket, so it passes `disks_only`.
   env::awaitable<void> drop_old(new_patterns& patterns, bool disks_only);
 
  private:
   env::environment env_;
   reader read_;
+  question_room& room_;
 };
 
 }  // namespace oklog::node

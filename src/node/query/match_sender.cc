@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
+#include "node/query/table_budget.h"
 #include "oklog/store/answer_merge.h"
 
 namespace oklog::node {
@@ -132,8 +134,8 @@ env::awaitable<result<>> match_sender::send_span(span_search& search) {
   co_return given;
 }
 
-// Nothing if the matches have to be sent one by one after all: the sums do not fit into a frame, or
-// a block cannot be read, and another store has to help out.
+// Nothing if the matches have to be sent one by one after all: the sums do not fit into a frame or
+// into this node's memory, or a block cannot be read, and another store has to help out.
 env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() {
   query q = what_.q;
   q.context = {};
@@ -142,9 +144,19 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
   scan_options options = options_;
   options.on_unread = {};
   span_search search(env_, q, supply_(q), std::move(options), &counts, &to_);
+  table_charge charge(what_.memory);
+  if (what_.by && !charge.reserve()) co_return std::nullopt;
+  bool fits = true;
+  bool scanned = false;
+  const std::function<bool()> has_room = [&] {
+    if (!std::exchange(scanned, true)) return true;  // the reserve lasts for the first pieces
+    fits = fits && charge.set(counts, &search.current()->counts());
+    return fits;
+  };
   while (!search.done() && !counts.full()) {
     CO_TRY(co_await search.begin_span());
-    CO_TRY(co_await count_span(search));
+    CO_TRY(co_await count_span(search, has_room));
+    if (!has_room()) co_return std::nullopt;
     scan& counted = *search.current();
     if (stored_ != nullptr && !counted.covered().missing.empty()) co_return std::nullopt;
     const auto add = [&] { counts.add(counted.take_counts()); };
@@ -159,11 +171,12 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
 }
 
 // Runs a scan that counts until it is done, or until going on is of no use.
-env::awaitable<result<>> match_sender::count_span(span_search& search) {
+env::awaitable<result<>> match_sender::count_span(span_search& search,
+                                                  const std::function<bool()>& has_room) {
   const scan& from = *search.current();
   const auto needs_help = [&] { return stored_ != nullptr && !from.covered().missing.empty(); };
   bool stopped = false;
-  while (!from.done() && !stopped && !needs_help() && !from.counts().full()) {
+  while (!from.done() && !stopped && !needs_help() && !from.counts().full() && has_room()) {
     co_await search.advance();
     to_.note_progress();
     stopped = co_await env::is_cancelled();

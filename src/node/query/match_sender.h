@@ -23,7 +23,7 @@ class match_sender {
 
  private:
   env::awaitable<result<std::optional<answer_summary>>> send_sums();
-  env::awaitable<result<>> count_span(span_search& search);
+  env::awaitable<result<>> count_span(span_search& search, const std::function<bool()>& has_room);
   env::awaitable<result<>> send_span(span_search& search);
 
   env::environment env_;

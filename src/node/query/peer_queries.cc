@@ -214,8 +214,8 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   if (what.series) {
     first.field_rules = field_rules;
     first.series_rules = series_rules;
-    what.memory = slots_.series_budget();
   }
+  what.memory = slots_.tables().memory();
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   if (h == api::half::ingest) first.holds_from_ms = held.unconsumed_from_ms();
   first.stats = co_await local_.searcher().estimate(what.q, held);

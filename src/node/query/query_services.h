@@ -7,6 +7,7 @@
 #include "node/query/local_data.h"
 #include "node/query/match_sources.h"
 #include "node/query/peer_queries.h"
+#include "node/query/rule_streams.h"
 
 namespace oklog::node {
 
@@ -19,6 +20,7 @@ struct query_services {
         local(env, in, st, members, registry),
         matches(env, local, members),
         streams(env, local, matches, slots, live, members, registry),
+        rules(env, local, matches, live, members, limits),
         clients(env, local, matches, streams, slots, members),
         peers(env, local, slots, live, members, registry) {}
 
@@ -27,6 +29,7 @@ struct query_services {
   local_data local;        // what this node has
   match_sources matches;   // wherever they are stored
   live_streams streams;    // matches as they arrive
+  rule_streams rules;      // the same for alert rules
   client_queries clients;  // what clients ask
   peer_queries peers;      // what other nodes ask
 };

@@ -66,7 +66,11 @@ result<window_counts> read_counts(const std::string& body, bool by_field) {
   return counts;
 }
 
-env::awaitable<result<window_counts>> ask_count(http::client by, std::string url, bool by_field) {
+env::awaitable<result<window_counts>> ask_count(const feed_setup& with, std::string url,
+                                                bool by_field, std::int64_t span_ms) {
+  turn mine(with.lines.turns_for(std::chrono::milliseconds(span_ms)));
+  CO_TRY(co_await mine.wait());
+  http::client by = with.client;
   auto answer = co_await by.get(std::move(url));
   if (!answer) co_return answer.error();
   const unsigned status = answer->status();
@@ -80,22 +84,23 @@ env::awaitable<result<window_counts>> ask_count(http::client by, std::string url
   co_return read_counts(*body, by_field);
 }
 
-// Counts the rule's matches in the whole cluster, in [from, to] (unix ms). `node`: a base URL.
+// Counts the rule's matches in the whole cluster, in [from, to] (unix ms).
 // Errors: unavailable, timeout, busy, invalid, corruption, cancelled.
-env::awaitable<result<window_counts>> count_window(http::client by, std::string node,
+env::awaitable<result<window_counts>> count_window(const feed_setup& with,
                                                    const standing::alert_rule& rule,
                                                    std::int64_t from, std::int64_t to) {
   const bool by_field = !rule.by.empty();
-  co_return co_await ask_count(by, url_of_count(node, rule, by_field, from, to), by_field);
+  co_return co_await ask_count(with, url_of_count(with.node, rule, by_field, from, to), by_field,
+                               to - from);
 }
 
 // The same for only these values, including those with no lines. If there are very many, some are
 // left out.
-env::awaitable<result<window_counts>> count_values(http::client by, std::string node,
+env::awaitable<result<window_counts>> count_values(const feed_setup& with,
                                                    const standing::alert_rule& rule,
                                                    std::set<std::string> values, std::int64_t from,
                                                    std::int64_t to) {
-  auto all = co_await count_window(by, node, rule, from, to);
+  auto all = co_await count_window(with, rule, from, to);
   if (!all) co_return all.error();
   window_counts wanted;
   wanted.covered = all->covered;
@@ -107,9 +112,9 @@ env::awaitable<result<window_counts>> count_values(http::client by, std::string 
       continue;
     }
     if (++asked > asked_one_by_one) break;
-    const std::string url = url_of_count(node, rule, false, from, to) +
+    const std::string url = url_of_count(with.node, rule, false, from, to) +
                             "&where=" + percent_encode(standing::value_condition(rule.by, value));
-    auto one = co_await ask_count(by, url, false);
+    auto one = co_await ask_count(with, url, false, to - from);
     if (!one) co_return one.error();
     wanted.lines[value] = one->lines[""];
     wanted.covered.add(one->covered);
@@ -197,13 +202,11 @@ std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
 
 }  // namespace
 
-alert_feed::alert_feed(env::environment env, std::string node, standing::alert_evaluator& evaluator,
-                       env::event& changed, api::list_service* lists)
+alert_feed::alert_feed(env::environment env, feed_setup with, standing::alert_evaluator& evaluator,
+                       api::list_service* lists)
     : env_(env),
-      node_(std::move(node)),
-      client_(env),
+      with_(std::move(with)),
       evaluator_(evaluator),
-      changed_(changed),
       lists_(lists),
       by_field_(!evaluator.rule().by.empty()),
       by_(grouping_by(evaluator.rule().by)),
@@ -216,7 +219,7 @@ env::awaitable<void> alert_feed::prepare() {
   if (!expects_values || !evaluator_.everything().seen.empty()) co_return;
   const std::int64_t until = now();
   const std::int64_t from = until - ms_of(standing::values_last);
-  const auto counted = co_await count_window(client_, node_, evaluator_.rule(), from, until);
+  const auto counted = co_await count_window(with_, evaluator_.rule(), from, until);
   if (!counted) {
     env_.log.warn(
         "cannot look up which values an alert should expect: it learns them as they arrive",
@@ -281,6 +284,7 @@ env::awaitable<void> alert_feed::follow() {
     trouble_ = "cannot follow new lines: " +
                (ended ? std::string("the stream has ended") : ended.error().what);
     missing_ = {trouble_};
+    with_.sight.note_failure(trouble_);
     if (heard) retry.reset();
     co_await env_.loop.sleep(retry.next());
   }
@@ -301,19 +305,22 @@ env::awaitable<result<>> alert_feed::follow_once() {
   q.from_given = true;
   q.labels = by_field_;
   const std::int64_t begun = now();
-  CO_TRY_LET(api::records_answer stream,
-             co_await api::follow_records(client_, node_, std::move(q)));
-  while (!again_) {
-    CO_TRY_LET(auto piece, co_await stream.next());
-    if (!piece) co_return result<>{};
-    heard_at_ = env_.clock.boot();
-    if (piece->records) co_await take(*piece->records);
-    if (!piece->past_given || !piece->said) continue;
+  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
+  co_return co_await with_.lines.follow(std::move(q), taker);
+}
+
+env::awaitable<result<>> alert_feed::hear(const rule_piece& piece, std::int64_t begun) {
+  heard_at_ = env_.clock.boot();
+  with_.sight.note(piece);
+  if (piece.records) co_await take(*piece.records);
+  if (piece.past_given && piece.said) {
     past_given_ = true;
-    follow_from_ = std::max(follow_from_, (live_ ? now() : begun) - lines_late_most - delay_);
+    if (!again_)
+      follow_from_ = std::max(follow_from_, (live_ ? now() : begun) - lines_late_most - delay_);
     live_ = true;
-    note_coverage(piece->said->covered);
+    note_coverage(piece.said->covered);
   }
+  if (again_) co_return fail(errc::closed, "the stream has missed lines");
   co_return result<>{};
 }
 
@@ -331,7 +338,7 @@ env::awaitable<void> alert_feed::take(const batch& records) {
   } else {
     records.for_each([&](const record_view& r) { evaluator_.add({r.id, "", r.text}, at); });
   }
-  changed_.notify();
+  with_.changed.notify();
 }
 
 void alert_feed::note_coverage(const coverage& covered) {
@@ -344,7 +351,7 @@ void alert_feed::note_coverage(const coverage& covered) {
 // the window itself is more precise.
 env::awaitable<void> alert_feed::ask_whether_complete(std::int64_t at) {
   ask_at_ = env_.clock.boot() + ask_after;
-  const auto counted = co_await count_window(client_, node_, evaluator_.rule(), at - over_ + 1, at);
+  const auto counted = co_await count_window(with_, evaluator_.rule(), at - over_ + 1, at);
   if (!counted) {
     missing_ = {counted.error().what};
   } else if (counted->covered.state == coverage_state::partial) {
@@ -367,7 +374,7 @@ env::awaitable<void> alert_feed::evaluate() {
   evaluator_.pass_time(now(), complete_to_, missing_);
   if (!evaluator_.suspected_silent().empty() && env_.clock.boot() >= ask_at_)
     co_await confirm_silence();
-  changed_.notify();
+  with_.changed.notify();
 }
 
 // A node that returns has `delay` to deliver its backlog.
@@ -386,7 +393,7 @@ env::awaitable<void> alert_feed::find_complete() {
 
 env::awaitable<void> alert_feed::confirm_silence() {
   const std::int64_t at = evaluator_.silent_at();
-  const auto counted = co_await count_values(client_, node_, evaluator_.rule(),
+  const auto counted = co_await count_values(with_, evaluator_.rule(),
                                              evaluator_.suspected_silent(), at - over_ + 1, at);
   if (!counted || counted->covered.state == coverage_state::partial) {
     missing_ = counted ? some_of(counted->covered.missing)

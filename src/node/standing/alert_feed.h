@@ -17,10 +17,9 @@ namespace oklog::node {
 
 class alert_feed final : public alert_input {
  public:
-  // `evaluator` and `changed` outlive it; `changed` is notified whenever the evaluator may have
-  // changed. `node`: the URL of a node's API. `lists` outlives it, too, unless it is null.
-  alert_feed(env::environment env, std::string node, standing::alert_evaluator& evaluator,
-             env::event& changed, api::list_service* lists = nullptr);
+  // `evaluator` outlives it. So does `lists`, unless it is null.
+  alert_feed(env::environment env, feed_setup with, standing::alert_evaluator& evaluator,
+             api::list_service* lists);
 
   // Looks up the field's values of the last day, for a new rule about silence. Best effort.
   env::awaitable<void> prepare() override;
@@ -34,6 +33,7 @@ class alert_feed final : public alert_input {
   api::alert_status status_of(const standing::alert_key& about) const;
   env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
+  env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
   env::awaitable<void> take(const batch& records);
   void note_coverage(const coverage& covered);
   env::awaitable<void> evaluate();
@@ -43,10 +43,8 @@ class alert_feed final : public alert_input {
   std::int64_t now() const { return unix_ms(env_.clock.now()); }
 
   env::environment env_;
-  const std::string node_;
-  http::client client_;
+  const feed_setup with_;
   standing::alert_evaluator& evaluator_;
-  env::event& changed_;
   api::list_service* lists_;
   list_ptr list_;  // the rule's, once it is found
   const bool by_field_;

@@ -1,10 +1,20 @@
 // What feeds the evaluator of an alert with matches and with the time. Loop thread only.
 #pragma once
 
+#include "node/standing/rule_sight.h"
 #include "oklog/api/standing_api.h"
 #include "oklog/env/scheduler.h"
 
 namespace oklog::node {
+
+// What an input needs of its job. The references outlive the input.
+struct feed_setup {
+  rule_source& lines;
+  http::client client;  // for `node`
+  std::string node;     // the URL of this node's API
+  env::event& changed;  // notified whenever the evaluator may have changed
+  rule_sight& sight;
+};
 
 class alert_input {
  public:

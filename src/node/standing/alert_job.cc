@@ -6,6 +6,7 @@
 #include "node/standing/alert_feed.h"
 #include "node/standing/alert_sender.h"
 #include "node/standing/shape_feed.h"
+#include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/fleet/refusals.h"
 
@@ -14,6 +15,7 @@ namespace {
 
 constexpr duration save_retry_after = std::chrono::seconds(2);
 constexpr duration read_retry_after = std::chrono::seconds(5);
+constexpr duration show_every = std::chrono::seconds(5);
 // The journal is compacted once its new pieces exceed this, and the size of the whole state.
 constexpr std::size_t loose_pieces_min = std::size_t{256} * 1024;
 // Time for notifications in flight once the job is stopping; less than job_stop_timeout.
@@ -27,17 +29,20 @@ struct alert_gauges {
 
 class alert_job final : public standing_job {
  public:
-  alert_job(env::environment env, const alert_setup& how, std::string name,
+  alert_job(env::environment env, const alert_setup& how, http::client client, std::string name,
             standing::alert_rule rule, state_journal& journal, alert_gauges gauges)
       : env_(env),
         who_{std::move(name), how.page},
         own_api_(how.own_api),
+        client_(std::move(client)),
+        lines_(*how.lines),
         erasures_(how.erasures),
         lists_(how.lists),
         journal_(journal),
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
-        changed_(env.loop) {}
+        changed_(env.loop),
+        sight_(env.clock) {}
   ~alert_job() override { clear_gauges(); }
 
   env::awaitable<void> run() override;
@@ -51,6 +56,8 @@ class alert_job final : public standing_job {
  private:
   standing::alert_source& make_evaluator(standing::alert_rule rule);
   std::unique_ptr<alert_input> make_feed();
+  env::awaitable<void> judge();
+  env::awaitable<void> show_regularly();
   env::awaitable<bool> load_state();
   env::awaitable<void> obey_erasures();
   void open_senders();
@@ -63,6 +70,8 @@ class alert_job final : public standing_job {
   env::environment env_;
   const alert_identity who_;
   const std::string own_api_;
+  const http::client client_;
+  rule_source& lines_;
   erasure_source* const erasures_;
   api::list_service* lists_;
   state_journal& journal_;
@@ -71,6 +80,7 @@ class alert_job final : public standing_job {
   std::optional<standing::shape_evaluator> shapes_;
   standing::alert_source& evaluator_;  // one of these two
   env::event changed_;
+  rule_sight sight_;
   std::unique_ptr<alert_input> feed_;
   std::vector<std::unique_ptr<alert_sender>> senders_;
   standing::alert_state unwritten_;
@@ -89,11 +99,26 @@ standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
 }
 
 std::unique_ptr<alert_input> alert_job::make_feed() {
-  if (shapes_) return std::make_unique<shape_feed>(env_, own_api_, *shapes_, changed_);
-  return std::make_unique<alert_feed>(env_, own_api_, counts_.value(), changed_, lists_);
+  const feed_setup with{lines_, client_, own_api_, changed_, sight_};
+  if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
+  return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
 }
 
 env::awaitable<void> alert_job::run() {
+  env::task_group showing(env_.loop);
+  showing.spawn(env::every(env_.loop, show_every, [this] { return show_regularly(); }));
+  co_await judge();
+  showing.stop();
+  co_await showing.join();
+}
+
+// A rule becomes unjudged while nothing happens.
+env::awaitable<void> alert_job::show_regularly() {
+  show();
+  co_return;
+}
+
+env::awaitable<void> alert_job::judge() {
   const bool remembered = co_await load_state();
   if (!remembered) co_return;
   if (erasures_ != nullptr) evaluator_.hide(erasures_->in_force()->listed);
@@ -146,6 +171,7 @@ env::awaitable<bool> alert_job::load_state() {
     }
     journal_trouble_ = "cannot read which notifications were sent: " + pieces.error().what;
     trouble_at_ = env_.clock.boot();
+    sight_.note_failure(journal_trouble_);
     (void)co_await changed_.wait_for(read_retry_after);
   }
   co_return false;
@@ -224,7 +250,7 @@ void alert_job::show() {
     return about == standing::key_unjudged;
   });
   gauges_.firing.set(static_cast<double>(firing.size() - (unjudged ? 1 : 0)));
-  gauges_.unjudged.set(unjudged ? 1 : 0);
+  gauges_.unjudged.set(unjudged || sight_.unjudged() ? 1 : 0);
   gauges_.untold.set(static_cast<double>(evaluator_.pending_notices().size()));
 }
 
@@ -253,6 +279,9 @@ api::standing_status alert_job::status() const {
     s.to += (s.to.empty() ? "" : ", ") + output::shown(address);
   }
   if (feed_) feed_->describe(s);
+  const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
+  auto blind = sight_.unjudged();
+  if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));
   if (!s.error.empty() && !s.error_ago) s.error_ago = duration();
   return s;
 }
@@ -288,9 +317,10 @@ alert_gauges make_gauges(metrics_registry& metrics, const std::string& name) {
   g.firing = metrics.make_gauge("oklog_alert_firing",
                                 "Firing alerts of a rule, on the node that evaluates it.",
                                 {{"name", name}});
-  g.unjudged = metrics.make_gauge("oklog_alert_unjudged",
-                                  "1 if silence cannot be judged because a node is missing.",
-                                  {{"name", name}});
+  g.unjudged = metrics.make_gauge(
+      "oklog_alert_unjudged",
+      "1 if the rule cannot follow its lines, or cannot judge silence because a node is missing.",
+      {{"name", name}});
   g.untold = metrics.make_gauge("oklog_alert_untold",
                                 "Notifications of a rule that have not been delivered yet.",
                                 {{"name", name}});
@@ -329,12 +359,15 @@ api::test_alert alert_tester(env::environment env, alert_setup how) {
 }
 
 job_factory alert_maker(env::environment env, alert_setup how, metrics_registry& metrics) {
-  return [env, how = std::move(how), &metrics](
+  http::client_options to_own_node;
+  to_own_node.one_server = true;
+  const http::client client(env, to_own_node);
+  return [env, how = std::move(how), client, &metrics](
              const std::string& name, const document::edition& is,
              state_journal& journal) -> std::unique_ptr<standing_job> {
     auto rule = standing::parse_alert(is.text);
     if (!rule) return std::make_unique<unread_alert>(env, rule.error().what);
-    return std::make_unique<alert_job>(env, how, name, std::move(*rule), journal,
+    return std::make_unique<alert_job>(env, how, client, name, std::move(*rule), journal,
                                        make_gauges(metrics, name));
   };
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/erased/erasure_source.h"
+#include "node/rule_source.h"
 #include "node/standing/standing_job.h"
 #include "oklog/api/alert_api.h"
 #include "oklog/api/list_api.h"
@@ -19,6 +20,7 @@ struct alert_setup {
   std::string own_api;  // the URL of this node's API
   // The base URL of the page, for links in notifications.
   std::function<std::string()> page;
+  rule_source* lines = nullptr;        // outlives the jobs; only alert_tester() does without it
   erasure_source* erasures = nullptr;  // outlives the jobs; may be null
   api::list_service* lists = nullptr;  // outlives the jobs; null: alerts cannot have lists
 };

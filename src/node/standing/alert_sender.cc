@@ -102,6 +102,7 @@ env::awaitable<void> alert_sender::run() {
     } else if (to_->needs_repeats() && env_.clock.boot() >= repeat_at_) {
       co_await repeat();
     } else {
+      to_->close_connections();
       (void)co_await changed_.wait_for(std::chrono::seconds(10));
     }
     const bool cancelled = co_await env::is_cancelled();

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "node/standing/old_nodes.h"
 #include "oklog/env/env.h"
 #include "oklog/standing/alert_rule.h"
 #include "oklog/store/placement.h"
@@ -36,6 +37,8 @@ class job_runner {
   void look();
   // A sentence if it has made no progress for a minute; otherwise empty.
   std::string stuck() const;
+  // A sentence if it is an alert that was unjudged at the last look(); otherwise empty.
+  const std::string& unjudged() const { return unjudged_; }
 
  private:
   env::awaitable<void> run_once(const job_factory& make, const journal_factory& open);
@@ -52,6 +55,7 @@ class job_runner {
   std::optional<boot_time> stop_by_;
   std::optional<boot_time> unwanted_since_;
   boot_time last_progress_{};
+  std::string unjudged_;
   std::uint64_t given_ = 0;
   std::uint64_t refused_ = 0;
   gauge behind_;
@@ -160,22 +164,26 @@ api::standing_status job_runner::now() const {
 }
 
 void job_runner::look() {
+  const api::standing_status s = now();
+  unjudged_.clear();
+  for (const api::alert_status& a : s.alerts) {
+    if (a.state == "unjudged") unjudged_ = "the alert " + of_.name + " is unjudged: " + a.error;
+  }
   if (!job_) return;
-  const api::standing_status s = job_->status();
   behind_.set(in_seconds(s.behind));
   if (s.given > given_) given_total_.add(static_cast<double>(s.given - given_));
   if (s.refused > refused_) refused_total_.add(static_cast<double>(s.refused - refused_));
   const bool moved = s.given > given_ || s.refused > refused_;
-  if (moved || s.state != "retrying") last_progress_ = env_.clock.boot();
+  if (moved || (s.state != "retrying" && s.state != "waiting")) last_progress_ = env_.clock.boot();
   given_ = s.given;
   refused_ = s.refused;
 }
 
 std::string job_runner::stuck() const {
   const duration since = env_.clock.boot() - last_progress_;
-  if (!job_ || since < stuck_after) return "";
+  if (since < stuck_after) return "";
   const auto minutes = std::chrono::floor<std::chrono::minutes>(since);
-  const std::string why = job_->status().error;
+  const std::string why = now().error;
   return "the " + of_.kind + " " + of_.name + " has made no progress for " +
          std::to_string(minutes.count()) + (minutes.count() == 1 ? " minute" : " minutes") +
          (why.empty() ? "" : ": " + why);
@@ -188,16 +196,37 @@ constexpr duration documents_sync_wait = std::chrono::seconds(10);
 constexpr duration unasked_end = std::chrono::seconds(15);
 constexpr duration jobs_look_every = std::chrono::seconds(1);
 constexpr duration no_jobs_look_every = std::chrono::minutes(1);
+constexpr duration mark_again = std::chrono::seconds(10);
+constexpr std::size_t jobs_named_max = 10;
 
 std::uint64_t weight_of(const document::title& of, const ulid& node) {
   return rendezvous_weight({xxh3_64(of.kind + "/" + of.name), 0}, format(node));
 }
 
-// An older node cannot read an alert with a list, and would only sit on it (rule K30).
 bool can_run_job(const cluster::member& m, const document::title& of, const document::edition& is) {
-  if (!can_run_jobs(m)) return false;
-  return cluster::keeps_up(cluster::abilities_of(m.data).reads, cluster::lists_format) ||
-         of.kind != "alert" || standing::list_of_alert(is.text).empty();
+  return can_run_jobs(m) && understands_job(m, of, is.text);
+}
+
+// The member that ranks first among those that `counts` accepts; nullptr if there is none.
+template <class Fn>
+const cluster::member* first_for(const document::title& of, const std::vector<cluster::member>& all,
+                                 Fn counts) {
+  const cluster::member* first = nullptr;
+  for (const cluster::member& m : all) {
+    if (counts(m) && (first == nullptr || comes_before(of, m.id, first->id))) first = &m;
+  }
+  return first;
+}
+
+// The first few, and how many more there are.
+void add_some(std::vector<std::string>& to, std::vector<std::string> sentences,
+              const std::string& more) {
+  const std::size_t all = sentences.size();
+  if (all > jobs_named_max) {
+    sentences.resize(jobs_named_max - 1);
+    sentences.push_back(std::to_string(all - sentences.size()) + more);
+  }
+  to.insert(to.end(), sentences.begin(), sentences.end());
 }
 
 env::awaitable<void> pass_on(env::event& from, env::event& to) {
@@ -215,14 +244,19 @@ bool comes_before(const document::title& of, const ulid& a, const ulid& b) {
   return std::pair(weight_of(of, a), a) > std::pair(weight_of(of, b), b);
 }
 
+// Nodes of 11d3a88d pass a member over only for an alert with a list, and this has to agree with
+// them. If they leave a job to one that does not understand it, a newer store runs it (rule K30).
 const cluster::member* who_runs(const document::title& of, const document::edition& is,
                                 const std::vector<cluster::member>& all) {
-  const cluster::member* first = nullptr;
-  for (const cluster::member& m : all) {
-    if (can_run_job(m, of, is) && (first == nullptr || comes_before(of, m.id, first->id)))
-      first = &m;
-  }
-  return first;
+  const bool listed = of.kind == "alert" && !standing::list_of_alert(is.text).empty();
+  const cluster::member* const usual = first_for(of, all, [&](const cluster::member& m) {
+    const cluster::formats reads = cluster::abilities_of(m.data).reads;
+    return can_run_jobs(m) && (!listed || cluster::keeps_up(reads, cluster::lists_format));
+  });
+  if (usual == nullptr || can_run_job(*usual, of, is)) return usual;
+  return first_for(of, all, [&](const cluster::member& m) {
+    return knows_old_nodes(m) && can_run_job(m, of, is);
+  });
 }
 
 job_scheduler::job_scheduler(env::environment env, membership& members, document_keeper& documents,
@@ -242,6 +276,7 @@ env::awaitable<void> job_scheduler::run() {
   since_ = env_.clock.boot();
   asking_.spawn(pass_on(documents_.changed(), moved_));
   asking_.spawn(pass_on(members_.changed(), moved_));
+  if (open_journal_) asking_.spawn(guard_from_old_nodes());
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
@@ -267,6 +302,8 @@ void job_scheduler::look() {
   const bool told = documents_.caught_up() || env_.clock.boot() - since_ > documents_sync_wait;
   if (!draining_ && told && open_journal_) begin_wanted();
   ask_peers();
+  if (env_.clock.boot() < jobs_due_) return;
+  jobs_due_ = env_.clock.boot() + jobs_look_every / 2;
   for (const auto& [of, run] : runs_) run->look();
 }
 
@@ -343,12 +380,41 @@ std::vector<api::standing_status> job_scheduler::now() const {
 }
 
 std::vector<std::string> job_scheduler::attention() const {
-  std::vector<std::string> sentences;
+  std::vector<std::string> unjudged;
+  std::vector<std::string> stuck;
   for (const auto& [of, run] : runs_) {
+    if (!run->unjudged().empty()) unjudged.push_back(run->unjudged());
     std::string sentence = run->stuck();
-    if (!sentence.empty()) sentences.push_back(std::move(sentence));
+    if (!sentence.empty()) stuck.push_back(std::move(sentence));
   }
+  std::vector<std::string> sentences;
+  add_some(sentences, std::move(unjudged), " more alerts are unjudged: see oklog alert list");
+  add_some(
+      sentences, std::move(stuck),
+      " more alerts or transfers make no progress: see oklog alert list and oklog standing list");
   return sentences;
+}
+
+// Only a store does this: once they are marked, the jobs need a store of this version.
+env::awaitable<void> job_scheduler::guard_from_old_nodes() {
+  std::optional<std::uint64_t> guarded;  // the version of the documents
+  bool stopped = false;
+  while (!stopped) {
+    const std::uint64_t version = documents_.version();
+    if (guarded == version || !has_misreading_store(members_)) {
+      co_await moved_.wait();
+    } else {
+      const result<> marked = co_await mark_misread_jobs(documents_);
+      if (marked) {
+        guarded = version;
+      } else {
+        env_.log.warn("cannot keep standing queries from an older node: trying again",
+                      {{"err", marked.error().what}});
+        co_await env_.loop.sleep(mark_again);
+      }
+    }
+    stopped = co_await env::is_cancelled();
+  }
 }
 
 // Handing a job over to another node.
@@ -360,6 +426,8 @@ constexpr duration ask_peer_again = std::chrono::seconds(2);
 // yet.
 constexpr duration yielded_for = std::chrono::seconds(30);
 constexpr duration end_patience = job_stop_timeout + std::chrono::seconds(2);
+// A node that is refused a job asks again at once, so the refusal takes this long.
+constexpr duration refusal_takes = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -376,6 +444,15 @@ bool job_scheduler::is_yielded(const document::title& of) {
 bool job_scheduler::may_run(const cluster::member& m, const document::title& of) const {
   const document::edition* const is = documents_.shelf().find(of);
   return is == nullptr ? can_run_jobs(m) : can_run_job(m, of, *is);
+}
+
+// `m` is null if gossip has not reported that node yet.
+bool job_scheduler::would_misread(const cluster::member* m, const document::title& of) const {
+  if (m != nullptr &&
+      cluster::keeps_up(cluster::abilities_of(m->data).reads, cluster::search_format))
+    return false;
+  const document::edition* const is = documents_.shelf().find(of);
+  return is != nullptr && is_misread_by_old_nodes(of, is->text);
 }
 
 // Whether every other node has stopped the job, or cannot be reached.
@@ -425,10 +502,12 @@ env::awaitable<void> job_scheduler::ask_peer(ulid node, std::string api,
 env::awaitable<std::vector<document::title>> job_scheduler::hand_over(
     ulid taker, std::vector<document::title> which) {
   const boot_time now = env_.clock.boot();
-  // An older node is told that it may start such a job, or it would ask for ever. It then finds
-  // that it cannot read the rule, while the job goes on here.
-  std::set<document::title> kept;
   const cluster::member* const to = members_.find(taker);
+  const std::size_t refused =
+      std::erase_if(which, [&](const auto& of) { return would_misread(to, of); });
+  // An older node is told that it may start a job that it cannot read at all, or it would ask for
+  // ever. The job goes on here.
+  std::set<document::title> kept;
   for (const document::title& of : which) {
     const auto run = runs_.find(of);
     if (to != nullptr && can_run_jobs(*to) && !may_run(*to, of)) kept.insert(of);
@@ -441,6 +520,7 @@ env::awaitable<std::vector<document::title>> job_scheduler::hand_over(
     return !kept.contains(of) && run != runs_.end() && run->second->begun() &&
            !run->second->ended();
   };
+  if (refused > 0) co_await env_.loop.sleep(refusal_takes);
   while (std::any_of(which.begin(), which.end(), runs)) {
     const duration left = now + end_patience - env_.clock.boot();
     const bool stopped = co_await env::is_cancelled();

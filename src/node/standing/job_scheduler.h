@@ -56,7 +56,7 @@ class job_scheduler {
   env::awaitable<void> drain(duration longest);
 
   std::vector<api::standing_status> now() const;
-  // A sentence for each job that has made no progress for a minute.
+  // Names the alerts that are unjudged, and the jobs that have made no progress for a minute.
   std::vector<std::string> attention() const;
   // Stops these jobs because `taker` takes them over. Returns those that no longer run here.
   env::awaitable<std::vector<document::title>> hand_over(ulid taker,
@@ -81,6 +81,8 @@ class job_scheduler {
   void ask_peers();
   env::awaitable<void> ask_peer(ulid node, std::string api, std::vector<document::title> which);
   bool may_run(const cluster::member& m, const document::title& of) const;
+  bool would_misread(const cluster::member* m, const document::title& of) const;
+  env::awaitable<void> guard_from_old_nodes();
   bool is_free(const document::title& of) const;
   duration rest() const;
 
@@ -99,6 +101,7 @@ class job_scheduler {
   // Versions of documents and members.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> seen_;
   boot_time since_{};
+  boot_time jobs_due_{};  // the next look at each running job
   bool draining_ = false;
   env::event moved_;  // wakes run()
   env::task_group running_;

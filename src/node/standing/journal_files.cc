@@ -34,7 +34,7 @@ std::string journal_files::path(std::uint64_t number) const {
 
 result<> journal_files::open() {
   files_.clear();
-  last_ = nullptr;
+  appendable_ = false;
   known_ = {};
   held_ = {};
   bytes_ = 0;
@@ -48,10 +48,12 @@ result<> journal_files::open() {
   std::sort(files_.begin(), files_.end(),
             [](const old_file& a, const old_file& b) { return a.number < b.number; });
   for (const old_file& f : files_) {
-    last_ = nullptr;
+    appendable_ = false;
     TRY(open_file(f));
   }
-  TRY(fs_.sync_dir(directory_));
+  if (!files_.empty()) {
+    TRY(fs_.sync_dir(directory_));
+  }
   open_ = true;
   return {};
 }
@@ -90,7 +92,7 @@ result<> journal_files::open_file(const old_file& f) {
   TRY(file->sync());
   // Append only to an intact file: data after a torn tail could not be told apart from it.
   const bool sound = from.damaged() == 0 && from.torn() == 0 && !bytes.empty();
-  if (sound) last_ = std::move(file);
+  appendable_ = sound;
   return {};
 }
 
@@ -115,7 +117,7 @@ result<> journal_files::append(std::vector<journal_piece> pieces) {
     put_piece(all, p);
   }
   if (bytes_ + all.size() > api::notes_bytes_max) return too_many();
-  if (!last_) {
+  if (!appendable_) {
     TRY(begin_file());
   }
   TRY(write(all));
@@ -133,20 +135,22 @@ error journal_files::too_many() const {
 result<> journal_files::begin_file() {
   const std::uint64_t number = files_.empty() ? 1 : files_.back().number + 1;
   TRY_LET(auto file, fs_.create(path(number)));
+  appendable_ = false;
   files_.push_back({number, file_head.size()});
   TRY(file->append(file_head));
   TRY(fs_.sync_dir(directory_));
   bytes_ += file_head.size();
-  last_ = std::move(file);
+  appendable_ = true;
   return {};
 }
 
 // Success: on disk. After a failure the file's contents are unknown, so it is not written again.
 result<> journal_files::write(const std::string& bytes) {
-  std::unique_ptr<env::file> file = std::exchange(last_, nullptr);
+  appendable_ = false;
+  TRY_LET(const auto file, fs_.open_append(path(files_.back().number)));
   TRY(file->append(bytes));
   TRY(file->sync());
-  last_ = std::move(file);
+  appendable_ = true;
   files_.back().bytes += bytes.size();
   bytes_ += bytes.size();
   return {};
@@ -203,7 +207,7 @@ result<> journal_files::rewrite(const piece_filter& filter) {
 result<> journal_files::remove() {
   TRY(open());
   open_ = false;
-  last_ = nullptr;
+  appendable_ = false;
   for (const old_file& f : files_) {
     TRY(fs_.remove(path(f.number)));
   }

@@ -113,8 +113,8 @@ class journal_files {
   env::filesystem& fs_;
   std::string directory_;
   std::string name_;
-  std::vector<old_file> files_;      // ascending
-  std::unique_ptr<env::file> last_;  // null: the next write begins a new file
+  std::vector<old_file> files_;  // ascending; none is kept open, as there are thousands of journals
+  bool appendable_ = false;      // otherwise the next write begins a new file
   piece_set known_;
   piece_set held_;  // replaced by other pieces
   std::uint64_t bytes_ = 0;

@@ -17,6 +17,10 @@ constexpr duration maintain_every = std::chrono::seconds(5);
 constexpr unsigned rounds_to_spread = 12;   // a minute
 constexpr unsigned rounds_to_remove = 120;  // ten minutes
 constexpr duration journal_fetch_wait = std::chrono::seconds(8);
+// At once. Thousands of jobs that start or fire together would otherwise fill the pool and the
+// other stores' connections, and lose state to timeouts.
+constexpr std::size_t journal_reads_max = 4;
+constexpr std::size_t journal_writes_max = 4;
 // One for each document, and as many again for deleted ones.
 constexpr std::size_t journals_max = 2 * document::documents_max;
 
@@ -54,16 +58,30 @@ piece_filter alert_piece_filter(const erasure_source* erasures) {
 
 class journal_handle final : public state_journal {
  public:
-  explicit journal_handle(std::shared_ptr<replicated_journal> all) : all_(std::move(all)) {}
-  env::awaitable<result<std::vector<std::string>>> read() override { return all_->read(); }
-  env::awaitable<result<>> add(std::string piece) override { return all_->add(std::move(piece)); }
+  journal_handle(std::shared_ptr<replicated_journal> all, turns& reads, turns& writes)
+      : all_(std::move(all)), reads_(reads), writes_(writes) {}
+
+  env::awaitable<result<std::vector<std::string>>> read() override {
+    turn mine(reads_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->read();
+  }
+  env::awaitable<result<>> add(std::string piece) override {
+    turn mine(writes_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->add(std::move(piece));
+  }
   env::awaitable<result<>> replace(std::string whole) override {
-    return all_->replace(std::move(whole));
+    turn mine(writes_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->replace(std::move(whole));
   }
   std::size_t loose_bytes() const override { return all_->loose_bytes(); }
 
  private:
   std::shared_ptr<replicated_journal> all_;
+  turns& reads_;
+  turns& writes_;
 };
 
 }  // namespace
@@ -82,7 +100,9 @@ journal_service::journal_service(env::environment env, const membership& members
       directory_(store_directory + "/standing"),
       rank_(std::move(rank)),
       is_gone_(std::move(is_gone)),
-      client_(env) {}
+      client_(env),
+      reads_(env.loop, journal_reads_max),
+      writes_(env.loop, journal_writes_max) {}
 
 result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::notes_of& which) {
   const auto known = disks_.find(which);
@@ -119,7 +139,7 @@ std::unique_ptr<state_journal> journal_service::open(const document::title& of, 
   auto all = std::make_shared<replicated_journal>(env_, client_, which, store(), disk,
                                                   [this, of] { return others(of); });
   running_.emplace_back(all);
-  return std::make_unique<journal_handle>(std::move(all));
+  return std::make_unique<journal_handle>(std::move(all), reads_, writes_);
 }
 
 env::awaitable<result<>> journal_service::take_notes(api::notes_of which, std::string pieces) {

@@ -14,6 +14,7 @@
 #include "node/erased/erasure_source.h"
 #include "node/standing/replicated_journal.h"
 #include "node/standing/state_journal.h"
+#include "node/turns.h"
 #include "oklog/api/notes_api.h"
 
 namespace oklog::node {
@@ -66,6 +67,8 @@ class journal_service final : public api::notes_service {
   api::notes_client client_;
   std::map<api::notes_of, std::shared_ptr<journal_disk>> disks_;
   std::vector<std::weak_ptr<replicated_journal>> running_;
+  turns reads_;
+  turns writes_;
   unsigned round_ = 0;
 };
 

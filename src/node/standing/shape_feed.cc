@@ -40,9 +40,8 @@ void begin_query_at(query& q, std::int64_t ms) {
 
 }  // namespace
 
-shape_feed::shape_feed(env::environment env, std::string node, standing::shape_evaluator& evaluator,
-                       env::event& changed)
-    : env_(env), node_(std::move(node)), client_(env), evaluator_(evaluator), changed_(changed) {}
+shape_feed::shape_feed(env::environment env, feed_setup with, standing::shape_evaluator& evaluator)
+    : env_(env), with_(std::move(with)), evaluator_(evaluator) {}
 
 env::awaitable<void> shape_feed::follow() {
   backoff retry(std::chrono::seconds(1), std::chrono::seconds(15));
@@ -53,6 +52,8 @@ env::awaitable<void> shape_feed::follow() {
     if (live_) retry.reset();
     live_ = false;
     trouble_ = ended ? "" : "cannot follow new lines: " + ended.error().what;
+    with_.sight.set_learning(ended.has_value());
+    if (!ended) with_.sight.note_failure(trouble_);
     co_await env_.loop.sleep(retry.next());
   }
 }
@@ -65,7 +66,10 @@ env::awaitable<result<>> shape_feed::find_first_line() {
   q.limit = 1;
   const duration back = evaluator_.rule().new_within + standing::shapes_learning_time;
   begin_query_at(q, unix_ms(env_.clock.now() - back));
-  CO_TRY_LET(api::records_answer answer, co_await api::ask_records(client_, node_, std::move(q)));
+  turn mine(with_.lines.turns_for(duration::zero()));  // one line is found quickly
+  CO_TRY(co_await mine.wait());
+  CO_TRY_LET(api::records_answer answer,
+             co_await api::ask_records(with_.client, with_.node, std::move(q)));
   for (;;) {
     CO_TRY_LET(const auto piece, co_await answer.next());
     if (!piece) co_return result<>{};
@@ -85,19 +89,22 @@ env::awaitable<result<>> shape_feed::follow_once() {
   CO_TRY_LET(query q, standing::parse_question(evaluator_.rule().question));
   begin_query_at(q, evaluator_.start_reading(now()));
   const std::int64_t begun = now();
-  CO_TRY_LET(api::records_answer stream,
-             co_await api::follow_records(client_, node_, std::move(q)));
-  for (;;) {
-    CO_TRY_LET(const auto piece, co_await stream.next());
-    if (!piece) co_return fail(errc::closed, "the stream has ended");
-    if (piece->records) co_await take(*piece->records);
-    if (!piece->past_given || !piece->said) continue;
-    evaluator_.note_read((live_ ? now() : begun) - shapes_late_ms);
-    live_ = true;
-    const coverage& covered = piece->said->covered;
-    const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
-    trouble_ = partial ? "some nodes do not answer: " + covered.missing.front() : "";
-  }
+  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
+  CO_TRY(co_await with_.lines.follow(std::move(q), taker));
+  co_return fail(errc::closed, "the stream has ended");
+}
+
+env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t begun) {
+  with_.sight.set_learning(!live_ && !piece.past_given);
+  with_.sight.note(piece);
+  if (piece.records) co_await take(*piece.records);
+  if (!piece.past_given || !piece.said) co_return result<>{};
+  evaluator_.note_read((live_ ? now() : begun) - shapes_late_ms);
+  live_ = true;
+  const coverage& covered = piece.said->covered;
+  const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
+  trouble_ = partial ? "some nodes do not answer: " + covered.missing.front() : "";
+  co_return result<>{};
 }
 
 env::awaitable<void> shape_feed::take(const batch& records) {
@@ -117,7 +124,7 @@ env::awaitable<void> shape_feed::run_evaluation() {
 
 env::awaitable<void> shape_feed::evaluate() {
   evaluator_.pass_time(now());
-  changed_.notify();
+  with_.changed.notify();
   co_return;
 }
 

@@ -13,10 +13,8 @@ namespace oklog::node {
 
 class shape_feed final : public alert_input {
  public:
-  // `evaluator` and `changed` outlive it; `changed` is notified whenever the evaluator may have
-  // changed. `node`: the URL of a node's API.
-  shape_feed(env::environment env, std::string node, standing::shape_evaluator& evaluator,
-             env::event& changed);
+  // `evaluator` outlives it.
+  shape_feed(env::environment env, feed_setup with, standing::shape_evaluator& evaluator);
 
   env::awaitable<void> prepare() override { co_return; }
   env::awaitable<void> follow() override;
@@ -26,16 +24,15 @@ class shape_feed final : public alert_input {
  private:
   env::awaitable<result<>> find_first_line();
   env::awaitable<result<>> follow_once();
+  env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
   env::awaitable<void> take(const batch& records);
   env::awaitable<void> evaluate();
   std::string trouble() const;
   std::int64_t now() const { return unix_ms(env_.clock.now()); }
 
   env::environment env_;
-  const std::string node_;
-  http::client client_;
+  const feed_setup with_;
   standing::shape_evaluator& evaluator_;
-  env::event& changed_;
   bool live_ = false;  // the stream has caught up
   std::string trouble_;
 };

@@ -21,10 +21,19 @@ standing_round::standing_round(env::environment env, const membership& members,
 
 env::awaitable<api::standing_report> standing_round::report() {
   co_await round_.refresh();
+  std::map<document::title, std::vector<api::standing_status>> told;
+  const auto note = [&told](const std::vector<api::standing_status>& some) {
+    for (const api::standing_status& s : some) told[{s.kind, s.name}].push_back(s);
+  };
+  note(scheduler_.now());
+  for (const auto& one : answers_) {
+    if (one.answer) note(one.answer->standing);
+  }
   api::standing_report all;
   for (const auto& [kind, make] : scheduler_.kinds()) {
     for (const auto& [name, is] : documents_.shelf().all(kind)) {
-      all.standing.push_back(status_of({kind, name}, *is));
+      const document::title of{kind, name};
+      all.standing.push_back(status_of(of, *is, std::move(told[of])));
     }
   }
   for (const auto& [member, answer] : answers_) {
@@ -48,17 +57,8 @@ env::awaitable<void> standing_round::ask_all() {
 // The status from the node that runs it. If two do, after a network split, from the one that will
 // keep it.
 api::standing_status standing_round::status_of(const document::title& of,
-                                               const document::edition& is) const {
-  std::vector<api::standing_status> told;
-  const auto note = [&](const std::vector<api::standing_status>& some) {
-    for (const api::standing_status& s : some) {
-      if (s.kind == of.kind && s.name == of.name) told.push_back(s);
-    }
-  };
-  note(scheduler_.now());
-  for (const auto& one : answers_) {
-    if (one.answer) note(one.answer->standing);
-  }
+                                               const document::edition& is,
+                                               std::vector<api::standing_status> told) const {
   const bool paused = document::is_paused(is.text);
   const cluster::member* const whose = who_runs(of, is, members_.all());
   const std::string first = whose != nullptr ? format(whose->id) : "";

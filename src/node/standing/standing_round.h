@@ -27,7 +27,8 @@ class standing_round final : public api::standing_service {
 
  private:
   env::awaitable<void> ask_all();
-  api::standing_status status_of(const document::title& of, const document::edition& is) const;
+  api::standing_status status_of(const document::title& of, const document::edition& is,
+                                 std::vector<api::standing_status> told) const;
   std::string who_is_to_run(const document::title& of, const document::edition& is) const;
 
   env::environment env_;

@@ -106,7 +106,7 @@ api::standing_status transfer_job::status() const {
     s.refused = given.refused;
     s.error = loop_->last_error();
     if (!given.last_error.empty()) s.error_ago = now - given.last_error_at;
-    if (given.trouble) s.state = "retrying";
+    if (given.trouble || read.trouble) s.state = "retrying";
     if (!given.trouble && !read.missing.empty()) {
       s.error = "records may be missing so far: " + read.missing.front();
       s.error_ago = duration{};

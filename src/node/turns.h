@@ -1,0 +1,79 @@
+// Limits how many tasks do something at once. The others wait in the order in which they came. Loop
+// thread only.
+//
+//   turn mine(all);
+//   CO_TRY(co_await mine.wait());    // it is held until `mine` is destroyed
+#pragma once
+
+#include <cstddef>
+#include <list>
+
+#include "oklog/base/result.h"
+#include "oklog/env/event.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+
+class turn;
+
+class turns {
+ public:
+  turns(env::scheduler& loop, std::size_t at_once) : loop_(loop), free_(at_once) {}
+
+ private:
+  friend class turn;
+  env::scheduler& loop_;
+  std::size_t free_;  // 0 while somebody waits
+  std::list<turn*> waiting_;
+};
+
+class turn {
+ public:
+  // `all` outlives it.
+  explicit turn(turns& all) : all_(all), given_(all.loop_) {}
+  ~turn() { give_back(); }
+  turn(const turn&) = delete;
+  turn& operator=(const turn&) = delete;
+
+  // Takes it if nobody has to be waited for. Returns whether it is held.
+  bool try_take() {
+    if (held_ || all_.free_ == 0) return held_;
+    --all_.free_;
+    held_ = true;
+    return true;
+  }
+
+  // Error: cancelled.
+  env::awaitable<result<>> wait() {
+    if (try_take()) co_return result<>{};
+    const auto place = all_.waiting_.insert(all_.waiting_.end(), this);
+    bool stopped = false;
+    while (!held_ && !stopped) {
+      co_await given_.wait();
+      stopped = co_await env::is_cancelled();
+    }
+    if (held_) co_return result<>{};
+    all_.waiting_.erase(place);
+    co_return fail(errc::cancelled, "stopped while waiting for its turn");
+  }
+
+  void give_back() {
+    if (!held_) return;
+    held_ = false;
+    if (all_.waiting_.empty()) {
+      ++all_.free_;
+      return;
+    }
+    turn& next = *all_.waiting_.front();
+    all_.waiting_.pop_front();
+    next.held_ = true;
+    next.given_.notify();
+  }
+
+ private:
+  turns& all_;
+  env::event given_;
+  bool held_ = false;
+};
+
+}  // namespace oklog::node
