@@ -60,7 +60,7 @@ ROOMS = {
         "loki": {"cluster", "ingest", "store", "coverage", "query"},
         "forward": {"access", "cluster"},
         "documents": {"access", "cluster"},
-        "keep": {"access", "cluster", "documents", "store"},
+        "keep": {"access", "cluster", "disk", "documents", "ingest", "store"},
         "fleet": {"access", "cluster", "documents"},
         "standing": {"access", "cluster", "documents", "forward", "erased"},
         "erasing": {"access", "cluster", "disk", "documents", "erased", "ingest", "store", "coverage", "query"},

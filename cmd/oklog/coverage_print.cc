@@ -31,11 +31,7 @@ coverage_state state_named(std::string_view text) {
 
 void say_coverage(const coverage& c) {
   for (const std::string& s : c.given_up) (void)say("query", printable(s), exit_error);
-  if (c.since) {
-    (void)say("query",
-              "lines from before " + format_rfc3339(*c.since) + " are past their retention period",
-              exit_error);
-  }
+  if (c.since) (void)say("query", c.since_sentence(), exit_error);
   if (c.state == coverage_state::degraded) {
     list("the answer is complete, though some members did not respond", c.missing);
   } else if (c.state == coverage_state::partial) {

@@ -133,11 +133,11 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog case close leak
 )"},
     {"keep",
-     R"(  oklog keep                              all topics: their times, sizes and oldest lines
-  oklog keep debug -disk 1d               a day on disk, and never in the bucket
-  oklog keep audit -disk 7d -bucket 2y    a week on disk, and two years in the bucket
-  oklog keep web -disk 90d -dry-run       what would that cost?
-  oklog keep debug -remove                like all other topics again
+     R"(  oklog keep                                     all topics: times, sizes and oldest lines
+  oklog keep debug -disk 1d -bucket none         a day on disk, and never in the bucket
+  oklog keep audit -disk 7d -bucket 2y           a week on disk, and two years in the bucket
+  oklog keep web -disk 90d -bucket 1y -dry-run   what would that cost?
+  oklog keep debug -remove                       like all other topics again
 )"},
     {"erase",
      R"(  oklog erase -where user=1042 -dry-run       what would go, by topic and day?

@@ -62,12 +62,15 @@ int say_keep_failure(const error& why) {
   return say("keep", why.what, why.code == errc::invalid ? exit_failed : exit_error);
 }
 
-env::awaitable<int> list_kept(env::environment env, std::string base, keep_options o) {
+env::awaitable<result<api::keep_list>> ask_keep_list(env::environment env, std::string base) {
   http::client_request what;
   what.url = base + "/-/keep";
-  const auto body = co_await ask_about_keeping(env, std::move(what));
-  if (!body) co_return say_keep_failure(body.error());
-  auto list = api::parse_keep_list(*body);
+  CO_TRY_LET(const std::string body, co_await ask_about_keeping(env, std::move(what)));
+  co_return api::parse_keep_list(body);
+}
+
+env::awaitable<int> list_kept(env::environment env, std::string base, keep_options o) {
+  auto list = co_await ask_keep_list(env, std::move(base));
   if (!list) co_return say_keep_failure(list.error());
   if (!o.topics.empty()) {
     std::erase_if(list->topics, [&o](const auto& t) { return t.topic != o.topics.front(); });
@@ -80,8 +83,47 @@ env::awaitable<int> list_kept(env::environment env, std::string base, keep_optio
   co_return list->missing.empty() ? exit_done : exit_partial;
 }
 
+// What leaving out -bucket means. To the node it would mean "none".
+struct unsaid_bucket {
+  std::string note;                       // for the user; may be empty
+  std::optional<api::keep_plan> refused;  // set if the change would delete objects
+};
+
+// An existing rule keeps its time in the bucket, which is filled into `change`. A first rule has
+// none, so it is tried out first.
+env::awaitable<result<unsaid_bucket>> settle_bucket(env::environment env, std::string base,
+                                                    api::keep_change& change) {
+  CO_TRY_LET(const api::keep_list list, co_await ask_keep_list(env, base));
+  unsaid_bucket settled;
+  if (list.bucket.empty()) co_return settled;
+  const auto known = std::ranges::find(list.topics, change.topic, &api::kept_topic::topic);
+  if (known != list.topics.end() && known->rule) {
+    if (known->rule->bucket == duration::zero()) co_return settled;
+    change.rule->bucket = std::max(known->rule->bucket, change.rule->disk);
+    settled.note = kept_bucket_text(known->rule->bucket, change.rule->bucket);
+    co_return settled;
+  }
+  if (change.anyway) co_return settled;
+  http::client_request trial = api::keep_request(base, change, true);
+  CO_TRY_LET(const std::string body, co_await ask_about_keeping(env, std::move(trial)));
+  CO_TRY_LET(api::keep_plan plan, api::parse_keep_plan(body));
+  const bool shorter = plan.after.longest() < plan.before.longest();
+  if (plan.refusal || !shorter || plan.shortened_objects == 0U) co_return settled;
+  plan.refusal = bucket_unsaid_refusal(plan);
+  settled.refused = std::move(plan);
+  co_return settled;
+}
+
 env::awaitable<int> change_kept(env::environment env, std::string base, keep_options o,
                                 api::keep_change change) {
+  result<unsaid_bucket> settled = unsaid_bucket();
+  if (change.rule && o.bucket.empty()) settled = co_await settle_bucket(env, base, change);
+  if (!settled) co_return say_keep_failure(settled.error());
+  if (const std::optional<api::keep_plan>& refused = settled->refused) {
+    if (o.json || o.dry_run)
+      (void)write_out(o.json ? to_json(*refused) : keep_plan_screen(*refused));
+    co_return say("keep", keep_obstacles(*refused, false), exit_failed);
+  }
   http::client_request what = api::keep_request(base, change, o.dry_run);
   const auto body = co_await ask_about_keeping(env, std::move(what));
   if (!body) co_return say_keep_failure(body.error());
@@ -91,7 +133,7 @@ env::awaitable<int> change_kept(env::environment env, std::string base, keep_opt
   if (o.json) {
     (void)write_out(*body);
   } else if (!plan->refusal) {
-    std::string out = keep_plan_screen(*plan);
+    std::string out = keep_plan_screen(*plan) + settled->note;
     for (const api::notice& objection : plan->objections) {
       if (o.anyway) out += wrapped(printable(objection.text), "! ");
     }
@@ -130,19 +172,20 @@ int run_keep(const std::vector<std::string>& args) {
   f.own_variables();  // OKLOG_BUCKET is the nodes' bucket
   f.add("disk", o.disk, "keep the topic on the disks for this long, such as 36h, 1d, 2w or 90d");
   f.add("bucket", o.bucket,
-        "keep it in the bucket until it is this old, such as 2y; without this flag the topic is "
-        "never in the bucket");
+        "keep it in the bucket until it is this old, such as 2y, or `none`. Without this flag a "
+        "rule keeps its time in the bucket, and a topic's first rule has none");
   f.add("remove", o.remove, "remove the topic's rule, so that it is kept like all other topics");
   f.add("dry-run", o.dry_run, "only say what the change would do");
   f.add("anyway", o.anyway,
-        "go ahead although an alert, a standing query or an agent needs the topic for longer");
+        "go ahead although an alert, a standing query or an agent needs the topic for longer, or a "
+        "first rule without -bucket deletes objects");
   f.add("json", o.json, "print JSON");
   f.add_positional(o.topics);
   if (auto code = f.parse(args)) return *code;
   if (const std::string why = misuse_of(o); !why.empty()) return say("keep", why, exit_usage);
   api::keep_change change;
   if (!o.topics.empty()) {
-    auto read = api::read_keep_change(o.topics.front(), o.disk, o.bucket);
+    auto read = api::read_keep_change(o.topics.front(), o.disk, o.bucket == "none" ? "" : o.bucket);
     if (!read) return say("keep", read.error().what, exit_usage);
     change = std::move(*read);
     change.anyway = o.anyway;

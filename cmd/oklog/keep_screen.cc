@@ -138,6 +138,17 @@ std::string stored_lines_text(const api::stored_lines& stored) {
   return wrapped(text, "  stored:  ");
 }
 
+// A command at its end gets a line of its own, so that it can be copied.
+std::string note_lines(const api::notice& note) {
+  const std::string text = printable(note.text);
+  const std::size_t quote = text.rfind(" `");
+  if (!note.values.contains("command") || quote == text.npos || !text.ends_with('`')) {
+    return wrapped(text, "! ");
+  }
+  return wrapped(text.substr(0, quote) + ":", "! ") + "    " +
+         printable(note.values.at("command")) + "\n";
+}
+
 std::string effect_line(const api::keep_plan& plan) {
   std::string text;
   if (plan.delay.disk > duration::zero()) {
@@ -189,8 +200,28 @@ std::string keep_plan_screen(const api::keep_plan& plan) {
   if (plan.before != plan.after) head += ", instead of " + keep_time_text(plan.before, false);
   std::string out =
       wrapped(head + ".") + cost_lines(plan) + stored_lines_text(plan.stored) + effect_line(plan);
-  for (const api::notice& note : plan.notes) out += wrapped(printable(note.text), "! ");
+  for (const api::notice& note : plan.notes) out += note_lines(note);
   return out;
+}
+
+std::string kept_bucket_text(duration before, duration after) {
+  const std::string change =
+      after == before ? "stays " + format_long_duration(before)
+                      : "rises from " + format_long_duration(before) + " to that on disk";
+  return wrapped("The time in the bucket " + change + "; `-bucket none` would end it.");
+}
+
+api::notice bucket_unsaid_refusal(const api::keep_plan& plan) {
+  const std::string effect =
+      plan.shortened_objects
+          ? count_text(*plan.shortened_objects) + " of its objects there would be deleted early"
+          : "any objects that it has there would be deleted early (the nodes cannot count them "
+            "now)";
+  const keep_time both{plan.after.disk, plan.before.longest()};
+  return {"a first rule without -bucket takes " + plan.topic + " out of the bucket, and " + effect +
+              ". Nothing was changed. To keep them, run `" + api::keep_command(plan.topic, both) +
+              "`; to delete them, `" + api::keep_command(plan.topic, plan.after) + "`",
+          "keep_bucket_unsaid"};
 }
 
 std::string keep_obstacles(const api::keep_plan& plan, bool anyway) {

@@ -15,4 +15,9 @@ std::string keep_plan_screen(const api::keep_plan& plan);
 // Why it cannot be saved as it is; empty if it can.
 std::string keep_obstacles(const api::keep_plan& plan, bool anyway);
 
+// Says that a rule's time in the bucket stays, or rises to its time on disk.
+std::string kept_bucket_text(duration before, duration after);
+// For a first rule without -bucket that would delete objects, or might.
+api::notice bucket_unsaid_refusal(const api::keep_plan& plan);
+
 }  // namespace oklog::cmd

@@ -33,9 +33,11 @@ void node_bucket_flags::declare(flags& f, bucket::options& options) {
   server_.declare(f);
   f.add("bucket.keep", options.keep,
         "delete lines from the bucket after this long, unless their topic has a rule (oklog keep)");
-  f.add("bucket.hold", options.timing.hold,
-        "how long an hour must have been in the bucket before it may leave the disks; the same on "
-        "all nodes");
+  f.add(
+      "bucket.hold", options.timing.hold,
+      "how long an hour must have been in the bucket before it may leave the disks; the same on "
+      "all nodes. A shorter time in the bucket waits for 24 holds before it deletes objects, so a "
+      "shorter hold also leaves less time to correct a mistake");
   f.add_bytes("bucket.query-max", options.query_bytes_max,
               "stop a query that has read this many bytes from the bucket");
   f.add_bytes("bucket.cache", options.cache_bytes,

@@ -175,7 +175,8 @@ void declare_store(serve_flags& s) {
   s.f.add("store.segment-retain", log.retention.retain,
           "delete records after this long, unless their topic has a rule (`oklog keep`)");
   s.f.add_bytes("store.segment-retain-size", log.retention.retain_bytes,
-                "delete the oldest hours when segments exceed this many bytes (0: no limit)");
+                "delete the oldest hours when segments exceed this many bytes (0: no limit); a "
+                "topic with a rule that takes less than an equal share is spared");
   s.f.add("store.segment-purge", log.retention.purge,
           "keep deleted segments in the trash for this long");
   s.f.add("store.keep-delay", s.config.st.keep_delay,

@@ -72,7 +72,10 @@ env::awaitable<result<>> handle_own_keeping(keep_service& service, const http::r
   what.usage = r.param("usage") == "1";
   what.topic = r.param("topic").value_or("");
   if (const auto disk = r.param("disk")) {
-    CO_TRY_LET(what.disk, read_keep_time("disk", *disk));
+    CO_TRY_LET(what.time.disk, read_keep_time("disk", *disk));
+  }
+  if (const auto bucket = r.param("bucket")) {
+    CO_TRY_LET(what.time.bucket, read_keep_time("bucket", *bucket));
   }
   CO_TRY_LET(const store_keeping own, co_await service.own(std::move(what)));
   out.set(node_header, format(service.node()));
@@ -98,6 +101,13 @@ result<keep_change> read_keep_change(std::string_view topic, std::string_view di
   }
   change.rule = rule;
   return change;
+}
+
+std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule) {
+  const std::string command = "oklog keep " + topic;
+  if (!rule) return command + " -remove";
+  return command + " -disk " + format_long_duration(rule->disk) + " -bucket " +
+         (rule->bucket > duration::zero() ? format_long_duration(rule->bucket) : "none");
 }
 
 void add_keep_routes(http::router& routes, keep_service& service) {
@@ -129,7 +139,9 @@ env::awaitable<result<store_keeping>> ask_keeping(env::environment env, std::str
   std::vector<http::parameter> asked;
   asked.push_back({"usage", what.usage ? "1" : "0"});
   if (!what.topic.empty()) asked.push_back({"topic", what.topic});
-  if (what.disk > duration::zero()) asked.push_back({"disk", format_long_duration(what.disk)});
+  const auto& [disk, bucket] = what.time;
+  if (disk > duration::zero()) asked.push_back({"disk", format_long_duration(disk)});
+  if (bucket > duration::zero()) asked.push_back({"bucket", format_long_duration(bucket)});
   const std::string url = http::url_of(api, "/-/keep/_own?") + http::format_query(asked);
   http::client client(env, peer_timeouts(keeping_wait));
   CO_TRY_LET(auto answer, co_await client.get(url));

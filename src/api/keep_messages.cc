@@ -77,6 +77,7 @@ constexpr json_struct keep_plan_json([](auto& f, auto& p) {
   f("disk_delay_s", p.delay.disk, in_whole_seconds);
   f("bucket_delay_s", p.delay.bucket, in_whole_seconds);
   stored_lines_fields(f, p.stored);
+  f("shortened_objects", p.shortened_objects);
 });
 
 constexpr json_struct topic_usage_json([](auto& f, auto& u) {
@@ -97,6 +98,13 @@ constexpr json_struct rule_state_json([](auto& f, auto& r) {
   f("pending", r.pending, pending_time_json);
 });
 
+constexpr json_struct outlasting_lines_json([](auto& f, auto& o) {
+  f("lines", o.lines);
+  f("overdue_lines", o.overdue_lines);
+  f("objects", o.objects);
+  f("until", o.until);
+});
+
 constexpr json_struct store_keeping_json([](auto& f, auto& s) {
   f("default", s.others, keep_time_json);
   f("delay", s.delay, keep_time_json);
@@ -109,6 +117,8 @@ constexpr json_struct store_keeping_json([](auto& f, auto& s) {
   f("capacity_bytes", s.capacity_bytes);
   f("usage", s.usage, topic_usage_json);
   stored_lines_fields(f, s.stored);
+  f.added("outlasting", s.outlasting, outlasting_lines_json);
+  f.added("shortened_objects", s.shortened_objects);
 });
 
 error not_about_keeping() {

@@ -59,6 +59,11 @@ constexpr json_struct removal_floors_json([](auto& f, auto& floors) {
   f("discarded", floors.discarded, topic_floors_codec{});
 });
 
+constexpr json_struct size_cuts_json([](auto& f, auto& cuts) {
+  f("floors", cuts.floors, topic_floors_codec{});
+  f("alarms", cuts.alarms);
+});
+
 constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f("id", e.id);
   f("epoch", e.epoch);
@@ -81,6 +86,7 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f.optional("retain_ms", e.retain_ms);
   f.optional("columns", e.columns, column_choice_codec{});
   if (e.removed) f("removed", *e.removed, removal_floors_json);
+  f.optional("size_cuts", e.cuts, size_cuts_json);
 });
 
 bool read_store(const json& j, cluster::roster& to) {

@@ -305,7 +305,7 @@ constexpr route_entry between_nodes[] = {
     {post, "/standing/_notes", internal, stores, "kind name born from",
      "Stores a copy of a standing query's state."},
     {post, "/standing/_notes/read", internal, stores, "kind name born", "Reads such a copy."},
-    {get, "/-/keep/_own", internal, every_node, "usage topic disk",
+    {get, "/-/keep/_own", internal, every_node, "usage topic disk bucket",
      "The rules in force on this store, and its bytes of each topic."},
     {get, "/-/cases/_files", internal, stores, "name",
      "The names of the files of cases on this store, or the bytes of one."},

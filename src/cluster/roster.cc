@@ -334,7 +334,9 @@ bool roster::put(store_entry e) {
     const bool columns = raise(at->second.columns, e.columns);
     const bool floors = e.removed && !at->second.removed;
     if (floors) at->second.removed = std::move(e.removed);
-    return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors;
+    const bool cuts = e.cuts && !at->second.cuts;
+    if (cuts) at->second.cuts = std::move(e.cuts);
+    return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors || cuts;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);

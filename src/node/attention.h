@@ -5,13 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "node/disk/fill_forecast.h"
 #include "oklog/api/status_api.h"
 #include "oklog/cluster/member.h"
 
 namespace oklog::node {
-
-// A disk that will be full within this time gets a warning.
-inline constexpr duration full_soon = std::chrono::hours(24);
 
 // "5 minutes", "30 hours"
 std::string in_words(duration d);

@@ -328,6 +328,7 @@ env::awaitable<result<>> process::impl::start() {
     loops_.spawn(brief_sessions(env_, members_, *documents_, storer_.get(), ingester_->updates()));
   }
   if (clock_) loops_.spawn(clock_->run());
+  loops_.spawn(growth_->run());
   if (storer_) {
     storer_->roster().on_restored([this] { loops_.spawn(take_new_id()); });
     loops_.spawn(storer_->roster().run());
@@ -524,6 +525,11 @@ void process::impl::make_upkeep() {
   if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
   parts.add_erasures = [this](api::node_status& s) { erasing_->add_status(s); };
   if (cases_) parts.add_cases = [this](api::node_status& s) { cases_->add_status(s); };
+  growth_ = std::make_unique<growth_watch>(env_, disk_, ingester_.get(), storer_.get());
+  parts.add_keeping = [this](api::node_status& s) {
+    if (rules_) rules_->add_status(s, bucket_ ? bucket_->parts().index.current() : nullptr);
+    growth_->add_status(s);
+  };
   parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   if (storer_) {
@@ -532,7 +538,6 @@ void process::impl::make_upkeep() {
         env_, *storer_, *erasures_, disk_, [this] { return !queries_->slots.idle(); }, registry_);
     erasures_->add_place(*eraser_);
     parts.st = storer_.get();
-    parts.add_keeping = [this](api::node_status& s) { rules_->add_status(s); };
     parts.repair = &upkeep_->repair();
     parts.factor = config_.st.replication_factor;
   }

@@ -26,6 +26,27 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"disk_filling",
      "the disk of {path} will be full in {time} at the current rate; make room, or keep less "
      "(`oklog keep`, -store.segment-retain)"},
+    {"topic_grew",
+     "the topic {topic} has grown by {mb} MB of text since {since}, sent by {hosts}; stop the "
+     "sender, and to remove all lines of the topic since then, run `{command}`"},
+    {"topic_largest",
+     "no topic has grown unusually; the largest is {topic}, sent by {hosts}. To remove its older "
+     "lines, run `{command}`"},
+    {"size_limits_reach",
+     "topics without a rule reach back only to {since} ({reach} instead of {time}), because of "
+     "-store.segment-retain-size"},
+    {"size_halved_reach",
+     "-store.segment-retain-size has halved the history of topics without a rule within a day: "
+     "they "
+     "reach back only to {since} ({reach} instead of {time}). Stop the sender that floods the "
+     "store, or raise the limit; deleted hours stay in the trash for {trash}"},
+    {"size_cuts_rule",
+     "-store.segment-retain-size has cut the rule of the topic {topic} short: its lines are "
+     "complete only from {since} ({reach} instead of {time}). Raise the limit, or keep less "
+     "(`oklog keep`); deleted hours stay in the trash for {trash}"},
+    {"size_cut_rule_earlier",
+     "the lines of the topic {topic} are complete only from {since} ({reach} instead of {time}), "
+     "because -store.segment-retain-size deleted older ones"},
     {"write_failing",
      "the ingester cannot write to its disk, and keeps retrying; repair the disk before you "
      "restart this node, since some lines may be only in its memory"},
@@ -149,6 +170,12 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"keep_bucket_ending",
      "the topic {topic} will no longer be kept in the bucket, starting in about {time}; to stop "
      "that, run `{command}`"},
+    {"keep_deletes_objects",
+     "the topic {topic} will be kept for {to} instead of {from}, starting in about {time}, and its "
+     "older objects in the bucket will then be deleted for good; to stop that, run `{command}`"},
+    {"keep_deletes_objects_soon",
+     "the topic {topic} will be kept for {to} instead of {from}, starting at {when}, when {n} "
+     "{n|object is|objects are} deleted from the bucket for good; to stop that, run `{command}`"},
     {"keep_waits_for_upgrade",
      "the rules of `oklog keep` take effect once these nodes are upgraded: {nodes}"},
     {"keep_rule_unreadable",
@@ -182,6 +209,14 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "the topic {topic} has gone to the bucket so far. It will no longer go there, and its lines "
      "in the bucket will be deleted, unless they share an hour with topics that stay. To keep "
      "them, run `{command}`"},
+    {"keep_older_lines_stay",
+     "a rule sorts only new lines: {n} stored {n|line stays|lines stay} with topics that are kept "
+     "longer, until {until} at the latest, and {overdue} {overdue|is|are} older than {time} "
+     "already. To erase what is older than that, run `{command}`"},
+    {"keep_older_objects_stay",
+     "{n} {n|object|objects} in the bucket {n|holds|hold} lines of {topic} with topics that are "
+     "kept "
+     "longer, until {until} at the latest. To erase what is older than {time}, run `{command}`"},
     {"keep_disk_waits_for_bucket",
      "lines stay on disk until the bucket has their whole day, which takes up to 31 hours"},
     {"keep_will_not_fit",
@@ -223,8 +258,8 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "Check the key's rights and the bucket's object lock; the deletion is tried again every day"},
     {"bucket_time_shortened",
      "lines in the bucket will be kept for {to} instead of {from}, starting at {when}, when {n} "
-     "{n|object is|objects are} deleted for good; if that is a mistake, set -bucket.keep or `oklog "
-     "keep` back before then"},
+     "{n|object is|objects are} deleted for good; to stop that, restart the stores with "
+     "-bucket.keep {from} before then"},
     {"bucket_adopted_cluster_runs",
      "cluster {id} was adopted, but is still writing to the bucket, so this cluster only reads its "
      "objects; stop its nodes, or undo the adoption by deleting {key} from the bucket"},

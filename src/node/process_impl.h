@@ -22,6 +22,7 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"
+#include "node/keep/growth_watch.h"
 #include "node/keep/keep_answers.h"
 #include "node/loki/loki_services.h"
 #include "node/query/query_services.h"
@@ -174,6 +175,7 @@ class process::impl {
   std::unique_ptr<query_services> queries_;
   std::unique_ptr<rule_keeper> rules_;  // where there is a store
   std::unique_ptr<keep_answers> keeping_;
+  std::unique_ptr<growth_watch> growth_;
   std::unique_ptr<erase_answers> erasing_;
   std::unique_ptr<loki_services> loki_;   // where there is a store
   std::shared_ptr<case_services> cases_;  // where there is a store

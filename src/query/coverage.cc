@@ -91,7 +91,15 @@ void coverage::add(const coverage& other) {
   add_new(given_up, other.given_up);
   if (other.since && (!since || *since < *other.since)) since = other.since;
   on_disks_since = std::max(on_disks_since, other.on_disks_since);
+  size_floor = std::max(size_floor, other.size_floor);
   if (other.sources && (!sources || other.sources->until < sources->until)) sources = other.sources;
+}
+
+std::string coverage::since_sentence() const {
+  return "lines from before " + format_rfc3339(*since) +
+         (cut_by_size() ? " were deleted early, because a store reached its limit on size "
+                          "(-store.segment-retain-size)"
+                        : " are past their retention period");
 }
 
 void coverage::add_missing(std::string sentence) {
@@ -142,6 +150,7 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
   j["missing"] = list_of(c.missing, sentences_max);
   if (!c.given_up.empty()) j["given_up"] = list_of(c.given_up, sentences_max / 2);
   if (c.since) j["since"] = format_rfc3339(*c.since);
+  if (c.cut_by_size()) j["cut_by_size"] = true;
   if (c.on_disks_since) j["on_disks_since"] = format_rfc3339(*c.on_disks_since);
   if (c.sources && c.sources->hosts > 0) {
     j["sources"] = sources_json(*c.sources, c.state == coverage_state::partial);
@@ -314,6 +323,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   if (j.contains("given_up") && !read_sentences(j["given_up"], s.covered.given_up)) return wrong;
   if (j.contains("since") && !j["since"].is_string()) return wrong;
   TRY_LET(s.covered.since, optional_time_in(j, "since"));
+  if (flag_in(j, "cut_by_size")) s.covered.size_floor = s.covered.since;
   TRY_LET(s.covered.on_disks_since, optional_time_in(j, "on_disks_since"));
   if (j.contains("sources")) {
     TRY_LET(s.covered.sources, read_sources(j["sources"]));

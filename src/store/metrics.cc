@@ -36,6 +36,19 @@ std::string_view bucket_of(std::size_t inputs) {
   return inputs < 100 ? "10-99" : "100+";
 }
 
+void add_retention_gauges(metrics_registry& r, store_metrics& m) {
+  m.retention_frozen =
+      new_gauge(r, "retention_frozen", "1 while a jump of the wall clock holds up retention.");
+  m.size_reach = new_gauge(r, "size_reach_seconds",
+                           "How far back lines reach where -store.segment-retain-size cuts their "
+                           "time short, for the topic with the least; -1 if it cuts none.");
+  m.size_reach.set(-1);
+  m.size_alarm =
+      new_gauge(r, "size_alarm",
+                "1 for a day after -store.segment-retain-size has cut a topic's own rule, "
+                "or halved the reach of the other topics.");
+}
+
 }  // namespace
 
 store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
@@ -100,8 +113,7 @@ store_metrics::store_metrics(metrics_registry& r) : registry_(&r) {
   partitions_awaiting_bucket =
       new_gauge(r, "partitions_awaiting_upload",
                 "Partitions past their time on disk that stay until the bucket has them.");
-  retention_frozen =
-      new_gauge(r, "retention_frozen", "1 while a jump of the wall clock holds up retention.");
+  add_retention_gauges(r, *this);
   cache = text_cache_metrics(r);
   // There from the start, so that the first one is seen as an increase.
   compactions(r, "Sequential", bucket_of(0), "NoSegmentsAvailable");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace oklog {
@@ -24,6 +25,7 @@ topic_set all_topics_of(const topic_floors& floors) {
 struct removal_group {
   std::uint64_t window = 0;
   duration disk{};
+  bool spared = false;
   friend auto operator<=>(const removal_group&, const removal_group&) = default;
 
   double share_used(wall_time now) const {
@@ -41,7 +43,7 @@ void make_fit(removal_groups& staying, std::uint64_t newest, const removal_terms
   std::vector<removal_group> order;
   for (const auto& [group, bytes] : staying) {
     left += bytes;
-    if (group.window != newest) order.push_back(group);
+    if (group.window != newest && !group.spared) order.push_back(group);
   }
   if (terms.retain_bytes == 0 || left <= terms.retain_bytes) return;
   std::stable_sort(order.begin(), order.end(), [&terms](const auto& a, const auto& b) {
@@ -52,6 +54,67 @@ void make_fit(removal_groups& staying, std::uint64_t newest, const removal_terms
     left -= staying.extract(group).mapped();
   }
 }
+
+std::uint64_t bytes_of_named(const held_partition& p, std::size_t i) {
+  return p.named_bytes.empty() ? p.bytes : p.named_bytes[i];
+}
+
+// Rule K34: finds the partitions that the limit on size leaves alone. Together they stay below the
+// limit, because no topic keeps more than its share.
+class equal_shares {
+ public:
+  equal_shares(std::vector<const held_partition*> held, const removal_terms& terms)
+      : held_(std::move(held)) {
+    bool others = false;
+    for (const held_partition* p : held_) {
+      others = others || p->topics.others;
+      for (std::size_t i = 0; i < p->topics.named.size(); ++i) {
+        const std::string& topic = p->topics.named[i];
+        const bool has_rule = terms.rules.topics().contains(topic);
+        if (has_rule) taken_[topic] += bytes_of_named(*p, i);
+        others = others || !has_rule;
+      }
+    }
+    if (taken_.empty()) return;
+    share_ = terms.retain_bytes / (taken_.size() + (others ? 1 : 0));
+    std::erase_if(taken_, [this](const auto& one) { return one.second >= share_; });
+  }
+
+  std::set<const held_partition*> spared() && {
+    std::vector<std::pair<std::uint64_t, const held_partition*>> by_cost;
+    by_cost.reserve(held_.size());
+    for (const held_partition* p : held_) by_cost.emplace_back(unspared_bytes(*p), p);
+    std::ranges::sort(by_cost);
+    std::set<const held_partition*> all;
+    for (const auto& [cost, p] : by_cost) {
+      if (charge(*p, cost)) all.insert(p);
+    }
+    return all;
+  }
+
+ private:
+  std::uint64_t unspared_bytes(const held_partition& p) const {
+    std::uint64_t rest = p.bytes;
+    for (std::size_t i = 0; i < p.topics.named.size(); ++i) {
+      if (taken_.contains(p.topics.named[i])) rest -= std::min(rest, bytes_of_named(p, i));
+    }
+    return rest;
+  }
+  // False if no spared topic of the partition has so much left of its share.
+  bool charge(const held_partition& p, std::uint64_t cost) {
+    for (const std::string& topic : p.topics.named) {
+      const auto at = taken_.find(topic);
+      if (at == taken_.end() || at->second + cost >= share_) continue;
+      at->second += cost;
+      return true;
+    }
+    return false;
+  }
+
+  std::vector<const held_partition*> held_;
+  std::map<std::string_view, std::uint64_t> taken_;  // bytes, of each topic that is spared
+  std::uint64_t share_ = 0;
+};
 
 // For each floor, the first hour at or above it that waits for the bucket (rule B4).
 class waiting_hours {
@@ -122,17 +185,26 @@ std::vector<held_partition> due_partitions(std::vector<held_partition> held,
   const std::uint64_t last = oldest_window(terms.now, {}) + windows_ahead_max;
   std::erase_if(held, [last](const held_partition& p) { return p.where.window > last; });
   if (held.empty()) return held;
-  const auto group_of = [&terms](const held_partition& p) {
-    return removal_group{p.where.window, keep_time_of(p.topics, terms.rules).disk};
+  const auto time_of = [&terms](const held_partition& p) {
+    return keep_time_of(p.topics, terms.rules).disk;
+  };
+  std::vector<const held_partition*> young;
+  for (const held_partition& p : held) {
+    if (p.where.window >= oldest_window(terms.old_by, time_of(p))) young.push_back(&p);
+  }
+  std::set<const held_partition*> spared;
+  if (terms.retain_bytes != 0) spared = equal_shares(young, terms).spared();
+  const auto group_of = [&](const held_partition& p) {
+    return removal_group{p.where.window, time_of(p), spared.contains(&p)};
   };
   removal_groups staying;
-  for (const held_partition& p : held) {
-    const removal_group group = group_of(p);
-    if (group.window >= oldest_window(terms.old_by, group.disk)) staying[group] += p.bytes;
-  }
+  for (const held_partition* p : young) staying[group_of(*p)] += p->bytes;
   make_fit(staying, held.back().where.window, terms);
-  std::erase_if(held, [&](const held_partition& p) { return staying.contains(group_of(p)); });
-  return held;
+  std::vector<held_partition> due;
+  for (held_partition& p : held) {
+    if (!staying.contains(group_of(p))) due.push_back(std::move(p));
+  }
+  return due;
 }
 
 removal_plan plan_removal(const std::vector<held_partition>& due, const removal_terms& terms,

@@ -292,6 +292,7 @@ void store_log::set_keep_rules(keep_rules rules) {
     removed_.discarded.name(topic);
     floors_first_ = true;
   }
+  sizes_.name_like(removed_.off_disk);
 }
 
 void store_log::set_bucket(const bucket_copies* copies, duration keep) {
@@ -367,12 +368,39 @@ topic_set store_log::topics_of(const partition_state& state) const {
   return {{named.begin(), named.end()}, others};
 }
 
+namespace {
+
+// Its share of the file, by the size of its blocks. These lie in the order of their topics.
+std::uint64_t file_bytes_of_topic(const store_segment& segment, const std::string& topic) {
+  const store_footer& footer = segment.footer;
+  const auto name = std::ranges::lower_bound(footer.topics, topic);
+  if (name == footer.topics.end() || *name != topic) return 0;
+  const auto index = static_cast<std::uint32_t>(name - footer.topics.begin());
+  const auto own = std::ranges::equal_range(footer.blocks, index, {}, &store_block::topic);
+  if (own.empty()) return 0;
+  const auto span = [](const store_block& first, const store_block& last) {
+    return static_cast<double>(last.offset + last.header.bytes() - first.offset);
+  };
+  const double share =
+      span(own.front(), own.back()) / span(footer.blocks.front(), footer.blocks.back());
+  return static_cast<std::uint64_t>(share * static_cast<double>(segment.file_bytes));
+}
+
+}  // namespace
+
 std::vector<held_partition> store_log::held_partitions() const {
   std::vector<held_partition> all;
   all.reserve(partitions_.size());
   for (const auto& [where, state] : partitions_) {
-    all.push_back({where, 0, topics_of(state)});
-    for (const auto& [name, segment] : state.members) all.back().bytes += segment->file_bytes;
+    held_partition p{where, 0, topics_of(state)};
+    p.named_bytes.resize(p.topics.named.size());
+    for (const auto& [name, segment] : state.members) {
+      p.bytes += segment->file_bytes;
+      for (std::size_t i = 0; i < p.named_bytes.size(); ++i) {
+        p.named_bytes[i] += file_bytes_of_topic(*segment, p.topics.named[i]);
+      }
+    }
+    all.push_back(std::move(p));
   }
   return all;
 }
@@ -1127,10 +1155,33 @@ removal_plan store_log::plan_retention() const {
   return plan_removal(due_partitions(held_partitions(), now), now, removed_, in_bucket);
 }
 
+void store_log::note_size_cuts(const removal_plan& plan) {
+  std::vector<held_partition> discarded;
+  discarded.reserve(plan.discarded.size());
+  for (const partition& where : plan.discarded) {
+    discarded.push_back({where, 0, topics_of(partitions_.at(where))});
+  }
+  const removal_terms now = terms();
+  if (now.retain_bytes != 0 && sizes_.note(discarded, now)) {
+    log_->warn("retention: -store.segment-retain-size deletes lines early; see `oklog status`",
+               {{"partitions", discarded.size()}, {"bytes", bytes_}, {"limit", now.retain_bytes}});
+  }
+  std::optional<wall_time> latest_floor;
+  bool alarming = false;
+  for (const cut_time& cut : sizes_.cut_times(rules_, now.now)) {
+    latest_floor = std::max(latest_floor, std::optional(cut.since));
+    alarming = alarming || cut.alarming;
+  }
+  metrics_->size_reach.set(latest_floor ? std::max(in_seconds(now.now - *latest_floor), 0.0) : -1);
+  metrics_->size_alarm.set(alarming ? 1 : 0);
+}
+
 bool store_log::raise_floors() {
-  if (!floors_first_) return false;
   removal_plan plan = plan_retention();
+  note_size_cuts(plan);
+  if (!floors_first_) return false;
   removed_ = std::move(plan.floors);
+  sizes_.name_like(removed_.off_disk);
   return !plan.discarded.empty() || !plan.saved.empty();
 }
 

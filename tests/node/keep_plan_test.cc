@@ -3,6 +3,7 @@
 
 #include "node/keep/change_plan.h"
 #include "node/keep/keep_notices.h"
+#include "node/keep/topic_growth.h"
 #include "node/keep/topic_needs.h"
 #include "node/keep/topic_usage.h"
 
@@ -53,7 +54,8 @@ segment_ptr segment_of_topics(std::uint64_t hours_ago,
     store_block b;
     b.topic = static_cast<std::uint32_t>(s.footer.topics.size());
     b.header.text_frame_bytes = bytes;
-    b.header.min = ulid::lowest(s.footer.partition.window * window_ms);
+    b.header.records = bytes / 10;
+    b.header.min = b.header.max = ulid::lowest(s.footer.partition.window * window_ms);
     s.footer.blocks.push_back(b);
     s.footer.topics.push_back(topic);
     s.file_bytes += bytes + bytes / 10;
@@ -118,9 +120,11 @@ TEST_CASE("keep: a plan tells the earlier end of a delay that is running already
 
 TEST_CASE("keep: the command that stops a change is itself a valid rule", "[node]") {
   const keep_time others{7 * plan_day, 365 * plan_day};
-  CHECK(keep_command("a", undoing_rule(others, others)) == "oklog keep a -remove");
-  CHECK(keep_command("a", undoing_rule({730 * plan_day, others.bucket}, others)) ==
+  CHECK(api::keep_command("a", undoing_rule(others, others)) == "oklog keep a -remove");
+  CHECK(api::keep_command("a", undoing_rule({730 * plan_day, others.bucket}, others)) ==
         "oklog keep a -disk 2y -bucket 2y");
+  CHECK(api::keep_command("a", undoing_rule({plan_day, {}}, others)) ==
+        "oklog keep a -disk 1d -bucket none");
 }
 
 TEST_CASE("keep: a file is divided among its topics, and only the last week gives the rate",
@@ -152,6 +156,74 @@ TEST_CASE("keep: older lines stay with their hour, for the longest time of its t
       forecast_stored(segments, rules, "debug", 9 * plan_day, plan_now);
   CHECK(longer.held_bytes == 550);
   CHECK(longer.overdue_bytes + longer.shared_bytes == 0);
+}
+
+bucket::object_ptr object_of_topics(std::uint64_t hours_ago, bucket::shared_topics topics) {
+  bucket::stored_object object;
+  object.name.where.window = plan_window - hours_ago;
+  object.topics = std::move(topics);
+  return std::make_shared<const bucket::stored_object>(std::move(object));
+}
+
+TEST_CASE("keep: a shorter rule counts the lines that stay, and names their erasure", "[node]") {
+  const std::vector<segment_ptr> segments{segment_of_topics(100, {{"debug", 1000}}),
+                                          segment_of_topics(50, {{"debug", 3000}, {"web", 500}}),
+                                          segment_of_topics(2, {{"debug", 70}, {"web", 7000}})};
+  const std::vector<bucket::object_ptr> objects{object_of_topics(900, {"debug", "web"}),
+                                                object_of_topics(800, {"debug"})};
+  api::store_keeping store = planning_store(true);
+  const auto notes = [&](const char* topic, const keep_time& rule) {
+    const keep_rules rules(store.others, {{topic, rule}});
+    store.outlasting = find_outlasting(segments, objects, rules, topic, plan_now);
+    return planned(store, topic, rule).notes;
+  };
+  const std::vector<api::notice> all = notes("debug", {2 * plan_day, 2 * plan_day});
+  REQUIRE(all.size() == 2);
+  CHECK(all[0].values ==
+        api::notice::value_map{{"n", "307"},
+                               {"overdue", "300"},
+                               {"time", "2d"},
+                               {"until", format_rfc3339(plan_now - 1h + 365 * plan_day)},
+                               {"command", "oklog erase -topic debug -to 2d"}});
+  CHECK(all[1].values.at("n") == "1");
+  // An erasure reaches the bucket, so it must leave what the rule keeps there.
+  CHECK(notes("debug", {2 * plan_day, 30 * plan_day}).at(0).values.at("command") ==
+        "oklog erase -topic debug -to 30d");
+  CHECK(notes("debug", {2 * plan_day, 365 * plan_day}).empty());
+}
+
+TEST_CASE("keep: an object is shortened unless another topic keeps it as long", "[node]") {
+  const keep_time others{7 * plan_day, 365 * plan_day};
+  const std::vector<bucket::object_ptr> objects{
+      object_of_topics(900, {"debug", "web"}), object_of_topics(800, {"debug"}),
+      object_of_topics(700, {"web"}), object_of_topics(5, {})};
+  const auto counts = count_shortened({segment_of_topics(5, {{"debug", 10}})}, objects,
+                                      {others, {}}, {others, {{"debug", {plan_day, {}}}}});
+  CHECK(counts == std::map<std::string, std::uint64_t>{{"debug", 2}});
+}
+
+TEST_CASE("keep: a full disk is blamed on the topic that grew, else on the largest", "[node]") {
+  const histogram_axis hours{plan_window * window_ms, window_ms, 48};
+  stream_costs streams;
+  const auto add = [&](const char* topic, std::uint32_t from, std::uint32_t to, std::uint64_t mb) {
+    stream_costs::spans spans;
+    for (std::uint32_t hour = from; hour < to; ++hour) spans[hour] = {1, mb * 1'000'000};
+    streams.add({topic, nullptr}, spans);
+  };
+  add("web", 0, 48, 100);
+  add("app", 0, 48, 10);
+  add("cron", 47, 48, 1);
+  std::vector<api::notice> found = growth_notices(streams, hours);
+  REQUIRE(codes_of_notices(found) == std::vector<std::string>{"topic_largest"});
+  CHECK(found[0].values.at("command") ==
+        "oklog erase -topic web -to " + format_rfc3339(plan_now + 24h));
+  add("app", 20, 21, 500);  // a burst that is over
+  add("app", 44, 47, 200);
+  found = growth_notices(streams, hours);
+  REQUIRE(codes_of_notices(found) == std::vector<std::string>{"topic_grew"});
+  CHECK(found[0].values.at("mb") == "600");
+  CHECK(found[0].values.at("command") ==
+        "oklog erase -topic app -from " + format_rfc3339(plan_now + 44h));
 }
 
 TEST_CASE("keep: only those who read the topic, and need it for longer, object", "[node]") {

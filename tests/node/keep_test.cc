@@ -52,6 +52,17 @@ class keep_cluster : public bucket_cluster {
     }
     return {};
   }
+  std::string warnings(std::size_t i) { return status(i)["attention"].dump(); }
+  // About 50 kB on disk, in the present hour.
+  void flood(const std::string& topic) {
+    batch b;
+    const std::uint32_t index = b.topic_index(topic);
+    const auto now_ms = static_cast<std::uint64_t>(unix_ms(client_env().clock.now()));
+    for (std::uint64_t i = 0; i < 3000; ++i) {
+      b.add(ulid::make(now_ms, 9999, i), index, to_hex(xxh3_128(std::to_string(i))));
+    }
+    REQUIRE(send_records(0, b));
+  }
   duration disk_time(std::size_t i, const std::string& name) {
     return 1s * topic(i, name)["in_force"]["disk_s"].get<std::int64_t>();
   }
@@ -103,6 +114,92 @@ TEST_CASE("keep: the command that the status names stops a shorter time", "[node
   c.world.run_for(4min);
   CHECK(c.hours_on_disk(0).size() == 1);
   CHECK(c.ask(0, http::method::del, "/-/keep?topic=debug").status == 404);
+}
+
+TEST_CASE("B10: the status warns on both days before a rule deletes objects", "[node]") {
+  keep_cluster c(1, true);
+  c.start_cluster();
+  REQUIRE(c.set(0, "topic=audit&disk=2d&bucket=2y").status == 200);
+  c.send_recent_lines();
+  c.send_hour(0, c.hour() - 200, 10, "line", "audit");
+  REQUIRE(c.soon([&] { return !c.has_hour(0, 200); }));
+  CHECK(c.set(0, "topic=other&disk=2d").json()["shortened_objects"] == 0);
+  CHECK(c.warnings(0) == "[]");
+  // Unlike the command, the route takes a missing time in the bucket for none.
+  CHECK(c.set(0, "topic=audit&disk=3d").json()["shortened_objects"] == 1);
+  const auto undo = Catch::Contains("run `oklog keep audit -disk 3d -bucket 2y`");
+  c.world.run_for(1s);
+  CHECK_THAT(c.warnings(0), Catch::Contains("will then be deleted for good") && undo);
+  REQUIRE(c.soon([&] { return c.says(0, "when 1 object is deleted"); }, 15min));
+  CHECK_THAT(c.warnings(0), undo);
+  REQUIRE(c.set(0, "topic=audit&disk=3d&bucket=2y").status == 200);
+  CHECK(c.soon([&] { return c.warnings(0) == "[]"; }));
+  CHECK(c.get(0, "/store/query?from=300h&topic=audit&count=1") == "10\n");
+}
+
+TEST_CASE("K34: a flood spares a small rule, and status, metric and answers tell of it", "[node]") {
+  keep_cluster c(GENERATE(1U, 2U));
+  const std::size_t last = c.config.size() - 1;
+  c.config[0].st.log.retention.retain_bytes = 30'000;
+  c.start_cluster();
+  const bool ruled = GENERATE(false, true);
+  if (ruled) REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  c.world.run_for(2s);
+  if (ruled) c.send_hour(0, c.hour() - 700, 3, "granted", "audit");
+  for (const std::uint64_t ago : {40U, 5U}) c.send_hour(0, c.hour() - ago, 3);
+  CHECK(c.metric(0, "oklog_store_size_reach_seconds") == "-1");
+  c.flood("app");
+  REQUIRE(c.soon([&] { return !c.has_hour(0, 5); }));
+  const auto is_told = [&] {
+    c.world.run_for(10s);
+    CHECK_THAT(c.warnings(0),
+               Catch::Contains("back only to 2025-12-31T20:00:00Z (4h instead of 2d)") &&
+                   Catch::Contains("the topic app has grown") && Catch::Contains("web1 (100 %)"));
+    CHECK(std::stod(c.metric(0, "oklog_store_size_reach_seconds")) == Approx(4 * 3600).margin(600));
+    CHECK(c.metric(0, "oklog_store_size_alarm") == "1");
+    CHECK_THAT(c.get(last, "/loki/api/v1/query_range?since=30h&query=%7Btopic%3D%22web%22%7D"),
+               Catch::Contains("deleted early") && !Catch::Contains("retention period"));
+  };
+  is_told();
+  if (ruled) CHECK(c.get(last, "/store/query?from=1000h&topic=audit&count=1") == "3\n");
+  c.kill(0);
+  REQUIRE(c.start(0));
+  is_told();
+}
+
+TEST_CASE("K34: a rule that the limit on size cuts is a warning for a day", "[node]") {
+  keep_cluster c(1);
+  c.config[0].st.log.retention.retain_bytes = 30'000;
+  c.start_cluster();
+  REQUIRE(c.set(0, "topic=app&disk=90d").status == 200);
+  c.send_hour(0, c.hour() - 700, 3, "line", "app");
+  c.flood("app");
+  REQUIRE(c.soon([&] { return !c.has_hour(0, 700); }));
+  CHECK_THAT(c.warnings(0), Catch::Contains("has cut the rule of the topic app short") &&
+                                Catch::Contains("(29d instead of 90d)"));
+  c.skip(25h);
+  CHECK(c.warnings(0) == "[]");
+  CHECK(c.says(0, "(30d instead of 90d)"));
+}
+
+TEST_CASE("keep: a full disk names the topic and host that grew, and their erasure", "[node]") {
+  keep_cluster c(1);
+  c.config[0].disk_reserve = 10 << 20;
+  const bool queued = GENERATE(false, true);
+  if (queued) c.config[0].in.log.flush_age = 1h;
+  c.start_cluster();
+  c.send_hour(0, c.hour(), 3);
+  c.flood("app");
+  c.world.run_for(2s);
+  CHECK_FALSE(c.says(0, "app"));
+  c.host(0).disk().set_capacity(5 << 20);
+  c.world.run_for(3s);
+  CHECK_THAT(c.warnings(0),
+             Catch::Contains("sent by web1 (100 %)") && !Catch::Contains("topic web") &&
+                 Catch::Contains("`oklog erase -topic app -from 2026-01-01T00:00:00Z`"));
+  c.host(0).disk().set_capacity(std::uint64_t{1} << 40);
+  c.world.run_for(3s);
+  CHECK_FALSE(c.says(0, "app"));
 }
 
 TEST_CASE("B10: neither a restart nor a clock that is ahead shortens the delay", "[node]") {

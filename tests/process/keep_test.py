@@ -5,12 +5,13 @@ import os
 import unittest
 import urllib.request
 
+import bucket_test
 import oklog
 
 DELAY = ("-store.keep-delay", "2s")
 
 
-class Keep(oklog.Case):
+class Keeping(oklog.Case):
     def start(self, *flags, env=None):
         self.n = self.node(*oklog.QUICK, *flags, env=env).start()
 
@@ -32,6 +33,8 @@ class Keep(oklog.Case):
     def status(self):
         return oklog.run("status", "-store", self.n.api).stdout.decode()
 
+
+class Keep(Keeping):
     def test_one_topic_goes_early_and_another_outlives_the_default(self):
         self.start(*DELAY)
         # A node that starts after a day without lines distrusts its clock, and deletes nothing.
@@ -61,6 +64,17 @@ class Keep(oklog.Case):
         self.assertIn("debug will follow the default", self.keep("debug", "-remove"))
         self.assertNotIn("debug", self.status())
         self.assertIn("the topic debug has no rule", self.keep("debug", "-remove", code=1))
+
+    def test_a_shorter_rule_names_the_older_lines_that_stay_and_the_command_that_erases_them(self):
+        self.start()
+        for topic in ("debug", "web"):
+            self.send(topic, 120)
+        said = self.keep("debug", "-disk", "1d")
+        self.assertRegex(said, r"1000 stored lines stay .* until 20\S+ at the latest, and 1000 are older than 1d")
+        command = said[said.index("oklog erase"):].split()
+        self.assertEqual(command, "oklog erase -topic debug -to 1d".split())
+        done = oklog.run(*command[1:], "-store", self.n.api, "-dry-run")
+        self.assertRegex(done.stdout + done.stderr, rb"1,?000 lines")
 
     def test_an_alert_that_needs_the_topic_for_longer_is_named(self):
         self.start()
@@ -100,6 +114,28 @@ class Keep(oklog.Case):
         listed = self.keep(env=reader)
         self.assertIn("web own - 90d", listed)
         self.assertNotIn("payments", listed)
+
+
+class InBucket(bucket_test.WithServer, Keeping):
+    def test_leaving_out_the_bucket_deletes_nothing(self):
+        self.server.start()
+        self.n = self.node_with_bucket("n")
+        self.send("audit", 100)
+        oklog.until(lambda: self.topics()["audit"]["bucket_bytes"], "the hour is uploaded")
+        self.assertIn("To keep them, run `oklog keep audit -disk 90d -bucket 1y`", self.keep("audit", "-disk", "90d", code=1))
+        self.assertIsNone(self.topics()["audit"]["rule"])
+        self.assertIn("never in the bucket", self.keep("audit", "-disk", "90d", "-anyway", "-dry-run"))
+        self.assertIn("never in the bucket", self.keep("without-objects", "-disk", "1d"))
+
+        self.keep("audit", "-disk", "90d", "-bucket", "2y")
+        self.assertIn("The time in the bucket stays 2y", self.keep("audit", "-disk", "120d"))
+        self.assertEqual(self.topics()["audit"]["rule"], {"disk_s": 120 * 86400, "bucket_s": 730 * 86400})
+        self.assertIn("3y on disk and 3y in the bucket", self.keep("audit", "-disk", "3y", "-dry-run"))
+
+        self.keep("audit", "-disk", "120d", "-bucket", "none")
+        self.assertEqual(self.topics()["audit"]["rule"]["bucket_s"], 0)
+        warnings = json.loads(self.n.get("/-/status")[2])["attention"]
+        self.assertIn("to stop that, run `oklog keep audit -disk 120d -bucket 2y`", " ".join(warnings))
 
 
 if __name__ == "__main__":

@@ -237,6 +237,99 @@ TEST_CASE("D31: by size the largest share of its time goes first, not the oldest
   CHECK(due(1) == hours_ago{500, 20, 10, 2});
 }
 
+TEST_CASE("K34: a topic with a rule is spared while it takes less than an equal share", "[store]") {
+  const keep_rules rules = week_and({{"audit", {90 * one_day, {}}}, {"pay", {90 * one_day, {}}}});
+  const auto due = [&](std::vector<held_partition> all) {
+    all.push_back({{present - 5, 0}, 10, {}});
+    all.push_back({{present, 0}, 5000, {}});  // the flood
+    const wall_time now = false_clock().wall;
+    hours_ago found;
+    for (const auto& p : due_partitions(all, {rules, false, 900, now, now})) {
+      found.insert(present - p.where.window);
+    }
+    return found;
+  };
+  const auto held = [](std::uint64_t ago, const char* topic, std::uint64_t own,
+                       std::uint64_t of_others = 0) {
+    return held_partition{{present - ago, 1}, own + of_others, {{topic}, of_others > 0}, {own}};
+  };
+  CHECK(due({held(50, "audit", 449)}) == hours_ago{5});
+  CHECK(due({held(50, "audit", 450)}) == hours_ago{50, 5});
+  CHECK(due({held(50, "audit", 299), held(40, "pay", 300)}) == hours_ago{40, 5});
+  CHECK(due({held(2200, "audit", 500), held(50, "audit", 400)}) == hours_ago{2200, 5});
+  // Hours that it shares with others stay as far as its share has room for them.
+  CHECK(due({held(60, "audit", 10, 400), held(50, "audit", 10, 100), held(40, "audit", 10)}) ==
+        hours_ago{60, 5});
+}
+
+TEST_CASE("K34: a topic's share is measured by its own blocks in a file", "[store]") {
+  keeping_store s(limited_to(20'000));
+  s.log().set_keep_rules(week_and({{"audit", {90 * one_day, {}}}, {"app", {90 * one_day, {}}}}));
+  s.put(50, {"audit"});
+  s.put(40, {"app"});
+  plain_records flood = lines(present * window_ms, 0, 10, "audit", 100);
+  prng random(1);
+  for (plain_record r : lines(present * window_ms + 100, 0, 2000, "app", 101)) {
+    r.text += std::to_string(random.next()) + std::to_string(random.next());
+    flood.push_back(std::move(r));
+  }
+  REQUIRE(s.consume(flood));
+  REQUIRE(s.log().bytes() > 20'000);
+  s.pass();
+  CHECK(s.hours_of("audit") == hours_ago{50, 0});
+  CHECK(s.hours_of("app") == hours_ago{0});
+  const auto cuts = s.log().sizes().cut_times(s.log().rules(), false_clock().wall);
+  REQUIRE(cuts.size() == 1);
+  CHECK(cuts[0].topic == "app");
+  CHECK(cuts[0].alarming);
+}
+
+TEST_CASE("K34: running at its size is well, but a reach that halves within a day is not",
+          "[store]") {
+  const keep_rules rules = week_and({});
+  size_ledger ledger;
+  wall_time now = false_clock().wall;
+  std::uint64_t oldest = present - 100;
+  // An hour passes, and so many hours go.
+  const auto cut = [&](std::uint64_t count) {
+    now += 1h;
+    std::vector<held_partition> gone(count);
+    for (held_partition& p : gone) p.where.window = oldest++;
+    (void)ledger.note(gone, {rules, false, 1, now, now});
+    return ledger.cut_times(rules, now).at(0).alarming;
+  };
+  for (int hour = 0; hour < 48; ++hour) REQUIRE_FALSE(cut(1));
+  SECTION("at once, and the warning ends after a day") {
+    CHECK(cut(51));
+    for (int hour = 0; hour < 48; ++hour) (void)cut(1);
+    CHECK_FALSE(cut(1));
+  }
+  SECTION("in steps") {
+    for (int hour = 0; hour < 4; ++hour) CHECK_FALSE(cut(11));
+    CHECK(cut(11));
+  }
+  SECTION("but not over several days") {
+    for (int hour = 0; hour < 70; ++hour) CHECK_FALSE(cut(hour < 60 ? 2 : 1));
+  }
+  SECTION("nor for late lines below the floor") {
+    CHECK_FALSE(ledger.note({{{oldest - 60, 0}, 0, {}}}, {rules, false, 1, now, now}));
+  }
+}
+
+TEST_CASE("K34: hours that go for their age, or to the bucket, are no cut", "[store]") {
+  keeping_store s(limited_to(1));
+  const bool bucket = GENERATE(false, true);
+  if (bucket) s.log().set_bucket(&s.bucket, one_year);
+  const std::uint64_t ago = bucket ? 100 : 167;
+  s.put(ago, {"web"});
+  s.put(0, {"web"});
+  if (bucket) s.bucket.upload(s.log(), present - ago);
+  if (!bucket) s.log().set_keep_rules({{one_day, {}}, {}});
+  s.pass();
+  CHECK(s.hours_of("web") == hours_ago{0});
+  CHECK(s.log().sizes().cuts() == size_cuts{});
+}
+
 TEST_CASE("B4: the floor passes hours in order, once the bucket has them and a list", "[store]") {
   keeping_store s;
   s.log().set_bucket(&s.bucket, one_year);

@@ -11,7 +11,7 @@
 //
 // Between nodes:
 //
-//   GET /-/keep/_own[?usage=1[&topic=T&disk=D]]   one store's rules, and what it holds
+//   GET /-/keep/_own[?usage=1[&topic=T&disk=D&bucket=B]]   one store's rules, and what it holds
 #pragma once
 
 #include <cstdint>
@@ -73,6 +73,15 @@ struct stored_lines {
   std::uint64_t held_bytes = 0;     // of other topics, which are now kept longer for this one
 };
 
+// The lines of a topic that will outlast its new rule, on the disks and in the bucket together,
+// because they share their hours with topics that are kept longer.
+struct outlasting_lines {
+  std::uint64_t lines = 0;          // on the disks
+  std::uint64_t overdue_lines = 0;  // of these, the ones that are past the new time already
+  std::uint64_t objects = 0;        // in the bucket
+  std::optional<wall_time> until;   // when the last of them go
+};
+
 // What a topic takes in the long run.
 struct keep_cost {
   std::uint64_t disk_bytes = 0;  // all copies, with the trash
@@ -98,6 +107,8 @@ struct keep_plan {
   bool fits = true;
   keep_time delay;  // until each time takes effect
   stored_lines stored;
+  // How many objects the bucket would lose earlier. Unset if no store can tell.
+  std::optional<std::uint64_t> shortened_objects;
 };
 
 // What one store holds of a topic, and sees of it in its bucket.
@@ -132,13 +143,16 @@ struct store_keeping {
   std::uint64_t free_bytes = 0;
   std::uint64_t capacity_bytes = 0;  // the most that it can hold, with its trash
   std::vector<topic_usage> usage;
-  stored_lines stored;  // of the topic in question
+  // Of the topic in question:
+  stored_lines stored;
+  outlasting_lines outlasting;
+  std::optional<std::uint64_t> shortened_objects;  // unset until it has listed its bucket
 };
 
 struct keeping_question {
   bool usage = false;
   std::string topic;  // empty: none
-  duration disk{};    // what its time would be; 0: the default
+  keep_time time;     // what its rule would be; 0 on disk: the default
 };
 
 std::string to_json(const keep_list& list);
@@ -154,6 +168,10 @@ result<store_keeping> parse_store_keeping(std::string_view text);
 // Error: invalid, with what was expected.
 result<keep_change> read_keep_change(std::string_view topic, std::string_view disk,
                                      std::string_view bucket);
+
+// The command that sets that rule, or removes it. It always spells out -bucket, which would
+// otherwise stay as it is: "oklog keep debug -disk 7d -bucket none".
+std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule);
 
 // Loop thread only. Errors: unavailable, if no store answers.
 class keep_service {

@@ -72,4 +72,12 @@ struct removal_floors {
   friend bool operator==(const removal_floors&, const removal_floors&) = default;
 };
 
+// What a store has deleted before its time, to stay within its limit on size (rule K34).
+struct size_cuts {
+  topic_floors floors;
+  // When a cut last called for a warning, in unix ms. The empty name stands for the shared floor.
+  std::map<std::string, std::uint64_t> alarms;
+  friend bool operator==(const size_cuts&, const size_cuts&) = default;
+};
+
 }  // namespace oklog

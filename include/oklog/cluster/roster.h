@@ -78,6 +78,7 @@ struct store_entry {
   column_choice columns = column_choice::none;
   // Once it has had rules for topics, or a bucket. Before, `floor` says it all.
   std::optional<removal_floors> removed;
+  std::optional<size_cuts> cuts;  // set once its limit on size has cut a time short
 
   removal_floors floors() const { return removed.value_or(removal_floors::all_below(floor)); }
   store_life life() const { return {id, epoch}; }

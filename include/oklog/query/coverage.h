@@ -56,6 +56,12 @@ struct coverage {
   std::optional<source_coverage> sources;  // none: nothing is claimed of those who write
   // Set if the range begins earlier, and the node has a bucket: older lines are read from there.
   std::optional<wall_time> on_disks_since;
+  // Before this time a store has deleted lines early, to stay within its limit on size.
+  std::optional<wall_time> size_floor;
+  // Whether `since` is due to that limit, and not to the age of the lines.
+  bool cut_by_size() const { return since && size_floor >= since; }
+  // Says why lines before `since` are missing. REQUIRES: `since` is set.
+  std::string since_sentence() const;
   // Of both together: the worse state, the later floor, the sources that claim less; no sentence
   // twice.
   void add(const coverage& other);

@@ -6,6 +6,10 @@
 // share of that time; never the newest window. A window that is more than a day ahead, because a
 // clock was, is neither due nor counted: otherwise all new lines would go in its place.
 //
+// A topic with a rule of its own is spared by size while it takes less than an equal share of the
+// limit (rule K34). Each such topic that has lines gets a share, and all others get one together.
+// An hour that it shares with topics that are not spared stays only if that fits into its share.
+//
 // A partition that is due but belongs in the bucket stays until the bucket has it, and later hours
 // of its topics wait behind it. Nothing else goes in its place.
 #pragma once
@@ -29,6 +33,8 @@ struct held_partition {
   partition where;
   std::uint64_t bytes = 0;
   topic_set topics;
+  // The bytes of each of topics.named. If this is empty, each of them counts with all `bytes`.
+  std::vector<std::uint64_t> named_bytes = {};
 };
 
 struct removal_terms {

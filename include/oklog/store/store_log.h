@@ -28,6 +28,7 @@
 #include "oklog/store/removal_plan.h"
 #include "oklog/store/retention.h"
 #include "oklog/store/segment_list.h"
+#include "oklog/store/size_ledger.h"
 
 namespace oklog {
 
@@ -151,6 +152,9 @@ class store_log {
   bool floors_come_first() const { return floors_first_; }
   // What was written down then, before the store was opened.
   void restore_floors(removal_floors written);
+  // What of that went before its time, because of the limit on size.
+  const size_ledger& sizes() const { return sizes_; }
+  void restore_cuts(size_cuts written) { sizes_.restore(std::move(written)); }
   // These topics may be gone for good below that window.
   void remember_removed(std::uint64_t below, const topic_set& topics = {});
   // What is older is not to be copied here, unless it awaits the bucket (K12).
@@ -236,8 +240,9 @@ class store_log {
   // While held, nothing is removed or left unstored: the rules may not be known yet.
   void hold_retention(bool on) { held_ = on; }
   bool retention_held() const { return held_; }
-  // If floors_come_first(), the first step of a pass: raises the floors for what is to go. True if
-  // anything is: removed() must then be written down and told before begin_retention() (rule B4).
+  // The first step of a pass. It notes what the limit on size is about to cut and, if
+  // floors_come_first(), raises the floors for what is to go. If it returns true, removed() must be
+  // written down and told before begin_retention() (rule B4).
   bool raise_floors();
   // One at once; a pass every minute or so, and one before the end where clock_jumped(). Without
   // `floors_told` it only purges.
@@ -293,6 +298,7 @@ class store_log {
   topic_set topics_of(const partition_state& state) const;
   std::vector<held_partition> held_partitions() const;
   removal_plan plan_retention() const;
+  void note_size_cuts(const removal_plan& plan);
   void add_trash(retention_job& job, const partition& where, const std::string& suffix);
   void note_too_old(const consumed& done);
   ulid unique();
@@ -355,6 +361,7 @@ class store_log {
   const bucket_copies* bucket_ = nullptr;
   bool held_ = false;
   removal_floors removed_;
+  size_ledger sizes_;
   bool floors_first_ = false;
   std::uint64_t too_old_unsaid_ = 0;  // records, since the log last said so
   boot_time say_too_old_{};           // not before

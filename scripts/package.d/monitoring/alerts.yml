@@ -73,6 +73,12 @@ groups:
         annotations:
           summary: A clock is wrong
           description: "{{ $labels.instance }} deletes nothing, since its clock has jumped."
+      - alert: OklogSizeCutsHistory
+        expr: oklog_store_size_alarm == 1
+        labels: {severity: warning}
+        annotations:
+          summary: Size cuts history short
+          description: "{{ $labels.instance }} has cut a topic's rule short, or lost half of its history within a day."
       - alert: OklogBucketUnusable
         expr: oklog_bucket_usable == 0
         for: 30m

@@ -61,10 +61,7 @@ std::string error_message(const error& e) {
 
 std::vector<std::string> warnings_of(const coverage& covered) {
   std::vector<std::string> warnings = covered.given_up;
-  if (covered.since) {
-    warnings.push_back("lines from before " + format_rfc3339(*covered.since) +
-                       " are past their retention period");
-  }
+  if (covered.since) warnings.push_back(covered.since_sentence());
   if (covered.state != coverage_state::partial) return warnings;
   const std::size_t named = std::min(covered.missing.size(), missing_things_named_max);
   warnings.reserve(warnings.size() + named + 1);

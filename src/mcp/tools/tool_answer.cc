@@ -33,7 +33,9 @@ void tool_answer::set_coverage(const coverage& covered) {
   partial_ = covered.state == coverage_state::partial;
   coverage_ = "Coverage: " + coverage_sentence(covered);
   if (covered.since) {
-    coverage_ += " Lines before " + format_rfc3339(*covered.since) + " have expired.";
+    coverage_ +=
+        " Lines before " + format_rfc3339(*covered.since) +
+        (covered.cut_by_size() ? " were deleted early for lack of room." : " have expired.");
   }
   for (const std::string& sentence : covered.missing) add_gap(sentence);
   for (const std::string& sentence : covered.given_up) add_gap(sentence);

@@ -1,5 +1,6 @@
 #include "node/bucket/list_keeper.h"
 
+#include "node/bucket/shorter_times.h"
 #include "node/notices.h"
 #include "oklog/env/repeat.h"
 
@@ -87,27 +88,14 @@ env::awaitable<result<>> list_keeper::work(bucket::contents_ptr known) {
 
 void list_keeper::look_at_coming_times(const bucket::contents& known) {
   if (!times_.in_force()) return;
-  const bool warned = shorter_time_.has_value();
-  shorter_time_.reset();
+  const bool warned = !shorter_times_.empty();
+  shorter_times_.clear();
   if (!times_.coming()) return;
   const times_ledger::change& coming = *times_.coming();
-  std::uint64_t affected = 0;
-  std::uint64_t deleted = 0;
-  std::pair<duration, duration> example;
-  for (const bucket::object_ptr& object : known.find({.to = ~0ULL}).objects) {
-    const std::pair times{times_.in_force()->time_of(*object), coming.times.time_of(*object)};
-    if (times.second >= times.first) continue;
-    if (affected++ == 0) example = times;
-    deleted += coming.times.is_past(*object, coming.at) ? 1 : 0;
-  }
-  if (affected == 0) return;
-  shorter_time_ =
-      make_notice("bucket_time_shortened",
-                  {{"from", format_long_duration(example.first)},
-                   {"to", format_long_duration(example.second)},
-                   {"when", format_rfc3339(std::chrono::floor<std::chrono::seconds>(coming.at))},
-                   {"n", std::to_string(deleted)}});
-  if (!warned) parts_.env.log.warn(shorter_time_->text);
+  shorter_times_ = shorter_time_notices(known.find({.to = ~0ULL}).objects, *times_.in_force(),
+                                        coming.times, coming.at, parts_.store.log().rules());
+  if (warned) return;
+  for (const api::notice& n : shorter_times_) parts_.env.log.warn(n.text);
 }
 
 api::bucket_losses list_keeper::losses(const bucket::contents& known) const {
@@ -144,7 +132,7 @@ void list_keeper::add_status(api::node_status& s) const {
   const bucket::contents_ptr known = parts_.index.current();
   if (!known) return;
   add_losses(*known, s);
-  if (shorter_time_) s.attention.push_back(*shorter_time_);
+  s.attention.insert(s.attention.end(), shorter_times_.begin(), shorter_times_.end());
   if (!failure_.empty()) {
     s.attention.push_back(make_notice("bucket_lists_failing", {{"reason", failure_}}));
   }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "node/bucket/bucket_sweeper.h"
 #include "node/bucket/cluster_lives.h"
@@ -50,7 +51,7 @@ class list_keeper final : public api::bucket_admin {
   list_writer writer_;
   bucket_sweeper sweeper_;
   std::string failure_;
-  std::optional<api::notice> shorter_time_;
+  std::vector<api::notice> shorter_times_;
 };
 
 }  // namespace oklog::node

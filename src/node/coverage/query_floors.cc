@@ -23,4 +23,13 @@ std::uint64_t moved_below(const cluster::roster& who, const query* asked) {
   return highest_floor(topic_floors(others, std::move(named)), asked);
 }
 
+std::optional<wall_time> size_floor_of(const cluster::roster& who, const query* asked) {
+  std::uint64_t floor = 0;
+  for (const auto& [id, store] : who.stores()) {
+    if (store.cuts) floor = std::max(floor, highest_floor(store.cuts->floors, asked));
+  }
+  if (floor == 0) return std::nullopt;
+  return from_unix_ms(static_cast<std::int64_t>(floor * window_ms));
+}
+
 }  // namespace oklog::node

@@ -50,6 +50,7 @@ class judge {
   // What one store has let go of for its age, or for want of room, others may never have had, or
   // count as proved (rule K12): also where that store says nothing now.
   void look_at_floors() {
+    covered_.size_floor = size_floor_of(who_.roster, who_.asked);
     const auto floor_of = who_.bucket_answered ? discarded_below : off_disk_below;
     const std::uint64_t floor_ms = floor_of(who_.roster, who_.asked) * window_ms;
     if (who_.from_ms >= floor_ms) return;

@@ -17,6 +17,8 @@ inline constexpr duration forecast_sample_every = std::chrono::seconds(10);
 inline constexpr duration forecast_span = std::chrono::minutes(10);     // what the rate is taken of
 inline constexpr duration forecast_span_min = std::chrono::minutes(1);  // before it says anything
 inline constexpr duration forecast_max = std::chrono::hours(24 * 365);  // beyond: not filling
+// A disk that will be full within this time gets a warning.
+inline constexpr duration full_soon = std::chrono::hours(24);
 
 class fill_forecast {
  public:

@@ -54,6 +54,25 @@ bool fits_on_disks(const api::keep_plan& plan, const cluster_keeping& stores) {
   return needed <= stores.all().capacity_bytes;
 }
 
+// Only a rule that does not lengthen the topic's time invites erasing, and the audit topic cannot
+// be erased.
+void add_outlasting(const api::keep_plan& plan, const api::outlasting_lines& older,
+                    std::vector<api::notice>& notes) {
+  if (!older.until || plan.after.longest() > plan.before.longest()) return;
+  if (plan.topic == audit_topic) return;
+  const std::string time = format_long_duration(plan.after.longest());
+  const auto add = [&](notice_code code, std::uint64_t n, api::notice::value_map values) {
+    if (n == 0) return;
+    values.insert({{"n", std::to_string(n)},
+                   {"until", format_rfc3339(*older.until)},
+                   {"time", time},
+                   {"command", "oklog erase -topic " + plan.topic + " -to " + time}});
+    notes.push_back(make_notice(code, std::move(values)));
+  };
+  add("keep_older_lines_stay", older.lines, {{"overdue", std::to_string(older.overdue_lines)}});
+  add("keep_older_objects_stay", older.objects, {{"topic", plan.topic}});
+}
+
 std::vector<api::notice> notes_of_plan(const api::keep_plan& plan, const cluster_keeping& stores) {
   std::vector<api::notice> notes;
   const api::notice::value_map topic{{"topic", plan.topic}};
@@ -65,8 +84,9 @@ std::vector<api::notice> notes_of_plan(const api::keep_plan& plan, const cluster
     const keep_time both{plan.after.disk, std::max(plan.after.disk, plan.before.bucket)};
     notes.push_back(
         make_notice("keep_leaves_bucket",
-                    {{"topic", plan.topic}, {"command", keep_command(plan.topic, both)}}));
+                    {{"topic", plan.topic}, {"command", api::keep_command(plan.topic, both)}}));
   }
+  add_outlasting(plan, stores.all().outlasting, notes);
   if (uploaded && plan.after.disk < disk_wait_for_bucket) {
     notes.push_back(make_notice("keep_disk_waits_for_bucket"));
   }
@@ -95,6 +115,7 @@ api::keep_plan plan_change(const api::keep_change& change, const keep_rules::by_
   plan.trash = stores.all().trash;
   plan.disk_free_bytes = stores.all().free_bytes;
   plan.stored = stores.all().stored;
+  plan.shortened_objects = stores.all().shortened_objects;
   plan.fits = fits_on_disks(plan, stores);
   plan.delay = {delay_of_change(plan, stores, "disk", &keep_time::disk),
                 delay_of_change(plan, stores, "bucket", &keep_time::bucket)};

@@ -38,6 +38,9 @@ cluster_keeping::cluster_keeping(const std::vector<api::store_keeping>& stores,
     add_usage(store);
   }
   all_.copies = std::min(all_.copies, static_cast<unsigned>(stores.size()));
+  for (std::uint64_t* lines : {&all_.outlasting.lines, &all_.outlasting.overdue_lines}) {
+    *lines = (*lines + all_.copies - 1) / all_.copies;
+  }
 }
 
 void cluster_keeping::add_settings(const api::store_keeping& store) {
@@ -59,6 +62,11 @@ void cluster_keeping::add_usage(const api::store_keeping& store) {
   all_.stored.overdue_bytes += store.stored.overdue_bytes;
   all_.stored.shared_bytes += store.stored.shared_bytes;
   all_.stored.held_bytes += store.stored.held_bytes;
+  all_.outlasting.lines += store.outlasting.lines;
+  all_.outlasting.overdue_lines += store.outlasting.overdue_lines;
+  all_.outlasting.objects = std::max(all_.outlasting.objects, store.outlasting.objects);
+  all_.outlasting.until = std::max(all_.outlasting.until, store.outlasting.until);
+  all_.shortened_objects = std::max(all_.shortened_objects, store.shortened_objects);
   for (const api::topic_usage& one : store.usage) {
     api::topic_usage& sum = usage_[one.topic];
     sum.disk_bytes += one.disk_bytes;
@@ -118,7 +126,7 @@ api::kept_topic cluster_keeping::describe(const std::string& topic) const {
   t.pending = pending(topic);
   if (!t.pending.empty()) {
     t.undo_rule = undoing_rule(t.in_force, all_.others);
-    t.undo = keep_command(topic, t.undo_rule);
+    t.undo = api::keep_command(topic, t.undo_rule);
   }
   const auto at = usage_.find(topic);
   if (at == usage_.end()) return t;

@@ -16,7 +16,8 @@ class cluster_keeping {
   cluster_keeping(const std::vector<api::store_keeping>& stores, std::vector<std::string> missing,
                   wall_time now);
 
-  // If stores differ in a setting, this has the longest time. Its `usage` is empty.
+  // If stores differ in a setting, this has the longest time. Its `usage` is empty, and its
+  // outlasting lines count once, however many copies they have.
   const api::store_keeping& all() const { return all_; }
   const std::vector<std::string>& missing() const { return missing_; }
   bool has_bucket() const { return !all_.bucket.empty(); }

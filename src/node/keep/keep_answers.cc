@@ -23,14 +23,10 @@ std::string silent_store(const cluster::member& m, const std::string& why) {
   return "store " + format(m.id) + " at " + format(m.data.api()) + " did not answer: " + why;
 }
 
-std::vector<bucket::object_ptr> live_objects(const bucket::contents_ptr& contents) {
-  if (!contents) return {};
-  const bucket::content_totals totals = contents->totals();
-  if (!totals.oldest_window || !totals.newest_window) return {};
-  bucket::wanted_hours everything;
-  everything.from = *totals.oldest_window;
-  everything.to = *totals.newest_window;
-  return contents->find(everything).objects;
+keep_rules with_rule(const keep_rules& rules, const std::string& topic, const keep_time& time) {
+  keep_rules::by_topic topics = rules.topics();
+  topics[topic] = time;
+  return {rules.others(), std::move(topics)};
 }
 
 bool is_blocked(const api::keep_plan& plan, bool anyway) {
@@ -82,11 +78,17 @@ env::awaitable<result<api::store_keeping>> keep_answers::own(api::keeping_questi
   bucket::contents_ptr contents;
   if (of_.bucket != nullptr) contents = of_.bucket->current();
   const wall_time now = env_.clock.now();
-  if (what.disk == duration::zero()) what.disk = s.others.disk;
+  if (what.time.disk == duration::zero()) what.time = s.others;
+  const bool knows_objects = of_.rules->knows_objects(contents);
+  const keep_rules after = with_rule(of_.rules->coming_rules(), what.topic, what.time);
   const auto measure = [&] {
-    s.usage = measure_topics(segments, live_objects(contents), now);
-    if (!what.topic.empty())
-      s.stored = forecast_stored(segments, rules, what.topic, what.disk, now);
+    const std::vector<bucket::object_ptr> objects = live_objects(contents);
+    s.usage = measure_topics(segments, objects, now);
+    if (what.topic.empty()) return;
+    s.stored = forecast_stored(segments, rules, what.topic, what.time.disk, now);
+    s.outlasting = find_outlasting(segments, objects, after, what.topic, now);
+    if (!knows_objects) return;
+    s.shortened_objects = count_shortened(segments, objects, rules, after)[what.topic];
   };
   co_await env::offload(env_.loop, measure);
   co_return s;
@@ -158,7 +160,7 @@ env::awaitable<result<api::keep_plan>> keep_answers::plan(api::keep_change chang
   api::keeping_question what;
   what.usage = true;
   what.topic = change.topic;
-  if (change.rule) what.disk = change.rule->disk;
+  if (change.rule) what.time = *change.rule;
   CO_TRY_LET(const cluster_keeping stores, co_await ask_stores(std::move(what)));
   api::keep_plan plan = plan_change(change, written_rules(of_.documents.shelf()), stores);
   if (!plan.refusal && plan.after.longest() < plan.before.longest()) {

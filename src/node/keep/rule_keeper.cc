@@ -5,6 +5,7 @@
 
 #include "node/keep/keep_notices.h"
 #include "node/keep/rule_document.h"
+#include "node/keep/topic_usage.h"
 #include "node/notices.h"
 
 namespace oklog::node {
@@ -192,9 +193,38 @@ api::store_keeping rule_keeper::state() const {
   return s;
 }
 
-void rule_keeper::add_status(api::node_status& s) const {
+// A cluster has no objects before it has an id.
+bool rule_keeper::knows_objects(const bucket::contents_ptr& listed) const {
+  return listed || !store_.options().bucket.on() ||
+         identity_of(members_.self().data).cluster == ulid();
+}
+
+void rule_keeper::add_pending(api::node_status& s, const bucket::contents_ptr& listed) {
+  if (!ledger_.has_pending()) return;
+  const keep_rules after = ledger_.coming();
+  if (listed && (shortened_.of.lock() != listed || shortened_.before != handed_ ||
+                 shortened_.after != after)) {
+    shortened_ = {listed, handed_, after,
+                  count_shortened(store_.log().live(), live_objects(listed), handed_, after)};
+  }
   for (const api::rule_state& rule : ledger_.states()) {
-    for (api::notice& n : pending_notices(rule, others_)) s.notes.push_back(std::move(n));
+    if (rule.pending.empty()) continue;
+    const keep_time time = after.of(rule.topic);
+    const bool deletes = knows_objects(listed) ? shortened_.by_topic.contains(rule.topic)
+                                               : time.longest() < rule.in_force.bucket;
+    if (deletes) {
+      s.attention.push_back(deletion_notice(rule, time, others_));
+    } else {
+      std::ranges::move(pending_notices(rule, others_), std::back_inserter(s.notes));
+    }
+  }
+}
+
+void rule_keeper::add_status(api::node_status& s, const bucket::contents_ptr& listed) {
+  add_pending(s, listed);
+  const duration trash = store_.options().log.retention.purge;
+  for (const cut_time& cut : store_.log().sizes().cut_times(handed_, s.now)) {
+    (cut.alarming ? s.attention : s.notes).push_back(size_notice(cut, s.now, trash));
   }
   for (const std::string& name : ledger_.unreadable()) {
     s.attention.push_back(make_notice("keep_rule_unreadable", {{"name", name}}));

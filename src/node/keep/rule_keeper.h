@@ -2,6 +2,8 @@
 // Without any rule there is no such file. Loop thread only.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -9,6 +11,7 @@
 #include "node/documents/document_keeper.h"
 #include "node/keep/rule_ledger.h"
 #include "node/store/storer.h"
+#include "oklog/bucket/index.h"
 
 namespace oklog::node {
 
@@ -35,9 +38,22 @@ class rule_keeper {
 
   // The settings and rules; nothing about usage.
   api::store_keeping state() const;
-  void add_status(api::node_status& s) const;
+  keep_rules coming_rules() const { return ledger_.coming(); }
+  // Whether this store can tell which objects its cluster has. `listed` may be null.
+  bool knows_objects(const bucket::contents_ptr& listed) const;
+  // `listed`: what the bucket holds; null if there is none, or it has not been listed.
+  void add_status(api::node_status& s, const bucket::contents_ptr& listed);
 
  private:
+  // A count walks through all objects, so it is kept until the bucket or the rules change.
+  struct shortened_objects {
+    std::weak_ptr<const bucket::contents> of;
+    keep_rules before;
+    keep_rules after;
+    std::map<std::string, std::uint64_t> by_topic;
+  };
+
+  void add_pending(api::node_status& s, const bucket::contents_ptr& listed);
   bool has_heard_others() const;
   bool may_begin() const;
   void take_documents();
@@ -62,6 +78,7 @@ class rule_keeper {
   std::optional<boot_time> save_at_;       // set while the file is behind
   bool save_failing_ = false;
   boot_time ask_at_{};
+  shortened_objects shortened_;
 };
 
 }  // namespace oklog::node

@@ -153,6 +153,14 @@ keep_rules rule_ledger::in_force() const {
   return {others_, std::move(topics)};
 }
 
+keep_rules rule_ledger::coming() const {
+  keep_rules::by_topic topics;
+  for (const auto& [name, e] : entries_) {
+    if (e.rule) topics.emplace(e.topic, *e.rule);
+  }
+  return {others_, std::move(topics)};
+}
+
 std::vector<api::rule_state> rule_ledger::states() const {
   std::vector<api::rule_state> all;
   all.reserve(entries_.size());

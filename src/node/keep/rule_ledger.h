@@ -30,6 +30,8 @@ class rule_ledger {
   void catch_up(const std::vector<api::rule_state>& theirs);
 
   keep_rules in_force() const;
+  // What will be in force once every delay is over.
+  keep_rules coming() const;
   // By document name, including topics whose rule was removed.
   std::vector<api::rule_state> states() const;
   // Names of documents that this version cannot read, as of the last learn().

@@ -97,7 +97,35 @@ std::map<partition, partition_shares> shares_of_partitions(const std::vector<seg
   return all;
 }
 
+// Sorted, without duplicates.
+std::map<partition, std::vector<std::string>> topics_of_partitions(
+    const std::vector<segment_ptr>& segments) {
+  std::map<partition, topic_set> sets;
+  for (const segment_ptr& s : segments) sets[s->footer.partition].add({s->footer.topics});
+  std::map<partition, std::vector<std::string>> all;
+  for (auto& [where, set] : sets) all[where] = std::move(set.named);
+  return all;
+}
+
+// The lines of a block count as evenly spread over its time.
+std::uint64_t lines_before(const block_header& block, wall_time time) {
+  const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(time), 0));
+  const std::uint64_t end = block.max.ms() + 1;
+  return share_of_bytes(block.records, std::clamp(ms, block.min.ms(), end) - block.min.ms(),
+                        end - block.min.ms());
+}
+
 }  // namespace
+
+std::vector<bucket::object_ptr> live_objects(const bucket::contents_ptr& contents) {
+  if (!contents) return {};
+  const bucket::content_totals totals = contents->totals();
+  if (!totals.oldest_window || !totals.newest_window) return {};
+  bucket::wanted_hours everything;
+  everything.from = *totals.oldest_window;
+  everything.to = *totals.newest_window;
+  return contents->find(everything).objects;
+}
 
 void keep_older(std::optional<wall_time>& oldest, const std::optional<wall_time>& time) {
   if (time && (!oldest || *time < *oldest)) oldest = time;
@@ -136,6 +164,56 @@ api::stored_lines forecast_stored(const std::vector<segment_ptr>& segments, cons
     if (after > before) stored.held_bytes += shares.other_bytes;
   }
   return stored;
+}
+
+api::outlasting_lines find_outlasting(const std::vector<segment_ptr>& segments,
+                                      const std::vector<bucket::object_ptr>& objects,
+                                      const keep_rules& rules, const std::string& topic,
+                                      wall_time now) {
+  const duration wanted = rules.of(topic).longest();
+  api::outlasting_lines found;
+  const auto outlasts = [&](const partition& where, const std::vector<std::string>& topics) {
+    if (!std::ranges::binary_search(topics, topic) || is_far_ahead(where, now)) return false;
+    const duration kept = rules.longest_of(topics).longest();
+    if (kept <= wanted) return false;
+    found.until = std::max(found.until, std::optional(start_of_window(where.window + 1) + kept));
+    return true;
+  };
+  const auto topics = topics_of_partitions(segments);
+  for (const segment_ptr& segment : segments) {
+    const store_footer& footer = segment->footer;
+    if (!outlasts(footer.partition, topics.at(footer.partition))) continue;
+    for (const store_block& b : footer.blocks) {
+      if (footer.topics[b.topic] != topic) continue;
+      found.lines += b.header.records;
+      found.overdue_lines += lines_before(b.header, now - wanted);
+    }
+  }
+  for (const bucket::object_ptr& object : objects) {
+    if (outlasts(object->name.where, object->topics)) ++found.objects;
+  }
+  return found;
+}
+
+std::map<std::string, std::uint64_t> count_shortened(const std::vector<segment_ptr>& segments,
+                                                     const std::vector<bucket::object_ptr>& objects,
+                                                     const keep_rules& before,
+                                                     const keep_rules& after) {
+  const auto on_disk = topics_of_partitions(segments);
+  std::map<const std::vector<std::string>*, std::uint64_t> alike;  // objects share their lists
+  for (const bucket::object_ptr& object : objects) {
+    const auto own = on_disk.find(object->name.where);
+    ++alike[object->topics.empty() && own != on_disk.end() ? &own->second : &object->topics.all()];
+  }
+  std::map<std::string, std::uint64_t> counts;
+  for (const auto& [topics, count] : alike) {
+    const duration kept = after.longest_of(*topics).longest();
+    if (kept >= before.longest_of(*topics).longest()) continue;
+    for (const std::string& topic : *topics) {
+      if (before.of(topic).longest() > kept) counts[topic] += count;
+    }
+  }
+  return counts;
 }
 
 }  // namespace oklog::node

@@ -114,6 +114,7 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
     topic_floors on_disk = st_->log().promised();
     on_disk.raise(st_->log().removed().off_disk);
     note_floor(p.covered, from, highest_floor(on_disk, &q));
+    p.covered.size_floor = size_floor_of(roster(), &q);
   }
   if (b == api::breadth::cluster) add_doubt(p.covered);
   if (std::string why = erasures_.doubt(); !why.empty()) p.covered.add_missing(std::move(why));

@@ -28,6 +28,7 @@ void describe_retention(const store_log& log, cluster::store_entry& e) {
   e.retain_ms = unsure ? std::max(e.retain_ms, retain_ms) : retain_ms;
   e.floor = std::max(e.floor, log.removed().off_disk.lowest());
   if (log.floors_come_first()) e.removed = log.removed();
+  if (log.sizes().cuts().floors.highest() > 0) e.cuts = log.sizes().cuts();
 }
 
 }  // namespace
@@ -78,6 +79,7 @@ env::awaitable<result<>> storer::open() {
   holders_ = std::make_unique<holders>(
       env_, members_, *roster_, [this] { return disk_.store_full(); }, registry_);
   CO_TRY(co_await roster_->open());
+  if (const auto& cuts = roster_->self().cuts) log_->restore_cuts(*cuts);
   if (const auto& written = roster_->self().removed) {
     log_->restore_floors(*written);
   } else {
@@ -166,7 +168,10 @@ env::awaitable<void> storer::retain() {
   if (log_->raise_floors()) told = co_await tell_floors();
   auto job = log_->begin_retention(told);
   co_await env::offload(env_.loop, [&job] { job.run(); });
-  (void)log_->end_retention(std::move(job));
+  const store_log::retained done = log_->end_retention(std::move(job));
+  // Answers take the reason for a gap from the roster, whose own rounds retry a failed write.
+  const bool may_have_cut = done.trashed > 0 && log_->sizes().cuts().floors.highest() > 0;
+  if (may_have_cut && !log_->floors_come_first()) (void)co_await roster_->write_floors();
 }
 
 // Rule B4. False: nothing may go yet.

@@ -23,6 +23,7 @@ export interface Coverage {
   missing: string[];
   givenUp?: string[]; // by hand: what only these held is not here
   since?: number; // complete from here on (ms): older records are past their retention
+  cutBySize?: boolean; // they were deleted early instead, by a store's size limit
   onDisksSince?: number; // older records are only in a bucket (ms)
   sources?: Sources; // what those who write have handed over
 }
@@ -67,6 +68,7 @@ export function readCoverage(j: unknown): Coverage {
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
   if (givenUp.length > 0) coverage.givenUp = givenUp;
   if (!Number.isNaN(since)) coverage.since = since;
+  if (part(j, "cut_by_size") === true) coverage.cutBySize = true;
   if (text(j, "on_disks_since")) coverage.onDisksSince = time(j, "on_disks_since");
   if (sources) coverage.sources = sources;
   return coverage;

@@ -39,11 +39,16 @@ export function clearNotices(): void {
   notices.value = [];
 }
 
+export function deletedBefore(since: number, { cutBySize }: Coverage): string {
+  const time = dateAndTime(since);
+  if (cutBySize) return t("Records older than {time} were deleted early, because a store reached its size limit.", { time });
+  return t("Records older than {time} have been deleted (past retention).", { time });
+}
+
 // `asked` is the beginning of the time that was asked for (ms).
 export function sayCoverage(c: Coverage, asked: number): void {
   if (c.since !== undefined && asked < c.since) {
-    const text = t("Records older than {time} have been deleted (past retention).", { time: dateAndTime(c.since) });
-    showNotice({ about: "since", level: "warning", text });
+    showNotice({ about: "since", level: "warning", text: deletedBefore(c.since, c) });
   }
   const gone = c.givenUp ?? [];
   if (gone.length === 0) hideNotice("given-up");

@@ -127,6 +127,7 @@ export const zh: Record<string, string> = {
   "10 more after": "再往后 10 行",
 
   // Notices.
+  "Records older than {time} were deleted early, because a store reached its size limit.": "存储节点达到容量上限，{time} 之前的日志已被提前删除。",
   "Records older than {time} have been deleted (past retention).": "{time} 之前的日志已超过保留期限，被删除。",
   "Records that only these nodes had are lost:": "仅存于以下节点的日志已丢失：",
   "Partial answer: some data could not be read, so records may be missing.":

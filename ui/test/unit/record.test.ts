@@ -49,6 +49,10 @@ test("record: overlong, too high and cut sequences are bytes", () => {
 });
 
 test("record: what the node says about its coverage is understood", () => {
+  assert.deepEqual(parseLine('{"coverage":"full","since":"1970-01-01T01:00:00Z","cut_by_size":true}'), {
+    kind: "coverage",
+    coverage: { state: "full", missing: [], since: 3_600_000, cutBySize: true },
+  });
   assert.deepEqual(parseLine('{"coverage":"partial","missing":["segment x: checksum"]}'), {
     kind: "coverage",
     coverage: { state: "partial", missing: ["segment x: checksum"] },

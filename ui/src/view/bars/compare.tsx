@@ -3,8 +3,8 @@
 import type { JSX } from "preact";
 import type { Counted } from "../../node/counted.ts";
 import { sum, type Histogram } from "../../node/histogram.ts";
-import { dateAndTime } from "../../search/clock.ts";
 import { comparisons, type Comparison } from "../../search/view.ts";
+import { deletedBefore } from "../../state/notices.ts";
 import { results } from "../../state/page.ts";
 import { countsBehind, type Shadow } from "../../state/shadow.ts";
 import { changeView } from "../../state/view.ts";
@@ -71,5 +71,5 @@ function Figures({ h, counts, of, fair }: { h: Histogram; counts: number[]; of: 
 
 function deleted({ value, coverage }: Counted<Shadow>): string {
   if (!value || coverage?.since === undefined || value.from - value.shift >= coverage.since) return "";
-  return t("Records older than {time} have been deleted (past retention).", { time: dateAndTime(coverage.since) });
+  return deletedBefore(coverage.since, coverage);
 }

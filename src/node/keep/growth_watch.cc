@@ -1,0 +1,91 @@
+#include "node/keep/growth_watch.h"
+
+#include <algorithm>
+
+#include "node/disk/fill_forecast.h"
+#include "node/keep/topic_growth.h"
+#include "oklog/env/repeat.h"
+#include "oklog/store/find_streams.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration growth_checked_every = std::chrono::seconds(1);
+constexpr duration growth_pause_least = std::chrono::seconds(5);
+constexpr duration growth_pause_most = std::chrono::minutes(5);
+constexpr int growth_pause_factor = 50;  // so that looking takes at most 2 % of a thread
+// Only the newest are read, of the store and of the queue.
+constexpr std::size_t growth_segments_max = 2000;
+constexpr std::size_t growth_blocks_max = 2000;
+
+template <class T>
+void keep_last(std::vector<T>& all, std::size_t most) {
+  all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), most)));
+}
+
+// Blocks. A file that cannot be read is left out: its reader has reported the damage.
+std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
+                                     const std::vector<block_ref>& queued, const ulid& latest) {
+  std::uint64_t first = window_of(latest);
+  std::uint64_t last = 0;
+  const auto include = [&](const ulid& min, const ulid& max) {
+    first = std::min(first, window_of(min));
+    last = std::max(last, window_of(std::min(max, latest)));
+  };
+  for (const segment_ptr& s : segments) include(s->footer.min, s->footer.max);
+  for (const block_ref& block : queued) include(block.min, block.max);
+  if (last < first) return {};
+  first = last - std::min<std::uint64_t>(last - first, stream_spans_max - 1);
+  const histogram_axis hours{first * window_ms, window_ms,
+                             static_cast<std::uint32_t>(last - first + 1)};
+  query everything;
+  everything.from = ulid::lowest(hours.begin_ms);
+  everything.to = latest;
+  stream_finder finder(everything, hours, {.text_bytes = 0});
+  for (const block_ref& block : queued) finder.add(block);
+  // If there are too many streams, the oldest are left out.
+  for (auto s = segments.rbegin(); s != segments.rend(); ++s) finder.add(**s);
+  return growth_notices(finder.take(), hours);
+}
+
+}  // namespace
+
+bool growth_watch::is_short_of_room() const {
+  const std::optional<duration> left = disk_.full_in();
+  if (disk_.full() || (left && *left <= full_soon)) return true;
+  if (st_ == nullptr) return false;
+  const store_log& log = st_->log();
+  return std::ranges::any_of(log.sizes().cut_times(log.rules(), env_.clock.now()),
+                             &cut_time::alarming);
+}
+
+env::awaitable<duration> growth_watch::look() {
+  if (!is_short_of_room()) {
+    found_.clear();
+    co_return growth_checked_every;
+  }
+  // Lines that a wrong clock has dated far ahead would pass for the latest ones.
+  const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+  const ulid latest = ulid::lowest(now_ms + window_ms);
+  std::vector<segment_ptr> segments;
+  std::vector<block_ref> queued;
+  if (st_ != nullptr) segments = st_->log().snapshot(ulid_min, latest).segments;
+  if (in_ != nullptr) queued = in_->log().snapshot(ulid_min, latest);
+  keep_last(segments, growth_segments_max);
+  keep_last(queued, growth_blocks_max);
+  const boot_time began = env_.clock.boot();
+  const auto find = [&] { return find_growth(segments, queued, latest); };
+  found_ = co_await env::offload(env_.loop, find);
+  co_return std::clamp((env_.clock.boot() - began) * growth_pause_factor, growth_pause_least,
+                       growth_pause_most);
+}
+
+env::awaitable<void> growth_watch::run() {
+  return env::repeat(env_.loop, [this] { return look(); });
+}
+
+void growth_watch::add_status(api::node_status& s) const {
+  if (is_short_of_room()) s.attention.insert(s.attention.end(), found_.begin(), found_.end());
+}
+
+}  // namespace oklog::node

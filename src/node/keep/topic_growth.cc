@@ -1,0 +1,152 @@
+#include "node/keep/topic_growth.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+
+#include "node/notices.h"
+#include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr std::size_t growers_named_max = 3;        // topics, and hosts of each
+constexpr std::uint32_t growth_recent_hours = 2;    // the last one has only just begun
+constexpr std::uint64_t growth_noticed_parts = 10;  // less than a tenth of the whole is not named
+
+using bytes_by_hour = stream_costs::spans;
+
+struct topic_growth {
+  std::string topic;
+  std::uint32_t since = 0;  // an hour of the axis
+  std::uint64_t bytes = 0;  // beyond its usual volume
+};
+
+std::uint64_t bytes_since(const bytes_by_hour& hours, std::uint32_t since) {
+  return std::accumulate(hours.lower_bound(since), hours.end(), std::uint64_t{0},
+                         [](std::uint64_t sum, const auto& h) { return sum + h.second.bytes; });
+}
+
+// The median of the hours before `end`, including those without lines.
+std::uint64_t usual_bytes(const bytes_by_hour& hours, std::uint32_t end) {
+  std::vector<std::uint64_t> sizes;
+  for (auto at = hours.begin(); at != hours.lower_bound(end); ++at) {
+    sizes.push_back(at->second.bytes);
+  }
+  const std::size_t empty = end - sizes.size();
+  if (sizes.empty() || empty > (end - 1) / 2) return 0;
+  std::ranges::sort(sizes);
+  return sizes[(end - 1) / 2 - empty];
+}
+
+topic_growth growth_of(const std::string& topic, const bytes_by_hour& hours, std::uint32_t count) {
+  const std::uint32_t recent = count - std::min(count, growth_recent_hours);
+  const std::uint64_t usual = usual_bytes(hours, recent);
+  topic_growth growth{topic};
+  for (std::uint32_t hour = count; hour-- > 0;) {
+    const auto at = hours.find(hour);
+    if (at != hours.end() && at->second.bytes > 2 * usual) {
+      growth.since = hour;
+      growth.bytes += at->second.bytes - usual;
+    } else if (growth.bytes > 0 || hour <= recent) {
+      break;
+    }
+  }
+  return growth;
+}
+
+// "web1 (80 %), web2 (15 %)"
+std::string busiest_hosts(const stream_costs& streams, const topic_growth& of) {
+  std::map<std::string, std::uint64_t> by_host;
+  std::uint64_t all = 0;
+  for (const auto& [stream, hours] : streams.all()) {
+    if (stream.topic != of.topic) continue;
+    const std::string* const host = stream.labels ? stream.labels->find("host") : nullptr;
+    const std::uint64_t bytes = bytes_since(hours, of.since);
+    by_host[host != nullptr ? excerpt(*host) : "unknown hosts"] += bytes;
+    all += bytes;
+  }
+  std::vector<std::pair<std::string, std::uint64_t>> hosts(by_host.begin(), by_host.end());
+  std::ranges::stable_sort(hosts, std::greater(), [](const auto& host) { return host.second; });
+  hosts.resize(std::min(hosts.size(), growers_named_max));
+  std::string text;
+  for (const auto& [host, bytes] : hosts) {
+    if (!text.empty() && bytes * growth_noticed_parts < hosts.front().second) break;
+    if (!text.empty()) text += ", ";
+    text += host;
+    text += " (" + std::to_string(100 * bytes / std::max<std::uint64_t>(all, 1)) + " %)";
+  }
+  return text;
+}
+
+std::string start_of_hour(const histogram_axis& hours, std::uint32_t hour) {
+  const std::uint64_t ms = hours.begin_ms + hour * hours.width_ms;
+  return format_rfc3339(from_unix_ms(static_cast<std::int64_t>(ms)));
+}
+
+// With decimals if it is little, since a disk may also be full of other programs' files.
+std::string megabytes_text(std::uint64_t bytes) {
+  const std::uint64_t kb = (bytes + 999) / 1000;
+  if (kb >= 10'000) return std::to_string(kb / 1000);
+  return std::to_string(kb / 1000) + "." +
+         std::to_string(1000 + kb % 1000).substr(1, kb < 100 ? 3 : 1);
+}
+
+api::notice grown_notice(const topic_growth& growth, const stream_costs& streams,
+                         const histogram_axis& hours) {
+  const std::string since = start_of_hour(hours, growth.since);
+  return make_notice("topic_grew",
+                     {{"topic", growth.topic},
+                      {"mb", megabytes_text(growth.bytes)},
+                      {"since", since},
+                      {"hosts", busiest_hosts(streams, growth)},
+                      {"command", "oklog erase -topic " + growth.topic + " -from " + since}});
+}
+
+// Its command takes the older half of the topic's hours.
+api::notice largest_notice(const std::string& topic, const bytes_by_hour& own,
+                           const stream_costs& streams, const histogram_axis& hours) {
+  const std::uint32_t middle = std::midpoint(own.begin()->first, own.rbegin()->first) + 1;
+  return make_notice("topic_largest", {{"topic", topic},
+                                       {"hosts", busiest_hosts(streams, {topic})},
+                                       {"command", "oklog erase -topic " + topic + " -to " +
+                                                       start_of_hour(hours, middle)}});
+}
+
+}  // namespace
+
+std::vector<api::notice> growth_notices(const stream_costs& streams, const histogram_axis& hours) {
+  std::map<std::string, bytes_by_hour> topics;
+  bytes_by_hour all;
+  for (const auto& [stream, spans] : streams.all()) {
+    if (stream.topic == audit_topic) continue;  // it cannot be erased
+    for (const auto& [hour, cost] : spans) {
+      topics[stream.topic][hour].add(cost);
+      all[hour].add(cost);
+    }
+  }
+  if (topics.empty()) return {};
+  std::vector<topic_growth> grown;
+  for (const auto& [topic, own] : topics) {
+    topic_growth growth = growth_of(topic, own, hours.buckets);
+    if (growth.bytes > 0 && growth.bytes * growth_noticed_parts >= bytes_since(all, growth.since)) {
+      grown.push_back(std::move(growth));
+    }
+  }
+  if (grown.empty()) {
+    const auto size_of = [](const auto& one) { return bytes_since(one.second, 0); };
+    const auto largest = std::ranges::max_element(topics, {}, size_of);
+    return {largest_notice(largest->first, largest->second, streams, hours)};
+  }
+  std::ranges::stable_sort(grown, std::greater(), &topic_growth::bytes);
+  grown.resize(std::min(grown.size(), growers_named_max));
+  std::vector<api::notice> notices;
+  for (const topic_growth& growth : grown) {
+    if (growth.bytes * growth_noticed_parts < grown.front().bytes) break;
+    notices.push_back(grown_notice(growth, streams, hours));
+  }
+  return notices;
+}
+
+}  // namespace oklog::node
