@@ -1,5 +1,6 @@
 #include "oklog/access/evidence.h"
 
+#include <openssl/cms.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
@@ -57,6 +58,29 @@ bool stamps(TS_TST_INFO* info, const bytes32& digest) {
   const std::string_view theirs(reinterpret_cast<const char*>(ASN1_STRING_get0_data(hash)),
                                 static_cast<std::size_t>(ASN1_STRING_length(hash)));
   return OBJ_obj2nid(algorithm) == NID_sha256 && theirs == as_text(digest);
+}
+
+std::string printed_name(const X509_NAME* name) {
+  return written_by(
+      [name](BIO* to) { return X509_NAME_print_ex(to, name, 0, XN_FLAG_RFC2253) >= 0 ? 1 : 0; });
+}
+
+// Sets the names, if the signature fits the certificate in the token. The token is read as CMS,
+// since OpenSSL's PKCS7 functions cannot check RSA-PSS.
+bool read_signer(PKCS7* token, timestamp_claim& to) {
+  const std::string der = written_by([token](BIO* out) { return i2d_PKCS7_bio(out, token); });
+  const unsigned char* at = unsigned_bytes(der);
+  const openssl_owned<CMS_ContentInfo, CMS_ContentInfo_free> cms(
+      d2i_CMS_ContentInfo(nullptr, &at, static_cast<long>(der.size())));
+  constexpr unsigned how = CMS_NO_SIGNER_CERT_VERIFY | CMS_BINARY;
+  if (!cms || CMS_verify(cms.get(), nullptr, nullptr, nullptr, nullptr, how) != 1) return false;
+  X509* signer = nullptr;
+  CMS_SignerInfo_get0_algs(sk_CMS_SignerInfo_value(CMS_get0_SignerInfos(cms.get()), 0), nullptr,
+                           &signer, nullptr, nullptr);
+  if (signer == nullptr) return false;
+  to.signer = printed_name(X509_get_subject_name(signer));
+  to.issuer = printed_name(X509_get_issuer_name(signer));
+  return true;
 }
 
 }  // namespace
@@ -136,7 +160,7 @@ result<std::string> timestamp_request(const bytes32& digest) {
   return der;
 }
 
-result<wall_time> check_timestamp(std::string_view reply, const bytes32& digest) {
+result<timestamp_claim> check_timestamp(std::string_view reply, const bytes32& digest) {
   const auto refuse = [](const char* why) { return evidence_error(errc::invalid, why); };
   const unsigned char* at = unsigned_bytes(reply);
   const openssl_owned<TS_RESP, TS_RESP_free> response(
@@ -146,8 +170,8 @@ result<wall_time> check_timestamp(std::string_view reply, const bytes32& digest)
   TS_TST_INFO* const info = TS_RESP_get_tst_info(response.get());
   if (info == nullptr) return refuse("the authority has refused the request");
   if (!stamps(info, digest)) return refuse("it is a timestamp for something else");
-  PKCS7* const token = TS_RESP_get_token(response.get());
-  if (PKCS7_verify(token, nullptr, nullptr, nullptr, nullptr, PKCS7_NOVERIFY) != 1) {
+  timestamp_claim claim;
+  if (!read_signer(TS_RESP_get_token(response.get()), claim)) {
     return refuse("its signature is wrong, or it lacks the certificate of the authority");
   }
   std::tm t{};
@@ -155,7 +179,8 @@ result<wall_time> check_timestamp(std::string_view reply, const bytes32& digest)
   const std::chrono::sys_days day =
       std::chrono::year(t.tm_year + 1900) / (t.tm_mon + 1) / t.tm_mday;
   const auto time = day + std::chrono::seconds((t.tm_hour * 60 + t.tm_min) * 60 + t.tm_sec);
-  return from_unix_ms(std::chrono::milliseconds(time.time_since_epoch()).count());
+  claim.time = from_unix_ms(std::chrono::milliseconds(time.time_since_epoch()).count());
+  return claim;
 }
 
 }  // namespace oklog::access

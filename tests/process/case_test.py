@@ -120,7 +120,14 @@ class Cases(cluster.ClusterCase):
                           ("changed.tsr", "signature is wrong")):
             self.assertIn(why, self.case("export", "leak", out, "-timestamp", self.path(name), code=1))
         self.assertFalse(os.path.exists(self.path("out/SHA256SUMS.tsr")))
-        checked = self.shell(self.printed_commands(self.case("export", "leak", out, "-timestamp", self.path("reply.tsr"))))
+        shutil.copytree(out, self.path("copy"))
+        with open(self.path("pss.tsr"), "wb") as f:
+            f.write(authority.signed_with_pss(reply))
+        said = self.case("export", "leak", self.path("copy"), "-timestamp", self.path("pss.tsr"))
+        self.assertIn("signed by  CN=stranger", said)
+        said = self.case("export", "leak", out, "-timestamp", self.path("reply.tsr"))
+        self.assertRegex(said, r"signed by  CN=tsa\n  issued by  CN=ca\noklog has not checked who that is(.|\n)*-attime \d+")
+        checked = self.shell(self.printed_commands(said))
         self.assertIn(b"Verification: OK", checked.stdout, checked.stderr)
         self.assertIn(b", timestamp 2", self.n.lines("-topic", "oklog-audit", "exported"))
 

@@ -39,6 +39,16 @@ class Authority:
         (self.where / "asked.tsq").write_bytes(request)
         return self.openssl("ts -reply -config tsa.cnf -queryfile asked.tsq")
 
+    def signed_with_pss(self, reply):
+        """The same statement, signed by a stranger with RSA-PSS, which `openssl ts` cannot write."""
+        (self.where / "plain.tsr").write_bytes(reply)
+        self.openssl("ts -reply -in plain.tsr -token_out -out token.der")
+        self.openssl("cms -verify -noverify -binary -inform DER -in token.der -out statement.der")
+        self.openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=stranger -keyout pss.key -out pss.pem")
+        self.openssl("cms -sign -binary -nodetach -econtent_type id-smime-ct-TSTInfo -in statement.der -signer pss.pem"
+                     " -inkey pss.key -keyopt rsa_padding_mode:pss -outform DER -out pss.der")
+        return self.openssl("ts -reply -token_in -in pss.der")
+
     def serve(self, test):
         """Its URL, until the test ends."""
         authority = self

@@ -180,7 +180,25 @@ env::awaitable<result<int>> write_export(env::environment env, std::string base,
   co_return e.lines.covered.state == coverage_state::partial ? exit_partial : exit_done;
 }
 
-result<api::export_note> store_timestamp(env::filesystem& fs, const export_order& order) {
+struct stored_timestamp {
+  access::timestamp_claim claim;
+  api::export_note note;
+};
+
+std::string timestamp_screen(const export_order& order, const access::timestamp_claim& claim) {
+  const std::string seconds = std::to_string(unix_ms(claim.time) / 1000);
+  return "Added the timestamp: it says that the manifest existed at " + format_rfc3339(claim.time) +
+         ".\n  signed by  " + claim.signer + "\n  issued by  " + claim.issuer + "\n" +
+         wrapped(
+             "oklog has not checked who that is: anybody can make a certificate with these "
+             "names. Check it with the certificate of the CA that you trust:") +
+         "  cd " + shell_word(order.dir) +
+         "\n  openssl ts -verify -data SHA256SUMS -in SHA256SUMS.tsr -CAfile CA.pem\n"
+         "Once the signer's certificate has expired, add -attime " +
+         seconds + " to that.\n";
+}
+
+result<stored_timestamp> store_timestamp(env::filesystem& fs, const export_order& order) {
   const auto read = [&fs](const std::string& path) -> result<std::string> {
     auto bytes = env::read_given_file(fs, path, export_small_file_max);
     if (!bytes) return fail(errc::invalid, bytes.error().what);
@@ -196,8 +214,8 @@ result<api::export_note> store_timestamp(env::filesystem& fs, const export_order
     return fail(errc::invalid, order.dir + " is not an export of the case " + order.name);
   }
   TRY_LET(const std::string reply, read(order.timestamp));
-  const auto time = access::check_timestamp(reply, access::sha256(*manifest));
-  if (!time) return with_context(order.timestamp + " was not added", time.error());
+  const auto claim = access::check_timestamp(reply, access::sha256(*manifest));
+  if (!claim) return with_context(order.timestamp + " was not added", claim.error());
   const std::string path = order.dir + "/" + export_reply_name;
   if (const auto old = read(path); !old) {
     TRY(write_new_file(fs, path, reply));
@@ -205,7 +223,7 @@ result<api::export_note> store_timestamp(env::filesystem& fs, const export_order
   } else if (*old != reply) {
     return fail(errc::invalid, path + " has another timestamp already, which is kept");
   }
-  return api::export_note{sha256_text(*manifest), "", format_rfc3339(*time)};
+  return stored_timestamp{*claim, {sha256_text(*manifest), "", format_rfc3339(claim->time)}};
 }
 
 result<std::string> write_case_key(env::filesystem& fs, const std::string& dir) {
@@ -239,13 +257,10 @@ env::awaitable<int> export_case(env::environment env, std::string base, export_o
 }
 
 env::awaitable<int> add_case_timestamp(env::environment env, std::string base, export_order order) {
-  const auto note = store_timestamp(env.fs, order);
-  if (!note) co_return say_case_failure(note.error());
-  (void)write_out("Added the timestamp: its authority saw the manifest at " + note->timestamp +
-                  ".\nTo check it, with the certificate of the CA that you trust for it:\n  cd " +
-                  shell_word(order.dir) +
-                  "\n  openssl ts -verify -data SHA256SUMS -in SHA256SUMS.tsr -CAfile CA.pem\n");
-  const auto noted = co_await note_export(env, case_url(base, order.name), *note);
+  const auto stamp = store_timestamp(env.fs, order);
+  if (!stamp) co_return say_case_failure(stamp.error());
+  (void)write_out(timestamp_screen(order, stamp->claim));
+  const auto noted = co_await note_export(env, case_url(base, order.name), stamp->note);
   if (noted) co_return exit_done;
   co_return say("case", "it is not in the audit topic, so run this again: " + noted.error().what,
                 exit_error);

@@ -40,9 +40,15 @@ result<std::string> sign_text(const signer_key& key, std::string_view text);
 
 // A TimeStampReq for that SHA-256, in DER. It asks for the authority's certificate.
 result<std::string> timestamp_request(const bytes32& digest);
-// The time in a TimeStampResp, if it was granted for that SHA-256 and its signature fits the
+
+struct timestamp_claim {
+  wall_time time;
+  std::string signer;  // the subject of its certificate, in printable ASCII
+  std::string issuer;
+};
+// What a TimeStampResp says, if it was granted for that SHA-256 and its signature fits the
 // certificate in it. Whether that certificate deserves trust is for `openssl ts -verify` to say.
 // Error: invalid, with the reason.
-result<wall_time> check_timestamp(std::string_view reply, const bytes32& digest);
+result<timestamp_claim> check_timestamp(std::string_view reply, const bytes32& digest);
 
 }  // namespace oklog::access
