@@ -1,5 +1,6 @@
-// oklog bucket: what the bucket holds, a restore, and giving up what it has lost.
-// Exit codes: 0 done; 1 refused, or the bucket has losses or cannot be listed; 2 error.
+// oklog bucket: what the bucket holds, a restore, giving up losses, erasing old versions.
+// Exit codes: 0 done; 1 refused, or the bucket has losses, cannot be listed or keeps erased lines;
+// 2 error.
 #include "cmd/oklog/bucket_screen.h"
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/flags.h"
@@ -15,7 +16,7 @@ namespace {
 
 constexpr std::uint64_t bucket_answer_bytes_max = std::uint64_t{4} * 1024 * 1024;
 
-enum class bucket_action { show, adopt, accept_loss };
+enum class bucket_action { show, adopt, accept_loss, erase_versions };
 
 struct bucket_order {
   bucket_action action = bucket_action::show;
@@ -29,6 +30,7 @@ env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::
   std::string url = base + "/-/bucket";
   if (order.action == bucket_action::adopt) url += "/adopt?id=" + format(order.old);
   if (order.action == bucket_action::accept_loss) url += "/accept-loss";
+  if (order.action == bucket_action::erase_versions) url += "/erase-versions";
   http::client_options limits;
   limits.head_wait = std::chrono::minutes(10);  // years of day lists may be read or written
   http::client client(env, limits);
@@ -58,6 +60,11 @@ env::awaitable<int> carry_out_bucket_order(env::environment env, std::string bas
     (void)write_out(order.as_json ? *body : accepted_losses_text(api::read_bucket_losses(said)));
     co_return exit_done;
   }
+  if (order.action == bucket_action::erase_versions) {
+    const api::erased_versions done = api::read_erased_versions(said);
+    (void)write_out(order.as_json ? *body : erased_versions_text(done));
+    co_return done.obstacles.empty() ? exit_done : exit_failed;
+  }
   const api::bucket_report report = api::read_bucket_report(said);
   if (order.action == bucket_action::adopt) {
     (void)write_out(order.as_json ? *body : adoption_text(report, order.old));
@@ -70,12 +77,15 @@ env::awaitable<int> carry_out_bucket_order(env::environment env, std::string bas
 result<bucket_order> bucket_order_of(const std::vector<std::string>& words) {
   bucket_order order;
   if (words.empty()) return order;
-  if (words.front() == "accept-loss") {
-    if (words.size() > 1) return fail(errc::invalid, "accept-loss takes no arguments");
-    order.action = bucket_action::accept_loss;
+  const bool accepts = words.front() == "accept-loss";
+  if (accepts || words.front() == "erase-versions") {
+    if (words.size() > 1) return fail(errc::invalid, words.front() + " takes no arguments");
+    order.action = accepts ? bucket_action::accept_loss : bucket_action::erase_versions;
     return order;
   }
-  if (words.front() != "adopt") return fail(errc::invalid, "adopt or accept-loss was expected");
+  if (words.front() != "adopt") {
+    return fail(errc::invalid, "adopt, accept-loss or erase-versions was expected");
+  }
   const auto id = parse_ulid(words.back());
   if (words.size() != 2 || !id) {
     return fail(errc::invalid,
@@ -97,8 +107,9 @@ int run_bucket(const std::vector<std::string>& args) {
           "Shows what the cluster has in its bucket, what is lost there, and other clusters that\n"
           "have written to the same place. `adopt` continues a cluster whose nodes are lost: its\n"
           "lines are searched, and deleted at their age. `accept-loss` gives up what the bucket\n"
-          "has lost, so that answers are no longer partial.",
-          "[flags] [adopt OLD-ID | accept-loss]");
+          "has lost, so that answers are no longer partial. `erase-versions` deletes the old\n"
+          "versions of objects that earlier erasures have left in a bucket with versioning.",
+          "[flags] [adopt OLD-ID | accept-loss | erase-versions]");
   f.add("store", store, "address of any node that has a store");
   declare(f, who);
   f.add("json", as_json, "print the node's answer as JSON");

@@ -12,16 +12,17 @@ namespace oklog::cmd {
 
 class bucket_flags {
  public:
-  // -bucket.endpoint, -bucket.region, -bucket.style and -bucket.keys.
+  // -bucket.endpoint, .region, .style, .keys, .ca and .proxy.
   void declare(flags& f);
-  // Fills `to` from the flags and from AWS's environment variables. `ca`: as -tls.ca has it. On
-  // failure it prints the error, and returns the exit code.
+  // Fills `to` from the flags and from AWS's environment variables. `ca`: as -tls.ca has it,
+  // for want of -bucket.ca. On failure it prints the error, and returns the exit code.
   std::optional<int> read(const flags& f, const bucket::location& where, const std::string& ca,
                           bucket::client_options& to) const;
   // For a command without a bucket: refuses those that were typed. `needs`: "-bucket".
   static std::optional<int> refuse_unused(const flags& f, const std::string& needs);
 
  private:
+  std::optional<int> read_proxy(const flags& f, bucket::client_options& to) const;
   std::optional<int> read_server(const flags& f, bucket::client_options& to) const;
   std::optional<int> read_keys(const flags& f, bucket::client_options& to) const;
 
@@ -29,9 +30,12 @@ class bucket_flags {
   std::string region_;
   std::string style_;
   std::string keys_;
+  std::string ca_;
+  std::string proxy_;
 };
 
-// Reads the file of keys once, if there is one, so that a mistake shows at the start. Blocks.
+// Reads the files of keys and of -bucket.ca once, if there are any, so that a mistake shows at the
+// start. Blocks.
 std::optional<int> check_key_file(const flags& f, env::filesystem& fs,
                                   const bucket::client_options& options);
 

@@ -76,9 +76,20 @@ std::string adoption_text(const api::bucket_report& report, const ulid& old) {
                     bucket_time_text(life.to) + " (" + bytes_text(life.bytes) +
                     ") can be searched; those that it had not uploaded are lost");
   }
+  for (const std::string& store : report.untold) {
+    text += wrapped("the store " + printable(store) +
+                    " has not confirmed it; its answers may lack these lines for some minutes");
+  }
   return text + wrapped(
-                    "The other nodes notice within minutes. Its lines are kept as long as it "
-                    "kept them, but new lines are not: set its `oklog keep` rules again.");
+                    "Its lines are kept as long as it kept them, but new lines are not: set its "
+                    "`oklog keep` rules again.");
+}
+
+std::string erased_versions_text(const api::erased_versions& done) {
+  std::string text = "deleted " + with_commas(done.deleted) +
+                     (done.deleted == 1 ? " old version\n" : " old versions\n");
+  for (const std::string& sentence : done.obstacles) text += wrapped(printable(sentence));
+  return done.obstacles.empty() ? text + "none with erased lines remains\n" : text;
 }
 
 std::string accepted_losses_text(const api::bucket_losses& losses) {

@@ -60,7 +60,9 @@ env::awaitable<void> compare_bucket(env::environment env, verify_input& in) {
 
 env::awaitable<void> read_bucket(env::environment env, verify_input& in, std::uint64_t rate) {
   verified_store& s = *in.bucket;
-  if (!s.failure.empty()) co_return;
+  // It may have failed after its listing, as it does for archived objects.
+  if (s.said.begun.store.empty()) co_return;
+  s.failure.clear();
   say("verify", price_of_reading(s.said.begun.segments, s.said.begun.bytes), exit_done);
   s.said = {};
   in.bucket_read = true;

@@ -2,6 +2,7 @@
 
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
+#include "api/peer_client.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -40,6 +41,12 @@ constexpr json_struct bucket_report_json([](auto& f, auto& r) {
   f("lives", r.lives, bucket_life_json);
   f("others", r.others, bucket_neighbour_json);
   f("losses", r.losses, bucket_losses_json);
+  f.optional("untold", r.untold);
+});
+
+constexpr json_struct erased_versions_json([](auto& f, auto& e) {
+  f("deleted", e.deleted);
+  f("obstacles", e.obstacles);
 });
 
 error store_without_bucket() {
@@ -64,8 +71,9 @@ env::awaitable<result<>> handle_adopt(bucket_admin* admin, const http::request& 
   if (admin == nullptr) co_return store_without_bucket();
   const auto id = parse_ulid(r.param("id").value_or(""));
   if (!id) co_return bad_request("parsing 'id': the 26 characters of a cluster's id were expected");
-  CO_TRY(co_await admin->adopt(*id));
-  co_return co_await handle_bucket_report(admin, r, out);
+  CO_TRY_LET(const bucket_report report, co_await admin->adopt(*id));
+  co_return co_await out.send_json(200, json_text(to_json(report)) + "\n",
+                                   http::json_headers::plain);
 }
 
 env::awaitable<result<>> handle_accept_loss(bucket_admin* admin, const http::request&,
@@ -74,6 +82,21 @@ env::awaitable<result<>> handle_accept_loss(bucket_admin* admin, const http::req
   CO_TRY_LET(const bucket_losses accepted, co_await admin->accept_losses());
   co_return co_await out.send_json(200, json_text(bucket_losses_json.write(accepted)) + "\n",
                                    http::json_headers::plain);
+}
+
+env::awaitable<result<>> handle_erase_versions(bucket_admin* admin, const http::request&,
+                                               http::responder& out) {
+  if (admin == nullptr) co_return store_without_bucket();
+  CO_TRY_LET(const erased_versions done, co_await admin->erase_versions());
+  co_return co_await out.send_json(200, json_text(erased_versions_json.write(done)) + "\n",
+                                   http::json_headers::plain);
+}
+
+env::awaitable<result<>> handle_list_now(bucket_admin* admin, const http::request&,
+                                         http::responder& out) {
+  if (admin == nullptr) co_return store_without_bucket();
+  CO_TRY(co_await admin->list_now());
+  co_return co_await out.send_json(200, "{}\n", http::json_headers::plain);
 }
 
 }  // namespace
@@ -98,10 +121,26 @@ bucket_losses read_bucket_losses(const json& from) {
   return losses;
 }
 
+erased_versions read_erased_versions(const json& from) {
+  erased_versions done;
+  (void)erased_versions_json.read(from, done);
+  return done;
+}
+
+env::awaitable<result<>> ask_to_list_bucket(env::environment env, std::string api, duration wait) {
+  http::client client(env, peer_timeouts(wait));
+  http::client_request what = question(http::url_of(api, "/-/bucket/_list"), "");
+  CO_TRY_LET(const auto answer, co_await client.send(std::move(what)));
+  if (answer.status() == 200) co_return result<>();
+  co_return fail(errc::unavailable, "it answers " + std::to_string(answer.status()));
+}
+
 void add_bucket_routes(http::router& routes, bucket_admin* admin) {
   add_route(routes, http::method::get, "/-/bucket", handle_bucket_report, admin);
   add_route(routes, http::method::post, "/-/bucket/adopt", handle_adopt, admin);
   add_route(routes, http::method::post, "/-/bucket/accept-loss", handle_accept_loss, admin);
+  add_route(routes, http::method::post, "/-/bucket/erase-versions", handle_erase_versions, admin);
+  add_route(routes, http::method::post, "/-/bucket/_list", handle_list_now, admin);
 }
 
 }  // namespace oklog::api

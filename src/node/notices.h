@@ -103,10 +103,24 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"bucket_not_listable",
      "the bucket {url} can be written to, but not listed: allow s3:ListBucket for its key. Until "
      "then nothing is uploaded, old hours stay on the disks, and answers that need the bucket are "
-     "partial"},
+     "partial. The reason: {reason}"},
     {"bucket_read_only",
      "the bucket {url} can be searched, but not written to: {reason}. Old hours stay on the disks "
      "meanwhile"},
+    {"bucket_reads_failing",
+     "searches cannot read from the bucket {url}, and are partial; the last object was {key}: "
+     "{reason}"},
+    {"bucket_objects_archived",
+     "{n} {n|object|objects} in the bucket {n|is|are} in an archive class (GLACIER or "
+     "DEEP_ARCHIVE), which cannot be searched. Remove the lifecycle rule that moves objects there, "
+     "then restore {n|it|them} and copy {n|it|them} to another class. Do not delete {n|it|them}: "
+     "no lines are lost"},
+    {"bucket_keeps_versions",
+     "the bucket {url} keeps old versions of objects. Only erasures delete them, so retention "
+     "frees no room there unless a lifecycle rule expires noncurrent versions"},
+    {"bucket_versions_remain",
+     "old versions in the bucket may still hold the lines of {n} {n|erasure|erasures}, such as "
+     "{id}: {reason}"},
     {"bucket_room_left",
      "while no hours can leave for the bucket, the disk of {path} has room for {time} at the "
      "current rate; after that, senders wait"},

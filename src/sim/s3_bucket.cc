@@ -2,6 +2,7 @@
 
 #include <openssl/evp.h>
 
+#include <algorithm>
 #include <array>
 
 #include "oklog/base/base64.h"
@@ -38,10 +39,6 @@ s3_answer s3_error(unsigned status, std::string_view code, std::string_view mess
                    const std::string& more = {}) {
   return xml_answer(status, "<Error>" + xml_element("Code", code) +
                                 xml_element("Message", message) + more + "</Error>");
-}
-
-s3_answer access_denied() {
-  return s3_error(403, "AccessDenied", "Access Denied");
 }
 
 std::string digest_of(std::string_view bytes, const EVP_MD* kind) {
@@ -112,10 +109,15 @@ s3_request describe_s3_request(const http::request& in) {
   s3_request out{std::string(name(in.method)), split_s3_path(in.path).key,
                  std::string(in.header("Range").value_or("")), in.remote.ip};
   if (in.method == http::method::get && out.key.empty()) {
-    out.method = "LIST";
+    out.method = in.param("versions") ? "VERSIONS" : "LIST";
     out.key = in.param("prefix").value_or("");
   }
+  if (in.method == http::method::del && in.param("versionId")) out.method = "PURGE";
   return out;
+}
+
+s3_answer s3_bucket::access_denied() const {
+  return s3_error(403, "AccessDenied", faults.denial);
 }
 
 s3_answer s3_bucket::answer(http::request in) {
@@ -126,6 +128,10 @@ s3_answer s3_bucket::answer(http::request in) {
   const auto [bucket, key] = split_s3_path(in.path);
   if (bucket != s3_server::bucket) {
     return s3_error(404, "NoSuchBucket", "The specified bucket does not exist");
+  }
+  if (in.method == http::method::get && in.param("versions")) return list_versions(in);
+  if (const auto id = in.param("versionId"); id && in.method == http::method::del) {
+    return remove_version(key, *id);
   }
   if (in.method == http::method::get) return key.empty() ? list(in) : get(key, in);
   if (in.method == http::method::put && !key.empty()) return put(key, std::move(in));
@@ -174,7 +180,7 @@ std::optional<s3_answer> s3_bucket::check_authorization(const http::request& in)
 s3_answer s3_bucket::get(const std::string& key, const http::request& in) const {
   const auto found = objects.find(key);
   if (found == objects.end()) {
-    if (faults.may_not_list) return access_denied();
+    if (faults.may_not_list || faults.hides_missing) return access_denied();
     return s3_error(404, "NoSuchKey", "The specified key does not exist.", xml_element("Key", key));
   }
   if (found->second.archived) {
@@ -211,19 +217,96 @@ s3_answer s3_bucket::put(const std::string& key, http::request in) {
   }
   if (happens(faults.half_stored)) in.body.resize(in.body.size() / 2);
   note_change(key);
+  const std::string version = faults.versioning ? retire(key) : "null";
   s3_object& object = objects[key];
+  object.version = version;
   object.bytes = std::move(in.body);
   object.modified = env_.clock.now();
   object.archived = false;
-  return {.lost = happens(faults.answer_lost)};
+  s3_answer out{.lost = happens(faults.answer_lost)};
+  if (faults.versioning) out.headers.push_back({"x-amz-version-id", version});
+  return out;
 }
 
 s3_answer s3_bucket::remove(const std::string& key) {
   const auto found = objects.find(key);
-  if (faults.read_only || (found != objects.end() && found->second.locked)) return access_denied();
+  const bool locked = found != objects.end() && found->second.locked;
+  if (faults.read_only || (locked && !faults.versioning)) return access_denied();
   note_change(key);
-  objects.erase(key);
+  if (!faults.versioning) {
+    objects.erase(key);
+    return {.status = 204};
+  }
+  const std::string id = retire(key);
+  old_versions[key].push_back({id, "", env_.clock.now(), true});
+  return {204, {{"x-amz-delete-marker", "true"}, {"x-amz-version-id", id}}};
+}
+
+std::string s3_bucket::retire(const std::string& key) {
+  if (auto present = objects.extract(key)) {
+    s3_object& o = present.mapped();
+    old_versions[key].push_back({o.version, std::move(o.bytes), o.modified, false, o.locked});
+  }
+  return "v+" + std::to_string(++versions_made_);
+}
+
+// As in S3, the newest version that is left becomes the object again, unless it is a marker.
+s3_answer s3_bucket::remove_version(const std::string& key, std::string_view id) {
+  const auto present = objects.find(key);
+  const bool is_present = present != objects.end() && present->second.version == id;
+  std::vector<s3_version> old =
+      old_versions.contains(key) ? old_versions.at(key) : std::vector<s3_version>();
+  const auto at = std::ranges::find(old, id, &s3_version::id);
+  const bool locked = is_present ? present->second.locked : at != old.end() && at->locked;
+  if (faults.read_only) return access_denied();
+  if (locked) {
+    return s3_error(403, "AccessDenied", "Access Denied because object protected by object lock.");
+  }
+  note_change(key);
+  if (is_present) objects.erase(present);
+  if (at != old.end()) old.erase(at);
+  if (!objects.contains(key) && !old.empty() && !old.back().marker) {
+    objects[key] = {old.back().bytes, old.back().modified, false, old.back().locked, old.back().id};
+    old.pop_back();
+  }
+  old_versions.erase(key);
+  if (!old.empty()) old_versions[key] = std::move(old);
   return {.status = 204};
+}
+
+s3_answer s3_bucket::list_versions(const http::request& in) const {
+  if (faults.may_not_list || faults.may_not_list_versions) return access_denied();
+  const std::string_view prefix = in.param("prefix").value_or("");
+  std::map<std::string, std::vector<s3_version>> all;
+  for (const auto& [key, versions] : old_versions) {
+    if (key.starts_with(prefix)) all[key] = versions;
+  }
+  for (const auto& [key, o] : objects) {
+    if (key.starts_with(prefix)) all[key].push_back({o.version, "", o.modified});
+  }
+  const std::string after(in.param("key-marker").value_or(""));
+  std::string xml, next;
+  std::size_t count = 0;
+  for (auto of_key = all.lower_bound(after); of_key != all.end(); ++of_key) {
+    const auto& [key, versions] = *of_key;
+    bool sent_before = key == after;
+    for (auto v = versions.rbegin(); v != versions.rend(); ++v) {
+      if (sent_before) {
+        sent_before = in.param("version-id-marker") != v->id;
+        continue;
+      }
+      if (count++ >= faults.page_keys) break;
+      const char* const tag = v->marker ? "DeleteMarker>" : "Version>";
+      xml.append("<").append(tag).append(xml_element("Key", key));
+      xml += xml_element("VersionId", v->id);
+      xml += xml_element("IsLatest", v == versions.rbegin() ? "true" : "false");
+      xml.append(xml_element("LastModified", s3_time(v->modified))).append("</").append(tag);
+      next = xml_element("NextKeyMarker", key) + xml_element("NextVersionIdMarker", v->id);
+    }
+  }
+  const bool truncated = count > faults.page_keys;
+  xml += xml_element("IsTruncated", truncated ? "true" : "false") + (truncated ? next : "");
+  return xml_answer(200, "<ListVersionsResult>" + xml + "</ListVersionsResult>");
 }
 
 s3_answer s3_bucket::list(const http::request& in) const {
@@ -245,7 +328,13 @@ s3_answer s3_bucket::list(const http::request& in) const {
   std::string contents, folders, last = token ? after : "";
   std::size_t count = 0;
   bool truncated = false;
-  for (const auto& [key, object] : visible_below(prefix)) {
+  std::map<std::string, listed> visible = visible_below(prefix);
+  for (const auto& [key, versions] : old_versions) {
+    const bool in_folder = !delimiter.empty() && key.find(delimiter, prefix.size()) != key.npos;
+    if (faults.lists_empty_folders && in_folder && key.starts_with(prefix))
+      visible.try_emplace(key);
+  }
+  for (const auto& [key, object] : visible) {
     const std::size_t cut = delimiter.empty() ? key.npos : key.find(delimiter, prefix.size());
     const std::string shown = cut == key.npos ? key : key.substr(0, cut + delimiter.size());
     if (key <= after || shown == last) continue;
@@ -260,6 +349,7 @@ s3_answer s3_bucket::list(const http::request& in) const {
     }
     contents.append("<Contents>").append(xml_element("Key", key));
     contents.append(xml_element("LastModified", s3_time(object.modified)));
+    contents.append(xml_element("StorageClass", object.archived ? "GLACIER" : "STANDARD"));
     contents.append(xml_element("Size", std::to_string(object.bytes))).append("</Contents>");
   }
   std::string xml = "<ListBucketResult xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">";
@@ -274,7 +364,7 @@ std::map<std::string, s3_bucket::listed> s3_bucket::visible_below(const std::str
   std::map<std::string, listed> out;
   for (auto it = objects.lower_bound(prefix); it != objects.end(); ++it) {
     if (!it->first.starts_with(prefix)) break;
-    out[it->first] = {it->second.bytes.size(), it->second.modified};
+    out[it->first] = {it->second.bytes.size(), it->second.modified, it->second.archived};
   }
   const boot_time shown_at = env_.clock.boot() - faults.listing_lag;
   for (auto it = changes_.rbegin(); it != changes_.rend() && it->at > shown_at; ++it) {
@@ -291,7 +381,8 @@ std::map<std::string, s3_bucket::listed> s3_bucket::visible_below(const std::str
 void s3_bucket::note_change(const std::string& key) {
   change made{env_.clock.boot(), key, std::nullopt};
   if (const auto found = objects.find(key); found != objects.end()) {
-    made.before = listed{found->second.bytes.size(), found->second.modified};
+    made.before =
+        listed{found->second.bytes.size(), found->second.modified, found->second.archived};
   }
   changes_.push_back(std::move(made));
 }

@@ -28,11 +28,13 @@ class s3_bucket {
 
   s3_faults faults;
   std::map<std::string, s3_object> objects;
+  std::map<std::string, std::vector<s3_version>> old_versions;
 
  private:
   struct listed {
     std::size_t bytes = 0;
     wall_time modified{};
+    bool archived = false;
   };
   // How a key was listed before a change, for listings that lag.
   struct change {
@@ -45,6 +47,11 @@ class s3_bucket {
   s3_answer get(const std::string& key, const http::request& in) const;
   s3_answer put(const std::string& key, http::request in);
   s3_answer remove(const std::string& key);
+  s3_answer remove_version(const std::string& key, std::string_view id);
+  s3_answer list_versions(const http::request& in) const;
+  s3_answer access_denied() const;
+  // Moves the present version among the old ones. Returns the id of the next.
+  std::string retire(const std::string& key);
   s3_answer list(const http::request& in) const;
   std::map<std::string, listed> visible_below(const std::string& prefix) const;
   void note_change(const std::string& key);
@@ -52,6 +59,7 @@ class s3_bucket {
 
   env::environment env_;
   std::vector<change> changes_;  // oldest first
+  std::uint64_t versions_made_ = 0;
 };
 
 }  // namespace oklog::sim

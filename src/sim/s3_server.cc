@@ -114,6 +114,10 @@ class s3_server::impl {
     request.body = in.substr(0, size);
     in.erase(0, size);
     if (contents.faults.away) co_return false;
+    if (contents.faults.silent) {
+      (void)co_await read_more_from(stream, in);  // until the client gives up
+      co_return false;
+    }
 
     http::responder::options how;
     how.keep_alive =
@@ -152,6 +156,9 @@ s3_faults& s3_server::faults() {
 }
 std::map<std::string, s3_object>& s3_server::objects() {
   return impl_->contents.objects;
+}
+std::map<std::string, std::vector<s3_version>>& s3_server::old_versions() {
+  return impl_->contents.old_versions;
 }
 std::vector<s3_request>& s3_server::requests() {
   return impl_->requests;

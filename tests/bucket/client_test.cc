@@ -106,6 +106,40 @@ TEST_CASE_METHOD(client_bench, "client: a listing goes through all pages") {
         std::vector<std::string>{"a/", "b/", "c/"});
 }
 
+TEST_CASE_METHOD(client_bench, "client: versions are listed oldest first, through all pages") {
+  server.faults().page_keys = 2;
+  REQUIRE(world.run(client->put("a", "before versioning")));
+  CHECK_FALSE(client->keeps_versions());
+  server.faults().versioning = true;
+  REQUIRE(world.run(client->put("a", "second")));
+  CHECK(client->keeps_versions());
+  REQUIRE(world.run(client->remove("a")));
+  REQUIRE(world.run(client->put("b", "other")));
+  const auto shown = [this] {
+    std::string text;
+    const auto all = world.run(client->list_versions("")).value();
+    for (const auto& v : all) text += v.key + ":" + v.id + (v.marker ? "! " : " ");
+    return text;
+  };
+  CHECK(shown() == "a:null a:v+1 a:v+2! b:v+3 ");
+  REQUIRE(world.run(client->remove_version("a", "v+1")));
+  CHECK(shown() == "a:null a:v+2! b:v+3 ");
+}
+
+TEST_CASE_METHOD(filled_client_bench, "client: a 403 counts as missing only if a listing agrees") {
+  server.faults().hides_missing = true;
+  server.objects()["prod/bb"].bytes = "x";
+  CHECK(get("b").error().code == errc::not_found);
+  server.faults().may_not_list = true;
+  CHECK(get("b").error().code == errc::invalid);
+  // The object is back by the time of the listing.
+  server.faults().may_not_list = false;
+  server.on_request([this](const sim::s3_request& r) {
+    if (r.method == "LIST") server.objects()["prod/b"].bytes = "x";
+  });
+  CHECK(get("b").error().code == errc::invalid);
+}
+
 TEST_CASE_METHOD(filled_client_bench,
                  "client: it signs with the server's time if their clocks differ") {
   host.step_wall_clock(-3h);

@@ -67,6 +67,21 @@ TEST_CASE("refusals: only NoSuchKey says that an object is missing") {
              Catch::Contains("s3:ListBucket"));
 }
 
+TEST_CASE("refusals: the server's own reason replaces the guess") {
+  const auto why = [](const std::string& message) {
+    return refusal_for(403, "<Code>AccessDenied</Code><Message>" + message + "</Message>").why.what;
+  };
+  CHECK_THAT(why("no kms:Decrypt"), Catch::Contains("no kms:Decrypt") && !Catch::Contains("s3:"));
+  CHECK_THAT(why("Access Denied."), Catch::Contains("s3:GetObject"));
+}
+
+TEST_CASE("refusals: a listing that is taken for an object names -bucket.endpoint") {
+  const auto no = read_refusal(bucket::operation::list, 404, {},
+                               "<Error><Code>NoSuchKey</Code></Error>", {}, {});
+  CHECK(no.why.code == errc::invalid);
+  CHECK_THAT(no.why.what, Catch::Contains("-bucket.endpoint"));
+}
+
 TEST_CASE("refusals: a redirect names the right region") {
   CHECK_THAT(refusal_for(301, "", {{"x-amz-bucket-region", "eu-central-1"}}).why.what,
              Catch::Contains("-bucket.region eu-central-1"));

@@ -10,6 +10,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto page = bucket::parse_listing(text)) {
     for (const bucket::entry& object : page->found.objects) ASSERT(!object.key.empty(), "a key");
   }
+  if (const auto page = bucket::parse_versions(text)) {
+    for (const bucket::object_version& version : page->found) ASSERT(!version.id.empty(), "an id");
+  }
   const bucket::access_keys keys{"KEY-ID", "hush-hush", ""};
   const std::string said = read_refusal(bucket::operation::get, 400, {}, text, {}, keys).why.what;
   ASSERT(said.find(keys.secret) == said.npos && said.find('\n') == said.npos,

@@ -118,6 +118,8 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/bucket", scope::watch},
     {"/-/bucket/adopt", scope::admin},
     {"/-/bucket/accept-loss", scope::admin},
+    {"/-/bucket/erase-versions", scope::admin},
+    {"/-/bucket/_list", scope::internal},
     // Loki's read API.
     {"/loki/api/v1/query_range", scope::read},
     {"/loki/api/v1/query", scope::read},

@@ -3,6 +3,7 @@
 
 #include "bucket/filled_bucket.h"
 #include "node/bucket_cluster.h"
+#include "oklog/api/verify_api.h"
 #include "oklog/base/prng.h"
 #include "oklog/env/task_group.h"
 
@@ -301,6 +302,7 @@ TEST_CASE("B6: only a question about old hours waits for the first listing", "[n
   CHECK_THAT(without.missing(), Catch::Contains("has not listed the bucket since it started"));
   CHECK(without.lines.size() == 20);
   CHECK(without.took < std::chrono::seconds(4));
+  CHECK(c.ask_all(0).took < std::chrono::milliseconds(100));
 }
 
 TEST_CASE("B7: the last day makes no request and takes no longer while the bucket hangs",
@@ -512,12 +514,83 @@ TEST_CASE("B8 history 38: a guest gets one topic from the bucket, and learns of 
   CHECK_THAT(lacking.missing(), Catch::Contains("bucket") && !Catch::Contains("hours/"));
 }
 
+TEST_CASE("bucket: a silent one costs a search five seconds, later ones nothing, and is reported",
+          "[node]") {
+  aging_cluster c(GENERATE(as<std::size_t>(), 1, 3));
+  for (node::config& one : c.config) one.st.bucket.timing.hold = std::chrono::minutes(2);
+  c.start_with_old_hours();
+  c.s3.faults().silent = true;
+  const old_answer first = c.ask_all(0);
+  CHECK(first.took <= std::chrono::seconds(5));
+  CHECK(first.coverage() == "partial");
+  CHECK(first.lines.size() == 20);
+  CHECK(c.says(0, "searches cannot read from the bucket s3://logs/prod"));
+  CHECK(c.says(0, "has sent nothing for 4s"));
+  for (int round = 0; round < 12; ++round) {
+    const old_answer later = c.ask_all(0);
+    CHECK(later.took < std::chrono::milliseconds(200));
+    CHECK(later.coverage() == "partial");
+    CHECK(later.lines.size() == 20);
+    c.world.run_for(std::chrono::seconds(10));
+    CHECK(c.metric(0, "oklog_bucket_usable") == "0");
+  }
+  c.s3.faults().silent = false;
+  CHECK(c.soon([&] { return !c.says(0, "the bucket s3://"); }, std::chrono::minutes(1)));
+  CHECK(c.ask_all(0).lines.size() == 170);
+}
+
+TEST_CASE("bucket: the disks' newest lines come before a silent one is given up", "[node]") {
+  aging_cluster c(1);
+  c.start_with_old_hours();
+  c.s3.faults().silent = true;
+  const std::string target = "/store/query?order=desc&" + std::string(from_ever);
+  CHECK_THAT(c.listen(0, target, std::chrono::seconds(1)), Catch::Contains("recent 0\n"));
+}
+
+TEST_CASE("bucket: one request that hangs does not make an answer partial", "[node]") {
+  aging_cluster c(1);
+  for (node::config& one : c.config) one.st.bucket.timing.hold = std::chrono::minutes(2);
+  c.start_with_old_hours();
+  int reads = 0;
+  c.s3.on_request(
+      [&](const sim::s3_request& r) { c.s3.faults().silent = r.method == "GET" && ++reads == 1; });
+  const old_answer a = c.ask_all(0);
+  CHECK(a.coverage() == "full");
+  CHECK(a.took < std::chrono::seconds(5));
+  c.s3.on_request({});
+}
+
+TEST_CASE("bucket: the status names archived objects until they are back", "[node]") {
+  aging_cluster c(1);
+  c.start_with_old_hours();
+  for (const std::string& key : c.keys("/hours/")) c.s3.objects().at(key).archived = true;
+  CHECK(c.ask_all(0).coverage() == "partial");
+  CHECK(c.says(0, "archive class"));
+  c.skip(24 * c.hold);
+  CHECK(c.soon([&] { return c.says(0, "objects in the bucket are in an archive class"); }));
+  CHECK_FALSE(c.says(0, "searches cannot read"));
+  for (const bool read : {false, true}) {
+    api::verify_answer said;
+    const api::bucket_check what{read};
+    const std::string node = c.host(0).ip() + ":7650";
+    CHECK_FALSE(c.world.run(api::ask_bucket_verify(c.client_env(), node, what, said, [] {})));
+    CHECK_THAT(said.error, Catch::Contains("in an archive class"));
+    CHECK(said.damaged.empty());
+  }
+  for (const std::string& key : c.keys("/hours/")) c.s3.objects().at(key).archived = false;
+  c.skip(24 * c.hold);
+  CHECK(c.soon([&] { return !c.says(0, "archive class"); }));
+}
+
 TEST_CASE("bucket: a slow one is waited for, and the client hears that the search goes on",
           "[node]") {
   aging_cluster c(2);
   for (node::config& one : c.config) one.st.bucket.timing.hold = std::chrono::minutes(2);
   c.start_with_old_hours();
   c.s3.faults().delay = std::chrono::seconds(8);
+  // Until its first slow answer, nobody can tell it from a silent one.
+  CHECK(c.ask_all(0, "&q=early").coverage() == "partial");
+  REQUIRE(c.soon([&] { return !c.says(0, "searches cannot read"); }, std::chrono::seconds(12)));
   const old_answer a = c.ask_all(0, "&q=early");
   CHECK(a.coverage() == "full");
   CHECK(a.lines.size() == 100);

@@ -59,6 +59,17 @@ struct erasing_bucket : erasure_cluster {
     return std::ranges::any_of(
         s3.objects(), [text](const auto& object) { return has_text(object.second.bytes, text); });
   }
+  bool versions_have(std::string_view text) {
+    return std::ranges::any_of(s3.old_versions(), [text](const auto& of_key) {
+      return std::ranges::any_of(of_key.second,
+                                 [text](const auto& v) { return has_text(v.bytes, text); });
+    });
+  }
+  std::size_t old_versions_of(std::string_view part) {
+    return static_cast<std::size_t>(std::ranges::count_if(s3.old_versions(), [part](const auto& v) {
+      return v.first.find(part) != std::string::npos;
+    }));
+  }
   // "10 full".
   std::string answer(std::size_t i = 0) {
     std::string text = get(i, "/store/query?from=2400h&format=json&summary&audit=no");
@@ -158,6 +169,119 @@ TEST_CASE("E15 history 29: the other lines survive the loss of all disks at ever
     return !c.bucket_has("secret");
   }));
   CHECK(c.answer() == "10 full");
+}
+
+TEST_CASE("E17: old versions go within about a hold, and no receipt says so before", "[node]") {
+  erasing_bucket c(GENERATE(as<std::size_t>(), 1, 3));
+  c.s3.faults().versioning = c.s3.faults().lists_empty_folders = true;
+  c.start_cluster();
+  const std::uint64_t hour = c.midnight - 400;
+  c.send_mixed(hour);
+  c.send_hour(0, hour + 1, 7, "other");
+  c.wait_until_moved(2);
+  REQUIRE(c.soon([&] { return c.keys("/head").size() == 1; }));
+  c.world.run_for(c.hold);
+  CHECK(c.says(0, "keeps old versions"));
+  const std::string head = c.keys("/head").at(0);
+  const std::string other = c.keys("/hours/").at(1);
+  // What merges and expiry have left: in that hour, and in the next.
+  const auto leave_version = [&c](std::string key, const char* text) {
+    key.replace(key.size() - 8, 4, "0000");
+    c.s3.old_versions()[key] = {{"old", text}, {"mark", "", {}, true}};
+  };
+  leave_version(c.keys("/hours/").at(0), "secret, merged");
+  leave_version(other, "next hour");
+  const ulid id = c.erase_secret();
+  const duration begun = c.world.elapsed();
+  REQUIRE(c.soon_gone(id));
+  CHECK(c.world.elapsed() - begun <= 2 * c.hold);
+  CHECK_FALSE(c.bucket_has("secret"));
+  CHECK_FALSE(c.versions_have("secret"));
+  CHECK(c.versions_have("next hour"));
+  CHECK(c.old_versions_of("/hours/") == 1);  // the markers are gone, too
+  CHECK(c.old_versions_of(head) == 0);
+  CHECK(c.old_versions_of("/probes/") > 0);
+  CHECK(c.answer() == "17 full");
+}
+
+TEST_CASE("E17: a receipt says why versions remain, until they can go", "[node]") {
+  erasing_bucket c;
+  c.s3.faults().versioning = true;
+  c.start_with_old_hour();
+  const std::string key = c.keys("/hours/").at(0);
+  const bool locked = GENERATE(true, false);
+  c.s3.objects().at(key).locked = locked;
+  c.s3.faults().may_not_list_versions = !locked;
+  const char* const why = locked ? "protected by object lock" : "s3:ListBucketVersions";
+  const ulid id = c.erase_secret();
+  CHECK(c.receipt_names(id, why));
+  CHECK(c.says(0, why));
+  REQUIRE(c.stop(0) == 0);
+  REQUIRE(c.start(0));
+  CHECK_FALSE(c.soon([&] { return c.receipt(id).gone; }, 3 * c.hold));
+  CHECK_FALSE(c.bucket_has("secret"));  // the marker stays
+  CHECK(c.versions_have("secret"));
+  c.s3.old_versions().at(key).front().locked = c.s3.faults().may_not_list_versions = false;
+  CHECK(c.soon_gone(id, 0, 2 * c.hold));
+  CHECK_FALSE(c.versions_have("secret"));
+  CHECK_FALSE(c.says(0, "may still hold"));
+}
+
+TEST_CASE("E17: an earlier receipt is corrected, and its versions wait for an admin", "[node]") {
+  erasing_bucket c(2);
+  c.start_with_old_hour();
+  const std::string key = c.keys("/hours/").at(0);
+  const sim::s3_object before = c.s3.objects().at(key);
+  const ulid id = c.erase_secret();
+  REQUIRE(c.soon([&] { return c.receipt(id).end.has_value(); }));
+  // As an earlier release has left it.
+  const wall_time now = c.client_env().clock.now();
+  c.s3.faults().versioning = true;
+  c.s3.old_versions()[key] = {{"a", before.bytes, before.modified}, {"b", "", now, true}};
+  // One that was deleted long after the erasure has none of its lines.
+  std::string later = key;
+  later.replace(later.size() - 8, 4, "0000");
+  c.s3.old_versions()[later] = {{"c", "expired later", now}, {"d", "", now + 1h, true}};
+  for (std::size_t i = 0; i < 2; ++i) {
+    REQUIRE(c.stop(i) == 0);
+    REQUIRE(c.start(i));
+  }
+  CHECK_FALSE(c.soon([&] { return c.receipt(id).gone; }, 3 * c.hold));
+  CHECK(c.receipt_names(id, "1 old version remains"));
+  CHECK(c.says(1, "oklog bucket erase-versions"));
+  CHECK(c.requests("PURGE", "") == 0);
+  REQUIRE(c.post(0, "/-/bucket/erase-versions") == 200);
+  CHECK_FALSE(c.versions_have("secret"));
+  CHECK(c.versions_have("expired later"));
+  CHECK(c.soon_gone(id, 1, 5s));
+}
+
+TEST_CASE("E17: the last copy of an object that somebody else has deleted is spared", "[node]") {
+  erasing_bucket c;
+  c.s3.faults().versioning = true;
+  c.start_with_old_hour();
+  const std::string key = c.keys("/hours/").at(0);
+  const auto preview = c.find({{"q", "secret"}});
+  bucket::client somebody(c.client_env(), c.client_options());
+  REQUIRE(c.world.run(somebody.remove(key.substr(key.find('/') + 1))));
+  const ulid id = c.confirm(preview.value().id).value().id;
+  CHECK(c.receipt_names(id, "may be the last copy"));
+  CHECK(c.versions_have("plain"));
+  REQUIRE(c.post(0, "/-/bucket/accept-loss") == 200);
+  CHECK(c.soon_gone(id));
+  CHECK_FALSE(c.versions_have("secret"));
+}
+
+TEST_CASE("B11: all stores search an adopted cluster as soon as the command returns", "[node]") {
+  erasing_bucket c(2);
+  c.start_with_old_hour();
+  const std::string first = c.keys("/hours/").at(0).substr(5, ulid::text_size);
+  c.burn();
+  for (node::config& one : c.config) one.st.bucket.timing.hold = 1h;
+  c.start_cluster();
+  REQUIRE(c.post(0, "/-/bucket/adopt?id=" + first) == 200);
+  CHECK(c.answer(1) == "15 full");
+  CHECK_FALSE(c.says(1, "bucket adopt"));
 }
 
 TEST_CASE("E12 history 25: a backup that is restored learns the lists from the bucket", "[node]") {

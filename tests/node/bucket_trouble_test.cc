@@ -56,6 +56,14 @@ TEST_CASE("bucket: each reason for a refusal is named before any hour is due", "
     c.s3.faults().read_only = true;
     expected = "can be searched, but not written to";
   }
+  SECTION("the server says which right is missing") {
+    c.s3.faults().read_only = true;
+    expected = c.s3.faults().denial = std::string(250, '-') + " may not: kms:GenerateDataKey";
+  }
+  SECTION("the server says why it does not list") {
+    c.s3.faults().may_not_list = true;
+    expected = c.s3.faults().denial = "explicit deny in a service control policy";
+  }
   SECTION("no right to list") {
     c.s3.faults().may_not_list = true;
     expected = "can be written to, but not listed: allow s3:ListBucket";
@@ -79,6 +87,16 @@ TEST_CASE("bucket: each reason for a refusal is named before any hour is due", "
   c.send_hour(0, c.old, 100);
   c.world.run_for(c.hold);
   CHECK(c.uploads() == 0);
+}
+
+TEST_CASE("bucket: a key for one prefix works, although missing objects are forbidden", "[node]") {
+  upload_cluster c(1);
+  c.s3.faults().hides_missing = true;
+  c.start_cluster();
+  c.send_hour(0, c.old, 100);
+  CHECK(c.old_hour_leaves());
+  CHECK(c.found(0, "line") == 100);
+  CHECK(c.metric(0, "oklog_bucket_request_failures_total") == "0");
 }
 
 TEST_CASE("bucket: a server that refuses everything later is not taken for one missing right",

@@ -2,12 +2,15 @@
 
     OKLOG_RELEASED=/path/to/an/older/oklog bucket_test.py Mixed       with a node of that version
 """
+import contextlib
 import datetime
 import glob
 import hashlib
 import http.server
 import json
 import os
+import select
+import socket
 import subprocess
 import threading
 import unittest
@@ -188,6 +191,41 @@ class MetadataService(http.server.BaseHTTPRequestHandler):
         pass
 
 
+class Proxy(http.server.BaseHTTPRequestHandler):
+    """Takes CONNECT from ann with the password p@ss, and only to the S3 server of the test."""
+
+    def do_CONNECT(self):
+        allowed = self.headers["Proxy-Authorization"] == "Basic YW5uOnBAc3M="
+        if allowed:
+            self.server.asked.append(self.path)
+        self.send_response(200 if allowed else 407)
+        self.end_headers()
+        if not allowed:
+            return
+        with socket.create_connection(("127.0.0.1", self.server.s3_port)) as far, contextlib.suppress(ConnectionError):
+            other = {self.connection: far, far: self.connection}
+            while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[ready].sendall(data)
+
+    def log_message(self, *_):
+        pass
+
+
+def start_mock(test, handler):
+    mock = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
+    mock.asked, mock.address = [], f"127.0.0.1:{mock.server_port}"
+    threading.Thread(target=mock.serve_forever, daemon=True).start()
+    test.addCleanup(mock.server_close)
+    test.addCleanup(mock.shutdown)
+    return mock
+
+
+def start_proxy(test):
+    proxy = start_mock(test, Proxy)
+    proxy.s3_port = test.server.port
+    return proxy
+
+
 class Keys(WithServer):
     def test_wrong_keys_are_named_but_never_shown(self):
         self.server.start()
@@ -204,11 +242,7 @@ class Keys(WithServer):
 
     def test_the_metadata_service_is_asked_only_on_request(self):
         self.server.start()
-        mock = http.server.ThreadingHTTPServer(("127.0.0.1", 0), MetadataService)
-        mock.asked = []
-        threading.Thread(target=mock.serve_forever, daemon=True).start()
-        self.addCleanup(mock.server_close)
-        self.addCleanup(mock.shutdown)
+        mock = start_mock(self, MetadataService)
         env = {"AWS_EC2_METADATA_SERVICE_ENDPOINT": f"http://127.0.0.1:{mock.server_port}", "AWS_ACCESS_KEY_ID": ""}
         refused = oklog.run("query", "-files", "s3://logs/prod", *self.server.flags(), "x", env=env)
         self.assertEqual((refused.returncode, mock.asked), (2, []))
@@ -217,14 +251,38 @@ class Keys(WithServer):
         oklog.until(lambda: self.server.keys("/hours/"), "an upload")
         self.assertEqual(len(mock.asked), 3)
 
-    def test_a_private_authority_is_trusted_with_tls_ca(self):
+    def test_a_private_authority_is_trusted_with_bucket_ca_or_tls_ca(self):
         certs = os.path.join(self.where, "certs")
         self.assertEqual(oklog.run("tls", certs, "localhost").returncode, 0)
         self.server.start("--key", f"{certs}/localhost.key", "--cert", f"{certs}/localhost.crt")
         self.server.flags = lambda: ["-bucket.endpoint", f"https://localhost:{self.server.port}"]
-        self.assertIn(b"-tls.ca", self.without_node("trace").stderr)
-        self.send_old_lines(self.node_with_bucket("node", "-tls.ca", f"{certs}/ca.crt"))
+        self.assertIn(b"-bucket.ca", self.without_node("trace").stderr)
+        self.send_old_lines(self.node_with_bucket("node", "-bucket.ca", f"{certs}/ca.crt"))
         oklog.until(lambda: self.without_node("-tls.ca", f"{certs}/ca.crt", "trace").stdout == self.text, "the lines, over TLS")
+        proxy = start_proxy(self)
+        found = self.without_node("-bucket.ca", f"{certs}/ca.crt", "-bucket.proxy", f"http://ann:p%40ss@{proxy.address}", "trace")
+        self.assertEqual((found.stdout, set(proxy.asked)), (self.text, {f"localhost:{self.server.port}"}), found.stderr)
+
+    def test_a_proxy_is_used_only_on_request_and_only_for_the_bucket(self):
+        self.server.start()
+        proxy, metadata = start_proxy(self), start_mock(self, MetadataService)
+        env = {"http_proxy": f"http://ann:p%40ss@{proxy.address}", "no_proxy": "", "NO_PROXY": "",
+               "AWS_EC2_METADATA_SERVICE_ENDPOINT": f"http://{metadata.address}"}
+
+        def complaint(*flags, **more):
+            return oklog.run("query", "-files", "s3://logs/prod", *self.server.flags(), *flags, "x",
+                             env={**self.server.env(), **env, **more}).stderr
+        self.assertIn(b"HTTP_PROXY is set, but not used for the bucket: to use it, give -bucket.proxy env", complaint())
+        self.assertNotIn(b"PROXY", complaint("-bucket.proxy", "env", no_proxy="example.com, 127.0.0.1"))
+        self.assertRegex(complaint(AWS_ENDPOINT_URL="http://127.0.0.1:1"),
+                         rb"AWS_ENDPOINT_URL is set, but not used.*-bucket.endpoint")
+        self.assertEqual(proxy.asked, [])
+        refused = complaint("-bucket.proxy", f"http://ann:hush@{proxy.address}")
+        self.assertIn(b"the proxy " + proxy.address.encode() + b": it answers 407", refused)
+        self.assertNotIn(b"hush", refused)
+        self.node_with_bucket("node", "-bucket.proxy", "env", "-bucket.keys", "instance", env=env)
+        oklog.until(lambda: self.server.keys("/alive"), "an upload")
+        self.assertEqual((set(proxy.asked), len(metadata.asked)), ({f"127.0.0.1:{self.server.port}"}, 3))
 
 
 class Flags(oklog.Case):
@@ -237,6 +295,10 @@ class Flags(oklog.Case):
                            (("-bucket.region", "eu-west-1"), b"no effect without -bucket"),
                            (("-bucket", "https://minio/logs"), b"-bucket.endpoint"),
                            (here, b"AWS_ACCESS_KEY_ID"),
+                           ((*here, "-bucket.sse", "yes"), b"expected AES256"),
+                           ((*here, "-bucket.sse-key", "k"), b"no effect without -bucket.sse"),
+                           ((*here, "-bucket.proxy", "socks5://127.0.0.1:1"), b"expected http://"),
+                           ((*here, "-bucket.ca", open_file), b"begins with https://"),
                            ((*here, "-bucket.style", "virtual"), b"host or path"),
                            ((*here, "-bucket.keys", open_file), b"chmod 600")):
             done = oklog.run("store", "-store.path", os.path.join(self.where, "store"), *flags, env={"AWS_ACCESS_KEY_ID": ""})

@@ -1,10 +1,12 @@
-"""Real S3 servers on free loopback ports: s3rver from npm, which checks little, and Ceph's gateway, which checks everything.
+"""Real S3 servers on free loopback ports: s3rver from npm, which checks little, Ceph's gateway, which checks everything,
+and MinIO, which has versions and locks.
 
     server = s3_servers.S3rver(directory).start()
     oklog.Node(where, flags=server.node_flags(), env=server.env())
     ...
     server.stop()
 """
+import base64
 import hashlib
 import os
 import shutil
@@ -62,9 +64,10 @@ class Server:
     def node_flags(self, prefix="prod"):
         return ["-bucket", f"s3://{BUCKET}/{prefix}", *self.flags()]
 
-    def spawn(self, *command):
+    def spawn(self, *command, env=None):
         with open(os.path.join(self.where, "server.log"), "ab") as log:
-            self.processes.append(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.where))
+            self.processes.append(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.where,
+                                                   env=env))
 
     def log(self):
         with open(os.path.join(self.where, "server.log"), errors="replace") as log:
@@ -83,9 +86,10 @@ class Server:
             process.wait()
         self.processes = []
 
-    def request(self, method, target, body=b""):
+    def request(self, method, target, body=b"", headers=()):
         """Status and body; status 0 if the server does not answer."""
         sending = ["--data-binary", "@-", "-H", "Content-Type: application/octet-stream"] if method == "PUT" else []
+        sending += [word for header in headers for word in ("-H", header)]
         done = subprocess.run(["curl", "-s", "--noproxy", "*", "-m", "30", "-X", method, "-w", "%{http_code}", *sending,
                                "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{self.key_id}:{self.secret}",
                                "-H", "x-amz-content-sha256: " + hashlib.sha256(body).hexdigest(),
@@ -142,6 +146,42 @@ class S3rver(Server):
     def listens(self):
         with socket.socket() as s:
             return s.connect_ex(("127.0.0.1", self.port)) == 0
+
+
+class Minio(Server):
+    """With a key for encryption, which it calls "logs-key". The bucket has versioning."""
+
+    key_id, secret = "test-key-id", "test-secret-key"
+
+    @staticmethod
+    def installed():
+        return shutil.which("minio") is not None
+
+    def start(self, lock=False):
+        env = {"PATH": os.environ["PATH"], "HOME": self.where, "MINIO_ROOT_USER": self.key_id, "MINIO_ROOT_PASSWORD": self.secret,
+               "MINIO_UPDATE": "off", "MINIO_BROWSER": "off",
+               "MINIO_KMS_SECRET_KEY": "logs-key:" + base64.b64encode(bytes(range(32))).decode()}
+        self.spawn("minio", "server", "--quiet", "--address", f"127.0.0.1:{self.port}", "objects", env=env)
+        headers = ["x-amz-bucket-object-lock-enabled: true"] if lock else []
+        self.wait_for(lambda: self.request("PUT", "", headers=headers)[0] == 200, "MinIO")
+        if lock:
+            self.configure("object-lock", "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>"
+                           "<DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule>"
+                           "</ObjectLockConfiguration>")
+        else:
+            self.configure("versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+        return self
+
+    def configure(self, what, text):
+        md5 = base64.b64encode(hashlib.md5(text.encode()).digest()).decode()
+        status, said = self.request("PUT", f"?{what}=", text.encode(), ["Content-MD5: " + md5])
+        assert status == 200, said
+
+    def versions(self, key, kind="Version"):
+        """Their ids. The other kind is DeleteMarker."""
+        status, text = self.request("GET", "?prefix=" + urllib.parse.quote(key, safe="") + "&versions=")
+        assert status == 200, text
+        return [one.text for one in ElementTree.fromstring(text).iterfind("{*}" + kind + "/{*}VersionId")]
 
 
 class Ceph(Server):

@@ -3,6 +3,9 @@
 //   GET  /-/bucket                a bucket_report
 //   POST /-/bucket/adopt?id=ID    this cluster continues that one; answers with a bucket_report
 //   POST /-/bucket/accept-loss    answers with the bucket_losses that it has accepted
+//   POST /-/bucket/erase-versions deletes the old versions that hold lines of any erasure, also of
+//                                 finished ones; answers with an erased_versions
+//   POST /-/bucket/_list          between nodes: the bucket has changed, so the store lists it now
 //
 // 404: the store has no bucket, or no such cluster has written there. 409: refused. 503: the bucket
 // is away, or the store may not change it yet.
@@ -59,21 +62,33 @@ struct bucket_report {
   std::vector<bucket_life> lives;  // this cluster first
   std::vector<bucket_neighbour> others;
   bucket_losses losses;
+  std::vector<std::string> untold;  // after an adoption: stores that have not listed the bucket yet
+};
+
+struct erased_versions {
+  std::uint64_t deleted = 0;
+  std::vector<std::string> obstacles;  // sentences about those that remain
 };
 
 ordered_json to_json(const bucket_report& report);
 // Missing and invalid members count as empty.
 bucket_report read_bucket_report(const json& from);
 bucket_losses read_bucket_losses(const json& from);
+erased_versions read_erased_versions(const json& from);
 
 class bucket_admin {
  public:
   virtual ~bucket_admin() = default;
   virtual env::awaitable<bucket_report> report() = 0;
-  virtual env::awaitable<result<>> adopt(ulid old) = 0;
+  virtual env::awaitable<result<bucket_report>> adopt(ulid old) = 0;
   virtual env::awaitable<result<bucket_losses>> accept_losses() = 0;
+  virtual env::awaitable<result<erased_versions>> erase_versions() = 0;
+  virtual env::awaitable<result<>> list_now() = 0;
 };
 // `admin` outlives the router; null if the store has no bucket.
 void add_bucket_routes(http::router& routes, bucket_admin* admin);
+
+// `api`: "host:port". Errors: unavailable, also from an older version; those of the connection.
+env::awaitable<result<>> ask_to_list_bucket(env::environment env, std::string api, duration wait);
 
 }  // namespace oklog::api

@@ -27,7 +27,17 @@ namespace oklog::bucket {
 struct entry {
   std::string key;
   std::uint64_t bytes = 0;
+  wall_time modified{};   // by the bucket's clock
+  bool archived = false;  // its storage class must be restored before it can be read
+};
+
+// In a bucket with versioning: one upload of an object, or the marker that its deletion has left.
+struct object_version {
+  std::string key;
+  std::string id;
   wall_time modified{};  // by the bucket's clock
+  bool marker = false;
+  bool latest = false;  // of its key
 };
 
 struct listing {
@@ -62,6 +72,14 @@ struct traffic {
 // Whose request it is, such as one query's. Callers that wait for a connection are served in turns.
 struct caller {
   traffic used;
+  // A person is waiting. Its requests fail after a few seconds in which the server sends nothing at
+  // all, and from then on at once, until the server answers any other request.
+  bool hurried = false;
+};
+
+struct failed_read {
+  std::string key;
+  error why;
 };
 
 class client {
@@ -84,11 +102,20 @@ class client {
   // Succeeds if there is no such object.
   env::awaitable<result<>> remove(std::string key);
 
+  // All versions of the keys with that prefix: ascending by key, then the oldest first.
+  env::awaitable<result<std::vector<object_version>>> list_versions(std::string prefix);
+  // Deletes it for good, but never bypasses a lock. Succeeds if there is no such version.
+  env::awaitable<result<>> remove_version(std::string key, std::string id);
+  // Whether any answer so far has shown that the bucket has versioning, or once had it.
+  bool keeps_versions() const;
+
   const location& where() const;
   // The bucket's clock, by the Date of its last answer (rule B10). Nothing before the first one.
   std::optional<wall_time> clock() const;
   // Why the last request failed, unless it was for a missing object. Empty if it did not.
   const std::string& trouble() const;
+  // The last read of a hurried caller that failed, until that object is read or found missing.
+  const std::optional<failed_read>& unreadable() const;
   const traffic& total() const;
 
  private:

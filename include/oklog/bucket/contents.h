@@ -38,7 +38,8 @@ struct found_objects {
 
 struct content_totals {
   std::uint64_t objects = 0;
-  std::uint64_t bytes = 0;  // of all kinds of objects
+  std::uint64_t archived = 0;  // of these
+  std::uint64_t bytes = 0;     // of all kinds of objects
   std::optional<std::uint64_t> oldest_window;
   std::optional<std::uint64_t> newest_window;
 };
@@ -67,6 +68,8 @@ class contents {
   // it continues no other cluster.
   std::uint64_t adopted_before() const;
   content_totals totals() const;
+  // Whether the last listing showed the object with that key in an archive class.
+  bool is_archived(std::string_view key) const;
 
   const std::vector<stored_cluster>& clusters() const { return clusters_; }
   // Null if it is not one of them.

@@ -17,6 +17,8 @@ class fetcher {
   // All outlive it. `bytes_max`: -bucket.query-max.
   fetcher(env::scheduler& loop, client& from, cache& kept, std::uint64_t bytes_max);
 
+  // As caller::hurried says.
+  void hurry() { caller_.hurried = true; }
   // Any number at once. Errors: those of the client; ended().
   env::awaitable<result<fetched_range>> get(std::string key, byte_range range);
   // What was read of that object failed its checks: the next get() asks the bucket.

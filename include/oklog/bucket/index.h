@@ -35,6 +35,9 @@ class index {
   env::awaitable<result<>> refresh_day(std::uint64_t day);
   // The same for any of contents::clusters().
   env::awaitable<result<>> refresh_day(ulid cluster, std::uint64_t day);
+  // Lists the objects of that week again. refresh() looks only at the folders of weeks, and servers
+  // with versioning go on listing a folder whose objects are all deleted.
+  env::awaitable<result<>> refresh_week(ulid cluster, std::uint64_t week);
 
   // Null before the first listing.
   contents_ptr current() const;

@@ -26,16 +26,27 @@ struct access_keys {
   std::string token;  // of a session; may be empty
 };
 
+// An HTTP proxy that takes CONNECT.
+struct proxy_address {
+  std::string host;  // empty: there is no proxy
+  std::uint16_t port = 0;
+  std::string login;  // "USER:PASSWORD"; may be empty
+};
+
 // How to reach a bucket.
 struct client_options {
   location where;
   std::string region = "us-east-1";
-  std::string endpoint;             // "https://minio:9000"; empty: AWS
-  bool host_style = true;           // the bucket is part of the host name, not of the path
-  std::string ca;                   // a file with authorities that are trusted beside the system's
-  std::string keys_from;            // a file, or "instance"; empty: `keys`
-  std::string profile = "default";  // of that file
-  access_keys keys;                 // from the environment
+  std::string endpoint;    // "https://minio:9000"; empty: AWS
+  bool host_style = true;  // the bucket is part of the host name, not of the path
+  std::string ca;          // a file with authorities that are trusted beside the system's
+  std::string ca_flag = "-bucket.ca";  // the flag that named it
+  proxy_address proxy;                 // for the bucket's server alone
+  std::string sse;  // how the server encrypts new objects: "AES256", "aws:kms"; empty: its default
+  std::string sse_key;                                  // the KMS key; empty: the account's default
+  std::string keys_from;                                // a file, or "instance"; empty: `keys`
+  std::string profile = "default";                      // of that file
+  access_keys keys;                                     // from the environment
   std::string metadata_url = "http://169.254.169.254";  // asked only with "instance"
 };
 

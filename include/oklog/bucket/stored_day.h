@@ -14,6 +14,7 @@ struct seen_object {
   std::uint64_t bytes = 0;
   wall_time modified{};
   bool misdated = false;  // `modified` lies in the bucket's own future
+  bool archived = false;  // as entry::archived says
 };
 
 struct seen_list {

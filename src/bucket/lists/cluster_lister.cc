@@ -233,7 +233,8 @@ env::awaitable<result<>> cluster_lister::list_hours(day_span span) {
     if (!name) continue;
     const std::uint64_t day = day_of(name->where.window);
     if (day < span.from || span.to < day) continue;
-    by_day[day].push_back({*name, e.bytes, e.modified, now && e.modified > *now + date_slack});
+    const bool misdated = now && e.modified > *now + date_slack;
+    by_day[day].push_back({*name, e.bytes, e.modified, misdated, e.archived});
   }
   for (auto& of_day : by_day) {
     std::vector<seen_object>& objects = of_day.second;

@@ -76,6 +76,7 @@ content_totals contents::totals() const {
       for (const seen_object& object : day->objects) {
         const std::uint64_t window = object.name.where.window;
         ++all.objects;
+        all.archived += object.archived ? 1 : 0;
         all.bytes += object.bytes;
         all.oldest_window = std::min(all.oldest_window.value_or(window), window);
         all.newest_window = std::max(all.newest_window.value_or(window), window);
@@ -83,6 +84,14 @@ content_totals contents::totals() const {
     }
   }
   return all;
+}
+
+bool contents::is_archived(std::string_view key) const {
+  const auto name = parse_object_key(key);
+  const stored_cluster* owner = cluster(cluster_of(key).value_or(ulid()));
+  const day_ptr day = name && owner != nullptr ? owner->day(day_of(name->where.window)) : nullptr;
+  const seen_object* seen = day ? day->seen(*name) : nullptr;
+  return seen != nullptr && seen->archived;
 }
 
 const stored_cluster* contents::cluster(const ulid& id) const {

@@ -49,6 +49,15 @@ void forget_expired_days(stored_cluster& cluster) {
   });
 }
 
+using partial_listing = std::function<env::awaitable<result<>>(cluster_lister&)>;
+
+env::awaitable<result<>> list_one_day(cluster_lister& lister, std::uint64_t day) {
+  CO_TRY_LET(const auto changed, co_await lister.list_days(day));
+  CO_TRY(co_await lister.read_lists(changed));
+  const day_span that_day{day, day};
+  co_return co_await lister.list_hours(that_day);
+}
+
 }  // namespace
 
 class index::impl {
@@ -85,13 +94,13 @@ class index::impl {
     co_return listed;
   }
 
-  env::awaitable<result<>> refresh_day(ulid id, std::uint64_t day) {
+  env::awaitable<result<>> refresh_part(ulid id, partial_listing list) {
     if (!current_) {
       CO_TRY(co_await refresh(false));
     }
     CO_TRY(co_await wait_until_idle());
     busy_ = true;
-    const result<> listed = co_await list_day_again(id, day);
+    const result<> listed = co_await list_part_again(id, list);
     become_idle();
     co_return listed;
   }
@@ -169,15 +178,12 @@ class index::impl {
     co_return co_await lister.list_lives();
   }
 
-  env::awaitable<result<>> list_day_again(ulid id, std::uint64_t day) {
+  env::awaitable<result<>> list_part_again(ulid id, const partial_listing& list) {
     const contents_ptr before = current_;
     if (!before || before->cluster(id) == nullptr) co_return other_cluster();
     stored_cluster known = *before->cluster(id);
     cluster_lister lister(env_, client_, &cache_, nullptr, known);
-    CO_TRY_LET(const auto changed, co_await lister.list_days(day));
-    CO_TRY(co_await lister.read_lists(changed));
-    const day_span that_day{day, day};
-    CO_TRY(co_await lister.list_hours(that_day));
+    CO_TRY(co_await list(lister));
     if (current_ != before) co_return other_cluster();
     forget_expired_days(known);
     std::vector<stored_cluster> clusters;
@@ -222,10 +228,14 @@ env::awaitable<result<>> index::refresh_all() {
   return impl_->refresh(true);
 }
 env::awaitable<result<>> index::refresh_day(std::uint64_t day) {
-  return impl_->refresh_day(cluster(), day);
+  return refresh_day(cluster(), day);
 }
 env::awaitable<result<>> index::refresh_day(ulid cluster, std::uint64_t day) {
-  return impl_->refresh_day(cluster, day);
+  return impl_->refresh_part(cluster, [day](cluster_lister& l) { return list_one_day(l, day); });
+}
+env::awaitable<result<>> index::refresh_week(ulid cluster, std::uint64_t week) {
+  return impl_->refresh_part(
+      cluster, [week](cluster_lister& l) { return l.list_weeks(std::to_string(week) + "-"); });
 }
 contents_ptr index::current() const {
   return impl_->current();

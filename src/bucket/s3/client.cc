@@ -1,6 +1,7 @@
 #include "oklog/bucket/client.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "bucket/s3/s3_link.h"
 #include "bucket/s3/xml_answers.h"
@@ -67,6 +68,14 @@ void put_in_order(listing& all, const std::string& after) {
   all.folders.erase(std::unique(all.folders.begin(), all.folders.end()), all.folders.end());
 }
 
+// Servers list the newest version of a key first, but some give all markers apart from the rest.
+void put_oldest_first(std::vector<object_version>& all) {
+  std::ranges::reverse(all);
+  std::ranges::stable_sort(all, [](const object_version& a, const object_version& b) {
+    return std::tie(a.key, a.latest, a.modified) < std::tie(b.key, b.latest, b.modified);
+  });
+}
+
 }  // namespace
 
 class client::impl {
@@ -87,11 +96,26 @@ class client::impl {
   env::awaitable<result<>> put(std::string key, http::body_source body, body_hashes hashes);
   env::awaitable<result<listing_page>> list_page(const list_request& what, http::parameter from,
                                                  caller* by);
+  env::awaitable<result<s3_answer>> read(s3_call request);
 
   env::environment env;
   const std::string prefix;  // with its slash
   s3_link link;
+  std::optional<failed_read> unreadable;
 };
+
+env::awaitable<result<s3_answer>> client::impl::read(s3_call request) {
+  std::string key = request.key.substr(prefix.size());
+  const bool hurried = request.by != nullptr && request.by->hurried;
+  auto answer = co_await link.send(std::move(request));
+  const bool again = unreadable && unreadable->key == key;
+  if (answer || answer.error().code == errc::not_found) {
+    if (again) unreadable.reset();
+  } else if ((hurried || again) && answer.error().code != errc::cancelled) {
+    unreadable = failed_read{std::move(key), answer.error()};
+  }
+  co_return std::move(answer);
+}
 
 env::awaitable<result<>> client::impl::put(std::string key, http::body_source body,
                                            body_hashes hashes) {
@@ -143,7 +167,7 @@ env::awaitable<result<std::string>> client::get(std::string key, std::uint64_t b
                                                 caller* by) {
   s3_call request = impl_->call(operation::get, key, by);
   request.answer_bytes_max = bytes_max;
-  CO_TRY_LET(s3_answer answer, co_await impl_->link.send(std::move(request)));
+  CO_TRY_LET(s3_answer answer, co_await impl_->read(std::move(request)));
   co_return std::move(answer.body);
 }
 
@@ -152,7 +176,7 @@ env::awaitable<result<fetched_range>> client::get(std::string key, byte_range ra
   s3_call request = impl_->call(operation::get, key, by);
   request.range = range;
   request.answer_bytes_max = range.size;
-  CO_TRY_LET(s3_answer answer, co_await impl_->link.send(request));
+  CO_TRY_LET(s3_answer answer, co_await impl_->read(request));
   const std::uint64_t got = answer.body.size();
   if (answer.status == 200) co_return fetched_range{std::move(answer.body), got};
   if (answer.status == 416 && range.offset > 0 && !content_range_of(answer).total) {
@@ -195,6 +219,50 @@ env::awaitable<result<>> client::remove(std::string key) {
   co_return result<>{};
 }
 
+env::awaitable<result<std::vector<object_version>>> client::list_versions(std::string prefix) {
+  std::vector<object_version> all;
+  versions_page last;
+  for (std::size_t pages = 0; pages < listing_pages_max && all.size() <= listed_keys_max; ++pages) {
+    s3_call request = impl_->call(operation::list_versions, "");
+    request.key.clear();
+    request.query = {{"versions", ""}, {"prefix", impl_->prefix + prefix}};
+    if (!last.next_key.empty()) request.query.push_back({"key-marker", last.next_key});
+    if (!last.next_id.empty()) request.query.push_back({"version-id-marker", last.next_id});
+    request.answer_bytes_max = listing_page_bytes_max;
+    CO_TRY_LET(const s3_answer answer, co_await impl_->link.send(std::move(request)));
+    const auto parse = [&] { return parse_versions(answer.body); };
+    CO_TRY_LET(versions_page page, co_await env::offload(impl_->env.loop, parse));
+    for (object_version& version : page.found) {
+      if (!version.key.starts_with(impl_->prefix + prefix)) continue;
+      version.key.erase(0, impl_->prefix.size());
+      all.push_back(std::move(version));
+    }
+    if (!page.more) {
+      put_oldest_first(all);
+      co_return all;
+    }
+    if (page.next_key.empty() || (page.next_key == last.next_key && page.next_id == last.next_id)) {
+      co_return fail(errc::corruption, "the server does not continue its listing");
+    }
+    last = std::move(page);
+  }
+  co_return fail(errc::invalid, "the listing has over 2,000,000 versions or 20,000 pages");
+}
+
+env::awaitable<result<>> client::remove_version(std::string key, std::string id) {
+  s3_call request = impl_->call(operation::remove_version, key);
+  request.query = {{"versionId", std::move(id)}};
+  const auto answer = co_await impl_->link.send(std::move(request));
+  if (!answer && answer.error().code != errc::not_found) co_return answer.error();
+  co_return result<>{};
+}
+
+bool client::keeps_versions() const {
+  return impl_->link.keeps_versions();
+}
+const std::optional<failed_read>& client::unreadable() const {
+  return impl_->unreadable;
+}
 const location& client::where() const {
   return impl_->link.options().where;
 }

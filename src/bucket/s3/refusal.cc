@@ -3,10 +3,15 @@
 #include <array>
 
 #include "bucket/s3/xml_answers.h"
+#include "oklog/base/ascii.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::bucket {
 namespace {
+
+// AWS names the role, the missing right, the resource and the policy.
+constexpr std::size_t server_message_bytes_max = 600;
 
 struct known_refusal {
   std::string_view code;
@@ -17,6 +22,7 @@ struct known_refusal {
 
 constexpr auto known_refusals = std::to_array<known_refusal>({
     {"NoSuchKey", errc::not_found, remedy::none, "there is no such object"},
+    {"NoSuchVersion", errc::not_found, remedy::none, "there is no such version"},
     {"NoSuchBucket", errc::invalid, remedy::none,
      "there is no such bucket: create it, or check its name and -bucket.endpoint"},
     {"InvalidAccessKeyId", errc::invalid, remedy::new_keys,
@@ -44,6 +50,10 @@ std::string_view denied(operation what) {
              "that an object is missing";
     case operation::put:
       return "the key may not write, or the bucket is read-only: it needs s3:PutObject";
+    case operation::list_versions:
+      return "the key may not list versions: it needs s3:ListBucketVersions";
+    case operation::remove_version:
+      return "the version is locked, or the key lacks s3:DeleteObjectVersion";
     case operation::remove:
       break;
   }
@@ -57,7 +67,13 @@ std::string without_keys(std::string text, const access_keys& keys) {
       text.replace(at, secret->size(), "*");
     }
   }
-  return excerpt(text);
+  return excerpt(text, server_message_bytes_max);
+}
+
+// Whether the message says no more than the status 403 does.
+bool is_bare_denial(const error_document& said) {
+  const std::string message = fold_ascii(trim_right(said.message, "."));
+  return message.empty() || message == "access denied" || message == "forbidden";
 }
 
 }  // namespace
@@ -71,21 +87,31 @@ refusal read_refusal(operation what, unsigned status, const http::header_list& h
     return {fail(errc::invalid, "the bucket is not in " + options.region + ": use -bucket.region " +
                                     without_keys(region, keys))};
   }
+  // The server has taken the name of the bucket for the name of an object.
+  if (what == operation::list && said.code == "NoSuchKey") {
+    return {fail(errc::invalid,
+                 "the server finds no bucket at that address: -bucket.endpoint takes only the "
+                 "server, without the bucket's name in its path or host; else try -bucket.style")};
+  }
   for (const known_refusal& known : known_refusals) {
     if (known.code == said.code)
       return {fail(known.kind, std::string(known.sentence)), known.remedy};
   }
   const std::string code =
       std::to_string(status) + (said.code.empty() ? "" : " ") + without_keys(said.code, keys);
+  const std::string message = said.message.empty() ? "" : ": " + without_keys(said.message, keys);
   if (status == 429 || status == 503) {
-    return {fail(errc::unavailable, "the server asks for fewer requests (" + code + ")"),
+    return {fail(errc::unavailable, "the server asks for fewer requests (" + code + ")" + message),
             remedy::try_later};
   }
   if (status >= 500 && status != 501) {
-    return {fail(errc::unavailable, "the server has failed (" + code + ")"), remedy::try_later};
+    return {fail(errc::unavailable, "the server has failed (" + code + ")" + message),
+            remedy::try_later};
   }
-  if (status == 403 && (said.code.empty() || said.code == "AccessDenied")) {
-    return {fail(errc::invalid, std::string(denied(what)))};
+  const bool forbidden = status == 403 && (said.code.empty() || said.code == "AccessDenied");
+  const remedy next = forbidden && what == operation::get ? remedy::look_it_up : remedy::none;
+  if (forbidden && is_bare_denial(said)) {
+    return {fail(errc::invalid, std::string(denied(what))), next};
   }
   if (status >= 300 && status < 400) {
     return {fail(errc::invalid, "the server redirects (" + code +
@@ -93,8 +119,7 @@ refusal read_refusal(operation what, unsigned status, const http::header_list& h
                                     "-bucket.endpoint")};
   }
   // A 404 without NoSuchKey may be a proxy's, and must not pass for a lost object.
-  const std::string message = said.message.empty() ? "" : ": " + without_keys(said.message, keys);
-  return {fail(errc::invalid, "the server has refused the request (" + code + ")" + message)};
+  return {fail(errc::invalid, "the server has refused the request (" + code + ")" + message), next};
 }
 
 }  // namespace oklog::bucket

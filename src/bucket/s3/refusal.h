@@ -9,13 +9,14 @@
 
 namespace oklog::bucket {
 
-enum class operation : std::uint8_t { list, get, put, remove };
+enum class operation : std::uint8_t { list, get, put, remove, list_versions, remove_version };
 
 enum class remedy : std::uint8_t {
   none,
-  try_later,  // and with fewer requests at once
-  set_clock,  // sign with the server's time
-  new_keys,   // they may have been replaced
+  try_later,   // and with fewer requests at once
+  set_clock,   // sign with the server's time
+  new_keys,    // they may have been replaced
+  look_it_up,  // the object may just be missing, and only a listing can tell
 };
 
 struct refusal {

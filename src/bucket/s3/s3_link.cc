@@ -1,6 +1,7 @@
 #include "bucket/s3/s3_link.h"
 
 #include "bucket/s3/signer.h"
+#include "bucket/s3/xml_answers.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
@@ -40,12 +41,33 @@ result<http::url> server_of(const client_options& options) {
 
 http::method method_of(operation what) {
   if (what == operation::put) return http::method::put;
-  return what == operation::remove ? http::method::del : http::method::get;
+  const bool removes = what == operation::remove || what == operation::remove_version;
+  return removes ? http::method::del : http::method::get;
 }
 
 env::environment with_caller(env::environment env, env::caller& self) {
   env.self = &self;
   return env;
+}
+
+env::environment with_network(env::environment env, env::network& net) {
+  return {env.clock, env.fs, net, env.loop, env.random, env.log, env.self};
+}
+
+// TLS errors name the flag -tls.ca, which also decides who may sign in to a node.
+error with_bucket_ca(error why) {
+  constexpr std::string_view flag = "-tls.ca";
+  if (const auto at = why.what.find(flag); at != why.what.npos) {
+    why.what.replace(at, flag.size(), "-bucket.ca");
+  }
+  return why;
+}
+
+void add_encryption(http::header_list& to, const client_options& options) {
+  if (!options.sse.empty()) to.push_back({"x-amz-server-side-encryption", options.sse});
+  if (!options.sse_key.empty()) {
+    to.push_back({"x-amz-server-side-encryption-aws-kms-key-id", options.sse_key});
+  }
 }
 
 // Before the body is read: a whole object may be far larger than the range.
@@ -65,10 +87,12 @@ result<> check_size(const s3_call& call, const http::client_response& answer) {
 s3_link::s3_link(env::environment env, client_options options)
     : options_(std::move(options)),
       server_(server_of(options_)),
+      proxy_(env, options_.proxy),
       env_(with_caller(env, trust_)),
-      http_(env_, s3_limits()),
+      http_(options_.proxy.host.empty() ? env_ : with_network(env_, proxy_), s3_limits()),
       keys_(env_, options_),
-      turns_(env_) {}
+      turns_(env_),
+      silence_(env.loop) {}
 
 std::optional<wall_time> s3_link::clock() const {
   if (!server_time_) return std::nullopt;
@@ -76,7 +100,9 @@ std::optional<wall_time> s3_link::clock() const {
 }
 
 env::awaitable<result<s3_answer>> s3_link::send(s3_call call) {
-  auto answer = co_await keep_trying(call);
+  const bool hurried = call.by != nullptr && call.by->hurried;
+  auto sending = hurried ? try_in_a_hurry(call) : keep_trying(call);
+  auto answer = co_await std::move(sending);
   const bool reached = answer || answer.error().code == errc::not_found;
   if (!reached && answer.error().code == errc::cancelled) co_return answer;
   away_ = !reached && answer.error().code == errc::unavailable;
@@ -84,16 +110,52 @@ env::awaitable<result<s3_answer>> s3_link::send(s3_call call) {
   co_return answer;
 }
 
+env::awaitable<result<s3_answer>> s3_link::try_in_a_hurry(const s3_call& call) {
+  std::optional<result<s3_answer>> first;
+  const std::function<env::awaitable<void>()> one_try = [&] { return try_into(call, first); };
+  const result<> heard = co_await silence_.run(one_try);
+  if (first) co_return std::move(*first);
+  if (!heard) co_return unreachable(heard.error());
+  co_return fail(errc::cancelled, "stopped");
+}
+
+env::awaitable<void> s3_link::try_into(const s3_call& call,
+                                       std::optional<result<s3_answer>>& first) {
+  auto answer = co_await keep_trying(call);
+  if (!first && (answer || answer.error().code != errc::cancelled)) first = std::move(answer);
+}
+
+// A key that may list only its own prefix gets 403 for a missing object from some servers.
+env::awaitable<error> s3_link::look_up(const s3_call& call, error refusal) {
+  s3_call listing;
+  listing.what = operation::list;
+  listing.query = {{"list-type", "2"}, {"max-keys", "1"}, {"prefix", call.key}};
+  listing.answer_bytes_max = error_body_bytes_max;
+  listing.by = call.by;
+  const auto answer = co_await keep_trying(listing);
+  if (!answer && answer.error().code != errc::invalid) co_return answer.error();
+  const auto page = answer ? parse_listing(answer->body) : answer.error();
+  // The key itself would come first among those that begin with it.
+  const bool missing =
+      page &&
+      (page->found.objects.empty() ? !page->more : page->found.objects.front().key != call.key);
+  if (missing) co_return fail(errc::not_found, "there is no such object");
+  ++total_.failures;
+  co_return refusal;
+}
+
 env::awaitable<result<s3_answer>> s3_link::keep_trying(const s3_call& call) {
   if (!server_) co_return with_context("-bucket.endpoint", server_.error());
   if (server_->tls) {
-    CO_TRY(co_await trust_.open(env_, options_.ca));
+    const result<> trusted = co_await trust_.open(env_, options_.ca);
+    if (!trusted) co_return with_context(options_.ca_flag, trusted.error());
   }
   backoff pauses = s3_pauses;
   std::optional<boot_time> first_failure;
   for (unsigned attempts = 1;; ++attempts) {
     attempt done = co_await try_in_turn(call);
     if (done.remedy == remedy::none) co_return std::move(done.answer);
+    if (done.remedy == remedy::look_it_up) co_return co_await look_up(call, done.answer.error());
     if (done.remedy == remedy::set_clock) signs_with_server_time_ = true;
     if (done.remedy == remedy::new_keys) keys_.doubt();
     const boot_time now = env_.clock.boot();
@@ -123,13 +185,18 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
   const auto broken = [this](const error& e) -> attempt {
     const bool passing = e.code == errc::unavailable || e.code == errc::timeout ||
                          e.code == errc::closed || e.code == errc::corruption;
-    if (!passing) return {e};
-    return {fail(errc::unavailable, "cannot reach " + server_->origin() + ": " + e.what),
-            remedy::try_later};
+    if (!passing) return {with_bucket_ca(e)};
+    return {unreachable(e), remedy::try_later};
   };
+  const boot_time sent = env_.clock.boot();
   auto answer = co_await http_.send(signed_request(call, keys));
   if (!answer) co_return broken(answer.error());
+  silence_.note_sign();
+  // Uploads and listings may take long on a quick server, so they never make a search wait longer.
+  const duration took = env_.clock.boot() - sent;
+  if (call.what == operation::get || took < silence_borne / 4) silence_.note_wait(took);
   note_date(answer->headers());
+  note_versioning(answer->headers());
   const unsigned status = answer->status();
   if (status / 100 != 2) {
     const auto body = co_await answer->read_all(error_body_bytes_max);
@@ -140,11 +207,31 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
     co_return attempt{std::move(no.why), no.remedy};
   }
   if (const auto fits = check_size(call, *answer); !fits) co_return attempt{fits.error()};
-  const std::uint64_t expected = call.range ? call.range->size : 0;
-  auto body = co_await answer->read_all(call.answer_bytes_max, expected);
+  auto body = co_await read_body(call, *answer);
   if (body) co_return attempt{s3_answer{status, answer->headers(), std::move(*body)}};
   if (body.error().code != errc::invalid) co_return broken(body.error());
   co_return attempt{fail(errc::corruption, body.error().what)};
+}
+
+// Error: also invalid, if it is too large.
+env::awaitable<result<std::string>> s3_link::read_body(const s3_call& call,
+                                                       http::client_response& from) {
+  std::string body;
+  if (call.range) body.reserve(std::min(call.range->size, call.answer_bytes_max));
+  for (;;) {
+    CO_TRY_LET(const auto piece, co_await from.next());
+    if (!piece) co_return body;
+    silence_.note_sign();
+    if (body.size() + piece->size() > call.answer_bytes_max) {
+      co_return fail(errc::invalid,
+                     "the answer is over " + std::to_string(call.answer_bytes_max) + " bytes");
+    }
+    body += *piece;
+  }
+}
+
+error s3_link::unreachable(const error& why) const {
+  return fail(errc::unavailable, "cannot reach " + server_->origin() + ": " + why.what);
 }
 
 http::client_request s3_link::signed_request(const s3_call& call, const access_keys& keys) const {
@@ -155,6 +242,7 @@ http::client_request s3_link::signed_request(const s3_call& call, const access_k
   what.query = call.query;
   what.body_sha256 = call.body ? call.hashes.sha256 : sha256_of_nothing;
   if (!call.hashes.md5.empty()) what.headers.push_back({"Content-MD5", call.hashes.md5});
+  if (call.what == operation::put) add_encryption(what.headers, options_);
   if (call.range) {
     const std::uint64_t last = call.range->offset + call.range->size - 1;
     what.headers.push_back(
@@ -179,9 +267,17 @@ void s3_link::note_date(const http::header_list& headers) {
   server_time_ = date->time_since_epoch() - env_.clock.boot().time_since_epoch();
 }
 
+// While versioning is suspended, new objects have the id "null", but deletions still leave markers.
+void s3_link::note_versioning(const http::header_list& headers) {
+  const std::string_view id = find(headers, "x-amz-version-id").value_or("");
+  keeps_versions_ = keeps_versions_ || (!id.empty() && id != "null") ||
+                    find(headers, "x-amz-delete-marker") == "true";
+}
+
 void s3_link::count(const s3_call& call, const attempt& done) {
   const bool failed = !done.answer && done.answer.error().code != errc::not_found &&
-                      done.answer.error().code != errc::cancelled;
+                      done.answer.error().code != errc::cancelled &&
+                      done.remedy != remedy::look_it_up;
   const auto add_to = [&](traffic& sum) {
     ++sum.requests;
     sum.failures += failed ? 1 : 0;

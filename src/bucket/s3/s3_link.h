@@ -9,9 +9,11 @@
 
 #include "bucket/s3/body_hashes.h"
 #include "bucket/s3/key_source.h"
+#include "bucket/s3/proxy_network.h"
 #include "bucket/s3/refusal.h"
 #include "bucket/s3/request_turns.h"
 #include "bucket/s3/server_trust.h"
+#include "bucket/s3/silence_watch.h"
 #include "oklog/http/client.h"
 
 namespace oklog::bucket {
@@ -44,6 +46,7 @@ class s3_link {
   const client_options& options() const { return options_; }
   std::optional<wall_time> clock() const;
   const std::string& trouble() const { return trouble_; }
+  bool keeps_versions() const { return keeps_versions_; }
   const traffic& total() const { return total_; }
 
  private:
@@ -51,20 +54,29 @@ class s3_link {
     result<s3_answer> answer;
     bucket::remedy remedy = remedy::none;
   };
+  env::awaitable<result<s3_answer>> try_in_a_hurry(const s3_call& call);
+  env::awaitable<void> try_into(const s3_call& call, std::optional<result<s3_answer>>& first);
   env::awaitable<result<s3_answer>> keep_trying(const s3_call& call);
+  env::awaitable<error> look_up(const s3_call& call, error refusal);
   env::awaitable<attempt> try_in_turn(const s3_call& call);
   env::awaitable<attempt> exchange(const s3_call& call, access_keys keys);
+  env::awaitable<result<std::string>> read_body(const s3_call& call, http::client_response& from);
+  error unreachable(const error& why) const;
   http::client_request signed_request(const s3_call& call, const access_keys& keys) const;
   void note_date(const http::header_list& headers);
+  void note_versioning(const http::header_list& headers);
   void count(const s3_call& call, const attempt& done);
 
   const client_options options_;
   const result<http::url> server_;
   server_trust trust_;
+  proxy_network proxy_;
   env::environment env_;
   http::client http_;
   key_source keys_;
   request_turns turns_;
+  silence_watch silence_;
+  bool keeps_versions_ = false;
   // The server's clock less this machine's boot clock.
   std::optional<duration> server_time_;
   bool signs_with_server_time_ = false;

@@ -5,6 +5,7 @@
 #include <climits>
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "oklog/base/text.h"
 
@@ -56,6 +57,11 @@ class xml_walk {
   std::string text_;
 };
 
+// GLACIER_IR, and Google's ARCHIVE, can be read at once.
+bool is_archive_class(std::string_view name) {
+  return name == "GLACIER" || name == "DEEP_ARCHIVE";
+}
+
 // Gathers a page from the elements of a listing.
 class page_builder {
  public:
@@ -70,6 +76,7 @@ class page_builder {
     if (path == "/Contents/Key") key_ = text;
     if (path == "/Contents/Size") bytes_ = parse_number<std::uint64_t>(trim(text));
     if (path == "/Contents/LastModified") modified_ = parse_rfc3339(trim(text));
+    if (path == "/Contents/StorageClass") archived_ = is_archive_class(trim(text));
     if (path == "/Contents") end_object();
   }
   bool valid() const { return ended_ && !incomplete_; }
@@ -78,7 +85,8 @@ class page_builder {
  private:
   void end_object() {
     incomplete_ = incomplete_ || key_.empty() || !bytes_ || !modified_;
-    if (!incomplete_) page_.found.objects.push_back({key_, *bytes_, *modified_});
+    if (!incomplete_) page_.found.objects.push_back({key_, *bytes_, *modified_, archived_});
+    archived_ = false;
     key_.clear();
     bytes_.reset();
     modified_ = fail(errc::not_found, "");
@@ -87,6 +95,47 @@ class page_builder {
   listing_page page_;
   std::string key_;
   std::optional<std::uint64_t> bytes_;
+  result<wall_time> modified_ = fail(errc::not_found, "");
+  bool archived_ = false;
+  bool ended_ = false;
+  bool incomplete_ = false;
+};
+
+// The same for a listing of versions.
+class versions_builder {
+ public:
+  void take(std::string_view path, std::string_view text) {
+    constexpr std::string_view root = "/ListVersionsResult";
+    if (!path.starts_with(root)) return;
+    path.remove_prefix(root.size());
+    if (path.empty()) ended_ = true;
+    if (path == "/IsTruncated") page_.more = trim(text) == "true";
+    if (path == "/NextKeyMarker") page_.next_key = text;
+    if (path == "/NextVersionIdMarker") page_.next_id = text;
+    take_until(path, '/');
+    const std::string_view kind = take_until(path, '/');
+    if (kind != "Version" && kind != "DeleteMarker") return;
+    if (path == "Key") next_.key = text;
+    if (path == "VersionId") next_.id = trim(text);
+    if (path == "IsLatest") next_.latest = trim(text) == "true";
+    if (path == "LastModified") modified_ = parse_rfc3339(trim(text));
+    if (path.empty()) end_version(kind == "DeleteMarker");
+  }
+  bool valid() const { return ended_ && !incomplete_; }
+  versions_page& page() { return page_; }
+
+ private:
+  void end_version(bool marker) {
+    incomplete_ = incomplete_ || next_.key.empty() || next_.id.empty() || !modified_;
+    if (incomplete_) return;
+    next_.marker = marker;
+    next_.modified = *modified_;
+    page_.found.push_back(std::exchange(next_, {}));
+    modified_ = fail(errc::not_found, "");
+  }
+
+  versions_page page_;
+  object_version next_;
   result<wall_time> modified_ = fail(errc::not_found, "");
   bool ended_ = false;
   bool incomplete_ = false;
@@ -99,6 +148,15 @@ result<listing_page> parse_listing(std::string_view xml) {
   xml_walk walk([&](std::string_view path, std::string_view text) { builder.take(path, text); });
   if (!walk.run(xml) || !builder.valid()) {
     return fail(errc::corruption, "the answer is not a valid listing: is this an S3 server?");
+  }
+  return std::move(builder.page());
+}
+
+result<versions_page> parse_versions(std::string_view xml) {
+  versions_builder builder;
+  xml_walk walk([&](std::string_view path, std::string_view text) { builder.take(path, text); });
+  if (!walk.run(xml) || !builder.valid()) {
+    return fail(errc::corruption, "the answer is not a valid listing of versions");
   }
   return std::move(builder.page());
 }

@@ -1,4 +1,4 @@
-// The two kinds of XML that an S3 server answers with. Pure.
+// The kinds of XML that an S3 server answers with. Pure.
 #pragma once
 
 #include <string>
@@ -15,6 +15,15 @@ struct listing_page {
 };
 // Error: corruption.
 result<listing_page> parse_listing(std::string_view xml);
+
+struct versions_page {
+  std::vector<object_version> found;  // with whole keys, and the newest of each key first
+  bool more = false;
+  std::string next_key;  // these two ask for the next page
+  std::string next_id;
+};
+// Error: corruption.
+result<versions_page> parse_versions(std::string_view xml);
 
 // All are empty if the text is no such document.
 struct error_document {

@@ -38,7 +38,7 @@ erasure_remains bucket_remains::remains_of(const erasure_in_force& e) const {
   if (left.holding > 0 && !lists_.failure().empty()) {
     add_bucket_obstacle(left, "the bucket's day lists cannot be written: " + lists_.failure());
   }
-  return left;
+  return left.gone() ? versions_.remains_of(e) : left;
 }
 
 void bucket_remains::add_object(const suspect_object& suspect, erasure_remains& left) const {

@@ -5,6 +5,7 @@
 
 #include "node/bucket/bucket_eraser.h"
 #include "node/bucket/erasure_archive.h"
+#include "node/bucket/version_eraser.h"
 #include "node/erased/erasure_place.h"
 
 namespace oklog::node {
@@ -14,8 +15,13 @@ class bucket_remains final : public erasure_place {
   // All outlive it.
   bucket_remains(const bucket_parts& parts, const erasure_ledger& ledger,
                  const bucket_eraser& eraser, const erasure_archive& archive,
-                 const list_keeper& lists)
-      : parts_(parts), ledger_(ledger), eraser_(eraser), archive_(archive), lists_(lists) {}
+                 const list_keeper& lists, const version_eraser& versions)
+      : parts_(parts),
+        ledger_(ledger),
+        eraser_(eraser),
+        archive_(archive),
+        lists_(lists),
+        versions_(versions) {}
 
   std::string name() const override { return "bucket"; }
   erasure_remains remains_of(const erasure_in_force& e) const override;
@@ -29,6 +35,7 @@ class bucket_remains final : public erasure_place {
   const bucket_eraser& eraser_;
   const erasure_archive& archive_;
   const list_keeper& lists_;
+  const version_eraser& versions_;
 };
 
 }  // namespace oklog::node

@@ -33,8 +33,9 @@ bucket_report::bucket_report(const bucket_parts& parts, const bucket_watch& watc
   written_bytes_ = r.make_counter("oklog_bucket_written_bytes_total", "Bytes sent to the bucket.");
   cache_failures_ = r.make_counter("oklog_bucket_cache_failures_total",
                                    "Failed reads and writes of the bucket's cache on disk.");
-  usable_ = r.make_gauge("oklog_bucket_usable",
-                         "0 while this store cannot list the bucket or write to it; else 1.");
+  usable_ = r.make_gauge(
+      "oklog_bucket_usable",
+      "0 while this store cannot list the bucket, write to it or read from it; else 1.");
   listing_age_ = r.make_gauge(
       "oklog_bucket_listing_age_seconds",
       "Time since this store last listed the bucket, or since its start if it has not yet.");
@@ -55,7 +56,7 @@ void bucket_report::update_metrics() {
   raise_counter(written_bytes_, total.bytes_written);
   raise_counter(cache_failures_, parts_.cache.failures());
   const api::bucket_status now = figures();
-  usable_.set(now.problem.empty() ? 1 : 0);
+  usable_.set(now.problem.empty() && !parts_.client.unreadable() ? 1 : 0);
   const duration age = now.listed_ago.value_or(parts_.env.clock.boot() - started_);
   listing_age_.set(std::chrono::duration<double>(age).count());
   objects_.set(static_cast<double>(now.objects));
@@ -114,9 +115,27 @@ void bucket_report::add_status(api::node_status& s) const {
   if (apart > bucket_clock_alarm) {
     s.attention.push_back(make_notice("bucket_clock_differs", {{"time", in_words(apart)}}));
   }
+  add_objects(s);
   add_waiting(s);
   add_uploads(s);
   add_other_stores(s);
+}
+
+void bucket_report::add_objects(api::node_status& s) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const std::optional<bucket::failed_read>& failed = parts_.client.unreadable();
+  if (failed && !watch_.listing_error() && !(known && known->is_archived(failed->key))) {
+    s.attention.push_back(
+        make_notice("bucket_reads_failing",
+                    {{"url", url()}, {"key", failed->key}, {"reason", failed->why.what}}));
+  }
+  if (const std::uint64_t archived = known ? known->totals().archived : 0; archived > 0) {
+    s.attention.push_back(
+        make_notice("bucket_objects_archived", {{"n", std::to_string(archived)}}));
+  }
+  if (parts_.client.keeps_versions()) {
+    s.notes.push_back(make_notice("bucket_keeps_versions", {{"url", url()}}));
+  }
 }
 
 void bucket_report::add_waiting(api::node_status& s) const {

@@ -20,6 +20,7 @@ class bucket_report {
  private:
   api::bucket_status figures() const;
   std::optional<api::notice> access_problem() const;
+  void add_objects(api::node_status& s) const;
   void add_waiting(api::node_status& s) const;
   void add_uploads(api::node_status& s) const;
   void add_other_stores(api::node_status& s) const;

@@ -1,5 +1,6 @@
 #include "node/bucket/bucket_services.h"
 
+#include "node/bucket/bucket_orders.h"
 #include "node/bucket/bucket_remains.h"
 #include "node/bucket/bucket_report.h"
 #include "node/bucket/bucket_verifier.h"
@@ -61,7 +62,7 @@ class bucket_services::impl {
   ~impl() { parts_.store.log().set_bucket(nullptr); }
 
   const bucket_parts& parts() const { return parts_; }
-  api::bucket_admin& admin() { return lists_; }
+  api::bucket_admin& admin() { return orders_; }
   bucket_verifier& verifier() { return verifier_; }
 
   void start(env::task_group& tasks) {
@@ -71,12 +72,14 @@ class bucket_services::impl {
     tasks.spawn(weeks_.run());
     tasks.spawn(archive_.run());
     tasks.spawn(eraser_.run());
+    tasks.spawn(versions_.run());
     tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
   }
 
   void add_status(api::node_status& s) const {
     report_.add_status(s);
     lists_.add_status(s);
+    versions_.add_status(s);
     if (auto notice = weeks_.attention()) s.attention.push_back(std::move(*notice));
   }
 
@@ -114,7 +117,9 @@ class bucket_services::impl {
   list_keeper lists_{parts_, erased_};
   bucket_eraser eraser_;
   cache_cleaner cleaner_{parts_, erased_};
-  bucket_remains remains_{parts_, erased_, eraser_, archive_, lists_};
+  version_eraser versions_{parts_, erased_, lists_, watch_};
+  bucket_remains remains_{parts_, erased_, eraser_, archive_, lists_, versions_};
+  bucket_orders orders_{parts_, watch_, lists_, versions_};
 };
 
 bucket_services::bucket_services(env::environment env, storer& store, const membership& members,

@@ -100,6 +100,7 @@ env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const
   if (!known) co_return result<>();
   std::vector<std::pair<ulid, std::uint64_t>> days;
   std::vector<bucket::stored_week> weeks;
+  std::set<std::pair<ulid, std::uint64_t>> ending_weeks;  // also those that others may delete
   std::set<std::string> still_there;
   for (const ulid& id : clusters) {
     const bucket::stored_cluster* cluster = known->cluster(id);
@@ -116,8 +117,9 @@ env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const
       if (!bucket::has_expired(week, *known) && !erased_.is_outdated(week)) continue;
       const std::string folder = bucket::folder_of(id, week.name);
       still_there.insert(folder);
-      const bool wanted = !was_refused_lately(folder) && has_its_turn(folder);
-      if (wanted && weeks.size() < sweeps_a_round) weeks.push_back(week);
+      if (was_refused_lately(folder)) continue;
+      if (has_its_turn(folder) && weeks.size() < sweeps_a_round) weeks.push_back(week);
+      if (ending_weeks.size() < sweeps_a_round) ending_weeks.emplace(id, week.name.week);
     }
   }
   due_.end_round();
@@ -127,6 +129,9 @@ env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const
   }
   for (const bucket::stored_week& week : weeks) {
     CO_TRY(co_await sweep_week(week));
+  }
+  for (const auto& week : ending_weeks) {
+    CO_TRY(co_await parts_.index.refresh_week(week.first, week.second));
   }
   co_return result<>();
 }

@@ -85,10 +85,16 @@ env::awaitable<result<>> bucket_verifier::check_all(run& r) {
     const bool resized = entry != nullptr && entry->object.bytes != object->bytes;
     if (r.what.read || resized) {
       CO_TRY(co_await check(r, *object, r.what.read));
+    } else if (known->is_archived(object->key())) {
+      ++r.archived;
     }
     ++r.so_far.done.segments;
   }
-  co_return result<>{};
+  if (r.archived == 0) co_return result<>{};
+  r.unsent += to_line(r.so_far.done);
+  co_return fail(errc::invalid, std::to_string(r.archived) +
+                                    (r.archived == 1 ? " object is" : " objects are") +
+                                    " in an archive class, and must be restored to be read");
 }
 
 env::awaitable<result<>> bucket_verifier::check_one(run& r) {
@@ -155,6 +161,11 @@ env::awaitable<result<>> bucket_verifier::check(run& r, const bucket::stored_obj
   if (read) co_return read;
   const errc why = read.error().code;
   if (why != errc::corruption && why != errc::not_found && why != errc::invalid) co_return read;
+  const bucket::contents_ptr listed = parts_.index.current();
+  if (why == errc::invalid && listed && listed->is_archived(object.key())) {
+    ++r.archived;
+    co_return result<>{};
+  }
   if (why == errc::not_found) {
     CO_TRY(co_await parts_.index.refresh_day(object.cluster,
                                              bucket::day_of(object.name.where.window)));

@@ -30,6 +30,7 @@ class bucket_verifier final : public api::bucket_verify_service {
     api::verify_end so_far = {};
     std::string unsent = {};  // lines
     bool over = false;
+    std::uint64_t archived = 0;  // objects that were not read for that reason
   };
   env::awaitable<void> report(run& r, http::responder& out);
   env::awaitable<void> work(run& r);

@@ -6,6 +6,7 @@ namespace oklog::node {
 namespace {
 
 constexpr duration bucket_watch_every = std::chrono::seconds(1);
+constexpr duration read_again_within = std::chrono::seconds(8);
 constexpr const char* probes_folder = "probes/";
 
 backoff retry_within(duration longest) {
@@ -17,11 +18,14 @@ backoff retry_within(duration longest) {
 bucket_watch::bucket_watch(const bucket_parts& parts)
     : parts_(parts),
       listing_{retry_within(parts.options.timing.listing_every() / 2)},
-      writing_{retry_within(parts.options.timing.listing_every())} {}
+      writing_{retry_within(parts.options.timing.listing_every())},
+      reading_{backoff(bucket_watch_every, read_again_within)} {}
 
 env::awaitable<void> bucket_watch::run() {
   const duration pause = std::min(bucket_watch_every, parts_.options.timing.listing_every() / 4);
-  return env::every(parts_.env.loop, pause, [this] { return look(); });
+  env::scheduler& loop = parts_.env.loop;
+  return env::both(loop, env::every(loop, pause, [this] { return look(); }),
+                   env::every(loop, pause, [this] { return read_again(); }));
 }
 
 void bucket_watch::doubt() {
@@ -39,6 +43,21 @@ env::awaitable<void> bucket_watch::look() {
   if (parts_.env.clock.boot() >= listing_.next) co_await list();
   const bool unchecked = !writable_ && parts_.env.clock.boot() >= writing_.next;
   if (unchecked && parts_.may_write()) co_await try_writing();
+}
+
+// Searches leave a silent bucket alone, so this is how they learn that it is back.
+env::awaitable<void> bucket_watch::read_again() {
+  constexpr std::string_view doing = "read from the bucket";
+  if (parts_.client.unreadable() && parts_.env.clock.boot() >= reading_.next) {
+    const bucket::failed_read last = *parts_.client.unreadable();
+    if (!reading_.failure) note(reading_, last.why, doing);
+    const bucket::byte_range first_byte{0, 1};
+    const auto read = co_await parts_.client.get(last.key, first_byte);
+    if (!read && read.error().code != errc::not_found) note(reading_, read.error(), doing);
+  }
+  if (parts_.client.unreadable()) co_return;
+  note(reading_, result<>(), doing);
+  reading_.next = {};
 }
 
 env::awaitable<void> bucket_watch::list() {
@@ -67,8 +86,12 @@ env::awaitable<void> bucket_watch::try_writing() {
   const auto written = co_await parts_.client.put(key, std::move(text));
   writable_ = written.has_value();
   note(writing_, written, "write to the bucket");
-  if (!written) co_return;
+  if (!written) {
+    probed_ = probed_ || written.error().code == errc::invalid;
+    co_return;
+  }
   const auto removed = co_await parts_.client.remove(key);
+  probed_ = true;
   if (removed || removed.error().code == errc::cancelled) co_return;
   parts_.env.log.warn("cannot delete a small object that was written to check access",
                       {{"key", key}, {"err", removed.error().what}});

@@ -1,5 +1,5 @@
-// Keeps the index of the bucket fresh, and finds out whether this store can list the bucket and
-// write to it. Loop thread only.
+// Keeps the index of the bucket fresh, and finds out whether this store can list the bucket, write
+// to it, and read again what a search could not. Loop thread only.
 #pragma once
 
 #include <optional>
@@ -22,6 +22,10 @@ class bucket_watch {
   const std::optional<error>& writing_error() const { return writing_.failure; }
   // Whether a small object could be written, and nothing has put that in doubt since.
   bool writable() const { return writable_; }
+  // Whether the bucket has answered that check, and so has shown whether it keeps versions.
+  bool probed() const { return probed_; }
+  // The next listing begins at once.
+  void list_soon() { listing_.next = {}; }
   // An upload has failed: both checks are repeated now.
   void doubt();
   // When the last listing that succeeded began.
@@ -34,6 +38,7 @@ class bucket_watch {
     std::optional<error> failure = {};
   };
   env::awaitable<void> look();
+  env::awaitable<void> read_again();
   env::awaitable<void> list();
   env::awaitable<void> try_writing();
   void note(check& of, const result<>& outcome, std::string_view doing);
@@ -41,7 +46,9 @@ class bucket_watch {
   const bucket_parts& parts_;
   check listing_;
   check writing_;
+  check reading_;
   bool writable_ = false;
+  bool probed_ = false;
   std::optional<boot_time> listed_at_;
 };
 

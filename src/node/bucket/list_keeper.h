@@ -12,7 +12,7 @@
 
 namespace oklog::node {
 
-class list_keeper final : public api::bucket_admin {
+class list_keeper {
  public:
   // Both outlive it. Somebody else keeps the index fresh.
   list_keeper(const bucket_parts& parts, erasure_ledger& erased);
@@ -31,15 +31,15 @@ class list_keeper final : public api::bucket_admin {
   // Of the last round; empty if there was none.
   const std::string& failure() const { return failure_; }
 
-  env::awaitable<api::bucket_report> report() override;
-  env::awaitable<result<>> adopt(ulid old) override;
-  env::awaitable<result<api::bucket_losses>> accept_losses() override;
+  env::awaitable<api::bucket_report> report();
+  env::awaitable<result<>> adopt(ulid old);
+  env::awaitable<result<api::bucket_losses>> accept_losses();
+  result<> check_may_write() const;
 
  private:
   env::awaitable<void> round();
   env::awaitable<result<>> work(bucket::contents_ptr known);
   env::awaitable<result<>> look_again(api::bucket_report& report);
-  result<> check_may_write() const;
   api::bucket_losses losses(const bucket::contents& known) const;
   void add_losses(const bucket::contents& known, api::node_status& s) const;
   void look_at_coming_times(const bucket::contents& known);

@@ -277,7 +277,7 @@ std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& 
     all.push_back("the disks of nodes that have left the cluster, unless they return: " +
                   first_names(former));
   }
-  if (has_bucket_) all.emplace_back("old versions in a bucket with versioning, and its replicas");
+  if (has_bucket_) all.emplace_back("replicas of the bucket, and its old versions of other hours");
   all.emplace_back("backups, snapshots, and whatever people have exported");
   return all;
 }

@@ -105,6 +105,8 @@ env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uin
   const bucket_reach reach = reach_of(&q, who);
   const bool in_last_day = window + bucket::windows_in_day >= present_window();
   if (window >= (in_last_day ? reach.moved_before : reach.disks_from)) co_return;
+  // A bucket that has never answered holds up only the first question.
+  if (waited_in_vain_ && !parts_.client.clock()) co_return;
   const boot_time until = parts_.env.clock.boot() + first_listing_wait;
   bool stopped = false;
   while (!stopped && !parts_.index.current() && parts_.client.trouble().empty() &&
@@ -112,6 +114,7 @@ env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uin
     co_await parts_.env.loop.sleep(look_for_listing_every);
     stopped = co_await env::is_cancelled();
   }
+  if (parts_.env.clock.boot() >= until) waited_in_vain_ = true;
 }
 
 bool bucket_holder::has_expired(const bucket::stored_object& object) const {

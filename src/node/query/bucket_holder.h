@@ -61,6 +61,7 @@ class bucket_holder {
   std::string why_unlisted() const;
 
   const bucket_parts& parts_;
+  mutable bool waited_in_vain_ = false;  // for the first listing
 };
 
 // Whether both have the same records and labels. It also works for an object that no list names.

@@ -9,6 +9,8 @@ namespace {
 
 // Objects expire hour by hour. If those of more days are gone, they were lost.
 constexpr std::size_t days_listed_again_max = 4;
+// Another listing may be under way, and hang.
+constexpr duration day_listing_wait = std::chrono::seconds(4);
 
 }  // namespace
 
@@ -16,7 +18,9 @@ bucket_visit::bucket_visit(const bucket_holder& holder, const query& q, bool may
     : holder_(holder),
       q_(q),
       may_end_early_(may_end_early),
-      fetcher_(parts().env.loop, parts().client, parts().cache, parts().options.query_bytes_max) {}
+      fetcher_(parts().env.loop, parts().client, parts().cache, parts().options.query_bytes_max) {
+  fetcher_.hurry();
+}
 
 env::awaitable<std::shared_ptr<own_part>> bucket_visit::pin(
     ulid from, ulid to, const cluster::roster& roster, std::vector<const store_catalogue*> disks,
@@ -61,7 +65,10 @@ env::awaitable<void> bucket_visit::excuse_expired(bucket::object_search& search)
     if (days_listed_.size() < days_listed_again_max &&
         days_listed_.emplace(object->cluster, day).second) {
       // If this fails, the object counts as lost.
-      (void)co_await index.refresh_day(object->cluster, day);
+      auto listing = index.refresh_day(object->cluster, day);
+      const result<> listed = co_await env::with_timeout(parts().env.loop, day_listing_wait,
+                                                         "the bucket", std::move(listing));
+      if (!listed && listed.error().code == errc::timeout) break;
     }
     if (holder_.was_erased_whole(*object)) search.excuse(object);
     if (!holder_.has_expired(*object)) continue;

@@ -63,8 +63,16 @@ export const noticesZh: Record<string, string> = {
   upgrade_incomplete: "升级尚未完成：{detail}",
   bucket_away: "无法连接存储桶 {url}：{reason}。在此期间旧日志留在磁盘上，需要存储桶的查询结果不完整",
   bucket_refuses: "无法使用存储桶 {url}：{reason}。在此期间旧日志留在磁盘上，需要存储桶的查询结果不完整",
-  bucket_not_listable: "存储桶 {url} 可以写入，但无法列出：请为密钥授予 s3:ListBucket。在此期间旧日志留在磁盘上，需要存储桶的查询结果不完整",
+  bucket_not_listable: "存储桶 {url} 可以写入，但无法列出：请为密钥授予 s3:ListBucket。在此期间旧日志留在磁盘上，需要存储桶的查询结果不完整。原因：{reason}",
   bucket_read_only: "存储桶 {url} 可以搜索，但无法写入：{reason}。在此期间旧日志留在磁盘上",
+  bucket_reads_failing:
+    "查询无法读取存储桶 {url}，结果不完整；最近失败的对象是 {key}：{reason}",
+  bucket_objects_archived:
+    "存储桶中有 {n} 个对象处于归档存储类别（GLACIER 或 DEEP_ARCHIVE），无法查询。请删除转移对象的生命周期规则，然后恢复对象并复制到其他存储类别。不要删除它们：日志并未丢失",
+  bucket_keeps_versions:
+    "存储桶 {url} 会保留对象的旧版本。只有擦除才会删除旧版本，因此除非有生命周期规则清理非当前版本，否则到期删除不会释放空间",
+  bucket_versions_remain:
+    "存储桶中的旧版本可能仍含有 {n} 次擦除的日志，例如 {id}：{reason}",
   bucket_room_left: "日志无法移入存储桶；按当前速度，{path} 所在磁盘还能维持 {time}，之后发送方将等待",
   bucket_clock_differs: "存储桶与此节点的时钟相差 {time}；是否过期以较早的时钟为准。请校正错误的时钟",
   bucket_missing_on_store: "位于 {api} 的 {id} 没有存储桶，会直接删除旧日志，也无法搜索存储桶；请用 -bucket {url} 启动它",

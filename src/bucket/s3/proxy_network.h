@@ -1,0 +1,49 @@
+// A network whose connections lead through an HTTP proxy, by CONNECT. The proxy looks up the names,
+// since this machine may not be able to. TLS runs inside the tunnel. Loop thread only.
+#pragma once
+
+#include <utility>
+
+#include "oklog/bucket/options.h"
+#include "oklog/env/env.h"
+
+namespace oklog::bucket {
+
+class proxy_network final : public env::network {
+ public:
+  proxy_network(env::environment direct, proxy_address proxy)
+      : direct_(direct), proxy_(std::move(proxy)) {
+    direct_.self = nullptr;
+  }
+
+  // Returns the name itself, which connect() passes on.
+  env::awaitable<result<std::vector<std::string>>> resolve(std::string host) override;
+  // Errors: invalid, if the proxy refuses; unavailable; cancelled.
+  env::awaitable<result<std::unique_ptr<env::stream>>> connect(const env::endpoint& to) override;
+
+  result<std::unique_ptr<env::listener>> listen(const env::endpoint& at) override {
+    return direct_.net.listen(at);
+  }
+  result<std::unique_ptr<env::datagram>> bind_datagram(const env::endpoint& at) override {
+    return direct_.net.bind_datagram(at);
+  }
+  std::vector<std::string> local_addresses() override { return direct_.net.local_addresses(); }
+  std::string address_towards(const env::endpoint& to) override {
+    return direct_.net.address_towards(to);
+  }
+  env::awaitable<result<std::vector<env::srv_target>>> resolve_srv(std::string name) override {
+    return direct_.net.resolve_srv(std::move(name));
+  }
+  env::awaitable<result<std::vector<std::string>>> resolve_ptr(std::string ip) override {
+    return direct_.net.resolve_ptr(std::move(ip));
+  }
+
+ private:
+  env::awaitable<result<std::unique_ptr<env::stream>>> open_tunnel(std::string to);
+  env::awaitable<result<std::unique_ptr<env::stream>>> ask_for_tunnel(const std::string& to);
+
+  env::environment direct_;
+  const proxy_address proxy_;
+};
+
+}  // namespace oklog::bucket
