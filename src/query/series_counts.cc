@@ -26,7 +26,7 @@ stand_in_kind kind_of_sample(const std::optional<series_sample>& sample) {
 }  // namespace
 
 series_counts::series_counts(std::shared_ptr<const series_question> question,
-                             std::shared_ptr<series_memory> memory)
+                             std::shared_ptr<table_memory> memory)
     : question_(std::move(question)),
       memory_(std::move(memory)),
       spans_(question_->axis()),

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "oklog/query/series_memory.h"
+#include "oklog/query/table_memory.h"
 
 namespace oklog {
 
@@ -12,7 +12,7 @@ counter_pool::~counter_pool() {
 
 // Series are charged by their own tables.
 bool counter_pool::recharge(lease& one, std::size_t bytes) {
-  series_memory* const memory = total_.question().memory.get();
+  table_memory* const memory = total_.question().memory.get();
   if (memory == nullptr || total_.series() != nullptr) return true;
   const std::size_t before = charged_;
   charged_ += bytes - std::exchange(one.charged, bytes);

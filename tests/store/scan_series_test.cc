@@ -190,7 +190,7 @@ struct scanned_series {
 
 scanned_series scan_series(const logql::sample_question& asked,
                            const std::vector<block_ref>& blocks,
-                           std::shared_ptr<series_memory> memory = nullptr) {
+                           std::shared_ptr<table_memory> memory = nullptr) {
   query q = make_query(logql::lower(asked.range.lines, {}).asked);
   q.labels = true;
   const auto question = series_question_of(asked);
@@ -457,10 +457,10 @@ TEST_CASE("K23: tables of series share their memory, and only large ones are ref
   const series_blocks stored = store_series_blocks(series_rows_of(texts, 2));
   const auto large = sample_question_of(R"(count(rate({app="shop"} | json [1s])))");
   const auto small = sample_question_of(R"(sum by (host) (rate({app="shop"} [1s])))");
-  const auto refusal = [&](const auto& asked, const std::shared_ptr<series_memory>& memory) {
+  const auto refusal = [&](const auto& asked, const std::shared_ptr<table_memory>& memory) {
     return scan_series(asked, stored.columns, memory).counts.series()->refusal();
   };
-  const auto memory = std::make_shared<series_memory>(100'000'000);
+  const auto memory = std::make_shared<table_memory>(100'000'000);
   CHECK(refusal(large, memory) == series_refusal::none);
   CHECK(memory->used() == 0);
 

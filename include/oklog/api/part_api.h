@@ -80,7 +80,7 @@ struct part_ask {
   bool hashes = false;
   std::shared_ptr<const grouping> by;             // beside the hashes; may be null
   std::shared_ptr<const series_question> series;  // in place of `by`; may be null
-  std::shared_ptr<series_memory> memory;          // for its sums, on the node that answers
+  std::shared_ptr<table_memory> memory;           // for its sums, on the node that answers
   std::optional<sums_ask> sums;                   // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all

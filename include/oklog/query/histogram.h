@@ -22,7 +22,7 @@ class bytes_reader;
 class calc_table;
 class calculation;
 class series_counts;
-class series_memory;
+class table_memory;
 class series_question;
 class shape_table;
 class sightings;
@@ -60,7 +60,7 @@ struct count_question {
   std::shared_ptr<const calculation> calc = {};  // null: lines are counted by value
   // In place of both: lines become samples of series, whose tables are charged to `memory`.
   std::shared_ptr<const series_question> series = {};
-  std::shared_ptr<series_memory> memory = {};  // null: only the limits of one table hold
+  std::shared_ptr<table_memory> memory = {};  // null: only the limits of one table hold
 
   // `by` may be empty, and `calc` is as calculation.h has it. Error: invalid.
   static result<count_question> make(const std::vector<std::string>& by,

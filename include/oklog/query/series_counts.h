@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "oklog/query/series_memory.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/span_cursor.h"
+#include "oklog/query/table_memory.h"
 
 namespace oklog {
 
@@ -28,7 +28,7 @@ class series_counts {
  public:
   // `memory` may be null.
   series_counts(std::shared_ptr<const series_question> question,
-                std::shared_ptr<series_memory> memory);
+                std::shared_ptr<table_memory> memory);
   ~series_counts();
   series_counts(const series_counts&) = delete;
   series_counts& operator=(const series_counts&) = delete;
@@ -68,7 +68,7 @@ class series_counts {
   void refuse(series_refusal why);
 
   std::shared_ptr<const series_question> question_;
-  std::shared_ptr<series_memory> memory_;
+  std::shared_ptr<table_memory> memory_;
   std::unique_ptr<series_sampler> sampler_;  // made when it is first needed
   span_cursor spans_;
   series_table table_;

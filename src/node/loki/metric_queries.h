@@ -15,7 +15,7 @@ class metric_queries final : public api::loki::metric_service {
  public:
   // `runner` and `matches` outlive it.
   metric_queries(env::environment env, const question_runner& runner, const match_sources& matches,
-                 std::shared_ptr<series_memory> budget)
+                 std::shared_ptr<table_memory> budget)
       : env_(env), runner_(runner), matches_(matches), budget_(std::move(budget)) {}
 
   env::awaitable<result<>> answer_metric(const api::loki::metric_question& q,
@@ -27,7 +27,7 @@ class metric_queries final : public api::loki::metric_service {
   env::environment env_;
   const question_runner& runner_;
   const match_sources& matches_;
-  std::shared_ptr<series_memory> budget_;
+  std::shared_ptr<table_memory> budget_;
 };
 
 }  // namespace oklog::node

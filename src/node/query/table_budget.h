@@ -12,7 +12,7 @@
 #include "node/query/match_source.h"
 #include "node/turns.h"
 #include "oklog/env/env.h"
-#include "oklog/query/series_memory.h"
+#include "oklog/query/table_memory.h"
 
 namespace oklog::node {
 
@@ -25,16 +25,16 @@ class table_budget {
  public:
   table_budget(env::scheduler& loop, std::size_t bytes)
       : loop_(loop),
-        memory_(std::make_shared<series_memory>(bytes)),
+        memory_(std::make_shared<table_memory>(bytes)),
         beyond_(loop, 1),
         starts_(loop, std::max<std::size_t>(bytes / table_start_bytes, 2)) {}
 
-  const std::shared_ptr<series_memory>& memory() const { return memory_; }
+  const std::shared_ptr<table_memory>& memory() const { return memory_; }
 
  private:
   friend class question_room;
   env::scheduler& loop_;
-  std::shared_ptr<series_memory> memory_;
+  std::shared_ptr<table_memory> memory_;
   turns beyond_;
   turns starts_;  // of questions whose tables have not been charged yet
 };
@@ -43,7 +43,7 @@ class table_budget {
 class table_charge {
  public:
   // `memory` may be null: then everything fits.
-  explicit table_charge(std::shared_ptr<series_memory> memory) : memory_(std::move(memory)) {}
+  explicit table_charge(std::shared_ptr<table_memory> memory) : memory_(std::move(memory)) {}
   ~table_charge() { clear(); }
   table_charge(const table_charge&) = delete;
   table_charge& operator=(const table_charge&) = delete;
@@ -58,7 +58,7 @@ class table_charge {
   void clear();
 
  private:
-  std::shared_ptr<series_memory> memory_;
+  std::shared_ptr<table_memory> memory_;
   std::size_t charged_ = 0;
   std::size_t kept_ = 0;
 };
