@@ -42,7 +42,7 @@ env::awaitable<std::uint64_t> first_kept_after(const env::environment& env, read
   }
   order.state = std::move(from);
   order.bytes_max = sink::add_bytes_max;
-  order.next.clear();
+  order.next = nullptr;
   order.anew = order.columns = false;
   order.quiet = order.last = true;
   file_reading reading;
