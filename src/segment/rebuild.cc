@@ -159,7 +159,8 @@ result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::st
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
                                               const std::string& unique,
-                                              const erased_records& listed) {
+                                              const erased_records& listed,
+                                              const stream_labels& more) {
   const auto named = parse_store_name(name);
   if (!named) return fail(errc::invalid, name + ": no store segment's name");
   TRY_LET(const auto file, fs.open_read(dir + "/" + name));
@@ -175,7 +176,10 @@ result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::st
   const auto labels = labels_of(*file, size, work.end());
   if (!labels && labels.error().code != errc::corruption) return labels.error();
   done.labels_lost = !labels;
-  if (labels) writer->label(*labels);
+  stream_labels known;
+  if (labels) known.add(*labels);
+  known.add(more);
+  writer->label(known);
   TRY_LET(const auto published, writer->publish());
   TRY_LET(done.made, open_store_segment(fs, dir, published.name));
   return done;

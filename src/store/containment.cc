@@ -199,14 +199,26 @@ bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
   return adds_up(all, doubtful, wanted);
 }
 
-}  // namespace
-
-result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
-                         const erased_records& listed) {
+result<held_records> held_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                             const erased_records& listed) {
   held_records held;
   for (std::size_t i = 0; i < of.footer.blocks.size(); ++i) {
     TRY(add_held(others, of.block(i), listed, held));
   }
+  return held;
+}
+
+}  // namespace
+
+result<bool> hold_records_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                             const erased_records& listed) {
+  TRY_LET(const held_records held, held_of(others, of, listed));
+  return adds_up_with_listed(held, of.footer.digest);
+}
+
+result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                         const erased_records& listed) {
+  TRY_LET(const held_records held, held_of(others, of, listed));
   if (!adds_up_with_listed(held, of.footer.digest)) return false;
   std::set<std::uint64_t> erased;
   for (const record_key& key : listed.within(of.footer.min, of.footer.max)) {

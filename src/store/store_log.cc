@@ -437,19 +437,23 @@ void damage_job::run() {
   if (done_) count_ = count_quarantined(*fs_, dir_);
 }
 
-anew_job::anew_job(env::filesystem& fs, std::string dir, segment_ptr damaged, rebuild what,
+anew_job::anew_job(env::filesystem& fs, std::string dir, segment_ptr source, rebuild what,
                    std::string unique)
     : fs_(&fs),
       dir_(std::move(dir)),
-      damaged_(std::move(damaged)),
+      source_(std::move(source)),
       what_(what),
       unique_(std::move(unique)) {}
 
 void anew_job::run() {
   const auto work = [this]() -> result<segment_ptr> {
+    auto more = std::make_shared<const stream_labels>();
+    if (labelled_ && labelled_->streams) {
+      TRY_LET(more, labelled_->streams->get());
+    }
     TRY_LET(rebuilt_segment rebuilt,
-            rebuild_store_segment(*fs_, dir_, damaged_->name, what_, damaged_->footer.write_set,
-                                  unique_, *listed_));
+            rebuild_store_segment(*fs_, dir_, source_->name, what_, source_->footer.write_set,
+                                  unique_, *listed_, *more));
     missing_ = std::move(rebuilt.missing);
     if (rebuilt.labels_lost)
       missing_ += missing_.empty() ? lost_labels : std::string("; ") + lost_labels;
@@ -519,8 +523,18 @@ std::vector<segment_ptr> store_log::sound_members(const partition& where) const 
 }
 
 std::optional<anew_job> store_log::begin_anew(const std::string& name, rebuild what) {
+  return damaged_.contains(name) ? begin_copy(name, what) : std::nullopt;
+}
+
+std::optional<anew_job> store_log::begin_relabel(const std::string& name, segment_ptr damaged) {
+  std::optional<anew_job> job = begin_copy(name, rebuild::whole_or_nothing);
+  if (job) job->labelled_ = std::move(damaged);
+  return job;
+}
+
+std::optional<anew_job> store_log::begin_copy(const std::string& name, rebuild what) {
   const auto at = live_.find(name);
-  if (writing_anew_ || at == live_.end() || damaged_.count(name) == 0) return std::nullopt;
+  if (writing_anew_ || at == live_.end()) return std::nullopt;
   const partition where = at->second->footer.partition;
   if (retiring_.contains(where)) return std::nullopt;
   writing_anew_ = where;
@@ -538,8 +552,9 @@ result<> store_log::end_anew(anew_job job) {
   erasures_->note_passed(*made, job.listed_);
   metrics_->written_bytes.add(static_cast<double>(made->file_bytes));
   log_->info(
-      "the readable part of a damaged segment was written to a new file",
-      {{"file", job.damaged_->name}, {"written", made->file_bytes}, {"missing", job.missing_}});
+      job.labelled_ ? "a segment was written again, with the labels of a damaged one"
+                    : "the readable part of a damaged segment was written to a new file",
+      {{"file", job.source_->name}, {"written", made->file_bytes}, {"missing", job.missing_}});
   show();
   return {};
 }

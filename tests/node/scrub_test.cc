@@ -101,6 +101,34 @@ TEST_CASE("C12: a bit flipped on one replica is found, replaced from the other, 
   CHECK(c.number(0, "oklog_store_under_replicated_partitions") == 0);
 }
 
+TEST_CASE("C12, K28: one copy has lost its labels, the other its text: both are saved", "[node]") {
+  some_nodes c(std::vector<cluster::role>(2, cluster::role::store));
+  want_copies(c, 2);
+  const test::plain_records records = old_lines(c, 1, 50);
+  stream_labels known;
+  known.add(records.front().id.stream(),
+            std::make_shared<const label_set>(std::vector<label>{{"host", "web1"}}));
+  for (std::size_t i = 0; i < 2; ++i) {
+    std::vector<consume_input> inputs(1);
+    inputs.front().bytes = test::ingest_bytes(records, 0, 100, i == 0 ? known : stream_labels());
+    consume_job job = c[i].storer->log().begin_consume(std::move(inputs));
+    job.run();
+    REQUIRE(c[i].storer->log().end_consume(std::move(job)));
+  }
+  flip_in_text(c, 0);
+  for (std::size_t i = 0; i < 2; ++i) {
+    c.consume_at(i);
+    c.repair_at(i);
+    c.scrub_at(i, minutes(1));
+  }
+  c.world.run_for(minutes(10));
+  CHECK(c.number(0, replaced) == 1);
+  CHECK(c.number(0, damaged) == 0);
+  const answer found = c.query(1, "count&where=label.host%3Dweb1");
+  CHECK(found.body == "50\n");
+  CHECK(found.trailer("X-Oklog-Coverage") == "full");
+}
+
 TEST_CASE("C12: damage that nobody else can make good stays, is used, and is counted", "[node]") {
   two_stores c;
   flip_in_text(c, 0);

@@ -22,11 +22,12 @@ enum class rebuild { readable_blocks, whole_or_nothing };
 // is that of the ids; the shard, of which blocks say nothing, that of the name. The damaged file
 // stays as it is. Success: on disk under its final name. Errors: io; corruption (no block can be
 // read, or not all, where all are wanted). Blocking: reads the whole file. The records of
-// `listed` are left out (rule E6).
+// `listed` are left out (rule E6). The new segment also knows what `more` says of its streams.
 result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
                                               const std::string& name, rebuild what,
                                               std::vector<std::string> write_set,
                                               const std::string& unique,
-                                              const erased_records& listed = {});
+                                              const erased_records& listed = {},
+                                              const stream_labels& more = {});
 
 }  // namespace oklog

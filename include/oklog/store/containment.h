@@ -22,6 +22,9 @@ namespace oklog {
 // Error: io or corruption where the others cannot be read.
 result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
                          const erased_records& listed = {});
+// The same, whatever the others know of its labels.
+result<bool> hold_records_of(const std::vector<segment_ptr>& others, const store_segment& of,
+                             const erased_records& listed);
 
 // Records of one topic, by their hashes (rule K2), with ids from `min` to `max`; and the labels
 // that are known of their streams, by the sums of label_digest() of one record each (rule K28).

@@ -45,7 +45,7 @@ class damage_job {
 
 class anew_job {
  public:
-  anew_job(env::filesystem& fs, std::string dir, segment_ptr damaged, rebuild what,
+  anew_job(env::filesystem& fs, std::string dir, segment_ptr source, rebuild what,
            std::string unique);
   // Blocking. Success: on disk.
   void run();
@@ -54,7 +54,8 @@ class anew_job {
   friend class store_log;
   env::filesystem* fs_;
   std::string dir_;
-  segment_ptr damaged_;
+  segment_ptr source_;
+  segment_ptr labelled_;  // null, or a damaged segment whose labels the new one gets
   rebuild what_;
   std::string unique_;
   std::string missing_;

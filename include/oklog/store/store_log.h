@@ -189,6 +189,8 @@ class store_log {
   // A damaged segment, or its readable blocks, is written anew beside itself. One at once; nothing
   // where it is not live or not damaged, or retention is taking it.
   std::optional<anew_job> begin_anew(const std::string& name, rebuild what);
+  // The same for a sound segment, which gets the labels that the damaged one knows (rule K28).
+  std::optional<anew_job> begin_relabel(const std::string& name, segment_ptr damaged);
   // Success: what was wanted is in a sound live segment. Error: corruption, where blocks are bad;
   // io; no_space. Nothing has changed then.
   result<> end_anew(anew_job job);
@@ -266,6 +268,8 @@ class store_log {
   duration frozen_for() const;
 
  private:
+  std::optional<anew_job> begin_copy(const std::string& name, rebuild what);
+
   struct partition_state {
     boot_time changed;           // when a segment came in
     std::uint64_t revision = 0;  // counts arrivals

@@ -107,6 +107,7 @@ env::awaitable<void> segment_replacer::replace(segment_ptr bad, attempt& a) {
     const std::size_t came = co_await fetch_beside(bad, a);
     if (came > 0) held = co_await replaceable(bad);
   }
+  if (held && !*held) held = co_await pass_on_labels(bad);
   const bool whole = held && *held;
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return;
@@ -152,6 +153,35 @@ env::awaitable<bool> segment_replacer::write_anew(segment_ptr bad, rebuild what,
                   {{"segment", bad->name}, {"err", done.error().what}});
   }
   co_return done.has_value();
+}
+
+env::awaitable<result<bool>> segment_replacer::pass_on_labels(segment_ptr bad) {
+  if (!bad->streams) co_return false;
+  const std::vector<segment_ptr> others = log_.sound_members(bad->footer.partition);
+  const erased_ptr listed = log_.erasures().in_force()->listed;
+  const auto look = [&] { return hold_records_of(others, *bad, *listed); };
+  result<bool> held = co_await env::offload(env_.loop, look, env::lane::search);
+  if (!held) {
+    env_.log.warn("cannot compare a damaged segment with other segments",
+                  {{"segment", bad->name}, {"err", held.error().what}});
+  }
+  if (!held || !*held) co_return held;
+  for (const segment_ptr& s : others) {
+    if (s->footer.max < bad->footer.min || bad->footer.max < s->footer.min) continue;
+    if (disk_.store_full()) break;
+    auto job = log_.begin_relabel(s->name, bad);
+    if (!job) continue;  // it has just been merged
+    const auto write = [&job] { job->run(); };
+    co_await env::offload(env_.loop, write, env::lane::search);
+    const result<> done = log_.end_anew(std::move(*job));
+    if (!done) {
+      env_.log.warn("cannot give a segment the labels of a damaged one",
+                    {{"segment", s->name}, {"err", done.error().what}});
+    }
+    held = co_await replaceable(bad);
+    if (!held || *held) co_return held;
+  }
+  co_return false;
 }
 
 env::awaitable<bool> segment_replacer::set_aside(segment_ptr bad) {

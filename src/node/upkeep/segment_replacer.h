@@ -50,6 +50,9 @@ class segment_replacer {
   env::awaitable<result<bool>> replaceable(segment_ptr bad);
   // False where its blocks have not given what is wanted.
   env::awaitable<bool> write_anew(segment_ptr bad, rebuild what, const attempt& a);
+  // If sound segments have all its records but not their labels, they are written again with them.
+  // Returns whether it can be replaced now.
+  env::awaitable<result<bool>> pass_on_labels(segment_ptr bad);
   // False where the disk does not let it: to be tried again after a while.
   env::awaitable<bool> set_aside(segment_ptr bad);
   // Stores that answer, and the address of each.
