@@ -75,6 +75,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "wanted, so ingesters are buffering lines; start the missing stores, or add one (it counts "
      "once the missing ones are forgotten, or after -store.repair-after). To run a single store, "
      "set -store.segment-replication-factor 1"},
+    {"queue_stalled",
+     "no store has taken lines from this node's queue for {time}; they are safe, and can be "
+     "searched. Check the logs of the stores, and that they can reach this node"},
     {"buffer_time_left", "the ingester of {id} has room for {time} at the current rate"},
     {"under_replicated",
      "{n} {n|partition has|partitions have} too few copies, the oldest from {oldest}"},

@@ -1,6 +1,7 @@
 #include "node/status.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/access/access_report.h"
 #include "node/attention.h"
@@ -20,6 +21,9 @@ namespace {
 
 constexpr duration shortage_logged_after = std::chrono::minutes(1);  // so that the rate is known
 constexpr duration shortage_logged_every = std::chrono::minutes(10);
+constexpr duration queue_patience = std::chrono::minutes(1);
+// A store holds on to segments for as long as its -store.segment-target-age says.
+constexpr duration leased_queue_patience = std::chrono::minutes(15);
 constexpr duration status_check_every = std::chrono::seconds(10);
 constexpr duration statuses_fresh_for = std::chrono::seconds(2);
 constexpr duration status_answer_wait = std::chrono::seconds(4);
@@ -62,6 +66,7 @@ status_reporter::status_reporter(env::environment env, parts of, metrics_registr
           "oklog_answers_coverage",
           "Expected coverage of a query over everything, as this node sees it: 0 full, 1 degraded "
           "(complete, though stores are missing), 2 partial (records may be missing).")),
+      queue_moved_(since_),
       round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }) {}
 
 store_shortage status_reporter::shortage() const {
@@ -170,6 +175,7 @@ api::node_status status_reporter::now() const {
   s.attention = attention_of(s);
   s.notes = notes_of(s);
   add_shortage(s);
+  add_stalled_queue(s);
   if (of_.in != nullptr && of_.in->refusals().empty()) {  // else it is not ready
     add_notices(s.attention, "port_crowded", of_.in->crowds());
   }
@@ -182,6 +188,26 @@ api::node_status status_reporter::now() const {
   if (of_.add_keeping) of_.add_keeping(s);
   if (of_.add_cases) of_.add_cases(s);
   return s;
+}
+
+void status_reporter::note_queue() {
+  if (of_.in == nullptr) return;
+  const double committed = of_.in->metrics().committed_segments.value();
+  const bool moved = std::exchange(committed_, committed) != committed;
+  // Too few stores have a warning of their own.
+  if (moved || of_.in->log().queue().segments == 0 || !shortage().consuming()) {
+    queue_moved_ = env_.clock.boot();
+  }
+}
+
+// It does not ask why: whatever keeps the stores from this queue, lines pile up here.
+void status_reporter::add_stalled_queue(api::node_status& s) const {
+  if (of_.in == nullptr || of_.in->metrics().committed_segments.value() != committed_) return;
+  const auto queue = of_.in->log().queue();
+  const duration waited = env_.clock.boot() - queue_moved_;
+  if (queue.segments == 0 || waited < (queue.pending > 0 ? leased_queue_patience : queue_patience))
+    return;
+  s.attention.push_back(make_notice("queue_stalled", {{"time", in_words(waited)}}));
 }
 
 void status_reporter::add_shortage(api::node_status& s) const {
@@ -260,6 +286,7 @@ void status_reporter::log_shortage() const {
 
 env::awaitable<void> status_reporter::check() {
   note_rates();
+  note_queue();
   if (of_.st != nullptr) {
     const coverage c = expected_coverage(accounts(), *of_.members, *of_.st, of_.in);
     coverage_.set(static_cast<double>(c.state));

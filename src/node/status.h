@@ -97,6 +97,8 @@ class status_reporter final : public api::status_service {
   void log_shortage() const;
   double sender_errors() const;
   void note_rates();
+  void note_queue();
+  void add_stalled_queue(api::node_status& s) const;
   void add_shortage(api::node_status& s) const;
   void add_differences(api::node_status& s) const;
   void add_reports_of_parts(api::node_status& s) const;
@@ -110,6 +112,8 @@ class status_reporter final : public api::status_service {
   recent_growth received_;
   recent_growth taken_over_;
   recent_growth refused_;
+  double committed_ = 0;   // segments, at the last check
+  boot_time queue_moved_;  // when the queue was last seen empty, or with a new commit
   std::optional<boot_time> log_shortage_at_;
   std::vector<api::member_status> of_members_;
   shared_round round_;

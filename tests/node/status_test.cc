@@ -217,6 +217,39 @@ TEST_CASE(
              Catch::Contains("nothing is consumed: 1 store accepts copies, 2 are wanted"));
 }
 
+TEST_CASE("R11: the status warns of a queue that no store empties", "[node]") {
+  whole_nodes c(2);
+  c.config[0].store = c.config[1].ingest = false;
+  c.config[1].st.replication_factor = 1;
+  c.start_all();
+  REQUIRE(c.all_see(2));
+  c.world.run_for(minutes(5));
+  // A firewall lets gossip through, but not the store's requests.
+  const auto cut_off_for = [&c](duration d) {
+    c.world.net().refuse("n0");
+    c.world.net().reset("n0", "n1");
+    c.world.run_for(d);
+    c.world.net().refuse("n0", false);
+    return status_of(c, 0)["attention"].dump();
+  };
+  REQUIRE(c.send(0, "a line\n"));
+  CHECK(cut_off_for(seconds(40)) == "[]");
+  CHECK_THAT(cut_off_for(seconds(40)), Catch::Contains("no store has taken lines"));
+  c.world.run_for(minutes(1));
+  CHECK(status_of(c, 0)["attention"].empty());
+}
+
+TEST_CASE("R11: a store may hold on to lines for some minutes without a warning", "[node]") {
+  whole_nodes c(1);
+  c.config[0].st.consume.target_age = std::chrono::hours(1);
+  c.start_all();
+  REQUIRE(c.send(0, "a line\n"));
+  c.world.run_for(minutes(10));
+  CHECK(status_of(c, 0)["attention"].empty());
+  c.world.run_for(minutes(6));
+  CHECK_THAT(status_of(c, 0)["attention"].dump(), Catch::Contains("no store has taken lines"));
+}
+
 TEST_CASE("status: which stores are too few", "[node]") {
   using cluster::state;
   const auto of = [](std::vector<cluster::member> all) { return node::shortage_of(all); };

@@ -18,6 +18,7 @@ export const noticesZh: Record<string, string> = {
   segments_damaged: "{n} 个数据文件已损坏；其他节点上有副本的会自动替换，仍可读取的部分会保留到期满",
   only_copy_damaged: "{n} 个数据文件已损坏；这是唯一的存储节点，丢失的日志无法恢复。仍可读取的部分会保留到期满",
   too_few_stores: "日志暂未入库：{alive} 个存储节点可接收副本，需要 {wanted} 个；接收节点会保留收到的日志。请启动缺少的存储节点，或添加新节点。若只想保留单个存储节点，请设置 -store.segment-replication-factor 1",
+  queue_stalled: "已有 {time} 没有存储节点从本节点的队列取走日志；这些日志是安全的，也可以搜索。请查看存储节点的日志，并确认它们能连上本节点",
   buffer_time_left: "按当前速度，{id} 的接收空间还能维持 {time}",
   under_replicated: "{n} 个分区副本不足，最早的始于 {oldest}",
   repairing: "{n} 个分区副本不足，最早的始于 {oldest}；副本会自动补齐（离线节点的副本在 -store.repair-after 之后补齐）",
