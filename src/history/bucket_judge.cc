@@ -350,6 +350,18 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
   seen_.erase(key);
 }
 
+std::string bucket_judge::vanished_object(const std::function<bool(const ulid&)>& on_no_disk) {
+  refresh();
+  const auto is_missed = [&](const file_record& r) {
+    return !has(r.id) && !may_expire(r) && !book_.may_be_erased(r.id) && on_no_disk(r.id);
+  };
+  for (const auto& [key, o] : objects_) {
+    const bool vanished = o.lost && o.listed && !seen_.contains(key);
+    if (vanished && std::ranges::any_of(o.content.records, is_missed)) return key;
+  }
+  return "";
+}
+
 bool bucket_judge::has_damage() const {
   return !damaged_.empty();
 }

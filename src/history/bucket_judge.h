@@ -47,6 +47,8 @@ class bucket_judge {
   // list and an object of one day: nobody could notice that.
   void lose(std::uint64_t how, std::uint64_t which);
   bool has_lost() const { return has_lost_; }
+  // The key of a listed object that has vanished with the last copy of a record; empty: none has.
+  std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);
   // Whether it still has an object in which a bit has flipped.
   bool has_damage() const;
   // An operator deletes the damaged objects that this sentence names.

@@ -20,13 +20,6 @@ wall_time end_of(std::uint64_t window) {
   return from_unix_ms(static_cast<std::int64_t>((window + 1) * window_ms));
 }
 
-bool has_lost_labels(const sim::host& machine, const partition& where) {
-  return std::ranges::any_of(machine.log(), [name = format(where)](const auto& line) {
-    return line.text.find("labels are lost here") != std::string::npos &&
-           line.text.find(name) != std::string::npos;
-  });
-}
-
 }  // namespace
 
 // {"format": 1, "kind": "store", "store_id": "<ULID>"}
@@ -336,7 +329,10 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
   unsigned wanted = 0;
   bool moved = false;
   objects_.refresh();
+  const auto is_erased = [this](const ulid& id) { return book_.may_be_erased(id); };
+  const bool rewritten = to.empty() && std::ranges::any_of(records, is_erased);
   for (const ulid& id : records) {
+    if (plan_.erases && !to.empty() && expired_somewhere(id)) h.expired.insert(id);
     if (h.copies.contains(id) || book_.may_be_erased(id)) continue;
     if (now.empty()) {
       now = refresh_all();
@@ -346,8 +342,9 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     // Of what it lets go of, others may have thrown away theirs.
     const bool old = to.ends_with(".released") ? expired_somewhere(id) : expired(i, id);
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
-    // A rewritten file is deleted a moment later, when its successor may have expired.
-    if ((old && plan_.erases) || (!to.empty() && (old || enough))) continue;
+    // A rewritten file is deleted a moment later, when its successor may be in the trash (E9).
+    if (rewritten && h.expired.contains(id)) continue;
+    if (!to.empty() && (old || enough)) continue;
     if (!to.empty() && may_leave_for_bucket(id)) {
       left_for_bucket_.insert(id);
       moved = true;
@@ -487,11 +484,6 @@ std::optional<disk_judge::flip_place> disk_judge::may_flip(std::size_t i, std::u
     if (++file == h.files.end()) file = h.files.begin();
   }
   if (!covered(file->second.records)) return std::nullopt;
-  // If this may be the last copy of some labels, the store would keep the damaged file for good.
-  const partition where = parse_store_name(file->first)->partition;
-  for (std::size_t other = 0; other < nodes_.size(); ++other) {
-    if (other != i && has_lost_labels(nodes_.host(other), where)) return std::nullopt;
-  }
   return place_in(i, file->first, amount);
 }
 
@@ -525,6 +517,31 @@ std::vector<std::string> disk_judge::member_ids(std::size_t i) {
 
 std::size_t disk_judge::unconsumed(std::size_t i) {
   return queue(i).size();
+}
+
+std::string disk_judge::oldest_waiting(std::size_t i) {
+  std::set<std::string> ids;
+  for (const std::string& path : queue(i)) {
+    const auto name = parse_ingest_name(base_name(path));
+    if (name->state != segment_state::active) ids.insert(name->id);
+  }
+  return ids.empty() ? "" : *ids.begin();
+}
+
+std::string disk_judge::lost_line() {
+  std::set<std::uint64_t> queued;
+  bool queues_read = false;
+  for (std::uint64_t n = 0; n < book_.size(); ++n) {
+    const sent_line& l = book_[n];
+    if (!l.lost || !book_.answers_owe(n, world_.elapsed())) continue;
+    if (too_old(l) || book_.may_be_erased(l) || elsewhere(n, nodes_.size())) continue;
+    for (std::size_t i = 0; i < nodes_.size() && !queues_read; ++i) {
+      if (!nodes_.gone(i)) queued.merge(lines_in_queue(i));
+    }
+    queues_read = true;
+    if (!queued.contains(n)) return l.text.substr(0, 30);
+  }
+  return "";
 }
 
 // disk_judge: what waits on an ingester's disk, and how it is lost there.

@@ -106,6 +106,10 @@ class disk_judge {
   std::vector<std::string> queue_ids(std::size_t i);  // of its ingester's directory alone
   // Segments that ingesters have not handed over.
   std::size_t unconsumed(std::size_t i);
+  // The id of the first of them that is ready for a store; empty: there is none.
+  std::string oldest_waiting(std::size_t i);
+  // The start of a line that is owed, although no disk has it; empty: there is none.
+  std::string lost_line();
   const bucket_judge& objects() const { return objects_; }
   const erasure_judge& erasures() const { return erasures_; }
   // The data files of a store that a backup would get, by name; without damaged ones.
@@ -136,6 +140,7 @@ class disk_judge {
     std::map<std::string, stored_file> files;
     std::map<ulid, unsigned> copies;
     std::map<std::string, duration> published;  // when files got their names
+    std::set<ulid> expired;  // records that it has moved to the trash for their age
   };
   void drop_file(holdings& h, const std::string& name);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);

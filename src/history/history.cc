@@ -14,6 +14,7 @@
 #include "history/questions.h"
 #include "history/quiet.h"
 #include "history/refusals.h"
+#include "history/status_judge.h"
 #include "history/transfers.h"
 #include "history/trouble.h"
 
@@ -41,6 +42,7 @@ constexpr duration agents_patience = 8min;
 constexpr duration keeping_round = 30s;
 constexpr int keeping_rounds = 15;
 constexpr duration rules_patience = 3min;
+constexpr duration losses_patience = 2min;
 constexpr int still_rounds = 4;
 
 class history {
@@ -67,6 +69,7 @@ class history {
         backups_(world_, nodes_, disks_, remains_, p, book_, out_.erasing),
         admin_(world_, nodes_, objects_, questions_, erasures_, remains_, p, out_.erasing, tell()),
         quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
+        status_(world_, nodes_, disks_, objects_, tell()),
         transfers_(world_, nodes_, p, book_, tell()),
         senders_(world_.loop()),
         people_(world_.loop()),
@@ -131,6 +134,7 @@ class history {
   void go_wrong();
   void let_the_hour_end();
   bool comes_to_rest();
+  void hear_of_losses();
   void calm_down();
   void set_bucket_away(bool away);
   void wait_for_operator();
@@ -168,6 +172,7 @@ class history {
   backups backups_;
   erasing_admin admin_;
   quiet quiet_;
+  status_judge status_;
   transfers transfers_;
   env::task_group senders_;
   env::task_group people_;
@@ -193,6 +198,7 @@ void history::go_wrong() {
   asking.spawn(questions_.stream_for_ever());
   asking.spawn(claims_.ask_for_ever());
   people_.spawn(trouble_.run());
+  people_.spawn(status_.look_for_ever(look_every));
   people_.spawn(transfers_.serve());
   people_.spawn(transfers_.write_documents());
   people_.spawn(transfers_.look_for_ever(look_every));
@@ -258,6 +264,14 @@ bool history::comes_to_rest() {
   return run_until(reached, quiet_patience);
 }
 
+// An operator gives up only what the status has told of.
+void history::hear_of_losses() {
+  status_.expect_losses_told();
+  if (!run_until([this] { return status_.untold().empty(); }, losses_patience)) {
+    wrong("R11: " + status_.untold() + ", and the status does not say so");
+  }
+}
+
 void history::calm_down() {
   trouble_.heal();
   keeping_trouble_.heal();
@@ -273,7 +287,9 @@ void history::calm_down() {
     wrong("not all that forwarders were to send is acknowledged: " + agents_.why_not());
   }
   let_the_hour_end();
+  hear_of_losses();
   disks_.take_damaged_away();
+  operator_.begin_accepting_losses();
   quiet_.forget(trouble_.lost_members());
   quiet_.end_drains(trouble_.drained());
   book_.release_lost();

@@ -76,7 +76,7 @@ env::awaitable<void> keeping_operator::work_for_ever() {
       if (!wishes_[topic].saved) co_await save(*node, topic);
     }
     co_await confirm();
-    if (healed_ && objects_.has_lost()) co_await accept_losses(*node);
+    if (accepts_losses_ && objects_.has_lost()) co_await accept_losses(*node);
     if (!to_adopt_.empty()) co_await ask_to_adopt(*node);
   }
 }

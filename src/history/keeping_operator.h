@@ -22,8 +22,10 @@ class keeping_operator {
   env::awaitable<void> work_for_ever();
   // The numbers choose a topic and its times.
   void change_rule(std::uint64_t topic, std::uint64_t choice);
-  // From now on no request is delayed on its way, and losses are accepted.
+  // From now on no request is delayed on its way.
   void heal() { healed_ = true; }
+  // From now on what the bucket has lost is given up.
+  void begin_accepting_losses() { accepts_losses_ = true; }
   // For a new cluster.
   void write_rules_again();
   void adopt(const std::string& cluster) { to_adopt_ = cluster; }
@@ -56,6 +58,7 @@ class keeping_operator {
   std::map<std::string, wish> wishes_;  // by topic
   bool unanswered_ = false;             // a request may still be on its way
   bool healed_ = false;
+  bool accepts_losses_ = false;
   std::string to_adopt_;
   std::string last_refusal_;
 };
