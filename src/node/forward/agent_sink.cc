@@ -163,6 +163,8 @@ old_datings agent_sink::old_dates_in(const spooled_block& block,
   for (const sent_stream_ptr& s : block.streams) {
     if (!is_followed_file(s->labels)) continue;
     old_dating how = kept_dates_.for_sending(s->topic, now_ms(), block.again);
+    // Rule K5: without a refusal, a copy that may have been stored must be long gone.
+    if (refused_before == 0 && !may_restamp(block, how.since, duration::zero())) continue;
     how.since = std::max(how.since, refused_before);
     if (block.oldest_ms < how.since && how.to >= how.since) all.emplace(s->id, how);
   }
