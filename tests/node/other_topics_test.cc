@@ -153,7 +153,7 @@ route_findings probe_route(marked_cluster& c, const api::route_entry& route, std
   route_findings found;
   for (const route_probe& probe : probes_of(route)) {
     const std::string answer = raw_request(c, 0, probe.line, headers, probe.body).whole();
-    if (found.revealed.empty() && mentions(answer, secret_mark)) {
+    if (found.revealed.empty() && answer_has(answer, secret_mark)) {
       found.revealed = probe.line + "\n" + answer;
     }
     found.understood = found.understood || (status_in(answer) != 0 && status_in(answer) != 400);
@@ -221,9 +221,9 @@ TEST_CASE("access: the status names an input that an agent's token may not write
       raw_request(c, 0, "POST /agents/web1", bearer(web_writer), report).whole();
   CHECK(status_in(told) == 200);
   const std::string warning = "the agent web1 does not get the input zzmark";
-  CHECK(mentions(c.get(0, "/-/status"), warning));
+  CHECK(answer_has(c.get(0, "/-/status"), warning));
   c.world.run_for(std::chrono::minutes(3));
-  CHECK_FALSE(mentions(c.get(0, "/-/status"), warning));
+  CHECK_FALSE(answer_has(c.get(0, "/-/status"), warning));
 }
 
 }  // namespace oklog::node_test

@@ -63,15 +63,15 @@ TEST_CASE("loki: on every route, logcli gets an error where Grafana gets a warni
     const std::string for_grafana = c.ask(path, {as_grafana});
     const std::string for_logcli = c.ask(path, {as_logcli});
     CAPTURE(path, for_grafana, for_logcli);
-    if (!mentions(for_grafana, "\"partial: ")) {
+    if (!answer_has(for_grafana, "\"partial: ")) {
       CHECK(status_in(for_logcli) == status_in(for_grafana));
       continue;
     }
     ++partial;
     CHECK(status_in(for_grafana) == 200);
     CHECK(status_in(for_logcli) == 503);
-    CHECK(mentions(for_logcli, missing));
-    CHECK(mentions(for_logcli, "--query-tags partial=allow"));
+    CHECK(answer_has(for_logcli, missing));
+    CHECK(answer_has(for_logcli, "--query-tags partial=allow"));
     CHECK(status_in(c.ask(path, {{"User-Agent", "mcp-grafana/0.7.0"}})) == 503);
     CHECK(status_in(c.ask(path, {as_logcli, allowing_partial})) == 200);
   }
@@ -82,10 +82,10 @@ TEST_CASE("loki: logcli gets an answer that lacks a store but no line", "[node]"
   loki_cluster c(3, 2);
   c.stop(2);
   c.world.run_for(std::chrono::seconds(10));
-  REQUIRE(mentions(c.get(0, "/store/query?count=1&summary=1"), "degraded"));
+  REQUIRE(answer_has(c.get(0, "/store/query?count=1&summary=1"), "degraded"));
   const std::string answer = c.ask("/loki/api/v1/query_range", {as_logcli});
   CHECK(status_in(answer) == 200);
-  CHECK(mentions(answer, "line 9"));
+  CHECK(answer_has(answer, "line 9"));
 }
 
 TEST_CASE("loki: logcli's tail ends with the reason once lines may be missing", "[node]") {
@@ -97,14 +97,14 @@ TEST_CASE("loki: logcli's tail ends with the reason once lines may be missing", 
   REQUIRE(allowed.hears("line 9"));
   c.kill(1);
   CHECK(logcli.hears("the answer is partial"));
-  CHECK(mentions(logcli.heard(), c.host(1).ip()));
+  CHECK(answer_has(logcli.heard(), c.host(1).ip()));
   CHECK(logcli.closes());
   CHECK(allowed.hears("\"partial: "));
   CHECK_FALSE(allowed.over());
 
   raw_request later(c, 0, tail, upgrading({as_logcli}));
   CHECK(later.hears("the answer is partial"));
-  CHECK_FALSE(mentions(later.heard(), "line 9"));
+  CHECK_FALSE(answer_has(later.heard(), "line 9"));
 }
 
 }  // namespace oklog::node_test

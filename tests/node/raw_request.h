@@ -40,7 +40,7 @@ inline unsigned status_in(std::string_view answer) {
   return answer.starts_with("HTTP/1.1 ") ? parse_number<unsigned>(answer.substr(9, 3)).value() : 0;
 }
 
-inline bool mentions(std::string_view answer, std::string_view text) {
+inline bool answer_has(std::string_view answer, std::string_view text) {
   return answer.find(text) != std::string_view::npos;
 }
 
