@@ -77,7 +77,8 @@ TEST_CASE("K8: an ingester that has known two stores hands nothing to one that i
   c.config[2].in.log.flush_age = std::chrono::milliseconds(200);
   c.start_all();
   REQUIRE(c.all_see(3));
-  c.world.run_for(seconds(2));
+  // Before the cluster has an id, just as one store draws it, and after all have heard it.
+  c.world.run_for(seconds(GENERATE(1, 2, 5)));
   for (const std::size_t i : {0U, 1U, 2U}) c.kill(i);
   c.host(0).lose_disk();
   const bool unreadable = GENERATE(false, true);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "node/cluster/addresses.h"
@@ -447,9 +448,20 @@ cluster_memory::contents gossip::to_remember() const {
 }
 
 env::awaitable<void> gossip::identity_loop() {
+  std::size_t strangers = 0;
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
+    // A new stranger may belong to a part of this cluster that has drawn another id. Only members
+    // that remember each other can find that out, and a store alone calls nobody but its -peer.
+    const std::size_t before =
+        std::exchange(strangers, members_.strangers(env_.clock.boot()).size());
+    if (strangers > before) {
+      for (const auto& [id, at] : memory_.kept().members) {
+        if (swim_->table().find(id) == nullptr) swim_->join(env_.clock.boot(), at);
+      }
+      carry_out();
+    }
     look_at_door();
     draw_cluster_id();
     cluster_memory::contents now = to_remember();
