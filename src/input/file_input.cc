@@ -642,7 +642,7 @@ env::awaitable<bool> file_input::impl::read_news() {
 
 // The oldest of the backlog: one, or several small ones.
 file_input::impl::files file_input::impl::oldest_backlog() {
-  const auto waits = [this](const followed_file& f) {
+  const auto waits = [](const followed_file& f) {
     return f.news && f.active && !f.busy && f.in_backlog();
   };
   files next;

@@ -376,13 +376,14 @@ std::uint64_t file_bytes_of_topic(const store_segment& segment, const std::strin
   const auto name = std::ranges::lower_bound(footer.topics, topic);
   if (name == footer.topics.end() || *name != topic) return 0;
   const auto index = static_cast<std::uint32_t>(name - footer.topics.begin());
-  const auto own = std::ranges::equal_range(footer.blocks, index, {}, &store_block::topic);
-  if (own.empty()) return 0;
+  const auto begin = std::ranges::lower_bound(footer.blocks, index, {}, &store_block::topic);
+  const auto end = std::ranges::upper_bound(footer.blocks, index, {}, &store_block::topic);
+  if (begin == end) return 0;
   const auto span = [](const store_block& first, const store_block& last) {
     return static_cast<double>(last.offset + last.header.bytes() - first.offset);
   };
   const double share =
-      span(own.front(), own.back()) / span(footer.blocks.front(), footer.blocks.back());
+      span(*begin, *std::prev(end)) / span(footer.blocks.front(), footer.blocks.back());
   return static_cast<std::uint64_t>(share * static_cast<double>(segment.file_bytes));
 }
 

@@ -29,7 +29,10 @@ def send_from(host, address, data):
 class Where(oklog.Case):
     def setUp(self):
         super().setUp()
-        self.n = self.node(*oklog.QUICK).start()
+        self.begin(*oklog.QUICK)
+
+    def begin(self, *flags, **how):
+        self.n = self.node(*flags, **how).start()
         for host in HOSTS:
             send_from(host, self.n.fast, b"".join(b"%d of %s\n" % (i, host.encode()) for i in range(10)))
 
@@ -81,6 +84,9 @@ class Where(oklog.Case):
         self.assertIn(b"use >=", self.n.query("-where", "status=>500").stderr)
 
     def test_what_there_is_and_what_it_costs(self):
+        """Lines may count twice while a store takes them (docs/protocol.md), so they are counted before and after."""
+        os.mkdir(self.where + "/slow")
+        self.begin("-ingest.segment-flush-age", "1h", where=self.where + "/slow")
         send_from("127.0.0.2", self.n.fast, b"x" * 5000 + b"\n")
         for _ in ("received", "stored"):
             def listed(*args):
@@ -94,6 +100,8 @@ class Where(oklog.Case):
             self.assertEqual([r[:2] for r in listed("labels", "host", "-where", "host~1$")], [["127.0.0.1", "10"]])
             self.assertEqual(listed("topics"), [["default", "31"]])
             self.assertEqual(listed("topics", "-bytes"), [["default", "31", "5.5 kB"]])
+            self.assertEqual(self.n.stop(), 0)
+            self.n.start()
             oklog.until(self.n.queue_is_empty, "the store to take it")
         done = oklog.run("labels", "hots", "-store", self.n.api)
         self.assertEqual(done.returncode, 1)

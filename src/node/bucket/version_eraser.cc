@@ -136,7 +136,8 @@ std::vector<erasure_in_force> version_eraser::due_now(const erasure_survey& surv
     if (again || ordered) due.push_back(e);
   }
   findings_ = std::move(still_true);
-  std::ranges::stable_partition(due, [this](const erasure_in_force& e) { return !end_of(e); });
+  std::stable_partition(due.begin(), due.end(),
+                        [this](const erasure_in_force& e) { return !end_of(e); });
   return due;
 }
 
