@@ -69,7 +69,7 @@ awaitable<void> take_all_streams(env::environment from, std::string address, boo
 }  // namespace
 
 TEST_CASE("alert rules: all fire, however many live streams a node has, and clients keep those") {
-  const std::size_t nodes = GENERATE(1, 3);
+  const std::size_t nodes = GENERATE(1U, 3U);
   constexpr std::size_t rules = 45;
   rule_nodes c(nodes);
   c.start_all();

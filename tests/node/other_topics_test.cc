@@ -131,9 +131,9 @@ std::vector<route_probe> probes_of(const api::route_entry& route) {
   std::vector<route_probe> probes;
   for (const std::string& path : paths_of(route.path)) {
     for (const std::string& question : questions_for(route)) {
-      for (const std::string& body : bodies_for(route.path)) {
-        probes.push_back({std::string(http::name(how)) + " " + path + "?" + question, body});
-      }
+      std::string line(http::name(how));
+      line.append(" ").append(path).append("?").append(question);
+      for (const std::string& body : bodies_for(route.path)) probes.push_back({line, body});
     }
   }
   return probes;
