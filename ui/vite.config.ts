@@ -35,7 +35,8 @@ export default defineConfig({
   build: {
     target: "es2022",
     minify: "terser",
-    terserOptions: { compress: { passes: 2 } },
+    terserOptions: { ecma: 2020, compress: { passes: 3, inline: 1, comparisons: false } },
+    cssCodeSplit: false, // one style sheet compresses better than two
     outDir: "dist",
     emptyOutDir: true,
     assetsInlineLimit: 0,
