@@ -311,11 +311,15 @@ class fluent_decoder {
   void add(std::string_view record, std::uint64_t ns) {
     const bool alone = m_.is == fluent_message::mode::message;
     // A chunk can be sent again, and must then get the same date.
-    if (alone && m_.chunk.empty()) ns = from_.seconds.refine(ns, now_.wall);
+    const bool refines = alone && m_.chunk.empty();
+    if (refines) ns = from_.seconds.refine(ns, now_.wall);
     auto read = read_fluent_record(record, ns, alone);
     if (!read) {
       to_.refuse(read.error().what);
       return;
+    }
+    for (const label& l : read->line.labels) {
+      if (refines && l.name == "stream") read->line.ns = from_.seconds.keep_in_order(ns, l.value);
     }
     if (!m_.tag.empty()) read->line.labels.push_back({"tag", std::string(m_.tag)});
     if (read->part_of.empty()) {
@@ -346,6 +350,16 @@ std::uint64_t whole_seconds::refine(std::uint64_t ns, wall_time now) {
   const auto arrived = static_cast<std::uint64_t>(now.time_since_epoch().count());
   const std::uint64_t least = is_within(last_) ? last_ : ns;
   last_ = is_within(arrived) ? std::max(least, arrived) : least;
+  return last_;
+}
+
+std::uint64_t whole_seconds::keep_in_order(std::uint64_t ns, std::string_view stream) {
+  constexpr std::uint64_t one_ms = ns_per_second / 1000;
+  if (ns == 0 || ns != last_) return ns;
+  const bool has_room = ns % ns_per_second + one_ms < ns_per_second;
+  if (ns / one_ms == ordered_ms_ && stream != ordered_stream_ && has_room) last_ += one_ms;
+  ordered_ms_ = last_ / one_ms;
+  ordered_stream_ = stream;
   return last_;
 }
 

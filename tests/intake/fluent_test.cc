@@ -257,6 +257,21 @@ TEST_CASE("fluent: whole seconds get the fraction of their arrival, and never go
   CHECK(clock.refine(0, at(0)) == 0);
 }
 
+TEST_CASE("fluent: a late line of the other stream does not share a millisecond with the last") {
+  whole_seconds clock;
+  const std::uint64_t second = fluent_now * 1'000'000'000;
+  const auto ms_of = [&](std::int64_t arrival, std::string_view stream) {
+    const wall_time now = from_unix_ms(static_cast<std::int64_t>(fluent_now) * 1000 + arrival);
+    return (clock.keep_in_order(clock.refine(second, now), stream) - second) / 1'000'000;
+  };
+  CHECK(ms_of(997, "stdout") == 997);
+  CHECK(ms_of(1'010, "stdout") == 997);
+  CHECK(ms_of(1'011, "stderr") == 998);
+  CHECK(ms_of(1'012, "stdout") == 999);
+  CHECK(ms_of(1'013, "stderr") == 999);  // it stays in its second
+  CHECK(clock.keep_in_order(second + 5, "stdout") == second + 5);
+}
+
 TEST_CASE("fluent: parts that wait for too long, or are too many, are lines") {
   fluent_parts parts;
   const boot_time begin{};

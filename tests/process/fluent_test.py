@@ -137,7 +137,7 @@ class Killed(FluentCase):
     @unittest.skipUnless(os.path.exists(LIBRARY), "python3-fluent-logger is missing")
     def test_a_logger_keeps_what_it_could_not_send(self) -> None:
         program = ("import sys\nfrom fluent import sender\n"
-                   f"to = sender.FluentSender('app', host='127.0.0.1', port={self.port})\n"
+                   f"to = sender.FluentSender('app', host='127.0.0.1', port={self.port}, nanosecond_precision=True)\n"
                    "for line in sys.stdin: print(to.emit('', {'message': line.strip()}), flush=True)")
         with subprocess.Popen([PYTHON, "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
             self.addCleanup(client.kill)

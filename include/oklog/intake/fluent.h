@@ -55,9 +55,14 @@ class whole_seconds {
  public:
   // Takes and returns unix nanoseconds. `now`: when the record arrived.
   std::uint64_t refine(std::uint64_t ns, wall_time now);
+  // Lines of different streams have no order within a millisecond. So a record that refine() has
+  // just dated `ns` gets the next one, if it follows a record of another stream within the same.
+  std::uint64_t keep_in_order(std::uint64_t ns, std::string_view stream);
 
  private:
   std::uint64_t last_ = 0;
+  std::uint64_t ordered_ms_ = 0;
+  std::string ordered_stream_;
 };
 
 // What is kept about a sender between messages.
