@@ -72,6 +72,8 @@ class EraseInACluster(member.Case):
         self.drained(self.nodes)
         for node in self.nodes:
             oklog.until(lambda node=node: folders_with_the_name(node) == {"store"}, "each store has a copy")
+            # Rule K15: until the cluster has proved that, a store that is away makes answers partial.
+            oklog.until(lambda node=node: b"\noklog_store_proved_copies 3" in node.get("/metrics")[2], "and knows it")
         self.assertEqual(away.stop(), 0)
         backup = shutil.copytree(pathlib.Path(away.where, "store"), pathlib.Path(self.where, "backup"))
 
