@@ -17,8 +17,9 @@ def cases(suite):
 def main(at_once, file):
     def run(test):  # one that is skipped passes
         command = [sys.executable, file, "-v", test.id().partition(".")[2]]
-        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        print(done.stdout, flush=True)
+        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+        if done.returncode != 0:  # also if a signal has ended it without a word
+            print(f"FAIL: {test.id().rpartition('.')[2]} (exit code {done.returncode})\n{done.stdout}", flush=True)
         return done.returncode == 0
 
     tests = list(cases(unittest.defaultTestLoader.loadTestsFromName(pathlib.Path(file).stem)))
