@@ -523,9 +523,6 @@ std::string disk_judge::oldest_waiting(std::size_t i) {
   std::set<std::string> ids;
   for (const std::string& path : queue(i)) {
     const auto name = parse_ingest_name(base_name(path));
-    // A store may wait two minutes for a copy. The status allows a lease 15, and a history fails
-    // before that for want of quiet.
-    if (name->state == segment_state::pending) return "";
     if (name->state != segment_state::active) ids.insert(name->id);
   }
   return ids.empty() ? "" : *ids.begin();

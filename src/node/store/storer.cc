@@ -485,7 +485,14 @@ env::awaitable<void> storer::drain(boot_time until) {
 namespace {
 
 constexpr duration offer_wait = std::chrono::minutes(2);  // with what waits before it over there
+constexpr duration offer_looks_every = std::chrono::seconds(5);
 constexpr duration busy_pause = std::chrono::milliseconds(200);
+
+env::awaitable<void> keep_outcome(env::awaitable<result<>> work, std::optional<result<>>& outcome,
+                                  env::event& done) {
+  outcome = co_await std::move(work);
+  done.notify();
+}
 
 std::vector<ulid> ids_of(const std::vector<std::string>& texts) {
   std::vector<ulid> ids;
@@ -516,6 +523,24 @@ env::awaitable<result<>> storer::offer_until_taken(std::string api, std::string 
   }
 }
 
+// A machine that is gone resets no connection, and the whole round would wait for it.
+env::awaitable<result<>> storer::offer_while_in_service(std::string api, std::string store,
+                                                        api::piece_offer what) {
+  std::optional<result<>> taken;
+  env::event answered(env_.loop);
+  env::task_group offering(env_.loop);
+  offering.spawn(keep_outcome(offer_until_taken(api, store, what), taken, answered));
+  bool stopped = false;
+  while (!taken && !stopped && members_.api_of_store(store)) {
+    (void)co_await answered.wait_for(offer_looks_every);
+    stopped = co_await env::is_cancelled();
+  }
+  const result<> outcome = taken.value_or(fail(errc::unavailable, "it is not in service any more"));
+  offering.stop();
+  co_await offering.join();
+  co_return outcome;
+}
+
 env::awaitable<void> storer::offer(std::string piece, std::string store) {
   result<> taken = fail(errc::unavailable, "it is not in service any more");
   const auto api = members_.api_of_store(store);
@@ -523,7 +548,7 @@ env::awaitable<void> storer::offer(std::string piece, std::string store) {
   if (api && segment) {
     api::piece_offer what{piece, segment->footer.partition, segment->footer.piece_hash(),
                           log_->store_id(), ids_of(segment->footer.write_set)};
-    auto offering = offer_until_taken(*api, store, std::move(what));
+    auto offering = offer_while_in_service(*api, store, std::move(what));
     taken = co_await env::with_timeout(env_.loop, offer_wait, "its answer", std::move(offering));
   }
   const bool stopped = co_await env::is_cancelled();

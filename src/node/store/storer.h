@@ -75,6 +75,8 @@ class storer {
   bool has_heard_erasures();
   void replicate(const std::string& piece, const std::string& store);
   env::awaitable<void> offer(std::string piece, std::string store);
+  env::awaitable<result<>> offer_while_in_service(std::string api, std::string store,
+                                                  api::piece_offer what);
   env::awaitable<result<>> offer_until_taken(std::string api, std::string store,
                                              api::piece_offer what);
   env::awaitable<void> discard_staged();
