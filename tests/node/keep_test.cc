@@ -202,6 +202,17 @@ TEST_CASE("keep: a full disk names the topic and host that grew, and their erasu
   CHECK_FALSE(c.says(0, "app"));
 }
 
+TEST_CASE("keep: so does a disk that refuses writes before it has reached its reserve", "[node]") {
+  keep_cluster c(1);
+  c.config[0].disk_reserve = 1;
+  c.start_cluster();
+  c.flood("app");
+  c.world.run_for(2s);
+  c.host(0).disk().set_capacity(c.host(0).disk().used() + 100);
+  (void)c.send_records(0, c.lines_of_hour(c.hour(), 1000));
+  CHECK_THAT(c.warnings(0), Catch::Contains("`oklog erase -topic app -from"));
+}
+
 TEST_CASE("B10: neither a restart nor a clock that is ahead shortens the delay", "[node]") {
   keep_cluster c(1);
   c.start_cluster();

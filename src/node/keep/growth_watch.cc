@@ -48,11 +48,17 @@ std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
   return growth_notices(finder.take(), hours);
 }
 
+// A small disk may refuse a file before it has reached its reserve.
+bool refuses_for_want_of_room(const disk_watch::data_path& p) {
+  return !p.trouble.empty() && !p.space.read_only && p.space.free_bytes < p.space.used_bytes;
+}
+
 }  // namespace
 
 bool growth_watch::is_short_of_room() const {
   const std::optional<duration> left = disk_.full_in();
   if (disk_.full() || (left && *left <= full_soon)) return true;
+  if (std::ranges::any_of(disk_.paths(), refuses_for_want_of_room)) return true;
   if (st_ == nullptr) return false;
   const store_log& log = st_->log();
   return std::ranges::any_of(log.sizes().cut_times(log.rules(), env_.clock.now()),
