@@ -16,7 +16,7 @@ add_executable(shapes_accuracy shapes.cc)
 target_link_libraries(shapes_accuracy PRIVATE oklog_query)
 
 # The whole benchmark on a little data, so that it cannot rot. What it measures then means nothing.
-if(NOT OKLOG_UNIT_TESTS)
+if(OKLOG_RELEASE)
   add_test(NAME bench.smoke
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000
             --runs 1 --samples 5 ingest query)

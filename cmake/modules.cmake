@@ -19,6 +19,14 @@ function(oklog_module name)
   endif()
 endfunction()
 
+# oklog_cold(TARGETS...): code that only directs the work of other modules. It compiles a fifth faster
+# with less optimisation.
+function(oklog_cold)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endforeach()
+endfunction()
+
 # oklog_test(NAME [PARTS n] [COST seconds] LIBS...): tests/NAME/*_test.cc in one program. It is one ctest
 # case, or n of them with every n-th file each, so that a long one leaves no processor idle.
 function(oklog_test name)
@@ -29,6 +37,7 @@ function(oklog_test name)
   endif()
   add_executable(${name}_test ${sources})
   target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain ${T_UNPARSED_ARGUMENTS})
+  set_target_properties(${name}_test PROPERTIES UNITY_BUILD_BATCH_SIZE 16)  # a test costs more than a source
   oklog_precompiled(${name}_test _tests)
   target_compile_options(${name}_test PRIVATE ${OKLOG_TEST_OPTIONS})
   target_include_directories(${name}_test PRIVATE ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src)

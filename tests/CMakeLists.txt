@@ -1,5 +1,5 @@
-# Unit tests run in the debug tree (ASan, UBSan). Those of whole nodes and of the programs run in the
-# release tree, and with scripts/test --all in both. For the real binary see process/CMakeLists.txt.
+# All tests run in the release tree. With scripts/test --all the debug tree runs most of them once more,
+# with ASan and UBSan. For the real binary see process/CMakeLists.txt.
 # COST, here and elsewhere: seconds, of the long ones, which ctest begins first.
 if(OKLOG_UNIT_TESTS)
   oklog_test(base oklog_base)
@@ -28,29 +28,27 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(mcp oklog_mcp oklog_sim)
   oklog_test(api oklog_api oklog_sim)
   oklog_test(sim oklog_sim)
+  oklog_test(node PARTS 18 COST 60 oklog_node oklog_sim)
+  oklog_test(history oklog_history)
+  oklog_test(cmd oklog_cmd oklog_sim)
   add_subdirectory(fuzz)
+endif()
+
+# The house rules, and linters on what is new.
+if(NOT OKLOG_SANITIZE)
   add_test(NAME mutations COMMAND ${CMAKE_SOURCE_DIR}/scripts/mutation-check --dry-run)
   file(GLOB first_changes ${CMAKE_SOURCE_DIR}/docs/first-change/*.patch)
   add_test(NAME first_change COMMAND git apply --check ${first_changes} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   foreach(lint awaits layers links names paths rules style)
     add_test(NAME ${lint} COMMAND python3 ${CMAKE_SOURCE_DIR}/scripts/lint_${lint}.py)
   endforeach()
-endif()
-
-if(OKLOG_NODES AND (OKLOG_UNIT_TESTS OR OKLOG_NODE_TESTS))
-  oklog_test(node PARTS 18 COST 60 oklog_node oklog_sim)
-  oklog_test(history oklog_history)
-  oklog_test(cmd oklog_cmd oklog_sim)
-endif()
-
-# Linters, on what is new.
-if(OKLOG_UNIT_TESTS)
-  add_test(NAME new_files COMMAND ${CMAKE_SOURCE_DIR}/scripts/lint-new-files)
-  set_tests_properties(new_files PROPERTIES PROCESSORS 4 COST 120 TIMEOUT 1500)
+  # It begins first, and gets the processor time that the tests of whole processes leave over.
+  add_test(NAME new_files COMMAND nice -n 19 ${CMAKE_SOURCE_DIR}/scripts/lint-new-files)
+  set_tests_properties(new_files PROPERTIES COST 1000 TIMEOUT 3600)
 endif()
 
 # The page, once: against a mock API, and in Chromium against the release binary.
-if(NOT OKLOG_UNIT_TESTS)
+if(OKLOG_RELEASE)
   find_program(NPM npm REQUIRED)
   add_test(NAME page.unit COMMAND ${NPM} --prefix ${CMAKE_SOURCE_DIR}/ui run test)
   # The jobs, and the rest in two halves, since one test has a limit of time. One after the other: a browser wants a processor.
@@ -70,6 +68,4 @@ if(NOT OKLOG_UNIT_TESTS)
   set_tests_properties(page.browser.1 page.browser.2 page.browser.jobs PROPERTIES PROCESSORS 2 COST 110 ENVIRONMENT "OKLOG_BIN=$<TARGET_FILE:oklog>")
 endif()
 
-if(OKLOG_NODES)
-  add_subdirectory(process)
-endif()
+add_subdirectory(process)

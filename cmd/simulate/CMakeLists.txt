@@ -4,6 +4,7 @@ add_executable(simulate ${sources})
 target_include_directories(simulate PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(simulate PRIVATE oklog_history CLI11::CLI11)
 oklog_precompiled(simulate)
+oklog_cold(simulate)
 # A sixth of its time goes to malloc, and nothing of it is secret or lives long: a faster one, where
 # there is one. The sanitizers bring their own.
 find_library(TCMALLOC tcmalloc_minimal)
@@ -14,7 +15,7 @@ endif()
 # In the release tree: the goals for membership, and whole clusters, over fixed seeds and those that
 # failed once. In the debug tree the sanitizers watch some more. As many as fit into the minutes: a
 # slow machine does fewer, and says how many. The larger part is long: scripts/test --all.
-if(OKLOG_UNIT_TESTS)
+if(NOT OKLOG_RELEASE)
   set(histories --seed 100001 --count 15 --minutes 1)
   set(more --seed 100016 --count 35 --minutes 3)
 else()
@@ -50,6 +51,13 @@ else()
   set_tests_properties(cluster.bucket cluster.bucket.more cluster.erasure cluster.erasure.more
                        PROPERTIES PROCESSORS 4 COST 100 TIMEOUT 1500 FAIL_REGULAR_EXPRESSION "never happened")
   set_tests_properties(cluster.bucket.more cluster.erasure.more PROPERTIES COST 600 LABELS long)
+  # From this one on whole topics are erased, too.
+  add_test(NAME cluster.topics
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8500001 --count 24 --minutes 1)
+  add_test(NAME cluster.topics.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8500025 --count 476 --minutes 10)
+  set_tests_properties(cluster.topics PROPERTIES PROCESSORS 4 COST 25)
+  set_tests_properties(cluster.topics.more PROPERTIES PROCESSORS 4 COST 450 TIMEOUT 1500 LABELS long)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")

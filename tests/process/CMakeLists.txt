@@ -42,7 +42,7 @@ set(cost_released 40)
 set(cost_transfer_kill 65)
 
 string(TOLOWER "${CMAKE_BUILD_TYPE}" build)
-if(OKLOG_UNIT_TESTS)
+if(NOT OKLOG_RELEASE)
   set(others ${of_release})
 endif()
 file(GLOB files CONFIGURE_DEPENDS *_test.py)
@@ -66,7 +66,7 @@ foreach(file ${files})
     set_tests_properties(process.${build}.${name} PROPERTIES COST ${cost_${name}})
   endif()
 endforeach()
-if(NOT OKLOG_UNIT_TESTS)
+if(OKLOG_RELEASE)
   # Nothing else may run meanwhile.
   set_tests_properties(process.${build}.gossip_netns PROPERTIES RUN_SERIAL ON)
   # A load of their own each: two at once would wait for each other.
