@@ -95,6 +95,7 @@ std::string question_of_receipt(const api::erase_receipt& r) {
 }
 
 std::string late_lines_of_receipt(const api::erase_receipt& r) {
+  if (!r.closed.empty()) return "are dropped: the topic and the range stay closed for good";
   if (r.takes_late_lines) return "are erased too, if they match and are dated in the range";
   if (r.full) return "are kept, because the limit of listed lines was reached: erase them again";
   if (!r.facts.found.takes_late_lines)
@@ -125,6 +126,11 @@ std::string about_other_lines(const api::erase_preview& preview) {
 }
 
 std::string about_later_lines(const api::erase_preview& preview) {
+  if (!preview.closed.empty()) {
+    return "These lines are too many to list one by one, so this topic and range stay closed for "
+           "good: any line of the topic that is dated in the range is dropped, however late it "
+           "arrives. Lines that are dated later are kept.";
+  }
   if (preview.once) {
     return "Lines that arrive later would be kept, and the question would be deleted as soon as "
            "all disks are done.";

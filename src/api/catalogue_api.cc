@@ -134,6 +134,7 @@ std::string to_json(const store_catalogue& c, catalogue_detail d) {
   if (d != catalogue_detail::partitions && !c.erased_elsewhere.empty()) {
     j["erased"] = erased_elsewhere_json(c);
   }
+  if (c.closed.count > 0) j["closed"] = erased_json.write(c.closed);
   return json_text(j) + "\n";
 }
 
@@ -154,6 +155,8 @@ result<store_catalogue> parse_catalogue(std::string_view text, catalogue_detail 
   if (!read_each(j, "partitions", add)) return wrong;
   const bool with_erased = d != catalogue_detail::partitions && j.contains("erased");
   if (with_erased && !read_erased_elsewhere(j, c)) return wrong;
+  if (j.contains("closed") && !erased_json.read(member_in(j, "closed"), c.closed)) return wrong;
+  if (c.closed.count == 0 && c.closed != set_digest{}) return wrong;
   c.store_id = format(*store);
   return c;
 }

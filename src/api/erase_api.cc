@@ -39,6 +39,7 @@ constexpr json_struct erase_preview_json([](auto& f, auto& p) {
   f.optional("parts", p.parts);
   f.optional("others", p.others, other_lines_json);
   f.optional("once", p.once);
+  f.optional("closed", p.closed);
 });
 
 constexpr json_struct erase_confirmation_json([](auto& f, auto& c) {
@@ -65,6 +66,7 @@ constexpr json_struct erase_receipt_json([](auto& f, auto& r) {
   f("late_lines", r.late_lines);
   f("takes_late_lines", r.takes_late_lines);
   f.optional("once", r.once);
+  f.optional("closed", r.closed);
   f("full", r.full);
   f("gone", r.gone);
   f("finished", r.end, erasure_end_json);

@@ -1,6 +1,5 @@
 #include "oklog/erasure/erasure.h"
 
-#include <algorithm>
 #include <tuple>
 
 #include "oklog/base/bytes.h"
@@ -30,12 +29,19 @@ hash128 erasure::state() const {
   return xxh3_128(bytes);
 }
 
+std::vector<std::string> erasure::closed_topics() const {
+  std::vector<std::string> topics;
+  topics.reserve(list->closed().size());
+  for (const closed_range& range : list->closed()) topics.push_back(range.topic);
+  return topics;
+}
+
 void forget_hosts(erasure_findings& found) {
   found.hosts.clear();
   found.more_hosts = 0;
 }
 
-erasure merged(const erasure& a, const erasure& b) {
+erasure united(const erasure& a, const erasure& b) {
   erasure both = a;
   both.question_deleted = a.question_deleted || b.question_deleted;
   if (both.question.empty()) both.question = b.question;
@@ -47,10 +53,8 @@ erasure merged(const erasure& a, const erasure& b) {
   }
   if (both.question.empty()) forget_hosts(found);
   if (b.end && (!a.end || supersedes(*b.end, *a.end))) both.end = b.end;
-  const std::span<const record_key> ours = a.list->keys();
-  const std::span<const record_key> theirs = b.list->keys();
-  if (!std::includes(ours.begin(), ours.end(), theirs.begin(), theirs.end())) {
-    both.list = std::make_shared<erased_records>(united(ours, theirs));
+  if (!a.list->includes(*b.list)) {
+    both.list = std::make_shared<erased_records>(united(*a.list, *b.list));
   }
   return both;
 }

@@ -1,11 +1,13 @@
 #include "oklog/base/bytes.h"
 #include "oklog/erasure/erasure_json.h"
+#include "oklog/record/topic.h"
 
 namespace oklog {
 namespace {
 
 constexpr std::string_view erasure_magic = "OKLGERAS";
-constexpr std::uint32_t erasure_version = 1;
+constexpr std::uint32_t erasure_version_list = 1;
+constexpr std::uint32_t erasure_version_closed = 2;
 constexpr std::size_t key_bytes = 32;
 constexpr std::size_t seal_bytes = 16;
 
@@ -26,6 +28,7 @@ ordered_json head_of_erasure(erasure e, bool with_hosts) {
   forget_hosts(e.facts.found);
   ordered_json head = erasure_head_json.write(e);
   if (with_hosts) head.update(senders);
+  if (e.closes_topics()) head["closed"] = e.closed_topics();
   return head;
 }
 
@@ -54,21 +57,32 @@ parameters take_question(bytes_reader& in) {
   return question;
 }
 
-result<erased_ptr> take_list(bytes_reader& in) {
+// All topics are closed for the range of the erasure.
+result<std::vector<closed_range>> closed_in(const json& head, const erasure_facts& facts) {
+  std::vector<closed_range> closed;
+  for (const json& topic : list_in(head, "closed")) {
+    const std::string name = topic.is_string() ? topic.get<std::string>() : "";
+    if (!valid_topic(name) || name == audit_topic) return damaged_erasure("a topic is invalid");
+    closed.push_back({name, facts.from, facts.to});
+  }
+  return closed;
+}
+
+result<erased_ptr> take_list(bytes_reader& in, std::vector<closed_range> closed) {
   if (!in.ok() || in.left() % key_bytes != 0) return damaged_erasure("its parts do not add up");
   std::vector<record_key> keys(in.left() / key_bytes);
   for (record_key& key : keys) {
     key.id = take_halves<ulid>(in);
     key.hash = take_halves<hash128>(in);
   }
-  return erased_ptr(std::make_shared<erased_records>(std::move(keys)));
+  return erased_ptr(std::make_shared<erased_records>(std::move(keys), std::move(closed)));
 }
 
 }  // namespace
 
 std::string encode_erasure(const erasure& e, bool with_question) {
   std::string out(erasure_magic);
-  put_int(out, erasure_version);
+  put_int(out, e.closes_topics() ? erasure_version_closed : erasure_version_list);
   const parameters question = with_question && !e.question_deleted ? e.question : parameters();
   put_text(out, json_text(head_of_erasure(e, !question.empty())));
   // Not in the JSON, because a pattern need not be UTF-8.
@@ -77,7 +91,7 @@ std::string encode_erasure(const erasure& e, bool with_question) {
     put_text(out, name);
     put_text(out, value);
   }
-  out.reserve(out.size() + e.list->size() * key_bytes + seal_bytes);
+  out.reserve(out.size() + e.list->keys().size() * key_bytes + seal_bytes);
   for (const record_key& key : e.list->keys()) {
     put_halves(out, key.id.hi, key.id.lo);
     put_halves(out, key.hash.hi, key.hash.lo);
@@ -95,7 +109,7 @@ result<erasure> decode_erasure(std::string_view bytes) {
   bytes_reader seal(bytes.substr(sealed.size()));
   if (take_halves<hash128>(seal) != xxh3_128(sealed)) return damaged_erasure("wrong checksum");
   bytes_reader in(sealed.substr(erasure_magic.size()));
-  if (in.take_int<std::uint32_t>() > erasure_version) {
+  if (in.take_int<std::uint32_t>() > erasure_version_closed) {
     return fail(errc::invalid, "this erasure was written by a newer oklog: upgrade this one");
   }
   erasure e;
@@ -106,7 +120,8 @@ result<erasure> decode_erasure(std::string_view bytes) {
   }
   e.question = take_question(in);
   if (e.question_deleted) e.question.clear();
-  TRY_LET(e.list, take_list(in));
+  TRY_LET(std::vector<closed_range> closed, closed_in(head, e.facts));
+  TRY_LET(e.list, take_list(in, std::move(closed)));
   return e;
 }
 

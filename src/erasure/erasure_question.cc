@@ -8,6 +8,7 @@
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
 
 namespace oklog {
 namespace {
@@ -19,9 +20,8 @@ bool has_negation(const search_node& node) {
   return node.negated || std::ranges::any_of(node.children, has_negation);
 }
 
-bool has_condition(const query& q) {
-  return !q.patterns.empty() || !q.also.empty() || !q.without.empty() || !q.topics.empty() ||
-         !q.where.empty();
+bool asks_more_than_topics(const query& q) {
+  return !q.patterns.empty() || !q.also.empty() || !q.without.empty() || !q.where.empty();
 }
 
 // An unset shell variable must not erase a whole topic.
@@ -87,7 +87,7 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
     if (!matches_any_line(name, value, request.asked.regex)) continue;
     return fail(errc::invalid, "a pattern is empty, or matches every line for another reason");
   }
-  if (!has_condition(request.asked)) {
+  if (request.asked.topics.empty() && !asks_more_than_topics(request.asked)) {
     return fail(errc::invalid,
                 "say which lines to erase, with a pattern, a condition, a search or a topic");
   }
@@ -109,6 +109,13 @@ bool excludes(const query& q) {
   }
   const search_filter* const search = q.where.search();
   return search != nullptr && has_negation(search->root());
+}
+
+std::vector<std::string> whole_topics_of(const query& q) {
+  if (q.invert || asks_more_than_topics(q)) return {};
+  std::vector<std::string> topics = q.topics;
+  std::erase(topics, audit_topic);
+  return topics;
 }
 
 std::shared_ptr<const query> once_question(const erasure& e) {

@@ -41,7 +41,7 @@ erasure_ptr erasure_set::find(const ulid& id) const {
 
 std::size_t erasure_set::records() const {
   std::size_t sum = 0;
-  for (const auto& [id, e] : all_) sum += e->list->size();
+  for (const auto& [id, e] : all_) sum += e->list->keys().size();
   return sum;
 }
 
@@ -50,7 +50,7 @@ std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
   for (const erasure& e : more) {
     const ulid& id = e.facts.id;
     const erasure_ptr known = find(id);
-    auto next = std::make_shared<const erasure>(known ? merged(*known, e) : e);
+    auto next = std::make_shared<const erasure>(known ? united(*known, e) : e);
     const hash128 state = next->state();
     if (known && state == index_[id]) continue;
     growing_records_ += growing_records_of(*next);
@@ -71,15 +71,16 @@ std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
 void erasure_set::unite_lists(const std::vector<erasure_ptr>& changed,
                               erasures_in_force& next) const {
   std::vector<record_key> keys;
+  std::vector<closed_range> closed;
   for (const erasure_ptr& e : changed) {
     const erasure_in_force* const before = find_erasure(*in_force_, e->facts.id);
     if (before != nullptr && before->list == e->list) continue;
     keys.insert(keys.end(), e->list->keys().begin(), e->list->keys().end());
+    closed.insert(closed.end(), e->list->closed().begin(), e->list->closed().end());
   }
   next.listed = in_force_->listed;
-  if (keys.empty()) return;
-  const erased_records added(std::move(keys));
-  next.listed = std::make_shared<erased_records>(united(next.listed->keys(), added.keys()));
+  const erased_records added(std::move(keys), std::move(closed));
+  if (!added.empty()) next.listed = std::make_shared<erased_records>(united(*next.listed, added));
 }
 
 void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
@@ -93,8 +94,8 @@ void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
     // The search also finds lines that a wrong clock has dated ahead, and a long line may begin
     // before the range.
     if (!e->list->empty()) {
-      now.from = std::min(now.from, e->list->keys().front().id);
-      now.to = std::max(now.to, e->list->keys().back().id);
+      now.from = std::min(now.from, e->list->first());
+      now.to = std::max(now.to, e->list->last());
     }
     if (found.takes_late_lines && !e->question.empty() && !is_full(*e)) {
       const bool compiled = before != nullptr && before->question;
@@ -111,15 +112,16 @@ void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
 
 result<> erasure_set::has_room_for(std::size_t records, const ulid& oldest) const {
   if (records > erasure_records_max) {
-    return fail(errc::invalid, "more than " + std::to_string(erasure_records_max) +
-                                   " lines match, which is the limit of one erasure: erase them in "
-                                   "parts with -from and -to");
+    return fail(errc::invalid,
+                "more than " + std::to_string(erasure_records_max) +
+                    " lines match, which is the limit of one erasure: erase them in "
+                    "parts with -from and -to, or the whole topic with -topic alone");
   }
   std::size_t erasures = 0;
   std::size_t listed = 0;
   for (const auto& [id, e] : all_) {
     const bool storable = e->list->meets(oldest, ulid_max);
-    if (storable) listed += e->list->size();
+    if (storable) listed += e->list->keys().size();
     if (storable || !e->question.empty()) ++erasures;
   }
   if (erasures >= erasures_max) {
@@ -127,7 +129,7 @@ result<> erasure_set::has_room_for(std::size_t records, const ulid& oldest) cons
                                    " erasures, which is the limit; one stops counting when its "
                                    "lines are too old to be stored and its question is deleted");
   }
-  if (listed + records > erased_records_max) {
+  if (records > 0 && listed + records > erased_records_max) {
     return fail(errc::invalid,
                 "all erasures together can list " + std::to_string(erased_records_max) +
                     " lines, and " + std::to_string(listed) +

@@ -6,6 +6,7 @@
 #include "history/load.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
+#include "oklog/record/topic.h"
 
 namespace oklog::history {
 namespace {
@@ -69,9 +70,19 @@ wall_time erasing_admin::earliest_clock() const {
   return earliest;
 }
 
+question erasing_admin::draw_topic(const fault_event& e) const {
+  question wish;
+  wish.topic = plan_.topics ? "t" + std::to_string(e.amount / 4 % 3) : std::string(default_topic);
+  if (e.amount / 16 % 2 == 0) {
+    wish.from = ulid::lowest(static_cast<std::uint64_t>(unix_ms(earliest_clock() - 15s)));
+  }
+  return wish;
+}
+
 // No two have a word in common: by it the judge tells which erasure is which.
 question erasing_admin::draw_wish(const fault_event& e) {
   question wish;
+  if (plan_.settings.st.close_topics_from == 0 && e.other / 8 % 3 > 0) return draw_topic(e);
   const std::uint64_t kind = e.other % 8;
   if (kind < 2) {
     wish.host = plan_.agents > 0 && kind == 0 ? "a0" : late_lines::host(e.amount);

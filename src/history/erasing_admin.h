@@ -29,6 +29,7 @@ class erasing_admin {
 
  private:
   wall_time earliest_clock() const;
+  question draw_topic(const fault_event& e) const;
   question draw_wish(const fault_event& e);
   api::erase_client client_of(std::size_t node);
   env::awaitable<std::size_t> living_nodes(std::size_t seen_by);

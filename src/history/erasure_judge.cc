@@ -10,9 +10,12 @@ namespace {
 // A file is on disk a moment before it is in force; on a slow disk up to two seconds.
 constexpr unsigned looks_until_known = 4;
 
-bool asks_for(const parameters& asked, const question& wish) {
+bool asks_for(const erasure& e, const question& wish) {
   const std::string& word = wish.host.empty() ? wish.needle : wish.host;
-  return std::ranges::any_of(asked, [&word](const auto& p) { return p.second.ends_with(word); });
+  if (word.empty())
+    return e.closed_topics() == std::vector{wish.topic} && e.facts.from == wish.from;
+  return std::ranges::any_of(e.question,
+                             [&word](const auto& p) { return p.second.ends_with(word); });
 }
 
 bool has_key(const sent_line& line, const record_key& key) {
@@ -54,10 +57,24 @@ void erasure_judge::on_rename(std::size_t node, const std::string& from, const s
   seen->disks.insert(node);
   objects_.refresh();
   for (const record_key& key : e->list->keys()) add_record(e->facts.id, *seen, key, late);
+  if (!late) add_closed_records(*seen, true);
+}
+
+// A closed range counts as a list of all its records whose ids are known.
+void erasure_judge::add_closed_records(seen_erasure& to, bool first) {
+  for (std::uint64_t n = 0; to.closed && n < book_.size(); ++n) {
+    for (const sent_line::record& r : book_[n].records) {
+      if (!to.takes(book_[n], r.id)) continue;
+      if (first) to.first_list.insert(r.id);
+      if (!to.list.insert(r.id).second) continue;
+      book_.list(r.id);
+      ++(first ? figures_.listed : figures_.late);
+    }
+  }
 }
 
 seen_erasure* erasure_judge::enter(std::size_t node, const erasure& e) {
-  const auto is_it = [&e](const question& wish) { return asks_for(e.question, wish); };
+  const auto is_it = [&e](const question& wish) { return asks_for(e, wish); };
   const auto wish = std::ranges::find_if(wishes_, is_it);
   if (wish == wishes_.end() || e.facts.from < wish->from) {
     wrong_("R9: nobody asked for the erasure " + format(e.facts.id) + " of " + text_of(node));
@@ -66,6 +83,7 @@ seen_erasure* erasure_judge::enter(std::size_t node, const erasure& e) {
   seen_erasure& seen = all_[e.facts.id];
   seen.wish = *wish;
   seen.wish.to = e.facts.to;
+  seen.closed = e.closes_topics();
   seen.searched_everything = e.facts.found.searched_everything;
   const auto wants = [q = *wish](const sent_line& line) { return q.wants(line); };
   if (!wish->excludes()) book_.ask({wants, wish->from, e.facts.to});
@@ -76,8 +94,7 @@ seen_erasure* erasure_judge::enter(std::size_t node, const erasure& e) {
 void erasure_judge::check_grows(std::size_t node, const std::string& path, const erasure& e) {
   if (plan_.has(fault::io_errors) || plan_.has(fault::full_disk)) return;
   const auto before = decode_erasure(nodes_.host(node).stored().synced_contents(path).value_or(""));
-  const auto stays = [&e](const record_key& key) { return e.list->has(key); };
-  if (!before || std::ranges::all_of(before->list->keys(), stays)) return;
+  if (!before || e.list->includes(*before->list)) return;
   wrong_("E3: " + text_of(node) + " drops records from " + path);
 }
 
@@ -119,6 +136,7 @@ bool erasure_judge::confirm(const ulid& erasure, duration begun) {
   }
   seen_erasure& e = at->second;
   e.confirmed = true;
+  add_closed_records(e, true);
   ++figures_.confirmed;
   figures_.excluding += e.wish.excludes() ? 1 : 0;
   figures_.partial += e.searched_everything ? 0 : 1;
@@ -254,6 +272,7 @@ void erasure_judge::note_fire() {
 
 void erasure_judge::settle() {
   for (const ulid& name : in_force_) {
+    add_closed_records(all_.at(name), false);
     for (const ulid& id : all_.at(name).list) book_.erase(id, name, world_.elapsed());
   }
 }

@@ -6,6 +6,7 @@
 //   E2   a question that excludes takes no late lines; others hide them once they are consumed
 //   E3   no node's list ever shrinks
 //   E14  the directory says that it has erasures before the first one is written
+//   E18  a closed range takes exactly the records of its topic and its ids
 #pragma once
 
 #include <functional>
@@ -23,6 +24,7 @@ namespace oklog::history {
 struct seen_erasure {
   question wish;  // with the range of the erasure
   bool searched_everything = false;
+  bool closed = false;  // it has a closed range instead of a list
   std::set<ulid> first_list;
   std::set<ulid> list;          // of all its copies together
   std::set<std::size_t> disks;  // that ever had it
@@ -82,6 +84,7 @@ class erasure_judge {
   seen_erasure* enter(std::size_t node, const erasure& e);
   void check_grows(std::size_t node, const std::string& path, const erasure& e);
   void add_record(const ulid& name, seen_erasure& to, const record_key& key, bool late);
+  void add_closed_records(seen_erasure& to, bool first);
   std::optional<std::uint64_t> line_with(const record_key& key) const;
   void check_found_all(const ulid& name, duration begun);
   bool all_stores_knew(const ulid& erasure, std::uint64_t line) const;

@@ -182,6 +182,9 @@ constexpr std::uint64_t first_keeping = 7'000'000;
 // From this one on lines are erased, in a fifth of the histories with rules or a bucket.
 constexpr std::uint64_t first_erasing = 8'000'000;
 
+// From this one on whole topics are erased too, as closed ranges.
+constexpr std::uint64_t first_closing = 8'500'000;
+
 // Nobody dies or is taken for dead of these.
 constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
                               fault::forwarder_kill, fault::factors, fault::forwarder_crash,
@@ -304,11 +307,13 @@ void add_restore(prng& random, plan& p) {
 void draw_erasing(plan& p) {
   if (!p.erases) {
     // The nodes of earlier seeds stay without these, and exchange nothing about them.
-    p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format);
+    p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format |
+                          cluster::closed_ranges_format);
     return;
   }
   prng random = prng_for(p.seed, 13);
   p.late = true;
+  if (p.seed >= first_closing) p.settings.st.close_topics_from = 0;
   if (!p.keeps) p.records_per_second = 8;
   p.settings.st.erase_delay = between(random, 1s, 12s);
   // Only an erasure removes lines from such a trash.

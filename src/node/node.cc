@@ -586,6 +586,10 @@ void process::impl::add_kinds() {
   };
   notes_ =
       std::make_unique<journal_service>(env_, members_, config_.st.log.path, comes_before, gone);
+  notes_->use_documents([this](const document::title& of) {
+    const document::edition* const is = documents_->shelf().find(of);
+    return is != nullptr ? is->text : std::string();
+  });
   job_scrubber_ = std::make_unique<job_scrubber>(env_, *erasures_, *notes_, config_.st.log.path);
   erasures_->add_place(*job_scrubber_);
   job_scheduler_->set_journals(

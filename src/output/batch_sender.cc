@@ -200,7 +200,7 @@ env::awaitable<void> batch_sender::give(numbered_batch_ptr what) {
 
 std::size_t batch_sender::count_erased(const ulid& min, const ulid& max) const {
   const erased_ptr list = hooks_.erased ? hooks_.erased() : nullptr;
-  return list ? list->within(min, max).size() : 0;
+  return list ? list->digest(min, max).count : 0;
 }
 
 std::string batch_sender::last_error() const {

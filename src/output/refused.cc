@@ -58,7 +58,9 @@ bool is_erased_refusal(std::string_view line, const erased_records& list) {
   const std::size_t at = line.find(before_id);
   if (at == line.npos) return false;
   const result<ulid> id = parse_ulid(line.substr(at + before_id.size(), ulid::text_size));
-  return id && list.meets(*id, *id);
+  if (!id || !list.meets(*id, *id)) return false;
+  // The topic is empty if a crash has cut the line off.
+  return list.meets(*id, *id, text_in(member_in(parse_json(line), "record"), "topic"));
 }
 
 labels_ptr labels_of_refusal(const json& record) {

@@ -5,14 +5,6 @@
 namespace oklog {
 namespace {
 
-bool has_listed_id(const std::vector<id_run>& runs, std::span<const record_key> keys) {
-  return std::ranges::any_of(runs, [keys](const id_run& run) {
-    const auto at = std::ranges::lower_bound(keys, ulid::make(run.ms, run.stream, run.seq), {},
-                                             &record_key::id);
-    return at != keys.end() && at->id <= ulid::make(run.ms, run.stream, run.seq + run.count - 1);
-  });
-}
-
 erased_lines listed_lines_of(const batch& records, const erased_records& list) {
   erased_lines lines;
   std::uint32_t number = 0;
@@ -27,7 +19,7 @@ result<erased_lines> listed_lines_in_file(const block_ref& ref, const erased_rec
   std::string buffer;
   TRY_LET(const std::string_view head, read_header_frame(ref, buffer));
   TRY_LET(const block_columns columns, decode_columns(head));
-  if (!has_listed_id(columns.runs, list.within(ref.min, ref.max))) return erased_lines();
+  if (!has_erased_id(columns.topics, columns.runs, list)) return erased_lines();
   TRY_LET(const std::string_view bytes, read_block(ref, buffer));
   TRY_LET(const batch records, decode_block(bytes, text_check::frame));
   return listed_lines_of(records, list);
@@ -35,21 +27,36 @@ result<erased_lines> listed_lines_in_file(const block_ref& ref, const erased_rec
 
 }  // namespace
 
+bool has_erased_id(const std::vector<std::string>& topics, const std::vector<id_run>& runs,
+                   const erased_records& list) {
+  return std::ranges::any_of(runs, [&](const id_run& run) {
+    return list.meets(ulid::make(run.ms, run.stream, run.seq),
+                      ulid::make(run.ms, run.stream, run.seq + run.count - 1), topics[run.topic]);
+  });
+}
+
+bool is_closed_block(const block_ref& ref, const erased_ptr& list) {
+  return list && list->closes_all(ref.min, ref.max, ref.topic) != nullptr;
+}
+
 std::optional<erased_lines> known_erased_lines(const block_ref& ref, const erased_ptr& list) {
   if (!list) return erased_lines();
   auto known = ref.file ? ref.file->erased.find(list, ref.offset) : std::nullopt;
-  if (!known && !list->meets(ref.min, ref.max)) return erased_lines();
+  if (!known && !list->meets(ref.min, ref.max, ref.topic)) return erased_lines();
   return known;
 }
 
 result<erased_lines> find_erased_lines(const block_ref& ref, const erased_ptr& list) {
   if (auto known = known_erased_lines(ref, list)) return std::move(*known);
   if (ref.memory) {
-    const bool some = has_listed_id(ref.memory->runs(), list->within(ref.min, ref.max));
+    const bool some = has_erased_id(ref.memory->topics(), ref.memory->runs(), *list);
     return some ? listed_lines_of(*ref.memory, *list) : erased_lines();
   }
   TRY_LET(erased_lines lines, listed_lines_in_file(ref, *list));
-  ref.file->erased.note_block(list, ref.min, ref.max, ref.offset, lines);
+  // The lines of a closed range may be too many to remember.
+  if (lines.empty() || !list->closes_some(ref.min, ref.max, ref.topic)) {
+    ref.file->erased.note_block(list, ref.min, ref.max, ref.offset, lines);
+  }
   return lines;
 }
 

@@ -58,6 +58,14 @@ result<query> parse_question(std::string_view text, std::shared_ptr<const entry_
   return q;
 }
 
+erased_ptr erased_for(std::string_view text, erased_ptr list) {
+  if (list->closed().empty()) return list;
+  const result<query> q = parse_question(text);
+  if (!q) return list;
+  const auto may_match = [&q](std::string_view topic) { return q->wants_topic(topic); };
+  return std::make_shared<erased_records>(list->of_topics(may_match));
+}
+
 std::string format_question(const query& q) {
   std::string text;
   for (const auto& [name, value] : to_parameters(q)) {

@@ -118,9 +118,7 @@ void add_ingest(env::filesystem& fs, const member& m, archive& out) {
 
 void add_erased(const erased_ptr& more, archive& out) {
   if (!more || more->empty()) return;
-  out.erased = out.erased
-                   ? std::make_shared<erased_records>(united(out.erased->keys(), more->keys()))
-                   : more;
+  out.erased = out.erased ? std::make_shared<erased_records>(united(*out.erased, *more)) : more;
 }
 
 result<> add_erasures(env::filesystem& fs, const member& m, archive& out) {

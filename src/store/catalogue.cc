@@ -11,7 +11,9 @@ namespace {
 
 set_digest listed_in_hour(const erased_records& listed, std::uint64_t window) {
   const std::uint64_t last_ms = std::min((window + 1) * window_ms - 1, ulid::ms_max);
-  return listed.digest(ulid::lowest(window * window_ms), ulid::highest(last_ms));
+  set_digest mark = listed.digest_of_keys(ulid::lowest(window * window_ms), ulid::highest(last_ms));
+  mark.add(listed.digest_of_closed());
+  return mark;
 }
 
 // Notes the hours from `from` to `to` that have listed records and no partition.
@@ -23,7 +25,8 @@ void add_erased_elsewhere(store_catalogue& c, const erased_records& listed, std:
         listed.within(ulid::lowest(from * window_ms), ulid_max);
     if (rest.empty() || window_of(rest.front().id) > to) return;
     const std::uint64_t window = window_of(rest.front().id);
-    if (c.erased_in(window).count == 0) c.erased_elsewhere[window] = listed_in_hour(listed, window);
+    if (c.erased_in(window) == c.closed)
+      c.erased_elsewhere[window] = listed_in_hour(listed, window);
     from = window + 1;
   }
 }
@@ -89,7 +92,7 @@ set_digest store_catalogue::erased_in(std::uint64_t window) const {
       std::ranges::lower_bound(partitions, partition{window, 0}, {}, &catalogue_partition::where);
   if (first != partitions.end() && first->where.window == window) return first->erased;
   const auto at = erased_elsewhere.find(window);
-  return at == erased_elsewhere.end() ? set_digest{} : at->second;
+  return at == erased_elsewhere.end() ? closed : at->second;
 }
 
 bool store_catalogue::comparable_with(const catalogue_partition& theirs) const {
@@ -102,6 +105,7 @@ store_catalogue store_catalogue::up_to(std::uint64_t to) const {
   for (const catalogue_partition& p : partitions) {
     if (p.where.window <= to) some.partitions.push_back(p);
   }
+  some.closed = closed;
   some.erased_elsewhere.insert(erased_elsewhere.begin(), erased_elsewhere.upper_bound(to));
   return some;
 }
@@ -161,6 +165,7 @@ hash128 store_catalogue::fingerprint(std::uint64_t to) const {
     number(window);
     digest(erased);
   }
+  if (closed.count > 0) digest(closed);
   return xxh3_128(bytes);
 }
 
@@ -213,6 +218,7 @@ store_catalogue store_log::catalogue(std::uint64_t from, std::uint64_t to) const
     p.awaits_bucket = awaits_bucket(p);
     c.partitions.push_back(std::move(p));
   }
+  c.closed = erasures_->in_force()->listed->digest_of_closed();
   add_erased_elsewhere(c, *erasures_->in_force()->listed, std::max(from, c.floor), to);
   return c;
 }

@@ -242,7 +242,8 @@ result<> consume_run::load(const source_block& from) {
 result<bool> consume_run::keep_whole(const source_block& from, std::string_view bytes) {
   if (!from.alone || from.ref.raw_bytes < copied_block_bytes_min) return false;
   const block_ref& ref = from.ref;
-  if (erasures_.listed->meets(ref.min, ref.max) || has_question_for(ref.min, ref.max)) return false;
+  if (erasures_.listed->meets(ref.min, ref.max, ref.topic) || has_question_for(ref.min, ref.max))
+    return false;
   const auto ids = decode_columns(bytes);
   if (!ids || !is_in_store_order(from.ref, *ids)) return false;
   const topic_terms terms = terms_of(ids->topics.front());

@@ -90,6 +90,11 @@ struct held_records {
   // Not in `all`: listed records that were read in the segment, or may lie in a damaged block.
   std::set<record_key> listed;
   std::set<record_key> perhaps_listed;
+  // Nor these: its records in closed ranges, their streams, and those of damaged closed blocks.
+  set_digest closed;
+  std::set<std::uint64_t> closed_streams;
+  std::uint64_t closed_unread = 0;
+  bool all_others_read = true;  // no other block is damaged
 
   void add(const record_view& r, bool sure) {
     all.add(r);
@@ -115,17 +120,38 @@ result<std::set<std::uint64_t>> streams_of_other_topics(const std::vector<segmen
   return streams;
 }
 
+// Adds the records of a readable block that lie in closed ranges to `held`, and to `seen`.
+result<> add_closed(const block_ref& of, const erased_records& listed, held_records& held,
+                    std::set<hash128>& seen) {
+  TRY_LET(const batch records, load_block(of));
+  records.for_each([&](const record_view& r) {
+    if (listed.closes_all(r.id, r.id, r.topic) == nullptr) return;
+    held.closed.add(r);
+    held.closed_streams.insert(r.id.stream());
+    seen.insert(hash_of(r));
+  });
+  return {};
+}
+
 // Adds what the others hold of one block.
 result<> add_held(const std::vector<segment_ptr>& others, const block_ref& of,
                   const erased_records& listed, held_records& held) {
   const block_remains remains(of);
+  if (!remains.readable() && listed.closes_all(of.min, of.max, of.topic) != nullptr) {
+    held.closed_unread += of.records;
+    return {};
+  }
+  held.all_others_read = held.all_others_read && remains.readable();
   std::set<hash128> seen;
+  if (remains.readable() && listed.closes_some(of.min, of.max, of.topic)) {
+    TRY(add_closed(of, listed, held, seen));
+  }
   std::set<std::uint64_t> foreign;
   if (!remains.sure() && listed.meets(of.min, of.max)) {
     TRY_LET(foreign, streams_of_other_topics(others, of));
   }
   for (const record_key& key : listed.within(of.min, of.max)) {
-    seen.insert(key.hash);
+    if (!seen.insert(key.hash).second) continue;
     if (!remains.may_have(key) || foreign.contains(key.id.stream())) continue;
     (remains.readable() ? held.listed : held.perhaps_listed).insert(key);
   }
@@ -183,6 +209,11 @@ bool adds_up(const set_digest& held, const std::vector<set_digest>& doubtful,
 bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
   set_digest all = held.all;
   for (const record_key& key : held.listed) all.add(set_digest{1, key.hash});
+  all.add(held.closed);
+  // Records of readable blocks were compared one by one, so their number proves enough.
+  if (held.closed_unread > 0) {
+    return held.all_others_read && all.count + held.closed_unread == wanted.count;
+  }
   std::vector<set_digest> doubtful;
   doubtful.reserve(held.doubtful.size());
   for (const auto& [stream, digest] : held.doubtful) doubtful.push_back(digest);
@@ -224,14 +255,18 @@ result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_seg
   for (const record_key& key : listed.within(of.footer.min, of.footer.max)) {
     if (!held.streams.contains(key.id.stream())) erased.insert(key.id.stream());
   }
+  for (const std::uint64_t stream : held.closed_streams) {
+    if (!held.streams.contains(stream)) erased.insert(stream);
+  }
   return know_labels_of(others, of, erased);
 }
 
 result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
                                              const erased_records& listed) {
+  std::vector<some_records> rows;
+  if (listed.closes_all(block.min, block.max, block.topic) != nullptr) return rows;
   TRY_LET(const batch records, load_block(block));
   TRY_LET(const auto known, labels_in(block.labels.get()));
-  std::vector<some_records> rows;
   std::set<std::uint64_t> streams;  // of the last row
   records.for_each([&](const record_view& r) {
     if (listed.has(r)) return;
@@ -250,6 +285,7 @@ result<std::vector<some_records>> records_of(const block_ref& block, std::size_t
 
 result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,
                   const erased_records& listed) {
+  if (listed.closes_all(records.min, records.max, records.topic) != nullptr) return true;
   const std::set<hash128> wanted(records.hashes.begin(), records.hashes.end());
   std::set<hash128> missing = wanted;
   for (const record_key& key : listed.within(records.min, records.max)) missing.erase(key.hash);

@@ -8,16 +8,13 @@
 namespace oklog {
 namespace {
 
-erased_findings findings_of(std::vector<record_key> listed, late_records late) {
-  for (const auto& [erasure, keys] : late) listed.insert(listed.end(), keys.begin(), keys.end());
-  return {std::make_shared<erased_records>(std::move(listed)), std::move(late), {}};
+erased_findings findings_of(erased_records held, late_records late) {
+  for (const auto& [erasure, keys] : late) held = united(held, erased_records(keys));
+  return {std::make_shared<erased_records>(std::move(held)), std::move(late), {}};
 }
 
-void add_listed_keys(const batch& records, const erased_records& listed,
-                     std::vector<record_key>& keys) {
-  records.for_each([&](const record_view& r) {
-    if (listed.has(r)) keys.push_back(key_of(r));
-  });
+void add_erased_records(const batch& records, erased_part& to) {
+  records.for_each([&to](const record_view& r) { (void)to.add(r); });
 }
 
 block_ref ref_in_memory(const batch& records) {
@@ -52,7 +49,7 @@ result<erased_findings> look_through_index(env::filesystem& fs, const std::strin
   TRY_LET(listed_holding held, find_listed(*segment, *erasures.listed));
   late_records late;
   TRY(ask_questions(segment, erasures.each, *erasures.listed, late));
-  return findings_of(std::move(held.keys), std::move(late));
+  return findings_of(std::move(held.which), std::move(late));
 }
 
 result<std::uint64_t> erase_from_sound(env::filesystem& fs, const std::string& dir,
@@ -73,32 +70,32 @@ result<std::uint64_t> erase_from_sound(env::filesystem& fs, const std::string& d
 
 result<erased_findings> look_through_blocks(const std::vector<block_ref>& blocks,
                                             const erasures_in_force& erasures) {
-  std::vector<record_key> keys;
+  erased_part held(*erasures.listed);
   for (const block_ref& ref : blocks) {
-    if (!erasures.listed->meets(ref.min, ref.max)) continue;
+    if (!erasures.listed->meets(ref.min, ref.max, ref.topic)) continue;
     TRY_LET(const batch records, load_block(ref));
-    add_listed_keys(records, *erasures.listed, keys);
+    add_erased_records(records, held);
   }
   late_records late;
   TRY(ask_questions(blocks, erasures.each, *erasures.listed, late));
-  return findings_of(std::move(keys), std::move(late));
+  return findings_of(held.take(), std::move(late));
 }
 
 result<erased_findings> look_through_file(env::filesystem& fs, const std::string& dir,
                                           const std::string& name,
                                           const erasures_in_force& erasures) {
-  std::vector<record_key> keys;
+  erased_part held(*erasures.listed);
   late_records late;
   result<> asked;
   const auto take = [&](const batch& records) {
-    add_listed_keys(records, *erasures.listed, keys);
+    add_erased_records(records, held);
     const std::vector<block_ref> one{ref_in_memory(records)};
     if (asked) asked = ask_questions(one, erasures.each, *erasures.listed, late);
   };
   TRY_LET(std::vector<unreadable_part> unreadable, read_loose_file(fs, dir, name, take));
   TRY(asked);
   TRY(add_parts_in_file(fs, dir, name, *erasures.listed, late));
-  erased_findings found = findings_of(std::move(keys), std::move(late));
+  erased_findings found = findings_of(held.take(), std::move(late));
   found.unreadable = std::move(unreadable);
   return found;
 }

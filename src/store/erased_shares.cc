@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/segment/erased_blocks.h"
+#include "oklog/store/listed_records.h"
 
 namespace oklog {
 namespace {
@@ -22,8 +23,13 @@ erased_shares::erased_shares(const query& q, const store_segment& segment,
   const store_footer& f = segment.footer;
   if (!q.erased || segment.file->erased.is_clean(q.erased) || !q.erased->meets(f.min, f.max))
     return;
+  closed_topics_ = closed_topics_of(f, *q.erased);
   for (std::size_t i = 0; i < f.blocks.size(); ++i) {
     const std::uint32_t topic = f.blocks[i].topic;
+    if (closed_topics_.contains(topic)) {
+      by_block_[i] = {f.blocks[i].header.records, f.blocks[i].header.raw_bytes};
+      continue;
+    }
     if (!q.wants_topic(f.topics[topic])) continue;
     const block_ref ref = segment.block(i);
     const result<erased_lines> lines = find_erased_lines(ref, q.erased);
@@ -46,6 +52,7 @@ line_cost erased_shares::rest_of(std::size_t block, const block_header& header) 
 }
 
 line_cost erased_shares::rest_of(const stream_share& share) const {
+  if (closed_topics_.contains(share.topic)) return {};
   const line_cost all{share.records, share.bytes};
   const auto erased = by_stream_.find({share.topic, share.stream});
   return erased == by_stream_.end() ? all : cost_without(all, erased->second);

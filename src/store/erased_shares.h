@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +25,7 @@ class erased_shares {
   line_cost rest_of(const stream_share& share) const;
 
  private:
+  std::set<std::uint32_t> closed_topics_;
   std::map<std::size_t, line_cost> by_block_;
   std::map<std::pair<std::uint32_t, std::uint64_t>, line_cost> by_stream_;  // topic and stream
 };

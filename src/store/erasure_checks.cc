@@ -42,18 +42,21 @@ asked_ptr ids_with_questions(const erasures_in_force& erasures) {
   return ids;
 }
 
-bool holds_any_of(const checked_file& file, std::span<const record_key> keys) {
-  std::span<const record_key> few = file.held->keys;
+// A closed range may also have records that the list of another erasure names.
+bool holds_any_of(const checked_file& file, const erased_records& list) {
+  const erased_records& held = file.held->which;
+  if (!held.closed().empty() && list.meets(file.min(), file.max())) return true;
+  std::span<const record_key> few = held.keys();
+  std::span<const record_key> keys = list.within(file.min(), file.max());
   if (few.size() > keys.size()) std::swap(few, keys);
   return std::ranges::any_of(few, [&keys](const record_key& k) {
     return std::binary_search(keys.begin(), keys.end(), k);
   });
 }
 
-bool has_counted(const checked_file& file, std::span<const record_key> keys) {
-  return file.counted || std::ranges::all_of(keys, [&file](const record_key& k) {
-           return file.known && file.known->has(k);
-         });
+bool has_counted(const checked_file& file, const erased_records& list) {
+  if (file.counted || !list.meets(file.min(), file.max())) return true;
+  return file.known && file.known->includes(list, file.min(), file.max());
 }
 
 // So that queries need not look into its other blocks.
@@ -223,11 +226,10 @@ files_left erasure_checks::left_of(const erasure_in_force& e) const {
   files_left left;
   std::size_t obstacles = 0;
   for (const auto& [name, file] : current().unfinished) {
-    const std::span<const record_key> keys = e.list->within(file->min(), file->max());
     const bool unasked = asks_about(e, file->min(), file->max()) && !file->was_asked(e.id);
-    if (holds_any_of(*file, keys)) {
+    if (holds_any_of(*file, *e.list)) {
       ++left.holding;
-    } else if (unasked || !has_counted(*file, keys)) {
+    } else if (unasked || !has_counted(*file, *e.list)) {
       ++left.unchecked;
     } else {
       continue;
@@ -248,11 +250,14 @@ void check_job::run() {
     done_ = ask_questions(segment_, questions_, *listed_, found_);
     return;
   }
+  const store_footer& f = segment_->footer;
+  // A closed range may have records that were counted before.
+  if (!held_->empty() && listed_->closes_some(f.min, f.max)) known_.reset();
   std::vector<record_key> fresh;
-  for (const record_key& key : listed_->within(segment_->footer.min, segment_->footer.max)) {
+  for (const record_key& key : listed_->within(f.min, f.max)) {
     if (!known_ || !known_->has(key)) fresh.push_back(key);
   }
-  auto held = find_listed(*segment_, erased_records(std::move(fresh)));
+  auto held = find_listed(*segment_, erased_records(std::move(fresh), listed_->closed()));
   if (!held) {
     done_ = held.error();
     return;

@@ -3,52 +3,11 @@
 #include <algorithm>
 
 #include "oklog/erasure/long_lines.h"
-#include "oklog/record/label_digest.h"
 #include "oklog/store/scan.h"
 #include "oklog/store/select.h"
 
 namespace oklog {
 namespace {
-
-// From the block's header alone.
-result<bool> has_listed_id(const block_ref& ref, const erased_records& listed) {
-  std::string buffer;
-  TRY_LET(const std::string_view frame, read_header_frame(ref, buffer));
-  TRY_LET(const block_columns ids, decode_columns(frame));
-  return std::ranges::any_of(ids.runs, [&listed](const id_run& run) {
-    return listed.meets(ulid::make(run.ms, run.stream, run.seq),
-                        ulid::make(run.ms, run.stream, run.seq + run.count - 1));
-  });
-}
-
-result<> add_listed_of_block(const store_segment& segment, std::uint32_t number,
-                             const erased_records& listed, listed_holding& held) {
-  const block_ref ref = segment.block(number);
-  TRY_LET(const bool possible, has_listed_id(ref, listed));
-  if (!possible) return {};
-  TRY_LET(const batch records, load_block(ref));
-  const std::size_t before = held.keys.size();
-  records.for_each([&](const record_view& r) {
-    if (listed.has(r)) held.keys.push_back(key_of(r));
-  });
-  if (held.keys.size() > before) held.blocks.push_back(number);
-  return {};
-}
-
-result<set_digest> label_share(const store_segment& segment, const std::vector<record_key>& keys) {
-  set_digest share;
-  if (!segment.streams || keys.empty()) return share;
-  TRY_LET(const auto labels, segment.streams->get());
-  std::map<std::uint64_t, std::uint64_t> by_stream;
-  for (const record_key& key : keys) ++by_stream[key.id.stream()];
-  for (const auto& of_stream : by_stream) {
-    labels->any_of(of_stream.first, [&](const label_set& set) {
-      share.add(label_digest(of_stream.first, hash_of_labels(set), of_stream.second));
-      return false;
-    });
-  }
-  return share;
-}
 
 // All matches in its range, whatever the question says about showing them.
 query plain_question(const erasure_in_force& e) {
@@ -101,8 +60,7 @@ result<> ask_question(const erasure_in_force& e, std::vector<block_ref> chosen,
                       late_records& found) {
   std::vector<record_key> keys;
   const auto add = [&](const record_view& r) {
-    const record_key key = key_of(r);
-    if (!listed.has(key)) keys.push_back(key);
+    if (!listed.has(r)) keys.push_back(key_of(r));
   };
   const result<> asked = visit_matches(plain_question(e), std::move(chosen), add);
   if (keys.empty()) return asked;
@@ -120,33 +78,6 @@ std::vector<block_ref> every_block_of(const store_segment& segment) {
 }
 
 }  // namespace
-
-void listed_holding::add(const listed_holding& more) {
-  keys.insert(keys.end(), more.keys.begin(), more.keys.end());
-  std::ranges::sort(keys, std::less<>());
-  records.add(more.records);
-  labels.add(more.labels);
-  blocks.insert(blocks.end(), more.blocks.begin(), more.blocks.end());
-  std::ranges::sort(blocks);
-  blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
-}
-
-result<listed_holding> find_listed(const store_segment& segment, const erased_records& listed) {
-  listed_holding held;
-  const store_footer& f = segment.footer;
-  if (!listed.meets(f.min, f.max)) return held;
-  for (std::uint32_t i = 0; i < f.blocks.size(); ++i) {
-    if (!listed.meets(f.blocks[i].header.min, f.blocks[i].header.max)) continue;
-    const result<> added = add_listed_of_block(segment, i, listed, held);
-    if (added) continue;
-    note_unreadable(segment.block(i), added.error());
-    return with_context("block at " + std::to_string(f.blocks[i].offset), added.error());
-  }
-  std::sort(held.keys.begin(), held.keys.end());
-  for (const record_key& key : held.keys) held.records.add(set_digest{1, key.hash});
-  TRY_LET(held.labels, label_share(segment, held.keys));
-  return held;
-}
 
 bool asks_about(const erasure_in_force& e, const ulid& min, const ulid& max) {
   return e.question && e.question->from <= max && min <= e.question->to;

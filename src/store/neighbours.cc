@@ -1,6 +1,7 @@
 #include "store/neighbours.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "oklog/segment/erased_blocks.h"
 #include "oklog/store/context.h"
@@ -28,6 +29,12 @@ ulid last_of(const id_run& run) {
   return ulid::make(run.ms, run.stream, run.seq + run.count - 1);
 }
 
+std::tuple<std::uint32_t, std::uint64_t, std::uint64_t> order_of_run(const id_run& run,
+                                                                     bool by_stream) {
+  if (!by_stream) return {0, 0, run.ms};
+  return {run.topic, run.stream, run.ms};
+}
+
 }  // namespace
 
 neighbours::neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches)
@@ -40,6 +47,7 @@ neighbours::neighbours(const query& q, std::vector<block_ref> blocks, std::uint6
   for (std::size_t i = 0; i < blocks_.size(); ++i) {
     const std::string& topic = blocks_[i].topic;
     if (!topic.empty() && !q_.wants_topic(topic)) continue;
+    if (is_closed_block(blocks_[i], q_.erased)) continue;
     by_topic[topic].push_back(i);
     all.push_back(i);
   }
@@ -82,20 +90,47 @@ const neighbours::row& neighbours::row_of(const neighbourhood& of) const {
   return at == rows_.end() ? rows_.find("")->second : at->second;
 }
 
-// Calls better(id, record number) for the runs of the block that belong to the neighbourhood.
-template <class Better>
-void neighbours::look_into(const neighbourhood& of, std::size_t block, Better&& better) {
-  const open_block* b = open(block);
-  if (b == nullptr) return;
+const std::vector<neighbours::placed_run>& neighbours::ordered_runs(open_block& b,
+                                                                    bool by_stream) const {
+  std::vector<placed_run>& order = by_stream ? b.by_stream : b.by_time;
+  if (!order.empty()) return order;
+  const std::vector<id_run>& runs = b.columns.runs;
   std::uint32_t first = 0;
-  for (std::size_t i = 0; i < b->columns.runs.size(); ++i) {
-    const id_run& run = b->columns.runs[i];
-    const std::string& topic = b->columns.topics[run.topic];
-    const bool belongs =
-        of.all() ? q_.wants_topic(topic) : run.stream == of.stream && topic == of.topic;
-    if (belongs && (b->erased.empty() || !b->erased[i])) better(run, first);
-    first += run.count;
+  for (std::uint32_t i = 0; i < runs.size(); first += runs[i++].count) {
+    const bool wanted = by_stream || q_.wants_topic(b.columns.topics[runs[i].topic]);
+    if (wanted && (b.erased.empty() || !b.erased[i])) order.push_back({i, first});
   }
+  std::stable_sort(order.begin(), order.end(), [&](const placed_run& x, const placed_run& y) {
+    return order_of_run(runs[x.run], by_stream) < order_of_run(runs[y.run], by_stream);
+  });
+  return order;
+}
+
+// Calls better(run, number of its first record) for the block's runs in the neighbourhood: those of
+// the millisecond `ms`, and those of the nearest other one in that direction.
+template <class Better>
+void neighbours::look_into(const neighbourhood& of, std::size_t block, std::uint64_t ms,
+                           bool forwards, Better&& better) {
+  open_block* const b = open(block);
+  if (b == nullptr) return;
+  const bool by_stream = !of.all();
+  const std::vector<std::string>& topics = b->columns.topics;
+  const auto topic = std::find(topics.begin(), topics.end(), of.topic);
+  if (by_stream && topic == topics.end()) return;
+  const std::vector<placed_run>& order = ordered_runs(*b, by_stream);
+  const auto place = [&](const placed_run& r) {
+    return order_of_run(b->columns.runs[r.run], by_stream);
+  };
+  const auto begin_of = [&](std::uint64_t at) {
+    const id_run run{at, of.stream, 0, static_cast<std::uint32_t>(topic - topics.begin()), 0};
+    return std::ranges::lower_bound(order, order_of_run(run, by_stream), {}, place);
+  };
+  const auto ms_of = [b](const placed_run& r) { return b->columns.runs[r.run].ms; };
+  auto begin = begin_of(ms);
+  auto end = begin_of(ms + 1);
+  if (forwards && end != begin_of(ulid::ms_max + 1)) end = begin_of(ms_of(*end) + 1);
+  if (!forwards && begin != begin_of(0)) begin = begin_of(ms_of(*std::prev(begin)));
+  for (; begin != end; ++begin) better(b->columns.runs[begin->run], begin->first);
 }
 
 std::optional<record_place> neighbours::next(const neighbourhood& of, const ulid& id) {
@@ -109,7 +144,7 @@ std::optional<record_place> neighbours::next(const neighbourhood& of, const ulid
     if (ref.min.ms() > id.ms() + reach_ms_ || (best && best->id < ref.min)) break;
     if (ref.max <= id) continue;
     if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
-    look_into(of, block, [&](const id_run& run, std::uint32_t first) {
+    look_into(of, block, id.ms(), true, [&](const id_run& run, std::uint32_t first) {
       if (last_of(run) <= id) return;
       const std::uint64_t skip = id < first_of(run) ? 0 : id.seq() + 1 - run.seq;
       const ulid found = ulid::make(run.ms, run.stream, run.seq + skip);
@@ -131,7 +166,7 @@ std::optional<record_place> neighbours::previous(const neighbourhood& of, const 
     if (ref.max.ms() < below(id.ms(), reach_ms_) || (best && ref.max < best->id)) break;
     if (id <= ref.min) continue;
     if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
-    look_into(of, block, [&](const id_run& run, std::uint32_t first) {
+    look_into(of, block, id.ms(), false, [&](const id_run& run, std::uint32_t first) {
       if (id <= first_of(run)) return;
       const std::uint64_t skip = last_of(run) < id ? run.count - 1 : id.seq() - 1 - run.seq;
       const ulid found = ulid::make(run.ms, run.stream, run.seq + skip);

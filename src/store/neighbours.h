@@ -39,9 +39,17 @@ class neighbours final : public neighbour_finder {
     std::vector<std::size_t> by_max;
     std::vector<ulid> lowest;  // of by_max[i..]: ascends
   };
+  struct placed_run {
+    std::uint32_t run = 0;    // an index into block_columns::runs
+    std::uint32_t first = 0;  // the number of its first record
+  };
   struct open_block {
     block_columns columns;
-    std::vector<bool> erased;           // for each run; empty: none is
+    std::vector<bool> erased;  // for each run; empty: none is
+    // The runs that are not erased, by time, and by stream and time. Each is made when it is
+    // needed.
+    std::vector<placed_run> by_time;
+    std::vector<placed_run> by_stream;
     labels_table labels;                // null: none are known, or asked for
     std::string text;                   // empty: not decoded
     std::vector<std::uint32_t> begins;  // of its records
@@ -56,8 +64,10 @@ class neighbours final : public neighbour_finder {
   result<std::string_view> single_line(const block_ref& ref, std::uint32_t record);
   bool may_hold(const neighbourhood& of, std::size_t block) const;
   void note_failure(std::size_t block, const error& why);
+  const std::vector<placed_run>& ordered_runs(open_block& b, bool by_stream) const;
   template <class Better>
-  void look_into(const neighbourhood& of, std::size_t block, Better&& better);
+  void look_into(const neighbourhood& of, std::size_t block, std::uint64_t ms, bool forwards,
+                 Better&& better);
 
   const query& q_;
   const std::uint64_t reach_ms_;

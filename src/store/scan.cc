@@ -292,7 +292,7 @@ scan::state::state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, co
   for (block_ref& ref : refs) {
     if (ref.records == 0 || ref.max < q.from || q.to < ref.min) {
       ++stats.blocks_skipped_time;
-    } else if (!ref.topic.empty() && !q.wants_topic(ref.topic)) {
+    } else if ((!ref.topic.empty() && !q.wants_topic(ref.topic)) || is_closed_block(ref, erased)) {
       ++stats.blocks_skipped_topic;
     } else {
       if (ref.file) files.insert(ref.file.get());

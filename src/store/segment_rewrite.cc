@@ -40,13 +40,12 @@ class segment_rewrite::work {
 
   result<> begin() {
     const store_footer& f = from_->footer;
-    listed_ = erased_records(held_->keys);
     filters_.emplace(*from_);
     TRY_LET(writer_,
             store_segment_writer::create(fs_, to_.dir, f.partition, f.write_set, to_.unique));
     if (!from_->streams) return {};
     TRY_LET(streams_, from_->streams->table());
-    shares_ = streams_->shares;
+    TRY_LET(shares_, shares_without(streams_->shares, held_->shares));
     writer_->label(streams_->labels);
     return {};
   }
@@ -55,6 +54,10 @@ class segment_rewrite::work {
     const std::vector<store_block>& blocks = from_->footer.blocks;
     for (std::uint64_t bytes = 0; next_ < blocks.size() && bytes < copied_bytes_a_step;) {
       const std::uint32_t number = next_++;
+      if (is_closed_block(from_->footer, blocks[number], held_->which)) {
+        unread_records_ += blocks[number].header.records;
+        continue;
+      }
       if (std::ranges::binary_search(held_->blocks, number)) return encode_again(number);
       TRY(copy(number));
       bytes += blocks[number].header.bytes();
@@ -80,11 +83,8 @@ class segment_rewrite::work {
   result<> encode_again(std::uint32_t number) {
     const store_block& b = from_->footer.blocks[number];
     TRY_LET(const batch records, load_block(from_->block(number)));
-    const std::optional<batch> rest = without_listed(records, listed_, &erased_);
+    const std::optional<batch> rest = without_listed(records, held_->which, &erased_);
     if (!rest) return fail(errc::corruption, "a block lacks the records that were found in it");
-    if (streams_) {
-      TRY(subtract_shares(records, b.topic));
-    }
     if (rest->empty()) return {};
     // A maker of its own for each file: it has never seen the erased records.
     if (b.header.columnar && !maker_) maker_.emplace(from_->footer.file_hash.lo);
@@ -99,22 +99,6 @@ class segment_rewrite::work {
     return append(std::move(*block), b.topic, std::move(filter));
   }
 
-  result<> subtract_shares(const batch& records, std::uint32_t topic) {
-    const auto place = [](const stream_share& s) { return std::pair(s.topic, s.stream); };
-    bool known = true;
-    records.for_each([&](const record_view& r) {
-      if (!listed_.has(r)) return;
-      const std::pair wanted(topic, r.id.stream());
-      const auto at = std::ranges::lower_bound(shares_, wanted, {}, place);
-      known = known && at != shares_.end() && place(*at) == wanted && at->records > 0;
-      if (!known) return;
-      --at->records;
-      at->bytes -= r.text.size() + 1;
-    });
-    if (!known) return fail(errc::corruption, "the table of streams lacks a record's stream");
-    return {};
-  }
-
   result<> append(encoded_block block, std::uint32_t topic, block_filter filter) {
     const set_digest digest{block.header.records, {}};  // see finish()
     return writer_->append(std::move(block), from_->footer.topics[topic], digest,
@@ -122,12 +106,14 @@ class segment_rewrite::work {
   }
 
   result<> finish() {
-    if (erased_ != held_->records) {
+    const bool as_found = unread_records_ == 0
+                              ? erased_ == held_->records
+                              : erased_.count + unread_records_ == held_->records.count;
+    if (!as_found) {
       return fail(errc::corruption, "other records were left out than were found before");
     }
     set_digest left = from_->footer.digest;
-    left.subtract(erased_);
-    std::erase_if(shares_, [](const stream_share& s) { return s.records == 0; });
+    left.subtract(held_->records);
     TRY(writer_->set_totals(left, from_->footer.topics, shares_));
     auto published = to_.replaces.empty() ? writer_->publish() : writer_->replace(to_.replaces);
     if (!published) return published.error();
@@ -145,7 +131,6 @@ class segment_rewrite::work {
   rewrite_target to_;
   segment_ptr from_;
   holding_ptr held_;
-  erased_records listed_;
   std::optional<stored_filters> filters_;
   bool has_filters_ = false;
   std::shared_ptr<const stream_table> streams_;
@@ -154,6 +139,7 @@ class segment_rewrite::work {
   std::unique_ptr<store_segment_writer> writer_;
   std::uint32_t next_ = 0;  // block
   set_digest erased_;
+  std::uint64_t unread_records_ = 0;  // in closed blocks
   segment_ptr made_;
 };
 

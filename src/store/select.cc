@@ -6,6 +6,7 @@
 #include "oklog/query/search_filter.h"
 #include "oklog/segment/filter_reader.h"
 #include "oklog/store/filter_question.h"
+#include "oklog/store/listed_records.h"
 #include "store/list_sieve.h"
 #include "store/shape_sieve.h"
 
@@ -22,7 +23,7 @@ block_set meeting_blocks(const query& q, const store_segment& segment, query_sta
     const store_block& b = f.blocks[i];
     if (b.header.max < q.from || q.to < b.header.min) {
       ++stats.blocks_skipped_time;
-    } else if (!topics[b.topic]) {
+    } else if (!topics[b.topic] || (q.erased && is_closed_block(f, b, *q.erased))) {
       ++stats.blocks_skipped_topic;
     } else {
       blocks.add(i);

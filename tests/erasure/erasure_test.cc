@@ -74,6 +74,28 @@ TEST_CASE("erasure: its file gives back all that was written", "[erasure]") {
   }
 }
 
+TEST_CASE("E18: closed ranges are a second version of the file, and count against no list's limit",
+          "[erasure]") {
+  erasure e = plain_erasure(1, numbered_keys(0, 0));
+  e.question.clear();
+  const auto version_of = [](const std::string& file) { return file.at(8); };
+  CHECK(version_of(encode_erasure(e)) == 1);
+  const std::vector<closed_range> closed{{"a", e.facts.from, e.facts.to},
+                                         {"b", e.facts.from, e.facts.to}};
+  e.list = std::make_shared<erased_records>(std::vector<record_key>(), closed);
+  CHECK(version_of(encode_erasure(e)) == 2);
+  const erasure read = decode_erasure(encode_erasure(e)).value();
+  CHECK(read.list->closed() == closed);
+
+  erasure_set all;
+  all.merge({read, plain_erasure(2, numbered_keys(0, 3))});
+  const erased_records& listed = *all.in_force()->listed;
+  CHECK(all.records() == 3);
+  CHECK(listed.has(record_view{e.facts.to, "b", "any text"}));
+  CHECK_FALSE(listed.has(record_view{e.facts.to, "c", "any text"}));
+  CHECK_FALSE(listed.has(record_view{ulid::lowest(e.facts.to.ms() + 1), "b", "any text"}));
+}
+
 TEST_CASE("erasure: a file with any changed or missing byte is damaged", "[erasure]") {
   const std::string good = encode_erasure(plain_erasure(1, numbered_keys(0, 3)));
   for (std::size_t at = 0; at < good.size(); ++at) {
@@ -87,7 +109,7 @@ TEST_CASE("erasure: a file with any changed or missing byte is damaged", "[erasu
     }
   }
   std::string newer = good;
-  newer[8] = 2;
+  newer[8] = 3;
   CHECK(decode_erasure(sealed_again(newer)).error().code == errc::invalid);
 }
 
@@ -106,12 +128,12 @@ TEST_CASE("E3: copies merge to the same erasure in any order, and lose nothing",
     const erasure a = random_copy(random);
     const erasure b = random_copy(random);
     const erasure c = random_copy(random);
-    const erasure both = merged(a, b);
-    CHECK(encode_erasure(both) == encode_erasure(merged(b, a)));
-    CHECK(merged(both, c).state() == merged(a, merged(b, c)).state());
-    CHECK(merged(both, a).state() == both.state());
-    CHECK(merged(both, a).list == both.list);
-    CHECK(both.list->digest() == united(a.list->keys(), b.list->keys()).digest());
+    const erasure both = united(a, b);
+    CHECK(encode_erasure(both) == encode_erasure(united(b, a)));
+    CHECK(united(both, c).state() == united(a, united(b, c)).state());
+    CHECK(united(both, a).state() == both.state());
+    CHECK(united(both, a).list == both.list);
+    CHECK(both.list->digest() == united(*a.list, *b.list).digest());
     CHECK((a.state() == b.state()) == (encode_erasure(a) == encode_erasure(b)));
   }
 }
@@ -143,7 +165,7 @@ TEST_CASE("E13: hosts are written only with the question, and not where older ve
   CHECK_THAT(encode_erasure(e, false), !Catch::Contains("laptop"));
   erasure deleted = e;
   deleted.question_deleted = true;
-  CHECK(merged(e, deleted).facts.found.hosts.empty());
+  CHECK(united(e, deleted).facts.found.hosts.empty());
   CHECK_THAT(encode_erasure(deleted), !Catch::Contains("laptop"));
 }
 

@@ -2,6 +2,7 @@
 #include "node/erasure_cluster.h"
 #include "oklog/api/verify_api.h"
 #include "oklog/bucket/index.h"
+#include "oklog/bucket/stored_erasures.h"
 
 namespace oklog::node_test {
 namespace {
@@ -169,6 +170,38 @@ TEST_CASE("E15 history 29: the other lines survive the loss of all disks at ever
     return !c.bucket_has("secret");
   }));
   CHECK(c.answer() == "10 full");
+}
+
+TEST_CASE("E18: a closed topic leaves the bucket and its versions, and outlives the nodes",
+          "[node]") {
+  erasing_bucket c;
+  c.config[0].st.close_topics_from = 1;
+  c.s3.faults().versioning = true;
+  c.start_cluster();
+  batch both = c.lines_of_hour(c.old, 5, "secret", "flood");
+  c.lines_of_hour(c.old, 10, "plain").for_each([&](const record_view& r) { both.add(r); });
+  REQUIRE(c.send_records(0, both));
+  c.send_hour(0, c.old + 1, 3, "secret", "flood");
+  c.send_hour(0, c.old + 2, 7, "other");
+  c.wait_until_moved(3);
+  c.refuse_objects();
+  const ulid id = c.erase({{"topic", "flood"}});
+  CHECK(c.receipt(id).lines == 8);
+  CHECK(c.answer() == "17 full");
+  CHECK(nlohmann::json::parse(c.get(0, "/store/labels?from=2400h&audit=no"))["all"]["lines"] == 17);
+
+  REQUIRE(c.soon([&] { return c.keys("/erasures/").size() == 1; }));
+  bucket::client reader(c.client_env(), c.client_options());
+  const auto without_node = c.world.run(bucket::read_erased(c.client_env(), reader, c.old, c.old));
+  CHECK(without_node.value().listed->closed().size() == 1);
+
+  CHECK_FALSE(c.receipt(id).gone);
+  c.take_objects();
+  REQUIRE(c.soon_gone(id));
+  CHECK_FALSE(c.bucket_has("secret"));
+  CHECK_FALSE(c.versions_have("secret"));
+  CHECK(c.keys("/hours/").size() == 2);
+  CHECK(c.answer() == "17 full");
 }
 
 TEST_CASE("E17: old versions go within about a hold, and no receipt says so before", "[node]") {

@@ -285,7 +285,8 @@ class told_erasures final : public node::erasure_source {
 
   void add_keys(std::span<const record_key> keys) {
     auto next = std::make_shared<erasures_in_force>();
-    next->listed = std::make_shared<erased_records>(united(known_->listed->keys(), keys));
+    next->listed = std::make_shared<erased_records>(
+        united(*known_->listed, erased_records({keys.begin(), keys.end()})));
     next->each.emplace_back().list = next->listed;
     known_ = std::move(next);
     changed_.notify();

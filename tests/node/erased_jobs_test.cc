@@ -97,6 +97,26 @@ TEST_CASE("E16 history 30: an alert for silence does not fire because its line w
   CHECK(c.soon([&] { return c.times_heard(R"("firing")") == 1; }));
 }
 
+TEST_CASE("E10, E18: a closed topic takes the samples of its own alerts, and of no others",
+          "[node]") {
+  const std::string watched = GENERATE("flood", "web");
+  site_with_hook c(1);
+  c.config[0].st.close_topics_from = 0;
+  c.restart_all();
+  c.add_job("alert", R"({"question":"q=sample&topic=)" + watched +
+                         R"(","over":"1h","more_than":0,"notify":["http://hook/"]})");
+  batch now;
+  const auto ms = static_cast<std::uint64_t>(unix_ms(c.client_env().clock.now()));
+  now.add({ulid::make(ms, 1, 1), "flood", "sample of flood"});
+  now.add({ulid::make(ms, 2, 1), "web", "sample of web"});
+  REQUIRE(c.send_records(0, now));
+  REQUIRE(c.soon([&] { return c.files_in("/standing/", "sample of") > 0; }));
+  CHECK(c.soon_gone(c.erase({{"topic", "flood"}})));
+  c.restart_all();
+  CHECK(c.files_with("sample of flood").empty());
+  CHECK((c.files_in("/standing/", "sample of web") > 0) == (watched == "web"));
+}
+
 TEST_CASE("E16: a transfer repeats nothing when an hour is rewritten", "[node]") {
   site_with_hook c(2);
   c.send_hour(0, c.hour() - 3, 3, "secret");

@@ -43,6 +43,25 @@ class Erase(oklog.Case):
         os.write(ours, text)
         return process.wait(oklog.PATIENCE)
 
+    def test_a_topic_with_more_lines_than_a_list_holds(self):
+        """E18"""
+        self.start()
+        self.n.forward(b"".join(b"signup %d\n" % i for i in range(1_000_001)), "-topic", "signup")
+        oklog.until(lambda: self.n.query("-c").stdout == b"1000021\n", "the lines are there")
+        self.assertIn("or the whole topic with -topic alone", self.erase("-q", "signup", "-yes", code=1))
+        self.assertIn("which -once does not allow", self.erase("-topic", "signup", "-once", "-yes", code=1))
+        done = self.erase("-topic", "signup", "-yes")
+        self.assertRegex(done, r"1,000,001 lines would be erased\. \| signup 0 .* stay closed for good.* Erased 1,000,001 lines\.")
+        self.assertEqual(self.count(), 20)
+        name = re.search(r"oklog erase list (\w{26})$", done).group(1)
+        oklog.until(lambda: "finished" in self.erase("list", name), "the files are rewritten")
+        self.assertRegex(self.erase("list", name), "question -topic signup .* lines 1,000,001 late lines are dropped")
+        self.assertIn("stay closed for good", self.erase("end", name, code=1))
+        self.assertEqual(self.n.stop(), 0)
+        self.n.start()
+        self.n.forward(b"a new one\n", "-topic", "signup")
+        self.assertEqual(self.n.query("-topic", "signup").stdout, b"a new one\n")
+
     def test_lines_go_and_the_receipt_says_so(self):
         self.start()
         self.assertEqual(self.erase("list"), "Nothing has been erased.")

@@ -41,10 +41,17 @@ class given_erasures {
     put_in_force();
     return e.id;
   }
+  ulid close(const closed_range& range) {
+    const auto list =
+        std::make_shared<erased_records>(std::vector<record_key>(), std::vector{range});
+    each_.push_back({ulid{1, each_.size()}, range.from, range.to, list, nullptr});
+    put_in_force();
+    return each_.back().id;
+  }
   void add(const late_records& found) {
     for (const auto& [id, keys] : found) {
       erased_ptr& list = each_.at(id.lo).list;
-      list = std::make_shared<erased_records>(united(list->keys(), erased_records(keys).keys()));
+      list = std::make_shared<erased_records>(united(*list, erased_records(keys)));
     }
     put_in_force();
   }
@@ -53,10 +60,8 @@ class given_erasures {
 
  private:
   void put_in_force() {
-    std::vector<record_key> all;
-    for (const erasure_in_force& e : each_) {
-      all.insert(all.end(), e.list->keys().begin(), e.list->keys().end());
-    }
+    erased_records all;
+    for (const erasure_in_force& e : each_) all = united(all, *e.list);
     in_force_ = std::make_shared<erasures_in_force>(
         erasures_in_force{each_, std::make_shared<erased_records>(std::move(all))});
   }

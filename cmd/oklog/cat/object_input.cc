@@ -84,7 +84,7 @@ result<bucket::erased_in_bucket> object_input::erased(const std::vector<std::str
     bucket::client above(world_.env(), std::move(options));
     TRY_LET(const bucket::erased_in_bucket some,
             wait_for(bucket::read_erased(world_.env(), above, span.first, span.second)));
-    all.listed = std::make_shared<erased_records>(united(all.listed->keys(), some.listed->keys()));
+    all.listed = std::make_shared<erased_records>(united(*all.listed, *some.listed));
     all.unreadable.insert(all.unreadable.end(), some.unreadable.begin(), some.unreadable.end());
   }
   return all;

@@ -11,8 +11,8 @@
 //       too old. 504 too few disks have it so far (rule E4).
 //   POST /-/erase/end?id=ULID
 //       Deletes the question of that erasure, which then takes no more late lines. It may be
-//       repeated. 200 an erase_confirmation. 404 no such erasure. 409 it is not finished. 504 too
-//       few disks know of it so far.
+//       repeated. 200 an erase_confirmation. 404 no such erasure. 409 it is not finished, or closes
+//       topics. 504 too few disks know of it so far.
 //   GET /-/erase[?id=ULID]
 //       200 {"erasures":[erase_receipt, ...]}, oldest first. Without `id` they leave out the
 //       numbers by day, and the disks from which the lines are gone.
@@ -54,6 +54,7 @@ struct erase_preview {
       0;  // of found.lines: they do not match, but belong to a long line that does
   std::optional<other_lines> others;
   bool once = false;
+  std::vector<std::string> closed;  // the topics that would stay closed in this range (rule E18)
 };
 
 struct erase_confirmation {
@@ -87,12 +88,13 @@ struct erase_receipt {
   erasure_facts facts;
   std::string question;  // as flags; empty if it was deleted, or this node never had it
   bool question_deleted = false;
-  std::uint64_t lines = 0;        // on the list
-  std::uint64_t late_lines = 0;   // of these, added after the search
-  bool takes_late_lines = false;  // at present
-  bool once = false;              // its question is deleted as soon as all disks are done
-  bool full = false;              // it takes none because of a limit
-  bool gone = false;              // from all disks, and from the bucket
+  std::vector<std::string> closed;  // the topics that are closed in its range (rule E18)
+  std::uint64_t lines = 0;          // on the list; of closed topics, those that the preview counted
+  std::uint64_t late_lines = 0;     // of these, added after the search
+  bool takes_late_lines = false;    // at present
+  bool once = false;                // its question is deleted as soon as all disks are done
+  bool full = false;                // it takes none because of a limit
+  bool gone = false;                // from all disks, and from the bucket
   std::optional<erasure_end> end;
   std::uint64_t disks = 0;
   std::uint64_t gone_from = 0;  // of these disks

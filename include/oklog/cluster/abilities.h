@@ -32,10 +32,12 @@ inline constexpr formats erasure_format = 64;
 inline constexpr formats lists_format = 128;
 // Case files.
 inline constexpr formats cases_format = 256;
+// Erasures that are kept as a topic and a range (rule E18).
+inline constexpr formats closed_ranges_format = 512;
 // Those that this version reads.
-inline constexpr formats all_formats = labels_format | columns_format | search_format |
-                                       documents_v2_format | classes_format | bucket_format |
-                                       erasure_format | lists_format | cases_format;
+inline constexpr formats all_formats =
+    labels_format | columns_format | search_format | documents_v2_format | classes_format |
+    bucket_format | erasure_format | lists_format | cases_format | closed_ranges_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

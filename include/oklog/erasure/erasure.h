@@ -14,7 +14,8 @@
 namespace oklog {
 
 // Every node keeps all lists in memory, at 64 bytes a record. Past the first two limits an erasure
-// is refused. Past the other two its question takes no more late lines.
+// is refused, unless it asks for whole topics. Past the other two its question takes no more late
+// lines.
 inline constexpr std::size_t erasure_records_max = 1'000'000;
 inline constexpr std::size_t erased_records_max = 5'000'000;
 inline constexpr std::size_t erasure_records_with_late_max = 2'000'000;
@@ -74,6 +75,11 @@ struct erasure {
   erased_ptr list = std::make_shared<erased_records>();  // never null
   std::optional<erasure_end> end;
 
+  // Whether it has closed ranges instead of a list (rule E18). It then has no question.
+  bool closes_topics() const { return !list->closed().empty(); }
+  std::vector<std::string> closed_topics() const;
+  // Late lines of a closed range are not counted.
+  std::uint64_t lines() const { return closes_topics() ? facts.found.lines : list->size(); }
   // False again after late lines were added.
   bool finished() const { return end && end->records >= list->size(); }
   // Of all that can change: two copies with equal ones need not be merged.
@@ -83,7 +89,7 @@ using erasure_ptr = std::shared_ptr<const erasure>;
 
 // The union of two copies of one erasure (rule E3). A deleted question stays deleted. If `b` adds
 // no records, the result shares the list of `a`.
-erasure merged(const erasure& a, const erasure& b);
+erasure united(const erasure& a, const erasure& b);
 
 // Without a question the file has no hosts either.
 std::string encode_erasure(const erasure& e, bool with_question = true);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "oklog/erasure/erasure.h"
 #include "oklog/query/query.h"
@@ -24,6 +25,9 @@ result<query> erasure_query(parameters question, const ulid& from, const ulid& t
 // Whether any part of it chooses lines by what they lack. Nobody can foresee which late lines that
 // would match.
 bool excludes(const query& q);
+
+// The topics, if the question asks for nothing else, without the audit topic (rule E18).
+std::vector<std::string> whole_topics_of(const query& q);
 
 // The question of an erasure with -once, which is kept until the files that no query reads have
 // been searched with it. Null for any other erasure, and once the question is deleted. The file

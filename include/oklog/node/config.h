@@ -69,6 +69,8 @@ struct store_options {
   duration keep_delay = std::chrono::hours(1);  // before a shorter time on disk takes effect
   // Files are rewritten this long after the last new erasure, so that each is written once for all.
   duration erase_delay = std::chrono::seconds(20);
+  // Tests: whole topics with so many lines are erased as closed ranges, although a list has room.
+  std::uint64_t close_topics_from = ~0ULL;
   std::uint64_t cases_bytes_max = std::uint64_t{1} << 30;  // one copy of all open cases
   bucket::options bucket;
 };

@@ -35,7 +35,8 @@ inline constexpr unsigned directory_format_labels = 2;
 inline constexpr unsigned directory_format_columns = 3;
 inline constexpr unsigned directory_format_uses = 4;
 inline constexpr unsigned directory_format_erasure = 5;  // also for lists and cases
-inline constexpr unsigned directory_format_last = directory_format_erasure;
+inline constexpr unsigned directory_format_closed = 6;
+inline constexpr unsigned directory_format_last = directory_format_closed;
 
 // What oklog.json says that a directory is; changes nothing. Errors: not_found (there is none),
 // invalid (damaged, or of a newer format), io.
@@ -59,6 +60,7 @@ inline constexpr unsigned uses_classes = 4;
 inline constexpr unsigned uses_bucket = 8;
 inline constexpr unsigned uses_erasure = 16;
 inline constexpr unsigned uses_cases = 32;
+inline constexpr unsigned uses_closed_ranges = 64;
 
 class data_directory {
  public:

@@ -3,11 +3,18 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "oklog/segment/block_ref.h"
 
 namespace oklog {
+
+// Whether one of these runs may have an erased record.
+bool has_erased_id(const std::vector<std::string>& topics, const std::vector<id_run>& runs,
+                   const erased_records& list);
+// Whether the block lies wholly in a closed range, so that nobody needs to read it (rule E18).
+bool is_closed_block(const block_ref& ref, const erased_ptr& list);
 
 // Reads nothing. Nothing if only the block itself can tell.
 std::optional<erased_lines> known_erased_lines(const block_ref& ref, const erased_ptr& list);

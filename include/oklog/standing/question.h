@@ -7,6 +7,7 @@
 
 #include "oklog/base/result.h"
 #include "oklog/query/query.h"
+#include "oklog/record/erased_records.h"
 
 namespace oklog::standing {
 
@@ -22,6 +23,10 @@ result<parameters> read_question(std::string_view text);
 // `list` becomes the query's.
 result<query> parse_question(std::string_view text,
                              std::shared_ptr<const entry_list> list = nullptr);
+
+// For an alert, which remembers the ids of its lines but not their topics: `list` without the
+// closed ranges of topics that the question cannot match.
+erased_ptr erased_for(std::string_view text, erased_ptr list);
 
 // The reverse: keeps only the parameters that say what to look for.
 std::string format_question(const query& q);

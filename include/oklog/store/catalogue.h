@@ -70,6 +70,9 @@ struct store_catalogue {
   std::optional<topic_floors> by_topic = {};    // if topics have floors of their own
   // By hour: catalogue_partition::erased, for hours from the floor on in which it has no partition.
   std::map<std::uint64_t, set_digest> erased_elsewhere = {};
+  // Of all closed ranges (rule E18). It is a part of every hour's digest of erased records, since a
+  // range may have too many hours to name them.
+  set_digest closed = {};
 
   // The digest of the listed records of that hour, as this store knows them.
   set_digest erased_in(std::uint64_t window) const;

@@ -3,30 +3,46 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "oklog/erasure/erasures_in_force.h"
+#include "oklog/segment/stream_table.h"
 #include "oklog/store/compact.h"
 
 namespace oklog {
 
-// The listed records that a file still holds.
+// The erased records that a file still holds.
 struct listed_holding {
-  std::vector<record_key> keys;       // ascending
+  erased_records which;               // their keys, and the closed ranges that the others are in
   set_digest records;                 // their share of store_footer::digest
   set_digest labels;                  // their share of stream_index::labels
+  std::vector<stream_share> shares;   // their share of the table of streams, in its order
   std::vector<std::uint32_t> blocks;  // indexes into store_footer::blocks, ascending
 
-  bool empty() const { return keys.empty(); }
+  bool empty() const { return records.count == 0; }
   // REQUIRES: `more` is of the same file, and has none of these records.
   void add(const listed_holding& more);
 };
 using holding_ptr = std::shared_ptr<const listed_holding>;
 
-// Reads the ids of the blocks whose range has a listed id, and the text only of those that have the
-// id itself. Errors: io, corruption.
+// Streams without records are left out. Error: corruption, if `all` lacks some of `some`.
+result<std::vector<stream_share>> shares_without(std::vector<stream_share> all,
+                                                 const std::vector<stream_share>& some);
+
+// Whether the block lies wholly in a closed range.
+bool is_closed_block(const store_footer& footer, const store_block& block,
+                     const erased_records& listed);
+// The numbers of the topics that have only such blocks.
+std::set<std::uint32_t> closed_topics_of(const store_footer& footer, const erased_records& listed);
+// The size on disk of all such blocks.
+std::uint64_t closed_bytes_of(const store_footer& footer, const erased_records& listed);
+
+// Reads the ids of the blocks whose range has an erased id, and the text only of those that have
+// the id itself. Where closed blocks are most of the file it reads all others instead, and
+// subtracts what stays from the totals. Errors: io, corruption.
 result<listed_holding> find_listed(const store_segment& segment, const erased_records& listed);
 
 // Whether the erasure has a question for records with such ids.

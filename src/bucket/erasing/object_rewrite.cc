@@ -4,6 +4,7 @@
 
 #include "bucket/nameless_file.h"
 #include "oklog/bucket/footer.h"
+#include "oklog/store/listed_records.h"
 #include "oklog/store/partition_file.h"
 
 namespace oklog::bucket {
@@ -11,12 +12,16 @@ namespace {
 
 constexpr std::uint64_t download_piece_bytes = std::uint64_t{8} * 1024 * 1024;
 
-// The object as a segment on this machine's disk. Its bytes are not checked.
+// The object as a segment on this machine's disk; null if all of it lies in closed ranges. Its
+// bytes are not checked.
 env::awaitable<result<segment_ptr>> download_object(env::environment env, client& from,
-                                                    stored_object object, std::string dir) {
+                                                    stored_object object, erased_ptr listed,
+                                                    std::string dir) {
   cache nothing_kept(env, "", 0);
   fetcher reader(env.loop, from, nothing_kept, ~0ULL);
   CO_TRY_LET(const segment_ptr opened, co_await open_object(env, reader, object));
+  const store_footer& footer = opened->footer;
+  if (closed_topics_of(footer, *listed).size() == footer.topics.size()) co_return segment_ptr();
   auto copy = std::make_shared<store_segment>(*opened);
   copy->file = std::make_shared<data_file>();
   copy->file->path = object.key();
@@ -42,7 +47,10 @@ env::awaitable<result<std::optional<object_name>>> rewrite_object(env::environme
                                                                   rewrite_dirs dirs) {
   partition_segments source;
   source.erased = std::move(listed);
-  CO_TRY_LET(source.sound.emplace_back(), co_await download_object(env, to, object, dirs.download));
+  CO_TRY_LET(source.sound.emplace_back(),
+             co_await download_object(env, to, object, source.erased, dirs.download));
+  std::optional<object_name> name;
+  if (!source.sound.back()) co_return name;
   const ulid unique{env.random.next() >> 3, env.random.next()};
   const auto make = [&] {
     auto made = make_partition_file(env.fs, dirs.store, unique, source);
@@ -50,7 +58,6 @@ env::awaitable<result<std::optional<object_name>>> rewrite_object(env::environme
     return made;
   };
   CO_TRY_LET(const partition_file file, co_await env::offload(env.loop, make, env::lane::search));
-  std::optional<object_name> name;
   if (!file.file) co_return name;
   name = name_object(object.name.where, file.digest, file.labels);
   if (*name == object.name) co_return fail(errc::conflict, "it has none of the listed records");

@@ -32,7 +32,8 @@ class erased_reader {
   }
 
   erased_in_bucket take() {
-    return {std::make_shared<const erased_records>(std::move(keys_)), std::move(unreadable_)};
+    return {std::make_shared<const erased_records>(std::move(keys_), std::move(closed_)),
+            std::move(unreadable_)};
   }
 
  private:
@@ -40,6 +41,7 @@ class erased_reader {
     const result<erasure> read = co_await read_erasure(env_, client_, cluster, name);
     if (read) {
       keys_.insert(keys_.end(), read->list->keys().begin(), read->list->keys().end());
+      closed_.insert(closed_.end(), read->list->closed().begin(), read->list->closed().end());
     } else if (read.error().code == errc::corruption || read.error().code == errc::invalid) {
       unreadable_.push_back("erased lines may be shown, since their list cannot be read: " +
                             read.error().what);
@@ -54,6 +56,7 @@ class erased_reader {
   const std::uint64_t first_;
   const std::uint64_t last_;
   std::vector<record_key> keys_;
+  std::vector<closed_range> closed_;
   std::vector<std::string> unreadable_;
 };
 
@@ -61,7 +64,7 @@ class erased_reader {
 
 erasure_name name_erasure(const ulid& id, const erased_records& list) {
   const set_digest digest = list.digest();
-  return {id, window_of(list.keys().front().id), window_of(list.keys().back().id),
+  return {id, window_of(list.first()), window_of(list.last()),
           name_hash(std::to_string(digest.count) + " " + to_hex(digest.sum))};
 }
 

@@ -1,7 +1,5 @@
 #include "oklog/bucket/contained.h"
 
-#include <set>
-
 #include "bucket/search/fetched_file.h"
 #include "oklog/bucket/footer.h"
 #include "oklog/store/containment.h"
@@ -14,18 +12,18 @@ constexpr std::size_t compared_hashes_at_once = 100'000;
 
 // Blocking. Adds the records of the blocks to `seen`.
 result<bool> hold_blocks(const std::vector<segment_ptr>& segments,
-                         const std::vector<block_ref>& blocks, const erased_ptr& listed,
+                         const std::vector<block_ref>& blocks, const erased_records& listed,
                          set_digest& seen) {
   for (const block_ref& block : blocks) {
-    std::set<hash128> erased;
-    if (listed) {
-      for (const record_key& key : listed->within(block.min, block.max)) erased.insert(key.hash);
+    if (listed.meets(block.min, block.max, block.topic)) {
+      TRY_LET(const batch records, load_block(block));
+      records.for_each([&](const record_view& r) {
+        if (listed.has(r)) seen.add(r);
+      });
     }
-    TRY_LET(auto rows, records_of(block, compared_hashes_at_once));
-    for (some_records& row : rows) {
+    TRY_LET(const auto rows, records_of(block, compared_hashes_at_once, listed));
+    for (const some_records& row : rows) {
       for (const hash128& hash : row.hashes) seen.add(set_digest{1, hash});
-      std::erase_if(row.hashes, [&erased](const hash128& hash) { return erased.contains(hash); });
-      if (row.hashes.empty()) continue;
       TRY_LET(const bool held, hold(segments, row));
       if (!held) return false;
     }
@@ -37,6 +35,7 @@ result<bool> hold_blocks(const std::vector<segment_ptr>& segments,
 
 env::awaitable<result<bool>> is_contained(env::environment env, client& from, stored_object object,
                                           std::vector<segment_ptr> segments, erased_ptr listed) {
+  if (!listed) listed = std::make_shared<erased_records>();
   cache nothing_kept(env, "", 0);
   fetcher reader(env.loop, from, nothing_kept, ~0ULL);
   CO_TRY_LET(const segment_ptr opened, co_await open_object(env, reader, object));
@@ -54,7 +53,7 @@ env::awaitable<result<bool>> is_contained(env::environment env, client& from, st
     bytes->add(range.offset, std::move(got.bytes));
     const auto file = as_data_file(object.key(), std::move(bytes));
     for (block_ref& block : blocks) block.file = file;
-    const auto compare = [&] { return hold_blocks(segments, blocks, listed, seen); };
+    const auto compare = [&] { return hold_blocks(segments, blocks, *listed, seen); };
     CO_TRY_LET(const bool held, co_await env::offload(env.loop, compare, env::lane::search));
     if (!held) co_return false;
   }

@@ -5,6 +5,7 @@
 
 #include "bucket/search/fetched_file.h"
 #include "oklog/segment/erased_blocks.h"
+#include "oklog/store/listed_records.h"
 
 namespace oklog::bucket {
 namespace {
@@ -90,15 +91,19 @@ env::awaitable<void> opened_object::fetch(std::vector<block_ref*> blocks) {
 
 env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& memo,
                                                 bool until_first) {
-  const std::size_t count = segment_->footer.blocks.size();
+  const store_footer& footer = segment_->footer;
+  if (until_first && closed_bytes_of(footer, *listed) > 0) co_return true;
+  const std::set<std::uint32_t> closed = closed_topics_of(footer, *listed);
+  const std::size_t count = footer.blocks.size();
   std::size_t at_once = until_first ? 1 : erased_blocks_at_once_max;
-  bool any = false;
+  bool any = !closed.empty();
   bool stopped = false;
   for (std::size_t next = 0; next < count && !stopped && !(any && until_first);) {
     std::vector<block_ref> blocks;
     for (; next < count && blocks.size() < at_once; ++next) {
+      if (closed.contains(footer.blocks[next].topic)) continue;
       block_ref block = segment_->block(next);
-      if (listed->meets(block.min, block.max)) blocks.push_back(std::move(block));
+      if (listed->meets(block.min, block.max, block.topic)) blocks.push_back(std::move(block));
     }
     std::vector<block_ref*> wanted;
     wanted.reserve(blocks.size());

@@ -19,6 +19,7 @@ bool is_finished_list(const erasure_keeper& erasures, const bucket::erasure_name
 
 // Whether this version would write that many bytes for it, before or after it was finished.
 bool has_size_without_hosts(erasure e, std::uint64_t bytes) {
+  if (e.closes_topics()) return true;  // no older version wrote it
   const std::uint64_t list_bytes = e.list->size() * sizeof(record_key);
   e.list = std::make_shared<erased_records>();
   const auto fits = [&] { return encode_erasure(e, false).size() + list_bytes == bytes; };

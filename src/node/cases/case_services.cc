@@ -60,7 +60,7 @@ result<std::size_t> count_listed_in_case(const std::vector<segment_ptr>& segment
   std::set<record_key> held;
   for (const segment_ptr& segment : segments) {
     for (const block_ref& ref : segment->blocks(ulid_min, ulid_max)) {
-      if (!list.meets(ref.min, ref.max)) continue;
+      if (!list.meets(ref.min, ref.max, ref.topic)) continue;
       TRY_LET(const batch block, load_block(ref));
       block.for_each([&](const record_view& r) {
         if (list.has(r)) held.insert(key_of(r));

@@ -23,7 +23,7 @@ struct format_switch {
   const char* older_version;  // what it does wrong
 };
 
-constexpr std::array<format_switch, 6> format_switches{{
+constexpr std::array<format_switch, 7> format_switches{{
     {cluster::labels_format, uses_labels,
      "cannot enable labels in the data directory: they are not kept yet",
      "labels are kept from here on, and sessions are accepted: older versions can no longer open "
@@ -49,6 +49,10 @@ constexpr std::array<format_switch, 6> format_switches{{
      "cannot enable cases in the data directory: none can be kept here yet",
      "cases are enabled: older versions can no longer open this node's data",
      "would ignore the cases"},
+    {cluster::closed_ranges_format, uses_closed_ranges,
+     "cannot enable the erasure of whole topics in the data directory: none can be kept here yet",
+     "the erasure of whole topics is enabled: older versions can no longer open this node's data",
+     "would ignore the erased topics"},
 }};
 
 // The first of these formats.

@@ -86,8 +86,15 @@ env::awaitable<void> erasure_keeper::begin(ulid own, new_formats& formats, bool 
   };
   result<> done = co_await env::offload(env_.loop, tidy);
   // The files may have been copied from a backup into a new directory.
-  if (done && !all().empty()) done = co_await formats.follow(cluster::erasure_format);
+  if (done && !all().empty()) done = co_await allow_files(!in_force()->listed->closed().empty());
   if (!done) env_.log.error("cannot tidy the files of erasures", {{"err", done.error().what}});
+}
+
+// Rule E14.
+env::awaitable<result<>> erasure_keeper::allow_files(bool with_closed_ranges) {
+  CO_TRY(co_await formats_->follow(cluster::erasure_format));
+  if (!with_closed_ranges) co_return result<>{};
+  co_return co_await formats_->follow(cluster::closed_ranges_format);
 }
 
 std::vector<std::string> erasure_keeper::damaged_files() const {
@@ -110,7 +117,8 @@ void erasure_keeper::put_in_force(std::shared_ptr<const erasure_set> next) {
 env::awaitable<result<>> erasure_keeper::merge(std::vector<erasure> more) {
   if (more.empty()) co_return result<>{};
   if (formats_ == nullptr) co_return fail(errc::unavailable, "the node is still starting");
-  CO_TRY(co_await formats_->follow(cluster::erasure_format));  // rule E14
+  const bool with_closed = std::ranges::any_of(more, &erasure::closes_topics);
+  CO_TRY(co_await allow_files(with_closed));
   std::shared_ptr<erasure_set> next;
   std::set<ulid> still_damaged;
   exchanged_file::change_steps steps;

@@ -75,6 +75,7 @@ class erasure_keeper final : public erasure_source,
     result<bool> outcome = false;
   };
 
+  env::awaitable<result<>> allow_files(bool with_closed_ranges);
   void put_in_force(std::shared_ptr<const erasure_set> next);
   std::vector<cluster::member> peers() const;
   env::awaitable<void> exchange();

@@ -6,6 +6,7 @@
 #include "node/erasing/erasure_search.h"
 #include "node/erasing/erasure_watch.h"
 #include "node/query/query_services.h"
+#include "node/store/storer.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -31,13 +32,29 @@ env::awaitable<result<std::optional<api::other_lines>>> count_other_lines(
   co_return others;
 }
 
+erased_ptr closed_ranges_of(const std::vector<std::string>& topics, const erasure_facts& facts) {
+  std::vector<closed_range> closed;
+  closed.reserve(topics.size());
+  for (const std::string& topic : topics) closed.push_back({topic, facts.from, facts.to});
+  return std::make_shared<erased_records>(std::vector<record_key>(), std::move(closed));
+}
+
+cluster::formats format_needed_by(const erasure& e) {
+  return e.closes_topics() ? cluster::closed_ranges_format : cluster::erasure_format;
+}
+
 }  // namespace
 
 // Rule E14. An older node may also have joined after the format was enabled.
-result<> erasure_maker::check_members() const {
-  const std::vector<ulid> older = of_.formats.outdated(cluster::erasure_format);
+result<> erasure_maker::check_members(cluster::formats what) const {
+  what |= of_.formats.in_force() & cluster::closed_ranges_format;
+  const std::vector<ulid> older = of_.formats.outdated(what);
   if (older.empty()) return {};
-  return fail(errc::conflict, "nothing can be erased while " + of_.receipts.name_of(older.front()) +
+  const std::string refused = cluster::keeps_up(what, cluster::erasure_format)
+                                  ? "nothing can be erased while "
+                                  : "these lines are too many for a list, and a whole topic cannot "
+                                    "be erased while ";
+  return fail(errc::conflict, refused + of_.receipts.name_of(older.front()) +
                                   " has an older version: upgrade it, or, if it is gone for good, "
                                   "run `oklog forget -accept-loss " +
                                   format(older.front()) + "`");
@@ -49,7 +66,7 @@ ulid erasure_maker::last_id_now() const {
 
 env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
                                              http::responder& out) {
-  CO_TRY(check_members());
+  CO_TRY(check_members(cluster::erasure_format));
   const auto pass = co_await of_.queries.slots.admit_query(out);
   if (!pass) co_return result<>{};
   CO_TRY(co_await api::begin_erase_search(out));
@@ -59,6 +76,42 @@ env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
 
 result<> erasure_maker::check_room(std::size_t records) const {
   return of_.keeper.written()->has_room_for(records, oldest_id_taken(of_.store));
+}
+
+env::awaitable<result<erased_ptr>> erasure_maker::list_lines(erasure_search& search,
+                                                             const erasure_tally& tally,
+                                                             query q) const {
+  CO_TRY(co_await search.find(std::move(q)));
+  CO_TRY(check_room(tally.keys().size()));
+  const auto sort = [&tally] { return erased_ptr(std::make_shared<erased_records>(tally.keys())); };
+  co_return co_await env::offload(env_.loop, sort);
+}
+
+// Rule E18: a list is preferred, because it closes nothing for good.
+env::awaitable<result<erased_ptr>> erasure_maker::choose_lines(erasure_search& search,
+                                                               erasure_tally& tally,
+                                                               const erasure_request& what,
+                                                               const erasure_facts& facts) const {
+  const std::vector<std::string> topics = whole_topics_of(what.asked);
+  if (topics.empty()) co_return co_await list_lines(search, tally, what.asked);
+  query in_range = what.asked;
+  in_range.to = facts.to;
+  in_range.ahead_ms = 0;
+  CO_TRY_LET(const time_histogram counts, co_await search.count(in_range));
+  if (counts.total() < of_.store.options().close_topics_from && check_room(counts.total())) {
+    result<erased_ptr> list = co_await list_lines(search, tally, what.asked);
+    if (list || list.error().code != errc::invalid) co_return list;
+  }
+  if (what.once) {
+    co_return fail(errc::invalid,
+                   "these lines are too many for a list, so their topic and range would stay "
+                   "closed for good, which -once does not allow: leave it out");
+  }
+  CO_TRY(check_members(cluster::closed_ranges_format));
+  CO_TRY(check_room(0));
+  CO_TRY(co_await search.find_samples(in_range));
+  tally.use_counts(counts);
+  co_return closed_ranges_of(topics, facts);
 }
 
 env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_request what,
@@ -80,14 +133,10 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
 
   erasure_tally tally(of_.documents.shelf());
   erasure_search search(env_, of_.queries.matches, memory, tally, &out);
-  CO_TRY(co_await search.find(what.asked));
-  CO_TRY(check_room(tally.keys().size()));
+  CO_TRY_LET(e.list, co_await choose_lines(search, tally, what, e.facts));
+  if (e.closes_topics()) e.question.clear();
   erasure_findings& found = e.facts.found;
-  const auto sum_up = [&] {
-    found = tally.findings();
-    e.list = std::make_shared<erased_records>(tally.keys());
-  };
-  co_await env::offload(env_.loop, sum_up);
+  found = tally.findings();
   found.takes_late_lines = !excludes(what.asked) && !what.once;
   found.searched_everything = search.reached_all();
   found.missing = search.missing();
@@ -100,6 +149,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   preview.samples = tally.samples();
   preview.parts = tally.parts();
   preview.once = what.once;
+  preview.closed = e.closed_topics();
   CO_TRY_LET(preview.others, co_await count_other_lines(search, what, e.list, env_.clock.now()));
   shown.since = env_.clock.boot();
   if (!dry_run) previews_.add(std::move(shown));
@@ -121,23 +171,28 @@ env::awaitable<void> erasure_maker::add_lines_since_preview(erasure& e, ulid sea
   if (tally.keys().empty()) co_return;
   const auto unite = [&] {
     const erased_records late(tally.take_keys());
-    e.list = std::make_shared<erased_records>(united(e.list->keys(), late.keys()));
+    e.list = std::make_shared<erased_records>(united(*e.list, late));
   };
   co_await env::offload(env_.loop, unite);
 }
 
 env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_erasure shown) {
   erasure& e = shown.found;
-  CO_TRY(check_members());
-  CO_TRY(check_room(e.list->size()));
+  CO_TRY(check_members(format_needed_by(e)));
+  CO_TRY(check_room(e.list->keys().size()));
   CO_TRY(co_await of_.formats.require(cluster::erasure_format));
+  CO_TRY(co_await of_.formats.require(format_needed_by(e)));
   e.facts.who = name_of(by);
   e.facts.confirmed = from_unix_ms(unix_ms(env_.clock.now()));
   const ulid searched_to = e.facts.to;
   const ulid until = std::min(shown.asked_to, last_id_now());
   if (e.facts.found.takes_late_lines && until > searched_to) {
     e.facts.to = until;
-    co_await add_lines_since_preview(e, searched_to);
+    if (e.closes_topics()) {
+      e.list = closed_ranges_of(e.closed_topics(), e.facts);
+    } else {
+      co_await add_lines_since_preview(e, searched_to);
+    }
   }
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return fail(errc::cancelled, "the request was stopped, and nothing was erased");
@@ -145,7 +200,7 @@ env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_e
   CO_TRY(co_await of_.keeper.merge(std::move(one)));
 
   const std::string id = format(e.facts.id);
-  const std::uint64_t lines = e.list->size();
+  const std::uint64_t lines = e.lines();
   env_.log.info("lines are erased", {{"erasure", id}, {"lines", lines}, {"by", e.facts.who}});
   audit(by, "erasure " + id + ": " + std::to_string(lines) + " lines");
   co_return result<>{};
@@ -196,6 +251,11 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::end(const http::r
                                                                    ulid id) {
   const erasure_ptr known = of_.keeper.written()->find(id);
   if (!known) co_return fail(errc::not_found, "this node has no erasure with that id");
+  if (known->closes_topics()) {
+    co_return fail(errc::conflict,
+                   "this erasure is kept as a topic and a range, which stay closed for good: it "
+                   "has no question to delete");
+  }
   if (!known->question_deleted) {
     if (!known->finished()) {
       co_return fail(
@@ -216,9 +276,10 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::end(const http::r
 env::awaitable<result<api::erase_confirmation>> erasure_maker::tell_all(ulid id) {
   api::erase_confirmation done;
   done.id = id;
-  done.lines = of_.keeper.written()->find(id)->list->size();
+  const erasure_ptr e = of_.keeper.written()->find(id);
+  done.lines = e->lines();
   const duration patience =
-      erase_spread_patience + erase_spread_per_record * static_cast<std::int64_t>(done.lines);
+      erase_spread_patience + erase_spread_per_record * static_cast<std::int64_t>(e->list->size());
   const auto untold = co_await of_.keeper.spread(patience);
   if (!untold) co_return with_context("erasure " + format(id), untold.error());
   done.untold.reserve(untold->size());

@@ -8,11 +8,14 @@
 #include "node/erasing/erasure_previews.h"
 #include "node/erasing/erasure_receipts.h"
 #include "oklog/api/erase_api.h"
+#include "oklog/cluster/abilities.h"
 
 namespace oklog::node {
 
 class authorizer;
 class document_keeper;
+class erasure_search;
+class erasure_tally;
 class storer;
 struct query_services;
 
@@ -39,9 +42,14 @@ class erasure_maker {
   void expire_previews() { previews_.expire(env_.clock.boot()); }
 
  private:
-  result<> check_members() const;
+  result<> check_members(cluster::formats what) const;
   ulid last_id_now() const;
   result<> check_room(std::size_t records) const;
+  env::awaitable<result<erased_ptr>> list_lines(erasure_search& search, const erasure_tally& tally,
+                                                query q) const;
+  env::awaitable<result<erased_ptr>> choose_lines(erasure_search& search, erasure_tally& tally,
+                                                  const erasure_request& what,
+                                                  const erasure_facts& facts) const;
   env::awaitable<result<api::erase_preview>> make_preview(erasure_request what, bool dry_run,
                                                           std::size_t memory, http::responder& out);
   env::awaitable<void> add_lines_since_preview(erasure& e, ulid searched_to);

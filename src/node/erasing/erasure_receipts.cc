@@ -126,12 +126,15 @@ env::awaitable<std::vector<erasure_receipts::node_report>> erasure_receipts::ask
   std::vector<cluster::member> others = members_.others(in_service);
   auto answers = co_await ask_members(env_.loop, std::move(others), receipt_wait, ask);
   answers.push_back({members_.self(), remains_here(keeper_, ids)});
+  const bool any_closed = !keeper_.in_force()->listed->closed().empty();
+  const cluster::formats needed =
+      cluster::erasure_format | (any_closed ? cluster::closed_ranges_format : 0);
   std::vector<node_report> nodes;
   for (member_answer<api::node_remains>& one : answers) {
     node_report& n = nodes.emplace_back();
     n.place.node = one.member.id;
     n.place.name = name_of(one.member.id);
-    if (!keeps_up(one.member, cluster::erasure_format)) {
+    if (!keeps_up(one.member, needed)) {
       n.place.state = api::erase_older;
     } else if (!one.answer) {
       n.place.state = api::erase_silent;
@@ -173,12 +176,16 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
   api::erase_receipt r;
   r.facts = e.facts;
   if (e.question.empty()) forget_hosts(r.facts.found);  // an older version may have sent them
-  r.question = question_flags(e.question);
+  r.closed = e.closed_topics();
+  parameters question = e.question;
+  for (const std::string& topic : r.closed) question.emplace_back("topic", topic);
+  r.question = question_flags(question);
   r.once = once_question(e) != nullptr;
   r.question_deleted = e.question_deleted;
-  r.lines = e.list->size();
+  r.lines = e.lines();
   r.late_lines = r.lines - std::min(r.lines, e.facts.found.lines);
-  r.takes_late_lines = find_erasure(*keeper_.in_force(), e.facts.id)->question != nullptr;
+  r.takes_late_lines =
+      e.closes_topics() || find_erasure(*keeper_.in_force(), e.facts.id)->question != nullptr;
   r.full = e.facts.found.takes_late_lines && !e.question.empty() && keeper_.written()->is_full(e);
   if (e.finished()) r.end = e.end;
   const std::string list = list_digest(*e.list);
@@ -207,8 +214,8 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
       r.gone_from == r.disks && (!r.bucket || r.bucket->gone()) && roster_.roster().introduced();
   r.other_clusters = other_clusters();
   r.beyond_reach = beyond_reach(r.facts.found);
-  std::string question = about_question(e, r.once, nodes);
-  if (!question.empty()) r.beyond_reach.insert(r.beyond_reach.begin(), std::move(question));
+  std::string kept = about_question(e, r.once, nodes);
+  if (!kept.empty()) r.beyond_reach.insert(r.beyond_reach.begin(), std::move(kept));
   return r;
 }
 

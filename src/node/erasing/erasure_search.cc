@@ -45,13 +45,20 @@ env::awaitable<result<coverage>> erasure_search::read(query q, const record_take
     matches->take_records(take_one);
     return std::string();
   };
-  co_await matches->open();
+  const std::function<bool()> has_enough = [&enough] { return enough; };
+  co_return co_await drain(*matches, take_some, has_enough);
+}
+
+env::awaitable<result<coverage>> erasure_search::drain(match_source& matches,
+                                                       const match_source::taker& take,
+                                                       const std::function<bool()>& enough) {
+  co_await matches.open();
   bool stopped = co_await env::is_cancelled();
-  while (!stopped && !matches->done() && !enough) {
-    const auto stepped = co_await matches->step(take_some, env::lane::search);
+  while (!stopped && !matches.done() && !enough()) {
+    const auto stepped = co_await matches.step(take, env::lane::search);
     result<> told;
     if (stepped && out_ != nullptr && env_.clock.boot() >= next_progress_) {
-      const std::uint64_t bytes = std::max(text_bytes_, matches->stats().text_bytes);
+      const std::uint64_t bytes = std::max(text_bytes_, matches.stats().text_bytes);
       const api::erase_progress now{tally_.keys().size(), bytes};
       told = co_await api::send_erase_progress(*out_, now);
       next_progress_ = env_.clock.boot() + erase_progress_every;
@@ -59,19 +66,49 @@ env::awaitable<result<coverage>> erasure_search::read(query q, const record_take
     stopped = co_await env::is_cancelled();
     stopped = stopped || !stepped || !told;
   }
-  co_await matches->finish();
+  co_await matches.finish();
   if (stopped) co_return fail(errc::cancelled, "the search was stopped");
-  text_bytes_ = std::max(text_bytes_, matches->stats().text_bytes);
-  co_return matches->covered();
+  text_bytes_ = std::max(text_bytes_, matches.stats().text_bytes);
+  co_return matches.covered();
+}
+
+void erasure_search::note_gaps(const coverage& covered) {
+  // The sentences of a later search would only repeat those of the first.
+  if (covered.state != coverage_state::partial || !reached_all_) return;
+  reached_all_ = false;
+  missing_ = covered.missing;
+  missing_.resize(std::min(missing_.size(), erase_missing_max));
 }
 
 env::awaitable<result<>> erasure_search::read_and_note_gaps(query q, const record_taker& take) {
   CO_TRY_LET(const coverage covered, co_await read(std::move(q), take));
-  // The sentences of a later search would only repeat those of the first.
-  if (covered.state != coverage_state::partial || !reached_all_) co_return result<>{};
-  reached_all_ = false;
-  missing_ = covered.missing;
-  missing_.resize(std::min(missing_.size(), erase_missing_max));
+  note_gaps(covered);
+  co_return result<>{};
+}
+
+env::awaitable<result<time_histogram>> erasure_search::count(query q) {
+  // No store has lines that are as old as the 27 years of the longest axis.
+  const std::uint64_t reach = (histogram_buckets_max - 2) * tally_day_ms;
+  q.from = std::max(q.from, ulid::lowest(q.to.ms() - std::min(q.to.ms(), reach)));
+  q.count_only = true;
+  CO_TRY_LET(const histogram_axis days, histogram_axis::every(tally_day_ms, 0, q.from, q.to));
+  time_histogram counts(days);
+  match_form form;
+  form.counts = &counts;
+  const auto matches = sources_.read(q, std::move(form), memory_);
+  const match_source::taker take = [&matches] { return matches->take_output(); };
+  const std::function<bool()> never = [] { return false; };
+  CO_TRY_LET(const coverage covered, co_await drain(*matches, take, never));
+  note_gaps(covered);
+  co_return std::move(counts);
+}
+
+env::awaitable<result<>> erasure_search::find_samples(query q) {
+  if (!tally_.keys().empty()) co_return result<>{};
+  q.limit = tally_samples_max;
+  q.without_audit = true;
+  const record_taker add = [this](const record_view& r) { return tally_.add(r); };
+  CO_TRY(co_await read(std::move(q), add));
   co_return result<>{};
 }
 

@@ -21,7 +21,12 @@ class erasure_search {
 
   // Fills the tally. It stops when that overflows.
   env::awaitable<result<>> find(query q);
-  // Whether find() has reached every disk and object, and if not, sentences that say why.
+  // For whole topics: counts by day, from the indexes.
+  env::awaitable<result<time_histogram>> count(query q);
+  // Gives the tally the first few lines, unless it has some.
+  env::awaitable<result<>> find_samples(query q);
+  // Whether find() and count() have reached every disk and object, and if not, sentences that say
+  // why.
   bool reached_all() const { return reached_all_; }
   const std::vector<std::string>& missing() const { return missing_; }
 
@@ -49,6 +54,9 @@ class erasure_search {
 
   // `take` also gets the context, if `q` asks for any.
   env::awaitable<result<coverage>> read(query q, const record_taker& take);
+  env::awaitable<result<coverage>> drain(match_source& matches, const match_source::taker& take,
+                                         const std::function<bool()>& enough);
+  void note_gaps(const coverage& covered);
   env::awaitable<result<>> read_and_note_gaps(query q, const record_taker& take);
   env::awaitable<result<>> complete_long_lines(query q);
   env::awaitable<result<>> read_around(ulid id, long_line& line);

@@ -10,10 +10,8 @@
 namespace oklog::node {
 namespace {
 
-constexpr std::uint64_t tally_day_ms = 86'400'000;
 constexpr std::size_t tally_rows_max = 2000;
 constexpr std::size_t tally_hosts_max = 200;
-constexpr std::size_t tally_samples_max = 3;
 
 std::string date_of_day(std::uint64_t day) {
   const std::string time = format_ulid_time(ulid::lowest(day * tally_day_ms));
@@ -84,6 +82,21 @@ void erasure_tally::remove(const std::map<record_key, std::string>& topics) {
     auto& days = by_topic_and_day_[topic];
     const std::uint64_t day = key.id.ms() / tally_day_ms;
     if (--days[day] == 0) days.erase(day);
+  }
+}
+
+void erasure_tally::use_counts(const time_histogram& by_day) {
+  by_topic_and_day_.clear();
+  hosts_.clear();
+  audit_lines_ = 0;
+  const std::uint64_t first_day = by_day.axis().begin_ms / tally_day_ms;
+  for (const auto& [topic, days] : by_day.by_topic()) {
+    for (std::size_t i = 0; i < days.size(); ++i) {
+      if (days[i] == 0) continue;
+      (topic == audit_topic ? audit_lines_ : by_topic_and_day_[topic][first_day + i]) += days[i];
+    }
+    if (topic == audit_topic) continue;
+    for (output& o : outputs_) o.matched = o.matched || !o.asks || o.asks->wants_topic(topic);
   }
 }
 

@@ -10,8 +10,12 @@
 
 #include "oklog/document/document.h"
 #include "oklog/erasure/erasure.h"
+#include "oklog/query/histogram.h"
 
 namespace oklog::node {
+
+inline constexpr std::uint64_t tally_day_ms = 86'400'000;
+inline constexpr std::size_t tally_samples_max = 3;
 
 class erasure_tally {
  public:
@@ -24,6 +28,8 @@ class erasure_tally {
   void add_part(const record_key& key, const std::string& topic);
   // Takes matches back. `topics` has the topic of each.
   void remove(const std::map<record_key, std::string>& topics);
+  // Takes the figures of a count by day in place of those of the matches, which stay as samples.
+  void use_counts(const time_histogram& by_day);
   bool overflows() const { return keys_.size() > erasure_records_max; }
   const std::vector<record_key>& keys() const { return keys_; }
   std::vector<record_key> take_keys() { return std::move(keys_); }

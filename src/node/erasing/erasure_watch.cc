@@ -100,7 +100,9 @@ env::awaitable<void> erasure_watch::note_ends() {
         r.once && r.gone_from == r.disks && store_.roster().roster().introduced();
     if (!ends && !asked_everywhere) continue;
     erasure& e = ended.emplace_back(*keeper_.all().at(r.facts.id));
-    if (ends) e.end = erasure_end{r.lines, from_unix_ms(unix_ms(env_.clock.now())), r.disks};
+    if (ends)
+      e.end = erasure_end{e.closes_topics() ? e.list->size() : r.lines,
+                          from_unix_ms(unix_ms(env_.clock.now())), r.disks};
     if (asked_everywhere) e.question_deleted = true;
   }
   co_await save(std::move(ended));

@@ -21,6 +21,17 @@ constexpr int rest_for_each_work = 9;
 constexpr duration eraser_rests_longest = std::chrono::seconds(10);
 constexpr duration gap_between_searches = std::chrono::seconds(1);
 
+// The disk space that a rewrite takes until the old file is deleted.
+std::uint64_t room_for_rewrite(const store_segment& segment, const holding_ptr& held) {
+  if (!held) return segment.file_bytes;
+  if (held->records.count == segment.footer.digest.count) return 0;
+  double all = 0;
+  for (const store_block& b : segment.footer.blocks) all += static_cast<double>(b.header.bytes());
+  // The filters of closed blocks go with them.
+  const double closed = static_cast<double>(closed_bytes_of(segment.footer, held->which)) / all;
+  return static_cast<std::uint64_t>(static_cast<double>(segment.file_bytes) * (1 - closed));
+}
+
 }  // namespace
 
 segment_eraser::segment_eraser(env::environment env, storer& store, erasure_source& source,
@@ -206,7 +217,14 @@ void segment_eraser::plan_round() {
   if (!waiting_since_) waiting_since_ = now;
   const bool quiet = now - last_news_ >= store_.options().erase_delay;
   if (!quiet && now - *waiting_since_ < rewrite_waits_longest) return;
-  for (const segment_ptr& s : holding) round_.push_back(s->name);
+  // On a full disk, those that need the least room make room for the others.
+  std::multimap<std::uint64_t, std::string> by_room;
+  for (const segment_ptr& s : holding) {
+    const holding_ptr held = checks_.holding(*s);
+    const bool frees_room = held && !held->which.closed().empty();
+    by_room.emplace(frees_room ? room_for_rewrite(*s, held) : ~0ULL, s->name);
+  }
+  for (auto& [room, name] : by_room) round_.push_back(std::move(name));
 }
 
 env::awaitable<void> segment_eraser::rewrite_round() {
@@ -229,11 +247,10 @@ env::awaitable<bool> segment_eraser::rewrite(segment_ptr segment) {
   const holding_ptr held = checks_.holding(*segment);
   const bool unasked = checks_.has_open_questions(*segment);
   if (!held || (unasked && !checks_.has_obstacle(file))) co_return failed_checks_.contains(file);
-  const bool writes = held->records.count < segment->footer.digest.count;
-  if (writes && segment->file_bytes > disk_.merge_room()) {
-    give_up_for_now(failed_rewrites_, file,
-                    "rewriting it needs " + std::to_string(segment->file_bytes) +
-                        " bytes of free disk space for a moment");
+  if (const std::uint64_t room = room_for_rewrite(*segment, held); room > disk_.merge_room()) {
+    give_up_for_now(
+        failed_rewrites_, file,
+        "rewriting it needs " + std::to_string(room) + " bytes of free disk space for a moment");
     co_return true;
   }
   result<rewrite_job> job = store_.log().begin_rewrite(file);

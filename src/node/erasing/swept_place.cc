@@ -29,6 +29,9 @@ bool counted_before(const erasures_ptr& before, const erasure_in_force& e) {
 bool leftover::concerns(const erasure_in_force& e) const {
   if (matched_by.contains(e.id)) return true;
   if (is == state::holding) {
+    // A closed range may also have records that the list of another erasure names.
+    const auto meets_list = [&e](const closed_range& r) { return e.list->meets(r.from, r.to); };
+    if (std::ranges::any_of(held->closed(), meets_list)) return true;
     const std::span<const record_key> keys = held->within(e.from, e.to);
     return std::ranges::any_of(keys, [&e](const record_key& key) { return e.list->has(key); });
   }

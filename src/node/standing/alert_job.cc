@@ -9,6 +9,7 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/fleet/refusals.h"
+#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -59,6 +60,7 @@ class alert_job final : public standing_job {
   env::awaitable<void> judge();
   env::awaitable<void> show_regularly();
   env::awaitable<bool> load_state();
+  void hide_erased();
   env::awaitable<void> obey_erasures();
   void open_senders();
   env::awaitable<void> save_state();
@@ -121,7 +123,7 @@ env::awaitable<void> alert_job::show_regularly() {
 env::awaitable<void> alert_job::judge() {
   const bool remembered = co_await load_state();
   if (!remembered) co_return;
-  if (erasures_ != nullptr) evaluator_.hide(erasures_->in_force()->listed);
+  if (erasures_ != nullptr) hide_erased();
   feed_ = make_feed();
   co_await feed_->prepare();
   open_senders();
@@ -177,9 +179,13 @@ env::awaitable<bool> alert_job::load_state() {
   co_return false;
 }
 
+void alert_job::hide_erased() {
+  evaluator_.hide(standing::erased_for(evaluator_.rule().question, erasures_->in_force()->listed));
+}
+
 env::awaitable<void> alert_job::obey_erasures() {
   while (true) {
-    evaluator_.hide(erasures_->in_force()->listed);
+    hide_erased();
     changed_.notify();
     co_await erasures_->changed().wait();
     const bool cancelled = co_await env::is_cancelled();

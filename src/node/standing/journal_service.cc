@@ -8,7 +8,9 @@
 #include "oklog/cluster/abilities.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
+#include "oklog/standing/alert_rule.h"
 #include "oklog/standing/alert_state.h"
+#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -43,17 +45,6 @@ std::optional<api::notes_of> parse_file_name(std::string_view name) {
   if (!born || dot == name.npos) return std::nullopt;
   const document::title title{std::string(name.substr(0, dot)), std::string(name.substr(dot + 1))};
   return api::notes_of{title, *born};
-}
-
-// The journal of a transfer has only ids, so it needs none.
-piece_filter alert_piece_filter(const erasure_source* erasures) {
-  if (erasures == nullptr || erasures->in_force()->listed->empty()) return {};
-  return [list = erasures->in_force()->listed](std::string& bytes) {
-    auto state = standing::alert_state::decode(bytes);
-    if (!state || !state->drop_erased(*list)) return false;
-    bytes = state->encode();
-    return true;
-  };
 }
 
 class journal_handle final : public state_journal {
@@ -113,10 +104,26 @@ result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::notes_
   return disk;
 }
 
+// The journal of a transfer has only ids, so it needs none.
+piece_filter journal_service::filter_for_alert(const document::title& of) const {
+  if (erasures_ == nullptr || erasures_->in_force()->listed->empty()) return {};
+  erased_ptr list = erasures_->in_force()->listed;
+  if (text_of_ && !list->closed().empty()) {
+    const auto rule = standing::parse_alert(text_of_(of));
+    if (rule) list = standing::erased_for(rule->question, list);
+  }
+  return [list](std::string& bytes) {
+    auto state = standing::alert_state::decode(bytes);
+    if (!state || !state->drop_erased(*list)) return false;
+    bytes = state->encode();
+    return true;
+  };
+}
+
 std::shared_ptr<journal_disk> journal_service::make_disk(const api::notes_of& which) {
   auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
   if (which.title.kind == "alert")
-    disk->set_filter([this] { return alert_piece_filter(erasures_); });
+    disk->set_filter([this, of = which.title] { return filter_for_alert(of); });
   return disk;
 }
 

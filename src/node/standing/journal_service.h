@@ -28,6 +28,8 @@ class journal_service final : public api::notes_service {
  public:
   // Whether node `a` ranks before node `b` for this job (job_scheduler.h).
   using before = std::function<bool(const document::title& of, const ulid& a, const ulid& b)>;
+  // The text of a document; empty if there is none.
+  using reader = std::function<std::string(const document::title& of)>;
   using gone = std::function<bool(const api::notes_of& which)>;
 
   // `members` outlives it.
@@ -41,6 +43,8 @@ class journal_service final : public api::notes_service {
 
   // From now on no erased line is written to the journal of an alert. `source` outlives it.
   void use_erasures(const erasure_source& source) { erasures_ = &source; }
+  // Without it, an erased topic takes the sample lines of all alerts.
+  void use_documents(reader text_of) { text_of_ = std::move(text_of); }
   // Removes those that are there, whichever store runs the alert. Errors: io, no_space, cancelled.
   env::awaitable<result<>> scrub();
 
@@ -52,6 +56,7 @@ class journal_service final : public api::notes_service {
 
  private:
   result<std::shared_ptr<journal_disk>> disk_of(const api::notes_of& which);
+  piece_filter filter_for_alert(const document::title& of) const;
   std::shared_ptr<journal_disk> make_disk(const api::notes_of& which);
   env::awaitable<result<std::set<api::notes_of>>> list_journals();
   std::vector<journal_peer> others(const document::title& of) const;
@@ -63,6 +68,7 @@ class journal_service final : public api::notes_service {
   std::string directory_;
   before rank_;
   gone is_gone_;
+  reader text_of_;
   const erasure_source* erasures_ = nullptr;
   api::notes_client client_;
   std::map<api::notes_of, std::shared_ptr<journal_disk>> disks_;

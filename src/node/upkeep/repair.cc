@@ -362,8 +362,9 @@ bool repairer::still_here(const partition& where, const repair_copy& from,
                           const catalogue_segment& piece) const {
   if (!fetched_.contains(piece.hash)) return false;
   const catalogue_partition own = log_.describe(where).value_or(catalogue_partition());
-  const std::uint64_t left_out =
-      from.comparable ? 0 : log_.erasures().in_force()->listed->within(piece.min, piece.max).size();
+  const erased_ptr listed = log_.erasures().in_force()->listed;
+  if (!from.comparable && listed->closes_some(piece.min, piece.max)) return true;
+  const std::uint64_t left_out = from.comparable ? 0 : listed->within(piece.min, piece.max).size();
   return own.records_within(piece.min, piece.max) + left_out >= piece.records &&
          own.labelled_within(piece.min, piece.max) + left_out >= piece.labelled;
 }
@@ -388,9 +389,10 @@ out_of_reach find_out_of_reach(const std::map<std::string, store_catalogue>& abs
     for (const catalogue_partition& p : catalogue.partitions) {
       const bool too_old = !p.awaits_bucket && there.own.passed(p.where.window, p.topics);
       // It may have been erased since that store was last heard (rule E7).
-      const std::uint64_t listed = there.own.erased_in(p.where.window).count;
-      const bool erased =
-          listed > 0 && listed >= p.digest.count + (p.unchecked ? 0 : p.erased.count);
+      const std::uint64_t listed =
+          there.own.erased_in(p.where.window).count - there.own.closed.count;
+      const std::uint64_t known = p.unchecked ? 0 : p.erased.count - catalogue.closed.count;
+      const bool erased = listed > 0 && listed >= p.digest.count + known;
       if (too_old || erased || held(p.where)) continue;
       std::uint64_t& records = missed[p.where];
       records = std::max(records, p.digest.count);

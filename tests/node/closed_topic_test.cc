@@ -1,0 +1,134 @@
+// Erasing a whole topic as a closed range (rule E18), on disks. For the bucket and for alerts see
+// bucket_erasure_test.cc and erased_jobs_test.cc.
+#include "node/erasure_cluster.h"
+
+namespace oklog::node_test::closed_topic {
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Contains;
+
+const parameters the_flood{{"topic", "flood"}};
+
+// A list holds 9 lines of a whole topic.
+struct closing_cluster : erasure_cluster {
+  explicit closing_cluster(std::size_t count) : erasure_cluster(count) {
+    for (node::config& c : config) {
+      c.st.close_topics_from = 10;
+      c.st.repair_every = 2s;
+    }
+  }
+  void start_with_flood() {
+    start_cluster();
+    send_hour(0, hour() - 30, 20, "secret", "flood");
+    send_hour(0, hour() - 2, 30, "secret", "flood");
+    send_hour(0, hour() - 2, 7, "kept");
+    world.run_for(10s);
+  }
+  std::uint64_t directory_format(std::size_t i) {
+    const auto text = env::read_file(host(i).stored(), config[i].st.log.path + "/oklog.json", 9999);
+    return count_in(parse_json(text.value()), "format");
+  }
+};
+
+}  // namespace
+
+TEST_CASE("E18: a topic goes from all answers at once, and from a store that was away", "[node]") {
+  closing_cluster c(3);
+  c.start_with_flood();
+  REQUIRE(c.stop(2) == 0);
+  c.world.run_for(5s);
+  const api::erase_preview preview = c.find(the_flood).value();
+  CHECK(preview.closed == std::vector<std::string>{"flood"});
+  CHECK(preview.found.lines == 50);
+  CHECK(preview.found.days ==
+        std::vector<lines_of_day>{{"flood", "2025-12-30", 20}, {"flood", "2025-12-31", 30}});
+  CHECK(preview.samples.size() == 3);
+  CHECK(c.directory_format(0) < directory_format_closed);
+  CHECK(c.confirm(preview.id, 0, true).value().lines == 50);
+  for (const std::size_t i : {0U, 1U}) {
+    CHECK(c.lines(i).size() == 7);
+    CHECK(c.get(i, "/store/query?from=2400h&count") == "7\n");
+    CHECK(parse_json(c.get(i, "/store/labels?from=2400h"))["all"]["lines"] == 7);
+    CHECK(c.directory_format(i) == directory_format_closed);
+  }
+  REQUIRE(c.soon([&] { return c.receipt(preview.id).gone_from == 2; }));
+  CHECK_FALSE(c.receipt(preview.id).gone);
+
+  REQUIRE(c.start(2));
+  CHECK(c.soon_gone(preview.id));
+  CHECK(c.files_with("secret", true).empty());
+  const api::erase_receipt r = c.receipt(preview.id, 2);
+  CHECK(r.question == "-topic flood");
+  CHECK(r.lines == 50);
+  CHECK(r.takes_late_lines);
+  CHECK(c.soon([&] { return c.receipt(preview.id).end.has_value(); }));
+  for (const std::size_t i : {0U, 1U, 2U}) {
+    CHECK(c.lines(i).size() == 7);
+    CHECK(c.soon([&] { return c.metric(i, "oklog_store_under_replicated_partitions") == "0"; }));
+  }
+}
+
+TEST_CASE("E18: the range stays closed, and all around it stays open", "[node]") {
+  closing_cluster c(1);
+  c.start_with_flood();
+  const ulid from = ulid::lowest((c.hour() - 3) * window_ms);
+  const ulid id = c.erase({{"topic", "flood"}, {"from", format(from)}});
+  REQUIRE(c.soon_gone(id));
+  api::erase_client admin = c.admin(0);
+  CHECK_THAT(c.world.run(admin.end(id)).error().what, Contains("closed for good"));
+  REQUIRE(c.stop(0) == 0);
+  REQUIRE(c.start(0));
+  c.skip(2h);
+  c.send_hour(0, c.hour() - 4, 1, "late", "flood");
+  c.send_hour(0, c.hour() - 4, 1, "other");
+  c.send_hour(0, c.hour() - 6, 1, "earlier", "flood");
+  c.send_hour(0, c.hour() - 1, 1, "later", "flood");
+  CHECK(c.lines(0, "topic=flood&q=secret").size() == 20);
+  CHECK(c.lines(0, "not=secret&not=kept") ==
+        std::vector<std::string>{"earlier 0", "other 0", "later 0"});
+  CHECK(c.soon([&] { return c.files_with("late 0").empty(); }));
+}
+
+TEST_CASE("E18: only whole topics that no list holds are closed, and never with -once", "[node]") {
+  closing_cluster c(1);
+  c.start_with_flood();
+  CHECK(c.find({{"topic", "web"}}).value().closed.empty());
+  CHECK(c.find({{"topic", "flood"}, {"q", "secret"}}).value().closed.empty());
+  CHECK(c.find({{"topic", "flood"}, {"topic", "oklog-audit"}}).value().closed ==
+        std::vector<std::string>{"flood"});
+  CHECK_THAT(c.find({{"topic", "flood"}, {"once", "1"}}).error().what, Contains("closed for good"));
+  CHECK(c.soon_gone(c.erase({{"topic", "web"}})));
+  CHECK(c.directory_format(0) == directory_format_erasure);
+}
+
+TEST_CASE("K30, E18: no topic is closed while a member cannot read that", "[node]") {
+  closing_cluster c(2);
+  c.config[1].reads &= ~cluster::closed_ranges_format;
+  c.start_with_flood();
+  CHECK_THAT(c.find(the_flood).error().what, Contains("n1 has an older version"));
+  CHECK(c.soon_gone(c.erase({{"topic", "web"}})));
+  CHECK(c.lines(0).size() == 50);
+}
+
+TEST_CASE("E18, C2: a closed topic frees a disk that has no room for a copy of its file",
+          "[node]") {
+  closing_cluster c(1);
+  c.start_cluster();
+  batch both = c.lines_of_hour(c.hour() - 2, 7, "kept");
+  for (std::uint64_t i = 0; i < 4000; ++i) {
+    const std::string text = "secret " + to_hex(xxh3_128(std::to_string(i)));
+    both.add({ulid::make((c.hour() - 2) * window_ms + i, 77, i), "flood", text});
+  }
+  REQUIRE(c.send_records(0, both));
+  c.world.run_for(30s);
+  sim::disk& disk = c.host(0).stored();
+  const std::uint64_t before = disk.used();
+  disk.set_capacity(before + 40'000);
+  c.world.run_for(5s);
+  CHECK(c.soon_gone(c.erase(the_flood)));
+  CHECK(disk.used() + 50'000 < before);
+  CHECK(c.lines(0).size() == 7);
+}
+
+}  // namespace oklog::node_test::closed_topic
