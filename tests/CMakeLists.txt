@@ -42,9 +42,8 @@ if(NOT OKLOG_SANITIZE)
   foreach(lint awaits layers links names paths rules style)
     add_test(NAME ${lint} COMMAND python3 ${CMAKE_SOURCE_DIR}/scripts/lint_${lint}.py)
   endforeach()
-  # It begins first, and gets the processor time that the tests of whole processes leave over.
-  add_test(NAME new_files COMMAND nice -n 19 ${CMAKE_SOURCE_DIR}/scripts/lint-new-files)
-  set_tests_properties(new_files PROPERTIES COST 1000 TIMEOUT 3600)
+  add_test(NAME new_files COMMAND ${CMAKE_SOURCE_DIR}/scripts/lint-new-files)
+  set_tests_properties(new_files PROPERTIES PROCESSORS 4 COST 400 TIMEOUT 1500)
 endif()
 
 # The page, once: against a mock API, and in Chromium against the release binary.

@@ -62,7 +62,7 @@ result<> ask_question(const erasure_in_force& e, std::vector<block_ref> chosen,
   const auto add = [&](const record_view& r) {
     if (!listed.has(r)) keys.push_back(key_of(r));
   };
-  const result<> asked = visit_matches(plain_question(e), std::move(chosen), add);
+  result<> asked = visit_matches(plain_question(e), std::move(chosen), add);
   if (keys.empty()) return asked;
   const result<> completed = add_other_parts(all_blocks(), listed, keys);
   found[e.id].insert(found[e.id].end(), keys.begin(), keys.end());

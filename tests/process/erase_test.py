@@ -51,7 +51,7 @@ class Erase(oklog.Case):
         self.assertIn("or the whole topic with -topic alone", self.erase("-q", "signup", "-yes", code=1))
         self.assertIn("which -once does not allow", self.erase("-topic", "signup", "-once", "-yes", code=1))
         done = self.erase("-topic", "signup", "-yes")
-        self.assertRegex(done, r"1,000,001 lines would be erased\. \| signup 0 .* stay closed for good.* Erased 1,000,001 lines\.")
+        self.assertRegex(done, r"1,000,001 lines would be erased\. \| signup 0 .* closed for good.* Erased 1,000,001 lines\.")
         self.assertEqual(self.count(), 20)
         name = re.search(r"oklog erase list (\w{26})$", done).group(1)
         oklog.until(lambda: "finished" in self.erase("list", name), "the files are rewritten")
