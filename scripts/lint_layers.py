@@ -79,11 +79,11 @@ ONLY = {
     r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/sim/", "include/oklog/sim/")),
     r"<re2/": lambda f: f.startswith(("src/query/", "src/logql/")),
     r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/bucket/")),
-    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/sim/", "src/bucket/")),
+    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/sim/", "src/bucket/", "src/http/websocket.cc")),
     r"<librdkafka/": lambda f: f.startswith(("src/input/kafka_", "include/oklog/input/kafka_", "src/output/kafka")),
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
     r"<systemd/": lambda f: f.startswith("src/input/journal"),
-    r"<(protozero/|snappy)": lambda f: f.startswith("src/intake/"),
+    r"<(protozero/|snappy|lz4frame)": lambda f: f.startswith("src/intake/"),
     r"<expat": lambda f: f.startswith("src/bucket/"),
     r"<zlib": lambda f: f.startswith(("src/grep/", "src/output/")),
 }

@@ -1,7 +1,9 @@
 #include "oklog/http/websocket.h"
 
+#include <openssl/sha.h>
+
 #include <algorithm>
-#include <boost/beast/websocket/detail/hybi13.hpp>
+#include <array>
 #include <utility>
 
 #include "http/websocket_frames.h"
@@ -17,9 +19,12 @@ constexpr std::size_t handshake_key_chars = 24;
 constexpr std::uint16_t internal_error_code = 1011;
 
 std::string accept_key_for(std::string_view key) {
-  boost::beast::websocket::detail::sec_ws_accept_type accept;
-  boost::beast::websocket::detail::make_sec_ws_accept(accept, {key.data(), key.size()});
-  return {accept.data(), accept.size()};
+  const std::string text = std::string(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";  // RFC 6455
+  std::array<unsigned char, SHA_DIGEST_LENGTH> hash{};
+  (void)SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), hash.data());
+  std::string accept;
+  append_base64(accept, {reinterpret_cast<const char*>(hash.data()), hash.size()});
+  return accept;
 }
 
 }  // namespace
