@@ -14,7 +14,6 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/list_flags.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/standing_flags.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
@@ -55,7 +54,7 @@ struct alert_options {
 };
 
 inline int say_alert(const std::string& why, int code) {
-  return say("alert", with_place_for_token(why), code);
+  return say("alert", why, code);
 }
 
 constexpr std::uint64_t template_file_max = std::uint64_t{16} * 1024;

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "cmd/oklog/local_node.h"
-#include "cmd/oklog/refusal.h"
+#include "oklog/api/call.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
@@ -45,14 +45,9 @@ env::awaitable<result<json_answer>> get_json(env::environment env, std::string u
   limits.head_wait = std::chrono::seconds(10);
   limits.body_gap = std::chrono::seconds(10);
   http::client client(env, limits);
-  auto asked = co_await client.get(url);
-  if (!asked) co_return about_usual_node(asked.error(), url);
-  http::client_response answer = std::move(*asked);
+  const api::call_terms terms{.unknown_route = errc::unavailable, .unanswered = about_usual_node};
+  CO_TRY_LET(auto answer, co_await api::open_call(client, api::get_request(url), terms));
   CO_TRY_LET(const std::string body, co_await answer.read_all(answer_bytes_max));
-  if (answer.status() != 200) {
-    std::string why = co_await why_not_200(env, answer.status(), body);
-    co_return fail(errc::unavailable, std::move(why));
-  }
   json_answer read{parse_ordered_json(body), answer.header(search_header).has_value()};
   if (!read.json.is_object()) co_return fail(errc::corruption, "the answer is not valid JSON");
   co_return std::move(read);
@@ -62,9 +57,8 @@ env::awaitable<result<>> tell(env::environment env, std::string url) {
   http::client client(env);
   CO_TRY_LET(auto answer, co_await client.post(std::move(url), ""));
   if (answer.status() == 200) co_return result<>{};
-  std::string why = co_await reason(answer);
-  const std::string access = co_await about_access(env, answer.status(), why);
-  co_return fail(errc::invalid, access.empty() ? std::move(why) : access);
+  const api::refusal why = co_await api::read_refusal(env, answer);
+  co_return fail(errc::invalid, why.sentence);
 }
 
 void tell_of_tls(env::caller& self, const std::vector<seen_member>& members) {

@@ -1,14 +1,16 @@
 // oklog bucket: what the bucket holds, a restore, giving up losses, erasing old versions.
 // Exit codes: 0 done; 1 refused, or the bucket has losses, cannot be listed or keeps erased lines;
 // 2 error.
+#include <array>
+
 #include "cmd/oklog/bucket_screen.h"
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
 #include "oklog/env/real.h"
 
 namespace oklog::cmd {
@@ -25,6 +27,8 @@ struct bucket_order {
 };
 
 // Errors: invalid, if the store refuses; others, if it or its bucket does not answer.
+constexpr std::array<api::refusal_rule, 1> bucket_refusals{{{404, errc::invalid}}};
+
 env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::string base,
                                                      bucket_order order) {
   std::string url = base + "/-/bucket";
@@ -34,17 +38,15 @@ env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::
   http::client_options limits;
   limits.head_wait = std::chrono::minutes(10);  // years of day lists may be read or written
   http::client client(env, limits);
-  auto asking = order.action == bucket_action::show ? client.get(url) : client.post(url, "");
-  auto answer = co_await std::move(asking);
-  if (!answer) co_return about_usual_node(answer.error(), url);
-  const unsigned status = answer->status();
-  if (status == 200) co_return co_await answer->read_all(bucket_answer_bytes_max);
-  std::string why = co_await reason(*answer);
-  const std::string access = co_await about_access(env, status, why);
-  if (status == 404 && why.find("bucket") == std::string::npos) {
-    why = "that node has no store, or is too old for buckets: give another one with -store";
-  }
-  co_return fail(status >= 500 ? errc::unavailable : errc::invalid, access.empty() ? why : access);
+  http::client_request what = api::get_request(url);
+  if (order.action != bucket_action::show) what.method = http::method::post;
+  const api::call_terms terms{.bytes_max = bucket_answer_bytes_max,
+                              .rules = bucket_refusals,
+                              .other_4xx = errc::invalid,
+                              .unknown_route = errc::invalid,
+                              .feature = "buckets",
+                              .unanswered = about_usual_node};
+  return api::call(client, std::move(what), terms);
 }
 
 env::awaitable<int> carry_out_bucket_order(env::environment env, std::string base,

@@ -7,7 +7,6 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "cmd/oklog/yes_or_no.h"
@@ -55,13 +54,6 @@ void declare_erase(flags& f, erase_options& o) {
   f.add_positional(o.words);
 }
 
-api::erase_client erase_client_for(env::environment env, const std::string& base) {
-  const auto explain = [env](unsigned status, std::string body) {
-    return why_not_200(env, status, std::move(body));
-  };
-  return {env, base, explain};
-}
-
 int say_erase_failure(const error& why, const std::string& base) {
   const bool refused =
       why.code == errc::invalid || why.code == errc::conflict || why.code == errc::not_found;
@@ -70,7 +62,7 @@ int say_erase_failure(const error& why, const std::string& base) {
 }
 
 env::awaitable<int> list_erasures(env::environment env, std::string base, erase_options o) {
-  api::erase_client client = erase_client_for(env, base);
+  api::erase_client client(env, base);
   const auto all = co_await client.receipts(o.erasure);
   if (!all) co_return say_erase_failure(all.error(), base);
   if (o.json) {
@@ -83,7 +75,7 @@ env::awaitable<int> list_erasures(env::environment env, std::string base, erase_
 }
 
 env::awaitable<int> end_erasure(env::environment env, std::string base, erase_options o) {
-  api::erase_client client = erase_client_for(env, base);
+  api::erase_client client(env, base);
   const auto done = co_await client.end(*o.erasure);
   if (!done) co_return say_erase_failure(done.error(), base);
   (void)write_out(o.json ? to_json(*done) : erase_ended_screen(*done));
@@ -134,7 +126,7 @@ env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const er
 }
 
 env::awaitable<int> erase_lines(env::environment env, std::string base, erase_options o) {
-  api::erase_client client = erase_client_for(env, base);
+  api::erase_client client(env, base);
   api::erase_client::progress_fn progress = show_erase_progress;
   const auto preview = co_await client.find(o.question, o.dry_run, std::move(progress));
   if (!preview && o.once && preview.error().what.ends_with("does not take 'once'")) {

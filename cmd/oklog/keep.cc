@@ -1,5 +1,6 @@
 // oklog keep: how long each topic is kept, on the disks and in the bucket.
 #include <algorithm>
+#include <array>
 
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/flags.h"
@@ -7,9 +8,9 @@
 #include "cmd/oklog/keep_screen.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
 #include "oklog/env/real.h"
 #include "oklog/query/terminal.h"
 
@@ -33,6 +34,9 @@ struct keep_options {
   bool changes() const { return remove || !disk.empty() || !bucket.empty(); }
 };
 
+constexpr std::array<api::refusal_rule, 2> keep_refusals{
+    {{400, errc::invalid}, {404, errc::invalid}}};
+
 // The body of an answer with a list or a plan. Error: invalid, if the node has refused.
 env::awaitable<result<std::string>> ask_about_keeping(env::environment env,
                                                       http::client_request what) {
@@ -40,22 +44,12 @@ env::awaitable<result<std::string>> ask_about_keeping(env::environment env,
   limits.connect_wait = std::chrono::seconds(2);
   limits.head_wait = keep_answer_wait;
   http::client client(env, limits);
-  const std::string url = what.url;
-  auto answer = co_await client.send(std::move(what));
-  if (!answer) co_return fail(errc::unavailable, about_usual_node(answer.error(), url).what);
-  CO_TRY_LET(std::string body, co_await answer->read_all(keep_answer_bytes_max));
-  const unsigned status = answer->status();
-  if (status == 200 || status == 409) co_return std::move(body);
-  const bool no_rule = status == 404 && body.starts_with("the topic ");
-  if (status == 400 || no_rule) {
-    co_return fail(errc::invalid, excerpt(body.substr(0, body.find('\n')), 1000));
-  }
-  if (status == 404 || status == 405) {
-    co_return fail(errc::unavailable,
-                   "the node runs an older version, which does not support this");
-  }
-  std::string why = co_await why_not_200(env, status, std::move(body));
-  co_return fail(errc::unavailable, std::move(why));
+  const api::call_terms terms{.bytes_max = keep_answer_bytes_max,
+                              .also = 409,
+                              .rules = keep_refusals,
+                              .unknown_route = errc::unavailable,
+                              .unanswered = about_usual_node};
+  return api::call(client, std::move(what), terms);
 }
 
 int say_keep_failure(const error& why) {

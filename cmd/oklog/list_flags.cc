@@ -6,7 +6,6 @@
 
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/terminal.h"
@@ -83,7 +82,7 @@ env::awaitable<result<>> hand_over_list(http::client by, std::string node, list_
   if (sent) co_return sent;
   const errc code = sent.error().code;
   if (code == errc::not_found) co_return fail(code, too_old_for("-list"));
-  co_return fail(code, "cannot send the list: " + with_place_for_token(sent.error().what));
+  co_return fail(code, "cannot send the list: " + sent.error().what);
 }
 
 }  // namespace oklog::cmd

@@ -6,9 +6,9 @@
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
 #include "oklog/env/real.h"
 #include "oklog/http/client.h"
 #include "oklog/mcp/server.h"
@@ -41,8 +41,10 @@ class remote_node_link final : public mcp::node_link {
       held.truncated = held.body.size() + (*piece)->size() > bytes_max;
       held.body.append(**piece, 0, bytes_max - held.body.size());
     }
-    std::string denied = co_await about_access(client_.environment(), held.head.status, held.body);
-    if (!denied.empty()) co_return fail(errc::invalid, std::move(denied));
+    if (held.head.status < 400) co_return held;
+    const api::refusal why =
+        co_await api::read_refusal(client_.environment(), held.head, held.body);
+    if (why.from == api::refusal::origin::access) co_return fail(errc::invalid, why.sentence);
     co_return held;
   }
 

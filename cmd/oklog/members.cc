@@ -11,9 +11,9 @@
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/painter.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
 #include "oklog/base/json.h"
 #include "oklog/env/real.h"
 #include "oklog/http/client.h"
@@ -153,16 +153,9 @@ env::awaitable<int> ask(env::environment env, const members_options& o, std::str
   limits.body_gap = std::chrono::seconds(10);
   http::client client(env, limits);
   const std::string target = url + "/-/cluster";
-  auto answer = co_await client.get(target);
-  if (!answer) {
-    co_return say("members", about_usual_node(answer.error(), target).what, exit_error);
-  }
-  const auto body = co_await answer->read_all(members_bytes_max);
+  const api::call_terms terms{.bytes_max = members_bytes_max, .unanswered = about_usual_node};
+  const auto body = co_await api::call(client, api::get_request(target), terms);
   if (!body) co_return say("members", body.error().what, exit_error);
-  if (answer->status() != 200) {
-    const std::string why = co_await why_not_200(env, answer->status(), *body);
-    co_return say("members", why, exit_error);
-  }
   co_return print_members(o, *body);
 }
 

@@ -6,7 +6,6 @@
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/standing_flags.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
@@ -36,7 +35,7 @@ struct standing_options {
 };
 
 int say_standing(const std::string& why, int code) {
-  return say("standing", with_place_for_token(why), code);
+  return say("standing", why, code);
 }
 
 int say_failed(const error& e) {

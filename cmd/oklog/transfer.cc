@@ -11,7 +11,6 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
-#include "cmd/oklog/refusal.h"
 #include "cmd/oklog/standing_flags.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
@@ -92,7 +91,7 @@ result<> forget_transfer(env::filesystem& fs, const std::string& directory) {
 }
 
 int complain_of_transfer(const std::string& why, int code = exit_error) {
-  return say("transfer", with_place_for_token(why), code);
+  return say("transfer", why, code);
 }
 
 std::string progress_of(const node::transfer_state& s, double megabytes_a_second) {

@@ -44,6 +44,7 @@ env::awaitable<void> verify_one(env::environment env, verified_store& s, std::ui
   const auto show = [&in] { show_read(in); };
   const auto read = co_await api::ask_verify(env, s.api, rate, s.said, show);
   if (!read) s.failure = printable(read.error().what);
+  s.denied = !read && read.error().code == errc::invalid;
   const std::string who = printable(s.said.begun.store);
   if (who.empty() || who == s.name) co_return;
   s.said = {};
@@ -106,6 +107,9 @@ env::awaitable<int> verify(env::environment env, const verify_options& o, std::s
     asked.push_back(verify_one(env, s, rate, in));
   }
   co_await env::all(env.loop, std::move(asked));
+  if (!in.stores.empty() && std::ranges::all_of(in.stores, &verified_store::denied)) {
+    co_return say("verify", in.stores.front().failure, exit_error);
+  }
   std::vector<env::awaitable<void>> listed;
   for (verified_store& s : in.stores) listed.push_back(list_one(env, s));
   co_await env::all(env.loop, std::move(listed));

@@ -20,6 +20,7 @@ struct verified_store {
   std::string name;  // its id
   std::string api;
   std::string failure;  // why it did not answer in full; empty: it did
+  bool denied = false;  // it wants a token, or one with more rights
   api::verify_answer said;
   std::optional<store_catalogue> held;
 };

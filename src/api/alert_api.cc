@@ -1,7 +1,7 @@
 #include "oklog/api/alert_api.h"
 
 #include "api/json_codecs.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/document/document.h"
 #include "oklog/query/terminal.h"
@@ -41,14 +41,9 @@ void add_alert_route(http::router& routes, may_test_alert may, test_alert test) 
 env::awaitable<result<std::vector<alert_test>>> ask_alert_test(http::client by, std::string node,
                                                                std::string document) {
   http::client patient = by.with(peer_timeouts(test_wait, test_wait));
-  CO_TRY_LET(auto answer,
-             co_await patient.post(node + "/standing/alert/_test", std::move(document)));
-  CO_TRY_LET(const std::string body, co_await answer.read_all(test_answer_max));
-  if (answer.status() == 404) co_return fail(errc::not_found, "that node runs an older version");
-  if (answer.status() != 200) {
-    co_return fail(answer.status() < 500 ? errc::invalid : errc::unavailable,
-                   excerpt(first_line(body)));
-  }
+  const call_terms terms{.bytes_max = test_answer_max, .other_4xx = errc::invalid};
+  http::client_request what = post_request(node + "/standing/alert/_test", std::move(document));
+  CO_TRY_LET(const std::string body, co_await call(patient, std::move(what), terms));
   std::vector<alert_test> all;
   if (!alert_tests_json.read(parse_json(body), all)) {
     co_return fail(errc::corruption, "its answer cannot be read");

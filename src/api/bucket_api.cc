@@ -2,7 +2,7 @@
 
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -130,9 +130,9 @@ erased_versions read_erased_versions(const json& from) {
 env::awaitable<result<>> ask_to_list_bucket(env::environment env, std::string api, duration wait) {
   http::client client(env, peer_timeouts(wait));
   http::client_request what = question(http::url_of(api, "/-/bucket/_list"), "");
-  CO_TRY_LET(const auto answer, co_await client.send(std::move(what)));
-  if (answer.status() == 200) co_return result<>();
-  co_return fail(errc::unavailable, "it answers " + std::to_string(answer.status()));
+  const call_terms terms{.unknown_route = errc::unavailable};
+  CO_TRY(co_await call(client, std::move(what), terms));
+  co_return result<>();
 }
 
 void add_bucket_routes(http::router& routes, bucket_admin* admin) {

@@ -7,7 +7,7 @@
 #include "api/floor_codecs.h"
 #include "api/json_codecs.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/window.h"
 #include "oklog/segment/names.h"
@@ -214,14 +214,11 @@ env::awaitable<result<store_catalogue>> catalogue_client::ask_up_to(std::uint64_
 
 env::awaitable<result<std::optional<store_catalogue>>> catalogue_client::ask_at(std::string url,
                                                                                 std::string store) {
-  CO_TRY_LET(auto answer, co_await client_.get(std::move(url)));
-  if (answer.status() == 304) co_return std::nullopt;
-  if (answer.status() != 200) {
-    const errc code = answer.status() == 404 ? errc::not_found : errc::unavailable;
-    co_return fail(code, "the store answered " + std::to_string(answer.status()));
-  }
-  CO_TRY_LET(const std::string body, co_await answer.read_all(catalogue_bytes_max));
-  auto read = co_await env::offload(env_.loop, [&body] { return parse_catalogue(body); });
+  const call_terms terms{.bytes_max = catalogue_bytes_max};
+  CO_TRY_LET(const std::optional<std::string> body,
+             co_await call_unless_unchanged(client_, get_request(std::move(url)), terms));
+  if (!body) co_return std::nullopt;
+  auto read = co_await env::offload(env_.loop, [&body] { return parse_catalogue(*body); });
   if (!read) co_return read.error();
   if (read->store_id != store) {
     co_return fail(errc::conflict, "another store answers there: " + read->store_id);

@@ -1,7 +1,7 @@
 #include "oklog/api/confirm_api.h"
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json.h"
 
@@ -122,11 +122,9 @@ env::awaitable<result<holding>> confirm_client::ask_records(std::string api, std
 
 env::awaitable<result<holding>> confirm_client::ask(std::string url, std::string store,
                                                     std::string body, bool labels_too) {
-  CO_TRY_LET(auto answer, co_await client_.post(std::move(url), std::move(body)));
-  CO_TRY_LET(const std::string said, co_await answer.read_all(answer_bytes_max));
-  if (answer.status() != 200) {
-    co_return fail(errc::unavailable, "it answered " + std::to_string(answer.status()));
-  }
+  const call_terms terms{.bytes_max = answer_bytes_max, .unknown_route = errc::unavailable};
+  CO_TRY_LET(const std::string said,
+             co_await call(client_, post_request(std::move(url), std::move(body)), terms));
   const json j = parse_json(said);
   if (!j.is_object()) co_return fail(errc::corruption, "it answered something else");
   if (text_in(j, "store") != store) {

@@ -1,9 +1,10 @@
 #include "oklog/api/document_api.h"
 
 #include <algorithm>
+#include <array>
 
 #include "api/guest_query.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/api/saved_documents.h"
 #include "oklog/base/json.h"
@@ -221,45 +222,27 @@ env::awaitable<result<>> handle_write_document(document_service& service, const 
 // Enough for 10,000 documents.
 constexpr std::uint64_t list_bytes_max = std::uint64_t{64} << 20;
 
-errc code_of(unsigned status) {
-  switch (status) {
-    case 404:
-      return errc::not_found;
-    case 409:
-      return errc::conflict;
-    case 504:
-      return errc::timeout;
-    case 507:
-      return errc::no_space;
-    default:
-      return status < 500 ? errc::invalid : errc::unavailable;
-  }
-}
+constexpr std::array<refusal_rule, 3> document_refusals{
+    {{404, errc::not_found}, {504, errc::timeout}, {507, errc::no_space}}};
 
-// Uses the node's reason. The body of a 409 is the version in force instead.
-error refusal_of(unsigned status, const std::string& body, const std::string& name) {
-  if (status == 409) {
-    const auto now = read_edition(parse_ordered_json(body), name);
-    if (now && now->is.deleted) {
-      return fail(errc::conflict, "it has been deleted meanwhile, by " + excerpt(now->is.author));
-    }
-    if (now) {
-      return fail(errc::conflict, "version " + format(now->is.at) + " by " +
-                                      excerpt(now->is.author) + " is in force");
-    }
+// The body of a 409 is the version in force, or a sentence.
+error conflict_in(const std::string& body, const std::string& name) {
+  const auto now = read_edition(parse_ordered_json(body), name);
+  if (!now) return fail(errc::conflict, excerpt(body.substr(0, body.find('\n')), 1000));
+  if (now->is.deleted) {
+    return fail(errc::conflict, "it has been deleted meanwhile, by " + excerpt(now->is.author));
   }
-  const std::string_view line = first_line(body);
-  return fail(code_of(status), line.empty()
-                                   ? "the node answered with status " + std::to_string(status)
-                                   : excerpt(line, 1000));
+  return fail(errc::conflict,
+              "version " + format(now->is.at) + " by " + excerpt(now->is.author) + " is in force");
 }
 
 // Returns the body unparsed, since result<json> has ambiguous conversions.
 env::awaitable<result<std::string>> ask(http::client by, http::client_request what,
                                         std::string name) {
-  CO_TRY_LET(auto answer, co_await by.send(std::move(what)));
+  const call_terms terms{.also = 409, .rules = document_refusals, .other_4xx = errc::invalid};
+  CO_TRY_LET(auto answer, co_await open_call(by, std::move(what), terms));
   CO_TRY_LET(std::string body, co_await answer.read_all(list_bytes_max));
-  if (answer.status() != 200) co_return refusal_of(answer.status(), body, name);
+  if (answer.status() == 409) co_return conflict_in(body, name);
   co_return std::move(body);
 }
 

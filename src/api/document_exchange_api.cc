@@ -1,7 +1,7 @@
 #include "oklog/api/document_exchange_api.h"
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -72,17 +72,6 @@ env::awaitable<result<>> handle_new_documents(document_exchange& service, const 
   co_return co_await out.send(200, "OK\n");
 }
 
-// Empty after 304. Checks who answered, since another node may have taken over the address.
-env::awaitable<result<std::string>> body_of(http::client_response& answer, ulid node) {
-  if (answer.status() == 404) co_return fail(errc::not_found, "it is an older version");
-  const bool good = answer.status() == 200 || answer.status() == 304;
-  if (!good) co_return co_await refusal_by_peer(answer);
-  if (answer.header(node_header) != format(node)) {
-    co_return fail(errc::conflict, "another node answers at that address");
-  }
-  co_return co_await answer.read_all(exchange_bytes_max);
-}
-
 }  // namespace
 
 void add_document_exchange_routes(http::router& routes, document_exchange& service) {
@@ -96,11 +85,11 @@ document_peer_client::document_peer_client(env::environment env)
 
 env::awaitable<result<std::optional<document::slice_digests>>> document_peer_client::look(
     std::string api, ulid of, const written_documents& ours) {
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, exchange_path) +
-                                               "?unless=" + to_hex(ours.digest)));
-  CO_TRY_LET(const std::string hashes, co_await body_of(answer, of));
-  if (answer.status() == 304) co_return std::nullopt;
-  const auto parsed = parse_hashes(hashes, document::slices);
+  const std::string url = http::url_of(api, exchange_path) + "?unless=" + to_hex(ours.digest);
+  const call_terms terms{.bytes_max = exchange_bytes_max, .node = of};
+  CO_TRY_LET(const auto hashes, co_await call_unless_unchanged(client_, get_request(url), terms));
+  if (!hashes) co_return std::nullopt;
+  const auto parsed = parse_hashes(*hashes, document::slices);
   if (!parsed || parsed->size() != document::slices) {
     co_return fail(errc::corruption, "it answered with something else");
   }
@@ -112,9 +101,10 @@ env::awaitable<result<std::optional<document::slice_digests>>> document_peer_cli
 env::awaitable<result<document_peer_client::some>> document_peer_client::fetch(std::string api,
                                                                                ulid of,
                                                                                slice_set slices) {
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, exchange_path) +
-                                               "?slices=" + to_digits(slices)));
-  CO_TRY_LET(const std::string body, co_await body_of(answer, of));
+  const std::string url = http::url_of(api, exchange_path) + "?slices=" + to_digits(slices);
+  const call_terms terms{.node = of};
+  CO_TRY_LET(auto answer, co_await open_call(client_, get_request(url), terms));
+  CO_TRY_LET(const std::string body, co_await answer.read_all(exchange_bytes_max));
   const auto which = parse_digits(answer.header(slices_header).value_or(""));
   if (!which) co_return fail(errc::corruption, "it answered with something else");
   some found;
@@ -125,8 +115,7 @@ env::awaitable<result<document_peer_client::some>> document_peer_client::fetch(s
 
 env::awaitable<result<>> document_peer_client::tell(std::string api, ulid to, ulid from) {
   const std::string url = http::url_of(api, exchange_path) + "?from=" + format(from);
-  CO_TRY_LET(auto answer, co_await client_.post(url, ""));
-  CO_TRY(co_await body_of(answer, to));
+  CO_TRY(co_await call_node(client_, post_request(url), to, exchange_bytes_max));
   co_return result<>{};
 }
 

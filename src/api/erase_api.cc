@@ -1,8 +1,10 @@
 #include "oklog/api/erase_api.h"
 
+#include <array>
+
 #include "api/guest_query.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/erasure/erasure_json.h"
 #include "oklog/http/url.h"
@@ -12,14 +14,13 @@ namespace oklog::api {
 namespace {
 
 constexpr std::uint64_t erase_answer_bytes_max = std::uint64_t{256} << 20;
-constexpr std::uint64_t erase_refusal_bytes_max = 64 << 10;
 constexpr std::size_t erase_sentence_bytes_max = 1000;
 constexpr std::size_t remains_ids_max = 1000;
 constexpr duration remains_wait = std::chrono::seconds(5);
 // A confirmation waits for the other nodes; a search sends signs of life.
 constexpr duration erase_answer_wait = std::chrono::minutes(2);
-// The sentence of a 404 that is not about the route.
-constexpr std::string_view no_such_erasure = "this node has no ";
+constexpr std::array<refusal_rule, 4> erase_refusals{
+    {{400, errc::invalid}, {404, errc::not_found}, {409, errc::conflict}, {504, errc::timeout}}};
 
 constexpr json_struct erase_progress_json([](auto& f, auto& p) {
   f("lines", p.lines);
@@ -236,39 +237,21 @@ env::awaitable<result<node_remains>> ask_remains(env::environment env, std::stri
   if (ids.size() > remains_ids_max) ids.clear();
   http::client client(env, peer_timeouts(remains_wait));
   http::client_request what = question(http::url_of(api, "/-/erase/_own"), format_ids(ids));
-  CO_TRY_LET(auto answer, co_await client.send(std::move(what)));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, erase_answer_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await call_node(client, std::move(what), of, erase_answer_bytes_max));
   co_return read_erase_answer<node_remains>(parse_json(body), node_remains_json);
 }
 
-erase_client::erase_client(env::environment env, std::string base, explainer explain)
-    : client_(env, peer_timeouts(erase_answer_wait, erase_answer_wait)),
-      base_(std::move(base)),
-      explain_(std::move(explain)) {}
+erase_client::erase_client(env::environment env, std::string base)
+    : client_(env, peer_timeouts(erase_answer_wait, erase_answer_wait)), base_(std::move(base)) {}
 
 env::awaitable<result<http::client_response>> erase_client::ask(http::method how,
                                                                 std::string target,
                                                                 std::string body) {
   http::client_request what = question(base_ + target, std::move(body));  // all may be repeated
   what.method = how;
-  CO_TRY_LET(auto answer, co_await client_.send(std::move(what)));
-  const unsigned status = answer.status();
-  if (status == 200) co_return std::move(answer);
-  CO_TRY_LET(std::string said, co_await answer.read_all(erase_refusal_bytes_max));
-  std::string sentence = excerpt(first_line(said), erase_sentence_bytes_max);
-  if (status == 400) co_return fail(errc::invalid, std::move(sentence));
-  if (status == 409) co_return fail(errc::conflict, std::move(sentence));
-  if (status == 504) co_return fail(errc::timeout, std::move(sentence));
-  if (status == 404 && said.starts_with(no_such_erasure)) {
-    co_return fail(errc::not_found, std::move(sentence));
-  }
-  if (status == 404 || status == 405) {
-    co_return fail(errc::unavailable,
-                   "the node has no store, or runs an older version, which cannot do this");
-  }
-  if (!explain_) co_return fail(errc::unavailable, std::to_string(status) + " " + sentence);
-  std::string why = co_await explain_(status, std::move(said));
-  co_return fail(errc::unavailable, std::move(why));
+  return open_call(client_, std::move(what),
+                   {.rules = erase_refusals, .unknown_route = errc::unavailable});
 }
 
 env::awaitable<result<erase_preview>> erase_client::find(parameters question, bool dry_run,

@@ -1,7 +1,7 @@
 #include "oklog/api/erasure_exchange_api.h"
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/bytes.h"
 
@@ -102,13 +102,10 @@ env::awaitable<result<std::optional<erasure_index>>> erasure_peer_client::look(s
                                                                                hash128 ours) {
   const std::string url = http::url_of(api, erasure_index_path) + "?unless=" + to_hex(ours);
   http::client quick = client_.with(peer_timeouts(erasure_look_wait));
-  CO_TRY_LET(auto answer, co_await quick.get(url));
-  if (answer.status() == 304 && answer.header(node_header) == format(of)) {
-    CO_TRY(co_await answer.read_all(0));
-    co_return std::nullopt;
-  }
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, erasure_index_bytes_max));
-  CO_TRY_LET(erasure_index theirs, parse_erasure_index(body));
+  const call_terms terms{.bytes_max = erasure_index_bytes_max, .node = of};
+  CO_TRY_LET(const auto body, co_await call_unless_unchanged(quick, get_request(url), terms));
+  if (!body) co_return std::nullopt;
+  CO_TRY_LET(erasure_index theirs, parse_erasure_index(*body));
   co_return std::optional(std::move(theirs));
 }
 
@@ -116,9 +113,8 @@ env::awaitable<result<std::vector<erasure>>> erasure_peer_client::fetch(std::str
                                                                         std::vector<ulid> ids) {
   if (ids.size() > erasure_ids_max) ids.resize(erasure_ids_max);
   http::client_request what = question(http::url_of(api, erasure_files_path), format_ids(ids));
-  CO_TRY_LET(auto answer, co_await client_.send(std::move(what)));
   const std::uint64_t bytes_max = erasure_file_bytes_max + 2 * erasure_answer_bytes;
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, bytes_max));
+  CO_TRY_LET(const std::string body, co_await call_node(client_, std::move(what), of, bytes_max));
   const auto parse = [&body] { return parse_erasure_files(body); };
   co_return co_await env::offload(client_.environment().loop, parse);
 }
@@ -127,8 +123,7 @@ env::awaitable<result<>> erasure_peer_client::tell(std::string api, ulid to, uli
   // Telling twice does no harm.
   http::client_request what =
       question(http::url_of(api, erasure_index_path) + "?from=" + format(from), "");
-  CO_TRY_LET(auto answer, co_await client_.send(std::move(what)));
-  CO_TRY(co_await body_by_peer(answer, to, erasure_index_bytes_max));
+  CO_TRY(co_await call_node(client_, std::move(what), to, erasure_index_bytes_max));
   co_return result<>{};
 }
 

@@ -1,8 +1,10 @@
 #include "oklog/api/fleet_api.h"
 
+#include <array>
+
 #include "api/guest_query.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/document/document.h"
 #include "oklog/env/task_group.h"
@@ -119,13 +121,15 @@ constexpr std::uint64_t orders_bytes_max = std::uint64_t{64} << 20;  // enough f
 constexpr duration beyond_the_wait = std::chrono::seconds(10);
 
 // Uses the node's reason.
-env::awaitable<error> refused_by(http::client_response& answer) {
-  const unsigned status = answer.status();
-  const errc code =
-      status == 404 ? errc::not_found : (status < 500 ? errc::invalid : errc::unavailable);
-  const auto said = co_await answer.read_all(orders_bytes_max);
-  if (!said) co_return fail(code, "the node answered with status " + std::to_string(status));
-  co_return fail(code, excerpt(first_line(*said), 1000));
+constexpr std::array<refusal_rule, 1> fleet_refusals{{{404, errc::not_found}}};
+
+env::awaitable<result<std::string>> ask_about_fleet(http::client by, http::client_request what,
+                                                    std::uint64_t bytes_max) {
+  return call(std::move(by), std::move(what),
+              {.bytes_max = bytes_max,
+               .rules = fleet_refusals,
+               .other_4xx = errc::invalid,
+               .feature = "managed agents"});
 }
 
 std::string url_of_agent(const std::string& node, const std::string& id) {
@@ -149,19 +153,15 @@ void add_fleet_routes(http::router& routes, fleet_service& service, env::schedul
 }
 
 env::awaitable<result<fleet_view>> ask_fleet(http::client by, std::string node, bool brief) {
-  CO_TRY_LET(auto answer, co_await by.get(node + (brief ? "/agents?brief=1" : "/agents")));
-  if (answer.status() == 404) {
-    co_return fail(errc::not_found, "the node runs an older version, which cannot manage agents");
-  }
-  if (answer.status() != 200) co_return co_await refused_by(answer);
-  CO_TRY_LET(const std::string body, co_await answer.read_all(fleet_bytes_max));
+  http::client_request what = get_request(node + (brief ? "/agents?brief=1" : "/agents"));
+  CO_TRY_LET(const std::string body,
+             co_await ask_about_fleet(by, std::move(what), fleet_bytes_max));
   co_return parse_fleet_view(body);
 }
 
 env::awaitable<result<seen_agent>> ask_agent(http::client by, std::string node, std::string id) {
-  CO_TRY_LET(auto answer, co_await by.get(url_of_agent(node, id)));
-  if (answer.status() != 200) co_return co_await refused_by(answer);
-  CO_TRY_LET(const std::string body, co_await answer.read_all(orders_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await ask_about_fleet(by, get_request(url_of_agent(node, id)), orders_bytes_max));
   co_return parse_seen_agent(body);
 }
 
@@ -169,9 +169,7 @@ env::awaitable<result<>> forget_agent(http::client by, std::string node, std::st
   http::client_request what;
   what.method = http::method::del;
   what.url = url_of_agent(node, id);
-  CO_TRY_LET(auto answer, co_await by.send(std::move(what)));
-  if (answer.status() != 200) co_return co_await refused_by(answer);
-  CO_TRY(co_await answer.read_all(orders_bytes_max));
+  CO_TRY(co_await ask_about_fleet(by, std::move(what), orders_bytes_max));
   co_return result<>{};
 }
 
@@ -183,12 +181,8 @@ env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::strin
   what.headers.push_back({"Content-Type", "application/json"});
   what.body = fleet::to_json(change);
   what.only_asks = true;
-  CO_TRY_LET(auto answer, co_await by.send(std::move(what)));
-  if (answer.status() == 404 || answer.status() == 405) {
-    co_return fail(errc::not_found, "the node runs an older version");
-  }
-  if (answer.status() != 200) co_return co_await refused_by(answer);
-  CO_TRY_LET(const std::string body, co_await answer.read_all(fleet_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await ask_about_fleet(by, std::move(what), fleet_bytes_max));
   co_return fleet::parse_reach(body);
 }
 
@@ -203,12 +197,8 @@ env::awaitable<result<agent_answer>> tell_node(http::client by, std::string node
   what.body = fleet::to_json(how);
   what.only_asks = true;  // sending a report twice does no harm
   http::client patient = by.with(peer_timeouts(wait + beyond_the_wait));
-  CO_TRY_LET(auto answer, co_await patient.send(std::move(what)));
-  if (answer.status() == 404) {
-    co_return fail(errc::not_found, "the node runs an older version, which cannot manage agents");
-  }
-  if (answer.status() != 200) co_return co_await refused_by(answer);
-  CO_TRY_LET(const std::string body, co_await answer.read_all(orders_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await ask_about_fleet(patient, std::move(what), orders_bytes_max));
   co_return parse_agent_answer(body);
 }
 
@@ -218,16 +208,16 @@ fleet_peer_client::fleet_peer_client(env::environment env)
 env::awaitable<result<heard_agents>> fleet_peer_client::own(std::string api, ulid of,
                                                             std::uint64_t since) {
   const std::string target = "/agents/_own?since=" + std::to_string(since);
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, target)));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, fleet_bytes_max));
+  CO_TRY_LET(
+      const std::string body,
+      co_await call_node(client_, get_request(http::url_of(api, target)), of, fleet_bytes_max));
   const auto parse = [&body] { return parse_heard_agents(body); };
   co_return co_await env::offload(client_.environment().loop, parse);
 }
 
 env::awaitable<result<>> fleet_peer_client::forget(std::string api, ulid of, std::string id) {
   const std::string target = "/agents/_forget?id=" + http::percent_encode(id);
-  CO_TRY_LET(auto answer, co_await client_.post(http::url_of(api, target), ""));
-  CO_TRY(co_await body_by_peer(answer, of, fleet_bytes_max));
+  CO_TRY(co_await call_node(client_, post_request(http::url_of(api, target)), of, fleet_bytes_max));
   co_return result<>{};
 }
 

@@ -1,13 +1,18 @@
 #include "oklog/api/hashed_files_api.h"
 
+#include <array>
+
 #include "api/params.h"
-#include "api/peer_client.h"
 #include "oklog/access/digest.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
 namespace {
 
+constexpr std::array<refusal_rule, 2> hashed_refusals{
+    {{404, errc::not_found, "it does not have the file"},
+     {507, errc::no_space, "it has no room for the file"}}};
 constexpr std::size_t hashed_name_bytes = 64;
 constexpr std::uint64_t hashed_listing_max = std::uint64_t{16} << 20;
 constexpr std::uint64_t hashed_reply_max = 4096;
@@ -72,8 +77,9 @@ hashed_file_client::hashed_file_client(env::environment env, const std::string& 
       patient_(client_.with(peer_timeouts(std::chrono::seconds(60)))) {}
 
 env::awaitable<result<std::set<std::string>>> hashed_file_client::names(std::string api, ulid of) {
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, path_)));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, hashed_listing_max));
+  CO_TRY_LET(
+      const std::string body,
+      co_await call_node(client_, get_request(http::url_of(api, path_)), of, hashed_listing_max));
   std::set<std::string> all;
   for (std::size_t at = 0; at < body.size(); at += hashed_name_bytes + 1) {
     std::string name = body.substr(at, hashed_name_bytes);
@@ -86,17 +92,15 @@ env::awaitable<result<std::set<std::string>>> hashed_file_client::names(std::str
 env::awaitable<result<std::string>> hashed_file_client::fetch(std::string api, ulid of,
                                                               std::string name,
                                                               std::uint64_t bytes_max) {
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, path_) + "?name=" + name));
-  if (answer.status() == 404) co_return fail(errc::not_found, "it does not have the file");
-  co_return co_await body_by_peer(answer, of, bytes_max);
+  return call(client_, get_request(http::url_of(api, path_) + "?name=" + name),
+              {.bytes_max = bytes_max, .node = of, .rules = hashed_refusals});
 }
 
 env::awaitable<result<>> hashed_file_client::tell(std::string api, ulid of, std::string name,
                                                   ulid from) {
   const std::string url = http::url_of(api, path_) + "?name=" + name + "&from=" + format(from);
-  CO_TRY_LET(auto answer, co_await patient_.post(url, ""));
-  if (answer.status() == 507) co_return fail(errc::no_space, "it has no room for the file");
-  CO_TRY(co_await body_by_peer(answer, of, hashed_reply_max));
+  const call_terms terms{.bytes_max = hashed_reply_max, .node = of, .rules = hashed_refusals};
+  CO_TRY(co_await call(patient_, post_request(url), terms));
   co_return result<>{};
 }
 

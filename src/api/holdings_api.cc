@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -24,10 +24,7 @@ holdings_client::holdings_client(env::environment env)
 
 env::awaitable<result<std::string>> holdings_client::ask(std::string api, bool silent) {
   const std::string url = http::url_of(api, "/ingest/_holdings") + (silent ? "?silent=1" : "");
-  CO_TRY_LET(auto answer, co_await client_.get(url));
-  if (answer.status() == 404) co_return fail(errc::not_found, "it is an older version");
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
-  co_return co_await answer.read_all(holdings_bytes_max);
+  return call(client_, get_request(url), {.bytes_max = holdings_bytes_max});
 }
 
 }  // namespace oklog::api

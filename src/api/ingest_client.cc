@@ -1,7 +1,9 @@
 #include "oklog/api/ingest_client.h"
 
+#include <array>
+
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/ingest_api.h"
 
 namespace oklog::api {
@@ -15,18 +17,11 @@ std::string url_of(const std::string& ingester, const char* path, std::string qu
   return http::url_of(ingester, "/ingest/") + path + (query.empty() ? "" : "?" + query);
 }
 
-error status_error(unsigned status) {
-  const std::string what = "the ingester answered " + std::to_string(status);
-  switch (status) {
-    case 404:
-      return fail(errc::not_found, what);
-    case 409:
-    case 428:
-      return fail(errc::conflict, what);
-    default:
-      return fail(errc::unavailable, what);
-  }
-}
+constexpr std::array<refusal_rule, 3> ingest_refusals{
+    {{404, errc::not_found, "the ingester has no such segment"},
+     {409, errc::conflict},
+     {428, errc::conflict}}};
+constexpr call_terms ingest_terms{.bytes_max = small_answer_max, .rules = ingest_refusals};
 
 // Only a hint: 0 where there is none.
 std::uint64_t announced_bytes(const http::client_response& answer) {
@@ -48,28 +43,16 @@ void read_low_water(std::string_view text, ingest_client::wait_answer& into) {
 ingest_client::ingest_client(env::environment env)
     : client_(env, peer_timeouts(next_wait_max + std::chrono::seconds(5))) {}
 
-env::awaitable<result<std::string>> ingest_client::call(http::method how, std::string url,
-                                                        std::uint64_t bytes_max) {
-  http::client_request request;
-  request.method = how;
-  request.url = std::move(url);
-  CO_TRY_LET(auto answer, co_await client_.send(std::move(request)));
-  CO_TRY_LET(std::string body, co_await answer.read_all(bytes_max));
-  if (answer.status() != 200) co_return status_error(answer.status());
-  co_return std::move(body);
-}
-
 env::awaitable<result<ingest_client::wait_answer>> ingest_client::waiting(
     std::string ingester, duration wait, ulid store, cluster::low_water heard) {
   std::string url = url_of(
       ingester, "waiting",
       "wait=" + format_duration(wait) + "&store=" + format(store) + "&heard=" + to_text(heard));
-  CO_TRY_LET(auto answer, co_await client_.get(std::move(url)));
+  const call_terms terms{.also = 404, .rules = ingest_refusals};
+  CO_TRY_LET(auto answer, co_await open_call(client_, get_request(std::move(url)), terms));
   CO_TRY(co_await answer.read_all(small_answer_max));
-  const bool some = answer.status() == 200;
-  if (!some && answer.status() != 404) co_return status_error(answer.status());
   wait_answer said;
-  said.some = some;
+  said.some = answer.status() == 200;
   const std::string_view segments = answer.header("X-Oklog-Waiting").value_or("");
   said.segments = parse_number<std::uint32_t>(segments).value_or(0);
   read_low_water(answer.header("X-Oklog-Low-Water").value_or(""), said);
@@ -80,14 +63,13 @@ env::awaitable<result<std::string>> ingest_client::next(std::string ingester, du
   std::string url =
       url_of(ingester, "next",
              "wait=" + format_duration(wait) + "&reads=" + std::to_string(cluster::all_formats));
-  co_return co_await call(http::method::get, std::move(url), small_answer_max);
+  co_return co_await call(client_, get_request(std::move(url)), ingest_terms);
 }
 
 env::awaitable<result<ingest_client::segment_bytes>> ingest_client::read(std::string ingester,
                                                                          std::string id) {
   std::string url = url_of(ingester, "read", "id=" + http::percent_encode(id));
-  CO_TRY_LET(auto answer, co_await client_.get(std::move(url)));
-  if (answer.status() != 200) co_return status_error(answer.status());
+  CO_TRY_LET(auto answer, co_await open_call(client_, get_request(std::move(url)), ingest_terms));
   const auto announced = parse_hash128(answer.header("X-Oklog-Hash").value_or(""));
   if (!announced) co_return fail(errc::corruption, "the ingester announced no hash");
   segment_bytes got;
@@ -105,19 +87,19 @@ env::awaitable<result<>> ingest_client::commit(std::string ingester, std::string
   std::string url = url_of(ingester, "commit",
                            "id=" + http::percent_encode(id) + "&hash=" + to_hex(hash) +
                                "&stores=" + format_ids(stores) + (damaged ? "&damaged=1" : ""));
-  CO_TRY(co_await call(http::method::post, std::move(url), small_answer_max));
+  CO_TRY(co_await call(client_, post_request(std::move(url)), ingest_terms));
   co_return result<>{};
 }
 
 env::awaitable<result<>> ingest_client::failed(std::string ingester, std::string id) {
   std::string url = url_of(ingester, "failed", "id=" + http::percent_encode(id));
-  CO_TRY(co_await call(http::method::post, std::move(url), small_answer_max));
+  CO_TRY(co_await call(client_, post_request(std::move(url)), ingest_terms));
   co_return result<>{};
 }
 
 env::awaitable<result<>> ingest_client::renew(std::string ingester, std::string id) {
   std::string url = url_of(ingester, "renew", "id=" + http::percent_encode(id));
-  CO_TRY(co_await call(http::method::post, std::move(url), small_answer_max));
+  CO_TRY(co_await call(client_, post_request(std::move(url)), ingest_terms));
   co_return result<>{};
 }
 

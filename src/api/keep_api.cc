@@ -2,7 +2,7 @@
 
 #include "api/guest_query.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
@@ -144,8 +144,8 @@ env::awaitable<result<store_keeping>> ask_keeping(env::environment env, std::str
   if (bucket > duration::zero()) asked.push_back({"bucket", format_long_duration(bucket)});
   const std::string url = http::url_of(api, "/-/keep/_own?") + http::format_query(asked);
   http::client client(env, peer_timeouts(keeping_wait));
-  CO_TRY_LET(auto answer, co_await client.get(url));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, keeping_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await call_node(client, get_request(url), of, keeping_bytes_max));
   co_return parse_store_keeping(body);
 }
 

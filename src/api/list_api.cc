@@ -1,7 +1,9 @@
 #include "oklog/api/list_api.h"
 
+#include <array>
+
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/terminal.h"
@@ -48,19 +50,16 @@ std::string url_of_list(const std::string& node, const std::string& name, list_u
          (use == list_use::alert ? "?for=alert" : "?for=search");
 }
 
+constexpr std::array<refusal_rule, 1> list_refusals{{{429, errc::busy}}};
+
 env::awaitable<result<>> ask_about_list(http::client by, http::client_request request) {
   http::client client = by.with(peer_timeouts(list_answer_wait));
-  CO_TRY_LET(auto answer, co_await client.send(std::move(request)));
-  const unsigned status = answer.status();
-  const auto said = co_await answer.read_all(list_answer_bytes_max);
-  if (status == 200) co_return result<>{};
-  if (status == 404 || status == 405) {
-    co_return fail(errc::not_found, "it runs an older version, which does not know lists");
-  }
-  const std::string_view line = said ? first_line(*said) : std::string_view();
-  std::string why = line.empty() ? "it answered " + std::to_string(status) : excerpt(line, 400);
-  const errc code = status == 429 ? errc::busy : status < 500 ? errc::invalid : errc::unavailable;
-  co_return fail(code, std::move(why));
+  const call_terms terms{.bytes_max = list_answer_bytes_max,
+                         .rules = list_refusals,
+                         .other_4xx = errc::invalid,
+                         .feature = "lists"};
+  CO_TRY(co_await call(client, std::move(request), terms));
+  co_return result<>{};
 }
 
 }  // namespace

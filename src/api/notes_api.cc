@@ -1,9 +1,10 @@
 #include "oklog/api/notes_api.h"
 
+#include <array>
 #include <optional>
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -11,7 +12,8 @@ namespace {
 
 constexpr const char* notes_path = "/standing/_notes";
 constexpr const char* notes_read_path = "/standing/_notes/read";
-constexpr const char* notes_store_header = "X-Oklog-Store";
+constexpr std::array<refusal_rule, 1> notes_refusals{
+    {{507, errc::no_space, "it has no room for notes"}}};
 
 std::optional<notes_of> which_notes(const http::request& r) {
   notes_of which;
@@ -50,7 +52,7 @@ env::awaitable<result<>> handle_take_notes(notes_service& service, const http::r
     taken = co_await service.take_notes(*which, r.body);
   }
   if (!taken) co_return notes_refusal(taken.error().code);
-  out.set(notes_store_header, format(service.store()));
+  out.set(store_header, format(service.store()));
   co_return co_await out.send(200, "");
 }
 
@@ -60,7 +62,7 @@ env::awaitable<result<>> handle_read_notes(notes_service& service, const http::r
   if (!which) co_return bad_request("'kind', 'name' or 'born' is not valid");
   const auto pieces = co_await service.read_notes(*which, r.body);
   if (!pieces) co_return notes_refusal(pieces.error().code);
-  out.set(notes_store_header, format(service.store()));
+  out.set(store_header, format(service.store()));
   out.set("Content-Type", "application/octet-stream");
   co_return co_await out.send(200, *pieces);
 }
@@ -84,14 +86,11 @@ notes_client::notes_client(env::environment env)
 
 env::awaitable<result<std::string>> notes_client::send(std::string url, ulid of, std::string body) {
   // Pieces are merged as a set, so the request may be repeated.
-  CO_TRY_LET(auto answer, co_await client_.send(question(std::move(url), std::move(body))));
-  if (answer.status() == 404) co_return fail(errc::not_found, "it is an older version");
-  if (answer.status() == 507) co_return fail(errc::no_space, "it has no room for notes");
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
-  if (answer.header(notes_store_header) != format(of)) {
-    co_return fail(errc::conflict, "another store answers at that address");
-  }
-  co_return co_await answer.read_all(notes_bytes_max);
+  return call(client_, question(std::move(url), std::move(body)),
+              {.bytes_max = notes_bytes_max,
+               .node = of,
+               .named_in = store_header,
+               .rules = notes_refusals});
 }
 
 env::awaitable<result<>> notes_client::give(std::string api, ulid of, notes_of which,

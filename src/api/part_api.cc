@@ -1,11 +1,12 @@
 #include "oklog/api/part_api.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
 #include "api/guest_query.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/logql/engine_question.h"
 #include "oklog/query/calculation.h"
@@ -277,15 +278,16 @@ std::vector<http::parameter> form_of(const part_ask& what) {
   return form;
 }
 
+constexpr std::array<refusal_rule, 3> part_refusals{
+    {{409, errc::conflict, "another node answers there"},
+     {410, errc::unavailable, "its snapshot for this query has expired"},
+     {429, errc::unavailable, "it has too many queries at once"}}};
+
 env::awaitable<result<part_answer>> ask(const http::client& by, std::string url, std::string body) {
   http::client client = by.with(peer_timeouts(head_wait, part_gap));
-  auto asking = client.send(question(std::move(url), std::move(body)));
-  CO_TRY_LET(auto answer, co_await std::move(asking));
-  if (answer.status() == 429) co_return fail(errc::unavailable, "it has too many queries at once");
-  if (answer.status() == 409) co_return fail(errc::conflict, "another node answers there");
-  if (answer.status() == 410)
-    co_return fail(errc::unavailable, "its snapshot for this query has expired");
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
+  const call_terms terms{.rules = part_refusals, .unknown_route = errc::unavailable};
+  CO_TRY_LET(auto answer,
+             co_await open_call(client, question(std::move(url), std::move(body)), terms));
   co_return part_answer(std::move(answer));
 }
 
@@ -374,12 +376,9 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
   if (what.streams) form.push_back({"streams", format_axis(*what.streams)});
   const std::string path = path_of(h, "_labels");
   http::client client = by.with(peer_timeouts(part_gap));
-  auto asking = client.send(question(http::url_of(address, path), http::format_query(form)));
-  CO_TRY_LET(auto answer, co_await std::move(asking));
-  if (answer.status() == 404) {
-    co_return fail(errc::not_found, "it is older than labels, and does not know what they cost");
-  }
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
+  const call_terms terms{.feature = "labels"};
+  http::client_request request = question(http::url_of(address, path), http::format_query(form));
+  CO_TRY_LET(auto answer, co_await open_call(client, std::move(request), terms));
   if (what.q.where.search() != nullptr && !answer.header(search_header)) {
     co_return fail(errc::not_found, "it runs an older version, which does not know search=");
   }

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {
@@ -115,7 +115,10 @@ env::awaitable<result<held_pin>> ask_pin(http::client by, std::string address, s
     ++heard;
   }
   if (answer.status() == 429) co_return fail(errc::unavailable, "it has too many queries at once");
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
+  if (answer.status() != 200) {
+    const refusal why = co_await read_refusal(client.environment(), answer);
+    co_return error_of(why, {.unknown_route = errc::unavailable});
+  }
   std::string text;
   std::ptrdiff_t lines = 0;
   while (lines < pin_lines) {

@@ -1,11 +1,12 @@
 #include "oklog/api/records_api.h"
 
 #include <algorithm>
+#include <array>
 
 #include "api/floor_codecs.h"
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/window.h"
 #include "oklog/http/url.h"
@@ -99,7 +100,6 @@ env::awaitable<result<>> handle_hours(records_service& service, question_setting
 // Long enough for the node to ask all others, and to give up on silent ones.
 constexpr duration records_head_wait = std::chrono::seconds(30);
 constexpr std::uint64_t hours_bytes_max = std::uint64_t{16} << 20;
-constexpr std::uint64_t refusal_bytes_max = 4096;
 
 constexpr json_struct hour_json([](auto& f, auto& h) {
   f("hour", h.hour, at_most{ulid::ms_max / window_ms});
@@ -112,26 +112,17 @@ constexpr json_struct hours_json([](auto& f, auto& all) {
   f("hours", all.hours, hour_json);
 });
 
-env::awaitable<error> refusal_of_records(http::client_response& answer) {
-  const unsigned status = answer.status();
-  const auto said = co_await answer.read_all(refusal_bytes_max);
-  const std::string_view line = said ? first_line(*said) : std::string_view();
-  std::string why = line.empty() ? "it answered " + std::to_string(status) : excerpt(line);
-  if (status == 404) {
-    co_return fail(errc::not_found,
-                   "it does not know /store/records: it is older, or has no store");
-  }
-  if (status == 429 || status == 503) co_return fail(errc::busy, std::move(why));
-  const bool refused = status >= 400 && status < 500;
-  co_return fail(refused ? errc::invalid : errc::unavailable, std::move(why));
-}
+constexpr std::array<refusal_rule, 2> records_refusals{{{429, errc::busy}, {503, errc::busy}}};
+constexpr call_terms records_terms{.bytes_max = hours_bytes_max,
+                                   .rules = records_refusals,
+                                   .other_4xx = errc::invalid,
+                                   .feature = "/store/records"};
 
 env::awaitable<result<records_answer>> ask_for_records(http::client by, std::string url,
                                                        std::vector<http::parameter> form) {
   http::client client = by.with(peer_timeouts(records_head_wait, part_gap));
-  auto asking = client.send(question(std::move(url), http::format_query(form)));
-  CO_TRY_LET(auto answer, co_await std::move(asking));
-  if (answer.status() != 200) co_return co_await refusal_of_records(answer);
+  http::client_request what = question(std::move(url), http::format_query(form));
+  CO_TRY_LET(auto answer, co_await open_call(client, std::move(what), records_terms));
   const auto is_search = [](const http::parameter& p) { return p.name == "search"; };
   if (std::ranges::any_of(form, is_search) && !answer.header(search_header)) {
     co_return fail(
@@ -216,9 +207,8 @@ env::awaitable<result<hour_digests>> ask_hours(http::client by, std::string node
   std::string url = node + "/store/hours?from=" + format(ulid::lowest(first_hour * window_ms)) +
                     "&to=" + format(ulid::highest(last_ms));
   http::client client = by.with(peer_timeouts(records_head_wait, part_gap));
-  CO_TRY_LET(auto answer, co_await client.get(std::move(url)));
-  if (answer.status() != 200) co_return co_await refusal_of_records(answer);
-  CO_TRY_LET(const std::string body, co_await answer.read_all(hours_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await call(client, get_request(std::move(url)), records_terms));
   const auto parse = [&] { return parse_hours(body); };
   co_return co_await env::offload(by.environment().loop, parse);
 }

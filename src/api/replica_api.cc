@@ -1,9 +1,10 @@
 #include "oklog/api/replica_api.h"
 
+#include <array>
 #include <optional>
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/cluster/abilities.h"
 
@@ -97,21 +98,8 @@ constexpr std::uint64_t offer_answer_max = 4096;
 // From the offer to its answer a piece is copied and checked.
 constexpr duration copy_wait = std::chrono::minutes(2);
 
-error status_error(unsigned status, const std::string& sentence) {
-  const std::string what = "the store answered " + std::to_string(status) + ": " + sentence;
-  switch (status) {
-    case 404:
-      return fail(errc::not_found, what);
-    case 409:
-      return fail(errc::conflict, what);
-    case 429:
-      return fail(errc::busy, what);
-    case 507:
-      return fail(errc::no_space, what);
-    default:
-      return fail(errc::unavailable, what);
-  }
-}
+constexpr std::array<refusal_rule, 4> replica_refusals{
+    {{404, errc::not_found}, {409, errc::conflict}, {429, errc::busy}, {507, errc::no_space}}};
 
 }  // namespace
 
@@ -130,20 +118,20 @@ env::awaitable<result<>> replica_client::offer(std::string api, std::string stor
                     "&shard=" + std::to_string(what.partition.shard) +
                     "&hash=" + to_hex(what.hash) + "&from=" + what.from +
                     "&holders=" + format_ids(what.holders);
-  CO_TRY_LET(auto answer, co_await client_.post(std::move(url), ""));
-  const std::string who(answer.header("X-Oklog-Store").value_or(""));
-  CO_TRY_LET(std::string body, co_await answer.read_all(offer_answer_max));
-  while (!body.empty() && body.back() == '\n') body.pop_back();
-  if (answer.status() != 200) co_return status_error(answer.status(), body);
-  if (who != store) co_return fail(errc::conflict, "another store answers there: " + who);
+  CO_TRY_LET(const ulid taker, parse_ulid(store));
+  const call_terms terms{.bytes_max = offer_answer_max,
+                         .node = taker,
+                         .named_in = store_header,
+                         .rules = replica_refusals};
+  CO_TRY(co_await call(client_, post_request(std::move(url)), terms));
   co_return result<>{};
 }
 
 env::awaitable<result<>> replica_client::fetch(std::string api, std::string name, byte_sink& to) {
   std::string url = http::url_of(api, "/store/_piece?name=") + http::percent_encode(name) +
                     "&reads=" + std::to_string(cluster::all_formats);
-  CO_TRY_LET(auto answer, co_await client_.get(std::move(url)));
-  if (answer.status() != 200) co_return status_error(answer.status(), "");
+  const call_terms terms{.rules = replica_refusals};
+  CO_TRY_LET(auto answer, co_await open_call(client_, get_request(std::move(url)), terms));
   while (true) {
     auto some = co_await answer.next();
     if (!some) co_return some.error();

@@ -3,7 +3,7 @@
 #include "api/floor_codecs.h"
 #include "api/json_codecs.h"
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 
 namespace oklog::api {

@@ -1,7 +1,7 @@
 #include "oklog/api/search_api.h"
 
 #include "api/params.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/http/refusals.h"
 #include "oklog/query/search.h"
@@ -26,10 +26,9 @@ void add_search_route(http::router& routes) {
 }
 
 env::awaitable<result<bool>> knows_search(http::client by, std::string node) {
-  CO_TRY_LET(auto answer, co_await by.get(node + "/store/search"));
-  const unsigned status = answer.status();
-  if (status != 200 && status != 404) co_return co_await refusal_by_peer(answer);
-  co_return status == 200;
+  const auto answer = co_await open_call(by, get_request(node + "/store/search"));
+  if (!answer && answer.error().code != errc::not_found) co_return answer.error();
+  co_return answer.has_value();
 }
 
 }  // namespace oklog::api

@@ -2,7 +2,7 @@
 
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/terminal.h"
 
@@ -119,22 +119,18 @@ void add_standing_routes(http::router& routes, standing_service& service) {
 }
 
 env::awaitable<result<standing_report>> ask_standing(http::client by, std::string node) {
-  CO_TRY_LET(auto answer, co_await by.get(node + "/standing"));
-  if (answer.status() == 404) {
-    co_return fail(errc::not_found, "the node runs an older version, which does not support this");
-  }
-  CO_TRY_LET(const std::string body, co_await answer.read_all(report_bytes_max));
-  if (answer.status() == 200) co_return parse_standing(body);
-  const errc code = answer.status() < 500 ? errc::invalid : errc::unavailable;
-  co_return fail(code, excerpt(first_line(body), 1000));
+  const call_terms terms{.bytes_max = report_bytes_max, .other_4xx = errc::invalid};
+  CO_TRY_LET(const std::string body, co_await call(by, get_request(node + "/standing"), terms));
+  co_return parse_standing(body);
 }
 
 standing_peer_client::standing_peer_client(env::environment env)
     : client_(env, peer_timeouts(peer_wait)) {}
 
 env::awaitable<result<standing_report>> standing_peer_client::own(std::string api, ulid of) {
-  CO_TRY_LET(auto answer, co_await client_.get(http::url_of(api, "/standing/_own")));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, report_bytes_max));
+  CO_TRY_LET(const std::string body,
+             co_await call_node(client_, get_request(http::url_of(api, "/standing/_own")), of,
+                                report_bytes_max));
   co_return parse_standing(body);
 }
 
@@ -142,8 +138,9 @@ env::awaitable<result<std::vector<title>>> standing_peer_client::end(std::string
                                                                      ulid taker,
                                                                      std::vector<title> which) {
   const std::string url = http::url_of(api, "/standing/_end?for=") + format(taker);
-  CO_TRY_LET(auto answer, co_await client_.post(url, titles_json(which)));
-  CO_TRY_LET(const std::string body, co_await body_by_peer(answer, of, report_bytes_max));
+  CO_TRY_LET(
+      const std::string body,
+      co_await call_node(client_, post_request(url, titles_json(which)), of, report_bytes_max));
   co_return parse_titles(body);
 }
 

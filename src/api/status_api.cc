@@ -1,7 +1,7 @@
 #include "oklog/api/status_api.h"
 
 #include "api/guest_query.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/query/terminal.h"
@@ -266,9 +266,8 @@ node_status read_status(const json& from) {
 
 env::awaitable<result<std::string>> ask_status(env::environment env, std::string api) {
   http::client client(env, peer_timeouts(status_wait, status_wait));
-  CO_TRY_LET(auto answer, co_await client.get(http::url_of(api, "/-/status")));
-  if (answer.status() != 200) co_return co_await refusal_by_peer(answer);
-  co_return co_await answer.read_all(status_bytes_max);
+  return call(client, get_request(http::url_of(api, "/-/status")),
+              {.bytes_max = status_bytes_max, .unknown_route = errc::unavailable});
 }
 
 void add_status_route(http::router& routes, status_service& service) {

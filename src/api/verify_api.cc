@@ -1,7 +1,9 @@
 #include "oklog/api/verify_api.h"
 
+#include <array>
+
 #include "api/json_codecs.h"
-#include "api/peer_client.h"
+#include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/http/url.h"
 
@@ -61,15 +63,14 @@ env::awaitable<result<>> handle_bucket_verify(bucket_verify_service* service,
   co_return result<>{};
 }
 
+constexpr std::array<refusal_rule, 3> verify_refusals{
+    {{401, errc::invalid}, {403, errc::invalid}, {429, errc::busy}}};
+
 env::awaitable<result<>> follow_verify(env::environment env, std::string url, verify_answer& into,
                                        std::function<void()> progress) {
   http::client client(env, peer_timeouts(std::chrono::seconds(10), verify_gap));
-  CO_TRY_LET(auto response, co_await client.post(url, ""));
-  if (response.status() != 200) {
-    if (response.status() == 404) co_return fail(errc::not_found, "it answered with status 404");
-    const errc code = response.status() == 429 ? errc::busy : errc::unavailable;
-    co_return fail(code, "it answered with status " + std::to_string(response.status()));
-  }
+  const call_terms terms{.rules = verify_refusals};
+  CO_TRY_LET(auto response, co_await open_call(client, post_request(url), terms));
   std::string waiting;
   while (true) {
     CO_TRY_LET(auto piece, co_await response.next());

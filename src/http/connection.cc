@@ -149,8 +149,12 @@ std::optional<refusal> connection::refuse_match(request& req, const router::matc
   if (has_escaped_slash(req.target) && !any_name) {
     return refusal{400, "the path contains an escaped slash"};
   }
-  if (!match.found && match.allowed.empty()) return refusal{404, "there is nothing at this path"};
-  if (!match.found) return refusal{405, "this path does not support the request's method"};
+  if (!match.found && match.allowed.empty()) {
+    return refusal{404, "there is nothing at this path", unknown_route_code};
+  }
+  if (!match.found) {
+    return refusal{405, "this path does not support the request's method", unknown_route_code};
+  }
   if (match.found->needs_known_host && req.header("Origin") && !is_sure_name(req.host, limits_)) {
     return page_of_unknown_host;
   }

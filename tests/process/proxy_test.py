@@ -120,6 +120,15 @@ class BehindNginx(oklog.Case):
         self.assertEqual(done.returncode, 2)
         self.assertIn(b"a proxy in front of the store answered with status 502", done.stderr)
 
+    def test_every_command_names_the_proxy_that_answers(self) -> None:
+        self.n.kill()
+        for command in ("agents", "alert list", "standing list", "bucket", "keep", "erase list", "case list", "status", "members"):
+            with self.subTest(command):
+                done = oklog.run(*command.split(), "-store", self.proxy)
+                self.assertNotEqual(done.returncode, 0)
+                self.assertIn(b"a proxy in front of the store answered with status 502", done.stderr)
+                self.assertNotIn(b"<html", done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -47,7 +47,8 @@ class Tokens(oklog.Case):
     def test_each_command_says_what_to_do_without_a_token_and_with_a_wrong_one(self):
         self.assertEqual(self.forward(b"GET /tea 200\n", OKLOG_TOKEN=self.right).returncode, 0)
         commands = ("query tea", "query -f -m 1 tea", "query -top level", "grep tea", "tail", "logs tea", "stream -m 1", "topics",
-                    "labels", "status", "members", "verify -fast", "drain -cancel 01AB", "forget 01AB")
+                    "labels", "status", "members", "verify -fast", "drain -cancel 01AB", "forget 01AB", "agents", "alert list",
+                    "standing list", "keep", "bucket", "erase list")
         for command in map(str.split, commands):
             with self.subTest(command):
                 missing = self.ask(*command)
@@ -65,6 +66,17 @@ class Tokens(oklog.Case):
         self.assertNotRegex(self.closed.log(), r"\boklog_\w{38}\b")
         for command in ("alert list", "standing list"):
             self.assertIn(b"put it into OKLOG_TOKEN", self.ask(*command.split()).stderr, command)
+
+    def test_verify_asks_for_a_token_also_where_everybody_may_watch(self):
+        hashed = hashlib.sha256(self.right.encode()).hexdigest()
+        access = self.write("watched", f"everyone watch - open\nops admin * sha256:{hashed}\n")
+        where = os.path.join(self.where, "second")
+        os.mkdir(where)
+        self.closed = self.node(*oklog.QUICK, "-access", access, where=where).start()
+        done = self.ask("verify", "-fast")
+        self.assertEqual((done.returncode, done.stdout), (2, b""))
+        self.assertIn(b"a token: put it into OKLOG_TOKEN", done.stderr)
+        self.assertEqual(self.ask("verify", "-fast", token=self.right).returncode, 0)
 
     def test_a_token_comes_by_a_file_that_others_cannot_read_and_never_on_the_command_line(self):
         named = self.write("named", self.right + "\n")

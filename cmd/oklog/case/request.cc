@@ -2,7 +2,7 @@
 
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
-#include "cmd/oklog/refusal.h"
+#include "oklog/api/call.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -35,18 +35,12 @@ env::awaitable<result<http::client_response>> begin_case_request(env::environmen
   const unsigned status = answer->status();
   const bool knows_cases = answer->header(api::cases_header).has_value();
   if (status == 200 && knows_cases) co_return std::move(*answer);
-  if (!knows_cases && (status == 200 || status == 404 || status == 405)) {
-    co_return fail(errc::unavailable,
-                   "that node has no store, or runs an older version that does not know cases: ask "
-                   "another one (-store)");
-  }
-  CO_TRY_LET(std::string said, co_await answer->read_all(case_answer_bytes_max));
+  api::refusal why{404, api::refusal::origin::unknown_route, ""};
+  if (status != 200) why = co_await api::read_refusal(env, *answer);
   if (knows_cases && status != 403) {
-    const errc code = status < 500 || status == 507 ? errc::invalid : errc::unavailable;
-    co_return fail(code, excerpt(said.substr(0, said.find('\n')), 1000));
+    co_return fail(status < 500 || status == 507 ? errc::invalid : errc::unavailable, why.sentence);
   }
-  std::string why = co_await why_not_200(env, status, std::move(said));
-  co_return fail(errc::unavailable, std::move(why));
+  co_return api::error_of(why, {.unknown_route = errc::unavailable, .feature = "cases"});
 }
 
 env::awaitable<result<std::string>> ask_about_cases(env::environment env, http::method how,

@@ -5,6 +5,7 @@
 
 #include "cmd/oklog/costs.h"
 #include "cmd/oklog/log_choice.h"
+#include "oklog/api/call.h"
 
 namespace oklog::cmd {
 namespace {
@@ -22,8 +23,7 @@ env::awaitable<result<std::string>> newest_line(query_session& s, std::string so
                                            {"order", "desc"},
                                            {"limit", "1"}};
   std::string url = s.base + "/store/query?" + http::format_query(asked);
-  CO_TRY_LET(auto answer, co_await s.client.get(std::move(url)));
-  if (answer.status() != 200) co_return fail(errc::unavailable, "the store did not answer");
+  CO_TRY_LET(auto answer, co_await api::open_call(s.client, api::get_request(std::move(url))));
   CO_TRY_LET(const auto line, co_await answer.next());
   co_return line ? line->substr(0, ulid_digits) : "";
 }

@@ -150,12 +150,10 @@ env::awaitable<result<node_remains>> ask_remains(env::environment env, std::stri
 // of the connection.
 class erase_client {
  public:
-  // Words a refusal that is not about the erasure, such as 401.
-  using explainer = std::function<env::awaitable<std::string>(unsigned status, std::string body)>;
   using progress_fn = std::function<void(const erase_progress&)>;
 
   // `base`: "http://host:port".
-  erase_client(env::environment env, std::string base, explainer explain = {});
+  erase_client(env::environment env, std::string base);
 
   env::awaitable<result<erase_preview>> find(parameters question, bool dry_run = false,
                                              progress_fn on_progress = {});
@@ -170,7 +168,6 @@ class erase_client {
 
   http::client client_;
   std::string base_;
-  explainer explain_;
 };
 
 }  // namespace oklog::api

@@ -44,9 +44,6 @@ class ingest_client {
   env::awaitable<result<>> renew(std::string ingester, std::string id);
 
  private:
-  env::awaitable<result<std::string>> call(http::method how, std::string url,
-                                           std::uint64_t bytes_max);
-
   http::client client_;
 };
 

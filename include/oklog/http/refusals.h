@@ -8,6 +8,8 @@
 namespace oklog::http {
 
 inline constexpr std::string_view refusal_header = "X-Oklog-Refusal";
+// The code for a path, or a method at a path, that the server does not have.
+inline constexpr std::string_view unknown_route_code = "unknown_route";
 
 inline constexpr refusal page_needs_token{403, "changes from a web page need a token",
                                           "page_needs_token"};

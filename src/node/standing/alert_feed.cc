@@ -1,11 +1,13 @@
 #include "node/standing/alert_feed.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
 
+#include "oklog/api/call.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/base/percent.h"
@@ -66,21 +68,19 @@ result<window_counts> read_counts(const std::string& body, bool by_field) {
   return counts;
 }
 
+constexpr std::array<api::refusal_rule, 4> count_refusals{
+    {{429, errc::busy}, {500, errc::busy}, {503, errc::busy}, {504, errc::busy}}};
+
 env::awaitable<result<window_counts>> ask_count(const feed_setup& with, std::string url,
                                                 bool by_field, std::int64_t span_ms) {
   turn mine(with.lines.turns_for(std::chrono::milliseconds(span_ms)));
   CO_TRY(co_await mine.wait());
-  http::client by = with.client;
-  auto answer = co_await by.get(std::move(url));
-  if (!answer) co_return answer.error();
-  const unsigned status = answer->status();
-  auto body = co_await answer->read_all(counts_answer_max);
-  if (!body) co_return body.error();
-  if (status != 200) {
-    const errc code = status == 429 || status >= 500 ? errc::busy : errc::invalid;
-    co_return fail(code, "counting the lines failed with status " + std::to_string(status) + ": " +
-                             excerpt(*body));
-  }
+  const api::call_terms terms{.bytes_max = counts_answer_max,
+                              .rules = count_refusals,
+                              .other_4xx = errc::invalid,
+                              .unknown_route = errc::invalid};
+  const auto body = co_await api::call(with.client, api::get_request(std::move(url)), terms);
+  if (!body) co_return with_context("counting the lines", body.error());
   co_return read_counts(*body, by_field);
 }
 
