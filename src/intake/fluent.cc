@@ -355,7 +355,7 @@ std::uint64_t whole_seconds::refine(std::uint64_t ns, wall_time now) {
 
 std::uint64_t whole_seconds::keep_in_order(std::uint64_t ns, std::string_view stream) {
   constexpr std::uint64_t one_ms = ns_per_second / 1000;
-  if (ns == 0 || ns != last_) return ns;
+  if (ns % ns_per_second == 0 || ns != last_) return ns;  // refine() has not changed it
   const bool has_room = ns % ns_per_second + one_ms < ns_per_second;
   if (ns / one_ms == ordered_ms_ && stream != ordered_stream_ && has_room) last_ += one_ms;
   ordered_ms_ = last_ / one_ms;

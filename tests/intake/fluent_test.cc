@@ -269,6 +269,12 @@ TEST_CASE("fluent: a late line of the other stream does not share a millisecond 
   CHECK(ms_of(1'011, "stderr") == 998);
   CHECK(ms_of(1'012, "stdout") == 999);
   CHECK(ms_of(1'013, "stderr") == 999);  // it stays in its second
+  CHECK(ms_of(60'000, "stdout") == 999);
+  whole_seconds late;
+  for (const char* stream : {"stdout", "stderr"}) {
+    const wall_time now = from_unix_ms(static_cast<std::int64_t>(fluent_now + 60) * 1000);
+    CHECK(late.keep_in_order(late.refine(second, now), stream) == second);
+  }
   CHECK(clock.keep_in_order(second + 5, "stdout") == second + 5);
 }
 
@@ -302,7 +308,8 @@ TEST_CASE("fluent: an ambiguous date is counted, and the line gets its time of a
   fluent_sender from;
   decode_fluent(read_fluent(message).value(), {}, from, d);
   CHECK(d.ambiguous_dates() == 1);
-  CHECK(outcome_of(std::move(d)).records.at(0).ms == fluent_now * 1000);
+  const auto taken = outcome_of(std::move(d));
+  CHECK(taken.records.at(0).ms == fluent_now * 1000);
 }
 
 }  // namespace oklog::intake::fluent_tests
