@@ -350,6 +350,18 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
   seen_.erase(key);
 }
 
+void bucket_judge::lose_last_copy(const std::function<bool(const ulid&)>& on_no_disk) {
+  refresh();
+  const auto is_last = [&](const file_record& r) { return !may_expire(r) && on_no_disk(r.id); };
+  const std::vector<std::string> keys = keys_with("/hours/");
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const auto at = objects_.find(keys[i]);
+    if (at == objects_.end() || !at->second.listed || at->second.lost) continue;
+    constexpr std::uint64_t whole_hour = 5;  // as lose() reads it: an hour, and no flipped bit
+    if (std::ranges::any_of(at->second.content.records, is_last)) return lose(whole_hour, i);
+  }
+}
+
 std::string bucket_judge::vanished_object(const std::function<bool(const ulid&)>& on_no_disk) {
   refresh();
   const auto is_missed = [&](const file_record& r) {

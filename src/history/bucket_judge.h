@@ -46,6 +46,8 @@ class bucket_judge {
   // The bucket loses or damages something of the cluster, if it has anything. It never loses both a
   // list and an object of one day: nobody could notice that.
   void lose(std::uint64_t how, std::uint64_t which);
+  // Loses a listed object with a record that no disk has, if there is one.
+  void lose_last_copy(const std::function<bool(const ulid&)>& on_no_disk);
   bool has_lost() const { return has_lost_; }
   // The key of a listed object that has vanished with the last copy of a record; empty: none has.
   std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);

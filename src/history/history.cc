@@ -266,6 +266,9 @@ bool history::comes_to_rest() {
 
 // An operator gives up only what the status has told of.
 void history::hear_of_losses() {
+  if (plan_.bucket && plan_.loses_last_copy) {
+    objects_.lose_last_copy([this](const ulid& id) { return disks_.only_in_bucket(id); });
+  }
   status_.expect_losses_told();
   if (!run_until([this] { return status_.untold().empty(); }, losses_patience)) {
     wrong("R11: " + status_.untold() + ", and the status does not say so");

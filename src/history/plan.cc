@@ -179,6 +179,9 @@ constexpr std::uint64_t first_columns = 6'000'000;
 // From this one on topics have rules, and most clusters have a bucket, in place of that.
 constexpr std::uint64_t first_keeping = 7'000'000;
 
+// From this one on the bucket loses an object with the last copy of some lines.
+constexpr std::uint64_t first_losing = 7'500'000;
+
 // From this one on lines are erased, in a fifth of the histories with rules or a bucket.
 constexpr std::uint64_t first_erasing = 8'000'000;
 
@@ -357,6 +360,7 @@ plan draw_plan(const plan_options& o) {
   p.faults = o.faults;
   p.erases = p.seed >= first_erasing;
   p.keeps = p.erases ? p.seed % 5 == 0 : p.seed >= first_keeping;
+  p.loses_last_copy = p.seed >= first_losing && !p.erases;
   draw_standing(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);

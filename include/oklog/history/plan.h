@@ -47,6 +47,7 @@ struct plan {
   bool fire = false;                 // in the end all nodes burn, and new ones adopt the bucket
   // An admin erases lines. They have fields and labels, and some are sent twice with the same ids.
   bool erases = false;
+  bool loses_last_copy = false;  // after the trouble, the bucket loses lines that no disk has
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
