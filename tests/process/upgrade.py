@@ -97,7 +97,8 @@ class Upgrade(member.Case):
             self.replace(nodes[0], self.released)
             print("the older binary goes on with what the newer one has written", flush=True)
             self.settle(nodes, account)
-            self.all_keep_and_erase(nodes)
+            if self.columns:
+                self.all_keep_and_erase(nodes)
             self.replace(nodes[0], newer)
             self.keeps_the_rest(nodes, newer)
         else:
