@@ -40,8 +40,6 @@ oklog_module(sim     USES env cluster http)
 oklog_module(node    USES api forward session input output)
 oklog_module(history USES node sim)
 
-oklog_cold(oklog_access oklog_api oklog_document oklog_fleet oklog_history oklog_mcp oklog_node)
-
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)
   set_source_files_properties(src/input/journal_files.cc src/input/journal_library.cc src/input/journal_thread.cc

@@ -19,14 +19,6 @@ function(oklog_module name)
   endif()
 endfunction()
 
-# oklog_cold(TARGETS...): code that only directs the work of other modules. It compiles a fifth faster
-# with less optimisation.
-function(oklog_cold)
-  foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-  endforeach()
-endfunction()
-
 # oklog_test(NAME [PARTS n] [COST seconds] LIBS...): tests/NAME/*_test.cc in one program. It is one ctest
 # case, or n of them with every n-th file each, so that a long one leaves no processor idle.
 function(oklog_test name)

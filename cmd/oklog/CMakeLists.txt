@@ -4,7 +4,6 @@ add_library(oklog_cmd STATIC ${sources})
 target_include_directories(oklog_cmd PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(oklog_cmd PUBLIC oklog_node oklog_grep CLI11::CLI11)
 oklog_precompiled(oklog_cmd)
-oklog_cold(oklog_cmd)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
 add_custom_target(oklog_commit BYPRODUCTS ${commit_source}

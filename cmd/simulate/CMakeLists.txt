@@ -4,7 +4,6 @@ add_executable(simulate ${sources})
 target_include_directories(simulate PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(simulate PRIVATE oklog_history CLI11::CLI11)
 oklog_precompiled(simulate)
-oklog_cold(simulate)
 # A sixth of its time goes to malloc, and nothing of it is secret or lives long: a faster one, where
 # there is one. The sanitizers bring their own.
 find_library(TCMALLOC tcmalloc_minimal)

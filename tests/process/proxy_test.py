@@ -122,7 +122,7 @@ class BehindNginx(oklog.Case):
 
     def test_every_command_names_the_proxy_that_answers(self) -> None:
         self.n.kill()
-        for command in ("agents", "alert list", "standing list", "bucket", "keep", "erase list", "case list", "status", "members"):
+        for command in "agents,alert list,standing list,bucket,keep,erase list,case list,status,members".split(","):
             with self.subTest(command):
                 done = oklog.run(*command.split(), "-store", self.proxy)
                 self.assertNotEqual(done.returncode, 0)
