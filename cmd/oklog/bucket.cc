@@ -46,7 +46,7 @@ env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::
                               .unknown_route = errc::invalid,
                               .feature = "buckets",
                               .unanswered = about_usual_node};
-  return api::call(client, std::move(what), terms);
+  co_return co_await api::call(client, std::move(what), terms);
 }
 
 env::awaitable<int> carry_out_bucket_order(env::environment env, std::string base,

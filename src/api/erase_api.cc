@@ -250,8 +250,8 @@ env::awaitable<result<http::client_response>> erase_client::ask(http::method how
                                                                 std::string body) {
   http::client_request what = question(base_ + target, std::move(body));  // all may be repeated
   what.method = how;
-  return open_call(client_, std::move(what),
-                   {.rules = erase_refusals, .unknown_route = errc::unavailable});
+  const call_terms terms{.rules = erase_refusals, .unknown_route = errc::unavailable};
+  co_return co_await open_call(client_, std::move(what), terms);
 }
 
 env::awaitable<result<erase_preview>> erase_client::find(parameters question, bool dry_run,

@@ -92,8 +92,8 @@ env::awaitable<result<std::set<std::string>>> hashed_file_client::names(std::str
 env::awaitable<result<std::string>> hashed_file_client::fetch(std::string api, ulid of,
                                                               std::string name,
                                                               std::uint64_t bytes_max) {
-  return call(client_, get_request(http::url_of(api, path_) + "?name=" + name),
-              {.bytes_max = bytes_max, .node = of, .rules = hashed_refusals});
+  const call_terms terms{.bytes_max = bytes_max, .node = of, .rules = hashed_refusals};
+  co_return co_await call(client_, get_request(http::url_of(api, path_) + "?name=" + name), terms);
 }
 
 env::awaitable<result<>> hashed_file_client::tell(std::string api, ulid of, std::string name,

@@ -24,7 +24,8 @@ holdings_client::holdings_client(env::environment env)
 
 env::awaitable<result<std::string>> holdings_client::ask(std::string api, bool silent) {
   const std::string url = http::url_of(api, "/ingest/_holdings") + (silent ? "?silent=1" : "");
-  return call(client_, get_request(url), {.bytes_max = holdings_bytes_max});
+  const call_terms terms{.bytes_max = holdings_bytes_max};
+  co_return co_await call(client_, get_request(url), terms);
 }
 
 }  // namespace oklog::api
