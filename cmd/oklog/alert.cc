@@ -19,6 +19,7 @@
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/alert_api.h"
 #include "oklog/api/document_api.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/api/standing_api.h"
 #include "oklog/base/json.h"
 #include "oklog/base/ulid.h"
@@ -28,7 +29,6 @@
 #include "oklog/output/notify.h"
 #include "oklog/query/terminal.h"
 #include "oklog/standing/alert_rule.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::cmd {
 namespace {
@@ -176,7 +176,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
     if (auto code = read_list(f, o.list, fs, o.entries)) return *code;
     rule.list = o.entries->name();
   }
-  rule.question = standing::format_question(question_of(o.asked));
+  rule.question = api::format_question(question_of(o.asked));
   rule.notify = o.notify;
   rule.settings = settings_of(o.asked);
   if (!o.body_template.empty()) {
@@ -242,7 +242,7 @@ int say_why(const error& e) {
 }
 
 std::string question_text(const standing::alert_rule& rule) {
-  const auto asked = standing::read_question(rule.question);
+  const auto asked = api::read_question(rule.question);
   if (!asked) return printable(rule.question);
   std::string text = rule.list.empty() ? "" : "list=" + rule.list.substr(0, 12);
   for (const auto& [name, value] : *asked) {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "cmd/oklog/flags.h"
-#include "oklog/bucket/options.h"
 #include "oklog/env/fs.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::cmd {
 

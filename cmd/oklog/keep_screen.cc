@@ -219,8 +219,8 @@ api::notice bucket_unsaid_refusal(const api::keep_plan& plan) {
             "now)";
   const keep_time both{plan.after.disk, plan.before.longest()};
   return {"a first rule without -bucket takes " + plan.topic + " out of the bucket, and " + effect +
-              ". Nothing was changed. To keep them, run `" + api::keep_command(plan.topic, both) +
-              "`; to delete them, `" + api::keep_command(plan.topic, plan.after) + "`",
+              ". Nothing was changed. To keep them, run `" + keep_command(plan.topic, both) +
+              "`; to delete them, `" + keep_command(plan.topic, plan.after) + "`",
           "keep_bucket_unsaid"};
 }
 

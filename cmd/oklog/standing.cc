@@ -11,11 +11,11 @@
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/document_api.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/api/standing_api.h"
 #include "oklog/env/real.h"
 #include "oklog/node/outputs.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::cmd {
@@ -228,7 +228,7 @@ std::variant<standing::transfer_rule, int> transfer_of(const flags& f, standing_
   standing::transfer_rule rule;
   query question = question_of(o.asked);
   question.without_audit = false;  // the node leaves it out, unless it is named
-  rule.question = standing::format_question(question);
+  rule.question = api::format_question(question);
   rule.settings = settings_of(o.asked);
   rule.to = o.words[2];
   const auto from = parse_from(typed_time(o.from, false, now).text, now);

@@ -1,9 +1,9 @@
 #include "cmd/oklog/standing_flags.h"
 
+#include "oklog/api/saved_question.h"
 #include "oklog/api/search_api.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::cmd {
@@ -58,7 +58,7 @@ query question_of(const standing_flags& s) {
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
                                                       document::title of, std::string text,
                                                       document::version before) {
-  const auto q = standing::parse_question(text_in(parse_json(text), "question"));
+  const auto q = api::parse_question(text_in(parse_json(text), "question"));
   if (q && q->has_search && !document::is_paused(text)) {
     CO_TRY_LET(const bool known, co_await api::knows_search(by, node));
     if (!known) {

@@ -15,6 +15,7 @@
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/result.h"
 #include "oklog/base/text.h"
@@ -24,7 +25,6 @@
 #include "oklog/env/task_group.h"
 #include "oklog/node/transfer.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::cmd {
 namespace {
@@ -179,7 +179,7 @@ result<std::string> directory_of(const transfer_options& o, const node::transfer
                 "DIR), or use -state none");
   }
   if (!o.name.empty()) return root + "/" + o.name;
-  const hash128 h = xxh3_128(standing::format_question(c.question) + "\n" + c.to);
+  const hash128 h = xxh3_128(api::format_question(c.question) + "\n" + c.to);
   return root + "/" + to_hex(h).substr(0, 16);
 }
 

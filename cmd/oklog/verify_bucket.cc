@@ -6,8 +6,8 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/progress.h"
 #include "oklog/bucket/names.h"
-#include "oklog/bucket/options.h"
 #include "oklog/query/terminal.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::cmd {
 namespace {

@@ -8,7 +8,7 @@
 #include "oklog/api/route_list.h"
 #include "oklog/api/saved_documents.h"
 #include "oklog/base/json.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 #include "oklog/http/refusals.h"
 #include "oklog/query/terminal.h"
 
@@ -178,7 +178,7 @@ errc refusal_code(errc code) {
 // The body is the sentence, unless the client also asks for its values. Those may be too long for a
 // header.
 env::awaitable<result<>> send_coded_refusal(const request& r, responder& out,
-                                            const fleet::coded_refusal& coded,
+                                            const document::coded_refusal& coded,
                                             const std::string& sentence) {
   constexpr std::string_view problem_json = "application/problem+json";
   out.set(http::refusal_header, coded.code);
@@ -213,7 +213,7 @@ env::awaitable<result<>> handle_write_document(document_service& service, const 
     const ordered_json answer = current_json(r, of->name, *now);
     co_return co_await send_document(out, 409, answer);
   }
-  if (const auto coded = fleet::identify_refusal(done.error())) {
+  if (const auto coded = document::identify_refusal(done.error())) {
     co_return co_await send_coded_refusal(r, out, *coded, done.error().what);
   }
   co_return fail(refusal_code(done.error().code), done.error().what);

@@ -103,13 +103,6 @@ result<keep_change> read_keep_change(std::string_view topic, std::string_view di
   return change;
 }
 
-std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule) {
-  const std::string command = "oklog keep " + topic;
-  if (!rule) return command + " -remove";
-  return command + " -disk " + format_long_duration(rule->disk) + " -bucket " +
-         (rule->bucket > duration::zero() ? format_long_duration(rule->bucket) : "none");
-}
-
 void add_keep_routes(http::router& routes, keep_service& service) {
   using http::method;
   add_route(routes, method::get, "/-/keep", handle_keep_list, std::ref(service));

@@ -5,12 +5,12 @@
 #include <set>
 #include <vector>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::api {
 namespace {
@@ -39,18 +39,18 @@ result<> check_saved_title(const json& owner, bool required) {
   const bool valid = (given.is_string() || given.is_null()) && !has_control_bytes(title) &&
                      characters <= saved_title_characters_max && !(required && trim(title).empty());
   if (valid) return {};
-  return fleet::invalid_title.with({{"max", std::to_string(saved_title_characters_max)}});
+  return document::invalid_title.with({{"max", std::to_string(saved_title_characters_max)}});
 }
 
 // REQUIRES: it begins with "?".
 result<parameters> saved_parameters(std::string_view query_string) {
-  return standing::read_question(query_string.substr(1));
+  return read_question(query_string.substr(1));
 }
 
 result<> check_saved_query(const json& owner) {
   const std::string text = text_in(owner, "query");
   if (text.size() > saved_query_bytes_max) {
-    return fleet::query_too_long.with({{"max", std::to_string(saved_query_bytes_max)}});
+    return document::query_too_long.with({{"max", std::to_string(saved_query_bytes_max)}});
   }
   if (text.starts_with('?') && !has_control_bytes(text) && saved_parameters(text)) return {};
   return fail(errc::invalid, "query: expected the query string of the page, such as ?q=error");
@@ -69,12 +69,12 @@ result<> check_board_panels(const json& board) {
   const json& panels = member_in(board, "panels");
   if (!panels.is_array()) return fail(errc::invalid, "panels: expected a list");
   if (panels.size() > board_panels_max) {
-    return fleet::too_many_panels.with({{"max", std::to_string(board_panels_max)}});
+    return document::too_many_panels.with({{"max", std::to_string(board_panels_max)}});
   }
   for (std::size_t i = 0; i < panels.size(); ++i) {
     const auto valid = check_board_panel(panels[i]);
     if (valid) continue;
-    const bool coded = fleet::identify_refusal(valid.error()).has_value();
+    const bool coded = document::identify_refusal(valid.error()).has_value();
     return coded ? valid.error() : with_context("panel " + std::to_string(i + 1), valid.error());
   }
   return {};
@@ -185,7 +185,7 @@ result<std::string> with_topics(std::string_view text, const document::edition* 
                                 const access::topic_limit& author) {
   topic_use use = topic_use_of(parse_json(text));
   for (const std::string& topic : use.named) {
-    if (!author.allows(topic)) return fleet::topic_not_allowed.with({{"topic", topic}});
+    if (!author.allows(topic)) return document::topic_not_allowed.with({{"topic", topic}});
   }
   const access::topic_limit implied = implied_topics(replaced, author);
   if (use.unlimited || use.indirect) {
@@ -226,17 +226,17 @@ result<document::edition> write_saved(document::shelf& all, const document::titl
   const document::edition* const now = all.find(of);
   if (now != nullptr && !may_see_saved(topics, now->text)) {
     if (next.deleted) return fail(errc::not_found, "there is no such document");
-    return fleet::name_taken.with({});
+    return document::name_taken.with({});
   }
   // A new document whose name is in use is a conflict, and not an attempt to change the other one.
   if (now != nullptr && next.before.number > 0 && !may_change_saved(topics, now->text)) {
-    return fleet::saved_read_only.with({});
+    return document::saved_read_only.with({});
   }
   if (!next.deleted) {
     TRY_LET(next.text, with_topics(next.text, now, topics));
   }
   auto written = all.write(of, std::move(next), fresh);
-  if (!written && written.error().code == errc::no_space) return fleet::saved_limit.with({});
+  if (!written && written.error().code == errc::no_space) return document::saved_limit.with({});
   return written;
 }
 

@@ -4,7 +4,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::fleet {
@@ -67,7 +67,7 @@ result<> check_pattern(const std::string& pattern) {
     return static_cast<unsigned char>(c) > ' ' && c != ',' && c != 0x7f;
   });
   if (!pattern.empty() && pattern.size() <= pattern_bytes_max && plain) return {};
-  return invalid_host.with({{"member", "hosts"}, {"host", excerpt(pattern, 64)}});
+  return document::invalid_host.with({{"member", "hosts"}, {"host", excerpt(pattern, 64)}});
 }
 
 }  // namespace
@@ -95,7 +95,7 @@ result<> check_selection(const selection& which) {
   }
   for (const std::string& tag : which.tags) {
     if (all_parts(tag, valid_tag)) continue;
-    return invalid_tag.with({{"member", "tags"}, {"tag", excerpt(tag, 64)}});
+    return document::invalid_tag.with({{"member", "tags"}, {"tag", excerpt(tag, 64)}});
   }
   for (const std::string& pattern : which.hosts) {
     TRY(check_pattern(pattern));

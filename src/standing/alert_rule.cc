@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/question.h"
 #include "standing/rule_reader.h"
 
 namespace oklog::standing {
@@ -78,7 +78,7 @@ result<> read_list_threshold(const ordered_json& from, alert_rule& rule) {
 }
 
 result<> check_rule(const alert_rule& rule) {
-  TRY(parse_question(rule.question));
+  TRY(api::parse_question(rule.question));
   if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "this name is too long");
   if (!rule.expect.empty() && (rule.by.empty() || !rule.of_silence())) {
     return wrong_part("expect", "lists values that must appear, so it needs by and fewer_than");
@@ -211,7 +211,7 @@ std::string value_condition(const std::string& field, const std::string& value) 
 std::string page_link(const std::string& page, const alert_rule& rule, const std::string& value,
                       std::int64_t from, std::int64_t to) {
   if (page.empty()) return "";
-  auto asked = read_question(rule.question);
+  auto asked = api::read_question(rule.question);
   if (!asked) return "";
   parameters p = for_page(std::move(*asked));
   if (!rule.by.empty() && !value.empty()) p.emplace_back("where", value_condition(rule.by, value));

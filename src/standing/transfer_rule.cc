@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
-#include "oklog/standing/question.h"
 #include "standing/rule_reader.h"
 
 namespace oklog::standing {
@@ -39,7 +39,7 @@ result<transfer_rule> parse_transfer(std::string_view text) {
   read.settings("settings", rule.settings);
   read.yes_or_no("paused", rule.paused);
   if (read.wrong()) return *read.wrong();
-  TRY(parse_question(rule.question));
+  TRY(api::parse_question(rule.question));
   if (rule.to.empty()) return wrong_part("to", "the destination is missing");
   const auto time = parse_rfc3339(begin);
   if (!time || *time < wall_time()) {

@@ -51,4 +51,11 @@ retention_class keep_rules::class_for(std::string_view topic) const {
   return at == topics_.end() ? 0 : class_of(at->second);
 }
 
+std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule) {
+  const std::string command = "oklog keep " + topic;
+  if (!rule) return command + " -remove";
+  return command + " -disk " + format_long_duration(rule->disk) + " -bucket " +
+         (rule->bucket > duration::zero() ? format_long_duration(rule->bucket) : "none");
+}
+
 }  // namespace oklog

@@ -5,7 +5,7 @@
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/prng.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 
 namespace oklog::api::saved_test {
 namespace {
@@ -28,7 +28,7 @@ std::string board_text(const std::vector<std::string>& queries) {
 template <class T>
 std::string refusal_in(const result<T>& outcome) {
   if (outcome) return "";
-  const auto coded = fleet::identify_refusal(outcome.error());
+  const auto coded = document::identify_refusal(outcome.error());
   return coded ? std::string(coded->code) : outcome.error().what;
 }
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "node/job_nodes.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
-#include "oklog/standing/question.h"
 #include "oklog/store/placement.h"
 
 using namespace oklog;
@@ -411,7 +411,7 @@ TEST_CASE("K30: a node that predates search= is never given such a job, which ke
   CHECK(c.world.run(c[newest].scheduler.hand_over(c[old].member.id, all)).empty());
   for (const document::title& of : all) {
     const document::edition& is = *c[old].documents.shelf().find(of);
-    CHECK(standing::is_marked(text_in(parse_json(is.text), "question")));
+    CHECK(api::is_marked(text_in(parse_json(is.text), "question")));
     CHECK(is.at.number == 2);
     CHECK(is.born == before.find(of)->born);
     CHECK(c.runners(of.name) == std::vector{newest});

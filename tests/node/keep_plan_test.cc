@@ -120,10 +120,10 @@ TEST_CASE("keep: a plan tells the earlier end of a delay that is running already
 
 TEST_CASE("keep: the command that stops a change is itself a valid rule", "[node]") {
   const keep_time others{7 * plan_day, 365 * plan_day};
-  CHECK(api::keep_command("a", undoing_rule(others, others)) == "oklog keep a -remove");
-  CHECK(api::keep_command("a", undoing_rule({730 * plan_day, others.bucket}, others)) ==
+  CHECK(keep_command("a", undoing_rule(others, others)) == "oklog keep a -remove");
+  CHECK(keep_command("a", undoing_rule({730 * plan_day, others.bucket}, others)) ==
         "oklog keep a -disk 2y -bucket 2y");
-  CHECK(api::keep_command("a", undoing_rule({plan_day, {}}, others)) ==
+  CHECK(keep_command("a", undoing_rule({plan_day, {}}, others)) ==
         "oklog keep a -disk 1d -bucket none");
 }
 

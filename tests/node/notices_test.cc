@@ -6,7 +6,7 @@
 
 #include "node/access/refusals.h"
 #include "oklog/base/json.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 
 namespace oklog::node_test {
 
@@ -16,12 +16,12 @@ TEST_CASE("codes: tests/data/node_codes.json has every code, with its English", 
   for (const auto& [code, text] : node::notice_templates) ours["notices"][std::string(code)] = text;
   for (const http::refusal& r : node::denied::all)
     ours["refusals"][std::string(r.code)] = r.sentence;
-  for (const fleet::refusal_template& r : fleet::refusal_templates)
+  for (const document::refusal_template& r : document::refusal_templates)
     ours["document_refusals"][std::string(r.code)] = r.text;
   CHECK(json::diff(json::parse(file), ours).dump(2) == "[]");
   CHECK(ours["notices"].size() == node::notice_templates.size());
   CHECK(ours["refusals"].size() == node::denied::all.size());
-  CHECK(ours["document_refusals"].size() == fleet::refusal_templates.size());
+  CHECK(ours["document_refusals"].size() == document::refusal_templates.size());
 }
 
 TEST_CASE("codes: values are filled in unchanged, and choose between singular and plural",

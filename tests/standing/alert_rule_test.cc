@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "oklog/standing/question.h"
+#include "oklog/api/saved_question.h"
 
 using namespace oklog;
 using namespace oklog::standing;
@@ -70,18 +70,18 @@ TEST_CASE("alert rule: what is wrong is said in words", "[standing]") {
 }
 
 TEST_CASE("question: parameters are decoded, and times do not belong there", "[standing]") {
-  const auto read = read_question("q=a+b&&where=env%3Dprod&regex");
+  const auto read = api::read_question("q=a+b&&where=env%3Dprod&regex");
   REQUIRE(read);
   CHECK(*read == parameters{{"q", "a b"}, {"where", "env=prod"}, {"regex", ""}});
-  CHECK(parse_question("q=a+b&where=env%3Dprod"));
-  CHECK(parse_question(""));
-  CHECK_FALSE(parse_question("q=%zz"));
-  const auto timed = parse_question("q=x&from=5m");
+  CHECK(api::parse_question("q=a+b&where=env%3Dprod"));
+  CHECK(api::parse_question(""));
+  CHECK_FALSE(api::parse_question("q=%zz"));
+  const auto timed = api::parse_question("q=x&from=5m");
   REQUIRE_FALSE(timed);
   CHECK(says(timed.error().what, "'from' is not allowed"));
-  const auto whole = parse_question("where=env%3Dprod&q=a%20b&q=c&not=d&regex=1&topic=web");
+  const auto whole = api::parse_question("where=env%3Dprod&q=a%20b&q=c&not=d&regex=1&topic=web");
   REQUIRE(whole);
-  CHECK(format_question(*whole) == "topic=web&where=env%3Dprod&q=a%20b&q=c&not=d&regex=1");
+  CHECK(api::format_question(*whole) == "topic=web&where=env%3Dprod&q=a%20b&q=c&not=d&regex=1");
 }
 
 TEST_CASE("alert link: the page opens with what the rule looks for", "[standing]") {

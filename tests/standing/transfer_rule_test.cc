@@ -2,8 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/record/topic.h"
-#include "oklog/standing/question.h"
 
 using namespace oklog;
 using namespace oklog::standing;
@@ -48,7 +48,7 @@ TEST_CASE("transfer rule: what is wrong is said in a sentence that names the par
 
 TEST_CASE("transfer rule: the cluster's own audit lines are given only to who names their topic") {
   const auto wants = [](const std::string& question) {
-    return without_own_audit(parse_question(question).value()).wants_topic(audit_topic);
+    return without_own_audit(api::parse_question(question).value()).wants_topic(audit_topic);
   };
   CHECK_FALSE(wants("q=x"));
   CHECK_FALSE(wants("topic=web"));

@@ -169,10 +169,6 @@ result<store_keeping> parse_store_keeping(std::string_view text);
 result<keep_change> read_keep_change(std::string_view topic, std::string_view disk,
                                      std::string_view bucket);
 
-// The command that sets that rule, or removes it. It always spells out -bucket, which would
-// otherwise stay as it is: "oklog keep debug -disk 7d -bucket none".
-std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule);
-
 // Loop thread only. Errors: unavailable, if no store answers.
 class keep_service {
  public:

@@ -26,7 +26,8 @@ inline constexpr std::size_t saved_title_characters_max = 200;
 inline constexpr std::size_t saved_query_bytes_max = 8192;
 inline constexpr std::size_t board_panels_max = 24;
 
-// Validates a document of one of these kinds. Error: invalid; some have codes (fleet/refusals.h).
+// Validates a document of one of these kinds. Error: invalid; some have codes
+// (document/refusals.h).
 result<> check_saved(std::string_view kind, std::string_view text);
 
 // Whether the holder of these topics may see the document with this text, or also change it.

@@ -19,8 +19,8 @@
 #include <string>
 #include <vector>
 
-#include "oklog/bucket/options.h"
 #include "oklog/env/env.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "oklog/bucket/contents.h"
-#include "oklog/bucket/options.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

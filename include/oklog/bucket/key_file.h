@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "oklog/bucket/options.h"
 #include "oklog/env/fs.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

@@ -8,11 +8,11 @@
 
 #include "oklog/base/time.h"
 #include "oklog/segment/store_segment.h"
+#include "oklog/store/bucket_options.h"
 #include "oklog/store/keep_rules.h"
 
 namespace oklog::bucket {
 
-inline constexpr std::uint64_t windows_in_day = 24;
 inline constexpr std::uint64_t days_in_week = 7;
 // Days and weeks are counted from 1970, in UTC.
 inline std::uint64_t day_of(std::uint64_t window) {

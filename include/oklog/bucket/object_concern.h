@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "oklog/bucket/options.h"
 #include "oklog/bucket/stored_day.h"
 #include "oklog/erasure/erasures_in_force.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

@@ -20,9 +20,9 @@
 #include <string>
 #include <vector>
 
-#include "oklog/bucket/block_supply.h"
 #include "oklog/bucket/fetcher.h"
 #include "oklog/bucket/stored_object.h"
+#include "oklog/node/block_supply.h"
 #include "oklog/query/line_costs.h"
 #include "oklog/query/query.h"
 #include "oklog/query/stream_costs.h"
@@ -42,7 +42,7 @@ struct found_neighbours {
   bool cut = false;            // not all of them: they are too large
 };
 
-class object_search final : public block_supply {
+class object_search final : public node::block_supply {
  public:
   // `from` outlives it, and may serve several searches of one query, which then share its limit.
   // Objects of other times and topics cost nothing. `memory`: about how many bytes of the bucket it

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "oklog/base/time.h"
-#include "oklog/bucket/options.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/packet_guard.h"
 #include "oklog/cluster/rules.h"
@@ -15,6 +14,7 @@
 #include "oklog/env/net.h"
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/node/access_options.h"
+#include "oklog/store/bucket_options.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog::node {

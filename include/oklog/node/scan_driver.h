@@ -17,9 +17,9 @@
 #include <deque>
 #include <vector>
 
-#include "oklog/bucket/block_supply.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/node/block_supply.h"
 #include "oklog/store/scan.h"
 
 namespace oklog::node {
@@ -28,7 +28,7 @@ class scan_driver {
  public:
   // `from` is null if the blocks are on a disk.
   scan_driver(env::scheduler& loop, scan& s, env::lane on = env::lane::search,
-              bucket::block_supply* from = nullptr);
+              block_supply* from = nullptr);
 
   // Absorbs what is finished, waiting for at least one piece where any is under way, and begins
   // more. Returns early when cancelled.
@@ -53,7 +53,7 @@ class scan_driver {
   std::vector<scan_work> finished_;
   unsigned under_way_ = 0;
 
-  bucket::block_supply* const supply_;
+  block_supply* const supply_;
   env::task_group fetches_;
   std::vector<scan_work> fetching_;
   std::deque<scan_work> fetched_;

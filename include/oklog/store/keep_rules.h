@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -57,5 +58,9 @@ class keep_rules {
   keep_time others_;
   by_topic topics_;
 };
+
+// The command that sets that rule, or removes it. It always spells out -bucket, which would
+// otherwise stay as it is: "oklog keep debug -disk 7d -bucket none".
+std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule);
 
 }  // namespace oklog

@@ -5,9 +5,9 @@
 #include <optional>
 #include <string_view>
 
-#include "oklog/bucket/options.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

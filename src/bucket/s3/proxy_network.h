@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "oklog/bucket/options.h"
 #include "oklog/env/env.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

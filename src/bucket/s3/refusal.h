@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "oklog/bucket/options.h"
 #include "oklog/http/message.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "oklog/bucket/options.h"
 #include "oklog/http/message.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "node/notices.h"
-#include "oklog/api/keep_api.h"
+#include "oklog/store/keep_rules.h"
 
 namespace oklog::node {
 namespace {
@@ -70,7 +70,7 @@ std::vector<api::notice> shorter_time_notices(const std::vector<bucket::object_p
       continue;
     }
     const keep_time undoing{rules.of(name).disk, time.from};
-    values.insert({{"topic", name}, {"command", api::keep_command(name, undoing)}});
+    values.insert({{"topic", name}, {"command", keep_command(name, undoing)}});
     all.push_back(make_notice("keep_deletes_objects_soon", std::move(values)));
   }
   return all;

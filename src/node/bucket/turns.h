@@ -5,9 +5,9 @@
 #include <string>
 
 #include "node/cluster/membership.h"
-#include "oklog/bucket/options.h"
 #include "oklog/cluster/bucket_choice.h"
 #include "oklog/segment/store_segment.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::node {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/coverage/query_floors.h"
-#include "oklog/bucket/names.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::node {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "node/documents/machine_reach.h"
 #include "oklog/api/saved_documents.h"
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 
 namespace oklog::node {
 
@@ -218,7 +218,7 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
     TRY_LET(done, saved ? api::write_saved(all, of, next, fresh, by.who->topics)
                         : all.write(of, next, fresh));
     // Older nodes would make room for it by dropping old versions of alerts and inputs (rule K30).
-    if (mixed && all.past_is_full()) return fleet::saved_needs_upgrade.with({});
+    if (mixed && all.past_is_full()) return document::saved_needs_upgrade.with({});
     return true;
   };
   CO_TRY(co_await change(put));

@@ -1,10 +1,10 @@
 #include "node/erasing/erasure_tally.h"
 
+#include "oklog/api/saved_question.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 #include "oklog/standing/alert_rule.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
@@ -43,7 +43,7 @@ void erasure_tally::add_output(std::string name, const std::string& question,
                                std::uint64_t from_ms) {
   output o;
   o.name = std::move(name);
-  if (auto q = standing::parse_question(question)) {
+  if (auto q = api::parse_question(question)) {
     o.asks = std::move(*q);
     o.asks->from = ulid::lowest(from_ms);
   }

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "oklog/base/json.h"
+#include "oklog/document/refusals.h"
 #include "oklog/fleet/input_document.h"
-#include "oklog/fleet/refusals.h"
 #include "oklog/input/config.h"
 #include "oklog/query/json_object.h"
 #include "oklog/query/terminal.h"
@@ -93,7 +93,7 @@ result<> check_share(const std::string& name, const document::edition& now, std:
   }
   if (count == 0) return {};
   if (count > agents_named) who += "; and " + std::to_string(count - agents_named) + " more";
-  return fleet::share_cannot_grow.with({{"version", version}, {"who", who}});
+  return document::share_cannot_grow.with({{"version", version}, {"who", who}});
 }
 
 }  // namespace oklog::node

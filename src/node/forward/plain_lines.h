@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "node/forward/forward_metrics.h"
-#include "node/forward/ingester_finder.h"
 #include "oklog/forward/outbox.h"
+#include "oklog/sender/ingester_finder.h"
 
 namespace oklog::node {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "node/forward/agent_sink.h"
-#include "node/forward/session_link.h"
 #include "oklog/env/task_group.h"
+#include "oklog/sender/session_link.h"
 
 namespace oklog::node {
 

@@ -84,7 +84,7 @@ std::vector<api::notice> notes_of_plan(const api::keep_plan& plan, const cluster
     const keep_time both{plan.after.disk, std::max(plan.after.disk, plan.before.bucket)};
     notes.push_back(
         make_notice("keep_leaves_bucket",
-                    {{"topic", plan.topic}, {"command", api::keep_command(plan.topic, both)}}));
+                    {{"topic", plan.topic}, {"command", keep_command(plan.topic, both)}}));
   }
   add_outlasting(plan, stores.all().outlasting, notes);
   if (uploaded && plan.after.disk < disk_wait_for_bucket) {

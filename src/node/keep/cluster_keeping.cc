@@ -5,7 +5,7 @@
 
 #include "node/keep/keep_notices.h"
 #include "node/keep/topic_usage.h"
-#include "oklog/bucket/options.h"
+#include "oklog/store/bucket_options.h"
 
 namespace oklog::node {
 namespace {
@@ -126,7 +126,7 @@ api::kept_topic cluster_keeping::describe(const std::string& topic) const {
   t.pending = pending(topic);
   if (!t.pending.empty()) {
     t.undo_rule = undoing_rule(t.in_force, all_.others);
-    t.undo = api::keep_command(topic, t.undo_rule);
+    t.undo = keep_command(topic, t.undo_rule);
   }
   const auto at = usage_.find(topic);
   if (at == usage_.end()) return t;

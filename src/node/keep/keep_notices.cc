@@ -31,7 +31,7 @@ std::vector<api::notice> pending_notices(const api::rule_state& rule, const keep
         {"from", format_long_duration(disk ? rule.in_force.disk : rule.in_force.bucket)},
         {"to", format_long_duration(next.to)},
         {"time", rough_time(next.in)},
-        {"command", api::keep_command(rule.topic, undoing_rule(rule.in_force, others))}};
+        {"command", keep_command(rule.topic, undoing_rule(rule.in_force, others))}};
     if (disk) {
       all.push_back(make_notice("keep_disk_pending", std::move(values)));
     } else if (next.to > duration::zero()) {
@@ -46,13 +46,12 @@ std::vector<api::notice> pending_notices(const api::rule_state& rule, const keep
 api::notice deletion_notice(const api::rule_state& rule, const keep_time& after,
                             const keep_time& others) {
   const api::pending_time last = std::ranges::max(rule.pending, {}, &api::pending_time::in);
-  return make_notice(
-      "keep_deletes_objects",
-      {{"topic", rule.topic},
-       {"from", format_long_duration(rule.in_force.longest())},
-       {"to", format_long_duration(after.longest())},
-       {"time", rough_time(last.in)},
-       {"command", api::keep_command(rule.topic, undoing_rule(rule.in_force, others))}});
+  return make_notice("keep_deletes_objects",
+                     {{"topic", rule.topic},
+                      {"from", format_long_duration(rule.in_force.longest())},
+                      {"to", format_long_duration(after.longest())},
+                      {"time", rough_time(last.in)},
+                      {"command", keep_command(rule.topic, undoing_rule(rule.in_force, others))}});
 }
 
 api::notice size_notice(const cut_time& cut, wall_time now, duration trash) {

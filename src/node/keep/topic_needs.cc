@@ -4,8 +4,8 @@
 
 #include "node/keep/keep_notices.h"
 #include "node/notices.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/standing/alert_rule.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
@@ -13,7 +13,7 @@ namespace {
 
 // A question that this version cannot read may be about any topic.
 bool question_reads_topic(const std::string& question, const std::string& topic) {
-  const auto q = standing::parse_question(question);
+  const auto q = api::parse_question(question);
   return !q || standing::without_own_audit(*q).wants_topic(topic);
 }
 

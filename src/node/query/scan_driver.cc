@@ -11,7 +11,7 @@ constexpr std::uint64_t fetched_block_bytes_min = 1024;  // what keeping one cos
 
 }  // namespace
 
-scan_driver::scan_driver(env::scheduler& loop, scan& s, env::lane on, bucket::block_supply* from)
+scan_driver::scan_driver(env::scheduler& loop, scan& s, env::lane on, block_supply* from)
     : loop_(loop),
       scan_(s),
       lane_(on),

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "oklog/api/call.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/base/percent.h"
@@ -18,7 +19,6 @@
 #include "oklog/query/coverage.h"
 #include "oklog/query/terminal.h"
 #include "oklog/standing/alert_rule.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -300,7 +300,7 @@ env::awaitable<result<>> alert_feed::find_list() {
 
 env::awaitable<result<>> alert_feed::follow_once() {
   CO_TRY(co_await find_list());
-  CO_TRY_LET(query q, standing::parse_question(evaluator_.rule().question, list_));
+  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question, list_));
   q.from = ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, follow_from_)));
   q.from_given = true;
   q.labels = by_field_;

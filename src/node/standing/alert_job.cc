@@ -6,10 +6,10 @@
 #include "node/standing/alert_feed.h"
 #include "node/standing/alert_sender.h"
 #include "node/standing/shape_feed.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/document/refusals.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
-#include "oklog/fleet/refusals.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -180,7 +180,7 @@ env::awaitable<bool> alert_job::load_state() {
 }
 
 void alert_job::hide_erased() {
-  evaluator_.hide(standing::erased_for(evaluator_.rule().question, erasures_->in_force()->listed));
+  evaluator_.hide(api::erased_for(evaluator_.rule().question, erasures_->in_force()->listed));
 }
 
 env::awaitable<void> alert_job::obey_erasures() {
@@ -381,7 +381,7 @@ job_factory alert_maker(env::environment env, alert_setup how, metrics_registry&
 result<> check_nodes_know(std::string_view text, const std::vector<ulid>& outdated) {
   TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
   if (!rule.of_shapes() || rule.paused || outdated.empty()) return {};
-  return fleet::new_needs_upgrade.with({{"node", format(outdated.front())}});
+  return document::new_needs_upgrade.with({{"node", format(outdated.front())}});
 }
 
 result<> check_alert(std::string_view text) {

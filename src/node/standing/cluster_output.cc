@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/session_link.h"
 #include "node/standing/peer_session.h"
 #include "oklog/base/text.h"
 #include "oklog/env/caller.h"
@@ -18,6 +17,7 @@
 #include "oklog/node/outputs.h"
 #include "oklog/output/output.h"
 #include "oklog/query/terminal.h"
+#include "oklog/sender/session_link.h"
 
 namespace oklog::node {
 

@@ -5,12 +5,12 @@
 #include <set>
 #include <utility>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/standing/alert_rule.h"
 #include "oklog/standing/alert_state.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -110,7 +110,7 @@ piece_filter journal_service::filter_for_alert(const document::title& of) const 
   erased_ptr list = erasures_->in_force()->listed;
   if (text_of_ && !list->closed().empty()) {
     const auto rule = standing::parse_alert(text_of_(of));
-    if (rule) list = standing::erased_for(rule->question, list);
+    if (rule) list = api::erased_for(rule->question, list);
   }
   return [list](std::string& bytes) {
     auto state = standing::alert_state::decode(bytes);

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/query/fields.h"
 #include "oklog/standing/alert_rule.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -18,8 +18,8 @@ bool member_reads(const cluster::member& m, cluster::formats what) {
 }
 
 bool is_marked_job(std::string_view text) {
-  if (text.find(standing::upgraded_only) == text.npos) return false;  // spares parsing
-  return standing::is_marked(text_in(parse_json(text), "question"));
+  if (text.find(api::upgraded_only) == text.npos) return false;  // spares parsing
+  return api::is_marked(text_in(parse_json(text), "question"));
 }
 
 bool is_alert_on_shapes(const document::title& of, std::string_view text) {
@@ -33,7 +33,7 @@ bool is_alert_with_list(const document::title& of, std::string_view text) {
 std::optional<std::string> marked_job(const document::title& of, std::string_view text) {
   if (is_marked_job(text) || !is_misread_by_old_nodes(of, text)) return std::nullopt;
   ordered_json job = parse_ordered_json(text);
-  job["question"] = text_in(job, "question") + "&" + std::string(standing::upgraded_only);
+  job["question"] = text_in(job, "question") + "&" + std::string(api::upgraded_only);
   return json_text(job);
 }
 
@@ -44,7 +44,7 @@ bool is_misread_by_old_nodes(const document::title& of, std::string_view text) {
   if (of.kind != "alert" && of.kind != "transfer") return false;
   if (is_alert_on_shapes(of, text) || is_alert_with_list(of, text)) return false;
   const json job = parse_json(text);
-  const auto q = standing::parse_question(text_in(job, "question"));
+  const auto q = api::parse_question(text_in(job, "question"));
   if (!q) return false;
   const field_name by(text_in(job, "by"));
   return q->has_search || q->where.asks_patterns() || q->where.asks_derived() ||

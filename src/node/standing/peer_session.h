@@ -9,8 +9,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/forward/session_link.h"
 #include "oklog/record/batch.h"
+#include "oklog/sender/session_link.h"
 
 namespace oklog::node {
 

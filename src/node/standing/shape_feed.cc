@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <vector>
 
+#include "oklog/api/saved_question.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/shape.h"
-#include "oklog/standing/question.h"
 
 namespace oklog::node {
 namespace {
@@ -60,8 +60,8 @@ env::awaitable<void> shape_feed::follow() {
 
 // Any line of the rule's topics counts: the first error after a day without any is new.
 env::awaitable<result<>> shape_feed::find_first_line() {
-  CO_TRY_LET(const query asked, standing::parse_question(evaluator_.rule().question));
-  CO_TRY_LET(query q, standing::parse_question("audit=no"));
+  CO_TRY_LET(const query asked, api::parse_question(evaluator_.rule().question));
+  CO_TRY_LET(query q, api::parse_question("audit=no"));
   q.topics = asked.topics;
   q.limit = 1;
   const duration back = evaluator_.rule().new_within + standing::shapes_learning_time;
@@ -86,7 +86,7 @@ env::awaitable<result<>> shape_feed::follow_once() {
     CO_TRY(co_await find_first_line());
     if (!evaluator_.begins()) co_return result<>{};
   }
-  CO_TRY_LET(query q, standing::parse_question(evaluator_.rule().question));
+  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question));
   begin_query_at(q, evaluator_.start_reading(now()));
   const std::int64_t begun = now();
   const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };

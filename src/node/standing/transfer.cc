@@ -4,8 +4,8 @@
 
 #include "node/standing/journal_files.h"
 #include "node/standing/transfer_loop.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/node/outputs.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
@@ -55,7 +55,7 @@ result<> transfer::impl::open() {
   reading what;
   what.node = config_.node;
   what.question = config_.question;
-  what.name = standing::format_question(config_.question);
+  what.name = api::format_question(config_.question);
   what.from_ms = config_.from_ms;
   what.to_ms = config_.to_ms;
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to), std::move(refused),

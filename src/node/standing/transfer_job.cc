@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "node/standing/transfer_loop.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/node/outputs.h"
-#include "oklog/standing/question.h"
 #include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
@@ -54,11 +54,11 @@ class transfer_job final : public standing_job {
 // Blocks: files with certificates may be read.
 result<> transfer_job::make_loop() {
   TRY_LET(const standing::transfer_rule rule, standing::parse_transfer(document_));
-  TRY_LET(query question, standing::parse_question(rule.question));
+  TRY_LET(query question, api::parse_question(rule.question));
   TRY_LET(auto to, open_output(env_, rule.to, rule.settings));
   reading what;
   what.node = own_api_;
-  what.name = standing::format_question(question);
+  what.name = api::format_question(question);
   what.question = standing::without_own_audit(std::move(question));
   what.from_ms = static_cast<std::uint64_t>(unix_ms(rule.from));
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to),

@@ -10,7 +10,7 @@
 
 #include "oklog/base/result.h"
 
-namespace oklog::fleet {
+namespace oklog::document {
 
 using refusal_values = std::map<std::string, std::string, std::less<>>;
 
@@ -81,4 +81,4 @@ struct coded_refusal {
 // The inverse of with(), since an error carries only its sentence. Empty for all other errors.
 std::optional<coded_refusal> identify_refusal(const error& e);
 
-}  // namespace oklog::fleet
+}  // namespace oklog::document

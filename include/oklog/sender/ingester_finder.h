@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/ingester_link.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/metrics.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/address.h"
 #include "oklog/env/task_group.h"
+#include "oklog/sender/ingester_link.h"
 
 namespace oklog::node {
 

@@ -1,5 +1,5 @@
-// The query of a transfer or an alert, as its document stores it: the URL parameters of
-// /store/query, without a time range: "q=ERROR&topic=web&where=env%3Dprod". Pure.
+// The query of a transfer, an alert or a saved search, as its document stores it: the URL
+// parameters of /store/query, without a time range: "q=ERROR&topic=web&where=env%3Dprod". Pure.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 #include "oklog/query/query.h"
 #include "oklog/record/erased_records.h"
 
-namespace oklog::standing {
+namespace oklog::api {
 
 // A parameter without any effect, for which versions up to 11d3a88d refuse the whole question.
 inline constexpr std::string_view upgraded_only = "window=upgraded-nodes-only";
@@ -31,4 +31,4 @@ erased_ptr erased_for(std::string_view text, erased_ptr list);
 // The reverse: keeps only the parameters that say what to look for.
 std::string format_question(const query& q);
 
-}  // namespace oklog::standing
+}  // namespace oklog::api

@@ -50,6 +50,8 @@ struct client_options {
   std::string metadata_url = "http://169.254.169.254";  // asked only with "instance"
 };
 
+inline constexpr std::uint64_t windows_in_day = 24;
+
 // Only `hold` has a flag. All nodes of a cluster must have the same.
 struct timing {
   duration hold = std::chrono::hours(1);          // between seeing an object and deleting its hour

@@ -1,4 +1,4 @@
-#include "node/forward/session_link.h"
+#include "oklog/sender/session_link.h"
 
 #include "oklog/env/caller.h"
 #include "oklog/env/connect.h"

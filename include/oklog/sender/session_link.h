@@ -5,8 +5,8 @@
 #include <functional>
 #include <set>
 
-#include "node/forward/ingester_finder.h"
 #include "oklog/forward/spool.h"
+#include "oklog/sender/ingester_finder.h"
 #include "oklog/session/client.h"
 
 namespace oklog::node {

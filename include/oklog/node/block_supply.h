@@ -7,7 +7,7 @@
 #include "oklog/env/scheduler.h"
 #include "oklog/segment/block_ref.h"
 
-namespace oklog::bucket {
+namespace oklog::node {
 
 class block_supply {
  public:
@@ -19,4 +19,4 @@ class block_supply {
   virtual env::awaitable<void> fetch(std::vector<block_ref*> blocks) = 0;
 };
 
-}  // namespace oklog::bucket
+}  // namespace oklog::node

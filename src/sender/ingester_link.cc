@@ -1,4 +1,4 @@
-#include "node/forward/ingester_link.h"
+#include "oklog/sender/ingester_link.h"
 
 #include <utility>
 

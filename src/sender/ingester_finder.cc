@@ -1,4 +1,4 @@
-#include "node/forward/ingester_finder.h"
+#include "oklog/sender/ingester_finder.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "oklog/bucket/options.h"
+#include "oklog/store/bucket_options.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "oklog/standing/question.h"
+#include "oklog/api/saved_question.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
-namespace oklog::standing {
+namespace oklog::api {
 namespace {
 
 // Parameters of a search that a standing query cannot have.
@@ -78,4 +78,4 @@ std::string format_question(const query& q) {
   return text;
 }
 
-}  // namespace oklog::standing
+}  // namespace oklog::api

@@ -1,9 +1,9 @@
-#include "oklog/fleet/refusals.h"
+#include "oklog/document/refusals.h"
 
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
 
-namespace oklog::fleet {
+namespace oklog::document {
 namespace {
 
 std::optional<refusal_values> values_in(std::string_view sentence, std::string_view pattern) {
@@ -45,4 +45,4 @@ std::optional<coded_refusal> identify_refusal(const error& e) {
   return std::nullopt;
 }
 
-}  // namespace oklog::fleet
+}  // namespace oklog::document
