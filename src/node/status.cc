@@ -12,7 +12,7 @@
 #include "node/forward/own_agent.h"
 #include "node/ingest/label_gate.h"
 #include "node/notices.h"
-#include "node/query/bucket_holder.h"
+#include "node/query/old_hours.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {

@@ -24,7 +24,7 @@
 
 namespace oklog::node {
 
-class bucket_holder;
+class old_hours;
 class own_agent;
 
 // How much a counter has grown in the last minute, from samples ten seconds apart.
@@ -63,7 +63,7 @@ class status_reporter final : public api::status_service {
     storer* st = nullptr;
     const repairer* repair = nullptr;
     const new_formats* formats = nullptr;
-    const bucket_holder* bucket = nullptr;
+    const old_hours* bucket = nullptr;
     const authorizer* auth = nullptr;
     std::optional<api::notice> open_to_others;
     std::string ingest_path;

@@ -58,7 +58,7 @@ struct asking : node::own_parts {
   std::optional<hash128> roster_hash() const override { return std::nullopt; }
   duration round_max() const override { return node::store_options().round_max(); }
   awaitable<source_coverage> sources(query) override { co_return source_coverage(); }
-  node::bucket_holder* bucket() const override { return nullptr; }
+  node::old_hours* bucket() const override { return nullptr; }
   void ask() {
     env::environment there = c[0].env;
     const env::environment mine{clock, there.fs, there.net, there.loop, there.random, there.log};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/coverage/query_floors.h"
+#include "node/query/bucket_visit.h"
 #include "oklog/bucket/object_concern.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/store/context.h"
@@ -26,6 +27,15 @@ bool is_on_a_disk(const bucket::stored_object& object, const bucket_question& wh
     const catalogue_partition* const p = held->find(object.name.where);
     return p != nullptr && is_copy_of(object, *p);
   });
+}
+
+// An object has the digest of its copy on a disk, so moving to the bucket changes none. Until a day
+// list describes it, only its name is known.
+copy_digest copy_digest_of(const bucket::stored_object& o) {
+  if (o.listed) return {o.name.where, o.digest, o.labels};
+  copy_digest named{o.name.where, {}, {}};
+  named.records.sum = hash128{o.name.hash.hi, o.name.hash.lo};
+  return named;
 }
 
 }  // namespace
@@ -175,6 +185,27 @@ coverage shown_gaps(const query* asked, coverage gaps) {
   }
   if (!gaps.given_up.empty()) gaps.given_up = {"some old lines in the bucket were lost for good"};
   return gaps;
+}
+
+std::unique_ptr<old_hours_visit> bucket_holder::visit(const query& q, bool may_end_early) const {
+  return std::make_unique<bucket_visit>(*this, q, may_end_early);
+}
+
+std::vector<copy_digest> bucket_holder::beyond(const std::vector<const store_catalogue*>& disks,
+                                               accounting& who) const {
+  const bucket_question what{nullptr, who.from_ms / window_ms, who.to_ms / window_ms, who.roster,
+                             disks};
+  const bucket_findings found = find(what);
+  who.bucket_answered = found.consulted;
+  // Guests get the digests too, and must not see the names of objects.
+  if (found.gaps.state == coverage_state::partial) {
+    who.of_bucket.add_missing("old hours in the bucket may be missing: see `oklog status`");
+  }
+  std::vector<copy_digest> copies;
+  for (const bucket::object_ptr& object : found.objects) {
+    if (!is_on_a_disk(*object, what)) copies.push_back(copy_digest_of(*object));
+  }
+  return copies;
 }
 
 }  // namespace oklog::node

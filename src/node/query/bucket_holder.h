@@ -6,7 +6,7 @@
 
 #include "node/bucket/bucket_parts.h"
 #include "node/coverage/bucket_reach.h"
-#include "node/coverage/verdict.h"
+#include "node/query/old_hours.h"
 
 namespace oklog::node {
 
@@ -32,7 +32,7 @@ struct bucket_findings {
   bucket::contents_ptr contents;  // null before the first listing
 };
 
-class bucket_holder {
+class bucket_holder final : public old_hours {
  public:
   // `parts` outlives it.
   explicit bucket_holder(const bucket_parts& parts) : parts_(parts) {}
@@ -46,12 +46,13 @@ class bucket_holder {
   // Whether it was deleted because all its records are erased (rule E15).
   bool was_erased_whole(const bucket::stored_object& object) const;
 
-  // For a node that is alone: whether its own disk is not enough for that query.
-  bool is_needed_for(const query& q) const;
-  // What an answer from this node's disk alone has to say about the bucket.
-  coverage note_for_disks(const query& q) const;
-  // Adds what an answer would say now.
-  void predict(accounting& who) const;
+  // --- old_hours
+  std::unique_ptr<old_hours_visit> visit(const query& q, bool may_end_early) const override;
+  bool is_needed_for(const query& q) const override;
+  coverage note_for_disks(const query& q) const override;
+  void predict(accounting& who) const override;
+  std::vector<copy_digest> beyond(const std::vector<const store_catalogue*>& disks,
+                                  accounting& who) const override;
 
   const bucket_parts& parts() const { return parts_; }
 

@@ -5,7 +5,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
-#include "node/query/bucket_visit.h"
+#include "node/query/old_hours.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 
@@ -15,13 +15,13 @@ namespace {
 // How often an answer begins, if it finds new erasures each time.
 constexpr int beginnings_max = 3;
 
-std::unique_ptr<bucket_visit> visit_for(const own_parts& own, const query& q,
-                                        const match_form& form) {
+std::unique_ptr<old_hours_visit> visit_for(const own_parts& own, const query& q,
+                                           const match_form& form) {
   if (own.bucket() == nullptr) return nullptr;
   const bool newest_first = form.counts == nullptr && q.order == output_order::descending;
   // Those who take records may stop whenever they have enough.
   const bool may_end_early = newest_first && (q.limit != no_limit || form.as_records());
-  return std::make_unique<bucket_visit>(*own.bucket(), q, may_end_early);
+  return own.bucket()->visit(q, may_end_early);
 }
 
 }  // namespace
@@ -657,8 +657,8 @@ std::pair<ulid, ulid> span_of(const query& q, const std::vector<neighbour_ask>& 
 }  // namespace
 
 struct cluster_answer::near_round {
-  near_round(const http::client& by, const membership& members, bool labels, bucket_visit* bucket,
-             const store_round& first)
+  near_round(const http::client& by, const membership& members, bool labels,
+             old_hours_visit* bucket, const store_round& first)
       : stores(by, members, labels, bucket, &first) {}
   std::vector<neighbour_ask> asks;
   bool may_ask_less = false;

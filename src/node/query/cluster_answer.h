@@ -194,7 +194,7 @@ class cluster_answer final : public match_source {
   response_tally roll_;
   silent_members silent_;
   std::set<ulid> answered_;
-  std::unique_ptr<bucket_visit> bucket_;  // null if the node has none
+  std::unique_ptr<old_hours_visit> bucket_;  // null if the node has none
   store_round round_;
   std::vector<source_ptr> sources_;  // numbers as in the merge
   std::optional<answer_merge> merge_;

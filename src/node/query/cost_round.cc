@@ -4,8 +4,8 @@
 
 #include "node/coverage/accounts.h"
 #include "node/coverage/verdict.h"
-#include "node/query/bucket_visit.h"
 #include "node/query/data_searcher.h"
+#include "node/query/old_hours.h"
 #include "node/query/store_round.h"
 #include "oklog/query/stream_costs.h"
 
@@ -24,8 +24,7 @@ class cost_round {
         members_(members),
         own_(own),
         memory_(memory),
-        bucket_(own.bucket() ? std::make_unique<bucket_visit>(*own.bucket(), what_.q, false)
-                             : nullptr),
+        bucket_(own.bucket() ? own.bucket()->visit(what_.q, false) : nullptr),
         stores_(peers_, members, true, bucket_.get()) {}
 
   env::awaitable<said_costs> ask(api::part_ask what, std::string name);
@@ -57,7 +56,7 @@ class cost_round {
   std::vector<std::shared_ptr<stream_costs>> streams_;  // of each answer
   response_tally roll_;
   silent_members silent_;
-  std::unique_ptr<bucket_visit> bucket_;  // null if the node has none
+  std::unique_ptr<old_hours_visit> bucket_;  // null if the node has none
   store_round stores_;
 };
 

@@ -5,47 +5,17 @@
 #include <tuple>
 
 #include "node/coverage/accounts.h"
-#include "node/query/bucket_holder.h"
+#include "node/query/old_hours.h"
 #include "node/query/store_round.h"
 #include "oklog/base/bytes.h"
 
 namespace oklog::node {
 namespace {
 
-// What one store has of a partition. It includes the labels, which may become known later and
-// change what a query finds.
 using held_set = std::tuple<partition, std::uint64_t, hash128, std::uint64_t, hash128>;
 
-held_set held_set_of(const catalogue_partition& p) {
-  const set_digest labels = p.labels.value_or(set_digest());
-  return {p.where, p.digest.count, p.digest.sum, labels.count, labels.sum};
-}
-
-// The same as for its copy on a disk, so that moving to the bucket changes no digest. Until a list
-// describes it, only its name is known.
-held_set held_set_of(const bucket::stored_object& o) {
-  if (!o.listed) return {o.name.where, 0, hash128{o.name.hash.hi, o.name.hash.lo}, 0, hash128{}};
-  return {o.name.where, o.digest.count, o.digest.sum, o.labels.count, o.labels.sum};
-}
-
-// The objects of these hours that no disk has. Notes in `who` if there may be more.
-std::vector<bucket::object_ptr> only_in_bucket(const bucket_holder& holder,
-                                               const std::vector<const store_catalogue*>& stores,
-                                               accounting& who) {
-  bucket_findings found =
-      holder.find({nullptr, who.from_ms / window_ms, who.to_ms / window_ms, who.roster, stores});
-  who.bucket_answered = found.consulted;
-  // Guests get the digests too, and must not see the names of objects.
-  if (found.gaps.state == coverage_state::partial) {
-    who.of_bucket.add_missing("old hours in the bucket may be missing: see `oklog status`");
-  }
-  std::erase_if(found.objects, [&stores](const bucket::object_ptr& object) {
-    return std::ranges::any_of(stores, [&object](const store_catalogue* held) {
-      const catalogue_partition* p = held->find(object->name.where);
-      return p != nullptr && is_copy_of(*object, *p);
-    });
-  });
-  return std::move(found.objects);
+held_set held_set_of(const copy_digest& c) {
+  return {c.where, c.records.count, c.records.sum, c.labels.count, c.labels.sum};
 }
 
 void append_set(std::string& bytes, const held_set& s) {
@@ -80,16 +50,18 @@ api::hour_digests cut_hours(const api::hour_digests& all, std::uint64_t first, s
 
 // For each hour from the floor on, the hash of its distinct partitions. Runs on the pool.
 std::vector<api::hour_digest> digest_hours(const std::vector<const store_catalogue*>& stores,
-                                           const std::vector<bucket::object_ptr>& objects,
+                                           const std::vector<copy_digest>& objects,
                                            std::uint64_t floor) {
   std::set<held_set> all;  // by hour first
   for (const store_catalogue* s : stores) {
     for (const catalogue_partition& p : s->partitions) {
-      if (p.where.window >= floor) all.insert(held_set_of(p));
+      if (p.where.window >= floor) {
+        all.insert(held_set_of({p.where, p.digest, p.labels.value_or(set_digest())}));
+      }
     }
   }
-  for (const bucket::object_ptr& object : objects) {
-    if (object->name.where.window >= floor) all.insert(held_set_of(*object));
+  for (const copy_digest& c : objects) {
+    if (c.where.window >= floor) all.insert(held_set_of(c));
   }
   std::vector<api::hour_digest> hours;
   std::string bytes;
@@ -163,8 +135,8 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   co_await ask_stores(roll, held);
   accounting who = account_now(env_, members_, own_.roster(), from.ms(), to.ms());
   who.stores_alone = true;
-  std::vector<bucket::object_ptr> objects;
-  if (const bucket_holder* holder = own_.bucket()) objects = only_in_bucket(*holder, held, who);
+  std::vector<copy_digest> objects;
+  if (const old_hours* holder = own_.bucket()) objects = holder->beyond(held, who);
   r.found.covered = verdict(roll, who);
   topic_floors floors = final_floors(members_, who.roster, held);
   r.found.floor = floors.lowest();

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/query/bucket_holder.h"
 #include "node/query/live_match.h"
+#include "node/query/old_hours.h"
 #include "node/query/send_matches.h"
 
 namespace oklog::node {
@@ -73,7 +73,7 @@ coverage live_stream::expected_coverage(const query& q) const {
 
 // Once the history is sent, the stream no longer depends on the bucket, however old its start is.
 coverage live_stream::coverage_after_history() const {
-  const bucket_holder* const bucket = from_.local.bucket();
+  const old_hours* const bucket = from_.local.bucket();
   const auto on_disks = bucket ? bucket->note_for_disks(q_).on_disks_since : std::nullopt;
   if (!on_disks) return expected_coverage(q_);
   query recent = q_;

@@ -6,8 +6,8 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/query_floors.h"
-#include "node/query/bucket_holder.h"
 #include "node/query/data_searcher.h"
+#include "node/query/old_hours.h"
 #include "oklog/store/context.h"
 
 namespace oklog::node {

@@ -47,11 +47,11 @@ class local_data final : public own_parts {
   std::optional<hash128> roster_hash() const override;
   duration round_max() const override;
   env::awaitable<source_coverage> sources(query q) override;
-  bucket_holder* bucket() const override { return bucket_.get(); }
+  old_hours* bucket() const override { return bucket_.get(); }
   known_erasures erasures() const override { return erasures_; }
 
   // From now on answers of the cluster also read that bucket.
-  void use_bucket(std::shared_ptr<bucket_holder> b) { bucket_ = std::move(b); }
+  void use_bucket(std::shared_ptr<old_hours> b) { bucket_ = std::move(b); }
   // From now on read() searches these segments, such as those of a case, and nothing else.
   void read_only(pinned_data p) { only_ = std::move(p); }
   // From now on no answer has their records. `source` outlives it.
@@ -75,7 +75,7 @@ class local_data final : public own_parts {
   const membership& members_;
   holdings_poller holdings_;
   std::unique_ptr<data_searcher> searcher_;
-  std::shared_ptr<bucket_holder> bucket_;
+  std::shared_ptr<old_hours> bucket_;
   known_erasures erasures_;
   std::optional<pinned_data> only_;
 };

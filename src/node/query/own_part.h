@@ -50,7 +50,7 @@ class own_part {
   virtual env::awaitable<said_costs> give_costs(api::part_ask what, std::string name) = 0;
 };
 
-class bucket_holder;
+class old_hours;
 
 class own_parts {
  public:
@@ -67,7 +67,7 @@ class own_parts {
   // Up to when the hosts in question have delivered their lines. Call it before pinning.
   virtual env::awaitable<source_coverage> sources(query q) = 0;
   // Null if this node has no bucket.
-  virtual bucket_holder* bucket() const = 0;
+  virtual old_hours* bucket() const = 0;
   virtual known_erasures erasures() const { return {}; }
 };
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/query/bucket_visit.h"
+#include "node/query/old_hours.h"
 #include "oklog/api/part_api.h"
 
 namespace oklog::node {

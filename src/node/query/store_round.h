@@ -50,7 +50,7 @@ http::client client_for_query(env::environment env);
 // Members that did not answer, and why. They are not asked again for the same query.
 using silent_members = std::map<ulid, std::string>;
 
-class bucket_visit;
+class old_hours_visit;
 
 class store_round {
  public:
@@ -72,7 +72,7 @@ class store_round {
   // `labels`: copies that know different labels count as different. `first`: an earlier round of
   // the same query that still holds its pins, or null; the new pins are attached to those. `bucket`
   // is null if the node has none.
-  store_round(http::client peers, const membership& members, bool labels, bucket_visit* bucket,
+  store_round(http::client peers, const membership& members, bool labels, old_hours_visit* bucket,
               const store_round* first = nullptr)
       : env_(peers.environment()),
         peers_(std::move(peers)),
@@ -115,7 +115,7 @@ class store_round {
   http::client peers_;
   const membership& members_;
   const bool labels_;
-  bucket_visit* const bucket_;
+  old_hours_visit* const bucket_;
   const store_round* first_;
   env::event news_;
   ulid from_;
