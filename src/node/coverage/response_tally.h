@@ -39,11 +39,17 @@ class response_tally {
   // Something is doubtful that belongs to nobody.
   void doubt(std::string sentence) { doubts_.insert(std::move(sentence)); }
 
+  bool has_store_failed(const std::string& id) const { return has_failed(stores_, id); }
+  bool has_ingester_failed(const std::string& id) const { return has_failed(ingesters_, id); }
   const entries& stores() const { return stores_; }
   const entries& ingesters() const { return ingesters_; }
   const std::set<std::string>& doubts() const { return doubts_; }
 
  private:
+  static bool has_failed(const entries& all, const std::string& id) {
+    const auto found = all.find(id);
+    return found != all.end() && !found->second.fully();
+  }
   static void fail(entry& e, std::string why) {
     const bool known = std::find(e.why.begin(), e.why.end(), why) != e.why.end();
     if (!known) e.why.push_back(std::move(why));

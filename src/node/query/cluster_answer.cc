@@ -37,6 +37,8 @@ cluster_answer::cluster_answer(env::environment env, const membership& members, 
       own_(own),
       bucket_(visit_for(own, q_, form_)),
       round_(peers_, members, q_.needs_labels(), bucket_.get()),
+      near_({peers_, members, own, memory_ / 2, roll_, silent_, bucket_.get()}, q_, round_,
+            answered_),
       news_(env.loop),
       room_(env.loop),
       tasks_(env.loop) {
@@ -122,8 +124,7 @@ env::awaitable<void> cluster_answer::ask_ingesters() {
   std::size_t asked = 0;
   for (const cluster::member& m : members_.others()) {
     if (!serves_ingest(m)) continue;
-    const auto called = roll_.ingesters().find(format(m.id));
-    const bool failed = called != roll_.ingesters().end() && !called->second.fully();
+    const bool failed = roll_.has_ingester_failed(format(m.id));
     if (failed && silent_.contains(m.id)) continue;  // in an earlier beginning
     roll_.expect_ingester(format(m.id), "ingester " + where(m));
     if (++asked > members_asked_max) {
@@ -206,7 +207,7 @@ void cluster_answer::begin_merge() {
     merge_.emplace(q_, 0, form_.packer);
   }
   for (const source_ptr& s : sources_) (void)merge_->add_source(s->start);
-  if (form_.packer && q_.context.wanted()) context_.emplace(q_, near_);
+  if (form_.packer && q_.context.wanted()) context_.emplace(q_, near_.found());
   if (context_) context_->set_tap(form_.context_tap);
   fresh_ = true;
 }
@@ -217,7 +218,7 @@ bool cluster_answer::done() const {
 
 env::awaitable<result<std::string>> cluster_answer::step(const taker& take, env::lane on) {
   if (context_waits()) {
-    co_await fetch_context();
+    co_await near_.fetch(*context_);
   } else if (!context_busy_) {
     co_await feed_merge(idle_);
   }
@@ -625,208 +626,6 @@ env::awaitable<result<>> cluster_answer::take_sums(answer_source& s, std::string
   s.blocks.emplace_back(*s.summed);
   note_news();
   co_return result<>{};
-}
-
-// --- the lines around matches
-//
-// Each round pins again, ingesters before stores (rule K17), so it also finds records that were
-// consumed since the last round.
-
-namespace {
-
-constexpr std::size_t near_records_at_once = 8192;  // from each source
-// A store that others can replace is given less time.
-constexpr duration near_wait = std::chrono::seconds(30);
-constexpr duration near_wait_replaceable = std::chrono::seconds(5);
-
-// The span in which the neighbours that are asked for may lie.
-std::pair<ulid, ulid> span_of(const query& q, const std::vector<neighbour_ask>& asks) {
-  const auto reach = static_cast<std::uint64_t>(context_reach.count());
-  const auto [least, most] = context_range(q);
-  std::uint64_t from = most.ms();
-  std::uint64_t to = least.ms();
-  for (const neighbour_ask& a : asks) {
-    const std::uint64_t back = reach * std::max<std::uint64_t>(a.before, 1);
-    from = std::min(from, a.id.ms() > back ? a.id.ms() - back : 0);
-    to = std::max(to,
-                  std::min(a.id.ms() + reach * std::max<std::uint64_t>(a.after, 1), ulid::ms_max));
-  }
-  return {std::max(least, ulid::lowest(from)), std::min(most, ulid::highest(to))};
-}
-
-}  // namespace
-
-struct cluster_answer::near_round {
-  near_round(const http::client& by, const membership& members, bool labels,
-             old_hours_visit* bucket, const store_round& first)
-      : stores(by, members, labels, bucket, &first) {}
-  std::vector<neighbour_ask> asks;
-  bool may_ask_less = false;
-  bool too_much = false;
-  ulid from, to;
-  store_round stores;
-};
-
-struct cluster_answer::near_share {
-  std::size_t store;
-  std::vector<std::size_t> copies;
-  std::vector<std::string> failures;  // sentences
-};
-
-// The matches come first; then, for some of them at a time, their neighbours from all nodes (rule
-// K21). If those do not fit into one response, it asks for fewer.
-env::awaitable<void> cluster_answer::fetch_context() {
-  const std::size_t least = context_->least_records();
-  const std::size_t most = std::max(near_records_at_once, least);
-  if (near_at_once_ == 0) near_at_once_ = most;
-  bool fits = co_await fetch_near();
-  while (!fits) {
-    near_at_once_ = std::max(near_at_once_ / 2, least);
-    fits = co_await fetch_near();
-  }
-  near_at_once_ = std::min(near_at_once_ + near_at_once_ / 8 + 1, most);
-}
-
-// Returns false if a source's response was cut short and fewer can be asked for. If fewer cannot,
-// that source counts as incomplete.
-env::awaitable<bool> cluster_answer::fetch_near() {
-  near_round r(peers_, members_, q_.needs_labels(), bucket_.get(), round_);
-  r.asks = context_->asks(near_at_once_);
-  near_.begin_round(r.asks);
-  const auto span = span_of(q_, r.asks);
-  r.from = span.first;
-  r.to = span.second;
-  r.may_ask_less = near_at_once_ > context_->least_records();
-  co_await near_of_ingesters(r);
-  if (r.too_much) co_return false;
-  co_await r.stores.ask(r.from, r.to, own_, memory_ / 2, members_asked_max, roll_, silent_);
-  miss_those_that_left(r);
-  co_await near_of_stores(r);
-  co_return !r.too_much;
-}
-
-// If a store that sent matches has left since, their context may lack lines.
-void cluster_answer::miss_those_that_left(const near_round& r) {
-  const auto& now = r.stores.stores();
-  for (const store_round::store& s : round_.stores()) {
-    const auto same = [&s](const store_round::store& n) { return n.member == s.member; };
-    const std::string id = format(s.member);
-    const auto called = roll_.stores().find(id);
-    const bool failed = called != roll_.stores().end() && !called->second.fully();
-    if (s.bucket || failed || std::any_of(now.begin(), now.end(), same)) continue;
-    roll_.store_failed(id, "it left the cluster before the lines around the matches were read");
-  }
-}
-
-env::awaitable<void> cluster_answer::near_of_ingesters(near_round& r) {
-  const ulid self = members_.self().id;
-  if (const auto mine = own_.pin(api::half::ingest, r.from, r.to, memory_ / 2)) {
-    api::part_ask what;
-    what.q = q_;
-    auto finding = mine->give_near(std::move(what), r.asks);
-    const api::near_answer got = co_await std::move(finding);
-    r.too_much = got.cut && r.may_ask_less;
-    if (r.too_much) co_return;
-    for (const std::string& why : got.covered.missing) roll_.ingester_failed(format(self), why);
-    near_.learn(got.records);
-  }
-  std::vector<env::awaitable<void>> asking;
-  for (const cluster::member& m : members_.others()) {
-    // Only ingesters that were asked for matches are asked for context. A silent store does not
-    // mean that the ingester of the same node is silent.
-    const auto called = roll_.ingesters().find(format(m.id));
-    const bool failed = called != roll_.ingesters().end() && !called->second.fully();
-    const bool skipped = !answered_.contains(m.id) || (failed && silent_.contains(m.id));
-    if (skipped || !has_ingest(m.data.role)) continue;
-    asking.push_back(near_of_ingester(r, m));
-  }
-  co_await env::all(env_.loop, std::move(asking));
-}
-
-env::awaitable<void> cluster_answer::near_of_ingester(near_round& r, cluster::member m) {
-  api::part_ask what;
-  what.q = q_;
-  what.node = format(m.id);
-  auto asked =
-      api::ask_near(peers_, format(m.data.api()), api::half::ingest, std::move(what), r.asks);
-  const duration wait = silent_.contains(m.id) ? part_open_wait : near_wait;
-  const auto got = co_await env::with_timeout(env_.loop, wait, "its answer", std::move(asked));
-  if (!got) {
-    if (got.error().code == errc::cancelled) co_return;
-    silent_.emplace(m.id, got.error().what);
-    roll_.ingester_failed(format(m.id), "context: " + got.error().what);
-    co_return;
-  }
-  if (got->cut && r.may_ask_less) {
-    r.too_much = true;
-    co_return;
-  }
-  for (const std::string& why : got->covered.missing) roll_.ingester_failed(format(m.id), why);
-  near_.learn(got->records);
-}
-
-env::awaitable<void> cluster_answer::near_of_stores(near_round& r) {
-  query_plan& plan = r.stores.plan();
-  auto shares = plan.reading();
-  while (!shares.empty()) {
-    std::vector<near_share> asked;
-    for (auto& [store, copies] : shares) asked.push_back({store, std::move(copies), {}});
-    std::vector<env::awaitable<void>> asking;
-    for (near_share& share : asked) asking.push_back(near_of_store(r, share));
-    co_await env::all(env_.loop, std::move(asking));
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped || r.too_much) co_return;
-    shares.clear();
-    for (const near_share& share : asked) {
-      if (share.failures.empty()) continue;
-      std::vector<std::size_t> left;
-      for (auto& [store, copies] : plan.replace(share.store, trouble::failed, share.copies, left)) {
-        auto& all = shares[store];
-        all.insert(all.end(), copies.begin(), copies.end());
-      }
-      const std::string id = format(r.stores.stores()[share.store].member);
-      for (const std::string& why : share.failures) roll_.store_failed(id, why);
-    }
-  }
-}
-
-env::awaitable<void> cluster_answer::near_of_store(near_round& r, near_share& share) {
-  const store_round::store& from = r.stores.stores()[share.store];
-  api::part_ask what;
-  what.q = q_;
-  for (const std::size_t n : share.copies) {
-    what.partitions.push_back(r.stores.plan().copies()[n].where);
-  }
-  std::sort(what.partitions.begin(), what.partitions.end());
-  if (from.own) {
-    auto finding = from.own->give_near(std::move(what), r.asks);
-    const api::near_answer got = co_await std::move(finding);
-    if (got.cut && r.may_ask_less) {
-      r.too_much = true;
-      co_return;
-    }
-    share.failures = got.covered.missing;
-    near_.learn(got.records);
-    co_return;
-  }
-  what.pin = (*from.pin)->token;
-  const bool replaceable = r.stores.plan().replaceable(share.store, share.copies);
-  const duration wait = replaceable ? near_wait_replaceable : near_wait;
-  auto asked = api::ask_near(peers_, from.address, api::half::store, std::move(what), r.asks);
-  const auto got = co_await env::with_timeout(env_.loop, wait, "its answer", std::move(asked));
-  if (!got) {
-    // Not asked again for every round: others have what it holds.
-    const bool gave_up = replaceable && got.error().code != errc::cancelled;
-    if (gave_up) silent_.emplace(from.member, "context: " + got.error().what);
-    share.failures.push_back("context: " + got.error().what);
-    co_return;
-  }
-  if (got->cut && r.may_ask_less) {
-    r.too_much = true;
-    co_return;
-  }
-  share.failures = got->covered.missing;
-  near_.learn(got->records);
 }
 
 // --- reading one source

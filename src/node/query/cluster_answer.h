@@ -34,13 +34,13 @@
 #include "node/cluster/membership.h"
 #include "node/coverage/response_tally.h"
 #include "node/coverage/verdict.h"
+#include "node/query/context_fetcher.h"
 #include "node/query/match_source.h"
 #include "node/query/own_part.h"
 #include "node/query/store_round.h"
 #include "oklog/env/task_group.h"
 #include "oklog/store/answer_merge.h"
 #include "oklog/store/context.h"
-#include "oklog/store/fetched_neighbours.h"
 #include "oklog/store/scan.h"
 
 namespace oklog::node {
@@ -172,16 +172,6 @@ class cluster_answer final : public match_source {
   query narrowed(const ulid& start) const;
   ulid begin_of(const std::vector<std::size_t>& copies, const ulid& start) const;
 
-  struct near_round;
-  struct near_share;
-  env::awaitable<void> fetch_context();
-  env::awaitable<bool> fetch_near();
-  void miss_those_that_left(const near_round& r);
-  env::awaitable<void> near_of_ingesters(near_round& r);
-  env::awaitable<void> near_of_ingester(near_round& r, cluster::member m);
-  env::awaitable<void> near_of_stores(near_round& r);
-  env::awaitable<void> near_of_store(near_round& r, near_share& share);
-
   env::environment env_;
   http::client peers_;
   const membership& members_;
@@ -201,10 +191,9 @@ class cluster_answer final : public match_source {
   std::vector<time_histogram> sums_;  // on their way into the merge
   bool idle_ = false;                 // the last step took nothing, so the next one waits for news
   bool finished_ = false;
-  fetched_neighbours near_;
+  context_fetcher near_;
   std::optional<context_writer> context_;
   bool context_busy_ = false;  // it has more to write, even without new matches
-  std::size_t near_at_once_ = 0;
   env::event news_;
   env::event room_;
   bool fresh_ = false;
