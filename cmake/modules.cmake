@@ -1,32 +1,38 @@
-# oklog_module(NAME USES modules... LIBS libraries...)
-# All of src/NAME becomes the library oklog_NAME, tests/NAME/*_test.cc the test program NAME_test.
-# A module without sources yet is an interface library, so that the layers stand from the first commit.
-function(oklog_module name)
-  cmake_parse_arguments(M "" "" "USES;LIBS" ${ARGN})
-  list(TRANSFORM M_USES PREPEND oklog_)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${name}/*.cc)
-  if(sources)
-    add_library(oklog_${name} STATIC ${sources})
-    # Asio and Beast are long enough by themselves, and tls_random.cc must be first to include OpenSSL.
-    set_source_files_properties(src/env/asio.cc src/http/beast.cc src/sim/tls_random.cc
-                                PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
-    target_include_directories(oklog_${name} PRIVATE ${CMAKE_SOURCE_DIR}/src)
-    target_link_libraries(oklog_${name} PUBLIC oklog_flags Boost::headers ${M_USES} ${M_LIBS})
-    oklog_precompiled(oklog_${name})
-  else()
-    add_library(oklog_${name} INTERFACE)
-    target_link_libraries(oklog_${name} INTERFACE oklog_flags Boost::headers ${M_USES} ${M_LIBS})
-  endif()
+# A folder's targets are named for its last part; those of features/NAME/node are NAME_node.
+function(oklog_name_of folder out)
+  string(REGEX REPLACE "/node$" "_node" name ${folder})
+  get_filename_component(name ${name} NAME)
+  set(${out} ${name} PARENT_SCOPE)
 endfunction()
 
-# oklog_test(NAME [PARTS n] [COST seconds] LIBS...): tests/NAME/*_test.cc in one program. It is one ctest
-# case, or n of them with every n-th file each, so that a long one leaves no processor idle.
-function(oklog_test name)
-  cmake_parse_arguments(T "" "PARTS;COST" "" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/${name}/*_test.cc)
-  if(NOT sources)
-    return()
+# oklog_module(FOLDER [WITHOUT subfolder] USES modules... LIBS libraries...)
+# All of src/FOLDER becomes the library oklog_NAME.
+function(oklog_module folder)
+  cmake_parse_arguments(M "" "WITHOUT" "USES;LIBS" ${ARGN})
+  oklog_name_of(${folder} name)
+  list(TRANSFORM M_USES PREPEND oklog_)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${folder}/*.cc)
+  if(M_WITHOUT)
+    list(FILTER sources EXCLUDE REGEX "/src/${folder}/${M_WITHOUT}/")
   endif()
+  add_library(oklog_${name} STATIC ${sources})
+  # Asio and Beast are long enough by themselves, and tls_random.cc must be first to include OpenSSL.
+  set_source_files_properties(src/env/asio.cc src/http/beast.cc src/sim/tls_random.cc
+                              PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+  target_include_directories(oklog_${name} PRIVATE ${CMAKE_SOURCE_DIR}/src)
+  target_link_libraries(oklog_${name} PUBLIC oklog_flags Boost::headers ${M_USES} ${M_LIBS})
+  oklog_precompiled(oklog_${name})
+endfunction()
+
+# oklog_test(FOLDER [PARTS n] [COST seconds] LIBS... [ALSO folders...]): tests/FOLDER/*_test.cc in the
+# program NAME_test. It is one ctest case, or n of them with every n-th file each, so that a long one
+# leaves no processor idle.
+function(oklog_test folder)
+  cmake_parse_arguments(T "" "PARTS;COST" "ALSO" ${ARGN})
+  oklog_name_of(${folder} name)
+  set(patterns ${folder} ${T_ALSO})
+  list(TRANSFORM patterns REPLACE ".+" "${CMAKE_SOURCE_DIR}/tests/\\0/*_test.cc")
+  file(GLOB sources CONFIGURE_DEPENDS ${patterns})
   add_executable(${name}_test ${sources})
   target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain ${T_UNPARSED_ARGUMENTS})
   set_target_properties(${name}_test PROPERTIES UNITY_BUILD_BATCH_SIZE 16)  # a test costs more than a source

@@ -70,12 +70,6 @@ void add_disks(const std::vector<api::disk_status>& disks, notice_list& out) {
 
 }  // namespace
 
-std::string in_words(duration d) {
-  const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(d).count();
-  if (minutes >= 120) return std::to_string(minutes / 60) + " hours";
-  return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
-}
-
 api::notice too_few_stores(std::uint64_t alive, std::uint64_t wanted) {
   return make_notice("too_few_stores",
                      {{"alive", std::to_string(alive)}, {"wanted", std::to_string(wanted)}});

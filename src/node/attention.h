@@ -11,9 +11,6 @@
 
 namespace oklog::node {
 
-// "5 minutes", "30 hours"
-std::string in_words(duration d);
-
 api::notice too_few_stores(std::uint64_t alive, std::uint64_t wanted);
 // How long an ingester can buffer lines while nothing is consumed.
 api::notice room_left(const std::string& node, duration full_in);

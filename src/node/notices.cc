@@ -23,4 +23,10 @@ api::notice make_notice(notice_code code, api::notice::value_map values) {
   return {std::move(text), std::string(known.code), std::move(values)};
 }
 
+std::string in_words(duration d) {
+  const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(d).count();
+  if (minutes >= 120) return std::to_string(minutes / 60) + " hours";
+  return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
+}
+
 }  // namespace oklog::node

@@ -373,4 +373,7 @@ struct notice_code {
 
 api::notice make_notice(notice_code code, api::notice::value_map values = {});
 
+// "5 minutes", "30 hours"
+std::string in_words(duration d);
+
 }  // namespace oklog::node

@@ -1,6 +1,5 @@
 #include "node/bucket/bucket_report.h"
 
-#include "node/attention.h"
 #include "node/bucket/turns.h"
 #include "node/notices.h"
 
