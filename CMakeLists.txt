@@ -37,9 +37,10 @@ oklog_module(standing USES api)
 oklog_module(output  USES http query input LIBS PkgConfig::zstd ZLIB::ZLIB)
 oklog_module(mcp     USES http query)
 oklog_module(api     USES http ingest store bucket logql mcp cluster intake document fleet standing LIBS oklog_ui)
-oklog_module(sim     USES env cluster http)
 oklog_module(node    USES api sender input output)
-oklog_module(history USES node sim)
+
+oklog_module(testing/sim     USES env cluster http)
+oklog_module(testing/history USES node sim)
 
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)

@@ -17,7 +17,7 @@ function(oklog_module folder)
   endif()
   add_library(oklog_${name} STATIC ${sources})
   # Asio and Beast are long enough by themselves, and tls_random.cc must be first to include OpenSSL.
-  set_source_files_properties(src/env/asio.cc src/http/beast.cc src/sim/tls_random.cc
+  set_source_files_properties(src/env/asio.cc src/http/beast.cc src/testing/sim/tls_random.cc
                               PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
   target_include_directories(oklog_${name} PRIVATE ${CMAKE_SOURCE_DIR}/src)
   target_link_libraries(oklog_${name} PUBLIC oklog_flags Boost::headers ${M_USES} ${M_LIBS})

@@ -76,10 +76,10 @@ ONLY = {
     r"<prometheus/": lambda f: f == "src/base/metrics.cc",
     r"<CLI/": lambda f: f.startswith("cmd/"),
     r"<boost/beast": lambda f: f.startswith("src/http/"),
-    r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/sim/", "include/oklog/sim/")),
+    r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/testing/sim/", "src/testing/sim/")),
     r"<re2/": lambda f: f.startswith(("src/query/", "src/logql/")),
     r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/bucket/")),
-    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/sim/", "src/bucket/",
+    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/bucket/",
                                           "src/http/websocket.cc")),
     r"<librdkafka/": lambda f: f.startswith(("src/input/kafka_", "include/oklog/input/kafka_", "src/output/kafka")),
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
@@ -152,7 +152,7 @@ def main():
     gather = '#include "node/query/local_data.h"\n'
     assert list(between_rooms("src/node/store/x.cc", gather))
     assert not list(between_rooms("src/node/x.cc", gather))
-    assert list(between_rooms("src/history/x.cc", gather))
+    assert list(between_rooms("src/testing/history/x.cc", gather))
     assert list(complaints("src/store/x.cc", "#include <spdlog/spdlog.h>\n"))
     print("\n".join(found) or f"{len(files)} files, all arrows point down")
     return 1 if found else 0

@@ -34,7 +34,7 @@ def main():
     assert len(rules) > 70, "the rules are gone"
     assert list(unknown({"x.cc": "// rule K99"}, rules))
     assert list(untested({"x.cc": "K1"}, {"K1": "", "K2": ""}))
-    found = [*unknown(files("include", "src", "cmd", "tests"), rules), *untested(files("tests", "src/history"), rules)]
+    found = [*unknown(files("include", "src", "cmd", "tests"), rules), *untested(files("tests", "src/testing/history"), rules)]
     print("\n".join(found) or f"{len(rules)} rules are known, and tested")
     return 1 if found else 0
 

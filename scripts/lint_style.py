@@ -30,7 +30,7 @@ def code_only(line):
 def complaints(path, lines):
     if len(lines) > LINES_MAX:
         yield f"{path}: {len(lines)} lines, at most {LINES_MAX}: one class a file, one job"
-    outside_world = path.startswith(("include/", "src/")) and not re.match(r"(include/oklog|src)/(env|sim)/", path)
+    outside_world = path.startswith(("include/", "src/")) and not re.match(r"(include/oklog|src)/(env|testing/sim)/", path)
     for number, line in enumerate(lines, 1):
         where = f"{path}:{number}"
         code = code_only(line)

@@ -58,7 +58,7 @@ else()
   set_tests_properties(cluster.topics PROPERTIES PROCESSORS 4 COST 25)
   set_tests_properties(cluster.topics.more PROPERTIES PROCESSORS 4 COST 450 TIMEOUT 1500 LABELS long)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
-  file(STRINGS ${CMAKE_SOURCE_DIR}/tests/history/seeds.txt lines REGEX "^[0-9]")
+  file(STRINGS ${CMAKE_SOURCE_DIR}/tests/testing/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")
   list(JOIN lines "," seeds)
   add_test(NAME cluster.regressions

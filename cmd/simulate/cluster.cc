@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "cmd/simulate/totals.h"
-#include "oklog/history/history.h"
+#include "testing/history/history.h"
 
 namespace oklog::simulate {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/history/plan.h"
+#include "testing/history/plan.h"
 
 namespace oklog::simulate {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/sim/gossip_world.h"
+#include "testing/sim/gossip_world.h"
 
 namespace oklog::simulate {
 

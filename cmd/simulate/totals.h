@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "oklog/history/history.h"
+#include "testing/history/history.h"
 
 namespace oklog::simulate {
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <catch2/catch.hpp>
 
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::api::calls {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "bucket/search/cache_file.h"
 #include "bucket/search/fetched_file.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 

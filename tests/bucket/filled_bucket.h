@@ -11,8 +11,8 @@
 
 #include "oklog/bucket/day_list.h"
 #include "oklog/bucket/stored_cluster.h"
-#include "oklog/sim/s3_server.h"
 #include "store/store_world.h"
+#include "testing/sim/s3_server.h"
 
 namespace oklog::test {
 

@@ -1,8 +1,8 @@
 // The options that lead to a simulated bucket.
 #pragma once
 
-#include "oklog/sim/s3_server.h"
 #include "oklog/store/bucket_options.h"
+#include "testing/sim/s3_server.h"
 
 namespace oklog::test {
 

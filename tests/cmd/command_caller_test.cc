@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <cstdlib>
 
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 using namespace oklog::cmd;

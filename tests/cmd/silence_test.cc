@@ -4,7 +4,7 @@
 #include "cmd/oklog/query/follow.h"
 #include "cmd/oklog/stream.h"
 #include "oklog/env/task_group.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 using namespace oklog::cmd;

@@ -6,7 +6,7 @@
 #include "env/tls_ends.h"
 #include "oklog/env/caller.h"
 #include "oklog/env/task_group.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env {
 namespace {

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "env/worlds.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "oklog/env/resolve.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env_test {
 namespace {

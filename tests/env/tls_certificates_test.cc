@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "env/tls_ends.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env {
 namespace {

@@ -4,7 +4,7 @@
 #include "env/tls_ends.h"
 #include "env/tls_turns.h"
 #include "oklog/env/task_group.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env {
 namespace {

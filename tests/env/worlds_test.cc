@@ -8,7 +8,7 @@
 
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::env {
 

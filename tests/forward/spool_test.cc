@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "oklog/segment/block.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 using namespace oklog;
 

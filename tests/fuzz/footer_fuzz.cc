@@ -18,9 +18,9 @@
 #include "oklog/segment/names.h"
 #include "oklog/segment/rebuild.h"
 #include "oklog/segment/store_segment.h"
-#include "oklog/sim/disk.h"
 #include "segment/columns.h"
 #include "segment/stream_section.h"
+#include "testing/sim/disk.h"
 
 namespace {
 

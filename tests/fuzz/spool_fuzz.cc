@@ -14,7 +14,7 @@
 #include "oklog/base/hash.h"
 #include "oklog/base/prng.h"
 #include "oklog/forward/spool.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <catch2/catch.hpp>
 
 #include "oklog/base/prng.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 using namespace oklog;
 using namespace oklog::grep;

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "oklog/http/server.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::http {
 

@@ -9,7 +9,7 @@
 
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/ingest/line_source.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 namespace oklog::ingest {
 

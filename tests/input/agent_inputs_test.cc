@@ -4,7 +4,7 @@
 
 #include "input/memory_sink.h"
 #include "oklog/input/config.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "input/memory_sink.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -8,7 +8,7 @@
 #include "oklog/base/base64.h"
 #include "oklog/env/event.h"
 #include "oklog/http/server.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

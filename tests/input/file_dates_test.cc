@@ -6,7 +6,7 @@
 #include "input/memory_sink.h"
 #include "oklog/input/files.h"
 #include "oklog/input/lines.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -5,7 +5,7 @@
 #include "input/packed.h"
 #include "oklog/base/json.h"
 #include "oklog/input/files.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

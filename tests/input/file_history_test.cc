@@ -10,7 +10,7 @@
 #include "input/told_disk.h"
 #include "oklog/base/text.h"
 #include "oklog/input/files.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "input/file_state.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 namespace oklog::input {
 namespace {

@@ -10,7 +10,7 @@
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/files.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

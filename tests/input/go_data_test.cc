@@ -3,7 +3,7 @@
 #include "input/memory_sink.h"
 #include "oklog/base/ulid.h"
 #include "oklog/input/go_data.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -6,7 +6,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/input/config.h"
 #include "oklog/input/machine.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "oklog/env/watch.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::input {
 

@@ -7,7 +7,7 @@
 #include "oklog/base/json.h"
 #include "oklog/http/url.h"
 #include "oklog/mcp/server.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::mcp {
 

@@ -16,7 +16,7 @@
 #include "node/whole_nodes.h"
 #include "oklog/bucket/names.h"
 #include "oklog/segment/names.h"
-#include "oklog/sim/s3_server.h"
+#include "testing/sim/s3_server.h"
 
 namespace oklog::node_test {
 

@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 using namespace oklog;
 using namespace oklog::node;

@@ -5,7 +5,7 @@
 #include "node/memory_limits.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 using namespace oklog::node;

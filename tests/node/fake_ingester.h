@@ -12,7 +12,7 @@
 #include "oklog/record/batch.h"
 #include "oklog/segment/block.h"
 #include "oklog/session/greeting.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node_test {
 

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node {
 namespace {

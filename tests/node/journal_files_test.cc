@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 using namespace oklog;
 using namespace oklog::node;

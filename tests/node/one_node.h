@@ -23,7 +23,7 @@
 #include "oklog/http/client.h"
 #include "oklog/node/forward.h"
 #include "oklog/node/node.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node_test {
 

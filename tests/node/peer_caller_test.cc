@@ -6,7 +6,7 @@
 #include "cluster/seal_keys.h"
 #include "oklog/env/tls.h"
 #include "oklog/env/tls_authority.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node_test {
 namespace {

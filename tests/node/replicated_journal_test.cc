@@ -5,7 +5,7 @@
 
 #include "node/standing/journal_service.h"
 #include "oklog/http/server.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 using namespace oklog::node;

@@ -16,7 +16,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/record/batch.h"
 #include "oklog/segment/block.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node_test {
 

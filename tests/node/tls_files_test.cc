@@ -5,7 +5,7 @@
 #include <catch2/catch.hpp>
 
 #include "oklog/env/tls_authority.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::node {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 using namespace oklog;
 using namespace std::chrono_literals;

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 #include <numeric>
 
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::output {
 namespace {

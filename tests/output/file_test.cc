@@ -1,8 +1,8 @@
 #include <catch2/catch.hpp>
 
-#include "oklog/sim/world.h"
 #include "output/files.h"
 #include "output/kinds.h"
+#include "testing/sim/world.h"
 
 namespace oklog::output {
 namespace {

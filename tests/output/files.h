@@ -5,7 +5,7 @@
 #include <string>
 
 #include "oklog/grep/text_source.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 namespace oklog::output {
 

@@ -11,7 +11,7 @@
 
 #include "oklog/http/server.h"
 #include "oklog/output/output.h"
-#include "oklog/sim/world.h"
+#include "testing/sim/world.h"
 
 namespace oklog::output {
 

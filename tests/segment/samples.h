@@ -11,7 +11,7 @@
 #include "oklog/base/prng.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/segment/store_segment.h"
-#include "oklog/sim/disk.h"
+#include "testing/sim/disk.h"
 
 namespace oklog::test {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "oklog/segment/ingest_segment.h"
-#include "oklog/sim/disk.h"
 #include "oklog/store/store_log.h"
+#include "testing/sim/disk.h"
 
 namespace oklog::test {
 

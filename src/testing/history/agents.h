@@ -1,0 +1,99 @@
+// Machines whose programs write numbered lines to log files, rotated in all the usual ways, and a
+// forwarder that follows them. Each line must be stored exactly once, whatever is killed meanwhile.
+//
+// Managed forwarders learn from documents what to read (managers.h).
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/env/task_group.h"
+#include "oklog/node/forward.h"
+#include "testing/history/fleet.h"
+#include "testing/history/ledger.h"
+
+namespace oklog::history {
+
+class agents {
+ public:
+  static constexpr std::uint16_t port = 7654;
+  static constexpr const char* notes_path = "/var/lib/oklog-agent/fleet";  // its saved orders
+  static constexpr const char* some_tags[] = {"web", "db", "eu"};
+  // The glob for a program's log files, including rotated ones.
+  static std::string log_pattern(const std::string& program);
+
+  agents(sim::world& world, fleet& nodes, const plan& p, ledger& book);
+
+  // A line, and when it was written by its machine's clock.
+  struct written_line {
+    std::uint64_t line;
+    std::int64_t ms;
+  };
+
+  std::size_t size() const { return machines_.size(); }
+  const std::string& name(std::size_t i) const { return machines_[i].host->name(); }
+  const std::vector<written_line>& written(std::size_t i) const { return machines_[i].written; }
+  sim::host& host(std::size_t i) const { return *machines_[i].host; }
+  // The tags that it was started with.
+  std::vector<std::string> tags(std::size_t i) const;
+  // Starts the forwarders; their programs write until stop_writing().
+  void start();
+  void stop_writing() { writing_ = false; }
+  // Kills the forwarder, or cuts its machine's power. It comes back after `lasts`.
+  void die(std::size_t i, bool power_lost, duration lasts);
+  // Freezes the forwarder for that long.
+  void pause(std::size_t i, duration lasts);
+  // Ends all faults, and starts whatever is down.
+  void heal();
+  // Polls the forwarders until all lines are acknowledged, then records that in the ledger.
+  env::awaitable<void> look_for_ever(duration every);
+  bool all_sent() const { return why_not_.empty(); }
+  const std::string& why_not() const { return why_not_; }
+  // False if one of them does not stop.
+  bool stop_all();
+
+ private:
+  struct life {
+    std::unique_ptr<node::forwarder> process;
+    std::optional<int> code;
+  };
+  struct machine {
+    sim::host* host;
+    std::shared_ptr<life> now;
+    bool off = false;   // its power is gone
+    bool told = false;  // it has orders to read its program's files
+    std::size_t rotations = 0;
+    duration rotates_from{};  // since the world began
+    std::vector<written_line> written = {};
+  };
+  static env::awaitable<void> live(std::shared_ptr<life> l);
+  void start_machine(machine& m);
+  void start_process(machine& m);
+  void start_managed(machine& m, node::forward_config config);
+  void begin_life(machine& m, node::forward_config config, std::unique_ptr<input::input> from);
+  void end_process(machine& m);
+  env::awaitable<void> resume_later(std::size_t i, duration wait);
+  env::awaitable<void> start_later(std::size_t i, duration wait);
+  env::awaitable<void> write_for_ever(std::size_t i);
+  void write_some(machine& m, prng& random);
+  std::string some_lines(machine& m, prng& random, bool owed);
+  bool is_followed(machine& m);
+  void rotate(machine& m, prng& random);
+  env::awaitable<std::string> look(const machine& m);
+
+  sim::world& world_;
+  fleet& nodes_;
+  const plan& plan_;
+  ledger& book_;
+  std::vector<machine> machines_;
+  std::vector<std::uint64_t> lines_;  // all that were written
+  std::string why_not_ = "nobody has asked yet";
+  bool writing_ = true;
+  bool healed_ = false;
+  env::task_group living_;
+  env::task_group tasks_;
+};
+
+}  // namespace oklog::history

@@ -1,0 +1,83 @@
+// One history: a whole cluster on virtual time, drawn from a seed. First things go wrong, for a
+// minute or two, then all is healed, and within a bounded time there must be quiet: queues empty,
+// no copy missing, replicas equal, answers full. Then a little more is sent, streamed and asked,
+// and everybody stops in order.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "testing/history/plan.h"
+
+namespace oklog::history {
+
+// What has happened in histories with rules or a bucket.
+struct keeping_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t rules = 0;        // that were saved
+  std::uint64_t class_files = 0;  // on disks, of topics with a rule
+  std::uint64_t aged = 0;         // files that were deleted from disks for good
+  std::uint64_t requests = 0;     // to the bucket
+  std::uint64_t uploaded = 0;     // objects, as are the following
+  std::uint64_t listed = 0;
+  std::uint64_t replaced = 0;
+  std::uint64_t expired = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t weeks = 0;
+  std::uint64_t moved = 0;     // files that were deleted from disks since the bucket has them
+  std::uint64_t searched = 0;  // answers with lines that only the bucket has
+  std::uint64_t adoptions = 0;
+};
+
+// What has happened in histories with erasures.
+struct erasing_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t confirmed = 0;  // commands, as are the following
+  std::uint64_t failed = 0;
+  std::uint64_t excluding = 0;  // of the confirmed ones
+  std::uint64_t partial = 0;    // of the confirmed ones: their search did not reach every node
+  std::uint64_t listed = 0;     // records
+  std::uint64_t late = 0;       // records that were added to a list later
+  std::uint64_t repeated = 0;   // erased records that were sent again
+  std::uint64_t restored = 0;   // erased records that a backup brought back
+  std::uint64_t in_bucket = 0;  // records that were in the bucket when they were erased
+  std::uint64_t said_gone = 0;  // by a receipt, of one disk, and compared with it
+  std::uint64_t said_left = 0;
+};
+
+struct outcome {
+  std::string failure;  // the first violation; empty: none
+  duration failed_at{};
+  std::uint64_t hash = 0;  // of all that happened
+  std::uint64_t events = 0;
+  duration simulated{};
+  duration until_quiet{};  // after everything was healed
+  std::uint64_t lines_sent = 0;
+  std::uint64_t lines_kept = 0;  // acknowledged
+  std::uint64_t lines_released = 0;
+  std::uint64_t records_found = 0;  // at the end
+  std::uint64_t commits = 0;
+  std::uint64_t pieces_repaired = 0;
+  std::uint64_t full = 0;  // answers, by what they said to cover
+  std::uint64_t degraded = 0;
+  std::uint64_t partial = 0;
+  std::uint64_t none = 0;
+  std::uint64_t streams = 0;
+  std::uint64_t refusals = 0;  // by disks, each told of in a log
+  std::uint64_t given = 0;     // records, by standing queries
+  std::uint64_t given_again = 0;
+  std::uint64_t given_elsewhere = 0;   // times that another node went on with one
+  std::uint64_t claims = 0;            // of answers, that all of a machine's lines are there
+  std::uint64_t orders_written = 0;    // versions of documents about agents
+  std::uint64_t orders_followed = 0;   // of these, by some agent
+  std::uint64_t column_histories = 0;  // 1 if the plan has columns
+  std::uint64_t columnar_blocks = 0;   // that the judge has read on the stores' disks
+  keeping_figures keeping;
+  erasing_figures erasing;
+  std::map<fault, std::uint64_t> faults;
+};
+
+// `print_logs`: what the nodes log, with virtual time, to stderr.
+outcome run_history(const plan& p, bool print_logs = false);
+
+}  // namespace oklog::history

@@ -1,0 +1,52 @@
+// Senders of lines that are days old when they arrive, like those of a file that was found late.
+// They send blocks with their own ids over acknowledged sessions. If an ingester dies with such
+// lines, answers about those days must report it as missing. Where lines are erased, they have a
+// field and a label, and old blocks are sent again, as by a queue that is read twice.
+#pragma once
+
+#include "testing/history/disk_judge.h"
+#include "testing/history/fleet.h"
+#include "testing/history/ledger.h"
+
+namespace oklog::history {
+
+inline constexpr std::uint64_t late_days_max = 3;
+inline constexpr std::uint64_t day_ms = std::uint64_t{24} * 3'600'000;
+
+class late_lines {
+ public:
+  late_lines(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, ledger& book,
+             erasing_figures& figures)
+      : world_(world), nodes_(nodes), disks_(disks), plan_(p), book_(book), figures_(figures) {}
+
+  // The label `host` of their streams.
+  static std::string host(std::uint64_t which) { return "late" + std::to_string(which % 4); }
+
+  env::awaitable<void> send_for_ever();
+  void stop() { stopping_ = true; }
+
+ private:
+  struct late_block {
+    std::vector<std::uint64_t> lines;
+    std::uint64_t stream = 0;
+    std::uint64_t age_ms = 0;
+    bool again = false;  // it was acknowledged before
+  };
+  std::optional<std::size_t> some_ingester(prng& random) const;
+  late_block draw_block(prng& random);
+  result<batch> records_of(const late_block& b, std::size_t ingester, std::uint64_t ms);
+  env::awaitable<result<>> send_block(std::size_t ingester, late_block b);
+  std::uint64_t draw_age_ms(prng& random);
+
+  sim::world& world_;
+  fleet& nodes_;
+  disk_judge& disks_;
+  const plan& plan_;
+  ledger& book_;
+  erasing_figures& figures_;
+  std::vector<late_block> acknowledged_;
+  std::vector<std::uint64_t> favourite_windows_;  // that get lines again and again
+  bool stopping_ = false;
+};
+
+}  // namespace oklog::history

@@ -1,0 +1,90 @@
+// Simulated administrators, who change agents' inputs by writing documents at any node while faults
+// happen, and the checks on the result: no agent ever uses a text that nobody wrote, and in the end
+// all nodes have the same documents and each agent follows them.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "oklog/api/document_api.h"
+#include "oklog/fleet/input_document.h"
+#include "oklog/fleet/orders.h"
+#include "testing/history/agents.h"
+#include "testing/history/fleet.h"
+
+namespace oklog::history {
+
+struct managing_figures {
+  std::uint64_t written = 0;   // versions that were acknowledged
+  std::uint64_t followed = 0;  // versions that some agent has used
+};
+
+class managers {
+ public:
+  managers(sim::world& world, fleet& nodes, agents& followers, const plan& p,
+           std::function<void(std::string)> wrong);
+
+  // Both run until their task is stopped.
+  env::awaitable<void> write_for_ever();
+  env::awaitable<void> watch_for_ever(duration every);
+
+  // The faults are over. `disks_lost`: versions that only those disks had may be gone.
+  void heal(bool disks_lost);
+  // Everybody does what the documents say.
+  bool settled() const { return why_not_.empty(); }
+  const std::string& why_not() const { return why_not_; }
+  const managing_figures& figures() const { return figures_; }
+
+ private:
+  struct known_agent {  // as saved on its disk
+    std::string id;
+    oklog::fleet::orders known;
+  };
+  using change = std::function<void(oklog::fleet::input_document&)>;
+  struct seen {  // a document as one node has it, if it has it
+    std::string node;
+    std::optional<api::named_edition> now;
+  };
+
+  std::optional<std::size_t> some_node();
+  // Reads from a random node, to which the change must then go. Nothing if it does not answer.
+  env::awaitable<std::optional<seen>> read(document::title of);
+  env::awaitable<bool> write(document::title of, seen from, std::string text);
+  // False if no node accepted it. A missing document starts as fresh().
+  env::awaitable<bool> rewrite(std::string name, change how);
+  env::awaitable<bool> remove(std::string name);
+  env::awaitable<bool> tag(std::string id);
+  env::awaitable<void> change_something();
+  env::awaitable<void> finish();
+  env::awaitable<bool> outdo(document::title of, document::version known);
+  oklog::fleet::input_document fresh(const std::string& name);
+  void change_text(const std::string& name, oklog::fleet::input_document& d);
+  void change_for_some(oklog::fleet::input_document& d);
+
+  std::optional<known_agent> read_notes(std::size_t i) const;
+  std::optional<document::shelf> read_documents(std::size_t node) const;
+  void judge_texts(const known_agent& a);
+  env::awaitable<std::string> look();
+  env::awaitable<std::string> look_at(std::size_t i, const document::shelf& all);
+
+  sim::world& world_;
+  fleet& nodes_;
+  agents& agents_;
+  const plan& plan_;
+  std::function<void(std::string)> wrong_;
+  prng random_;
+  std::map<std::string, std::set<std::string>> texts_;  // all that were ever sent, by input
+  std::set<std::pair<std::string, document::version>> followed_;
+  std::uint64_t drafts_ = 0;
+  managing_figures figures_;
+  bool healed_ = false;
+  bool finished_ = false;
+  bool disks_lost_ = false;
+  std::string why_not_ = "nobody has looked yet";
+};
+
+}  // namespace oklog::history

@@ -1,0 +1,440 @@
+#include "testing/history/plan.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "oklog/base/prng.h"
+
+namespace oklog::history {
+namespace {
+
+using namespace std::chrono_literals;
+
+duration between(prng& random, duration low, duration high) {
+  return low + duration(random.below(static_cast<std::uint64_t>((high - low).count()) + 1));
+}
+
+std::uint64_t one_of(prng& random, std::initializer_list<std::uint64_t> values) {
+  return *(values.begin() + random.below(values.size()));
+}
+
+// How a kind of fault is drawn: in which share of the histories (of 100) it happens at all, how
+// often in these, and for how long.
+struct habit {
+  fault what;
+  std::uint64_t percent;
+  std::uint64_t most;
+  duration shortest;
+  duration longest;
+};
+constexpr habit habits[] = {
+    {fault::latency, 40, 4, 1s, 20s},
+    {fault::cut, 40, 4, 1s, 25s},
+    {fault::partition, 40, 3, 1s, 25s},
+    {fault::clog, 25, 2, 2s, 20s},
+    {fault::reset, 30, 5, 0s, 0s},
+    {fault::slow_disk, 30, 3, 1s, 20s},
+    {fault::full_disk, 20, 2, 2s, 20s},
+    {fault::sync_errors, 20, 2, 0s, 8s},
+    {fault::io_errors, 20, 3, 0s, 0s},
+    {fault::kill, 50, 4, 100ms, 15s},
+    {fault::crash, 50, 4, 500ms, 25s},
+    {fault::torn, 40, 4, 500ms, 15s},
+    {fault::stop, 30, 2, 100ms, 10s},
+    {fault::pause, 30, 3, 500ms, 20s},
+    {fault::wipe, 25, 2, 500ms, 15s},
+    {fault::gone, 25, 2, 0s, 0s},
+    {fault::join, 25, 2, 0s, 0s},
+    {fault::jump, 20, 3, 1s, 2min},
+    {fault::flip, 25, 4, 0s, 0s},
+    {fault::bad_reads, 20, 3, 0s, 0s},
+    {fault::forget, 50, 3, 0s, 0s},
+    {fault::outage, 20, 1, 500ms, 20s},
+    {fault::lost_queue, 20, 2, 500ms, 15s},
+    {fault::flip_queue, 20, 4, 0s, 0s},
+    {fault::drain, 25, 2, 5s, 60s},
+    {fault::forwarder_kill, 60, 6, 10ms, 10s},
+    {fault::forwarder_crash, 40, 3, 1s, 20s},
+    {fault::forwarder_pause, 40, 3, 1s, 40s},
+    {fault::leap, 90, 4, 0s, 0s},
+    {fault::rules, 50, 3, 0s, 0s},
+    {fault::clock_ahead, 15, 1, 5s, 3min},
+    {fault::bucket_away, 40, 3, 1s, 90s},
+    {fault::bucket_slow, 30, 2, 5s, 60s},
+    {fault::bucket_throttled, 30, 2, 5s, 60s},
+    {fault::bucket_loses, 30, 4, 0s, 0s},
+    {fault::bucket_clock, 20, 1, 10s, 3min},
+    {fault::bucket_deaf, 20, 1, 30s, 3min},
+    {fault::bucket_mute, 25, 2, 5s, 60s},
+    {fault::bucket_halves, 20, 2, 5s, 60s},
+    {fault::bucket_lags, 20, 1, 30s, 3min},
+};
+
+prng prng_for(std::uint64_t seed, std::uint64_t what) {
+  return prng(seed * 1000003 + what);
+}
+
+void draw_cluster(prng& random, plan& p, const plan_options& o) {
+  const bool small = p.keeps || p.erases;
+  const std::uint64_t drawn =
+      small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
+  const std::uint64_t nodes = o.nodes != 0 ? o.nodes : drawn;
+  const auto factor = static_cast<unsigned>(one_of(random, {1, 2, 2, 2, 2, 2, 3, 3}));
+  p.factor = o.factor != 0 ? o.factor : factor;
+  const bool mixed = nodes > 3 && random.chance(1, 3);
+  for (std::uint64_t i = 0; i < nodes; ++i) {
+    // Enough stores, and never without an ingester.
+    cluster::role role = cluster::role::ingeststore;
+    if (mixed && i > p.factor) {
+      const cluster::role roles[] = {cluster::role::ingest, cluster::role::store,
+                                     cluster::role::ingeststore};
+      role = roles[random.below(3)];
+    }
+    p.roles.push_back(role);
+  }
+}
+
+// Everything that takes minutes or hours in earnest takes seconds here.
+void draw_settings(prng& random, plan& p) {
+  node::config& c = p.settings;
+  c.api = {"0.0.0.0", 7650};
+  c.gossip.listen = {"0.0.0.0", 7659};
+  c.in.fast = {"0.0.0.0", 7651};
+  c.in.durable = {"0.0.0.0", 7652};
+  c.in.path = "/data/ingest";
+  c.st.log.path = "/data/store";
+  c.drain_timeout = between(random, 1s, 10s);
+  c.in.log.flush_age = between(random, 300ms, 3s);
+  c.in.log.flush_bytes = one_of(random, {2, 4, 16, 64}) * 1024;
+  c.in.log.pending_timeout = between(random, 2s, 10s);
+  c.in.log.receive.mode = p.topics ? ingest::topic_mode::dynamic : ingest::topic_mode::fixed;
+  c.st.replication_factor = static_cast<std::uint8_t>(p.factor);
+  c.st.consume.target_age = between(random, 100ms, 3s);
+  c.st.repair_every = between(random, 2s, 6s);
+  c.st.repair_after = between(random, 5s, 25s);
+  c.st.log.compact.target_bytes = one_of(random, {8, 32, 128, 4096}) * 1024;
+  c.st.log.compact.seam = between(random, 0s, 10s);
+  c.st.log.compact.quiet = between(random, 2s, 8s);
+  c.st.log.retention.purge = between(random, 5s, 30s);
+  c.st.scrub_every = between(random, 15s, 60s);
+  c.st.release_hold = between(random, 16s, 30s);
+}
+
+void draw_weather(plan& p) {
+  if (p.faults.contains(fault::loss)) {
+    prng random = prng_for(p.seed, 1);
+    p.loss = one_of(random, {0, 10'000, 50'000, 100'000, 300'000});
+    p.duplication = one_of(random, {0, 10'000, 100'000, 300'000});
+    p.reordering = one_of(random, {0, 10'000, 200'000});
+  }
+  if (p.faults.contains(fault::skew)) {
+    prng random = prng_for(p.seed, 2);
+    const std::uint64_t most = one_of(random, {0, 1, 20, 120});
+    for (int i = 0; i < 12; ++i) {
+      p.skews.push_back(between(random, -1s * most, 1s * most));
+    }
+  }
+  prng clock = prng_for(p.seed, 3);
+  const duration hour_ends_in = between(clock, 5s, p.trouble);
+  p.wall_begins = clock.chance(1, 2) ? 1h - hour_ends_in : between(clock, 10min, 50min);
+  if (p.faults.contains(fault::retention) && !p.keeps && !p.erases) {
+    prng random = prng_for(p.seed, 4);
+    // The hour ends soon, and a little later what was written in it is too old.
+    if (random.chance(1, 4)) {
+      p.wall_begins = 1h - hour_ends_in;
+      p.settings.st.log.retention.retain = between(random, 10s, 60s);
+    }
+  }
+}
+
+void draw_factors(plan& p) {
+  prng random = prng_for(p.seed, 5);
+  p.factors_differ = p.faults.contains(fault::factors) && p.factor > 1 && random.chance(1, 4);
+}
+
+void draw_peers(plan& p) {
+  prng random = prng_for(p.seed, 6);
+  p.one_peer = random.chance(1, 3);
+}
+
+// Seeds below it are kept for what they found in open clusters.
+constexpr std::uint64_t first_closed = 3'000'000;
+
+void draw_access(plan& p) {
+  prng random = prng_for(p.seed, 9);
+  p.closed = p.seed >= first_closed && random.chance(1, p.keeps || p.erases ? 8 : 2);
+  // Standing queries ask so often that TLS takes most of a history's time.
+  p.tls = p.closed && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
+}
+
+// From this seed on there are standing queries.
+constexpr std::uint64_t first_standing = 4'000'000;
+
+// From this one on agents are managed by documents, in place of standing queries.
+constexpr std::uint64_t first_managed = 5'000'000;
+
+// From this one on stores switch between text and columns, in place of that.
+constexpr std::uint64_t first_columns = 6'000'000;
+
+// From this one on topics have rules, and most clusters have a bucket, in place of that.
+constexpr std::uint64_t first_keeping = 7'000'000;
+
+// From this one on the bucket loses an object with the last copy of some lines.
+constexpr std::uint64_t first_losing = 7'500'000;
+
+// From this one on lines are erased, in a fifth of the histories with rules or a bucket.
+constexpr std::uint64_t first_erasing = 8'000'000;
+
+// From this one on whole topics are erased too, as closed ranges.
+constexpr std::uint64_t first_closing = 8'500'000;
+
+// Nobody dies or is taken for dead of these.
+constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
+                              fault::forwarder_kill, fault::factors, fault::forwarder_crash,
+                              fault::forwarder_pause};
+
+// A node that stops in order hands its queries over: in a third of the histories nothing worse
+// happens, and then nothing is given twice.
+void draw_standing(plan& p) {
+  if (p.seed < first_standing || p.seed >= first_managed) return;
+  prng random = prng_for(p.seed, 10);
+  p.standing = static_cast<unsigned>(2 + random.below(2));
+  p.calm = random.chance(1, 3);
+  if (!p.calm) return;
+  std::erase_if(p.faults, [](fault f) {
+    return std::find(std::begin(harmless), std::end(harmless), f) == std::end(harmless);
+  });
+}
+
+// Versions and flags change at a start, so nodes are restarted.
+void add_restart(prng& random, plan& p, std::size_t node, duration latest) {
+  fault_event e{fault::stop, between(random, 1s, latest), between(random, 100ms, 3s)};
+  e.where = node;
+  if (p.faults.contains(fault::stop)) p.events.push_back(e);
+}
+
+// They are upgraded early. The first node is among them, since all others meet it before they take
+// the cluster for a new one.
+void draw_older(prng& random, plan& p) {
+  for (std::size_t i = 0; i < p.roles.size(); ++i) {
+    if (i > 0 && random.chance(1, 2)) continue;
+    p.older.insert(i);
+    add_restart(random, p, i, p.trouble / 3);
+  }
+}
+
+void draw_columns(plan& p) {
+  if (p.keeps || (p.erases && p.seed % 4 != 0)) return;
+  p.columns = p.seed >= first_columns;
+  if (!p.columns) {
+    p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
+    return;
+  }
+  prng random = prng_for(p.seed, 11);
+  if (random.chance(1, 2)) draw_older(random, p);
+  for (int i = 0; i < 3; ++i) add_restart(random, p, random.below(p.roles.size()), p.trouble);
+}
+
+// Hours and days keep their length, so times of keeping are a few days; only waiting is shortened.
+void draw_keeping(plan& p) {
+  if (!p.keeps) return;
+  prng random = prng_for(p.seed, 12);
+  p.bucket = random.chance(5, 6);
+  p.bucket_returns_last = random.chance(1, 4) && p.bucket && p.faults.contains(fault::bucket_away);
+  p.fire = random.chance(1, 5) && p.bucket;
+  p.columns = random.chance(1, 8);
+  p.late = true;
+  p.agents = 0;
+  p.senders = 2;
+  p.records_per_second = 3;
+  p.ask_every += 2s;
+  p.wall_begins += 1h * static_cast<int>(random.below(168));
+  node::store_options& store = p.settings.st;
+  store.log.retention.retain = 1h * static_cast<int>(30 + random.below(43));
+  store.keep_delay = between(random, 20s, 60s);
+  store.bucket.keep = 24h * static_cast<int>(7 + random.below(9));
+  store.bucket.timing.hold = between(random, 12s, 24s);
+  store.bucket.cache_bytes = one_of(random, {0, 20'000, 1'000'000'000});
+  const bool ruled = random.chance(3, 4) || !p.bucket;
+  for (std::uint64_t topic = 0; topic < 2; ++topic) {
+    const fault_event e{fault::rules, 0s, 0s, topic, 0, random.next()};
+    if (ruled && p.faults.contains(fault::rules)) p.events.push_back(e);
+  }
+  if (random.chance(1, 5)) draw_older(random, p);
+}
+
+void add_event(plan& p, const fault_event& e) {
+  if (p.faults.contains(e.what)) p.events.push_back(e);
+}
+
+// Most erasures meet a fault that is aimed at them. Some come in pairs, at two nodes.
+void add_erasure(prng& random, plan& p) {
+  const duration at = between(random, p.trouble / 4, p.trouble - 5s);
+  const std::uint64_t node = random.below(p.roles.size());
+  const std::uint64_t other = (node + 1 + random.below(p.roles.size() - 1)) % p.roles.size();
+  add_event(p, {fault::erase, at, 0s, node, random.next(), random.next()});
+  const fault_event second{fault::erase, at + between(random, 0s, 1s), 0s, other, random.next(),
+                           random.next()};
+  const duration before = at - between(random, 0s, 14s);
+  const duration after = at + between(random, 0s, p.settings.st.erase_delay + 2s);
+  const duration briefly = between(random, 500ms, 10s);
+  switch (random.below(8)) {
+    case 0:
+      return add_event(p, second);
+    case 1:
+    case 2:
+      add_event(p, second);
+      return add_event(p, {fault::partition, before, 30s, 0, 0, 1ULL << 60 | 1ULL << node});
+    case 3:  // it stays away until all is healed
+      return add_event(p, {fault::crash, before, p.trouble, other});
+    case 4:
+      return add_event(p, {fault::torn, after, briefly, random.next(), 0, random.next()});
+    case 5:
+      return add_event(p, {fault::wipe, after, briefly, node});
+    case 6:
+      return add_event(p, {fault::forwarder_pause, before, 25s, random.next()});
+    default:
+      return;
+  }
+}
+
+// A backup is restored `lasts` after it was made; in a third of the cases on an empty disk.
+void add_restore(prng& random, plan& p) {
+  const duration made = between(random, p.trouble / 6, p.trouble / 2);
+  const duration lasts = between(random, p.trouble / 4, p.trouble - made);
+  const std::uint64_t node = random.below(p.roles.size());
+  add_event(p, {fault::restore, made, lasts, node});
+  if (random.chance(1, 3)) add_event(p, {fault::wipe, made + lasts - 2s, 500ms, node});
+}
+
+void draw_erasing(plan& p) {
+  if (!p.erases) {
+    // The nodes of earlier seeds stay without these, and exchange nothing about them.
+    p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format |
+                          cluster::closed_ranges_format);
+    return;
+  }
+  prng random = prng_for(p.seed, 13);
+  p.late = true;
+  if (p.seed >= first_closing) p.settings.st.close_topics_from = 0;
+  if (!p.keeps) p.records_per_second = 8;
+  p.settings.st.erase_delay = between(random, 1s, 12s);
+  // Only an erasure removes lines from such a trash.
+  if (random.chance(2, 3)) p.settings.st.log.retention.purge = 24h;
+  for (std::uint64_t n = 1 + random.below(3); n > 0; --n) add_erasure(random, p);
+  for (std::uint64_t n = random.below(3); n > 0; --n) add_restore(random, p);
+}
+
+void draw_events(plan& p) {
+  for (const habit& h : habits) {
+    if ((is_of_keeping(h.what) && !p.keeps) || (h.what >= fault::bucket_away && !p.bucket))
+      continue;
+    prng random = prng_for(p.seed, 100 + static_cast<std::uint64_t>(h.what));
+    if (!p.faults.contains(h.what) || !random.chance(h.percent, 100)) continue;
+    const std::uint64_t times = 1 + random.below(h.most);
+    for (std::uint64_t i = 0; i < times; ++i) {
+      fault_event e{h.what, between(random, 1s, p.trouble), between(random, h.shortest, h.longest)};
+      e.where = random.next();
+      e.other = random.next();
+      e.amount = random.next();
+      p.events.push_back(e);
+    }
+  }
+  std::stable_sort(p.events.begin(), p.events.end(),
+                   [](const fault_event& a, const fault_event& b) { return a.at < b.at; });
+}
+
+void add_line(std::string& out, const std::string& what, const std::string& value) {
+  out += "  " + what + ": " + value + "\n";
+}
+
+}  // namespace
+
+bool plan::has(fault f) const {
+  return std::ranges::any_of(events, [f](const fault_event& e) { return e.what == f; });
+}
+
+plan draw_plan(const plan_options& o) {
+  plan p;
+  p.seed = o.seed;
+  p.faults = o.faults;
+  p.erases = p.seed >= first_erasing;
+  p.keeps = p.erases ? p.seed % 5 == 0 : p.seed >= first_keeping;
+  p.loses_last_copy = p.seed >= first_losing && !p.erases;
+  draw_standing(p);
+  prng random = prng_for(o.seed, 0);
+  draw_cluster(random, p, o);
+  p.trouble = between(random, 60s, 120s) + (p.keeps ? 30s : 0s);
+  if (p.erases && !p.keeps) p.trouble = p.trouble * 3 / 4;
+  if (o.trouble > 0s) p.trouble = o.trouble;
+  p.senders = static_cast<unsigned>(2 + random.below(4));
+  p.topics = random.chance(1, 2) || p.keeps;
+  p.ask_every = between(random, 500ms, 4s);
+  draw_settings(random, p);
+  prng search = prng_for(o.seed, 7);
+  p.settings.st.search_blocks_max = one_of(search, {1, 3, 100'000});
+  p.settings.in.log.pack_waiting = one_of(search, {0, 2, 64});
+  prng agents = prng_for(o.seed, 8);
+  p.agents = static_cast<unsigned>(one_of(agents, {0, 0, 0, 1, 1, 2}));
+  p.late = agents.chance(1, 3);
+  p.managed = p.seed >= first_managed && p.seed < first_columns;
+  if (p.managed) p.agents = static_cast<unsigned>(2 + agents.below(3));
+  draw_weather(p);
+  draw_factors(p);
+  draw_peers(p);
+  draw_access(p);
+  draw_columns(p);
+  draw_keeping(p);
+  draw_erasing(p);
+  draw_events(p);
+  std::vector<fault_event> kept;
+  for (std::size_t i = 0; i < p.events.size(); ++i) {
+    const bool left_out = std::find(o.without.begin(), o.without.end(), i) != o.without.end();
+    p.events[i].number = i;
+    if (!left_out) kept.push_back(p.events[i]);
+  }
+  p.events = std::move(kept);
+  return p;
+}
+
+std::string describe(const plan& p) {
+  std::string out = "seed " + std::to_string(p.seed) + "\n";
+  std::string roles;
+  for (const cluster::role r : p.roles) roles += (roles.empty() ? "" : " ") + std::string(name(r));
+  add_line(out, "nodes", roles);
+  const std::string others = p.factors_differ ? ", some nodes are set to fewer" : "";
+  add_line(out, "copies", std::to_string(p.factor) + others);
+  add_line(out, "peers", p.one_peer ? "n0" : "all");
+  const std::string how = p.tls ? "by keyring and tokens, over TLS" : "by keyring and tokens";
+  add_line(out, "access", p.closed ? how : "open");
+  add_line(out, "trouble", format_duration(p.trouble));
+  add_line(out, "senders", std::to_string(p.senders));
+  add_line(out, "forwarders that follow files", std::to_string(p.agents));
+  if (p.managed) add_line(out, "what they follow", "stands in documents");
+  std::string older;
+  for (const std::size_t i : p.older) older += " n" + std::to_string(i);
+  if (!older.empty()) add_line(out, "of an older version at first", older.substr(1));
+  if (p.columns) add_line(out, "columns", "switched on and off");
+  if (p.bucket) {
+    const bucket::options& b = p.settings.st.bucket;
+    add_line(out, "bucket keeps", format_duration(b.keep));
+    add_line(out, "bucket hold", format_duration(b.timing.hold));
+  }
+  if (p.bucket_returns_last) add_line(out, "after the trouble", "the bucket is away");
+  if (p.erases) add_line(out, "erase delay", format_duration(p.settings.st.erase_delay));
+  if (p.fire) add_line(out, "in the end", "all nodes burn");
+  add_line(out, "lines of days ago", p.late ? "some" : "none");
+  add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));
+  add_line(out, "flush after", format_duration(p.settings.in.log.flush_age));
+  add_line(out, "leases", format_duration(p.settings.in.log.pending_timeout));
+  add_line(out, "repair after", format_duration(p.settings.st.repair_after));
+  add_line(out, "retention", format_duration(p.settings.st.log.retention.retain));
+  add_line(out, "wall clock begins at", format_duration(p.wall_begins));
+  add_line(out, "lost datagrams of a million", std::to_string(p.loss));
+  for (const fault_event& e : p.events) {
+    out += "  event " + std::to_string(e.number) + ": " + describe(e) + "\n";
+  }
+  return out;
+}
+
+}  // namespace oklog::history

@@ -1,0 +1,79 @@
+// What a seed means: the cluster, its timeouts, who sends and asks how much, and what goes wrong
+// when. A value; equal seeds and faults, equal plans. A kind of fault that is left out changes
+// nothing about the others.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "oklog/cluster/member.h"
+#include "oklog/node/config.h"
+#include "testing/history/faults.h"
+
+namespace oklog::history {
+
+struct plan {
+  std::uint64_t seed = 0;
+  fault_set faults;
+  std::vector<cluster::role> roles;  // of the nodes at the beginning
+  unsigned factor = 2;               // the largest that any is set to: it holds
+  // All but the first node are set to other factors, drawn at each start; the first one never loses
+  // its disk.
+  bool factors_differ = false;
+  // The first node is the only peer of all, its own, too; else all are. It is never gone for good.
+  bool one_peer = false;
+  node::config settings;  // of every node
+  // Nodes prove themselves by a keyring, people by tokens, and nobody else comes in.
+  bool closed = false;
+  bool tls = false;      // nodes speak it to each other
+  duration trouble;      // so long things go wrong
+  duration wall_begins;  // how far the wall clocks are when it begins
+  // Of the network, all the time: one in a million.
+  std::uint64_t loss = 0;
+  std::uint64_t duplication = 0;
+  std::uint64_t reordering = 0;
+  std::vector<duration> skews;  // by node, in turn
+  // Senders write JSON and logfmt, and stores are started with -store.columns on, off, or neither.
+  bool columns = false;
+  // Nodes that cannot read columns until their second start; with `keeps`, that know neither rules
+  // nor buckets until then.
+  std::set<std::size_t> older;
+  // Topics are kept for different times, or in a bucket; time leaps, and lines are up to weeks old.
+  bool keeps = false;
+  bool bucket = false;
+  bool bucket_returns_last = false;  // it is away until the disks have come to rest
+  bool fire = false;                 // in the end all nodes burn, and new ones adopt the bucket
+  // An admin erases lines. They have fields and labels, and some are sent twice with the same ids.
+  bool erases = false;
+  bool loses_last_copy = false;  // after the trouble, the bucket loses lines that no disk has
+  // Load
+  unsigned senders = 4;
+  unsigned records_per_second = 20;
+  bool topics = false;              // three of them; else one
+  unsigned agents = 0;              // forwarders that follow files
+  bool managed = false;             // people tell them by documents which
+  bool late = false;                // some lines are days older than their arrival
+  unsigned standing = 0;            // queries that give all they find to a webhook
+  bool calm = false;                // no fault may have them give anything twice
+  duration ask_every;               // on average
+  std::vector<fault_event> events;  // ascending
+
+  bool has(fault f) const;  // among its events
+};
+
+struct plan_options {
+  std::uint64_t seed = 1;
+  fault_set faults = every_fault();
+  std::vector<std::size_t> without;  // numbers of events that do not happen
+  unsigned nodes = 0;                // 0: drawn
+  unsigned factor = 0;               // 0: drawn
+  duration trouble{};                // 0: drawn
+};
+
+plan draw_plan(const plan_options& o);
+// For people; several lines.
+std::string describe(const plan& p);
+
+}  // namespace oklog::history

@@ -1,0 +1,65 @@
+// What the simulated S3 server answers to a complete request. No I/O: that is in s3_server.cc.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "oklog/http/message.h"
+#include "testing/sim/s3_server.h"
+
+namespace oklog::sim {
+
+struct s3_answer {
+  unsigned status = 200;
+  http::header_list headers = {};
+  std::string body = {};
+  bool lost = false;  // the connection breaks instead
+};
+
+// What a request asks for, as tests see it.
+s3_request describe_s3_request(const http::request& in);
+
+class s3_bucket {
+ public:
+  explicit s3_bucket(env::environment env) : env_(env) {}
+
+  s3_answer answer(http::request in);
+
+  s3_faults faults;
+  std::map<std::string, s3_object> objects;
+  std::map<std::string, std::vector<s3_version>> old_versions;
+
+ private:
+  struct listed {
+    std::size_t bytes = 0;
+    wall_time modified{};
+    bool archived = false;
+  };
+  // How a key was listed before a change, for listings that lag.
+  struct change {
+    boot_time at;
+    std::string key;
+    std::optional<listed> before;
+  };
+
+  std::optional<s3_answer> check_authorization(const http::request& in) const;
+  s3_answer get(const std::string& key, const http::request& in) const;
+  s3_answer put(const std::string& key, http::request in);
+  s3_answer remove(const std::string& key);
+  s3_answer remove_version(const std::string& key, std::string_view id);
+  s3_answer list_versions(const http::request& in) const;
+  s3_answer access_denied() const;
+  // Moves the present version among the old ones. Returns the id of the next.
+  std::string retire(const std::string& key);
+  s3_answer list(const http::request& in) const;
+  std::map<std::string, listed> visible_below(const std::string& prefix) const;
+  void note_change(const std::string& key);
+  bool happens(double share);
+
+  env::environment env_;
+  std::vector<change> changes_;  // oldest first
+  std::uint64_t versions_made_ = 0;
+};
+
+}  // namespace oklog::sim

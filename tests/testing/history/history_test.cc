@@ -1,0 +1,105 @@
+// Whole histories: they can be replayed, and kinds of faults can be left out one by one. Many more
+// are run by `simulate cluster` (docs/simulation.md).
+#include "testing/history/history.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+using namespace oklog;
+using namespace oklog::history;
+using namespace std::chrono_literals;
+
+namespace {
+
+plan_options some_history(std::uint64_t seed) {
+  plan_options o;
+  o.seed = seed;
+  o.nodes = 3;
+  o.trouble = 30s;
+  return o;
+}
+
+}  // namespace
+
+TEST_CASE("history: the same seed gives the same history, and another one another",
+          "[history][sim]") {
+  const outcome first = run_history(draw_plan(some_history(3)));
+  const outcome again = run_history(draw_plan(some_history(3)));
+  const outcome other = run_history(draw_plan(some_history(4)));
+  INFO(first.failure << other.failure);
+  CHECK(first.failure.empty());
+  CHECK(first.hash == again.hash);
+  CHECK(first.events == again.events);
+  CHECK(first.hash != other.hash);
+  CHECK(first.lines_kept > 0);
+  CHECK(first.commits > 0);
+  CHECK(first.full + first.degraded + first.partial > 0);
+}
+
+TEST_CASE("history: standing queries give all there is, and move with their nodes", "[history]") {
+  plan_options o = some_history(4'000'003);
+  const outcome out = run_history(draw_plan(o));
+  INFO(out.failure);
+  CHECK(out.failure.empty());
+  CHECK(out.given >= out.records_found);
+  CHECK(out.given_elsewhere > 0);
+}
+
+TEST_CASE("history: only seeds from 7,000,000 on have rules, a bucket and their faults",
+          "[history]") {
+  for (const std::uint64_t first : {1, 3'000'001, 4'000'001, 5'000'001, 6'000'001, 7'000'001}) {
+    bool keeps = false;
+    for (std::uint64_t seed = first; seed < first + 20; ++seed) {
+      const plan p = draw_plan(some_history(seed));
+      keeps |= p.keeps || p.bucket;
+      for (const fault_event& e : p.events) keeps |= is_of_keeping(e.what);
+    }
+    CHECK(keeps == (first > 7'000'000));
+  }
+}
+
+TEST_CASE("history: only seeds from 8,000,000 on erase lines and restore backups", "[history]") {
+  for (const std::uint64_t first : {1, 6'000'001, 7'000'001, 8'000'001}) {
+    for (std::uint64_t seed = first; seed < first + 20; ++seed) {
+      const plan p = draw_plan(some_history(seed));
+      const auto erases = [](const fault_event& e) { return is_of_erasing(e.what); };
+      CHECK(std::ranges::any_of(p.events, erases) == (first > 8'000'000));
+      CHECK(((p.settings.reads & cluster::erasure_format) != 0) == (first > 8'000'000));
+    }
+  }
+}
+
+TEST_CASE("history: a kind of fault that is left out changes nothing about the others",
+          "[history]") {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    plan_options o;
+    o.seed = seed;
+    const plan all = draw_plan(o);
+    o.faults.erase(fault::crash);
+    const plan less = draw_plan(o);
+    CHECK(all.roles == less.roles);
+    std::vector<std::string> of_all;
+    std::vector<std::string> of_less;
+    for (const fault_event& e : all.events) {
+      if (e.what != fault::crash) of_all.push_back(describe(e));
+    }
+    for (const fault_event& e : less.events) of_less.push_back(describe(e));
+    CHECK(of_all == of_less);
+  }
+}
+
+TEST_CASE("history: single events can be left out by their number", "[history]") {
+  plan_options o;
+  while (draw_plan(o).events.size() < 3) ++o.seed;
+  const plan all = draw_plan(o);
+  o.without = {0, 2};
+  const plan less = draw_plan(o);
+  REQUIRE(less.events.size() == all.events.size() - 2);
+  CHECK(less.events[0].number == 1);
+  CHECK(describe(less.events[0]) == describe(all.events[1]));
+}
+
+TEST_CASE("history: every kind of fault has a name that is read again", "[history]") {
+  for (const fault f : all_faults) CHECK(parse_fault(name(f)) == f);
+  CHECK_FALSE(parse_fault("rain"));
+}
