@@ -39,8 +39,9 @@ oklog_module(mcp     USES http query)
 oklog_module(api     USES http ingest store bucket logql mcp cluster intake document fleet standing LIBS oklog_ui)
 oklog_module(node    USES api sender input output)
 
+oklog_module(server USES node)
 oklog_module(testing/sim     USES env cluster http)
-oklog_module(testing/history USES node sim)
+oklog_module(testing/history USES server sim)
 
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)

@@ -2,7 +2,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 add_library(oklog_cmd STATIC ${sources})
 target_include_directories(oklog_cmd PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/src)
-target_link_libraries(oklog_cmd PUBLIC oklog_node oklog_grep CLI11::CLI11)
+target_link_libraries(oklog_cmd PUBLIC oklog_server oklog_grep CLI11::CLI11)
 oklog_precompiled(oklog_cmd)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)

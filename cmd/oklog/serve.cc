@@ -24,9 +24,9 @@
 #include "oklog/env/real.h"
 #include "oklog/http/url.h"
 #include "oklog/node/access_options.h"
-#include "oklog/node/node.h"
 #include "oklog/record/splitter.h"
 #include "oklog/record/topic.h"
+#include "server/node.h"
 
 namespace oklog::cmd {
 

@@ -22,7 +22,7 @@
 #include "oklog/env/event.h"
 #include "oklog/http/client.h"
 #include "oklog/node/forward.h"
-#include "oklog/node/node.h"
+#include "server/node.h"
 #include "testing/sim/world.h"
 
 namespace oklog::node_test {

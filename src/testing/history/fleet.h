@@ -14,7 +14,7 @@
 #include "oklog/env/tls_authority.h"
 #include "oklog/http/client.h"
 #include "oklog/node/config.h"
-#include "oklog/node/node.h"
+#include "server/node.h"
 #include "testing/history/plan.h"
 #include "testing/sim/s3_server.h"
 #include "testing/sim/world.h"

@@ -1,9 +1,9 @@
 // What a node says of itself.
-#include "node/status.h"
-#include "node/attention.h"
 #include "node/some_nodes.h"
 #include "node/whole_nodes.h"
 #include "oklog/base/json.h"
+#include "server/attention.h"
+#include "server/status.h"
 
 namespace oklog::node_test {
 namespace {

@@ -1,10 +1,9 @@
-#include "node/status.h"
+#include "server/status.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "node/access/access_report.h"
-#include "node/attention.h"
 #include "node/cluster/strangers.h"
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
@@ -14,6 +13,7 @@
 #include "node/notices.h"
 #include "node/query/old_hours.h"
 #include "oklog/env/repeat.h"
+#include "server/attention.h"
 
 namespace oklog::node {
 

@@ -29,7 +29,6 @@
 #include "node/standing/job_scrubber.h"
 #include "node/standing/journal_service.h"
 #include "node/standing/standing_round.h"
-#include "node/status.h"
 #include "node/store/column_forecast.h"
 #include "node/store/column_switch.h"
 #include "node/store/replicas.h"
@@ -38,7 +37,8 @@
 #include "node/upkeep/verify.h"
 #include "oklog/api/members_api.h"
 #include "oklog/http/server.h"
-#include "oklog/node/node.h"
+#include "server/node.h"
+#include "server/status.h"
 
 namespace oklog::node {
 

@@ -1,4 +1,4 @@
-#include "node/attention.h"
+#include "server/attention.h"
 
 #include <map>
 

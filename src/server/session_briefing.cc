@@ -1,4 +1,4 @@
-#include "node/session_briefing.h"
+#include "server/session_briefing.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "oklog/node/node.h"
+#include "server/node.h"
 
 #include <algorithm>
 
@@ -15,9 +15,7 @@
 #include "node/ingest/label_gate.h"
 #include "node/lists/alert_lists.h"
 #include "node/memory_limits.h"
-#include "node/process_impl.h"
 #include "node/query/bucket_holder.h"
-#include "node/session_briefing.h"
 #include "node/standing/alert_job.h"
 #include "node/standing/search_check.h"
 #include "node/standing/transfer_job.h"
@@ -37,6 +35,8 @@
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
+#include "server/process_impl.h"
+#include "server/session_briefing.h"
 
 namespace oklog::node {
 
