@@ -39,7 +39,10 @@ oklog_module(mcp     USES http query)
 oklog_module(api     USES http ingest store bucket logql mcp cluster intake document fleet standing LIBS oklog_ui)
 oklog_module(node    USES api sender input output)
 
-oklog_module(server USES node)
+# The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
+
+oklog_module(agent  USES node fleet sender output)
+oklog_module(server USES agent)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
 

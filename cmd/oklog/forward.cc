@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "agent/forward.h"
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/config_flags.h"
 #include "cmd/oklog/flags.h"
@@ -27,7 +28,6 @@
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
 #include "oklog/grep/text_pieces.h"
-#include "oklog/node/forward.h"
 #include "oklog/output/output.h"
 #include "oklog/query/terminal.h"
 

@@ -4,13 +4,13 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "agent/forward.h"
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/env/real.h"
 #include "oklog/input/go_data.h"
-#include "oklog/node/forward.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 

@@ -11,10 +11,10 @@
 
 #include <memory>
 
+#include "agent/forward.h"
 #include "oklog/env/env.h"
 #include "oklog/http/router.h"
 #include "oklog/node/config.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/own_agent.h"
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
 #include "node/bucket/bucket_services.h"
@@ -18,7 +19,6 @@
 #include "node/erased/erasure_keeper.h"
 #include "node/erasing/erase_answers.h"
 #include "node/fleet/fleet_manager.h"
-#include "node/forward/own_agent.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"

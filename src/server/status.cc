@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/own_agent.h"
 #include "node/access/access_report.h"
 #include "node/cluster/strangers.h"
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/prediction.h"
-#include "node/forward/own_agent.h"
 #include "node/ingest/label_gate.h"
 #include "node/notices.h"
 #include "node/query/old_hours.h"

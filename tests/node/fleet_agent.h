@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "agent/forward.h"
 #include "node/whole_nodes.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/fleet_api.h"
 #include "oklog/input/config.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node_test {
 

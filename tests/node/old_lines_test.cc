@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
+#include "agent/forward.h"
 #include "node/whole_nodes.h"
 #include "oklog/input/files.h"
-#include "oklog/node/forward.h"
 
 // Its short names are its own: files of tests are compiled together.
 namespace oklog::node_test::old_lines_tests {

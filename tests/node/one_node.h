@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
+#include "agent/forward.h"
 #include "oklog/env/event.h"
 #include "oklog/http/client.h"
-#include "oklog/node/forward.h"
 #include "server/node.h"
 #include "testing/sim/world.h"
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "agent/forward.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/mask_flags.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::cmd {
 

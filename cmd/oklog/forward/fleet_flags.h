@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/forward.h"
 #include "cmd/oklog/flags.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::cmd {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "agent/forward.h"
 #include "cmd/oklog/flags.h"
 #include "oklog/env/env.h"
 #include "oklog/input/config.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::cmd {
 

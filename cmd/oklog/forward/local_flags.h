@@ -5,13 +5,13 @@
 #include <memory>
 #include <optional>
 
+#include "agent/forward.h"
 #include "cmd/oklog/config_flags.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/forward/agent_flags.h"
 #include "cmd/oklog/forward/fleet_flags.h"
 #include "cmd/oklog/forward/input_options.h"
 #include "oklog/node/config.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::cmd {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/forward.h"
 #include "oklog/env/task_group.h"
-#include "oklog/node/forward.h"
 #include "testing/history/fleet.h"
 #include "testing/history/ledger.h"
 

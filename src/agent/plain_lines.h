@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/forward_metrics.h"
+#include "agent/forward_metrics.h"
 #include "oklog/forward/outbox.h"
 #include "oklog/sender/ingester_finder.h"
 

@@ -1,4 +1,4 @@
-#include "node/forward/fleet_inputs.h"
+#include "agent/fleet_inputs.h"
 
 #include <algorithm>
 

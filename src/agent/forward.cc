@@ -6,16 +6,16 @@
 #include <string>
 #include <utility>
 
+#include "agent/agent.h"
+#include "agent/forward.h"
+#include "agent/plain_lines.h"
 #include "node/access/tls_ports.h"
 #include "node/cluster/addresses.h"
-#include "node/forward/agent.h"
-#include "node/forward/plain_lines.h"
 #include "oklog/api/admin_api.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/net.h"
 #include "oklog/http/server.h"
 #include "oklog/input/lines.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

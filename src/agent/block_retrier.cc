@@ -1,4 +1,4 @@
-#include "node/forward/block_retrier.h"
+#include "agent/block_retrier.h"
 
 namespace oklog::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "node/forward/output_lane.h"
+#include "agent/output_lane.h"
 
 #include "oklog/segment/block.h"
 

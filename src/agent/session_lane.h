@@ -9,7 +9,7 @@
 #include <functional>
 #include <vector>
 
-#include "node/forward/agent_sink.h"
+#include "agent/agent_sink.h"
 #include "oklog/env/task_group.h"
 #include "oklog/sender/session_link.h"
 

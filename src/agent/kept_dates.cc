@@ -1,4 +1,4 @@
-#include "node/forward/kept_dates.h"
+#include "agent/kept_dates.h"
 
 #include <algorithm>
 

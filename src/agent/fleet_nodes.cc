@@ -1,4 +1,4 @@
-#include "node/forward/fleet_nodes.h"
+#include "agent/fleet_nodes.h"
 
 #include <algorithm>
 

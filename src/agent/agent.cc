@@ -1,4 +1,4 @@
-#include "node/forward/agent.h"
+#include "agent/agent.h"
 
 #include <algorithm>
 #include <limits>

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "node/forward/session_lane.h"
+#include "agent/session_lane.h"
 #include "oklog/output/batch_sender.h"
 #include "oklog/output/refused.h"
 

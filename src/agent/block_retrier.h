@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "node/forward/session_lane.h"
+#include "agent/session_lane.h"
 
 namespace oklog::node {
 

@@ -1,4 +1,4 @@
-#include "node/forward/forward_metrics.h"
+#include "agent/forward_metrics.h"
 
 namespace oklog::node {
 

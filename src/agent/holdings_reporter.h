@@ -10,7 +10,7 @@
 #include <functional>
 #include <string>
 
-#include "node/forward/session_lane.h"
+#include "agent/session_lane.h"
 
 namespace oklog::node {
 

@@ -1,4 +1,4 @@
-#include "node/forward/fleet_link.h"
+#include "agent/fleet_link.h"
 
 #include <algorithm>
 

@@ -8,15 +8,15 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/agent_sink.h"
-#include "node/forward/block_retrier.h"
-#include "node/forward/fleet_link.h"
-#include "node/forward/holdings_reporter.h"
-#include "node/forward/output_lane.h"
-#include "node/forward/session_lane.h"
+#include "agent/agent_sink.h"
+#include "agent/block_retrier.h"
+#include "agent/fleet_link.h"
+#include "agent/forward.h"
+#include "agent/holdings_reporter.h"
+#include "agent/output_lane.h"
+#include "agent/session_lane.h"
 #include "oklog/base/seldom.h"
 #include "oklog/forward/home.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

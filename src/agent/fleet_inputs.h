@@ -9,13 +9,13 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/forward.h"
 #include "oklog/base/seldom.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
 #include "oklog/fleet/orders.h"
 #include "oklog/fleet/trial.h"
 #include "oklog/input/config.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/agent.h"
-#include "node/forward/forward_metrics.h"
+#include "agent/agent.h"
+#include "agent/forward.h"
+#include "agent/forward_metrics.h"
 #include "oklog/env/caller.h"
 #include "oklog/env/env.h"
 #include "oklog/env/tls.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

@@ -1,4 +1,4 @@
-#include "node/forward/plain_lines.h"
+#include "agent/plain_lines.h"
 
 namespace oklog::node {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "node/fake_ingester.h"
+#include "agent/fake_ingester.h"
+#include "agent/forward.h"
 #include "node/one_node.h"
 #include "oklog/env/caller.h"
-#include "oklog/node/forward.h"
 
 using namespace oklog;
 using namespace oklog::node_test;

@@ -1,4 +1,4 @@
-#include "node/forward/holdings_reporter.h"
+#include "agent/holdings_reporter.h"
 
 #include <algorithm>
 #include <utility>

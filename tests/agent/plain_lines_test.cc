@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <set>
 
-#include "node/forward/plain_lines.h"
+#include "agent/plain_lines.h"
 #include "node/whole_nodes.h"
 
 using namespace oklog;

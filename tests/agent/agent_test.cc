@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "node/fake_ingester.h"
+#include "agent/fake_ingester.h"
 #include "node/whole_nodes.h"
 
 using namespace oklog;

@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/forward_metrics.h"
-#include "node/forward/kept_dates.h"
+#include "agent/forward.h"
+#include "agent/forward_metrics.h"
+#include "agent/kept_dates.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
 #include "oklog/forward/outgoing.h"
 #include "oklog/input/input.h"
-#include "oklog/node/forward.h"
 
 namespace oklog::node {
 

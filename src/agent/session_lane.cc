@@ -1,4 +1,4 @@
-#include "node/forward/session_lane.h"
+#include "agent/session_lane.h"
 
 #include <algorithm>
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "node/forward/fleet_inputs.h"
-#include "node/forward/fleet_nodes.h"
+#include "agent/fleet_inputs.h"
+#include "agent/fleet_nodes.h"
 #include "oklog/api/fleet_api.h"
 #include "oklog/env/task_group.h"
 #include "oklog/fleet/agent_report.h"

@@ -1,4 +1,4 @@
-#include "node/forward/own_agent.h"
+#include "agent/own_agent.h"
 
 #include <utility>
 

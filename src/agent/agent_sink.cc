@@ -1,4 +1,4 @@
-#include "node/forward/agent_sink.h"
+#include "agent/agent_sink.h"
 
 #include <algorithm>
 #include <deque>
