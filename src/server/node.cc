@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "features/cases/node/case_services.h"
 #include "node/access/access_report.h"
 #include "node/access/page_login.h"
-#include "node/cases/case_services.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
 #include "node/erasing/directory_sweeper.h"

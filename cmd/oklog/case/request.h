@@ -1,9 +1,9 @@
-// Asks a node about cases (api/case_api.h).
+// Asks a node about cases (features/cases/case_api.h).
 #pragma once
 
 #include <string>
 
-#include "oklog/api/case_api.h"
+#include "features/cases/case_api.h"
 #include "oklog/http/client.h"
 
 namespace oklog::cmd {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/case_api.h"
+#include "features/cases/case_api.h"
 
 namespace oklog::cmd {
 

@@ -8,7 +8,7 @@
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/query/list_report.h"
-#include "oklog/api/case_api.h"
+#include "features/cases/case_api.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/search_filter.h"

@@ -1,4 +1,4 @@
-#include "node/cases/case_book.h"
+#include "features/cases/node/case_book.h"
 
 #include "node/cluster/ask_members.h"
 #include "oklog/cluster/node_name.h"

@@ -1,4 +1,4 @@
-#include "node/cases/case_copies.h"
+#include "features/cases/node/case_copies.h"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
 // The parts of a store that keep case files, wired together, and what their routes do
-// (api/case_api.h). Loop thread only.
+// (features/cases/case_api.h). Loop thread only.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "node/cases/case_collector.h"
-#include "node/cases/case_copies.h"
+#include "features/cases/node/case_collector.h"
+#include "features/cases/node/case_copies.h"
 #include "node/cluster/ask_members.h"
 #include "node/cluster/new_formats.h"
 #include "node/disk/disk_watch.h"

@@ -1,4 +1,4 @@
-#include "node/cases/case_ledger.h"
+#include "features/cases/node/case_ledger.h"
 
 #include <algorithm>
 #include <optional>

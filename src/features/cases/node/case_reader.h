@@ -1,7 +1,7 @@
 // Opens the segments of a case on this node. Loop thread only.
 #pragma once
 
-#include "node/cases/case_ledger.h"
+#include "features/cases/node/case_ledger.h"
 #include "node/files/hashed_files.h"
 #include "node/query/pinned_data.h"
 

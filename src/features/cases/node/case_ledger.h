@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/case_api.h"
+#include "features/cases/case_api.h"
 #include "oklog/document/document.h"
 
 namespace oklog::node {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "node/cases/case_ledger.h"
+#include "features/cases/node/case_ledger.h"
 #include "node/erased/erasure_source.h"
 #include "node/files/hashed_files.h"
 #include "node/query/match_sources.h"

@@ -1,4 +1,4 @@
-#include "node/cases/case_collector.h"
+#include "features/cases/node/case_collector.h"
 
 #include "oklog/base/size_text.h"
 #include "oklog/env/task_group.h"

@@ -1,4 +1,4 @@
-#include "node/cases/case_reader.h"
+#include "features/cases/node/case_reader.h"
 
 #include <algorithm>
 

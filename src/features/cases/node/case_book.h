@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "node/cases/case_ledger.h"
+#include "features/cases/node/case_ledger.h"
 #include "node/cluster/roster_keeper.h"
 #include "node/documents/document_keeper.h"
 

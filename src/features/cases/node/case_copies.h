@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "node/cases/case_book.h"
+#include "features/cases/node/case_book.h"
 #include "node/files/hashed_files.h"
 #include "node/store/storer.h"
 #include "oklog/api/status_api.h"

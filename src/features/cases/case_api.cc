@@ -1,4 +1,4 @@
-#include "oklog/api/case_api.h"
+#include "features/cases/case_api.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "node/cases/case_search.h"
+#include "features/cases/node/case_search.h"
 
 namespace oklog::node {
 

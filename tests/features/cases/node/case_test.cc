@@ -1,7 +1,7 @@
 // Case files in whole nodes: copies, repair, splits, retention, erasures, limits and rights.
 #include <catch2/catch.hpp>
 
-#include "node/cases/case_ledger.h"
+#include "features/cases/node/case_ledger.h"
 #include "node/erasure_cluster.h"
 #include "node/rights.h"
 #include "oklog/http/url.h"

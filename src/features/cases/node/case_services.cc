@@ -1,9 +1,9 @@
-#include "node/cases/case_services.h"
+#include "features/cases/node/case_services.h"
 
 #include <algorithm>
 
-#include "node/cases/case_reader.h"
-#include "node/cases/case_search.h"
+#include "features/cases/node/case_reader.h"
+#include "features/cases/node/case_search.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/utf8.h"
 
