@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 
 namespace oklog::cmd {
 

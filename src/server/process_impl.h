@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "agent/own_agent.h"
+#include "features/keep/node/growth_watch.h"
+#include "features/keep/node/keep_answers.h"
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
 #include "node/bucket/bucket_services.h"
@@ -22,8 +24,6 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"
-#include "node/keep/growth_watch.h"
-#include "node/keep/keep_answers.h"
 #include "node/loki/loki_services.h"
 #include "node/query/query_services.h"
 #include "node/standing/job_scrubber.h"

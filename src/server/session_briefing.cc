@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "features/keep/keep_api.h"
+#include "features/keep/node/rule_document.h"
+#include "features/keep/node/rule_keeper.h"
 #include "node/documents/document_keeper.h"
 #include "node/ingest/session_updates.h"
-#include "node/keep/rule_document.h"
-#include "node/keep/rule_keeper.h"
 #include "node/store/storer.h"
-#include "oklog/api/keep_api.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"

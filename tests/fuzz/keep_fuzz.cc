@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/base/text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -19,7 +19,7 @@ class Choice(unittest.TestCase):
             self.assertEqual(chosen(file), ["module store"], file)
 
     def test_a_folder_of_the_node_has_those_that_are_named_for_it(self):
-        tests = chosen("src/node/keep/change_plan.cc")
+        tests = chosen("src/features/keep/node/change_plan.cc")
         self.assertLessEqual({"node keep_test", "node keep_plan_test", "ctest process.release.keep"}, set(tests))
         self.assertNotIn("node gossip_test", tests)
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 
 namespace oklog::node {
 

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "node/keep/cluster_keeping.h"
+#include "features/keep/node/cluster_keeping.h"
 
 namespace oklog::node {
 

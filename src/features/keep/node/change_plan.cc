@@ -1,9 +1,9 @@
-#include "node/keep/change_plan.h"
+#include "features/keep/node/change_plan.h"
 
 #include <algorithm>
 
-#include "node/keep/keep_notices.h"
-#include "node/keep/rule_document.h"
+#include "features/keep/node/keep_notices.h"
+#include "features/keep/node/rule_document.h"
 #include "node/notices.h"
 #include "oklog/record/topic.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/store/size_ledger.h"
 
 namespace oklog::node {

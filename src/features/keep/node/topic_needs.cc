@@ -1,8 +1,8 @@
-#include "node/keep/topic_needs.h"
+#include "features/keep/node/topic_needs.h"
 
 #include <algorithm>
 
-#include "node/keep/keep_notices.h"
+#include "features/keep/node/keep_notices.h"
 #include "node/notices.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/standing/alert_rule.h"

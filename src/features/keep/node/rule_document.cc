@@ -1,6 +1,6 @@
-#include "node/keep/rule_document.h"
+#include "features/keep/node/rule_document.h"
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
 

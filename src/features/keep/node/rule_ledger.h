@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/document/document.h"
 
 namespace oklog::node {

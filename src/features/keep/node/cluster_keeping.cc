@@ -1,10 +1,10 @@
-#include "node/keep/cluster_keeping.h"
+#include "features/keep/node/cluster_keeping.h"
 
 #include <algorithm>
 #include <set>
 
-#include "node/keep/keep_notices.h"
-#include "node/keep/topic_usage.h"
+#include "features/keep/node/keep_notices.h"
+#include "features/keep/node/topic_usage.h"
 #include "oklog/store/bucket_options.h"
 
 namespace oklog::node {

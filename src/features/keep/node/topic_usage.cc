@@ -1,4 +1,4 @@
-#include "node/keep/topic_usage.h"
+#include "features/keep/node/topic_usage.h"
 
 #include <algorithm>
 #include <map>

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/bucket/index.h"
 #include "oklog/bucket/stored_object.h"
 #include "oklog/store/compact.h"

@@ -1,4 +1,4 @@
-#include "node/keep/topic_growth.h"
+#include "features/keep/node/topic_growth.h"
 
 #include <algorithm>
 #include <map>

@@ -1,11 +1,11 @@
 // What a change of a rule of retention saves or costs, and what speaks against it.
 #include <catch2/catch.hpp>
 
-#include "node/keep/change_plan.h"
-#include "node/keep/keep_notices.h"
-#include "node/keep/topic_growth.h"
-#include "node/keep/topic_needs.h"
-#include "node/keep/topic_usage.h"
+#include "features/keep/node/change_plan.h"
+#include "features/keep/node/keep_notices.h"
+#include "features/keep/node/topic_growth.h"
+#include "features/keep/node/topic_needs.h"
+#include "features/keep/node/topic_usage.h"
 
 namespace oklog::node {
 namespace {

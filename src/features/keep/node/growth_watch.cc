@@ -1,9 +1,9 @@
-#include "node/keep/growth_watch.h"
+#include "features/keep/node/growth_watch.h"
 
 #include <algorithm>
 
+#include "features/keep/node/topic_growth.h"
 #include "node/disk/fill_forecast.h"
-#include "node/keep/topic_growth.h"
 #include "oklog/env/repeat.h"
 #include "oklog/store/find_streams.h"
 

@@ -1,4 +1,4 @@
-#include "node/keep/keep_notices.h"
+#include "features/keep/node/keep_notices.h"
 
 #include <algorithm>
 

@@ -1,11 +1,11 @@
-#include "node/keep/rule_keeper.h"
+#include "features/keep/node/rule_keeper.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "node/keep/keep_notices.h"
-#include "node/keep/rule_document.h"
-#include "node/keep/topic_usage.h"
+#include "features/keep/node/keep_notices.h"
+#include "features/keep/node/rule_document.h"
+#include "features/keep/node/topic_usage.h"
 #include "node/notices.h"
 
 namespace oklog::node {

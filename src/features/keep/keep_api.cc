@@ -1,4 +1,4 @@
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 
 #include "api/guest_query.h"
 #include "api/params.h"

@@ -1,5 +1,5 @@
 // The JSON of keep_api.h.
-#include "oklog/api/keep_api.h"
+#include "features/keep/keep_api.h"
 #include "oklog/base/json_fields.h"
 
 namespace oklog::api {

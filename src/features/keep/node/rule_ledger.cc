@@ -1,8 +1,8 @@
-#include "node/keep/rule_ledger.h"
+#include "features/keep/node/rule_ledger.h"
 
 #include <algorithm>
 
-#include "node/keep/rule_document.h"
+#include "features/keep/node/rule_document.h"
 #include "oklog/base/json_fields.h"
 
 namespace oklog::node {

@@ -1,11 +1,11 @@
-#include "node/keep/keep_answers.h"
+#include "features/keep/node/keep_answers.h"
 
 #include <algorithm>
 
-#include "node/keep/change_plan.h"
-#include "node/keep/rule_document.h"
-#include "node/keep/topic_needs.h"
-#include "node/keep/topic_usage.h"
+#include "features/keep/node/change_plan.h"
+#include "features/keep/node/rule_document.h"
+#include "features/keep/node/topic_needs.h"
+#include "features/keep/node/topic_usage.h"
 
 namespace oklog::node {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "features/keep/node/cluster_keeping.h"
+#include "features/keep/node/rule_keeper.h"
 #include "node/cluster/ask_members.h"
-#include "node/keep/cluster_keeping.h"
-#include "node/keep/rule_keeper.h"
 #include "oklog/api/standing_api.h"
 #include "oklog/bucket/index.h"
 #include "oklog/query/source_coverage.h"

@@ -2,8 +2,8 @@
 #include <catch2/catch.hpp>
 #include <random>
 
-#include "node/keep/rule_document.h"
-#include "node/keep/rule_ledger.h"
+#include "features/keep/node/rule_document.h"
+#include "features/keep/node/rule_ledger.h"
 
 namespace oklog::node {
 namespace {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "features/keep/node/rule_ledger.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
-#include "node/keep/rule_ledger.h"
 #include "node/store/storer.h"
 #include "oklog/bucket/index.h"
 
