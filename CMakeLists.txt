@@ -40,12 +40,13 @@ oklog_module(api     USES http ingest store bucket logql mcp cluster intake docu
 oklog_module(node    USES api sender input output)
 
 # The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
+oklog_module(features/erase         USES node standing)
 oklog_module(features/keep          WITHOUT node USES api)
 oklog_module(features/keep/node     USES keep node bucket standing)
 oklog_module(features/cases         USES node)
 
 oklog_module(agent  USES node fleet sender output)
-oklog_module(server USES agent keep_node cases)
+oklog_module(server USES agent erase keep_node cases)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/erase_api.h"
+#include "features/erase/erase_api.h"
 
 namespace oklog::cmd {
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "features/cases/node/case_services.h"
+#include "features/erase/node/directory_sweeper.h"
+#include "features/erase/node/queue_sweeper.h"
+#include "features/erase/node/refused_sweeper.h"
+#include "features/erase/node/segment_eraser.h"
 #include "node/access/access_report.h"
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
-#include "node/erasing/directory_sweeper.h"
-#include "node/erasing/queue_sweeper.h"
-#include "node/erasing/refused_sweeper.h"
-#include "node/erasing/segment_eraser.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/label_gate.h"
 #include "node/lists/alert_lists.h"

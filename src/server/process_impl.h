@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/own_agent.h"
+#include "features/erase/node/erase_answers.h"
 #include "features/keep/node/growth_watch.h"
 #include "features/keep/node/keep_answers.h"
 #include "node/access/peer_caller.h"
@@ -19,7 +20,6 @@
 #include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
 #include "node/erased/erasure_keeper.h"
-#include "node/erasing/erase_answers.h"
 #include "node/fleet/fleet_manager.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"

@@ -1,5 +1,5 @@
 // Erasure in the bucket: objects, day lists, weeks, the cache, and the lists themselves.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "oklog/api/verify_api.h"
 #include "oklog/bucket/index.h"
 #include "oklog/bucket/stored_erasures.h"

@@ -1,7 +1,7 @@
 // No answer has an erased record, although it is still on disk (rule E5).
 #include <catch2/catch.hpp>
 
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "node/some_nodes.h"
 #include "oklog/api/records_api.h"
 #include "oklog/base/percent.h"

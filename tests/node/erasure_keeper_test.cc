@@ -1,5 +1,5 @@
 // Erasures in whole nodes: making them, spreading and keeping them, and their receipts.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "node/rights.h"
 #include "oklog/api/document_api.h"
 

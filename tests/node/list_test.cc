@@ -1,5 +1,5 @@
 // Lists in whole clusters: questions, the room for lists, alerts, and older nodes.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "node/lists/list_shelf.h"
 #include "node/standing/job_scheduler.h"
 #include "oklog/api/document_api.h"

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "oklog/api/erase_api.h"
+#include "features/erase/erase_api.h"
 #include "testing/history/erased_remains.h"
 #include "testing/history/questions.h"
 

@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "features/cases/node/case_ledger.h"
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "node/rights.h"
 #include "oklog/http/url.h"
 

@@ -1,4 +1,4 @@
-#include "oklog/api/erase_api.h"
+#include "features/erase/erase_api.h"
 
 #include <array>
 

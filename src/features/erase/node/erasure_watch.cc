@@ -1,4 +1,4 @@
-#include "node/erasing/erasure_watch.h"
+#include "features/erase/node/erasure_watch.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "node/erasing/queue_sweeper.h"
+#include "features/erase/node/queue_sweeper.h"
 
 #include <algorithm>
 

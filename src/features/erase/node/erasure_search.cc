@@ -1,9 +1,9 @@
-#include "node/erasing/erasure_search.h"
+#include "features/erase/node/erasure_search.h"
 
 #include <algorithm>
 #include <set>
 
-#include "oklog/api/erase_api.h"
+#include "features/erase/erase_api.h"
 #include "oklog/env/task_group.h"
 #include "oklog/erasure/long_lines.h"
 #include "oklog/query/record_writer.h"

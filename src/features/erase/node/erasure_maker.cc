@@ -1,10 +1,10 @@
-#include "node/erasing/erasure_maker.h"
+#include "features/erase/node/erasure_maker.h"
 
+#include "features/erase/node/erasure_search.h"
+#include "features/erase/node/erasure_watch.h"
 #include "node/access/authorizer.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
-#include "node/erasing/erasure_search.h"
-#include "node/erasing/erasure_watch.h"
 #include "node/query/query_services.h"
 #include "node/store/storer.h"
 #include "oklog/env/task_group.h"

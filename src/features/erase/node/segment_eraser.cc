@@ -1,4 +1,4 @@
-#include "node/erasing/segment_eraser.h"
+#include "features/erase/node/segment_eraser.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 // Erasures, and what keeps copies: repair, commits, drains and damage (rules E7, E8), and the files
 // that no query reads (rule E10).
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 
 namespace oklog::node_test::erased_copies {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "node/erasing/erasure_maker.h"
-#include "node/erasing/erasure_receipts.h"
-#include "node/erasing/erasure_watch.h"
+#include "features/erase/node/erasure_maker.h"
+#include "features/erase/node/erasure_receipts.h"
+#include "features/erase/node/erasure_watch.h"
 
 namespace oklog::node {
 

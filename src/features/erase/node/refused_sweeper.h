@@ -8,8 +8,8 @@
 #include <set>
 #include <vector>
 
-#include "node/erasing/once_questions.h"
-#include "node/erasing/swept_place.h"
+#include "features/erase/node/once_questions.h"
+#include "features/erase/node/swept_place.h"
 
 namespace oklog::node {
 

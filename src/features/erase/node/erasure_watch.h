@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "node/erasing/erasure_receipts.h"
+#include "features/erase/node/erasure_receipts.h"
 #include "oklog/api/status_api.h"
 
 namespace oklog::node {

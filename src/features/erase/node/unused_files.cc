@@ -1,4 +1,4 @@
-#include "node/erasing/unused_files.h"
+#include "features/erase/node/unused_files.h"
 
 #include <algorithm>
 

@@ -13,9 +13,9 @@
 #include <map>
 #include <string>
 
-#include "node/erasing/once_questions.h"
-#include "node/erasing/swept_place.h"
-#include "node/erasing/unused_files.h"
+#include "features/erase/node/once_questions.h"
+#include "features/erase/node/swept_place.h"
+#include "features/erase/node/unused_files.h"
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/store/store_log.h"
 

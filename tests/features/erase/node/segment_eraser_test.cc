@@ -1,5 +1,5 @@
 // Whole nodes remove erased lines from their segments, and keep late ones out of them.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 
 using namespace oklog;
 using namespace oklog::node_test;

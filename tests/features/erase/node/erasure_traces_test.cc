@@ -1,6 +1,6 @@
 // What an erasure leaves behind: parts of long lines, lines that its question misses, objects of
 // other clusters, and its own copies of the question, the hosts and the sample lines.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "node/rights.h"
 #include "oklog/base/bytes.h"
 

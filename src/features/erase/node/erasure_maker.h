@@ -5,9 +5,9 @@
 #include <functional>
 #include <set>
 
-#include "node/erasing/erasure_previews.h"
-#include "node/erasing/erasure_receipts.h"
-#include "oklog/api/erase_api.h"
+#include "features/erase/erase_api.h"
+#include "features/erase/node/erasure_previews.h"
+#include "features/erase/node/erasure_receipts.h"
 #include "oklog/cluster/abilities.h"
 
 namespace oklog::node {

@@ -1,4 +1,4 @@
-#include "node/erasing/erasure_tally.h"
+#include "features/erase/node/erasure_tally.h"
 
 #include "oklog/api/saved_question.h"
 #include "oklog/query/record_writer.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "node/erasing/erasure_tally.h"
+#include "features/erase/node/erasure_tally.h"
 #include "node/query/match_sources.h"
 #include "oklog/http/responder.h"
 

@@ -1,6 +1,6 @@
 // Erasing a whole topic as a closed range (rule E18), on disks. For the bucket and for alerts see
 // bucket_erasure_test.cc and erased_jobs_test.cc.
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "oklog/base/json.h"
 
 namespace oklog::node_test::closed_topic {

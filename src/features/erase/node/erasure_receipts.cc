@@ -1,4 +1,4 @@
-#include "node/erasing/erasure_receipts.h"
+#include "features/erase/node/erasure_receipts.h"
 
 #include <algorithm>
 

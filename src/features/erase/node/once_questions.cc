@@ -1,4 +1,4 @@
-#include "node/erasing/once_questions.h"
+#include "features/erase/node/once_questions.h"
 
 #include "oklog/erasure/erasure_question.h"
 

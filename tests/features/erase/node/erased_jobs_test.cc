@@ -2,7 +2,7 @@
 // of the change (E16).
 #include <catch2/catch.hpp>
 
-#include "node/erasure_cluster.h"
+#include "features/erase/node/erasure_cluster.h"
 #include "oklog/api/document_api.h"
 #include "oklog/http/server.h"
 

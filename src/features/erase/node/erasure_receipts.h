@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "features/erase/erase_api.h"
 #include "node/erased/erasure_keeper.h"
-#include "oklog/api/erase_api.h"
 
 namespace oklog::node {
 

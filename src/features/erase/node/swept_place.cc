@@ -1,4 +1,4 @@
-#include "node/erasing/swept_place.h"
+#include "features/erase/node/swept_place.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "node/erasing/directory_sweeper.h"
+#include "features/erase/node/directory_sweeper.h"
 
 #include <algorithm>
 #include <set>

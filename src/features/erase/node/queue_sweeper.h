@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "node/erasing/swept_place.h"
+#include "features/erase/node/swept_place.h"
 #include "node/ingest/ingester.h"
 
 namespace oklog::node {

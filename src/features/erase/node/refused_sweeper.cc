@@ -1,4 +1,4 @@
-#include "node/erasing/refused_sweeper.h"
+#include "features/erase/node/refused_sweeper.h"
 
 namespace oklog::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "node/erasing/erase_answers.h"
+#include "features/erase/node/erase_answers.h"
 
 #include "node/notices.h"
 #include "node/store/storer.h"
