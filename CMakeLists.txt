@@ -35,18 +35,18 @@ oklog_module(document USES base)
 oklog_module(fleet   USES query document)
 oklog_module(standing USES api)
 oklog_module(output  USES http query input LIBS PkgConfig::zstd ZLIB::ZLIB)
-oklog_module(mcp     USES http query)
-oklog_module(api     USES http ingest store bucket logql mcp cluster intake document fleet standing LIBS oklog_ui)
+oklog_module(api     USES http ingest store bucket logql cluster intake document fleet standing LIBS oklog_ui)
 oklog_module(node    USES api sender input output)
 
 # The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
+oklog_module(features/mcp           USES api)
 oklog_module(features/erase         USES node standing)
 oklog_module(features/keep          WITHOUT node USES api)
 oklog_module(features/keep/node     USES keep node bucket standing)
 oklog_module(features/cases         USES node)
 
 oklog_module(agent  USES node fleet sender output)
-oklog_module(server USES agent erase keep_node cases)
+oklog_module(server USES agent mcp erase keep_node cases)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
 

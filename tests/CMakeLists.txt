@@ -25,7 +25,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(http oklog_http oklog_sim)
   oklog_test(bucket oklog_bucket oklog_sim)
   oklog_test(output oklog_output oklog_sim)
-  oklog_test(mcp oklog_mcp oklog_sim)
+  oklog_test(features/mcp oklog_mcp oklog_sim)
   oklog_test(api oklog_api oklog_sim)
   oklog_test(testing/sim oklog_sim)
   # All tests of whole nodes are one program, since most of its code is the fixtures that they share.

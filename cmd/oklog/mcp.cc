@@ -8,11 +8,11 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "features/mcp/server.h"
+#include "features/mcp/stdio_transport.h"
 #include "oklog/api/call.h"
 #include "oklog/env/real.h"
 #include "oklog/http/client.h"
-#include "oklog/mcp/server.h"
-#include "oklog/mcp/stdio_transport.h"
 
 namespace oklog::cmd {
 namespace {

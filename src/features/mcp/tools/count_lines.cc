@@ -1,0 +1,215 @@
+// The tool count_lines, answered by /store/calc.
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "features/mcp/tools/responses.h"
+#include "features/mcp/tools/suggestions.h"
+#include "features/mcp/tools/tool.h"
+#include "features/mcp/tools/untrusted_text.h"
+
+namespace oklog::mcp {
+namespace {
+
+constexpr std::uint64_t count_steps_max = 150;
+
+result<> check_step(const tool_call& call) {
+  const auto step = parse_duration(call.given.text("every"));
+  const std::string fitting = step_for(call.lines);
+  if (!step || *step < std::chrono::milliseconds(1)) {
+    return fail(errc::invalid, "'every' must be a duration, such as " + fitting);
+  }
+  const auto step_ms = static_cast<std::uint64_t>(*step / std::chrono::milliseconds(1));
+  if (call.lines.length_ms() / step_ms <= count_steps_max) return {};
+  return fail(errc::invalid, "'every' makes more than " + std::to_string(count_steps_max) +
+                                 " steps: use " + fitting + ", or a shorter range");
+}
+
+result<http::target> ask_for_counts(const tool_call& call) {
+  if (call.given.has("every")) {
+    TRY(check_step(call));
+  }
+  http::target asked{"/store/calc", call.lines.as_parameters()};
+  asked.query.push_back({"calc", call.given.has("calc") ? call.given.text("calc") : "count"});
+  for (const char* name : {"by", "every", "extract"}) {
+    if (call.given.has(name)) asked.query.push_back({name, call.given.text(name)});
+  }
+  asked.query.push_back({"limit", std::to_string(call.given.number("limit"))});
+  return asked;
+}
+
+std::string result_text(const json& number) {
+  if (!number.is_number()) return "-";
+  if (!number.is_number_float()) return json_text(number);
+  char text[32];
+  std::snprintf(text, sizeof text, "%.6g", number.get<double>());
+  return text;
+}
+
+// Of one group in one step: "web1": 12, 0.25
+std::string results_cell(const json& row) {
+  std::string cell;
+  if (row.contains("value")) cell = quoted_value(text_in(row, "value")) + ": ";
+  if (flag_in(row, "others")) cell = "(other values): ";
+  if (flag_in(row, "none")) cell = "(without the field): ";
+  const char* separator = "";
+  for (const json& number : list_in(row, "results")) {
+    cell.append(std::exchange(separator, ", ")).append(result_text(number));
+  }
+  return cell;
+}
+
+void add_step_rows(const json& counts, tool_answer& out) {
+  std::map<std::uint64_t, std::string> steps;
+  for (const json& row : list_in(counts, "rows")) {
+    std::string& cells = steps[count_in(row, "from_ms")];
+    cells.append(cells.empty() ? "" : " | ").append(results_cell(row));
+  }
+  for (const auto& [from_ms, cells] : steps) out.add_row(time_text(from_ms) + " " + cells);
+  if (counts.contains("by")) out.note("Steps and values without lines are left out.");
+}
+
+std::string counts_summary(const tool_call& call, const json& counts) {
+  std::string text = "Matching lines " + call.lines.range_text() + ": " +
+                     std::to_string(count_in(counts, "total")) + ". Rows: ";
+  if (call.given.has("every")) text += "start of the step (the first and last may be short), ";
+  if (call.given.has("by")) text += "value of " + quoted_value(call.given.text("by")) + ", ";
+  const char* separator = "";
+  for (const json& function : list_in(counts, "functions")) {
+    text.append(std::exchange(separator, ", ")).append(visible(text_in(function, "name")));
+    if (function.contains("unit")) text.append(" in ").append(text_in(function, "unit"));
+    if (!flag_in(function, "exact")) text += " (estimated)";
+  }
+  return text + ".";
+}
+
+void note_unused_values(const json& counts, tool_answer& out) {
+  for (const json& field : list_in(counts, "fields")) {
+    const std::string name = quoted_value(text_in(field, "name"));
+    const std::uint64_t unused = count_in(field, "not_numbers") + count_in(field, "other_units");
+    if (count_in(field, "values") == 0) {
+      out.note("No matching line has the field " + name + ": list_fields shows which there are.");
+    } else if (unused > 0) {
+      out.note("Values of " + name + " that are no numbers or have another unit, and were left " +
+               "out: " + std::to_string(unused) + ".");
+    }
+  }
+}
+
+// The start of the step in which the largest rise of the first function begins. A rise is a run of
+// steps that are each at least twice as high as all before.
+std::optional<std::uint64_t> start_of_rise(const json& counts) {
+  std::map<std::uint64_t, double> steps;
+  for (const json& row : list_in(counts, "rows")) {
+    const json& results = list_in(row, "results");
+    if (results.empty() || !results.front().is_number()) continue;
+    steps[count_in(row, "from_ms")] += results.front().get<double>();
+  }
+  const std::uint64_t width_ms = count_in(counts, "width_ms");
+  const std::uint64_t second_ms = count_in(counts, "from_ms") + width_ms;
+  std::optional<std::uint64_t> found;
+  std::uint64_t run_begin_ms = 0;
+  std::uint64_t run_end_ms = 0;
+  double highest = 0;
+  double largest = 0;
+  for (const auto& [from_ms, value] : steps) {
+    // The first step may be short, and is then no measure for the second.
+    const bool comparable = from_ms > second_ms || (from_ms == second_ms && highest == 0);
+    const double rise = value - highest;
+    if (comparable && rise > 0 && rise >= highest) {
+      if (from_ms != run_end_ms) run_begin_ms = from_ms;
+      run_end_ms = from_ms + width_ms;
+      if (rise > largest) found = run_begin_ms;
+      largest = std::max(largest, rise);
+    }
+    highest = std::max(highest, value);
+  }
+  return found;
+}
+
+void suggest_after_steps(const tool_call& call, const json& counts, tool_answer& out) {
+  const auto rise_ms = start_of_rise(counts);
+  if (!rise_ms) {
+    out.suggest("The matches, grouped by pattern", "find_patterns", call.lines.as_arguments());
+    return;
+  }
+  out.note("The largest rise begins in the step from " + time_text(*rise_ms) + ".");
+  // It may have begun at the end of the step before.
+  const selection since = call.lines.starting_at(
+      std::max(call.lines.from(), ulid::lowest(*rise_ms - count_in(counts, "width_ms"))));
+  ordered_json new_patterns =
+      since.without_search().as_arguments({{"new_since", time_text(since.from().ms())}});
+  new_patterns.erase("from");
+  out.suggest("What is new in all lines since just before the rise", "find_patterns", new_patterns);
+  out.suggest("The first matches since then", "search_lines",
+              since.as_arguments({{"order", "oldest"}}));
+}
+
+void suggest_after_counts(const tool_call& call, const json& counts, tool_answer& out) {
+  if (!call.given.has("every")) {
+    ordered_json same{{"every", step_for(call.lines)}};
+    for (const char* name : {"calc", "by", "extract"}) {
+      if (call.given.has(name)) same[name] = call.given.text(name);
+    }
+    out.suggest("The same over time", "count_lines", call.lines.as_arguments(same));
+  }
+  if (call.given.has("extract")) return;  // the other tools would not know its fields
+  const json& rows = list_in(counts, "rows");
+  if (call.given.has("every")) {
+    suggest_after_steps(call, counts, out);
+  } else if (!rows.empty()) {
+    suggest_lines_with(call.lines, call.given.text("by"), text_in(rows.front(), "value"), out);
+  }
+}
+
+result<> tell_counts(const tool_call& call, const http::held_response& response, tool_answer& out) {
+  TRY_LET(const found_object found, read_object(response, "coverage"));
+  const json& counts = found.object;
+  out.set_coverage(found.covered);
+  if (count_in(counts, "total") == 0) {
+    out.set_summary("No line matches " + call.lines.range_text() + ".");
+    suggest_wider_search(call.lines, out);
+    return {};
+  }
+  out.set_summary(counts_summary(call, counts));
+  if (call.given.has("every")) {
+    add_step_rows(counts, out);
+  } else {
+    for (const json& row : list_in(counts, "rows")) out.add_row(results_cell(row));
+  }
+  note_unused_values(counts, out);
+  suggest_after_counts(call, counts, out);
+  return {};
+}
+
+}  // namespace
+
+tool count_lines_tool() {
+  return {
+      "count_lines",
+      "Count and calculate",
+      "Counts all matching log lines, or calculates with their fields: in total, over time "
+      "(`every`), for each value of a field (`by`), or both. Use it to see when a problem began, "
+      "how large it is, and which hosts or services it affects.",
+      selection_parameters(
+          {{"every",
+            "Length of a step, such as `1m` or `1h`; at most 150 steps. Default: one total."},
+           {"by", "The name of one field to group by, such as `host`, `level` or `status`."},
+           {"calc",
+            "Functions, separated by commas: `count` (default), `rate` (lines a second), "
+            "`count(distinct user)`, and `sum`, `avg`, `min`, `max`, `p50` to `p99.9` of a field, "
+            "as in `p95(took), count`."},
+           {"extract",
+            "A regular expression whose named groups become fields, for numbers in plain text: "
+            "`took (?P<ms>\\d+)ms`."},
+           {"limit",
+            "How many values of `by`: those with the highest result of the first function.",
+            {},
+            number_range{1, 200, 10}}}),
+      ask_for_counts,
+      tell_counts};
+}
+
+}  // namespace oklog::mcp

@@ -1,0 +1,78 @@
+#include "features/mcp/tools/run_tool.h"
+
+#include "features/mcp/server.h"
+#include "oklog/base/text.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/query.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::mcp {
+namespace {
+
+constexpr std::size_t response_bytes_max = std::size_t{8} * 1024 * 1024;
+constexpr std::size_t refusal_shown_max = 1000;
+
+result<> check_status(const http::held_response& response) {
+  const unsigned status = response.head.status;
+  if (status == 200) return {};
+  if (status == 404) {
+    return fail(errc::unavailable,
+                "this node has no store, or its version is too old for this tool. The user has to "
+                "upgrade it, or connect to another node: cluster_status lists them");
+  }
+  const bool proxy_page = response.body.starts_with('<');
+  const std::string said = proxy_page ? "" : excerpt(trim(response.body), refusal_shown_max);
+  if (status == 400 && !said.empty()) return fail(errc::invalid, said);
+  return fail(errc::unavailable, "the node answered with status " + std::to_string(status) +
+                                     (said.empty() ? "" : ": " + said));
+}
+
+// An older node ignores these parameters, and would answer about the wrong lines (rule K32).
+result<> check_understood(const http::target& asked, const http::response_head& head) {
+  for (const http::parameter& p : asked.query) {
+    if ((p.name == "search" && !head.header(search_header)) ||
+        (p.name == "extract" && !head.header("X-Oklog-Extract"))) {
+      return fail(errc::unavailable, "this node's version is too old for '" + p.name +
+                                         "'. The user has to upgrade it, or connect to another");
+    }
+  }
+  return {};
+}
+
+result<std::string> word_answer(const tool& t, const tool_call& call,
+                                const http::held_response& response, std::uint64_t seed) {
+  tool_answer answer;
+  TRY(t.tell(call, response, answer));
+  if (answer.is_partial() && t.name != "cluster_status") {
+    answer.suggest("Why the answer is incomplete", "cluster_status", ordered_json::object());
+  }
+  return answer.text(seed);
+}
+
+error with_advice(error e) {
+  if (e.code == errc::timeout)
+    e.what += "; try a shorter range, or add a condition such as a topic";
+  return e;
+}
+
+}  // namespace
+
+env::awaitable<result<std::string>> run_tool(env::environment env, const tool& t, const json& given,
+                                             node_link& node) {
+  tool_call call;
+  call.now = env.clock.now();
+  CO_TRY_LET(call.given, arguments::read(t.parameters, given));
+  CO_TRY_LET(call.lines, selection::read(call.given, call.now));
+  CO_TRY_LET(const http::target asked, t.ask(call));
+  auto asking = node.get(asked.path + "?" + http::format_query(asked.query), response_bytes_max);
+  const auto response =
+      co_await env::with_timeout(env.loop, call_time_max, "the search", std::move(asking));
+  if (!response) co_return with_advice(response.error());
+  CO_TRY(check_status(*response));
+  CO_TRY(check_understood(asked, response->head));
+  const std::uint64_t seed = env.random.next();
+  const auto word = [&] { return word_answer(t, call, *response, seed); };
+  co_return co_await env::offload(env.loop, word);
+}
+
+}  // namespace oklog::mcp

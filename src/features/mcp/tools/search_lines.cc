@@ -1,0 +1,74 @@
+// The tool search_lines, answered by /store/query.
+#include "features/mcp/tools/line_rows.h"
+#include "features/mcp/tools/suggestions.h"
+#include "features/mcp/tools/tool.h"
+
+namespace oklog::mcp {
+namespace {
+
+bool wants_newest(const tool_call& call) {
+  return call.given.text("order") == "newest";
+}
+
+result<http::target> ask_for_lines(const tool_call& call) {
+  http::target asked{"/store/query", call.lines.as_parameters()};
+  // One more tells whether there are more, and where they begin.
+  asked.query.push_back({"limit", std::to_string(call.given.number("limit") + 1)});
+  asked.query.push_back({"order", wants_newest(call) ? "desc" : "asc"});
+  asked.query.push_back({"format", "json"});
+  asked.query.push_back({"summary", "1"});
+  return asked;
+}
+
+void suggest_next_page(const tool_call& call, const ulid& next, tool_answer& out) {
+  const selection rest =
+      wants_newest(call) ? call.lines.ending_at(next) : call.lines.starting_at(next);
+  out.suggest("The next lines", "search_lines",
+              rest.as_arguments(
+                  {{"order", call.given.text("order")}, {"limit", call.given.number("limit")}}));
+  out.suggest("All matches, grouped by pattern", "find_patterns", call.lines.as_arguments());
+  suggest_count_over_time("How many there are over time", call.lines, out);
+}
+
+result<> tell_lines(const tool_call& call, const http::held_response& response, tool_answer& out) {
+  TRY_LET(const found_lines found, read_lines(response));
+  out.set_coverage(found.covered);
+  if (found.lines.empty()) {
+    out.set_summary("No line matches " + call.lines.range_text() + ".");
+    suggest_wider_search(call.lines, out);
+    return {};
+  }
+  // The last line of a truncated response is kept back, as the beginning of the next page.
+  const bool keep_last = response.truncated && found.lines.size() > 1;
+  const std::size_t wanted =
+      std::min<std::size_t>(call.given.number("limit"), found.lines.size() - (keep_last ? 1 : 0));
+  line_rows rows(out);
+  std::size_t shown = 0;
+  while (shown < wanted && rows.add(found.lines[shown], line_bytes_usually)) ++shown;
+  rows.finish();
+  const bool more = shown < found.lines.size();
+  out.set_summary("Matching lines " + call.lines.range_text() + ", " + call.given.text("order") +
+                  " first: " + std::to_string(shown) +
+                  (more || response.truncated ? " shown, and there are more." : ", all shown.") +
+                  " Rows: id, time, [source], line.");
+  out.suggest("What happened around the first line shown", "show_context",
+              {{"id", format(found.lines.front().id)}});
+  if (more) suggest_next_page(call, found.lines[shown].id, out);
+  return {};
+}
+
+}  // namespace
+
+tool search_lines_tool() {
+  return {
+      "search_lines",
+      "Search log lines",
+      "Shows log lines that match a search, each with its id, time, topic and labels. For an "
+      "overview of many lines use find_patterns or count_lines instead.",
+      selection_parameters({{"order", "Which end of the range to begin at.", {"newest", "oldest"}},
+                            {"limit", "How many lines.", {}, number_range{1, 200, 20}}}),
+      ask_for_lines,
+      tell_lines};
+}
+
+}  // namespace oklog::mcp
