@@ -77,7 +77,7 @@ ONLY = {
     r"<CLI/": lambda f: f.startswith("cmd/"),
     r"<boost/beast": lambda f: f.startswith("src/http/"),
     r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/testing/sim/", "src/testing/sim/")),
-    r"<re2/": lambda f: f.startswith(("src/query/", "src/logql/")),
+    r"<re2/": lambda f: f.startswith(("src/query/", "src/features/loki/logql/")),
     r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/bucket/")),
     r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/bucket/",
                                           "src/http/websocket.cc")),

@@ -6,7 +6,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(record oklog_record)
   oklog_test(access oklog_access)
   oklog_test(query oklog_query)
-  oklog_test(logql oklog_logql)
+  oklog_test(features/loki/logql oklog_logql)
   oklog_test(erasure oklog_erasure)
   oklog_test(env oklog_env oklog_sim)
   oklog_test(columns oklog_store)  # for its rules of fields

@@ -6,9 +6,9 @@
 
 #include "api/guest_query.h"
 #include "api/params.h"
+#include "features/loki/logql/engine/engine_question.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
-#include "oklog/logql/engine_question.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/entry_list.h"
 #include "oklog/query/sought_shapes.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "oklog/logql/parser.h"
+#include "features/loki/logql/syntax/parser.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog::logql;

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "logql/metrics/sampler.h"
+#include "features/loki/logql/metrics/metric_plan.h"
+#include "features/loki/logql/metrics/sampler.h"
+#include "features/loki/logql/syntax/parser.h"
 #include "oklog/base/text.h"
-#include "oklog/logql/metric_plan.h"
-#include "oklog/logql/parser.h"
 
 namespace {
 

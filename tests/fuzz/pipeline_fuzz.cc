@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <functional>
 
-#include "logql/staged_record.h"
-#include "oklog/logql/detected_fields.h"
-#include "oklog/logql/parser.h"
+#include "features/loki/logql/staged_record.h"
+#include "features/loki/logql/stages/detected_fields.h"
+#include "features/loki/logql/syntax/parser.h"
 
 namespace {
 

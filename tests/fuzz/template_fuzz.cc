@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "logql/sample_template_input.h"
+#include "features/loki/logql/sample_template_input.h"
 #include "oklog/base/text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

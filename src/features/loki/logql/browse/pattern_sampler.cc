@@ -1,0 +1,109 @@
+#include "features/loki/logql/browse/pattern_sampler.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "features/loki/logql/browse/shape_pattern.h"
+#include "oklog/base/hash.h"
+#include "oklog/base/text.h"
+#include "oklog/query/added_fields.h"
+
+namespace oklog::logql {
+namespace {
+
+// Limits for the lines of one shape.
+constexpr std::size_t sampled_lines_max = 48;
+constexpr std::size_t sampled_bytes_max = std::size_t{64} * 1024;
+constexpr std::size_t sampled_line_bytes_max = std::size_t{32} * 1024;  // the rest is cut off
+
+// Lines with the same blanks and punctuation mostly need the same pattern.
+std::uint64_t layout_of_line(std::string_view line) {
+  std::string marks;
+  for (const char c : line) {
+    const bool in_word = is_alphanumeric(c) || (c & 0x80) != 0 || c == '.' || c == '-' || c == '_';
+    if (!in_word) marks += c;
+    if (in_word && !marks.ends_with('a')) marks += 'a';
+  }
+  return xxh3_64(marks);
+}
+
+// An example is cut between characters, which have up to four bytes.
+bool example_may_be_cut(const shape_row& row) {
+  return row.example.size() + 4 > example_bytes_max;
+}
+
+// For a line that goes on. It is a byte that no shape has, so it can only be part of a <_>.
+std::string with_unknown_rest(std::string_view beginning) {
+  return std::string(beginning) + '\n';
+}
+
+}  // namespace
+
+pattern_sampler::pattern_sampler(shape_table shapes) {
+  shapes.merge_families();
+  std::vector<const shape_row*> rows;
+  for (const shape_row& row : shapes.rows()) {
+    if (!row.text.empty()) rows.push_back(&row);  // blank lines have no pattern
+  }
+  std::ranges::sort(rows, [](const shape_row* a, const shape_row* b) {
+    return std::tie(b->lines, a->text, a->id) < std::tie(a->lines, b->text, b->id);
+  });
+  rows.resize(std::min(rows.size(), counted_patterns_max));
+  shapes_.reserve(rows.size());
+  for (const shape_row* row : rows) {
+    by_id_.emplace(row->id, shapes_.size());
+    shapes_.push_back({*row});
+  }
+}
+
+pattern_sampler::sampled_shape* pattern_sampler::find(std::string_view shape) {
+  if (const auto at = by_id_.find(id_of_shape(shape)); at != by_id_.end()) {
+    return &shapes_[at->second];
+  }
+  for (const pattern_id& family : families_of(shape)) {
+    if (const auto at = by_id_.find(family); at != by_id_.end()) return &shapes_[at->second];
+  }
+  return nullptr;
+}
+
+void pattern_sampler::add(const record_view& r) {
+  saw_metadata_ = saw_metadata_ || !r.added.empty();
+  sampled_shape* const shape = find(reader_.shape(r.text).text);
+  if (shape == nullptr) return;
+  if (shape->lines.size() >= sampled_lines_max || shape->bytes >= sampled_bytes_max) return;
+  const std::string_view whole = bare_line(r, room_);
+  const std::string_view line = whole.substr(0, sampled_line_bytes_max);
+  if (line.empty() || !shape->layouts.insert(layout_of_line(line)).second) return;
+  shape->lines.push_back(line.size() < whole.size() ? with_unknown_rest(line) : std::string(line));
+  shape->bytes += line.size();
+}
+
+std::vector<ulid> pattern_sampler::wanted_lines() const {
+  std::vector<ulid> ids;
+  for (const sampled_shape& s : shapes_) {
+    if (s.lines.empty() && (saw_metadata_ || example_may_be_cut(s.row))) ids.push_back(s.row.last);
+  }
+  return ids;
+}
+
+std::vector<counted_pattern> pattern_sampler::patterns() const {
+  std::vector<counted_pattern> all;
+  std::map<std::string, std::size_t> by_text;
+  for (const sampled_shape& s : shapes_) {
+    const std::string example =
+        example_may_be_cut(s.row) ? with_unknown_rest(s.row.example) : s.row.example;
+    if (s.lines.empty() && example.empty()) continue;
+    const std::string text = pattern_for_shape(
+        s.row.text, s.lines.empty() ? std::span(&example, 1) : std::span(s.lines));
+    const auto [at, fresh] = by_text.try_emplace(text, all.size());
+    if (fresh) all.push_back({text, 0, std::vector<std::uint64_t>(s.row.counts.size())});
+    counted_pattern& pattern = all[at->second];
+    pattern.lines += s.row.lines;
+    for (std::size_t i = 0; i < s.row.counts.size(); ++i) pattern.counts[i] += s.row.counts[i];
+  }
+  std::ranges::stable_sort(all, std::greater<>(), &counted_pattern::lines);
+  return all;
+}
+
+}  // namespace oklog::logql

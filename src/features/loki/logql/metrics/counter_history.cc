@@ -1,0 +1,37 @@
+#include "features/loki/logql/metrics/counter_history.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace oklog::logql {
+
+counter_history counter_history::of(const series_cell& cell) {
+  std::vector<timed_value> all(cell.values.size());
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = {cell.times[i], cell.values[i]};
+  std::sort(all.begin(), all.end());
+  counter_history history{all[0], all[0]};
+  for (std::size_t i = 1; i < all.size(); ++i) history = history + counter_history{all[i], all[i]};
+  return history;
+}
+
+double counter_history::rate(std::int64_t window_last_ms, std::int64_t window_ms) const {
+  // The nanoseconds of a line only give it a place among those of its millisecond.
+  const std::int64_t first_ms = first.time_ns / 1'000'000;
+  const std::int64_t last_ms = last.time_ns / 1'000'000;
+  const auto seconds = [](std::int64_t ms) { return static_cast<double>(ms) / 1000; };
+  const double observed = seconds(last_ms - first_ms);
+  if (observed <= 0) return 0;
+  const double increase = last.value - first.value + lost;
+
+  // Where a further value is overdue, the counter is taken to have begun or ended half-way to it.
+  const double usual_gap = observed / (count - 1);
+  const auto extended_by = [&](double gap) { return gap < usual_gap * 1.1 ? gap : usual_gap / 2; };
+  double before = extended_by(seconds(first_ms - (window_last_ms - window_ms)));
+  const double after = extended_by(seconds(window_last_ms - last_ms));
+  if (increase > 0 && first.value >= 0) {
+    before = std::min(before, observed * (first.value / increase));  // it was never below 0
+  }
+  return increase * ((before + observed + after) / observed) / seconds(window_ms);
+}
+
+}  // namespace oklog::logql

@@ -1,0 +1,37 @@
+// The value of a range aggregation in a window that slides over the cells of one series. Moving the
+// window costs time for the cells that enter and leave it, however many it holds.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+
+#include "features/loki/logql/metrics/windows.h"
+#include "features/loki/logql/syntax/tree.h"
+#include "oklog/query/series_reader.h"
+
+namespace oklog::logql {
+
+// The cells from `begin` up to, but not including, `end`. There is at least one.
+struct cell_window {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  std::uint32_t step = 0;
+};
+
+class range_function {
+ public:
+  virtual ~range_function() = default;
+
+  // Turns to another series. The cells stay valid until the next call.
+  virtual void start(std::span<const series_cell> cells) = 0;
+  // REQUIRES: neither end of the window has moved back since start().
+  virtual double value(const cell_window& window) = 0;
+  // Whether the same cells can have another value at another step.
+  virtual bool depends_on_step() const { return false; }
+};
+
+std::unique_ptr<range_function> make_range_function(const range_aggregation& range,
+                                                    const windows& all);
+
+}  // namespace oklog::logql

@@ -1,0 +1,15 @@
+// label_replace
+#pragma once
+
+#include "features/loki/logql/metrics/vector_source.h"
+#include "features/loki/logql/syntax/tree.h"
+
+namespace oklog::logql {
+
+inline constexpr std::size_t replaced_label_bytes_max = std::size_t{64} * 1024;
+
+// `replacement` must outlive it. Error: invalid, if its regular expression is.
+result<source_ptr> make_replacement_source(evaluation& e, const label_replacement& replacement,
+                                           source_ptr of);
+
+}  // namespace oklog::logql

@@ -1,0 +1,43 @@
+// quantile_over_time: exact, and interpolated between the two nearest values. NaN is the lowest.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "features/loki/logql/metrics/range_function.h"
+
+namespace oklog::logql {
+
+class sliding_quantile final : public range_function {
+ public:
+  // `overlap`: in how many windows a value lies.
+  sliding_quantile(double quantile, std::uint32_t overlap);
+
+  void start(std::span<const series_cell> cells) override;
+  double value(const cell_window& window) override;
+
+ private:
+  using neighbours = std::pair<std::uint64_t, std::uint64_t>;
+
+  // The values with this rank and the next, if there is one, among those from `begin` to `end`.
+  neighbours select(std::size_t begin, std::size_t end, std::size_t rank);
+  neighbours look_up(std::size_t begin, std::size_t end, std::size_t rank);
+  void rank_values();
+  void count_value(std::size_t at, std::int32_t change);
+  std::uint64_t counted_value(std::size_t rank) const;
+
+  double quantile_;
+  // If windows overlap little, selecting in each of them is faster than sorting all values once.
+  bool ranked_;
+  std::span<const series_cell> cells_;
+  std::vector<std::uint64_t> values_;  // as integers with the same order; ascending if ranked
+  std::vector<std::uint64_t> window_;  // for select()
+
+  std::vector<std::uint32_t> places_;  // for each value of the cells, where it is in values_
+  std::vector<std::int32_t> counts_;   // a Fenwick tree of the places that are in the window
+  std::size_t counted_begin_ = 0;
+  std::size_t counted_end_ = 0;
+};
+
+}  // namespace oklog::logql

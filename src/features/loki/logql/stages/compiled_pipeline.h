@@ -1,0 +1,24 @@
+// What a pipeline consists of.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "features/loki/logql/stages/step.h"
+#include "features/loki/logql/stages/value_matcher.h"
+
+namespace oklog::logql {
+
+struct pipeline::steps {
+  std::vector<value_matcher> selector;
+  std::vector<step_ptr> leading_filters;  // they run before the line's labels are prepared
+  std::vector<step_ptr> rest;
+  needed_labels needed;
+  std::optional<std::vector<std::string>> shown;  // ascending, each once; nothing: all
+  bool expects_parser_errors = false;
+  std::int64_t now_ns = 0;
+};
+
+}  // namespace oklog::logql

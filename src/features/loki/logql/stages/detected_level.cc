@@ -1,0 +1,44 @@
+#include "features/loki/logql/stages/detected_level.h"
+
+#include <array>
+
+#include "features/loki/logql/stages/pipeline.h"
+
+namespace oklog::logql {
+namespace {
+
+constexpr auto level_label_names = std::to_array<std::string_view>(
+    {"level", "LEVEL", "Level", "severity", "SEVERITY", "Severity", "lvl", "LVL", "Lvl"});
+
+// The canonical name of a known level; any other value as it is.
+template <class Labels>
+std::string_view level_among(const Labels& labels) {
+  for (const std::string_view wanted : level_label_names) {
+    for (const auto& l : labels) {
+      if (l.name != wanted || l.value.empty()) continue;
+      const line_level known = level_of_word(l.value);
+      return known != line_level::none ? name(known) : std::string_view(l.value);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string_view detected_level_of_stream(const label_list& stream) {
+  for (const std::string_view verbatim : {detected_level_label, level_label_names.front()}) {
+    const std::string_view value = value_in(stream, verbatim);
+    if (!value.empty()) return value;
+  }
+  return level_among(stream);
+}
+
+std::string_view detected_level_of_metadata(std::span<const added_field> fields) {
+  return level_among(fields);
+}
+
+std::string_view detected_level_of(line_level level) {
+  return level == line_level::none ? "unknown" : name(level);
+}
+
+}  // namespace oklog::logql

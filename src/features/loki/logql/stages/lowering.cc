@@ -1,0 +1,121 @@
+#include "features/loki/logql/stages/lowering.h"
+
+#include <algorithm>
+
+#include "features/loki/logql/stages/lowered_lines.h"
+#include "features/loki/logql/stages/step.h"
+#include "features/loki/logql/stages/value_matcher.h"
+#include "oklog/base/text.h"
+#include "query/field_escapes.h"
+
+namespace oklog::logql {
+namespace {
+
+// Returns whether the engine takes all of them.
+bool lower_selector(const std::vector<label_matcher>& selector, parameters& out) {
+  bool exact = true;
+  std::size_t room = conditions_max - 1;  // the search counts as one
+  for (const label_matcher& m : selector) {
+    if (m.op == match_op::regex && m.value == ".*") continue;
+    const auto compiled = value_matcher::make(m);
+    std::string text = compiled ? compiled->as_condition() : "";
+    if (room == 0 || !field_condition::make(text, false)) {
+      exact = false;
+      continue;
+    }
+    --room;
+    out.emplace_back("where", std::move(text));
+  }
+  return exact;
+}
+
+// The longest part of a value that is certain to be in a text that a parser finds the value in.
+// Parsers resolve escapes, and turn invalid characters into spaces.
+std::string_view word_of_value(std::string_view value) {
+  constexpr std::size_t word_bytes_max = 128;
+  std::string_view longest;
+  for (const std::string_view run : unescaped_runs(value)) {
+    for (const std::string_view word : split(run, ' ')) {
+      if (word.size() > longest.size()) longest = word;
+    }
+  }
+  return longest.substr(0, word_bytes_max);
+}
+
+// Turns conditions into searches: a label has a value only if the stream has that label, or if the
+// text has the value.
+class lowered_conditions {
+ public:
+  // Empty if the condition requires nothing of the text.
+  std::string search_for(const condition& c) {
+    if (c.is == condition::kind::text) return search_for_value(c);
+    std::string joined;
+    for (const condition& part : c.parts) {
+      const std::string one = search_for(part);
+      if (one.empty() && c.is == condition::kind::any) return {};
+      if (one.empty()) continue;
+      joined.append(joined.empty() ? "(" : c.is == condition::kind::any ? " OR " : " ").append(one);
+    }
+    return joined.empty() ? joined : joined + ")";
+  }
+
+ private:
+  std::string search_for_value(const condition& c) {
+    constexpr std::size_t word_bytes_min = 3;
+    for (const std::string_view computed :
+         {detected_level_label, error_label, error_details_label}) {
+      if (c.name == computed) return {};
+    }
+    const std::string_view word = word_of_value(c.text);
+    if (c.match != match_op::equal || word.size() < word_bytes_min || room_ == 0) return {};
+    --room_;
+    return "(" + std::string(derived_scope) + c.name + "=* OR \"" + std::string(word) + "\")";
+  }
+
+  std::size_t room_ = 8;
+};
+
+bool only_drops_errors(const stage& s) {
+  const auto* const drop = std::get_if<drop_stage>(&s);
+  return drop != nullptr && drop->matchers.empty() &&
+         std::ranges::all_of(drop->names, [](const std::string& name) {
+           return name == error_label || name == error_details_label;
+         });
+}
+
+void lower_conditions(const std::vector<stage>& stages, parameters& out) {
+  parameters searches;
+  lowered_conditions conditions;
+  bool line_changed = false;
+  for (const stage& s : stages) {
+    // From here on, values need not come from the stored text.
+    if (is_stage_of<label_format_stage>(s) || (line_changed && is_parser(s))) break;
+    line_changed = line_changed || changes_line(s);
+    const auto* const c = std::get_if<condition>(&s);
+    std::string search = c != nullptr ? conditions.search_for(*c) : "";
+    if (!search.empty()) searches.emplace_back("search", std::move(search));
+  }
+  if (searches.empty()) return;
+  searches.emplace_back("case", "exact");
+  if (parse_query(searches, wall_time())) out.insert(out.end(), searches.begin(), searches.end());
+}
+
+}  // namespace
+
+lowered_query lower(const log_query& q, const std::vector<std::string>& tenants) {
+  lowered_query out;
+  const bool exact_streams = lower_selector(with_tenants(q.selector, tenants), out.asked);
+  lowered_lines lines;
+  for (const stage& s : q.stages) {
+    if (changes_line(s)) break;
+    if (const auto* const filter = std::get_if<line_filter>(&s)) lines.add(*filter);
+  }
+  const bool exact_lines = lines.append_to(out.asked);
+  lower_conditions(q.stages, out.asked);
+  out.exact = exact_streams && exact_lines && std::ranges::all_of(q.stages, [](const stage& s) {
+                return is_stage_of<line_filter>(s) || only_drops_errors(s);
+              });
+  return out;
+}
+
+}  // namespace oklog::logql

@@ -1,0 +1,104 @@
+#include <algorithm>
+
+#include "features/loki/logql/stages/compiled_pipeline.h"
+#include "features/loki/logql/stages/detected_level.h"
+#include "features/loki/logql/stages/parsed_text.h"
+#include "features/loki/logql/stages/pipeline.h"
+#include "features/loki/logql/stages/stream_cache.h"
+#include "oklog/query/fields.h"
+
+namespace oklog::logql {
+
+struct pipeline_run::state {
+  explicit state(pipeline given)
+      : source(std::move(given)),
+        steps(*source.steps_),
+        current{.labels = line_labels(steps.needed, [this] { return read_level(); }),
+                .now_ns = steps.now_ns} {}
+
+  std::string_view read_level() {
+    if (!stream->level.empty()) return stream->level;
+    const std::string_view named = detected_level_of_metadata(metadata);
+    if (!named.empty()) return named;
+    return detected_level_of(known_level ? *known_level : levels.level(text));
+  }
+
+  void add_metadata(const record_view& r) {
+    metadata = r.added.empty() ? std::span<const added_field>() : added.of(r);
+    for (const added_field& field : metadata) {
+      const std::string_view name = name_of_key(field.name, current.scratch);
+      current.labels.add_metadata(current.labels.texts().copied(name), field.value);
+    }
+    current.labels.add_level();
+  }
+
+  bool apply(const std::vector<step_ptr>& all) {
+    for (const step_ptr& one : all) {
+      if (!one->apply(current)) return false;
+    }
+    return true;
+  }
+
+  pipeline source;
+  const pipeline::steps& steps;
+  stream_cache streams;
+  added_fields added;
+  field_reader levels;
+  std::string bare;
+  std::vector<line_label> listed;
+
+  // Of the current record.
+  line_state current;
+  const stream_cache::stream* stream = nullptr;
+  std::string_view text;
+  std::span<const added_field> metadata;
+  std::optional<line_level> known_level;
+};
+
+pipeline_run::pipeline_run(pipeline p) : state_(std::make_unique<state>(std::move(p))) {}
+pipeline_run::~pipeline_run() = default;
+pipeline_run::pipeline_run(pipeline_run&&) noexcept = default;
+
+bool pipeline_run::run(const record_view& r, std::optional<line_level> level) {
+  state& s = *state_;
+  s.stream = &s.streams.of(r, s.source);
+  if (!s.stream->selected) return false;
+  s.current.labels.reset(s.stream->labels);
+  s.current.line = bare_line(r, s.bare);
+  if (!s.apply(s.steps.leading_filters)) return false;
+  s.current.time_ns = time_ns(r.id);
+  s.text = r.text;
+  s.known_level = level;
+  if (!s.steps.needed.none()) s.add_metadata(r);
+  return s.apply(s.steps.rest);
+}
+
+std::string_view pipeline_run::line() const {
+  return state_->current.line;
+}
+
+std::span<const line_label> pipeline_run::labels() {
+  std::vector<line_label>& listed = state_->listed;
+  line_labels& labels = state_->current.labels;
+  listed.clear();
+  if (!state_->steps.shown || labels.has_error()) {
+    labels.list(listed);
+    std::ranges::sort(listed, {}, &line_label::name);
+    return listed;
+  }
+  for (const std::string& name : *state_->steps.shown) {
+    if (const std::optional<line_label> l = labels.find(name)) listed.push_back(*l);
+  }
+  return listed;
+}
+
+double pipeline_run::value() const {
+  return state_->current.value;
+}
+
+bool pipeline_run::fails() const {
+  const line_labels& labels = state_->current.labels;
+  return labels.has_error() && !(state_->steps.expects_parser_errors && labels.had_parser_error());
+}
+
+}  // namespace oklog::logql

@@ -1,0 +1,37 @@
+// What a pipeline has worked out about the streams that it met recently. One for each thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "features/loki/logql/stages/pipeline.h"
+
+namespace oklog::logql {
+
+class stream_cache {
+ public:
+  struct stream {
+    labels_ptr source;  // held, so that no other set gets its address
+    std::string topic;
+    label_list labels;
+    bool selected = false;
+    std::string_view level;  // detected_level_of_stream()
+  };
+
+  // Valid until the next call.
+  const stream& of(const record_view& r, const pipeline& p) {
+    const label_set* const labels = r.labels != nullptr ? r.labels->get() : nullptr;
+    const bool same = last_ != nullptr && last_->source.get() == labels && last_->topic == r.topic;
+    return same ? *last_ : look_up(r, p);
+  }
+
+ private:
+  const stream& look_up(const record_view& r, const pipeline& p);
+
+  std::unordered_map<std::uint64_t, stream> streams_;  // by a hash of source and topic
+  const stream* last_ = nullptr;
+};
+
+}  // namespace oklog::logql

@@ -1,0 +1,40 @@
+// A label_matcher, compiled. Immutable and thread-safe.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "features/loki/logql/regex.h"
+#include "features/loki/logql/syntax/tree.h"
+#include "oklog/base/result.h"
+
+namespace oklog::logql {
+
+class value_matcher {
+ public:
+  // Error: invalid, if a regex does not compile.
+  static result<value_matcher> make(const label_matcher& m);
+  static result<std::vector<value_matcher>> make_all(const std::vector<label_matcher>& all);
+
+  const std::string& name() const { return name_; }
+  bool accepts(std::string_view value) const {
+    return (regex_ ? regex_matches(value) : value == value_) != negated_;
+  }
+  // As a condition of the engine on a stream's label.
+  std::string as_condition() const;
+
+ private:
+  bool regex_matches(std::string_view value) const;
+
+  std::string name_;
+  std::string value_;
+  regex_ptr regex_;  // null: the value is compared
+  bool negated_ = false;
+};
+
+// The selector, and a matcher for the tenants if there are any (pipeline_options::tenants).
+std::vector<label_matcher> with_tenants(std::vector<label_matcher> selector,
+                                        const std::vector<std::string>& tenants);
+
+}  // namespace oklog::logql

@@ -1,0 +1,64 @@
+// A parsed template. Names of functions and variables have been resolved.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "features/loki/logql/template/function.h"
+
+namespace oklog::logql::templates {
+
+struct operand;
+// A function or method with its arguments, or a single value.
+struct command {
+  std::vector<operand> operands;
+};
+
+// `$a, $b := command | command`
+struct pipe {
+  std::vector<command> commands;
+  std::vector<std::size_t> variables;  // that receive the result
+};
+
+struct operand {
+  enum class kind : std::uint8_t { constant, dot, label, variable, function, parentheses };
+  kind is = kind::constant;
+  value constant = {};
+  std::string label = {};
+  std::size_t variable = 0;  // 0 is `$`
+  const function* calls = nullptr;
+  prepared_arguments prepared = {};
+  pipe inner = {};
+  std::vector<std::string> fields = {};  // that follow it: members and methods
+};
+
+struct statement;
+using block = std::vector<statement>;
+
+// One `if`, `else if`, `with`, `else with` or `range`.
+struct branch {
+  pipe subject;
+  block body;
+};
+
+struct statement {
+  enum class kind : std::uint8_t { text, action, when, with, range, leave_loop, next_round };
+  kind is = kind::text;
+  std::string text = {};
+  pipe action = {};
+  std::vector<branch> branches = {};
+  block otherwise = {};
+};
+
+struct program {
+  block body;
+  std::size_t variable_count = 1;
+  std::vector<std::string> labels;  // that it names, ascending
+  bool reads_all_labels = false;    // it uses the set of labels as a value
+};
+
+result<program> parse_program(std::string_view text, const zone_finder& zones);
+// Appends to `out`, also if it fails.
+result<> run_program(const program& p, const template_input& input, std::string& out);
+
+}  // namespace oklog::logql::templates

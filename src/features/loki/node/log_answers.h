@@ -1,0 +1,40 @@
+// Answers Loki's log queries, and serves its tails. Loop thread only.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "features/loki/node/question_runner.h"
+#include "features/loki/routes/loki_query_api.h"
+#include "node/query/live_streams.h"
+#include "node/query/match_sources.h"
+
+namespace oklog::node {
+
+// A client is a token, or else an address.
+inline constexpr std::size_t tails_of_client_max = 10;
+
+class log_answers final : public api::loki::log_service {
+ public:
+  log_answers(env::environment env, const question_runner& runner, const match_sources& matches,
+              live_streams& streams, admission& slots)
+      : env_(env), runner_(runner), matches_(matches), streams_(streams), slots_(slots) {}
+
+  env::awaitable<result<>> answer_logs(const api::loki::log_question& q,
+                                       http::responder& out) override;
+  env::awaitable<result<>> tail(const api::loki::tail_question& q, const http::request& upgrade,
+                                http::responder& out) override;
+
+ private:
+  env::awaitable<result<std::string>> make_answer(const api::loki::log_question& q,
+                                                  std::size_t memory);
+
+  env::environment env_;
+  const question_runner& runner_;
+  const match_sources& matches_;
+  live_streams& streams_;
+  admission& slots_;
+  std::map<std::string, std::size_t> tails_;  // that are open, by client
+};
+
+}  // namespace oklog::node

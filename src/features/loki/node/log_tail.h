@@ -1,0 +1,62 @@
+// One client's tail: a live stream whose matches go through a pipeline, and then over a WebSocket.
+// It begins with the newest stored lines. Loop thread only.
+//
+// A client that reads too slowly loses lines and is told so, where other streams are cut off.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "features/loki/logql/answers/tail_queue.h"
+#include "features/loki/node/log_search.h"
+#include "node/query/live_streams.h"
+#include "oklog/http/websocket.h"
+
+namespace oklog::node {
+
+class log_tail final : private answer_writer {
+ public:
+  // All references outlive it.
+  log_tail(env::environment env, const match_sources& matches, const api::loki::tail_question& q,
+           const compiled_logs& compiled, const http::request& upgrade, http::responder& out);
+
+  // Until the client leaves or the node stops. Answers 429 if there are too many streams.
+  env::awaitable<void> run(live_streams& streams);
+
+ private:
+  env::awaitable<void> follow(live_streams& streams);
+  env::awaitable<result<>> add_history(std::size_t memory);
+  env::awaitable<void> send_queued();
+  env::awaitable<void> wait_for_client();
+  std::optional<std::string> next_message();
+  void drop_erased(std::vector<logql::answer_line>& lines) const;
+
+  // For the live stream.
+  env::awaitable<result<>> begin(const coverage& covered, const query_stats& stats,
+                                 duration took) override;
+  env::awaitable<result<>> write(std::string_view piece) override;
+  env::awaitable<void> end(const coverage&, const query_stats&, result<>) override { co_return; }
+  void send_keep_alives(bool) override {}  // the WebSocket's pings do that
+  packer_maker packer() const override;
+  env::lane packs_on() const override { return env::lane::search; }
+  bool heartbeat_due(boot_time now) const override { return now >= heartbeat_at_; }
+  std::string heartbeat(boot_time now, const stream_state& is) override;
+
+  env::environment env_;
+  const match_sources& matches_;
+  const api::loki::tail_question& q_;
+  const compiled_logs& compiled_;
+  const erased_ptr erased_at_start_;
+  http::websocket socket_;
+  logql::tail_queue queue_;
+  env::task_group sender_;
+  env::event queued_;
+  env::event taken_;
+  bool sending_ = true;                    // false once the client has gone
+  std::optional<boot_time> behind_since_;  // the queue has not been empty since
+  std::vector<std::string> warnings_;      // for the next message
+  std::vector<std::string> reported_;      // those that the client knows, and that still hold
+  boot_time heartbeat_at_{};
+};
+
+}  // namespace oklog::node

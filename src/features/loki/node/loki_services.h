@@ -1,0 +1,28 @@
+// The parts of a node that answer Loki's read API, wired together.
+#pragma once
+
+#include "features/loki/node/browse_answers.h"
+#include "features/loki/node/log_answers.h"
+#include "features/loki/node/metric_queries.h"
+#include "features/loki/node/question_runner.h"
+#include "node/query/query_services.h"
+
+namespace oklog::node {
+
+class loki_services {
+ public:
+  // `queries` outlives it.
+  loki_services(env::environment env, query_services& queries);
+
+  // It outlives `routes`.
+  void add_routes(http::router& routes);
+
+ private:
+  env::environment env_;
+  question_runner runner_;
+  log_answers logs_;
+  metric_queries metrics_;
+  browse_answers browsing_;
+};
+
+}  // namespace oklog::node

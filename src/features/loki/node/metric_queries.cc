@@ -1,0 +1,161 @@
+#include "features/loki/node/metric_queries.h"
+
+#include <atomic>
+#include <vector>
+
+#include "features/loki/logql/engine/engine_question.h"
+#include "features/loki/routes/loki_answer.h"
+#include "oklog/env/event.h"
+#include "oklog/env/task_group.h"
+#include "oklog/env/time_zones.h"
+#include "oklog/query/series_counts.h"
+
+namespace oklog::node {
+
+namespace {
+
+error refusal_of_series(series_refusal why) {
+  if (why == series_refusal::long_key) {
+    return fail(errc::invalid, "the labels of one series are longer than " +
+                                   std::to_string(series_key_bytes_max / 1024) +
+                                   " KiB: group by fewer labels");
+  }
+  return fail(errc::busy,
+              "the query needs more memory than a node can spare at the moment: try again later, "
+              "or ask for a shorter range, a longer step or fewer series");
+}
+
+}  // namespace
+
+// One query, from its plan to the text of its answer.
+class metric_queries::job {
+ public:
+  job(const metric_queries& owner, const api::loki::metric_question& q)
+      : owner_(owner), env_(owner.env_), q_(q), evaluated_(env_.loop) {}
+
+  // `memory`: for the matches that wait.
+  env::awaitable<result<std::string>> run(std::size_t memory) {
+    begun_ = env_.clock.boot();
+    const auto make_plan = [this] { return plan(); };
+    CO_TRY(co_await env::offload(env_.loop, make_plan));
+    for (range_count& one : ranges_) {
+      CO_TRY(co_await count(one, memory));
+      const series_counts& found = *one.counts.series();
+      if (found.refusal() != series_refusal::none) co_return refusal_of_series(found.refusal());
+      if (found.hopeless()) break;  // the plan says why
+    }
+    co_await env::both(env_.loop, pass_on_cancellation(), evaluate_on_pool());
+    co_return std::move(answer_);
+  }
+
+ private:
+  struct range_count {
+    std::optional<query> lines;  // nothing if no line can count
+    time_histogram counts;
+  };
+
+  // On the pool, since it compiles patterns. It finds all faults of the query before any is read.
+  result<> plan() {
+    TRY_LET(plan_, logql::metric_plan::make(q_.expression, q_.times));
+    const logql::question_context context{q_.by.tenants, q_.by.now.time_since_epoch().count(),
+                                          q_.by.accepts_cut};
+    env::time_zones zones(env_.fs);
+    const logql::zone_finder find_zone = [&zones](std::string_view name) {
+      return zones.named(name);
+    };
+    for (const logql::sample_question& question : plan_.questions()) {
+      count_question asked{.memory = owner_.budget_};
+      TRY_LET(asked.series, logql::make_series_question(question, context, find_zone));
+      ranges_.push_back({std::nullopt, time_histogram({}, std::move(asked))});
+      range_count& one = ranges_.back();
+      const std::vector<std::int64_t>& edges = question.axis.edges;
+      if (edges.empty() || edges.back() <= 0) continue;
+      TRY_LET(
+          api::loki::engine_query lines,
+          api::loki::to_engine_query(q_.by, question.range.lines, edges.front(), edges.back() - 1));
+      one.lines = std::move(lines.asked);
+      one.lines->bare = true;
+    }
+    return {};
+  }
+
+  env::awaitable<result<>> count(range_count& one, std::size_t memory) {
+    if (!one.lines) co_return result<>{};
+    match_form form;
+    form.counts = &one.counts;
+    const auto matches = owner_.matches_.read(*one.lines, std::move(form), memory);
+    const match_source::taker take = [&] { return matches->take_output(); };
+    const std::function<bool()> hopeless = [&] { return is_full(one.counts, *matches); };
+    CO_TRY(co_await read_matches(*matches, take, env::lane::prompt, hopeless));
+    covered_.add(matches->covered());
+    stats_.add(shown_stats(*one.lines, matches->stats()));
+    co_return result<>{};
+  }
+
+  // Work on the pool cannot be stopped, but it can be told to give up.
+  env::awaitable<void> pass_on_cancellation() {
+    while (!finished_ && !cancelled_) {
+      co_await evaluated_.wait();
+      cancelled_ = co_await env::is_cancelled();
+    }
+  }
+
+  env::awaitable<void> evaluate_on_pool() {
+    const auto work = [this] { return evaluate(); };
+    answer_ = co_await env::offload(env_.loop, work, env::lane::search);
+    finished_ = true;
+    evaluated_.notify();
+  }
+
+  result<std::string> evaluate() {
+    std::vector<const series_table*> tables;
+    tables.reserve(ranges_.size());
+    for (const range_count& one : ranges_) tables.push_back(&one.counts.series()->table());
+    TRY_LET(const logql::metric_result found,
+            plan_.evaluate(tables, q_.by.accepts_cut, &cancelled_));
+    const std::vector<std::string> warnings = warnings_about(found);
+    TRY(api::loki::check_complete(q_.by, warnings));
+    ranges_.clear();
+    std::string json;
+    logql::append_result_json(json, found);
+    const api::loki::answer_cost cost{stats_, env_.clock.boot() - begun_, found.all.size()};
+    return api::loki::result_answer(json, cost, warnings);
+  }
+
+  std::vector<std::string> warnings_about(const logql::metric_result& found) const {
+    std::vector<std::string> warnings = api::loki::warnings_of(covered_);
+    const auto unlabelled = [](const range_count& one) {
+      return one.counts.series()->unlabelled();
+    };
+    if (std::ranges::any_of(ranges_, unlabelled)) {
+      warnings.emplace_back("the labels of some lines are unknown: they count with 'topic' alone");
+    }
+    if (found.cut) {
+      warnings.push_back("maximum of series (" + std::to_string(logql::series_max) +
+                         ") reached for a single query; returning partial results");
+    }
+    return warnings;
+  }
+
+  const metric_queries& owner_;
+  env::environment env_;
+  const api::loki::metric_question& q_;
+  boot_time begun_;
+  logql::metric_plan plan_;
+  std::vector<range_count> ranges_;  // one for each question of the plan
+  coverage covered_;
+  query_stats stats_;
+  env::event evaluated_;
+  bool finished_ = false;
+  std::atomic<bool> cancelled_ = false;
+  result<std::string> answer_ = fail(errc::cancelled, "the query was stopped");
+};
+
+env::awaitable<result<>> metric_queries::answer_metric(const api::loki::metric_question& q,
+                                                       http::responder& out) {
+  job one(*this, q);
+  const question_runner::work work = [&one](std::size_t memory) { return one.run(memory); };
+  co_return co_await runner_.answer(out, work);
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,33 @@
+// Answers LogQL's metric queries. Each range aggregation is one count of the engine, on this node
+// or in the cluster; the plan then makes the result of their tables. Loop thread only.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "features/loki/node/question_runner.h"
+#include "features/loki/routes/loki_query_api.h"
+#include "node/query/match_sources.h"
+
+namespace oklog::node {
+
+class metric_queries final : public api::loki::metric_service {
+ public:
+  // `runner` and `matches` outlive it.
+  metric_queries(env::environment env, const question_runner& runner, const match_sources& matches,
+                 std::shared_ptr<table_memory> budget)
+      : env_(env), runner_(runner), matches_(matches), budget_(std::move(budget)) {}
+
+  env::awaitable<result<>> answer_metric(const api::loki::metric_question& q,
+                                         http::responder& out) override;
+
+ private:
+  class job;
+
+  env::environment env_;
+  const question_runner& runner_;
+  const match_sources& matches_;
+  std::shared_ptr<table_memory> budget_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,173 @@
+#include "features/loki/node/pattern_search.h"
+
+#include <algorithm>
+
+#include "features/loki/routes/loki_answer.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+// The more spans a table of shapes has, the fewer shapes fit into it. With the coarse ones it has
+// room for shapes_counted_max.
+constexpr std::uint64_t fine_pattern_spans = 1000;
+constexpr std::uint64_t coarse_pattern_spans = 48;
+constexpr std::uint64_t lines_sampled_at_each_end = 2500;
+constexpr duration example_lookup_time = std::chrono::seconds(2);
+
+class pattern_search {
+ public:
+  pattern_search(env::environment env, const match_sources& matches,
+                 const api::loki::patterns_question& q, std::size_t memory, table_budget& tables)
+      : env_(env), matches_(matches), q_(q), memory_(memory), room_(tables) {}
+
+  env::awaitable<result<std::string>> run();
+
+ private:
+  using record_taker = std::function<void(const record_view&)>;
+
+  std::uint64_t step_ms() const;
+  histogram_axis axis_of(std::uint64_t spans) const;
+  env::awaitable<result<>> count(histogram_axis axis);
+  env::awaitable<result<bool>> try_count(histogram_axis axis);
+  env::awaitable<result<coverage>> read(query asked, const record_taker& take,
+                                        std::function<bool()> enough = {});
+  env::awaitable<result<>> sample(logql::pattern_sampler& sampler);
+  std::vector<std::string> warnings() const;
+
+  env::environment env_;
+  const match_sources& matches_;
+  const api::loki::patterns_question& q_;
+  std::size_t memory_;
+  question_room room_;
+  time_histogram counts_;
+  coverage covered_;
+};
+
+// The answer has whole seconds.
+std::uint64_t pattern_search::step_ms() const {
+  return static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(q_.step).count()) *
+         1000;
+}
+
+// The narrowest multiple of the step that needs about so many spans at most.
+histogram_axis pattern_search::axis_of(std::uint64_t spans) const {
+  const std::uint64_t steps = api::loki::axis_in_steps(q_.lines.asked, step_ms()).buckets;
+  return api::loki::axis_in_steps(q_.lines.asked, (steps + spans - 1) / spans * step_ms());
+}
+
+env::awaitable<result<>> pattern_search::count(histogram_axis axis) {
+  CO_TRY_LET(const bool counted, co_await try_count(axis));
+  if (counted) co_return result<>{};
+  counts_ = time_histogram();
+  CO_TRY(co_await room_.wait());
+  CO_TRY(co_await try_count(axis));  // now everything fits
+  co_return result<>{};
+}
+
+// False if there was no room for the table.
+env::awaitable<result<bool>> pattern_search::try_count(histogram_axis axis) {
+  count_question by_shapes;
+  by_shapes.fields = std::make_shared<const grouping>(grouping::by_shapes());
+  counts_ = time_histogram(axis, room_.charged(std::move(by_shapes)));
+  std::unique_ptr<match_source> matches;
+  bool fits = true;
+  const std::function<bool()> no_room = [&] {
+    fits = room_.fits(counts_, matches ? matches->pending_counts() : nullptr);
+    return !fits;
+  };
+  if (!q_.lines.exact) {  // the engine would count other streams, too
+    const record_taker add = [this](const record_view& r) { counts_.add(r); };
+    CO_TRY_LET(covered_, co_await read(q_.lines.asked, add, no_room));
+    co_return fits;
+  }
+  match_form form;
+  form.counts = &counts_;
+  matches = matches_.read(q_.lines.asked, std::move(form), memory_);
+  const match_source::taker take = [&] { return matches->take_output(); };
+  CO_TRY(co_await read_matches(*matches, take, env::lane::prompt, no_room));
+  covered_ = matches->covered();
+  co_return fits;
+}
+
+env::awaitable<result<coverage>> pattern_search::read(query asked, const record_taker& take,
+                                                      std::function<bool()> enough) {
+  const auto matches = matches_.read(asked, match_form(), memory_);
+  logql::pipeline_run selector(q_.selector);
+  const match_source::taker take_all = [&] {
+    matches->take_records([&](const record_view& r) {
+      if (selector.run(r)) take(r);
+      return true;
+    });
+    return std::string();
+  };
+  CO_TRY(co_await read_matches(*matches, take_all, env::lane::search, std::move(enough)));
+  co_return matches->covered();
+}
+
+// A shape without a sampled line is fitted to its example in the table. So if a node is lost now,
+// the answer lacks nothing.
+env::awaitable<result<>> pattern_search::sample(logql::pattern_sampler& sampler) {
+  const record_taker add = [&sampler](const record_view& r) { sampler.add(r); };
+  query some = q_.lines.asked;
+  some.limit = lines_sampled_at_each_end;
+  some.order = output_order::descending;
+  CO_TRY(co_await read(some, add));
+  if (counts_.total() <= some.limit && q_.lines.exact) co_return result<>{};
+  some.order = output_order::ascending;
+  CO_TRY(co_await read(some, add));
+  const boot_time end = env_.clock.boot() + example_lookup_time;
+  const std::vector<ulid> wanted = sampler.wanted_lines();
+  some.ahead_ms = 0;
+  for (const ulid& id : wanted) {
+    if (env_.clock.boot() >= end) break;
+    some.from = some.to = id;
+    CO_TRY(co_await read(some, add));
+  }
+  co_return result<>{};
+}
+
+std::vector<std::string> pattern_search::warnings() const {
+  std::vector<std::string> all = api::loki::warnings_of(covered_);
+  if (const std::uint64_t lines = counts_.shapes()->ungrouped(); lines > 0) {
+    all.push_back("partial: there are too many different lines, so " + std::to_string(lines) +
+                  " of them are in no pattern");
+  }
+  if (counts_.axis().width_ms != step_ms()) {
+    const auto width = static_cast<std::int64_t>(counts_.axis().width_ms);
+    all.push_back("the step is too short for these patterns, so it was raised to " +
+                  format_duration(std::chrono::milliseconds(width)));
+  }
+  return all;
+}
+
+env::awaitable<result<std::string>> pattern_search::run() {
+  const histogram_axis fine = axis_of(fine_pattern_spans);
+  const histogram_axis coarse = axis_of(coarse_pattern_spans);
+  CO_TRY(co_await count(fine));
+  if (counts_.shapes()->ungrouped() > 0 && coarse.width_ms > fine.width_ms) {
+    CO_TRY(co_await count(coarse));
+  }
+  const std::vector<std::string> noted = warnings();
+  CO_TRY(api::loki::check_complete(q_.by, noted));
+  std::optional<logql::pattern_sampler> sampler;
+  const auto choose = [&] { sampler.emplace(std::move(*counts_.shapes())); };
+  co_await env::offload(env_.loop, choose, env::lane::search);
+  if (counts_.total() > 0) {
+    CO_TRY(co_await sample(*sampler));
+  }
+  const auto render = [&] { return q_.answer({sampler->patterns(), counts_.axis()}, noted); };
+  co_return co_await env::offload(env_.loop, render, env::lane::search);
+}
+
+}  // namespace
+
+env::awaitable<result<std::string>> search_patterns(env::environment env,
+                                                    const match_sources& matches,
+                                                    const api::loki::patterns_question& q,
+                                                    std::size_t memory, table_budget& tables) {
+  pattern_search search(env, matches, q, memory, tables);
+  co_return co_await search.run();
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,51 @@
+#include "features/loki/routes/loki_question.h"
+
+#include <algorithm>
+
+#include "api/guest_query.h"
+#include "features/loki/logql/stages/lowering.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::api::loki {
+namespace {
+
+bool names_audit_topic(const logql::label_matcher& m) {
+  return m.name == "topic" && m.op == logql::match_op::equal && m.value == audit_topic;
+}
+
+std::uint64_t ms_of_id(std::int64_t ms) {
+  return std::min(static_cast<std::uint64_t>(std::max<std::int64_t>(ms, 0)), ulid::ms_max);
+}
+
+result<query> parse_between(parameters asked, const ulid& from, const ulid& to, wall_time now) {
+  asked.insert(asked.begin(), {{"from", format(from)}, {"to", format(to)}, {"labels", "1"}});
+  return parse_query(asked, now);
+}
+
+}  // namespace
+
+result<engine_query> to_engine_query(const asker& by, const logql::log_query& lines,
+                                     std::int64_t first_ms, std::int64_t last_ms) {
+  const ulid from = ulid::lowest(ms_of_id(first_ms));
+  // No record has the sequence number 0, so from..from is an empty range.
+  const ulid to = last_ms < 0 ? from : std::max(from, ulid::highest(ms_of_id(last_ms)));
+  logql::lowered_query lowered = logql::lower(lines, by.tenants);
+  result<query> q = parse_between(std::move(lowered.asked), from, to, by.now);
+  // Beyond the engine's limits for patterns and conditions, the pipeline does all the work.
+  const bool exact = lowered.exact && q.has_value();
+  if (!q) q = parse_between({}, from, to, by.now);
+  if (!q) return q.error();
+  if (std::ranges::any_of(lines.selector, names_audit_topic) && q->wants_topic(audit_topic)) {
+    q->topics = {std::string(audit_topic)};
+  }
+  q->bare = true;
+  restrict_query(*by.who, *q);
+  return engine_query{std::move(*q), exact};
+}
+
+result<engine_query> to_engine_query(const asker& by, const logql::log_query& lines,
+                                     const time_range& range) {
+  return to_engine_query(by, lines, unix_ms(range.start), unix_ms(range.end - duration(1)));
+}
+
+}  // namespace oklog::api::loki
