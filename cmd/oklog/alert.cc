@@ -17,10 +17,11 @@
 #include "cmd/oklog/standing_flags.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
-#include "oklog/api/alert_api.h"
+#include "features/standing/alert_api.h"
+#include "features/standing/alert_rule.h"
+#include "features/standing/standing_api.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/saved_question.h"
-#include "oklog/api/standing_api.h"
 #include "oklog/base/json.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/env.h"
@@ -28,7 +29,6 @@
 #include "oklog/http/client.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/alert_rule.h"
 
 namespace oklog::cmd {
 namespace {

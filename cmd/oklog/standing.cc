@@ -10,13 +10,13 @@
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
+#include "features/standing/node/outputs.h"
+#include "features/standing/standing_api.h"
+#include "features/standing/transfer_rule.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/saved_question.h"
-#include "oklog/api/standing_api.h"
 #include "oklog/env/real.h"
-#include "oklog/node/outputs.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/transfer_rule.h"
 
 namespace oklog::cmd {
 namespace {

@@ -1,10 +1,10 @@
 #include "cmd/oklog/standing_flags.h"
 
+#include "features/standing/transfer_rule.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/api/search_api.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
-#include "oklog/standing/transfer_rule.h"
 
 namespace oklog::cmd {
 namespace {

@@ -15,6 +15,7 @@
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
+#include "features/standing/node/transfer.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/result.h"
@@ -23,7 +24,6 @@
 #include "oklog/env/fs.h"
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
-#include "oklog/node/transfer.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {

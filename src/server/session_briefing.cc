@@ -5,13 +5,13 @@
 #include "features/keep/keep_api.h"
 #include "features/keep/node/rule_document.h"
 #include "features/keep/node/rule_keeper.h"
+#include "features/standing/alert_rule.h"
 #include "node/documents/document_keeper.h"
 #include "node/ingest/session_updates.h"
 #include "node/store/storer.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
-#include "oklog/standing/alert_rule.h"
 
 namespace oklog::node {
 namespace {

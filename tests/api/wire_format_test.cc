@@ -2,12 +2,12 @@
 // by the hash of their text.
 #include <catch2/catch.hpp>
 
+#include "features/standing/standing_api.h"
 #include "oklog/api/catalogue_api.h"
 #include "oklog/api/confirm_api.h"
 #include "oklog/api/fleet_api.h"
 #include "oklog/api/records_api.h"
 #include "oklog/api/roster_api.h"
-#include "oklog/api/standing_api.h"
 #include "oklog/api/verify_api.h"
 #include "oklog/segment/names.h"
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "features/standing/sent_set.h"
 #include "oklog/base/window.h"
-#include "oklog/standing/sent_set.h"
 
 namespace {
 

@@ -1,11 +1,11 @@
 // Lists in whole clusters: questions, the room for lists, alerts, and older nodes.
 #include "features/erase/node/erasure_cluster.h"
+#include "features/standing/alert_rule.h"
+#include "features/standing/node/job_scheduler.h"
+#include "features/standing/standing_api.h"
 #include "node/lists/list_shelf.h"
-#include "node/standing/job_scheduler.h"
 #include "oklog/api/document_api.h"
-#include "oklog/api/standing_api.h"
 #include "oklog/query/list_file.h"
-#include "oklog/standing/alert_rule.h"
 
 using namespace oklog;
 using namespace oklog::node_test;

@@ -12,11 +12,11 @@
 namespace oklog::output {
 
 struct notice {
-  std::string rule;        // its name
-  bool fires = true;       // false: resolved
-  std::string problem;     // "unjudged" or "excess" (standing/alert_state.h); normally empty
-  std::string field;       // the rule's "by"; may be empty
-  std::string value;       // of that field
+  std::string rule;     // its name
+  bool fires = true;    // false: resolved
+  std::string problem;  // "unjudged" or "excess" (features/standing/alert_state.h); normally empty
+  std::string field;    // the rule's "by"; may be empty
+  std::string value;    // of that field
   std::string condition;   // "more than 3 in 5m"
   bool of_shapes = false;  // `count` and `lines` are new shapes; it is never sent as resolved
   std::uint64_t count = 0;

@@ -1,11 +1,11 @@
 #include "features/erase/node/erasure_tally.h"
 
+#include "features/standing/alert_rule.h"
+#include "features/standing/transfer_rule.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
-#include "oklog/standing/alert_rule.h"
-#include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "features/keep/node/cluster_keeping.h"
 #include "features/keep/node/rule_keeper.h"
+#include "features/standing/standing_api.h"
 #include "node/cluster/ask_members.h"
-#include "oklog/api/standing_api.h"
 #include "oklog/bucket/index.h"
 #include "oklog/query/source_coverage.h"
 

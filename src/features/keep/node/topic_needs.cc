@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "features/keep/node/keep_notices.h"
+#include "features/standing/alert_rule.h"
+#include "features/standing/transfer_rule.h"
 #include "node/notices.h"
 #include "oklog/api/saved_question.h"
-#include "oklog/standing/alert_rule.h"
-#include "oklog/standing/transfer_rule.h"
 
 namespace oklog::node {
 namespace {

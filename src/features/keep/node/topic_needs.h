@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/api/standing_api.h"
+#include "features/standing/standing_api.h"
 #include "oklog/api/status_api.h"
 #include "oklog/query/source_coverage.h"
 

@@ -1,0 +1,510 @@
+#include "features/standing/alert_evaluator.h"
+
+#include <algorithm>
+
+#include "oklog/base/utf8.h"
+#include "oklog/query/grouping.h"
+
+namespace oklog::standing {
+namespace {
+
+constexpr std::size_t kept_lines_bytes_max = std::size_t{16} * 1024 * 1024;
+constexpr std::int64_t sweep_least = 10'000;
+// A resolved alert is kept this much longer, because the clocks of nodes differ.
+constexpr std::int64_t over_kept = 600'000;
+// After this, undelivered notifications of a resolved alert are dropped.
+constexpr std::int64_t untold_kept = 86'400'000;
+constexpr std::int64_t pending_noted_every = 30'000;
+constexpr std::int64_t seen_noted_every = 3'600'000;
+// A rule that needs more matches than this saves their ids only once they are erased.
+constexpr std::uint64_t hourly_ids_max = 16;
+
+std::int64_t whole_ms(duration d) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
+}
+
+std::uint64_t next_turn(std::uint64_t last, std::int64_t now, bool fires) {
+  const auto clock = 2 * static_cast<std::uint64_t>(std::max<std::int64_t>(0, now) / 1000);
+  const std::uint64_t next = std::max(last + 1, clock);
+  return (next % 2 == 1) == fires ? next : next + 1;
+}
+
+std::string cut_line(std::string_view text) {
+  if (text.size() <= alert_line_bytes_max) return with_replacements(text);
+  std::size_t end = alert_line_bytes_max;
+  while (end > alert_line_bytes_max - 4 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80)
+    --end;
+  return with_replacements(text.substr(0, end)) + "…";
+}
+
+}  // namespace
+
+alert_evaluator::alert_evaluator(alert_rule rule, std::int64_t now)
+    : rule_(std::move(rule)),
+      terms_{whole_ms(rule_.over), rule_.decisive()},
+      delay_(whole_ms(rule_.delay)),
+      begun_(now - delay_ - terms_.over_ms),
+      evaluated_to_(begun_),
+      complete_to_(now - delay_),
+      last_pass_(now) {
+  for (const std::string& address : rule_.notify) targets_.push_back(target_key(address));
+  if (!rule_.of_silence()) return;
+  if (rule_.by.empty()) find_value("");
+  for (const std::string& value : rule_.expect) find_value(value);
+}
+
+void alert_evaluator::load_state(const alert_state& before) {
+  for (const auto& [about, record] : before.alerts) {
+    live_alert& a = alerts_[about];
+    if (about.starts_with('=') && a.is.fires()) --values_firing_;
+    a.is.merge(record);
+    if (about.starts_with('=') && a.is.fires()) ++values_firing_;
+  }
+  for (const auto& [value, when] : before.seen) note_value(value, when);
+  for (const auto& [value, ids] : before.recent) {
+    for (const ulid& id : ids) note_recent(value, id);
+  }
+  changed_recent_.clear();
+  const auto judging = alerts_.find(key_unjudged);
+  if (judging == alerts_.end() || judging->second.is.held.empty()) return;
+  // The time during which no node ran the rule counts as not evaluated, too.
+  const std::int64_t end = judging->second.is.held.last().end;
+  const bool recent = end > last_pass_ - delay_ - whole_ms(unjudged_after);
+  if (judging->second.is.fires() || recent) complete_to_ = std::min(complete_to_, end);
+}
+
+std::int64_t alert_evaluator::wants_from(std::int64_t now) const {
+  return now - delay_ - 2 * terms_.over_ms;
+}
+
+void alert_evaluator::note_value(std::string_view value, time_span when) {
+  if (!rule_.of_silence() || rule_.by.empty() || value.empty()) return;
+  const std::string name = with_replacements(cut_value(value));
+  if (find_value(name) != nullptr) note_seen(name, when);
+}
+
+void alert_evaluator::note_seen(const std::string& value, time_span when) {
+  const auto [at, fresh] = seen_.emplace(value, when);
+  time_span& known = at->second;
+  if (fresh || when.begin < known.begin ||
+      when.end / seen_noted_every > known.end / seen_noted_every) {
+    newly_seen_.insert(value);
+  }
+  known.begin = std::min(known.begin, when.begin);
+  known.end = std::max(known.end, when.end);
+}
+
+// Null if the limit on values is reached.
+alert_evaluator::watched* alert_evaluator::find_value(std::string_view value) {
+  const std::string name(value);
+  const auto at = values_.find(name);
+  if (at != values_.end()) return &at->second;
+  if (values_.size() >= alert_values_max) {
+    excess_ = true;
+    return nullptr;
+  }
+  return &values_[name];
+}
+
+bool alert_evaluator::waits_for(const std::string& value) const {
+  if (rule_.by.empty()) return true;
+  const auto at = seen_.find(value);
+  if (at != seen_.end() && at->second.end >= evaluated_to_ - whole_ms(values_last)) return true;
+  return std::find(rule_.expect.begin(), rule_.expect.end(), value) != rule_.expect.end();
+}
+
+void alert_evaluator::keep_line(watched& w, const alert_match& m) {
+  if (is_erased(m.id)) return;
+  if (line_bytes_ > kept_lines_bytes_max) {
+    for (auto& [value, other] : values_) {
+      other.lines = {};
+      other.line_ids = {};
+    }
+    line_bytes_ = 0;
+  }
+  if (w.lines.size() == alert_lines_max) {
+    line_bytes_ -= std::min(line_bytes_, w.lines.front().size());
+    w.lines.erase(w.lines.begin());
+    w.line_ids.erase(w.line_ids.begin());
+  }
+  w.lines.push_back(cut_line(m.text));
+  w.line_ids.push_back(m.id);
+  line_bytes_ += w.lines.back().size();
+}
+
+// Only the newest `decisive` matches say when silence begins.
+void alert_evaluator::note_recent(const std::string& value, const ulid& id) {
+  if (!rule_.of_silence()) return;
+  std::vector<ulid>& ids = recent_[value];
+  const auto at = std::ranges::lower_bound(ids, id);
+  const bool too_old = at == ids.begin() && ids.size() >= terms_.decisive;
+  if (too_old || (at != ids.end() && *at == id)) return;
+  ids.insert(at, id);
+  if (ids.size() > terms_.decisive) ids.erase(ids.begin());
+  changed_recent_.insert(value);
+}
+
+// For a line that is erased while no node runs the rule. Saving every match would cost too much.
+void alert_evaluator::note_hourly(const std::string& value, const ulid& id) {
+  if (terms_.over_ms < seen_noted_every || terms_.decisive > hourly_ids_max) return;
+  const auto hour = [](const ulid& of) {
+    return static_cast<std::int64_t>(of.ms()) / seen_noted_every;
+  };
+  const auto known = recent_.find(value);
+  const bool enough = known != recent_.end() && known->second.size() >= terms_.decisive &&
+                      hour(known->second.front()) >= hour(id);
+  if (!enough) note_recent(value, id);
+}
+
+void alert_evaluator::hide(const erased_ptr& list) {
+  if (list == erased_ || list->empty()) return;
+  erased_ = list;
+  for (auto& [value, w] : values_) drop_erased_samples(w.lines, w.line_ids, *list);
+  for (auto& [about, a] : alerts_) drop_erased_samples(a.is.lines, a.is.line_ids, *list);
+  if (rule_.of_silence()) keep_counting_erased();
+}
+
+// Saves the erased matches that the windows have, and gives the windows those that were saved.
+void alert_evaluator::keep_counting_erased() {
+  for (const auto& [value, w] : values_) {
+    for (const ulid& id : w.window.ids()) {
+      if (is_erased(id)) note_recent(value, id);
+    }
+  }
+  for (const auto& [value, ids] : recent_) {
+    for (const ulid& id : ids) {
+      watched* const w = is_erased(id) ? find_value(value) : nullptr;
+      if (w == nullptr) continue;
+      const std::size_t before = w->window.size();
+      (void)w->window.add(id, terms_, nullptr);
+      ids_ += w->window.size() - before;
+    }
+  }
+}
+
+// In the window that ends at silent_at(); the cluster's own count leaves them out.
+std::uint64_t alert_evaluator::count_erased(const std::string& value) const {
+  const auto known = recent_.find(value);
+  if (known == recent_.end()) return 0;
+  return static_cast<std::uint64_t>(std::ranges::count_if(known->second, [this](const ulid& id) {
+    const auto ms = static_cast<std::int64_t>(id.ms());
+    return evaluated_to_ - terms_.over_ms < ms && ms <= evaluated_to_ && is_erased(id);
+  }));
+}
+
+void alert_evaluator::add(const alert_match& m, std::int64_t now) {
+  const auto ms = static_cast<std::int64_t>(m.id.ms());
+  if (ms <= wants_from(now)) {
+    ++late_;
+    return;
+  }
+  const std::string value = with_replacements(cut_value(m.value));
+  watched* w = find_value(value);
+  if (w == nullptr) return;
+  span_set crowded;
+  const std::size_t before = w->window.size();
+  const bool fresh = w->window.add(m.id, terms_, rule_.of_silence() ? nullptr : &crowded);
+  ids_ += w->window.size() - before;
+  if (!fresh) return;
+  keep_line(*w, m);
+  if (rule_.of_silence()) {
+    if (is_erased(m.id)) note_recent(value, m.id);
+    note_hourly(value, m.id);
+  }
+  if (rule_.of_silence() && !rule_.by.empty()) note_seen(value, {ms, ms});
+  if (!crowded.empty()) {
+    const alert_key about = "=" + value;
+    live_alert& a = alerts_[about];
+    a.is.held.add(crowded);
+    if (a.is.held.last().end <= now - delay_) ++late_;
+    review(about, a, usual(now), now);
+  }
+  if (ids_ > alert_ids_max) make_room();
+}
+
+// Drops the large windows first, which have been evaluated already. If that is not enough, drops
+// all of them, and key_excess fires.
+void alert_evaluator::make_room() {
+  const auto forget = [this](std::size_t more_than) {
+    for (auto& [value, w] : values_) {
+      if (w.window.size() <= more_than) continue;
+      ids_ -= w.window.size();
+      w.window = {};
+      w.evaluated_to = last_pass_ + terms_.over_ms;
+    }
+  };
+  forget(2 * terms_.decisive);
+  if (ids_ <= alert_ids_max / 2) return;
+  forget(0);
+  excess_ = true;
+}
+
+void alert_evaluator::forget_old(std::int64_t now) {
+  if (now < next_sweep_) return;
+  next_sweep_ = now + std::max(sweep_least, terms_.over_ms / 4);
+  const std::int64_t known = rule_.of_silence() ? evaluated_to_ : now - delay_;
+  ids_ = 0;
+  for (auto& [value, w] : values_) {
+    w.window.forget_before(known - 2 * terms_.over_ms);
+    ids_ += w.window.size();
+  }
+  std::erase_if(values_, [this](const auto& one) {
+    const auto& [value, w] = one;
+    if (!w.window.empty() || (rule_.of_silence() && waits_for(value))) return false;
+    seen_.erase(value);
+    return true;
+  });
+  std::erase_if(recent_, [&](const auto& one) {
+    return static_cast<std::int64_t>(one.second.back().ms()) < known - 2 * terms_.over_ms;
+  });
+  std::erase_if(alerts_, [&](const auto& one) { return is_over(one.second, now); });
+}
+
+bool alert_evaluator::is_over(const live_alert& a, std::int64_t now) const {
+  const alert_record& r = a.is;
+  if (r.fires() || !r.held.empty()) return false;
+  if (r.turn > 0 && r.resolved + terms_.over_ms + delay_ + over_kept > now) return false;
+  if (r.resolved + untold_kept < now) return true;
+  return std::all_of(targets_.begin(), targets_.end(), [&r](const std::string& target) {
+    const auto at = r.told.find(target);
+    return at == r.told.end() || at->second >= r.turn;
+  });
+}
+
+alert_evaluator::measure alert_evaluator::usual(std::int64_t now) const {
+  const std::int64_t lasting = whole_ms(rule_.lasting);
+  if (rule_.of_silence()) return {evaluated_to_, evaluated_to_ + 1, lasting, terms_.over_ms};
+  return {now - delay_, now, lasting, terms_.over_ms};
+}
+
+void alert_evaluator::find_silence() {
+  const std::int64_t to = evaluated_to_ + 1;
+  for (auto& [value, w] : values_) {
+    std::int64_t from = std::max({w.evaluated_to, begun_, evaluated_to_ - terms_.over_ms});
+    if (from >= to || !waits_for(value)) continue;
+    // A new value cannot be silent before its first whole window has passed.
+    const auto seen = seen_.find(value);
+    const bool expected =
+        rule_.by.empty() || seen == seen_.end() ||
+        std::find(rule_.expect.begin(), rule_.expect.end(), value) != rule_.expect.end();
+    if (!expected) from = std::max(from, seen->second.begin + terms_.over_ms);
+    w.evaluated_to = to;
+    span_set sparse;
+    w.window.find_sparse(from, to, terms_, sparse);
+    if (!sparse.empty()) alerts_["=" + value].is.held.add(sparse);
+  }
+}
+
+void alert_evaluator::pass_time(std::int64_t now, std::int64_t complete_to,
+                                const std::vector<std::string>& missing) {
+  complete_to = std::min(complete_to, now - delay_);
+  evaluated_to_ = std::max(evaluated_to_, complete_to);
+  complete_to_ = std::max(complete_to_, complete_to);
+  suspected_silent_.clear();
+  if (rule_.of_silence()) {
+    find_silence();
+    review_unjudged(now, missing);
+  }
+  if (!rule_.of_silence() || evaluated_to_ > begun_) review_all(now);
+  review_excess(now);
+  forget_old(now);
+  last_pass_ = now;
+}
+
+void alert_evaluator::review_all(std::int64_t now) {
+  const measure by = usual(now);
+  for (auto& [about, a] : alerts_) {
+    if (!about.starts_with('=')) continue;
+    review(about, a, by, now);
+    a.is.held.forget_before(by.at - by.quiet - by.lasting);
+  }
+}
+
+void alert_evaluator::review_unjudged(std::int64_t now, const std::vector<std::string>& missing) {
+  const std::int64_t due = now - delay_;
+  const bool behind = complete_to_ < due;
+  if (!behind && !alerts_.contains(key_unjudged)) return;
+  const alert_key about(key_unjudged);
+  live_alert& a = alerts_[about];
+  if (behind) {
+    a.is.held.add({complete_to_, due});
+    if (!a.is.fires()) a.is.missing = missing;
+  }
+  review(about, a, {behind ? due - 1 : due, due, whole_ms(unjudged_after), 0}, now);
+  if (!behind) a.is.held = {};
+}
+
+void alert_evaluator::review_excess(std::int64_t now) {
+  if (!excess_ && !alerts_.contains(key_excess)) return;
+  const alert_key about(key_excess);
+  live_alert& a = alerts_[about];
+  if (excess_) a.is.held.add({std::min(last_pass_, now - 1), now});
+  review(about, a, {excess_ ? now - 1 : now, now, 0, terms_.over_ms}, now);
+  a.is.held.forget_before(now - terms_.over_ms);
+  excess_ = false;
+}
+
+void alert_evaluator::review(const alert_key& about, live_alert& a, const measure& by,
+                             std::int64_t now) {
+  const bool ever = !a.is.held.empty();
+  const time_span last = ever ? a.is.held.last() : time_span();
+  if (a.is.fires()) {
+    if (!ever || by.at >= last.end + by.quiet) resolve(about, a, now);
+    return;
+  }
+  if (!ever || last.end <= by.at) return;
+  if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
+    note_pending(about, a);
+  } else if (rule_.of_silence() && about.starts_with('=')) {
+    suspected_silent_.insert(about.substr(1));
+  } else {
+    fire(about, a, now);
+  }
+}
+
+bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts,
+                              std::int64_t now) {
+  bool nothing_lost = true;
+  for (const auto& [value, count] : counts) {
+    if (suspected_silent_.erase(value) == 0) continue;
+    const alert_key about = "=" + value;
+    live_alert& a = alerts_[about];
+    if (count + count_erased(value) < terms_.decisive) {
+      fire(about, a, now);
+    } else {
+      a.is.held = {};
+      nothing_lost = false;
+    }
+  }
+  return nothing_lost;
+}
+
+void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t now) {
+  alert_record& r = a.is;
+  if (about.starts_with('=')) {
+    if (values_firing_ >= alerts_firing_max) {
+      excess_ = true;
+      return;
+    }
+    ++values_firing_;
+    r.count = count(about.substr(1), now);
+    const auto w = values_.find(about.substr(1));
+    r.lines = w == values_.end() ? std::vector<std::string>() : w->second.lines;
+    r.line_ids = w == values_.end() ? std::vector<ulid>() : w->second.line_ids;
+  }
+  r.turn = r.fired = next_turn(r.turn, now, true);
+  r.since = r.held.last().begin;
+  r.resolved = 0;
+  for (const std::string& target : targets_) r.told.emplace(target, 0);
+  changed_.insert(about);
+}
+
+void alert_evaluator::resolve(const alert_key& about, live_alert& a, std::int64_t now) {
+  if (about.starts_with('=')) --values_firing_;
+  a.is.turn = next_turn(a.is.turn, now, false);
+  a.is.resolved = now;
+  changed_.insert(about);
+}
+
+// Saves how long the condition has held, for a node that takes over. Not for each line, but often
+// enough that its own look at the past leaves no gap.
+void alert_evaluator::note_pending(const alert_key& about, live_alert& a) {
+  const std::int64_t end = a.is.held.last().end;
+  if (a.noted_end != 0 && end < a.noted_end + std::min(terms_.over_ms / 2, pending_noted_every))
+    return;
+  a.noted_end = end;
+  changed_.insert(about);
+}
+
+std::vector<pending_notice> alert_evaluator::pending_notices() const {
+  std::vector<pending_notice> all;
+  for (const auto& [about, a] : alerts_) {
+    const alert_record& r = a.is;
+    for (std::size_t i = 0; i < targets_.size() && r.turn > 0; ++i) {
+      const auto at = r.told.find(targets_[i]);
+      // A target that was added to the rule later gets firing alerts, but not resolved ones.
+      const std::uint64_t told = at != r.told.end() ? at->second : r.fires() ? 0 : r.turn;
+      if (told < r.fired) {
+        all.push_back({about, i, r.fired, true});
+      } else if (told < r.turn) {
+        all.push_back({about, i, r.turn, false});
+      }
+    }
+  }
+  return all;
+}
+
+void alert_evaluator::count_again(const alert_key& about, std::int64_t now) {
+  const auto a = alerts_.find(about);
+  const bool counts = about.starts_with('=') && !rule_.of_silence();
+  if (a == alerts_.end() || !counts || !a->second.is.fires()) return;
+  const std::string value = about.substr(1);
+  const std::uint64_t current = count(value, now);
+  if (current <= a->second.is.count) return;
+  a->second.is.count = current;
+  a->second.is.lines = values_.at(value).lines;
+  a->second.is.line_ids = values_.at(value).line_ids;
+  changed_.insert(about);
+}
+
+void alert_evaluator::mark_notified(const pending_notice& news) {
+  const auto a = alerts_.find(news.about);
+  if (a == alerts_.end()) return;
+  std::uint64_t& told = a->second.is.told[targets_.at(news.target)];
+  told = std::max(told, news.turn);
+  changed_.insert(news.about);
+}
+
+std::vector<alert_key> alert_evaluator::firing() const {
+  std::vector<alert_key> all;
+  for (const auto& [about, a] : alerts_) {
+    if (a.is.fires()) all.push_back(about);
+  }
+  return all;
+}
+
+std::vector<alert_key> alert_evaluator::lately() const {
+  std::vector<alert_key> all;
+  for (const auto& [about, a] : alerts_) {
+    if (a.is.turn > 0) all.push_back(about);
+  }
+  return all;
+}
+
+alert_state alert_evaluator::take_changes() {
+  alert_state m;
+  for (const alert_key& about : changed_) {
+    const auto a = alerts_.find(about);
+    if (a != alerts_.end()) m.alerts.emplace(about, a->second.is);
+  }
+  for (const std::string& value : newly_seen_) {
+    const auto at = seen_.find(value);
+    if (at != seen_.end()) m.seen.emplace(*at);
+  }
+  for (const std::string& value : changed_recent_) {
+    const auto at = recent_.find(value);
+    if (at != recent_.end()) m.recent.emplace(*at);
+  }
+  changed_recent_.clear();
+  changed_.clear();
+  newly_seen_.clear();
+  return m;
+}
+
+alert_state alert_evaluator::everything() const {
+  alert_state m;
+  for (const auto& [about, a] : alerts_) m.alerts.emplace(about, a.is);
+  m.seen = seen_;
+  m.recent = recent_;
+  return m;
+}
+
+std::uint64_t alert_evaluator::count(std::string_view value, std::int64_t now) const {
+  const auto at = values_.find(std::string(value));
+  if (at == values_.end() || at->second.window.empty()) return 0;
+  const std::int64_t end =
+      rule_.of_silence() ? evaluated_to_ : std::max(now, at->second.window.newest());
+  return at->second.window.count(end, terms_);
+}
+
+}  // namespace oklog::standing

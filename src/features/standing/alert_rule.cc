@@ -1,0 +1,242 @@
+#include "features/standing/alert_rule.h"
+
+#include <algorithm>
+
+#include "features/standing/rule_reader.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/json.h"
+#include "oklog/base/percent.h"
+#include "oklog/base/text.h"
+#include "oklog/query/fields.h"
+#include "oklog/query/pattern_list.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::standing {
+namespace {
+
+constexpr duration over_min = std::chrono::seconds(1);
+constexpr duration over_max = std::chrono::hours(24 * 30);
+constexpr duration delay_max = std::chrono::hours(1);
+constexpr duration lasting_max = std::chrono::hours(24 * 7);
+constexpr duration new_min = std::chrono::hours(1);
+constexpr std::size_t template_bytes_max = std::size_t{16} * 1024;
+
+result<> check_threshold(const alert_rule& rule) {
+  if (rule.more_than && rule.fewer_than) {
+    return wrong_part("fewer_than",
+                      "a rule has either an upper or a lower limit, not both: make two rules");
+  }
+  if (!rule.more_than && !rule.fewer_than) {
+    return wrong_part(
+        "more_than",
+        "a threshold is missing: how many lines are too many (or fewer_than: too few)");
+  }
+  // The most ids that are kept for one value: see alert_window.h.
+  const auto spans = static_cast<std::uint64_t>(rule.delay / rule.over) + 4;
+  if (4 * rule.decisive() * spans > alert_ids_max) {
+    return wrong_part(rule.of_silence() ? "fewer_than" : "more_than",
+                      "with such a long delay and such a short window, at most " +
+                          std::to_string(alert_ids_max / 4 / spans - 1) + " can be counted");
+  }
+  return {};
+}
+
+result<> check_counts_nothing(const ordered_json& from) {
+  for (const char* name : {"over", "more_than", "fewer_than", "by", "for", "delay", "expect"}) {
+    if (member_in(from, name).is_null()) continue;
+    return wrong_part(name, "it has no effect in a rule for new patterns, which counts no lines");
+  }
+  return {};
+}
+
+// "7d", where short_duration() writes "168h".
+std::string in_days_if_whole(duration d) {
+  constexpr duration day = std::chrono::hours(24);
+  return d % day == duration::zero() ? std::to_string(d / day) + "d" : short_duration(d);
+}
+
+result<> read_list_threshold(const ordered_json& from, alert_rule& rule) {
+  constexpr std::size_t sha256_digits = 64;
+  if (rule.list.empty()) {
+    if (member_in(from, "each_more_than").is_null()) return {};
+    return wrong_part("each_more_than", "it needs a list; without one, use more_than");
+  }
+  if (rule.list.size() != sha256_digits ||
+      rule.list.find_first_not_of("0123456789abcdef") != std::string::npos) {
+    return wrong_part("list", "the SHA-256 of a list was expected");
+  }
+  if (rule.fewer_than) return wrong_part("fewer_than", "it does not work with a list");
+  if (rule.of_shapes()) return wrong_part("new", "it does not work with a list");
+  rule_reader read(from);
+  const bool plain = rule.more_than.has_value();
+  read.number("each_more_than", rule.more_than, 0);
+  if (read.wrong()) return *read.wrong();
+  if (!plain && rule.more_than) return {};
+  return wrong_part("list",
+                    "such a rule has each_more_than instead of more_than: change it with oklog "
+                    "alert add -replace");
+}
+
+result<> check_rule(const alert_rule& rule) {
+  TRY(api::parse_question(rule.question));
+  if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "this name is too long");
+  if (!rule.expect.empty() && (rule.by.empty() || !rule.of_silence())) {
+    return wrong_part("expect", "lists values that must appear, so it needs by and fewer_than");
+  }
+  if (rule.body_template.size() > template_bytes_max) {
+    return wrong_part("template", "it is longer than 16 KiB");
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string short_duration(duration d) {
+  std::string text = format_duration(d);
+  const auto drop = [&text](std::string_view end, std::string_view by) {
+    if (text.size() > end.size() && text.ends_with(end)) {
+      text.replace(text.size() - end.size(), end.size(), by);
+    }
+  };
+  drop("m0s", "m");
+  drop("h0m", "h");
+  return text;
+}
+
+std::string alert_rule::condition() const {
+  if (of_shapes()) return "patterns not seen in " + in_days_if_whole(new_within);
+  const std::string within = " in " + short_duration(over);
+  if (fewer_than == 1) return "none" + within;
+  if (fewer_than) return "fewer than " + std::to_string(*fewer_than) + within;
+  const char* const each = list.empty() ? "" : " for an entry of its list";
+  return "more than " + std::to_string(more_than.value_or(0)) + within + each;
+}
+
+result<alert_rule> parse_alert(std::string_view text) {
+  const ordered_json from = parse_ordered_json(text);
+  if (!from.is_object()) return fail(errc::invalid, "an alert is a JSON object");
+  alert_rule rule;
+  rule_reader read(from);
+  read.text("question", rule.question);
+  read.text("list", rule.list);
+  read.time("over", rule.over, over_min, over_max);
+  read.number("more_than", rule.more_than, 0);
+  read.number("fewer_than", rule.fewer_than, 1);
+  read.time("new", rule.new_within, new_min, over_max, "7d");
+  read.text("by", rule.by);
+  read.time("for", rule.lasting, duration(), lasting_max);
+  read.time("delay", rule.delay, duration(), delay_max);
+  read.texts("expect", rule.expect, alert_expected_max);
+  read.texts("notify", rule.notify, alert_targets_max);
+  read.settings("settings", rule.settings);
+  read.text("template", rule.body_template);
+  read.yes_or_no("paused", rule.paused);
+  if (read.wrong()) return *read.wrong();
+  TRY(read_list_threshold(from, rule));
+  TRY(rule.of_shapes() ? check_counts_nothing(from) : check_threshold(rule));
+  TRY(check_rule(rule));
+  return rule;
+}
+
+std::string to_json(const alert_rule& rule) {
+  ordered_json j;
+  j["question"] = rule.question;
+  if (!rule.list.empty()) j["list"] = rule.list;
+  if (rule.of_shapes()) {
+    j["new"] = in_days_if_whole(rule.new_within);
+  } else {
+    j["over"] = short_duration(rule.over);
+    j[rule.list.empty() ? "more_than" : "each_more_than"] =
+        rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
+    j["fewer_than"] = rule.fewer_than ? ordered_json(*rule.fewer_than) : ordered_json();
+    j["by"] = rule.by;
+    j["for"] = short_duration(rule.lasting);
+    j["delay"] = short_duration(rule.delay);
+    j["expect"] = rule.expect;
+  }
+  j["notify"] = rule.notify;
+  j["settings"] = rule.settings;
+  j["template"] = rule.body_template;
+  j["paused"] = rule.paused;
+  return json_text(j);
+}
+
+std::string list_of_alert(std::string_view text) {
+  if (text.find("\"list\"") == text.npos) return "";  // spares parsing nearly all documents
+  return text_in(parse_json(text), "list");
+}
+
+// No entry has a line feed.
+std::string encode_listed(std::string_view entry, std::string_view value) {
+  return value.empty() ? std::string(entry) : std::string(entry).append("\n").append(value);
+}
+
+listed_value decode_listed(std::string_view encoded) {
+  const std::string_view entry = take_until(encoded, '\n');
+  return {std::string(entry), std::string(encoded)};
+}
+
+namespace {
+
+// The page has one search field, so several alternatives become one regular expression.
+parameters for_page(parameters asked) {
+  std::erase_if(asked, [](const auto& p) { return p.first == "audit"; });
+  const auto is_word = [](const auto& p) { return p.first == "q"; };
+  if (std::count_if(asked.begin(), asked.end(), is_word) < 2) return asked;
+  const bool regex =
+      std::any_of(asked.begin(), asked.end(), [](const auto& p) { return p.first == "regex"; });
+  parameters out{{"q", ""}, {"regex", "true"}};
+  for (auto& [name, value] : asked) {
+    const bool pattern = name == "q" || name == "and" || name == "not";
+    if (pattern && !regex) value = escape_regex(value);
+    if (name == "q") {
+      std::string& all = out.front().second;
+      all += (all.empty() ? "" : "|") + value;
+    } else if (name != "regex") {
+      out.emplace_back(name, value);
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string value_condition(const std::string& field, const std::string& value) {
+  const bool plain = std::all_of(field.begin(), field.end(), [](char c) {
+    return is_alphanumeric(c) || c == '_' || c == '.' || c == '-';
+  });
+  return (plain ? field : "\"" + field + "\"") + "=" + value;
+}
+
+std::string page_link(const std::string& page, const alert_rule& rule, const std::string& value,
+                      std::int64_t from, std::int64_t to) {
+  if (page.empty()) return "";
+  auto asked = api::read_question(rule.question);
+  if (!asked) return "";
+  parameters p = for_page(std::move(*asked));
+  if (!rule.by.empty() && !value.empty()) p.emplace_back("where", value_condition(rule.by, value));
+  if (rule.of_shapes()) p.emplace_back("tab", "patterns");
+  p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
+  p.emplace_back("to", format_rfc3339(from_unix_ms(to)));
+  std::string link = page + (page.ends_with('/') ? "ui/?" : "/ui/?");
+  if (std::none_of(p.begin(), p.end(), [](const auto& one) { return one.first == "q"; })) {
+    p.insert(p.begin(), {"q", ""});
+  }
+  for (const auto& [name, text] : p) {
+    if (!link.ends_with('?')) link += '&';
+    link += name + "=" + percent_encode(text, ":");
+  }
+  return link;
+}
+
+// The page knows no lists, so it searches for the entry as a phrase, in any case.
+std::string page_link(const std::string& page, const alert_rule& rule, const listed_value& seen,
+                      std::int64_t from, std::int64_t to) {
+  std::string phrase = "\"";
+  for (const char c : seen.entry) phrase.append(c == '"' || c == '\\' ? "\\" : "") += c;
+  alert_rule one = rule;
+  one.question += "&search=" + percent_encode(phrase + '"');
+  return page_link(page, one, seen.value, from, to);
+}
+
+}  // namespace oklog::standing

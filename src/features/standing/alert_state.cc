@@ -1,0 +1,155 @@
+#include "features/standing/alert_state.h"
+
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+
+#include "oklog/base/hash.h"
+#include "oklog/base/json_fields.h"
+
+namespace oklog::standing {
+namespace {
+
+// [begin, end], and a list of them.
+struct span_codec {
+  static ordered_json write(const time_span& span) { return {span.begin, span.end}; }
+  static bool read(const json& from, time_span& to) {
+    return from.is_array() && from.size() >= 2 && plain_value::read(from[0], to.begin) &&
+           plain_value::read(from[1], to.end);
+  }
+  static ordered_json write(const span_set& set) {
+    ordered_json list = ordered_json::array();
+    for (const time_span& span : set.all()) list.push_back(write(span));
+    return list;
+  }
+  static bool read(const json& from, span_set& to) {
+    for (const json& one : from) {
+      time_span span;
+      if (!read(one, span)) return false;
+      to.add(span);
+    }
+    return true;
+  }
+};
+
+// In alphabetical order, as released versions write them.
+constexpr json_struct alert_record_json([](auto& f, auto& r) {
+  f("count", r.count);
+  f("fired", r.fired);
+  f.optional("held", r.held, span_codec());
+  f.optional("line_ids", r.line_ids);
+  f.optional("lines", r.lines);
+  f.optional("missing", r.missing);
+  f("resolved", r.resolved);
+  f("since", r.since);
+  f.optional("told", r.told);
+  f("turn", r.turn);
+});
+constexpr json_struct seen_shape_json([](auto& f, auto& s) {
+  f.optional("text", s.text);
+  f.optional("line", s.line);
+  f("last", s.last);
+  f.optional("new_at", s.new_at);
+  f.optional("found", s.found);
+});
+constexpr json_struct shape_memory_json([](auto& f, auto& m) {
+  f("learns_to", m.learns_to);
+  f("first_line", m.first_line);
+  f("read_to", m.read_to);
+  f("reported", m.reported);
+  f.optional("seen", m.seen, seen_shape_json);
+});
+constexpr json_struct alert_state_json([](auto& f, auto& s) {
+  f.optional("alerts", s.alerts, alert_record_json);
+  f.optional("recent", s.recent);
+  f.optional("seen", s.seen, span_codec());
+  f.optional("shape_messages", s.shape_messages, alert_record_json);
+  f.optional("shapes", s.shapes, shape_memory_json);
+});
+
+}  // namespace
+
+std::size_t drop_erased_samples(std::vector<std::string>& lines, std::vector<ulid>& ids,
+                                const erased_records& list) {
+  const std::size_t before = lines.size();
+  if (list.empty()) return 0;
+  if (ids.size() != lines.size()) {
+    lines.clear();
+    ids.clear();
+  }
+  for (std::size_t i = ids.size(); i-- > 0;) {
+    if (ids[i] != ulid() && !list.meets(ids[i], ids[i])) continue;
+    lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(i));
+    ids.erase(ids.begin() + static_cast<std::ptrdiff_t>(i));
+  }
+  return before - lines.size();
+}
+
+void alert_record::merge(const alert_record& other) {
+  const auto details = [](auto& r) { return std::tie(r.count, r.lines, r.missing, r.line_ids); };
+  if (turn == other.turn) {
+    // Two nodes reached the same turn. The earlier start wins, and any deterministic choice will do
+    // for the rest.
+    since = std::min(since, other.since);
+    fired = std::max(fired, other.fired);
+    resolved = std::max(resolved, other.resolved);
+    if (details(*this) < details(other)) details(*this) = details(other);
+  } else if (turn < other.turn) {
+    std::tie(turn, fired, since, resolved) =
+        std::tie(other.turn, other.fired, other.since, other.resolved);
+    details(*this) = details(other);
+  }
+  for (const auto& [target, last] : other.told) {
+    std::uint64_t& known = told[target];
+    known = std::max(known, last);
+  }
+  held.add(other.held);
+}
+
+std::string target_key(const std::string& address) {
+  return std::to_string(xxh3_64(address));
+}
+
+void alert_state::merge(const alert_state& other) {
+  for (const auto& [about, record] : other.alerts) {
+    const auto [at, fresh] = alerts.emplace(about, record);
+    if (!fresh) at->second.merge(record);
+  }
+  for (const auto& [value, when] : other.seen) {
+    const auto [at, fresh] = seen.emplace(value, when);
+    if (fresh) continue;
+    at->second.begin = std::min(at->second.begin, when.begin);
+    at->second.end = std::max(at->second.end, when.end);
+  }
+  for (const auto& [about, message] : other.shape_messages) shape_messages[about].merge(message);
+  for (const auto& [basis, memory] : other.shapes) {
+    shapes[basis].merge(memory);
+    shapes[basis].trim();
+  }
+  for (const auto& [value, ids] : other.recent) {
+    std::vector<ulid> both;
+    std::ranges::set_union(recent[value], ids, std::back_inserter(both));
+    recent[value] = std::move(both);
+  }
+}
+
+bool alert_state::drop_erased(const erased_records& list) {
+  std::size_t dropped = 0;
+  for (auto* records : {&alerts, &shape_messages}) {
+    for (auto& [about, r] : *records) dropped += drop_erased_samples(r.lines, r.line_ids, list);
+  }
+  for (auto& [basis, memory] : shapes) dropped += memory.drop_erased(list) ? 1 : 0;
+  return dropped > 0;
+}
+
+std::string alert_state::encode() const {
+  return json_text(alert_state_json.write(*this));
+}
+
+result<alert_state> alert_state::decode(std::string_view piece) {
+  alert_state state;
+  if (alert_state_json.read(parse_json(piece), state)) return state;
+  return fail(errc::corruption, "the saved state of an alert cannot be read");
+}
+
+}  // namespace oklog::standing

@@ -1,0 +1,411 @@
+#include "features/standing/node/alert_feed.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "features/standing/alert_rule.h"
+#include "oklog/api/call.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/backoff.h"
+#include "oklog/base/json_fields.h"
+#include "oklog/base/percent.h"
+#include "oklog/base/ulid.h"
+#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+#include "oklog/http/client.h"
+#include "oklog/query/coverage.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::node {
+namespace {
+
+struct window_counts {
+  std::map<std::string, std::uint64_t> lines;  // by value; under "" if the rule has no field
+  bool all_values = true;                      // else only the most frequent ones
+  coverage covered;
+};
+
+constexpr std::uint64_t counts_answer_max = std::uint64_t{16} << 20;
+constexpr std::size_t values_listed = 1000;
+constexpr std::size_t asked_one_by_one = 20;
+
+std::string url_of_count(const std::string& node, const standing::alert_rule& rule, bool by_field,
+                         std::int64_t from, std::int64_t to) {
+  const auto ms = [](std::int64_t t) {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(0, t));
+  };
+  std::string url = node + (by_field ? "/store/fields?limit=" + std::to_string(values_listed) +
+                                           "&name=" + percent_encode(rule.by)
+                                     : "/store/histogram?buckets=1");
+  url += "&from=" + format(ulid::lowest(ms(from))) + "&to=" + format(ulid::highest(ms(to)));
+  return rule.question.empty() ? url : url + "&" + rule.question;
+}
+
+result<window_counts> read_counts(const std::string& body, bool by_field) {
+  const error unreadable = fail(errc::corruption, "cannot read the node's count of lines");
+  const json answer = parse_json(body);
+  const json& end = member_in(answer, by_field ? "coverage" : "answer");
+  if (end.is_null()) return unreadable;
+  TRY_LET(const answer_summary summary, parse_summary(json_text(end)));
+  window_counts counts;
+  counts.covered = summary.covered;
+  if (!by_field) {
+    if (!plain_value::read(member_in(answer, "total"), counts.lines[""])) return unreadable;
+    return counts;
+  }
+  if (!answer.contains("values")) return unreadable;
+  for (const json& one : member_in(answer, "values")) {
+    std::string value;
+    const bool valid = plain_value::read(member_in(one, "value"), value) &&
+                       plain_value::read(member_in(one, "lines"), counts.lines[value]);
+    if (!valid) return unreadable;
+  }
+  counts.all_values = count_in(answer, "others") == 0;
+  return counts;
+}
+
+constexpr std::array<api::refusal_rule, 4> count_refusals{
+    {{429, errc::busy}, {500, errc::busy}, {503, errc::busy}, {504, errc::busy}}};
+
+env::awaitable<result<window_counts>> ask_count(const feed_setup& with, std::string url,
+                                                bool by_field, std::int64_t span_ms) {
+  turn mine(with.lines.turns_for(std::chrono::milliseconds(span_ms)));
+  CO_TRY(co_await mine.wait());
+  const api::call_terms terms{.bytes_max = counts_answer_max,
+                              .rules = count_refusals,
+                              .other_4xx = errc::invalid,
+                              .unknown_route = errc::invalid};
+  const auto body = co_await api::call(with.client, api::get_request(std::move(url)), terms);
+  if (!body) co_return with_context("counting the lines", body.error());
+  co_return read_counts(*body, by_field);
+}
+
+// Counts the rule's matches in the whole cluster, in [from, to] (unix ms).
+// Errors: unavailable, timeout, busy, invalid, corruption, cancelled.
+env::awaitable<result<window_counts>> count_window(const feed_setup& with,
+                                                   const standing::alert_rule& rule,
+                                                   std::int64_t from, std::int64_t to) {
+  const bool by_field = !rule.by.empty();
+  co_return co_await ask_count(with, url_of_count(with.node, rule, by_field, from, to), by_field,
+                               to - from);
+}
+
+// The same for only these values, including those with no lines. If there are very many, some are
+// left out.
+env::awaitable<result<window_counts>> count_values(const feed_setup& with,
+                                                   const standing::alert_rule& rule,
+                                                   std::set<std::string> values, std::int64_t from,
+                                                   std::int64_t to) {
+  auto all = co_await count_window(with, rule, from, to);
+  if (!all) co_return all.error();
+  window_counts wanted;
+  wanted.covered = all->covered;
+  std::size_t asked = 0;
+  for (const std::string& value : values) {
+    const auto at = all->lines.find(value);
+    if (at != all->lines.end() || all->all_values) {
+      wanted.lines[value] = at == all->lines.end() ? 0 : at->second;
+      continue;
+    }
+    if (++asked > asked_one_by_one) break;
+    const std::string url = url_of_count(with.node, rule, false, from, to) +
+                            "&where=" + percent_encode(standing::value_condition(rule.by, value));
+    auto one = co_await ask_count(with, url, false, to - from);
+    if (!one) co_return one.error();
+    wanted.lines[value] = one->lines[""];
+    wanted.covered.add(one->covered);
+  }
+  co_return wanted;
+}
+
+constexpr duration evaluate_every = std::chrono::milliseconds(500);
+constexpr duration ask_after = std::chrono::seconds(5);
+constexpr duration follow_least = std::chrono::seconds(1);
+constexpr duration follow_most = std::chrono::seconds(15);
+// A stream sends a heartbeat every 5 s.
+constexpr duration silent_most = std::chrono::seconds(12);
+// A broken stream resumes this much earlier, because lines arrive late.
+constexpr std::int64_t lines_late_most = 60'000;
+constexpr std::size_t missing_named = 5;
+
+std::int64_t ms_of(duration d) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
+}
+
+// Without a field the grouping is never used, so any name will do.
+grouping grouping_by(const std::string& field) {
+  auto by = grouping::make({field.empty() ? "host" : field});
+  return std::move(by).value();
+}
+
+struct found_match {
+  ulid id;
+  std::string value;
+  std::string_view text;
+};
+
+struct found_matches {
+  std::vector<found_match> all;
+  std::uint64_t without = 0;
+};
+
+found_matches read_values(const batch& records, const grouping& by) {
+  found_matches found;
+  group_reader reader(by);
+  std::vector<std::vector<std::string_view>> values(1);
+  records.for_each([&](const record_view& r) {
+    const record_origin origin{r.topic, r.labels == nullptr ? nullptr : r.labels->get()};
+    const bool some = split_groups(reader.read(origin, r.text), values) && !values.front().empty();
+    if (!some) ++found.without;
+    for (std::size_t i = 0; some && i < values.front().size(); ++i) {
+      found.all.push_back({r.id, std::string(values.front()[i]), r.text});
+    }
+  });
+  return found;
+}
+
+// A line without the field still counts for its entries: no sighting may be lost.
+found_matches read_entries(const batch& records, const entry_list& list, const grouping* by) {
+  found_matches found;
+  std::optional<group_reader> reader;
+  if (by != nullptr) reader.emplace(*by);
+  std::vector<std::vector<std::string_view>> values(1);
+  std::vector<std::uint32_t> entries;
+  records.for_each([&](const record_view& r) {
+    const bool some = reader && split_groups(reader->read(origin_of(r), r.text), values) &&
+                      !values.front().empty();
+    if (reader && !some) ++found.without;
+    if (!some) values.front().assign(1, {});
+    list.find_all(r.text, entries);
+    for (const std::uint32_t entry : entries) {
+      for (const std::string_view value : values.front()) {
+        found.all.push_back({r.id, standing::encode_listed(list[entry], value), r.text});
+      }
+    }
+  });
+  return found;
+}
+
+std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
+  std::vector<std::string> few(
+      sentences.begin(),
+      sentences.begin() + static_cast<std::ptrdiff_t>(std::min(missing_named, sentences.size())));
+  if (sentences.size() > few.size()) {
+    few.push_back("and " + std::to_string(sentences.size() - few.size()) + " more");
+  }
+  return few;
+}
+
+}  // namespace
+
+alert_feed::alert_feed(env::environment env, feed_setup with, standing::alert_evaluator& evaluator,
+                       api::list_service* lists)
+    : env_(env),
+      with_(std::move(with)),
+      evaluator_(evaluator),
+      lists_(lists),
+      by_field_(!evaluator.rule().by.empty()),
+      by_(grouping_by(evaluator.rule().by)),
+      over_(ms_of(evaluator.rule().over)),
+      delay_(ms_of(evaluator.rule().delay)),
+      follow_from_(evaluator.wants_from(unix_ms(env.clock.now()))) {}
+
+env::awaitable<void> alert_feed::prepare() {
+  const bool expects_values = evaluator_.rule().of_silence() && by_field_;
+  if (!expects_values || !evaluator_.everything().seen.empty()) co_return;
+  const std::int64_t until = now();
+  const std::int64_t from = until - ms_of(standing::values_last);
+  const auto counted = co_await count_window(with_, evaluator_.rule(), from, until);
+  if (!counted) {
+    env_.log.warn(
+        "cannot look up which values an alert should expect: it learns them as they arrive",
+        {{"err", counted.error().what}});
+    co_return;
+  }
+  // The exact times are unknown, so each value is expected for another day.
+  for (const auto& [value, lines] : counted->lines) evaluator_.note_value(value, {from, until});
+}
+
+api::alert_status alert_feed::status_of(const standing::alert_key& about) const {
+  const standing::alert_record& r = evaluator_.record(about);
+  api::alert_status s;
+  s.state = r.fires() ? "firing" : "resolved";
+  s.since = from_unix_ms(r.since);
+  if (about == standing::key_unjudged) {
+    if (r.fires()) s.state = "unjudged";
+    for (const std::string& who : r.missing) s.error += (s.error.empty() ? "" : "; ") + who;
+  } else if (about == standing::key_excess) {
+    s.error = "too many alerts are firing, or too many values are being watched";
+  } else {
+    s.by = about.substr(1);
+    s.count = evaluator_.count(s.by, now());
+    if (!evaluator_.rule().list.empty()) {
+      const standing::listed_value seen = standing::decode_listed(s.by);
+      s.by = seen.value.empty() ? seen.entry : seen.entry + ", " + seen.value;
+    }
+  }
+  return s;
+}
+
+std::string alert_feed::trouble() const {
+  if (!trouble_.empty() || matches_ == 0 || matches_ != without_field_) return trouble_;
+  return "none of its " + std::to_string(matches_) + " lines has a field " + evaluator_.rule().by;
+}
+
+void alert_feed::describe(api::standing_status& status) const {
+  status.behind = behind();
+  if (status.error.empty()) status.error = trouble();
+  for (const standing::alert_key& about : evaluator_.lately()) {
+    status.alerts.push_back(status_of(about));
+  }
+}
+
+duration alert_feed::behind() const {
+  if (!evaluator_.rule().of_silence()) return live_ ? duration() : env_.clock.boot() - heard_at_;
+  return std::chrono::milliseconds(std::max<std::int64_t>(0, now() - delay_ - complete_to_));
+}
+
+env::awaitable<void> alert_feed::follow() {
+  backoff retry(follow_least, follow_most);
+  for (;;) {
+    const auto ended = co_await follow_once();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+    const bool heard = live_;
+    live_ = false;
+    if (again_) {
+      again_ = false;
+      continue;
+    }
+    trouble_ = "cannot follow new lines: " +
+               (ended ? std::string("the stream has ended") : ended.error().what);
+    missing_ = {trouble_};
+    with_.sight.note_failure(trouble_);
+    if (heard) retry.reset();
+    co_await env_.loop.sleep(retry.next());
+  }
+}
+
+env::awaitable<result<>> alert_feed::find_list() {
+  const std::string& name = evaluator_.rule().list;
+  if (name.empty() || list_) co_return result<>{};
+  if (lists_ == nullptr) co_return fail(errc::invalid, "this node cannot search for lists");
+  CO_TRY_LET(list_, co_await lists_->find(name, api::list_use::alert, std::nullopt));
+  co_return result<>{};
+}
+
+env::awaitable<result<>> alert_feed::follow_once() {
+  CO_TRY(co_await find_list());
+  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question, list_));
+  q.from = ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, follow_from_)));
+  q.from_given = true;
+  q.labels = by_field_;
+  const std::int64_t begun = now();
+  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
+  co_return co_await with_.lines.follow(std::move(q), taker);
+}
+
+env::awaitable<result<>> alert_feed::hear(const rule_piece& piece, std::int64_t begun) {
+  heard_at_ = env_.clock.boot();
+  with_.sight.note(piece);
+  if (piece.records) co_await take(*piece.records);
+  if (piece.past_given && piece.said) {
+    past_given_ = true;
+    if (!again_)
+      follow_from_ = std::max(follow_from_, (live_ ? now() : begun) - lines_late_most - delay_);
+    live_ = true;
+    note_coverage(piece.said->covered);
+  }
+  if (again_) co_return fail(errc::closed, "the stream has missed lines");
+  co_return result<>{};
+}
+
+env::awaitable<void> alert_feed::take(const batch& records) {
+  const std::int64_t at = now();
+  matches_ += records.records();
+  if (by_field_ || list_) {
+    const auto read = [&] {
+      return list_ ? read_entries(records, *list_, by_field_ ? &by_ : nullptr)
+                   : read_values(records, by_);
+    };
+    const found_matches found = co_await env::offload(env_.loop, read);
+    for (const found_match& m : found.all) evaluator_.add({m.id, m.value, m.text}, at);
+    without_field_ += found.without;
+  } else {
+    records.for_each([&](const record_view& r) { evaluator_.add({r.id, "", r.text}, at); });
+  }
+  with_.changed.notify();
+}
+
+void alert_feed::note_coverage(const coverage& covered) {
+  const bool partial = covered.state == coverage_state::partial;
+  missing_ = partial ? some_of(covered.missing) : std::vector<std::string>();
+  trouble_ = missing_.empty() ? "" : "some nodes do not answer: " + missing_.front();
+}
+
+// A stream reports itself as partial even if it only lacks lines that are hours late. A count of
+// the window itself is more precise.
+env::awaitable<void> alert_feed::ask_whether_complete(std::int64_t at) {
+  ask_at_ = env_.clock.boot() + ask_after;
+  const auto counted = co_await count_window(with_, evaluator_.rule(), at - over_ + 1, at);
+  if (!counted) {
+    missing_ = {counted.error().what};
+  } else if (counted->covered.state == coverage_state::partial) {
+    missing_ = some_of(counted->covered.missing);
+  } else {
+    complete_to_ = std::max(complete_to_, at);
+    missing_.clear();
+    trouble_.clear();
+  }
+}
+
+env::awaitable<void> alert_feed::run_evaluation() {
+  return env::every(
+      env_.loop, evaluate_every, [this] { return evaluate(); }, env::first_run::after_pause);
+}
+
+env::awaitable<void> alert_feed::evaluate() {
+  if (evaluator_.rule().of_silence()) co_await find_complete();
+  if (!past_given_ && !evaluator_.rule().of_silence()) co_return;
+  evaluator_.pass_time(now(), complete_to_, missing_);
+  if (!evaluator_.suspected_silent().empty() && env_.clock.boot() >= ask_at_)
+    co_await confirm_silence();
+  with_.changed.notify();
+}
+
+// A node that returns has `delay` to deliver its backlog.
+env::awaitable<void> alert_feed::find_complete() {
+  const boot_time at = env_.clock.boot();
+  const std::int64_t due = now() - delay_;
+  const bool heard = live_ && at - heard_at_ < silent_most;
+  if (!heard || !missing_.empty()) whole_since_.reset();
+  if (heard && missing_.empty()) {
+    if (!whole_since_) whole_since_ = at;
+    if (at - *whole_since_ >= evaluator_.rule().delay) complete_to_ = std::max(complete_to_, due);
+  } else if (heard && at >= ask_at_) {
+    co_await ask_whether_complete(due);
+  }
+}
+
+env::awaitable<void> alert_feed::confirm_silence() {
+  const std::int64_t at = evaluator_.silent_at();
+  const auto counted = co_await count_values(with_, evaluator_.rule(),
+                                             evaluator_.suspected_silent(), at - over_ + 1, at);
+  if (!counted || counted->covered.state == coverage_state::partial) {
+    missing_ = counted ? some_of(counted->covered.missing)
+                       : std::vector<std::string>{counted.error().what};
+    ask_at_ = env_.clock.boot() + ask_after;
+    co_return;
+  }
+  if (evaluator_.confirm(counted->lines, now())) co_return;
+  // The stream missed some lines: read the whole window again.
+  follow_from_ = evaluator_.wants_from(now());
+  again_ = true;
+  ask_at_ = env_.clock.boot() + ask_after;
+}
+
+}  // namespace oklog::node

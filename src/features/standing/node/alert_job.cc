@@ -1,0 +1,392 @@
+#include "features/standing/node/alert_job.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "features/standing/node/alert_feed.h"
+#include "features/standing/node/alert_sender.h"
+#include "features/standing/node/shape_feed.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/document/refusals.h"
+#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration save_retry_after = std::chrono::seconds(2);
+constexpr duration read_retry_after = std::chrono::seconds(5);
+constexpr duration show_every = std::chrono::seconds(5);
+// The journal is compacted once its new pieces exceed this, and the size of the whole state.
+constexpr std::size_t loose_pieces_min = std::size_t{256} * 1024;
+// Time for notifications in flight once the job is stopping; less than job_stop_timeout.
+constexpr duration final_send_timeout = std::chrono::seconds(4);
+
+struct alert_gauges {
+  gauge firing;
+  gauge unjudged;
+  gauge untold;
+};
+
+class alert_job final : public standing_job {
+ public:
+  alert_job(env::environment env, const alert_setup& how, http::client client, std::string name,
+            standing::alert_rule rule, state_journal& journal, alert_gauges gauges)
+      : env_(env),
+        who_{std::move(name), how.page},
+        own_api_(how.own_api),
+        client_(std::move(client)),
+        lines_(*how.lines),
+        erasures_(how.erasures),
+        lists_(how.lists),
+        journal_(journal),
+        gauges_(gauges),
+        evaluator_(make_evaluator(std::move(rule))),
+        changed_(env.loop),
+        sight_(env.clock) {}
+  ~alert_job() override { clear_gauges(); }
+
+  env::awaitable<void> run() override;
+  void stop() override {
+    stopping_ = true;
+    for (const auto& t : senders_) t->stop();
+    changed_.notify();
+  }
+  api::standing_status status() const override;
+
+ private:
+  standing::alert_source& make_evaluator(standing::alert_rule rule);
+  std::unique_ptr<alert_input> make_feed();
+  env::awaitable<void> judge();
+  env::awaitable<void> show_regularly();
+  env::awaitable<bool> load_state();
+  void hide_erased();
+  env::awaitable<void> obey_erasures();
+  void open_senders();
+  env::awaitable<void> save_state();
+  env::awaitable<bool> write_changes();
+  env::awaitable<void> write_whole();
+  void show();
+  void clear_gauges();
+
+  env::environment env_;
+  const alert_identity who_;
+  const std::string own_api_;
+  const http::client client_;
+  rule_source& lines_;
+  erasure_source* const erasures_;
+  api::list_service* lists_;
+  state_journal& journal_;
+  alert_gauges gauges_;
+  std::optional<standing::alert_evaluator> counts_;
+  std::optional<standing::shape_evaluator> shapes_;
+  standing::alert_source& evaluator_;  // one of these two
+  env::event changed_;
+  rule_sight sight_;
+  std::unique_ptr<alert_input> feed_;
+  std::vector<std::unique_ptr<alert_sender>> senders_;
+  standing::alert_state unwritten_;
+  std::size_t whole_bytes_ = 0;
+  std::string journal_trouble_;
+  std::string setup_trouble_;
+  boot_time trouble_at_{};
+  bool stopping_ = false;
+  bool senders_done_ = false;
+};
+
+standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
+  const std::int64_t now = unix_ms(env_.clock.now());
+  if (rule.of_shapes()) return shapes_.emplace(std::move(rule), now);
+  return counts_.emplace(std::move(rule), now);
+}
+
+std::unique_ptr<alert_input> alert_job::make_feed() {
+  const feed_setup with{lines_, client_, own_api_, changed_, sight_};
+  if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
+  return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
+}
+
+env::awaitable<void> alert_job::run() {
+  env::task_group showing(env_.loop);
+  showing.spawn(env::every(env_.loop, show_every, [this] { return show_regularly(); }));
+  co_await judge();
+  showing.stop();
+  co_await showing.join();
+}
+
+// A rule becomes unjudged while nothing happens.
+env::awaitable<void> alert_job::show_regularly() {
+  show();
+  co_return;
+}
+
+env::awaitable<void> alert_job::judge() {
+  const bool remembered = co_await load_state();
+  if (!remembered) co_return;
+  if (erasures_ != nullptr) hide_erased();
+  feed_ = make_feed();
+  co_await feed_->prepare();
+  open_senders();
+  env::task_group feeding(env_.loop);
+  env::task_group sending(env_.loop);
+  env::task_group saving(env_.loop);
+  if (erasures_ != nullptr) feeding.spawn(obey_erasures());
+  feeding.spawn(feed_->follow());
+  feeding.spawn(feed_->run_evaluation());
+  for (const auto& t : senders_) sending.spawn(t->run());
+  saving.spawn(save_state());
+  bool cancelled = false;
+  while (!stopping_ && !cancelled) {
+    co_await changed_.wait();
+    cancelled = co_await env::is_cancelled();
+    show();
+  }
+  stop();
+  feeding.stop();
+  co_await feeding.join();
+  const auto late = env_.loop.call_after(final_send_timeout, [&sending] { sending.stop(); });
+  co_await sending.join();
+  senders_done_ = true;
+  changed_.notify();
+  co_await saving.join();
+}
+
+// False if the job is stopped before the state could be read.
+env::awaitable<bool> alert_job::load_state() {
+  while (!stopping_) {
+    const auto pieces = co_await journal_.read();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return false;
+    if (pieces) {
+      for (const std::string& piece : *pieces) {
+        const auto some = standing::alert_state::decode(piece);
+        if (some) {
+          evaluator_.load_state(*some);
+        } else {
+          env_.log.error(
+              "part of an alert's saved state cannot be read: notifications may be sent again",
+              {{"alert", who_.name}, {"err", some.error().what}});
+        }
+      }
+      journal_trouble_.clear();
+      co_return true;
+    }
+    journal_trouble_ = "cannot read which notifications were sent: " + pieces.error().what;
+    trouble_at_ = env_.clock.boot();
+    sight_.note_failure(journal_trouble_);
+    (void)co_await changed_.wait_for(read_retry_after);
+  }
+  co_return false;
+}
+
+void alert_job::hide_erased() {
+  evaluator_.hide(api::erased_for(evaluator_.rule().question, erasures_->in_force()->listed));
+}
+
+env::awaitable<void> alert_job::obey_erasures() {
+  while (true) {
+    hide_erased();
+    changed_.notify();
+    co_await erasures_->changed().wait();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
+}
+
+void alert_job::open_senders() {
+  const standing::alert_rule& rule = evaluator_.rule();
+  for (std::size_t i = 0; i < rule.notify.size(); ++i) {
+    auto to = output::open_notifier(env_, rule.notify[i], rule.settings, rule.body_template);
+    if (!to) {  // a rule written by another version
+      setup_trouble_ = to.error().what;
+      trouble_at_ = env_.clock.boot();
+      continue;
+    }
+    senders_.push_back(
+        std::make_unique<alert_sender>(env_, who_, evaluator_, i, std::move(*to), changed_));
+  }
+}
+
+env::awaitable<void> alert_job::save_state() {
+  for (;;) {
+    unwritten_.merge(evaluator_.take_changes());
+    const bool any = !(unwritten_ == standing::alert_state());
+    bool good = true;
+    if (any) good = co_await write_changes();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled || (senders_done_ && (!any || !good))) co_return;
+    if (good && journal_.loose_bytes() > std::max(loose_pieces_min, whole_bytes_)) {
+      co_await write_whole();
+    }
+    if (!good) {
+      (void)co_await changed_.wait_for(save_retry_after);
+    } else if (!any && !senders_done_) {
+      co_await changed_.wait();
+    }
+  }
+}
+
+env::awaitable<bool> alert_job::write_changes() {
+  const standing::alert_state some = std::exchange(unwritten_, {});
+  const auto noted = co_await journal_.add(some.encode());
+  if (noted) {
+    journal_trouble_.clear();
+    co_return true;
+  }
+  if (journal_trouble_.empty()) {
+    env_.log.error(
+        "cannot save the state of an alert: after a restart notifications may be sent again",
+        {{"alert", who_.name}, {"err", noted.error().what}});
+  }
+  journal_trouble_ = "cannot save which notifications were sent: " + noted.error().what;
+  trouble_at_ = env_.clock.boot();
+  unwritten_.merge(some);
+  co_return false;
+}
+
+env::awaitable<void> alert_job::write_whole() {
+  std::string whole = evaluator_.everything().encode();
+  whole_bytes_ = whole.size();
+  (void)co_await journal_.replace(std::move(whole));
+}
+
+void alert_job::show() {
+  const std::vector<standing::alert_key> firing = evaluator_.firing();
+  const bool unjudged = std::any_of(firing.begin(), firing.end(), [](const auto& about) {
+    return about == standing::key_unjudged;
+  });
+  gauges_.firing.set(static_cast<double>(firing.size() - (unjudged ? 1 : 0)));
+  gauges_.unjudged.set(unjudged || sight_.unjudged() ? 1 : 0);
+  gauges_.untold.set(static_cast<double>(evaluator_.pending_notices().size()));
+}
+
+void alert_job::clear_gauges() {
+  gauges_.firing.set(0);
+  gauges_.unjudged.set(0);
+  gauges_.untold.set(0);
+}
+
+api::standing_status alert_job::status() const {
+  api::standing_status s;
+  s.state = shapes_ && !feed_ ? "learning" : "running";
+  const auto note = [&](const std::string& trouble, boot_time since) {
+    if (trouble.empty() || !s.error.empty()) return;
+    s.error = trouble;
+    s.error_ago = std::max(duration(), env_.clock.boot() - since);
+  };
+  note(setup_trouble_, trouble_at_);
+  for (const auto& t : senders_) {
+    s.given += t->told();
+    if (!t->trouble().empty()) s.state = "retrying";
+    note(t->trouble(), t->trouble_since());
+  }
+  note(journal_trouble_, trouble_at_);
+  for (const std::string& address : evaluator_.rule().notify) {
+    s.to += (s.to.empty() ? "" : ", ") + output::shown(address);
+  }
+  if (feed_) feed_->describe(s);
+  const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
+  auto blind = sight_.unjudged();
+  if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));
+  if (!s.error.empty() && !s.error_ago) s.error_ago = duration();
+  return s;
+}
+
+// A rule that another version accepted, and that this one cannot parse.
+class unread_alert final : public standing_job {
+ public:
+  unread_alert(env::environment env, std::string why) : why_(std::move(why)), ended_(env.loop) {}
+
+  env::awaitable<void> run() override {
+    if (!stopping_) co_await ended_.wait();
+  }
+  void stop() override {
+    stopping_ = true;
+    ended_.notify();
+  }
+  api::standing_status status() const override {
+    api::standing_status s;
+    s.state = "waiting";
+    s.error = why_;
+    s.error_ago = duration();
+    return s;
+  }
+
+ private:
+  const std::string why_;
+  env::event ended_;
+  bool stopping_ = false;
+};
+
+alert_gauges make_gauges(metrics_registry& metrics, const std::string& name) {
+  alert_gauges g;
+  g.firing = metrics.make_gauge("oklog_alert_firing",
+                                "Firing alerts of a rule, on the node that evaluates it.",
+                                {{"name", name}});
+  g.unjudged = metrics.make_gauge(
+      "oklog_alert_unjudged",
+      "1 if the rule cannot follow its lines, or cannot judge silence because a node is missing.",
+      {{"name", name}});
+  g.untold = metrics.make_gauge("oklog_alert_untold",
+                                "Notifications of a rule that have not been delivered yet.",
+                                {{"name", name}});
+  return g;
+}
+
+env::awaitable<result<std::vector<api::alert_test>>> test_all(env::environment env, alert_setup how,
+                                                              std::string document) {
+  CO_TRY(check_alert(document));
+  CO_TRY_LET(const standing::alert_rule rule, standing::parse_alert(document));
+  const alert_identity who{"sample", how.page};
+  std::vector<api::alert_test> all;
+  for (const std::string& address : rule.notify) {
+    api::alert_test t;
+    t.to = output::shown(address);
+    CO_TRY_LET(auto to, output::open_notifier(env, address, rule.settings, rule.body_template));
+    std::vector<output::notice> one;
+    one.push_back(sample_notice(who, rule, env.clock.now()));
+    auto outcome = co_await to->send(std::move(one));
+    if (outcome) {
+      t.said = std::move(*outcome);
+    } else {
+      t.error = outcome.error().what;
+    }
+    all.push_back(std::move(t));
+  }
+  co_return all;
+}
+
+}  // namespace
+
+api::test_alert alert_tester(env::environment env, alert_setup how) {
+  return [env, how = std::move(how)](std::string document) {
+    return test_all(env, how, std::move(document));
+  };
+}
+
+job_factory alert_maker(env::environment env, alert_setup how, metrics_registry& metrics) {
+  http::client_options to_own_node;
+  to_own_node.one_server = true;
+  const http::client client(env, to_own_node);
+  return [env, how = std::move(how), client, &metrics](
+             const std::string& name, const document::edition& is,
+             state_journal& journal) -> std::unique_ptr<standing_job> {
+    auto rule = standing::parse_alert(is.text);
+    if (!rule) return std::make_unique<unread_alert>(env, rule.error().what);
+    return std::make_unique<alert_job>(env, how, client, name, std::move(*rule), journal,
+                                       make_gauges(metrics, name));
+  };
+}
+
+result<> check_nodes_know(std::string_view text, const std::vector<ulid>& outdated) {
+  TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
+  if (!rule.of_shapes() || rule.paused || outdated.empty()) return {};
+  return document::new_needs_upgrade.with({{"node", format(outdated.front())}});
+}
+
+result<> check_alert(std::string_view text) {
+  TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
+  return output::check_notifiers(rule.notify, rule.settings, rule.body_template);
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,52 @@
+#include "features/standing/node/alert_lists.h"
+
+#include "features/standing/alert_rule.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+std::set<std::string> lists_of_alerts(const document::shelf& documents) {
+  std::set<std::string> names;
+  for (const auto& [alert, is] : documents.all("alert")) {
+    std::string name = standing::list_of_alert(is->text);
+    if (api::is_hashed_name(name)) names.insert(std::move(name));
+  }
+  return names;
+}
+
+}  // namespace
+
+document_keeper::check with_list_check(document_keeper::check check, const list_shelf* lists,
+                                       const new_formats& formats) {
+  return [check = std::move(check), lists, &formats](std::string_view text) -> result<> {
+    TRY(check(text));
+    const std::string name = standing::list_of_alert(text);
+    if (name.empty()) return {};
+    if (lists == nullptr) return fail(errc::invalid, "list: this node cannot search for lists");
+    const std::vector<ulid> older = formats.outdated(cluster::lists_format);
+    if (!older.empty() && !document::is_paused(text)) {
+      return fail(errc::invalid, "node " + formats.name_of(older.front()) +
+                                     " runs an older version, which does not know lists: upgrade "
+                                     "all nodes first");
+    }
+    return lists->check_for_alert(name);
+  };
+}
+
+env::awaitable<void> keep_alert_lists(env::scheduler& loop, document_keeper& documents,
+                                      list_shelf& lists) {
+  lists.set_alert_lists(lists_of_alerts(documents.shelf()));
+  env::task_group upkeep(loop);
+  upkeep.spawn(lists.run());
+  while (true) {
+    co_await documents.changed().wait();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    lists.set_alert_lists(lists_of_alerts(documents.shelf()));
+  }
+  upkeep.stop();
+  co_await upkeep.join();
+}
+
+}  // namespace oklog::node

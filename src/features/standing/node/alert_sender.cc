@@ -1,0 +1,197 @@
+#include "features/standing/node/alert_sender.h"
+
+#include <algorithm>
+
+#include "features/standing/alert_rule.h"
+#include "features/standing/shape_evaluator.h"
+#include "oklog/base/hash.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+// Waits for more alerts, so that those of one outage are sent together.
+constexpr duration grouping_delay = std::chrono::milliseconds(250);
+constexpr duration refused_again = std::chrono::minutes(5);
+// After this many refusals in a row, the fault is the target's and not one alert's.
+constexpr unsigned refusals_in_a_row = 3;
+constexpr duration repeat_every = std::chrono::minutes(1);
+
+}  // namespace
+
+output::notice notice_of(const alert_identity& who, const standing::alert_rule& rule,
+                         const standing::alert_key& about, const standing::alert_record& record,
+                         bool fires) {
+  output::notice n;
+  n.rule = who.name;
+  n.fires = fires;
+  if (about == standing::key_unjudged) n.problem = "unjudged";
+  if (about == standing::key_excess) n.problem = "excess";
+  n.condition = rule.condition();
+  n.of_shapes = rule.of_shapes();
+  if (n.problem.empty() && !n.of_shapes) {
+    n.field = rule.by;
+    n.value = about.substr(1);
+  }
+  const bool listed = n.problem.empty() && !rule.list.empty();
+  const standing::listed_value seen = standing::decode_listed(n.value);
+  if (listed) {
+    n.entry = seen.entry;
+    n.value = seen.value;
+    if (n.value.empty()) n.field.clear();
+  }
+  n.count = record.count;
+  n.lines = record.lines;
+  n.missing = record.missing;
+  n.since = from_unix_ms(record.since);
+  n.until = from_unix_ms(record.resolved);
+  const auto over = std::chrono::duration_cast<std::chrono::milliseconds>(rule.over).count();
+  if (n.problem.empty()) {
+    const bool dated = n.of_shapes && !record.held.empty();
+    const standing::time_span shown =
+        dated ? record.held.last() : standing::time_span{record.since - over, record.since + over};
+    n.link = listed ? standing::page_link(who.page(), rule, seen, shown.begin, shown.end)
+                    : standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
+  }
+  // Stays the same when it is sent again after a crash, and when the alert is resolved.
+  n.id = to_hex(xxh3_128(who.name + '\n' + about + '\n' + std::to_string(record.since)));
+  return n;
+}
+
+output::notice sample_notice(const alert_identity& who, const standing::alert_rule& rule,
+                             wall_time now) {
+  standing::alert_record r;
+  r.since = r.resolved = unix_ms(now);
+  r.count = rule.of_shapes() ? 1 : rule.of_silence() ? 0 : rule.decisive();
+  r.lines = {"This is a test: nothing has happened."};
+  output::notice n =
+      notice_of(who, rule, rule.by.empty() && rule.list.empty() ? "=" : "=test", r, true);
+  n.rule += " (test)";
+  return n;
+}
+
+alert_sender::alert_sender(env::environment env, const alert_identity& who,
+                           standing::alert_source& evaluator, std::size_t target,
+                           std::unique_ptr<output::notifier> to, env::event& changed)
+    : env_(env),
+      who_(who),
+      evaluator_(evaluator),
+      target_(target),
+      to_(std::move(to)),
+      changed_(changed) {}
+
+env::awaitable<void> alert_sender::run() {
+  while (!stopping_) {
+    std::vector<standing::pending_notice> news = next();
+    if (!news.empty()) {
+      co_await env_.loop.sleep(grouping_delay);
+      const bool ended = co_await env::is_cancelled();
+      if (ended) co_return;
+      news = next();
+    }
+    if (!news.empty()) {
+      co_await send(std::move(news));
+      if (pause_ > duration::zero()) {
+        const boot_time until = env_.clock.boot() + pause_;
+        while (!stopping_ && env_.clock.boot() < until) {
+          (void)co_await changed_.wait_for(until - env_.clock.boot());
+          const bool cancelled = co_await env::is_cancelled();
+          if (cancelled) co_return;
+        }
+      }
+    } else if (to_->needs_repeats() && env_.clock.boot() >= repeat_at_) {
+      co_await repeat();
+    } else {
+      to_->close_connections();
+      (void)co_await changed_.wait_for(std::chrono::seconds(10));
+    }
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
+}
+
+std::vector<standing::pending_notice> alert_sender::next() const {
+  std::vector<standing::pending_notice> mine;
+  for (standing::pending_notice& n : evaluator_.pending_notices()) {
+    if (n.target != target_) continue;
+    const auto off = postponed_.find(n.about);
+    if (off != postponed_.end() && env_.clock.boot() < off->second) continue;
+    mine.push_back(std::move(n));
+    const bool singly = one_by_one_ > 0 || evaluator_.rule().of_shapes();
+    if (mine.size() == (singly ? 1 : to_->at_once())) break;
+  }
+  return mine;
+}
+
+env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> news) {
+  std::vector<output::notice> notices;
+  notices.reserve(news.size());
+  for (const standing::pending_notice& n : news) {
+    evaluator_.count_again(n.about, unix_ms(env_.clock.now()));
+    notices.push_back(
+        notice_of(who_, evaluator_.rule(), n.about, evaluator_.record(n.about), n.fires));
+  }
+  if (one_by_one_ > 0) --one_by_one_;
+  const auto outcome = co_await to_->send(std::move(notices));
+  if (!outcome) {
+    note_failure(outcome.error(), news);
+    co_return;
+  }
+  refusals_ = 0;
+  for (const standing::pending_notice& n : news) {
+    evaluator_.mark_notified(n);
+    postponed_.erase(n.about);
+  }
+  told_ += news.size();
+  // Messages about new shapes keep their distance even if they have piled up.
+  pause_ = evaluator_.rule().of_shapes() ? standing::shape_message_interval : duration::zero();
+  retry_.reset();
+  if (postponed_.empty()) trouble_.clear();
+  changed_.notify();
+}
+
+// An alert that is refused because of its content must not hold up the others.
+void alert_sender::note_failure(const error& e, const std::vector<standing::pending_notice>& news) {
+  if (e.code == errc::cancelled) return;
+  if (trouble_ != e.what) {
+    env_.log.warn("cannot send a notification: trying again",
+                  {{"alert", who_.name}, {"err", e.what}});
+  }
+  trouble_ = e.what;
+  trouble_at_ = env_.clock.boot();
+  const bool refused = e.code == errc::invalid && ++refusals_ <= refusals_in_a_row;
+  if (refused && news.size() > 1) {
+    one_by_one_ = news.size();
+  } else if (refused && !news.empty()) {
+    postponed_[news.front().about] = trouble_at_ + refused_again;
+  } else {
+    pause_ = retry_.next();
+  }
+}
+
+std::vector<standing::pending_notice> alert_sender::to_repeat() const {
+  std::vector<standing::pending_notice> all;
+  for (const standing::alert_key& about : evaluator_.firing()) {
+    all.push_back({about, target_, evaluator_.record(about).fired, true});
+  }
+  return all;
+}
+
+env::awaitable<void> alert_sender::repeat() {
+  repeat_at_ = env_.clock.boot() + repeat_every;
+  std::vector<standing::pending_notice> all = to_repeat();
+  for (std::size_t at = 0; at < all.size() && !stopping_; at += to_->at_once()) {
+    std::vector<output::notice> notices;
+    for (std::size_t i = at; i < std::min(all.size(), at + to_->at_once()); ++i) {
+      const auto& about = all[i].about;
+      evaluator_.count_again(about, unix_ms(env_.clock.now()));
+      notices.push_back(notice_of(who_, evaluator_.rule(), about, evaluator_.record(about), true));
+    }
+    const auto outcome = co_await to_->send(std::move(notices));
+    if (outcome) continue;
+    note_failure(outcome.error(), {});
+    co_return;
+  }
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,69 @@
+// Sends a rule's pending notifications to one target: in order for each alert, and with retries
+// until they are accepted. Loop thread only.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "features/standing/alert_source.h"
+#include "oklog/base/backoff.h"
+#include "oklog/env/event.h"
+#include "oklog/output/notify.h"
+
+namespace oklog::node {
+
+struct alert_identity {
+  std::string name;                   // of the rule
+  std::function<std::string()> page;  // base URL for links
+};
+
+// `fires` is false for a resolved alert.
+output::notice notice_of(const alert_identity& who, const standing::alert_rule& rule,
+                         const standing::alert_key& about, const standing::alert_record& record,
+                         bool fires);
+// The notification that `oklog alert test` sends.
+output::notice sample_notice(const alert_identity& who, const standing::alert_rule& rule,
+                             wall_time now);
+
+class alert_sender {
+ public:
+  // `evaluator` and `changed` outlive it. `changed` wakes it, and is notified after each delivery.
+  alert_sender(env::environment env, const alert_identity& who, standing::alert_source& evaluator,
+               std::size_t target, std::unique_ptr<output::notifier> to, env::event& changed);
+
+  // Runs until stop(), and finishes a request in flight.
+  env::awaitable<void> run();
+  void stop() { stopping_ = true; }  // the caller notifies `changed`
+
+  std::uint64_t told() const { return told_; }
+  const std::string& trouble() const { return trouble_; }  // empty if all is well
+  boot_time trouble_since() const { return trouble_at_; }
+
+ private:
+  std::vector<standing::pending_notice> next() const;
+  env::awaitable<void> send(std::vector<standing::pending_notice> news);
+  std::vector<standing::pending_notice> to_repeat() const;
+  env::awaitable<void> repeat();
+  void note_failure(const error& e, const std::vector<standing::pending_notice>& news);
+
+  env::environment env_;
+  const alert_identity& who_;
+  standing::alert_source& evaluator_;
+  const std::size_t target_;
+  std::unique_ptr<output::notifier> to_;
+  env::event& changed_;
+  std::map<standing::alert_key, boot_time> postponed_;  // refused alerts, until when
+  std::size_t one_by_one_ = 0;  // how many to send singly, after a group was refused
+  unsigned refusals_ = 0;       // in a row
+  backoff retry_{std::chrono::seconds(1), std::chrono::minutes(1)};
+  duration pause_{};
+  boot_time repeat_at_{};
+  std::string trouble_;
+  boot_time trouble_at_{};
+  std::uint64_t told_ = 0;
+  bool stopping_ = false;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,534 @@
+#include "features/standing/node/job_scheduler.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "features/standing/alert_rule.h"
+#include "features/standing/node/old_nodes.h"
+#include "oklog/env/env.h"
+#include "oklog/store/placement.h"
+
+namespace oklog::node {
+
+// Runs one job on this node, restarts it, and keeps its metrics and status. Loop thread only.
+class job_runner {
+ public:
+  // `ended` and `registry` outlive it. `ended` is notified when run() returns.
+  job_runner(env::environment env, document::title of, document::edition is, env::event& ended,
+             metrics_registry& registry);
+
+  // Runs until stop(). A job that ends by itself is restarted after a pause.
+  env::awaitable<void> run(const job_factory& make, const journal_factory& open);
+  // run() returns within about job_stop_timeout.
+  void stop();
+  bool begun() const { return begun_; }
+  bool stopping() const { return stopping_; }
+  bool ended() const { return ended_; }
+  void set_begun() { begun_ = true; }
+  // For how long another node has ranked first, counted from the first call since keep().
+  duration unwanted_for();
+  void keep() { unwanted_since_.reset(); }
+
+  const document::edition& is() const { return is_; }
+  api::standing_status now() const;
+  // Updates the metrics, and notes whether the job makes progress.
+  void look();
+  // A sentence if it has made no progress for a minute; otherwise empty.
+  std::string stuck() const;
+  // A sentence if it is an alert that was unjudged at the last look(); otherwise empty.
+  const std::string& unjudged() const { return unjudged_; }
+
+ private:
+  env::awaitable<void> run_once(const job_factory& make, const journal_factory& open);
+
+  env::environment env_;
+  document::title of_;
+  document::edition is_;
+  env::event& on_ended_;
+  env::event stop_;
+  std::unique_ptr<standing_job> job_;  // null between runs
+  bool begun_ = false;
+  bool stopping_ = false;
+  bool ended_ = false;
+  std::optional<boot_time> stop_by_;
+  std::optional<boot_time> unwanted_since_;
+  boot_time last_progress_{};
+  std::string unjudged_;
+  std::uint64_t given_ = 0;
+  std::uint64_t refused_ = 0;
+  gauge behind_;
+  counter given_total_;
+  counter refused_total_;
+};
+
+namespace {
+
+constexpr duration begin_again = std::chrono::seconds(5);
+constexpr duration stuck_after = std::chrono::minutes(1);
+
+metric_labels labels_of(const document::title& of) {
+  return {{"kind", of.kind}, {"name", of.name}};
+}
+
+env::awaitable<void> run_to_end(standing_job& what, bool& ended, env::event& told) {
+  co_await what.run();
+  ended = true;
+  told.notify();
+}
+
+}  // namespace
+
+job_runner::job_runner(env::environment env, document::title of, document::edition is,
+                       env::event& ended, metrics_registry& registry)
+    : env_(env),
+      of_(std::move(of)),
+      is_(std::move(is)),
+      on_ended_(ended),
+      stop_(env.loop),
+      last_progress_(env.clock.boot()),
+      behind_(registry.make_gauge("oklog_standing_behind_seconds",
+                                  "Age of the oldest match that a standing query has not sent yet; "
+                                  "0 if another node runs it.",
+                                  labels_of(of_))),
+      given_total_(registry.make_counter(
+          "oklog_standing_given_total", "Records that a standing query has sent.", labels_of(of_))),
+      refused_total_(registry.make_counter("oklog_standing_refused_total",
+                                           "Records that the destination refused permanently.",
+                                           labels_of(of_))) {}
+
+env::awaitable<void> job_runner::run(const job_factory& make, const journal_factory& open) {
+  while (!stopping_) {
+    co_await run_once(make, open);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    if (stopping_) break;
+    env_.log.warn("a standing query ended unexpectedly: restarting it",
+                  {{"kind", of_.kind}, {"name", of_.name}});
+    co_await stop_.wait_for(begin_again);
+  }
+  behind_.set(0);
+  ended_ = true;
+  on_ended_.notify();
+}
+
+env::awaitable<void> job_runner::run_once(const job_factory& make, const journal_factory& open) {
+  const std::unique_ptr<state_journal> journal = open(of_, is_.born);
+  job_ = make(of_.name, is_, *journal);
+  given_ = refused_ = 0;
+  last_progress_ = env_.clock.boot();
+  bool ended = false;
+  env::task_group task(env_.loop);
+  task.spawn(run_to_end(*job_, ended, stop_));
+  while (!ended) {
+    const bool stopped = co_await env::is_cancelled();
+    const boot_time now = env_.clock.boot();
+    if (stopped || (stop_by_ && now >= *stop_by_)) break;
+    const duration left = stop_by_ ? *stop_by_ - now : duration(std::chrono::hours(1));
+    if (!ended) co_await stop_.wait_for(left);
+  }
+  if (!ended) task.stop();
+  co_await task.join();
+  look();
+  job_.reset();
+}
+
+void job_runner::stop() {
+  if (stopping_) return;
+  stopping_ = true;
+  stop_by_ = env_.clock.boot() + job_stop_timeout;
+  if (job_) job_->stop();
+  stop_.notify();
+}
+
+duration job_runner::unwanted_for() {
+  const boot_time now = env_.clock.boot();
+  if (!unwanted_since_) unwanted_since_ = now;
+  return now - *unwanted_since_;
+}
+
+api::standing_status job_runner::now() const {
+  api::standing_status s;
+  if (job_) {
+    s = job_->status();
+  } else {
+    s.state = "waiting";
+    s.error =
+        begun_ ? "it restarts in a moment" : "waiting for the node that ran it before to stop it";
+  }
+  s.kind = of_.kind;
+  s.name = of_.name;
+  s.version = format(is_.at);
+  return s;
+}
+
+void job_runner::look() {
+  const api::standing_status s = now();
+  unjudged_.clear();
+  for (const api::alert_status& a : s.alerts) {
+    if (a.state == "unjudged") unjudged_ = "the alert " + of_.name + " is unjudged: " + a.error;
+  }
+  if (!job_) return;
+  behind_.set(in_seconds(s.behind));
+  if (s.given > given_) given_total_.add(static_cast<double>(s.given - given_));
+  if (s.refused > refused_) refused_total_.add(static_cast<double>(s.refused - refused_));
+  const bool moved = s.given > given_ || s.refused > refused_;
+  if (moved || (s.state != "retrying" && s.state != "waiting")) last_progress_ = env_.clock.boot();
+  given_ = s.given;
+  refused_ = s.refused;
+}
+
+std::string job_runner::stuck() const {
+  const duration since = env_.clock.boot() - last_progress_;
+  if (since < stuck_after) return "";
+  const auto minutes = std::chrono::floor<std::chrono::minutes>(since);
+  const std::string why = now().error;
+  return "the " + of_.kind + " " + of_.name + " has made no progress for " +
+         std::to_string(minutes.count()) + (minutes.count() == 1 ? " minute" : " minutes") +
+         (why.empty() ? "" : ": " + why);
+}
+
+namespace {
+
+constexpr duration documents_sync_wait = std::chrono::seconds(10);
+// How long a job keeps running here after another node ranks first, unless that node asks for it.
+constexpr duration unasked_end = std::chrono::seconds(15);
+constexpr duration jobs_look_every = std::chrono::seconds(1);
+constexpr duration no_jobs_look_every = std::chrono::minutes(1);
+constexpr duration mark_again = std::chrono::seconds(10);
+constexpr std::size_t jobs_named_max = 10;
+
+std::uint64_t weight_of(const document::title& of, const ulid& node) {
+  return rendezvous_weight({xxh3_64(of.kind + "/" + of.name), 0}, format(node));
+}
+
+bool can_run_job(const cluster::member& m, const document::title& of, const document::edition& is) {
+  return can_run_jobs(m) && understands_job(m, of, is.text);
+}
+
+// The member that ranks first among those that `counts` accepts; nullptr if there is none.
+template <class Fn>
+const cluster::member* first_for(const document::title& of, const std::vector<cluster::member>& all,
+                                 Fn counts) {
+  const cluster::member* first = nullptr;
+  for (const cluster::member& m : all) {
+    if (counts(m) && (first == nullptr || comes_before(of, m.id, first->id))) first = &m;
+  }
+  return first;
+}
+
+// The first few, and how many more there are.
+void add_some(std::vector<std::string>& to, std::vector<std::string> sentences,
+              const std::string& more) {
+  const std::size_t all = sentences.size();
+  if (all > jobs_named_max) {
+    sentences.resize(jobs_named_max - 1);
+    sentences.push_back(std::to_string(all - sentences.size()) + more);
+  }
+  to.insert(to.end(), sentences.begin(), sentences.end());
+}
+
+env::awaitable<void> pass_on(env::event& from, env::event& to) {
+  bool stopped = false;
+  while (!stopped) {
+    co_await from.wait();
+    to.notify();
+    stopped = co_await env::is_cancelled();
+  }
+}
+
+}  // namespace
+
+bool comes_before(const document::title& of, const ulid& a, const ulid& b) {
+  return std::pair(weight_of(of, a), a) > std::pair(weight_of(of, b), b);
+}
+
+// Nodes of 11d3a88d pass a member over only for an alert with a list, and this has to agree with
+// them. If they leave a job to one that does not understand it, a newer store runs it (rule K30).
+const cluster::member* who_runs(const document::title& of, const document::edition& is,
+                                const std::vector<cluster::member>& all) {
+  const bool listed = of.kind == "alert" && !standing::list_of_alert(is.text).empty();
+  const cluster::member* const usual = first_for(of, all, [&](const cluster::member& m) {
+    const cluster::formats reads = cluster::abilities_of(m.data).reads;
+    return can_run_jobs(m) && (!listed || cluster::keeps_up(reads, cluster::lists_format));
+  });
+  if (usual == nullptr || can_run_job(*usual, of, is)) return usual;
+  return first_for(of, all, [&](const cluster::member& m) {
+    return knows_old_nodes(m) && can_run_job(m, of, is);
+  });
+}
+
+job_scheduler::job_scheduler(env::environment env, membership& members, document_keeper& documents,
+                             metrics_registry& registry)
+    : env_(env),
+      members_(members),
+      documents_(documents),
+      registry_(registry),
+      client_(env),
+      moved_(env.loop),
+      running_(env.loop),
+      asking_(env.loop) {}
+
+job_scheduler::~job_scheduler() = default;
+
+env::awaitable<void> job_scheduler::run() {
+  since_ = env_.clock.boot();
+  asking_.spawn(pass_on(documents_.changed(), moved_));
+  asking_.spawn(pass_on(members_.changed(), moved_));
+  if (open_journal_) asking_.spawn(guard_from_old_nodes());
+  while (true) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    look();
+    co_await moved_.wait_for(rest());
+  }
+  asking_.stop();
+  running_.stop();
+  co_await asking_.join();
+  co_await running_.join();
+}
+
+duration job_scheduler::rest() const {
+  const bool idle = runs_.empty() && wanted_.empty() && yielded_.empty();
+  return idle && documents_.caught_up() ? no_jobs_look_every : jobs_look_every;
+}
+
+void job_scheduler::look() {
+  const std::pair versions(documents_.version(), members_.version());
+  if (seen_ != versions) find_wanted();
+  seen_ = versions;
+  end_unwanted();
+  const bool told = documents_.caught_up() || env_.clock.boot() - since_ > documents_sync_wait;
+  if (!draining_ && told && open_journal_) begin_wanted();
+  ask_peers();
+  if (env_.clock.boot() < jobs_due_) return;
+  jobs_due_ = env_.clock.boot() + jobs_look_every / 2;
+  for (const auto& [of, run] : runs_) run->look();
+}
+
+void job_scheduler::find_wanted() {
+  wanted_.clear();
+  const auto& all = members_.all();
+  for (const auto& [kind, make] : kinds_) {
+    for (const auto& [name, is] : documents_.shelf().all(kind)) {
+      const document::title of{kind, name};
+      const cluster::member* const whose = who_runs(of, *is, all);
+      const bool ours = whose != nullptr && whose->id == members_.self().id;
+      if (ours && !document::is_paused(is->text)) wanted_.emplace(of, *is);
+    }
+  }
+}
+
+// A job that now belongs to another node keeps running until that node asks for an orderly
+// handover.
+void job_scheduler::end_unwanted() {
+  for (auto at = runs_.begin(); at != runs_.end();) {
+    job_runner& run = *at->second;
+    const auto wanted = wanted_.find(at->first);
+    const document::edition* const is = documents_.shelf().find(at->first);
+    const bool in_force = is != nullptr && is->at == run.is().at;
+    if (wanted != wanted_.end() && in_force) {
+      run.keep();
+    } else if (!in_force || document::is_paused(is->text) || run.unwanted_for() > unasked_end) {
+      run.stop();
+    }
+    const bool ours = wanted != wanted_.end();
+    const bool over = run.ended() || (!run.begun() && (run.stopping() || !ours));
+    // A peer that stopped it earlier may start it again, so ask again next time.
+    for (auto& [id, p] : peers_) {
+      if (over && !ours) p.ended.erase(at->first);
+    }
+    at = over ? runs_.erase(at) : std::next(at);
+  }
+}
+
+void job_scheduler::begin_wanted() {
+  for (const auto& [of, is] : wanted_) {
+    if (is_yielded(of)) continue;
+    std::unique_ptr<job_runner>& run = runs_[of];
+    if (!run) run = std::make_unique<job_runner>(env_, of, is, moved_, registry_);
+    if (!run->begun() && is_free(of)) {
+      env_.log.info("this node runs a standing query",
+                    {{"kind", of.kind}, {"name", of.name}, {"version", format(is.at)}});
+      running_.spawn(run->run(kinds_.at(of.kind), open_journal_));
+      run->set_begun();
+    }
+  }
+}
+
+env::awaitable<void> job_scheduler::drain(duration longest) {
+  draining_ = true;
+  const boot_time until = env_.clock.boot() + longest;
+  for (const auto& [of, run] : runs_) run->stop();
+  const auto runs = [](const auto& r) { return r.second->begun() && !r.second->ended(); };
+  while (std::any_of(runs_.begin(), runs_.end(), runs) && env_.clock.boot() < until) {
+    co_await moved_.wait_for(until - env_.clock.boot());
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+  }
+}
+
+std::vector<api::standing_status> job_scheduler::now() const {
+  std::vector<api::standing_status> all;
+  all.reserve(runs_.size());
+  for (const auto& [of, run] : runs_) {
+    all.push_back(run->now());
+    all.back().node = format(members_.self().id);
+  }
+  return all;
+}
+
+std::vector<std::string> job_scheduler::attention() const {
+  std::vector<std::string> unjudged;
+  std::vector<std::string> stuck;
+  for (const auto& [of, run] : runs_) {
+    if (!run->unjudged().empty()) unjudged.push_back(run->unjudged());
+    std::string sentence = run->stuck();
+    if (!sentence.empty()) stuck.push_back(std::move(sentence));
+  }
+  std::vector<std::string> sentences;
+  add_some(sentences, std::move(unjudged), " more alerts are unjudged: see oklog alert list");
+  add_some(
+      sentences, std::move(stuck),
+      " more alerts or transfers make no progress: see oklog alert list and oklog standing list");
+  return sentences;
+}
+
+// Only a store does this: once they are marked, the jobs need a store of this version.
+env::awaitable<void> job_scheduler::guard_from_old_nodes() {
+  std::optional<std::uint64_t> guarded;  // the version of the documents
+  bool stopped = false;
+  while (!stopped) {
+    const std::uint64_t version = documents_.version();
+    if (guarded == version || !has_misreading_store(members_)) {
+      co_await moved_.wait();
+    } else {
+      const result<> marked = co_await mark_misread_jobs(documents_);
+      if (marked) {
+        guarded = version;
+      } else {
+        env_.log.warn("cannot keep standing queries from an older node: trying again",
+                      {{"err", marked.error().what}});
+        co_await env_.loop.sleep(mark_again);
+      }
+    }
+    stopped = co_await env::is_cancelled();
+  }
+}
+
+// Handing a job over to another node.
+
+namespace {
+
+constexpr duration ask_peer_again = std::chrono::seconds(2);
+// A node that has asked for a job keeps it this long, even if gossip has not reported that node
+// yet.
+constexpr duration yielded_for = std::chrono::seconds(30);
+constexpr duration end_patience = job_stop_timeout + std::chrono::seconds(2);
+// A node that is refused a job asks again at once, so the refusal takes this long.
+constexpr duration refusal_takes = std::chrono::seconds(1);
+
+}  // namespace
+
+bool job_scheduler::is_yielded(const document::title& of) {
+  const auto at = yielded_.find(of);
+  if (at == yielded_.end()) return false;
+  const cluster::member* const to = members_.find(at->second.to);
+  const bool gone = to != nullptr && !in_service(*to);
+  if (!gone && env_.clock.boot() - at->second.at < yielded_for) return true;
+  yielded_.erase(at);
+  return false;
+}
+
+bool job_scheduler::may_run(const cluster::member& m, const document::title& of) const {
+  const document::edition* const is = documents_.shelf().find(of);
+  return is == nullptr ? can_run_jobs(m) : can_run_job(m, of, *is);
+}
+
+// `m` is null if gossip has not reported that node yet.
+bool job_scheduler::would_misread(const cluster::member* m, const document::title& of) const {
+  if (m != nullptr &&
+      cluster::keeps_up(cluster::abilities_of(m->data).reads, cluster::search_format))
+    return false;
+  const document::edition* const is = documents_.shelf().find(of);
+  return is != nullptr && is_misread_by_old_nodes(of, is->text);
+}
+
+// Whether every other node has stopped the job, or cannot be reached.
+bool job_scheduler::is_free(const document::title& of) const {
+  return std::ranges::all_of(members_.others(), [&](const cluster::member& m) {
+    if (!may_run(m, of)) return true;
+    const auto at = peers_.find(m.id);
+    return at != peers_.end() && (at->second.failed || at->second.ended.contains(of));
+  });
+}
+
+void job_scheduler::ask_peers() {
+  std::erase_if(peers_, [this](const auto& p) {
+    const cluster::member* const m = members_.find(p.first);
+    return !p.second.asked && (m == nullptr || !can_run_jobs(*m));
+  });
+  for (const cluster::member& m : members_.others()) {
+    if (!can_run_jobs(m)) continue;
+    peer& p = peers_[m.id];
+    const boot_time now = env_.clock.boot();
+    if (p.asked || (p.failed && now - *p.failed < ask_peer_again)) continue;
+    std::vector<document::title> which;
+    for (const auto& [of, run] : runs_) {
+      if (!p.ended.contains(of) && wanted_.contains(of) && may_run(m, of)) which.push_back(of);
+    }
+    if (which.empty()) continue;
+    p.asked = true;
+    asking_.spawn(ask_peer(m.id, format(m.data.api()), std::move(which)));
+  }
+}
+
+env::awaitable<void> job_scheduler::ask_peer(ulid node, std::string api,
+                                             std::vector<document::title> which) {
+  const ulid self = members_.self().id;
+  const auto ended = co_await client_.end(std::move(api), node, self, std::move(which));
+  peer& p = peers_[node];
+  p.asked = false;
+  p.failed.reset();
+  if (ended) {
+    p.ended.insert(ended->begin(), ended->end());
+  } else {
+    p.failed = env_.clock.boot();
+  }
+  moved_.notify();
+}
+
+env::awaitable<std::vector<document::title>> job_scheduler::hand_over(
+    ulid taker, std::vector<document::title> which) {
+  const boot_time now = env_.clock.boot();
+  const cluster::member* const to = members_.find(taker);
+  const std::size_t refused =
+      std::erase_if(which, [&](const auto& of) { return would_misread(to, of); });
+  // An older node is told that it may start a job that it cannot read at all, or it would ask for
+  // ever. The job goes on here.
+  std::set<document::title> kept;
+  for (const document::title& of : which) {
+    const auto run = runs_.find(of);
+    if (to != nullptr && can_run_jobs(*to) && !may_run(*to, of)) kept.insert(of);
+    if (kept.contains(of) || !comes_before(of, taker, members_.self().id)) continue;
+    if (kinds_.contains(of.kind)) yielded_[of] = {taker, now};
+    if (run != runs_.end()) run->second->stop();
+  }
+  const auto runs = [this, &kept](const document::title& of) {
+    const auto run = runs_.find(of);
+    return !kept.contains(of) && run != runs_.end() && run->second->begun() &&
+           !run->second->ended();
+  };
+  if (refused > 0) co_await env_.loop.sleep(refusal_takes);
+  while (std::any_of(which.begin(), which.end(), runs)) {
+    const duration left = now + end_patience - env_.clock.boot();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped || left <= duration::zero()) break;
+    co_await moved_.wait_for(left);
+  }
+  std::erase_if(which, runs);
+  co_return which;
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,111 @@
+// Decides which transfers and alerts run on this node. Each runs on the store that ranks first by
+// rendezvous hash, among those that are in service and support such documents.
+//
+// Before a node starts a job, and whenever another node comes into service, it asks the others to
+// stop that job (POST /standing/_end). What they have sent by then is in the journal, and is not
+// sent again. It does not wait for nodes that do not answer. So in a split cluster each side runs
+// the job, and one of them stops once they can reach each other again.
+//
+// Loop thread only.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "features/standing/node/standing_job.h"
+#include "features/standing/standing_api.h"
+#include "node/cluster/membership.h"
+#include "node/documents/document_keeper.h"
+#include "oklog/base/metrics.h"
+#include "oklog/env/event.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+
+inline bool can_run_jobs(const cluster::member& m) {
+  return in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0;
+}
+// Whether node `a` ranks before node `b` for this job.
+bool comes_before(const document::title& of, const ulid& a, const ulid& b);
+// The node that should run it; nullptr if none can.
+const cluster::member* who_runs(const document::title& of, const document::edition& is,
+                                const std::vector<cluster::member>& all);
+
+class job_runner;
+
+class job_scheduler {
+ public:
+  // All outlive it.
+  job_scheduler(env::environment env, membership& members, document_keeper& documents,
+                metrics_registry& registry);
+  ~job_scheduler();
+
+  void add_kind(std::string kind, job_factory make) { kinds_[std::move(kind)] = std::move(make); }
+  const std::map<std::string, job_factory>& kinds() const { return kinds_; }
+  void set_journals(journal_factory open) { open_journal_ = std::move(open); }
+
+  // Runs until its task is stopped. Starts no job before the documents have caught up with other
+  // nodes.
+  env::awaitable<void> run();
+  // Stops all jobs and starts no more, so that other nodes take over.
+  env::awaitable<void> drain(duration longest);
+
+  std::vector<api::standing_status> now() const;
+  // Names the alerts that are unjudged, and the jobs that have made no progress for a minute.
+  std::vector<std::string> attention() const;
+  // Stops these jobs because `taker` takes them over. Returns those that no longer run here.
+  env::awaitable<std::vector<document::title>> hand_over(ulid taker,
+                                                         std::vector<document::title> which);
+
+ private:
+  struct peer {
+    std::set<document::title> ended;  // jobs that it has confirmed as stopped
+    bool asked = false;               // a request is in flight
+    std::optional<boot_time> failed;
+  };
+  struct yielded {
+    ulid to;
+    boot_time at{};
+  };
+
+  void look();
+  void find_wanted();
+  void end_unwanted();
+  void begin_wanted();
+  bool is_yielded(const document::title& of);
+  void ask_peers();
+  env::awaitable<void> ask_peer(ulid node, std::string api, std::vector<document::title> which);
+  bool may_run(const cluster::member& m, const document::title& of) const;
+  bool would_misread(const cluster::member* m, const document::title& of) const;
+  env::awaitable<void> guard_from_old_nodes();
+  bool is_free(const document::title& of) const;
+  duration rest() const;
+
+  env::environment env_;
+  membership& members_;
+  document_keeper& documents_;
+  metrics_registry& registry_;
+  api::standing_peer_client client_;
+  std::map<std::string, job_factory> kinds_;
+  journal_factory open_journal_;
+
+  std::map<document::title, document::edition> wanted_;  // jobs that should run here
+  std::map<document::title, std::unique_ptr<job_runner>> runs_;
+  std::map<ulid, peer> peers_;  // other nodes that can run jobs
+  std::map<document::title, yielded> yielded_;
+  // Versions of documents and members.
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> seen_;
+  boot_time since_{};
+  boot_time jobs_due_{};  // the next look at each running job
+  bool draining_ = false;
+  env::event moved_;  // wakes run()
+  env::task_group running_;
+  env::task_group asking_;
+};
+
+}  // namespace oklog::node

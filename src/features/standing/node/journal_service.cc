@@ -1,0 +1,242 @@
+#include "features/standing/node/journal_service.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "features/standing/alert_rule.h"
+#include "features/standing/alert_state.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration maintain_every = std::chrono::seconds(5);
+constexpr unsigned rounds_to_spread = 12;   // a minute
+constexpr unsigned rounds_to_remove = 120;  // ten minutes
+constexpr duration journal_fetch_wait = std::chrono::seconds(8);
+// At once. Thousands of jobs that start or fire together would otherwise fill the pool and the
+// other stores' connections, and lose state to timeouts.
+constexpr std::size_t journal_reads_max = 4;
+constexpr std::size_t journal_writes_max = 4;
+// One for each document, and as many again for deleted ones.
+constexpr std::size_t journals_max = 2 * document::documents_max;
+
+std::string file_name(const api::notes_of& which) {
+  return which.title.kind + "." + which.title.name + "." + format(which.born);
+}
+
+// KIND.NAME.BORN.NUMBER; a name may have dots.
+std::optional<api::notes_of> parse_file_name(std::string_view name) {
+  const auto take_last = [&name]() -> std::string_view {
+    const std::size_t dot = name.rfind('.');
+    if (dot == name.npos) return {};
+    const std::string_view last = name.substr(dot + 1);
+    name = name.substr(0, dot);
+    return last;
+  };
+  (void)take_last();
+  const auto born = parse_ulid(take_last());
+  const std::size_t dot = name.find('.');
+  if (!born || dot == name.npos) return std::nullopt;
+  const document::title title{std::string(name.substr(0, dot)), std::string(name.substr(dot + 1))};
+  return api::notes_of{title, *born};
+}
+
+class journal_handle final : public state_journal {
+ public:
+  journal_handle(std::shared_ptr<replicated_journal> all, turns& reads, turns& writes)
+      : all_(std::move(all)), reads_(reads), writes_(writes) {}
+
+  env::awaitable<result<std::vector<std::string>>> read() override {
+    turn mine(reads_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->read();
+  }
+  env::awaitable<result<>> add(std::string piece) override {
+    turn mine(writes_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->add(std::move(piece));
+  }
+  env::awaitable<result<>> replace(std::string whole) override {
+    turn mine(writes_);
+    CO_TRY(co_await mine.wait());
+    co_return co_await all_->replace(std::move(whole));
+  }
+  std::size_t loose_bytes() const override { return all_->loose_bytes(); }
+
+ private:
+  std::shared_ptr<replicated_journal> all_;
+  turns& reads_;
+  turns& writes_;
+};
+
+}  // namespace
+
+bool is_gone(const document::shelf& all, const api::notes_of& which, wall_time now) {
+  const document::edition* const e = all.newest(which.title);
+  if (e == nullptr || (!e->deleted && e->born == which.born)) return false;
+  const auto written = wall_time(std::chrono::milliseconds(e->written_ms));
+  return now - written > journal_retention;
+}
+
+journal_service::journal_service(env::environment env, const membership& members,
+                                 const std::string& store_directory, before rank, gone is_gone)
+    : env_(env),
+      members_(members),
+      directory_(store_directory + "/standing"),
+      rank_(std::move(rank)),
+      is_gone_(std::move(is_gone)),
+      client_(env),
+      reads_(env.loop, journal_reads_max),
+      writes_(env.loop, journal_writes_max) {}
+
+result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::notes_of& which) {
+  const auto known = disks_.find(which);
+  if (known != disks_.end()) return known->second;
+  if (disks_.size() >= journals_max) return fail(errc::no_space, "too many standing queries");
+  auto disk = make_disk(which);
+  disks_.emplace(which, disk);
+  return disk;
+}
+
+// The journal of a transfer has only ids, so it needs none.
+piece_filter journal_service::filter_for_alert(const document::title& of) const {
+  if (erasures_ == nullptr || erasures_->in_force()->listed->empty()) return {};
+  erased_ptr list = erasures_->in_force()->listed;
+  if (text_of_ && !list->closed().empty()) {
+    const auto rule = standing::parse_alert(text_of_(of));
+    if (rule) list = api::erased_for(rule->question, list);
+  }
+  return [list](std::string& bytes) {
+    auto state = standing::alert_state::decode(bytes);
+    if (!state || !state->drop_erased(*list)) return false;
+    bytes = state->encode();
+    return true;
+  };
+}
+
+std::shared_ptr<journal_disk> journal_service::make_disk(const api::notes_of& which) {
+  auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
+  if (which.title.kind == "alert")
+    disk->set_filter([this, of = which.title] { return filter_for_alert(of); });
+  return disk;
+}
+
+std::vector<journal_peer> journal_service::others(const document::title& of) const {
+  std::vector<journal_peer> out;
+  for (const cluster::member& m : members_.others()) {
+    const bool keeps_notes =
+        in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0;
+    if (keeps_notes) out.push_back({m.id, format(m.data.api())});
+  }
+  std::sort(out.begin(), out.end(),
+            [&](const journal_peer& a, const journal_peer& b) { return rank_(of, a.id, b.id); });
+  return out;
+}
+
+std::unique_ptr<state_journal> journal_service::open(const document::title& of, const ulid& born) {
+  const api::notes_of which{of, born};
+  std::shared_ptr<journal_disk>& disk = disks_[which];
+  if (!disk) disk = make_disk(which);
+  auto all = std::make_shared<replicated_journal>(env_, client_, which, store(), disk,
+                                                  [this, of] { return others(of); });
+  running_.emplace_back(all);
+  return std::make_unique<journal_handle>(std::move(all), reads_, writes_);
+}
+
+env::awaitable<result<>> journal_service::take_notes(api::notes_of which, std::string pieces) {
+  CO_TRY_LET(const auto disk, disk_of(which));
+  std::vector<journal_piece> all = read_pieces(pieces);
+  if (all.empty()) co_return fail(errc::invalid, "the body has no valid state");
+  co_return co_await disk->add(std::move(all));
+}
+
+env::awaitable<result<>> journal_service::fetch_notes(api::notes_of which, ulid from) {
+  CO_TRY_LET(const auto disk, disk_of(which));
+  const auto api = members_.api_of_store(format(from));
+  if (!api) co_return fail(errc::unavailable, "that store is not in service");
+  CO_TRY_LET(std::string known, co_await disk->known());
+  auto asking = client_.ask(*api, from, which, std::move(known));
+  CO_TRY_LET(const std::string pieces,
+             co_await env::with_timeout(env_.loop, journal_fetch_wait, "its saved state",
+                                        std::move(asking)));
+  co_return co_await disk->add(read_pieces(pieces));
+}
+
+env::awaitable<result<std::string>> journal_service::read_notes(api::notes_of which,
+                                                                std::string known) {
+  CO_TRY_LET(const piece_set theirs, piece_set::decode(known));
+  CO_TRY_LET(const auto disk, disk_of(which));
+  CO_TRY_LET(const std::vector<journal_piece> pieces, co_await disk->read());
+  std::string out;
+  for (const journal_piece& p : pieces) {
+    if (!theirs.has(p.id)) put_piece(out, p);
+  }
+  co_return out;
+}
+
+env::awaitable<void> journal_service::run() {
+  return env::every(
+      env_.loop, maintain_every, [this] { return maintain(); }, env::first_run::after_pause);
+}
+
+env::awaitable<void> journal_service::maintain() {
+  ++round_;
+  std::erase_if(running_, [](const std::weak_ptr<replicated_journal>& n) { return n.expired(); });
+  const std::vector<std::weak_ptr<replicated_journal>> running = running_;
+  for (const std::weak_ptr<replicated_journal>& n : running) {
+    const std::shared_ptr<replicated_journal> one = n.lock();
+    if (!one) continue;
+    if (!one->has_replica()) (void)co_await one->find_replica();  // retried in a few seconds
+    if (round_ % rounds_to_spread == 0) co_await one->spread();
+  }
+  if (round_ % rounds_to_remove == 0) co_await remove_gone();
+}
+
+env::awaitable<result<std::set<api::notes_of>>> journal_service::list_journals() {
+  const auto look = [this] { return env_.fs.list(directory_); };
+  const auto files = co_await env::offload(env_.loop, look);
+  std::set<api::notes_of> all;
+  if (!files && files.error().code == errc::not_found) co_return all;
+  if (!files) co_return files.error();
+  for (const env::dir_entry& f : *files) {
+    if (const auto which = parse_file_name(f.name)) all.insert(*which);
+  }
+  co_return all;
+}
+
+env::awaitable<result<>> journal_service::scrub() {
+  CO_TRY_LET(const std::set<api::notes_of> all, co_await list_journals());
+  result<> outcome;
+  for (const api::notes_of& which : all) {
+    if (which.title.kind != "alert") continue;
+    CO_TRY_LET(const auto disk, disk_of(which));
+    const result<> rewritten = co_await disk->rewrite();
+    if (!rewritten) outcome = with_context(which.title.name, rewritten.error());
+  }
+  co_return outcome;
+}
+
+env::awaitable<void> journal_service::remove_gone() {
+  const auto all = co_await list_journals();
+  if (!all) co_return;  // until the next time
+  for (const api::notes_of& which : *all) {
+    if (!is_gone_(which)) continue;
+    const auto disk = disk_of(which);
+    if (!disk) continue;
+    const auto removed = co_await (*disk)->remove();
+    if (removed) {
+      disks_.erase(which);
+      continue;
+    }
+    env_.log.warn("cannot remove the state of a deleted standing query",
+                  {{"name", which.title.name}, {"err", removed.error().what}});
+  }
+}
+
+}  // namespace oklog::node

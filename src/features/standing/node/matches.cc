@@ -1,0 +1,340 @@
+#include "features/standing/node/matches.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "oklog/base/backoff.h"
+#include "oklog/base/window.h"
+#include "oklog/env/repeat.h"
+#include "oklog/query/asked_floors.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration ask_again_min = std::chrono::milliseconds(200);
+constexpr duration ask_again_max = std::chrono::seconds(30);
+// A stream starts this much earlier, to include what arrived while the past was being read.
+constexpr std::uint64_t overlap_ms = 60'000;
+// Pauses before an incomplete hour is read again.
+constexpr duration open_wait_min = std::chrono::seconds(30);
+constexpr duration open_wait_max = std::chrono::minutes(10);
+constexpr unsigned bounded_tries = 2;
+
+}  // namespace
+
+matches::matches(env::environment env, reading what, transfer_progress& progress,
+                 output::batch_sender& to)
+    : env_(env),
+      what_(std::move(what)),
+      progress_(progress),
+      to_(to),
+      reader_(env, what_.node, what_.question, progress, to),
+      late_(env, what_.node, what_.question, progress, to),
+      live_from_ms_(what_.from_ms) {}
+
+std::uint64_t matches::now_ms() const {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(env_.clock.now())));
+}
+
+// Whether the whole range lies in the past.
+bool matches::bounded() const {
+  return what_.to_ms && *what_.to_ms <= now_ms();
+}
+
+// Whether the hour's lines have reached the stores, so that their digests are meaningful.
+bool matches::is_over(std::uint64_t hour) const {
+  return (hour + 1) * window_ms + hour_late_ms <= now_ms();
+}
+
+matches::part matches::part_of(const api::hour_digest& hour) const {
+  part p;
+  p.hour = hour.hour;
+  p.from_ms = std::max(what_.from_ms, hour.hour * window_ms);
+  p.to_ms = std::min(what_.to_ms.value_or(ulid::ms_max), (hour.hour + 1) * window_ms - 1);
+  p.seal = xxh3_128(to_hex(hour.digest) + " " + std::to_string(p.from_ms) + " " +
+                    std::to_string(p.to_ms) + " " + what_.name);
+  p.sealed = true;
+  return p;
+}
+
+// Whether the hour is over, and was never read with its current digest.
+bool matches::is_news(const part& p) const {
+  return p.from_ms <= p.to_ms && is_over(p.hour) && !progress_.was_looked_at(p.hour, p.seal);
+}
+
+reading_state matches::state() const {
+  reading_state now = state_;
+  std::set<std::string> missing(digests_lack_.begin(), digests_lack_.end());
+  missing.insert(stream_lacks_.begin(), stream_lacks_.end());
+  for (const auto& [hour, o] : open_) missing.insert(o.missing.begin(), o.missing.end());
+  now.missing.assign(missing.begin(), missing.end());
+  if (!now.live) now.reached_ms = std::max(what_.from_ms, reader_.at_ms());
+  return now;
+}
+
+env::awaitable<result<>> matches::run() {
+  backoff retry(ask_again_min, ask_again_max);
+  while (true) {
+    const auto done = co_await go_on();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return result<>{};
+    if (done) {
+      state_.trouble.reset();
+      retry.reset();
+      if (bounded()) co_return result<>{};
+      continue;
+    }
+    const errc code = done.error().code;
+    const bool never = code == errc::invalid || code == errc::not_found;
+    if (never && state_.reached_ms == 0) co_return done.error();
+    state_.trouble = done.error();
+    if (const auto times = complaints_.note(env_.clock.boot())) {
+      env_.log.warn("cannot read the matches of a standing query: trying again",
+                    {{"err", done.error().what}, {"times", times}});
+    }
+    co_await env_.loop.sleep(retry.next(env_.random));
+  }
+}
+
+// Runs until everything is passed on, or the stream ends.
+env::awaitable<result<>> matches::go_on() {
+  if (bounded()) {
+    const auto done = co_await read_bounded();
+    co_return done;
+  }
+  CO_TRY(co_await read_history());
+  CO_TRY(co_await read_present());
+  const auto done = co_await follow();
+  co_return done;
+}
+
+env::awaitable<result<api::hour_digests>> matches::ask_for_digests() {
+  const std::uint64_t last = std::min(what_.to_ms.value_or(ulid::ms_max), now_ms());
+  CO_TRY_LET(api::hour_digests all,
+             co_await api::ask_hours(reader_.client(), what_.node, what_.from_ms / window_ms,
+                                     last / window_ms));
+  digests_lack_.clear();
+  if (all.covered.state == coverage_state::partial) digests_lack_ = all.covered.missing;
+  // What was sent of other topics' older hours need not be remembered, so they are not read either.
+  if (all.by_topic) all.floor = lowest_floor(*all.by_topic, what_.question);
+  std::erase_if(all.hours, [&all](const api::hour_digest& h) { return h.hour < all.floor; });
+  progress_.forget_before(all.floor);
+  std::erase_if(open_, [&all](const auto& o) { return o.first < all.floor; });
+  co_return std::move(all);
+}
+
+// The hours whose digests show records that may not have been sent yet.
+env::awaitable<result<std::vector<matches::part>>> matches::ask_for_changes() {
+  CO_TRY_LET(const api::hour_digests all, co_await ask_for_digests());
+  std::vector<part> changed;
+  const boot_time now = env_.clock.boot();
+  for (const api::hour_digest& h : all.hours) {
+    const part p = part_of(h);
+    const auto open = open_.find(h.hour);
+    const bool due = open == open_.end() || open->second.not_before <= now;
+    if (due && is_news(p)) changed.push_back(p);
+  }
+  co_return std::move(changed);
+}
+
+// Reads each past hour once.
+env::awaitable<result<>> matches::read_history() {
+  while (true) {
+    CO_TRY_LET(const std::vector<part> changed, co_await ask_for_changes());
+    bool any = false;
+    for (const part& p : changed) {
+      if (read_.contains(p.hour)) continue;
+      CO_TRY(co_await read_part(p));
+      any = true;
+    }
+    // Otherwise ask again: reading may have taken hours.
+    if (!any) co_return result<>{};
+  }
+}
+
+// The whole range, except hours that were read with their current digest. It includes hours for
+// which no store has anything, since an ingester may.
+std::vector<matches::part> matches::parts_of_range(const api::hour_digests& all) const {
+  std::vector<part> parts;
+  std::uint64_t at = std::max(what_.from_ms, all.floor * window_ms);
+  const auto fill = [&](std::uint64_t before) {
+    if (at < before) parts.push_back({at / window_ms, at, before - 1, {}, false});
+  };
+  for (const api::hour_digest& h : all.hours) {
+    const part p = part_of(h);
+    if (p.from_ms > p.to_ms) continue;
+    fill(p.from_ms);
+    at = p.to_ms + 1;
+    if (!is_over(p.hour) || is_news(p)) parts.push_back(p);
+  }
+  fill(*what_.to_ms + 1);
+  return parts;
+}
+
+// Reads a range that lies in the past. Incomplete hours are tried once more.
+env::awaitable<result<>> matches::read_bounded() {
+  while (true) {
+    CO_TRY_LET(const api::hour_digests all, co_await ask_for_digests());
+    const std::vector<part> parts = parts_of_range(all);
+    for (const part& p : parts) {
+      if (read_.contains(p.hour)) continue;
+      CO_TRY(co_await read_part(p));
+    }
+    std::erase_if(open_, [&parts](const auto& o) {
+      return std::none_of(parts.begin(), parts.end(),
+                          [&o](const part& p) { return p.hour == o.first; });
+    });
+    const bool waits = std::any_of(open_.begin(), open_.end(),
+                                   [](const auto& o) { return o.second.times < bounded_tries; });
+    if (!waits) co_return result<>{};
+    co_await env_.loop.sleep(std::chrono::milliseconds(500));
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return fail(errc::cancelled, "stopped");
+  }
+}
+
+// Reads the current hour so far, until a stream can take over.
+env::awaitable<result<>> matches::read_present() {
+  while (true) {
+    const std::uint64_t begun = now_ms();
+    const std::uint64_t over = (begun - std::min(begun, hour_late_ms)) / window_ms * window_ms;
+    const std::uint64_t from = std::max({what_.from_ms, live_from_ms_, over});
+    CO_TRY(co_await reader_.read(from, begun + clock_skew_max_ms));
+    live_from_ms_ = std::max(what_.from_ms, begun - std::min(begun, overlap_ms));
+    // Lines can arrive late, while no stream is open.
+    note_gap(begun - std::min(begun, stream_late_ms));
+    state_.reached_ms = begun;
+    if (now_ms() - begun < overlap_ms / 2) co_return result<>{};
+  }
+}
+
+void matches::note_gap(std::uint64_t from_ms) {
+  gap_from_ms_ = std::min(gap_from_ms_.value_or(from_ms), from_ms);
+}
+
+env::awaitable<result<>> matches::read_part(part what) {
+  CO_TRY_LET(const match_reader::found found, co_await reader_.read(what.from_ms, what.to_ms));
+  settle(what, found);
+  state_.reached_ms = std::max(state_.reached_ms, what.to_ms);
+  co_return result<>{};
+}
+
+void matches::settle(const part& what, const match_reader::found& found) {
+  if (found.at_once && found.covered.state != coverage_state::partial) {
+    if (what.sealed) progress_.looked_at(what.hour, what.seal, to_.mark());
+    open_.erase(what.hour);
+    read_.insert(what.hour);
+    return;
+  }
+  open_hour& o = open_[what.hour];
+  o.missing = found.covered.missing;
+  o.not_before = env_.clock.boot();
+  if (found.covered.state != coverage_state::partial) return;  // reread it in one response
+  const duration first = bounded() ? std::chrono::seconds(1) : open_wait_min;
+  o.not_before += backoff(first, open_wait_max).after(o.times++);
+}
+
+namespace {
+
+// A stream is abandoned if the output blocks for longer, since nodes do not buffer lines for us.
+constexpr duration stream_patience = std::chrono::seconds(5);
+constexpr duration late_look_every = std::chrono::seconds(10);
+// Rereading past hours may take one part in this many of the time.
+constexpr int look_share = 5;
+constexpr duration gap_wait_min = std::chrono::seconds(20);
+constexpr duration gap_wait_max = std::chrono::minutes(10);
+// A new stream overlaps the previous one by this much.
+constexpr std::uint64_t heard_ms = 60'000;
+
+}  // namespace
+
+// Follows new lines until the stream ends, the output falls behind, or the range is over.
+env::awaitable<result<>> matches::follow() {
+  query q = what_.question;
+  q.from = ulid::lowest(live_from_ms_);
+  q.from_given = true;
+  q.to = ulid_max;
+  CO_TRY_LET(api::records_answer answer,
+             co_await api::follow_records(reader_.client(), what_.node, std::move(q)));
+  state_.live = true;
+  state_.trouble.reset();
+  env::task_group beside(env_.loop);
+  beside.spawn(env::every(
+      env_.loop, late_look_every, [this] { return look_again(); }, env::first_run::after_pause));
+  auto done = co_await follow_on(answer);
+  beside.stop();
+  co_await beside.join();
+  state_.live = false;
+  co_return done;
+}
+
+env::awaitable<result<>> matches::follow_on(api::records_answer& from) {
+  bool past_given = false;
+  while (true) {
+    CO_TRY_LET(std::optional<api::records_piece> piece, co_await from.next());
+    if (!piece) co_return fail(errc::closed, "the node has ended the stream");
+    if (piece->said) hear(piece->said->covered);
+    past_given = past_given || piece->past_given;
+    if (piece->records) {
+      const bool taken = co_await reader_.hand_on(std::move(*piece->records), stream_patience);
+      if (!taken) {
+        env_.log.info("the output cannot keep up with new lines: reading from the stores instead");
+        co_return result<>{};
+      }
+    }
+    const std::uint64_t now = now_ms();
+    state_.reached_ms = std::max(state_.reached_ms, now);
+    if (past_given) live_from_ms_ = std::max(live_from_ms_, now - heard_ms);
+    if (what_.to_ms && *what_.to_ms + heard_ms / 6 <= now) co_return result<>{};
+  }
+}
+
+// If the stream is partial, the current hour has to be read again.
+void matches::hear(const coverage& covered) {
+  stream_lacks_.clear();
+  if (covered.state != coverage_state::partial) return;
+  stream_lacks_ = covered.missing;
+  note_gap((now_ms() - hour_late_ms) / window_ms * window_ms);
+}
+
+env::awaitable<void> matches::look_again() {
+  auto looked = co_await look_at_changes();
+  if (looked && gap_from_ms_ && env_.clock.boot() >= gap_not_before_) {
+    const auto filled = co_await fill_gap();
+    if (!filled) looked = filled.error();
+  }
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return;
+  state_.trouble.reset();
+  if (!looked) state_.trouble = looked.error();
+}
+
+// Rereads past hours that have grown. This gets only a share of the time, because an agent may
+// deliver old files for days.
+env::awaitable<result<>> matches::look_at_changes() {
+  CO_TRY_LET(const std::vector<part> changed, co_await ask_for_changes());
+  for (const part& p : changed) {
+    const boot_time begun = env_.clock.boot();
+    CO_TRY_LET(const match_reader::found found, co_await late_.read(p.from_ms, p.to_ms));
+    settle(p, found);
+    co_await env_.loop.sleep((look_share - 1) * (env_.clock.boot() - begun));
+  }
+  co_return result<>{};
+}
+
+// Reads what the stream may have missed. Backs off if that keeps happening.
+env::awaitable<result<>> matches::fill_gap() {
+  const boot_time begun = env_.clock.boot();
+  const std::uint64_t from = std::max(what_.from_ms, *gap_from_ms_);
+  gap_from_ms_.reset();
+  const auto found = co_await late_.read(from, now_ms() + clock_skew_max_ms);
+  if (!found) note_gap(from);
+  const boot_time now = env_.clock.boot();
+  const bool again = now < gap_not_before_ + 2 * gap_wait_;
+  gap_wait_ = again ? std::min(2 * gap_wait_, gap_wait_max) : gap_wait_min;
+  gap_not_before_ = now + std::max(gap_wait_, (look_share - 1) * (now - begun));
+  if (!found) co_return found.error();
+  co_return result<>{};
+}
+
+}  // namespace oklog::node

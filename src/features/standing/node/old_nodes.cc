@@ -1,0 +1,78 @@
+#include "features/standing/node/old_nodes.h"
+
+#include <algorithm>
+
+#include "features/standing/alert_rule.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/json.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/query/fields.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr std::uint8_t marks_known_from = 2;  // cluster::documents_known
+
+bool member_reads(const cluster::member& m, cluster::formats what) {
+  return cluster::keeps_up(cluster::abilities_of(m.data).reads, what);
+}
+
+bool is_marked_job(std::string_view text) {
+  if (text.find(api::upgraded_only) == text.npos) return false;  // spares parsing
+  return api::is_marked(text_in(parse_json(text), "question"));
+}
+
+bool is_alert_on_shapes(const document::title& of, std::string_view text) {
+  return of.kind == "alert" && !text_in(parse_json(text), "new").empty();
+}
+
+bool is_alert_with_list(const document::title& of, std::string_view text) {
+  return of.kind == "alert" && !standing::list_of_alert(text).empty();
+}
+
+std::optional<std::string> marked_job(const document::title& of, std::string_view text) {
+  if (is_marked_job(text) || !is_misread_by_old_nodes(of, text)) return std::nullopt;
+  ordered_json job = parse_ordered_json(text);
+  job["question"] = text_in(job, "question") + "&" + std::string(api::upgraded_only);
+  return json_text(job);
+}
+
+}  // namespace
+
+// Such a node refuses alerts on new patterns and alerts with a list as they are.
+bool is_misread_by_old_nodes(const document::title& of, std::string_view text) {
+  if (of.kind != "alert" && of.kind != "transfer") return false;
+  if (is_alert_on_shapes(of, text) || is_alert_with_list(of, text)) return false;
+  const json job = parse_json(text);
+  const auto q = api::parse_question(text_in(job, "question"));
+  if (!q) return false;
+  const field_name by(text_in(job, "by"));
+  return q->has_search || q->where.asks_patterns() || q->where.asks_derived() ||
+         !q->extracted.patterns().empty() || (q->fold_case && !q->where.empty()) ||
+         by.is_derived() || by.is_pattern();
+}
+
+bool understands_job(const cluster::member& m, const document::title& of, std::string_view text) {
+  if (!knows_old_nodes(m) && is_marked_job(text)) return false;
+  if (!member_reads(m, cluster::lists_format) && is_alert_with_list(of, text)) return false;
+  if (!member_reads(m, cluster::documents_v2_format) && is_alert_on_shapes(of, text)) return false;
+  return member_reads(m, cluster::search_format) || !is_misread_by_old_nodes(of, text);
+}
+
+bool knows_old_nodes(const cluster::member& m) {
+  return cluster::documents_known_by(m.data) >= marks_known_from;
+}
+
+bool has_misreading_store(const membership& members) {
+  return std::ranges::any_of(members.others(), [](const cluster::member& m) {
+    return in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0 &&
+           !member_reads(m, cluster::search_format);
+  });
+}
+
+env::awaitable<result<>> mark_misread_jobs(document_keeper& documents) {
+  CO_TRY(co_await documents.amend("alert", marked_job));
+  co_return co_await documents.amend("transfer", marked_job);
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,151 @@
+#include "features/standing/node/replicated_journal.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+namespace {
+
+// If a store with newer pieces does not answer within this time, some lines are sent again.
+constexpr duration read_wait = std::chrono::seconds(5);
+constexpr duration give_wait = std::chrono::seconds(2);
+constexpr duration journal_offer_wait = std::chrono::seconds(10);
+// Enough stores to include the successor after several failures, or in a network split.
+constexpr std::size_t spread_max = 5;
+
+env::awaitable<void> keep_outcome(env::awaitable<result<>> op, result<>* out) {
+  *out = co_await std::move(op);
+}
+
+}  // namespace
+
+replicated_journal::replicated_journal(env::environment env, api::notes_client client,
+                                       api::notes_of which, ulid self,
+                                       std::shared_ptr<journal_disk> disk, peers others)
+    : env_(env),
+      client_(std::move(client)),
+      which_(std::move(which)),
+      self_(self),
+      disk_(std::move(disk)),
+      others_(std::move(others)),
+      writer_(env.random.next() & ulid::stream_max) {}
+
+// Copies the pieces of other stores to this disk first, and then reads from it.
+env::awaitable<result<std::vector<std::string>>> replicated_journal::read() {
+  CO_TRY_LET(const std::string known, co_await disk_->known());
+  std::vector<env::awaitable<void>> asking;
+  for (journal_peer& peer : others_()) asking.push_back(ask(std::move(peer), known));
+  co_await env::all(env_.loop, std::move(asking));
+  CO_TRY_LET(const std::string here, co_await disk_->known());
+  CO_TRY_LET(std::vector<journal_piece> pieces, co_await disk_->read());
+  CO_TRY_LET(const piece_set all, piece_set::decode(here));
+  seen_.merge(all);
+  std::vector<std::string> out;
+  loose_ = 0;
+  for (journal_piece& p : pieces) {
+    if (p.holds.empty()) loose_ += p.bytes.size();
+    out.push_back(std::move(p.bytes));
+  }
+  co_return out;
+}
+
+env::awaitable<void> replicated_journal::ask(journal_peer peer, std::string known) {
+  auto asking = client_.ask(peer.api, peer.id, which_, std::move(known));
+  const auto answer =
+      co_await env::with_timeout(env_.loop, read_wait, "its saved state", std::move(asking));
+  result<> taken = fail(errc::unavailable, "it did not answer");
+  if (answer) {
+    taken = co_await disk_->add(read_pieces(*answer));
+  } else {
+    taken = answer.error();
+  }
+  if (taken) co_return;
+  env_.log.warn(
+      "cannot read the state of a standing query from another store",
+      {{"name", which_.title.name}, {"store", format(peer.id)}, {"err", taken.error().what}});
+}
+
+std::optional<journal_peer> replicated_journal::replica() const {
+  if (!replica_) return std::nullopt;
+  for (journal_peer& p : others_()) {
+    if (p.id == *replica_) return std::move(p);
+  }
+  return std::nullopt;
+}
+
+env::awaitable<result<>> replicated_journal::add(std::string bytes) {
+  const std::size_t size = bytes.size();
+  std::vector<journal_piece> one(1);
+  one[0].id = piece_id(writer_, ++last_);
+  one[0].bytes = std::move(bytes);
+  seen_.add(one[0].id);
+  std::string wire;
+  put_piece(wire, one[0]);
+  const std::optional<journal_peer> to = replica();
+  result<> written;
+  result<> given = fail(errc::unavailable, "no other store has the rest");
+  auto here = keep_outcome(disk_->add(std::move(one)), &written);
+  if (to && wire.size() <= api::note_body_max) {
+    auto there = keep_outcome(give(*to, std::move(wire)), &given);
+    co_await env::both(env_.loop, std::move(here), std::move(there));
+  } else {
+    co_await std::move(here);
+  }
+  CO_TRY(std::move(written));
+  loose_ += size;
+  if (given) co_return result<>{};
+  co_return co_await find_replica();
+}
+
+env::awaitable<result<>> replicated_journal::replace(std::string whole) {
+  const std::size_t before = loose_;
+  std::vector<journal_piece> one(1);
+  one[0].holds = seen_.encode();
+  one[0].id = piece_id(writer_, ++last_);
+  one[0].bytes = std::move(whole);
+  seen_.add(one[0].id);
+  CO_TRY(co_await disk_->add(std::move(one)));
+  loose_ -= before;
+  co_return co_await find_replica();
+}
+
+env::awaitable<result<>> replicated_journal::give(journal_peer to, std::string pieces) {
+  auto giving = client_.give(to.api, to.id, which_, std::move(pieces));
+  co_return co_await env::with_timeout(env_.loop, give_wait, "its answer", std::move(giving));
+}
+
+env::awaitable<result<>> replicated_journal::offer(journal_peer to) {
+  auto offering = client_.offer(to.api, to.id, which_, self_);
+  co_return co_await env::with_timeout(env_.loop, journal_offer_wait, "its answer",
+                                       std::move(offering));
+}
+
+env::awaitable<result<>> replicated_journal::find_replica() {
+  replica_.reset();
+  result<> outcome;
+  for (const journal_peer& peer : others_()) {
+    const auto taken = co_await offer(peer);
+    if (taken) {
+      replica_ = peer.id;
+      co_return taken;
+    }
+    // A store whose version has no journals does not count.
+    if (taken.error().code != errc::not_found) outcome = with_context(peer.api, taken.error());
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+  }
+  co_return outcome;
+}
+
+env::awaitable<void> replicated_journal::spread() {
+  std::vector<journal_peer> all = others_();
+  if (all.size() > spread_max) all.resize(spread_max);
+  for (journal_peer& peer : all) {
+    if (peer.id == replica_) continue;
+    (void)co_await offer(std::move(peer));  // retried in a minute
+  }
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,54 @@
+// Whether an alert rule can follow its lines. One that could not for a minute is unjudged: its
+// silence means nothing. Loop thread only.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "features/standing/standing_api.h"
+#include "node/rule_source.h"
+#include "oklog/env/clock.h"
+
+namespace oklog::node {
+
+inline constexpr duration blind_max = std::chrono::minutes(1);
+
+class rule_sight {
+ public:
+  // `clock` outlives it.
+  explicit rule_sight(const env::clock& clock) : clock_(clock), seen_at_(clock.boot()) {}
+
+  void note(const rule_piece& piece) {
+    if (!piece.past_given) return;
+    if (piece.unfollowed.empty()) return note_nothing_missed();
+    note_failure("it cannot follow the new lines of ingester " + piece.unfollowed);
+  }
+  void note_nothing_missed() {
+    seen_at_ = clock_.boot();
+    why_.clear();
+  }
+  void note_failure(std::string why) { why_ = std::move(why); }
+  // While a rule is learning from stored lines, nobody expects it to fire.
+  void set_learning(bool yes) {
+    learning_ = yes;
+    if (yes) why_.clear();
+  }
+
+  std::optional<api::alert_status> unjudged() const {
+    const duration blind = clock_.boot() - seen_at_;
+    if (learning_ || blind < blind_max) return std::nullopt;
+    api::alert_status s;
+    s.state = "unjudged";
+    s.since = clock_.now() - blind;
+    s.error = why_.empty() ? "it has not caught up with the stored lines yet" : why_;
+    return s;
+  }
+
+ private:
+  const env::clock& clock_;
+  boot_time seen_at_;
+  std::string why_;
+  bool learning_ = false;
+};
+
+}  // namespace oklog::node

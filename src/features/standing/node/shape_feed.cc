@@ -1,0 +1,166 @@
+#include "features/standing/node/shape_feed.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "oklog/api/saved_question.h"
+#include "oklog/base/backoff.h"
+#include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/shape.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration shapes_evaluated_every = std::chrono::seconds(1);
+// A stream delivers lines up to ten minutes after their time, so a new one begins that much
+// earlier.
+constexpr std::int64_t shapes_late_ms = 600'000;
+constexpr std::int64_t shapes_trouble_shown_ms = 86'400'000;
+
+struct dated_shape {
+  std::int64_t at = 0;
+  std::string shape;
+  ulid line;
+};
+
+std::vector<dated_shape> shapes_of_records(const batch& records) {
+  std::vector<dated_shape> all;
+  all.reserve(records.records());
+  records.for_each([&](const record_view& r) {
+    all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id});
+  });
+  return all;
+}
+
+void begin_query_at(query& q, std::int64_t ms) {
+  q.from = ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, ms)));
+  q.from_given = true;
+}
+
+}  // namespace
+
+shape_feed::shape_feed(env::environment env, feed_setup with, standing::shape_evaluator& evaluator)
+    : env_(env), with_(std::move(with)), evaluator_(evaluator) {}
+
+env::awaitable<void> shape_feed::follow() {
+  backoff retry(std::chrono::seconds(1), std::chrono::seconds(15));
+  for (;;) {
+    const auto ended = co_await follow_once();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+    if (live_) retry.reset();
+    live_ = false;
+    trouble_ = ended ? "" : "cannot follow new lines: " + ended.error().what;
+    with_.sight.set_learning(ended.has_value());
+    if (!ended) with_.sight.note_failure(trouble_);
+    co_await env_.loop.sleep(retry.next());
+  }
+}
+
+// Any line of the rule's topics counts: the first error after a day without any is new.
+env::awaitable<result<>> shape_feed::find_first_line() {
+  CO_TRY_LET(const query asked, api::parse_question(evaluator_.rule().question));
+  CO_TRY_LET(query q, api::parse_question("audit=no"));
+  q.topics = asked.topics;
+  q.limit = 1;
+  const duration back = evaluator_.rule().new_within + standing::shapes_learning_time;
+  begin_query_at(q, unix_ms(env_.clock.now() - back));
+  turn mine(with_.lines.turns_for(duration::zero()));  // one line is found quickly
+  CO_TRY(co_await mine.wait());
+  CO_TRY_LET(api::records_answer answer,
+             co_await api::ask_records(with_.client, with_.node, std::move(q)));
+  for (;;) {
+    CO_TRY_LET(const auto piece, co_await answer.next());
+    if (!piece) co_return result<>{};
+    if (!piece->records) continue;
+    piece->records->for_each([this](const record_view& r) {
+      evaluator_.note_first_line(static_cast<std::int64_t>(r.id.ms()));
+    });
+  }
+}
+
+// Returns at once while there are no lines at all.
+env::awaitable<result<>> shape_feed::follow_once() {
+  if (!evaluator_.begins()) {
+    CO_TRY(co_await find_first_line());
+    if (!evaluator_.begins()) co_return result<>{};
+  }
+  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question));
+  begin_query_at(q, evaluator_.start_reading(now()));
+  const std::int64_t begun = now();
+  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
+  CO_TRY(co_await with_.lines.follow(std::move(q), taker));
+  co_return fail(errc::closed, "the stream has ended");
+}
+
+env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t begun) {
+  with_.sight.set_learning(!live_ && !piece.past_given);
+  with_.sight.note(piece);
+  if (piece.records) co_await take(*piece.records);
+  if (!piece.past_given || !piece.said) co_return result<>{};
+  evaluator_.note_read((live_ ? now() : begun) - shapes_late_ms);
+  live_ = true;
+  const coverage& covered = piece.said->covered;
+  const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
+  trouble_ = partial ? "some nodes do not answer: " + covered.missing.front() : "";
+  co_return result<>{};
+}
+
+env::awaitable<void> shape_feed::take(const batch& records) {
+  const auto read = [&] { return shapes_of_records(records); };
+  const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
+  const std::int64_t at = now();
+  for (const dated_shape& line : all) evaluator_.add(line.shape, line.at, at, line.line);
+  // Stored lines come in order, so reading can resume here after a restart.
+  if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
+}
+
+env::awaitable<void> shape_feed::run_evaluation() {
+  return env::every(
+      env_.loop, shapes_evaluated_every, [this] { return evaluate(); },
+      env::first_run::after_pause);
+}
+
+env::awaitable<void> shape_feed::evaluate() {
+  evaluator_.pass_time(now());
+  with_.changed.notify();
+  co_return;
+}
+
+std::string shape_feed::trouble() const {
+  if (!trouble_.empty()) return trouble_;
+  const std::int64_t lately = now() - shapes_trouble_shown_ms;
+  if (evaluator_.message_lost_at() > lately) return "some messages were dropped undelivered";
+  if (evaluator_.overflowed_at() <= lately) return "";
+  return "there are too many patterns to remember, so rare ones may be reported again: narrow "
+         "the search";
+}
+
+void shape_feed::describe(api::standing_status& status) const {
+  const auto begins = evaluator_.begins();
+  const bool learning = !begins || *begins > now() || (!live_ && trouble_.empty());
+  if (learning && status.state == "running") status.state = "learning";
+  if (begins) status.begins = from_unix_ms(*begins);
+  if (evaluator_.read_to() > 0 && !live_) {
+    status.behind =
+        std::chrono::milliseconds(std::max<std::int64_t>(0, now() - evaluator_.read_to()));
+  }
+  status.shapes_known = evaluator_.known();
+  if (status.error.empty()) status.error = trouble();
+  const std::vector<standing::alert_key> firing = evaluator_.firing();
+  if (firing.empty()) return;
+  api::alert_status all;
+  all.state = "firing";
+  all.since = from_unix_ms(evaluator_.record(firing.front()).since);
+  for (auto at = firing.rbegin(); at != firing.rend(); ++at) {
+    const standing::alert_record& message = evaluator_.record(*at);
+    all.count += message.count;
+    for (const std::string& shape : message.lines) {
+      if (all.shapes.size() < standing::shapes_in_message_max) all.shapes.push_back(shape);
+    }
+  }
+  status.alerts.push_back(std::move(all));
+}
+
+}  // namespace oklog::node

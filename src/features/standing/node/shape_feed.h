@@ -1,0 +1,40 @@
+// Feeds an alert on new shapes: first with the stored matches of the rule's time, then with live
+// ones. Loop thread only.
+#pragma once
+
+#include <string>
+
+#include "features/standing/node/alert_input.h"
+#include "features/standing/shape_evaluator.h"
+#include "oklog/api/records_api.h"
+#include "oklog/env/event.h"
+
+namespace oklog::node {
+
+class shape_feed final : public alert_input {
+ public:
+  // `evaluator` outlives it.
+  shape_feed(env::environment env, feed_setup with, standing::shape_evaluator& evaluator);
+
+  env::awaitable<void> prepare() override { co_return; }
+  env::awaitable<void> follow() override;
+  env::awaitable<void> run_evaluation() override;
+  void describe(api::standing_status& status) const override;
+
+ private:
+  env::awaitable<result<>> find_first_line();
+  env::awaitable<result<>> follow_once();
+  env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
+  env::awaitable<void> take(const batch& records);
+  env::awaitable<void> evaluate();
+  std::string trouble() const;
+  std::int64_t now() const { return unix_ms(env_.clock.now()); }
+
+  env::environment env_;
+  const feed_setup with_;
+  standing::shape_evaluator& evaluator_;
+  bool live_ = false;  // the stream has caught up
+  std::string trouble_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,90 @@
+#include "features/standing/node/standing_round.h"
+
+#include <algorithm>
+
+namespace oklog::node {
+namespace {
+
+constexpr duration standing_fresh_for = std::chrono::seconds(2);
+constexpr duration own_wait = std::chrono::seconds(3);  // for one node
+
+}  // namespace
+
+standing_round::standing_round(env::environment env, const membership& members,
+                               const document_keeper& documents, job_scheduler& ours)
+    : env_(env),
+      members_(members),
+      documents_(documents),
+      scheduler_(ours),
+      client_(env),
+      round_(env.loop, env.clock, standing_fresh_for, [this] { return ask_all(); }) {}
+
+env::awaitable<api::standing_report> standing_round::report() {
+  co_await round_.refresh();
+  std::map<document::title, std::vector<api::standing_status>> told;
+  const auto note = [&told](const std::vector<api::standing_status>& some) {
+    for (const api::standing_status& s : some) told[{s.kind, s.name}].push_back(s);
+  };
+  note(scheduler_.now());
+  for (const auto& one : answers_) {
+    if (one.answer) note(one.answer->standing);
+  }
+  api::standing_report all;
+  for (const auto& [kind, make] : scheduler_.kinds()) {
+    for (const auto& [name, is] : documents_.shelf().all(kind)) {
+      const document::title of{kind, name};
+      all.standing.push_back(status_of(of, *is, std::move(told[of])));
+    }
+  }
+  for (const auto& [member, answer] : answers_) {
+    if (answer) continue;
+    all.missing.push_back(
+        "node " + format(member.id) + " at " + format(member.data.api()) +
+        " did not report the status of its standing queries: " + answer.error().what);
+  }
+  co_return all;
+}
+
+env::awaitable<void> standing_round::ask_all() {
+  auto asking = ask_members<api::standing_report>(
+      env_.loop, members_.others(can_run_jobs), own_wait,
+      [this](const cluster::member& m) { return client_.own(format(m.data.api()), m.id); });
+  auto answers = co_await std::move(asking);
+  const bool stopped = co_await env::is_cancelled();
+  if (!stopped) answers_ = std::move(answers);
+}
+
+// The status from the node that runs it. If two do, after a network split, from the one that will
+// keep it.
+api::standing_status standing_round::status_of(const document::title& of,
+                                               const document::edition& is,
+                                               std::vector<api::standing_status> told) const {
+  const bool paused = document::is_paused(is.text);
+  const cluster::member* const whose = who_runs(of, is, members_.all());
+  const std::string first = whose != nullptr ? format(whose->id) : "";
+  std::stable_partition(told.begin(), told.end(), [&](const auto& s) { return s.node == first; });
+  std::stable_partition(told.begin(), told.end(),
+                        [](const auto& s) { return s.state != "waiting"; });
+  if (!told.empty() && !paused) return told.front();
+  api::standing_status s;
+  s.kind = of.kind;
+  s.name = of.name;
+  s.version = format(is.at);
+  s.state = paused ? "paused" : "waiting";
+  if (!paused) s.error = who_is_to_run(of, is);
+  return s;
+}
+
+std::string standing_round::who_is_to_run(const document::title& of,
+                                          const document::edition& is) const {
+  const cluster::member* const whose = who_runs(of, is, members_.all());
+  if (whose == nullptr) return "no store that can run it is in service";
+  for (const auto& one : answers_) {
+    if (one.member.id == whose->id && !one.answer) {
+      return "node " + format(whose->id) + ", which should run it, does not answer";
+    }
+  }
+  return "node " + format(whose->id) + " starts it in a moment";
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,142 @@
+#include "features/standing/node/transfer_job.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "features/standing/node/outputs.h"
+#include "features/standing/node/transfer_loop.h"
+#include "features/standing/transfer_rule.h"
+#include "oklog/api/saved_question.h"
+
+namespace oklog::node {
+namespace {
+
+// After an error that only a person can fix, such as a missing password file.
+constexpr duration retry_transfer_after = std::chrono::seconds(15);
+
+class transfer_job final : public standing_job {
+ public:
+  transfer_job(env::environment env, std::string own_api, refused_directory& refused,
+               const erasure_source& erasures, std::string name, std::string document,
+               state_journal& journal)
+      : env_(env),
+        own_api_(std::move(own_api)),
+        refused_(refused),
+        erasures_(erasures),
+        name_(std::move(name)),
+        document_(std::move(document)),
+        journal_(journal),
+        stopped_(env.loop) {}
+
+  env::awaitable<void> run() override;
+  void stop() override;
+  api::standing_status status() const override;
+
+ private:
+  result<> make_loop();
+  void note(const error& e);
+
+  env::environment env_;
+  std::string own_api_;
+  refused_directory& refused_;
+  const erasure_source& erasures_;
+  std::string name_;
+  std::string document_;
+  state_journal& journal_;
+  std::unique_ptr<transfer_loop> loop_;
+  std::optional<error> failed_;  // why it could not start
+  boot_time failed_at_;
+  bool stopping_ = false;
+  env::event stopped_;
+};
+
+// Blocks: files with certificates may be read.
+result<> transfer_job::make_loop() {
+  TRY_LET(const standing::transfer_rule rule, standing::parse_transfer(document_));
+  TRY_LET(query question, api::parse_question(rule.question));
+  TRY_LET(auto to, open_output(env_, rule.to, rule.settings));
+  reading what;
+  what.node = own_api_;
+  what.name = api::format_question(question);
+  what.question = standing::without_own_audit(std::move(question));
+  what.from_ms = static_cast<std::uint64_t>(unix_ms(rule.from));
+  loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to),
+                                          refused_.open(name_), journal_);
+  loop_->use_erasures(erasures_);
+  return {};
+}
+
+env::awaitable<void> transfer_job::run() {
+  while (!stopping_) {
+    const auto make_dirs = [this] { return env_.fs.make_dirs(refused_.path()); };
+    auto done = co_await env::offload(env_.loop, make_dirs);
+    if (done) done = make_loop();
+    if (done) done = co_await loop_->run();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled || stopping_) co_return;
+    if (!done) note(done.error());
+    (void)co_await stopped_.wait_for(retry_transfer_after);
+  }
+}
+
+void transfer_job::stop() {
+  stopping_ = true;
+  stopped_.notify();
+  if (loop_) loop_->stop();
+}
+
+void transfer_job::note(const error& e) {
+  failed_ = e;
+  failed_at_ = env_.clock.boot();
+  env_.log.error("a transfer cannot start: trying again", {{"name", name_}, {"err", e.what}});
+}
+
+api::standing_status transfer_job::status() const {
+  api::standing_status s;
+  s.state = "running";
+  const boot_time now = env_.clock.boot();
+  if (const auto rule = standing::parse_transfer(document_)) s.to = output::shown(rule->to);
+  if (loop_) {
+    const output::batch_sender_state& given = loop_->given();
+    const reading_state read = loop_->read();
+    s.behind = loop_->behind();
+    s.given = given.given - given.refused;
+    s.given_a_second = loop_->given_a_second();
+    s.refused = given.refused;
+    s.error = loop_->last_error();
+    if (!given.last_error.empty()) s.error_ago = now - given.last_error_at;
+    if (given.trouble || read.trouble) s.state = "retrying";
+    if (!given.trouble && !read.missing.empty()) {
+      s.error = "records may be missing so far: " + read.missing.front();
+      s.error_ago = duration{};
+    }
+    if (read.trouble) s.error = "cannot read the cluster: " + read.trouble->what;
+    if (!loop_->note_trouble().empty()) s.error = loop_->note_trouble();
+  }
+  if (failed_ && (!loop_ || loop_->given().given == 0)) {
+    s.state = "retrying";
+    s.error = failed_->what;
+    s.error_ago = now - failed_at_;
+  }
+  return s;
+}
+
+}  // namespace
+
+result<> check_transfer(std::string_view document) {
+  TRY_LET(const standing::transfer_rule rule, standing::parse_transfer(document));
+  const auto output = check_output(rule.to, rule.settings);
+  if (!output) return with_context("to", output.error());
+  return {};
+}
+
+job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
+                           const erasure_source& erasures) {
+  return [env, own_api = std::move(own_api), &refused, &erasures](
+             const std::string& name, const document::edition& is, state_journal& journal) {
+    return std::make_unique<transfer_job>(env, own_api, refused, erasures, name, is.text, journal);
+  };
+}
+
+}  // namespace oklog::node

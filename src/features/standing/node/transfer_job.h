@@ -1,0 +1,22 @@
+// A transfer that the cluster runs, as described by its document
+// (features/standing/transfer_rule.h).
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "features/standing/node/refused_directory.h"
+#include "features/standing/node/standing_job.h"
+#include "oklog/env/env.h"
+
+namespace oklog::node {
+
+// Error: invalid, with a sentence for the document's author.
+result<> check_transfer(std::string_view document);
+
+// `own_api`: the URL of this node, through which the cluster is read. Permanently refused records
+// go to `refused`, into files named after the transfer. Both references outlive the jobs.
+job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
+                           const erasure_source& erasures);
+
+}  // namespace oklog::node

@@ -1,0 +1,101 @@
+#include "features/standing/node/transfer_loop.h"
+
+#include <algorithm>
+
+#include "oklog/env/repeat.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration final_batch_timeout = std::chrono::seconds(4);
+constexpr duration pace_every = std::chrono::seconds(1);
+constexpr std::size_t measures = 10;
+
+}  // namespace
+
+transfer_loop::transfer_loop(env::environment env, reading what, std::unique_ptr<output::output> to,
+                             std::unique_ptr<output::refused_records> refused, state_journal& kept)
+    : env_(env),
+      output_(std::move(to)),
+      refused_(std::move(refused)),
+      progress_(env, kept),
+      sender_(env, *output_, hooks()),
+      matches_(env, std::move(what), progress_, sender_),
+      news_(env.loop) {}
+
+output::batch_sender_hooks transfer_loop::hooks() {
+  output::batch_sender_hooks h;
+  h.taken = [this](const batch& records) { progress_.taken(records); };
+  h.erased = [this] { return erasures_ != nullptr ? erasures_->in_force()->listed : nullptr; };
+  if (refused_) {
+    h.keep = [this](const batch& from, const std::vector<output::refused_record>& which) {
+      return refused_->keep(from, which);
+    };
+  }
+  return h;
+}
+
+env::awaitable<result<>> transfer_loop::run() {
+  CO_TRY(co_await progress_.read());
+  env::task_group noting(env_.loop);
+  noting.spawn(progress_.run(sender_));
+  env::task_group giving(env_.loop);
+  giving.spawn(sender_.run());
+  env::task_group reading(env_.loop);
+  reading.spawn(read_all());
+  reading.spawn(env::every(env_.loop, pace_every, [this] { return measure(); }));
+  while (!ended_ && !stopping_) {
+    co_await news_.wait();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) break;
+  }
+  reading.stop();
+  co_await reading.join();
+  sender_.stop(final_batch_timeout);
+  co_await giving.join();
+  progress_.stop();
+  co_await noting.join();
+  co_return ended_.value_or(result<>{});
+}
+
+void transfer_loop::stop() {
+  stopping_ = true;
+  news_.notify();
+}
+
+env::awaitable<void> transfer_loop::read_all() {
+  auto done = co_await matches_.run();
+  const bool cancelled = co_await env::is_cancelled();
+  if (cancelled) co_return;
+  if (done) done = co_await sender_.finish();
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return;
+  ended_ = std::move(done);
+  news_.notify();
+}
+
+env::awaitable<void> transfer_loop::measure() {
+  counts_.emplace_back(env_.clock.boot(), sender_.state().given);
+  if (counts_.size() > measures) counts_.pop_front();
+  co_return;
+}
+
+double transfer_loop::given_a_second() const {
+  if (counts_.empty()) return 0;
+  const duration since = env_.clock.boot() - counts_.front().first;
+  const auto more = static_cast<double>(sender_.state().given - counts_.front().second);
+  return more / std::max(1.0, in_seconds(since));
+}
+
+duration transfer_loop::behind() const {
+  const reading_state at = matches_.state();
+  if (at.live) return sender_.behind();
+  const wall_time reached = from_unix_ms(static_cast<std::int64_t>(at.reached_ms));
+  return std::max(sender_.behind(), env_.clock.now() - reached);
+}
+
+std::string transfer_loop::refused_path() const {
+  return refused_ ? refused_->path() : "";
+}
+
+}  // namespace oklog::node

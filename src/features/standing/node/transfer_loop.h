@@ -1,0 +1,65 @@
+// Connects the parts of a transfer: the matches of a query, an output, and the saved progress. Loop
+// thread only.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "features/standing/node/matches.h"
+#include "features/standing/node/transfer_progress.h"
+#include "node/erased/erasure_source.h"
+#include "oklog/env/event.h"
+#include "oklog/output/batch_sender.h"
+#include "oklog/output/refused.h"
+
+namespace oklog::node {
+
+class transfer_loop {
+ public:
+  // `kept` outlives it. `refused` may be null.
+  transfer_loop(env::environment env, reading what, std::unique_ptr<output::output> to,
+                std::unique_ptr<output::refused_records> refused, state_journal& kept);
+
+  // From now on it sends no erased record. `source` outlives it.
+  void use_erasures(const erasure_source& source) { erasures_ = &source; }
+
+  // Runs until stop(), or until the whole range is delivered. Errors: those of matches::run(); io,
+  // corruption, if the saved progress cannot be read.
+  env::awaitable<result<>> run();
+  // run() returns within a few seconds, once the progress is saved.
+  void stop();
+
+  reading_state read() const { return matches_.state(); }
+  const output::batch_sender_state& given() const { return sender_.state(); }
+  std::string last_error() const { return sender_.last_error(); }
+  // Over the last ten seconds.
+  double given_a_second() const;
+  // The age of the oldest match that has not been sent yet.
+  duration behind() const;
+  const std::string& note_trouble() const { return progress_.trouble(); }
+  // The file of refused records; empty if they are not kept.
+  std::string refused_path() const;
+
+ private:
+  env::awaitable<void> read_all();
+  env::awaitable<void> measure();
+  output::batch_sender_hooks hooks();
+
+  env::environment env_;
+  const erasure_source* erasures_ = nullptr;
+  std::unique_ptr<output::output> output_;
+  std::unique_ptr<output::refused_records> refused_;
+  transfer_progress progress_;
+  output::batch_sender sender_;
+  matches matches_;
+  std::optional<result<>> ended_;  // the result of read_all()
+  std::deque<std::pair<boot_time, std::uint64_t>> counts_;
+  bool stopping_ = false;
+  env::event news_;
+};
+
+}  // namespace oklog::node

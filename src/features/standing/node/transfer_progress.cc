@@ -1,0 +1,167 @@
+#include "features/standing/node/transfer_progress.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace oklog::node {
+namespace {
+
+// So that the progress is on two disks within a second.
+constexpr duration note_every = std::chrono::milliseconds(300);
+constexpr duration note_again = std::chrono::seconds(2);
+// The journal is compacted once its new pieces exceed this, and the size of the whole set.
+constexpr std::size_t loose_bytes_min = std::size_t{4} * 1024 * 1024;
+// Compaction waits this long for queued batches, so that the set holds only delivered records. A
+// slow output stays busy with its queue meanwhile.
+constexpr duration settle_wait = std::chrono::minutes(2);
+constexpr duration settle_look = std::chrono::milliseconds(50);
+constexpr duration whole_again = std::chrono::minutes(5);
+
+}  // namespace
+
+transfer_progress::transfer_progress(env::environment env, state_journal& kept)
+    : env_(env), kept_(kept), changed_(env.loop) {}
+
+env::awaitable<result<>> transfer_progress::read() {
+  CO_TRY_LET(const std::vector<std::string> pieces, co_await kept_.read());
+  for (const std::string& piece : pieces) {
+    const auto decode = [&piece] { return standing::sent_set::decode(piece); };
+    auto some = co_await env::offload(env_.loop, decode);
+    if (!some) co_return some.error();
+    accepted_.merge(*some);
+    whole_bytes_ = std::max(whole_bytes_, piece.size());
+  }
+  co_return result<>{};
+}
+
+env::awaitable<bool> transfer_progress::open() {
+  while (shut_) {
+    co_await changed_.wait();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return false;
+  }
+  co_return true;
+}
+
+batch transfer_progress::accept(batch records) {
+  std::uint32_t fresh = 0;
+  for (const id_run& run : records.runs()) {
+    fresh += accepted_.missing(ulid::make(run.ms, run.stream, run.seq), run.count);
+  }
+  batch left;
+  if (fresh == 0) return left;
+  if (fresh < records.records()) {
+    records.for_each([this, &left](const record_view& r) {
+      if (accepted_.add(r.id)) left.add(r);
+    });
+    return left;
+  }
+  for (const id_run& run : records.runs()) {
+    accepted_.add_run(ulid::make(run.ms, run.stream, run.seq), run.count);
+  }
+  return records;
+}
+
+void transfer_progress::looked_at(std::uint64_t hour, const hash128& digest, std::uint64_t mark) {
+  if (!shut_) accepted_.note_looked_at(hour, digest);
+  looks_.push_back({hour, digest, mark});
+  changed_.notify();
+}
+
+bool transfer_progress::was_looked_at(std::uint64_t hour, const hash128& digest) const {
+  return accepted_.looked_at(hour, digest);
+}
+
+void transfer_progress::forget_before(std::uint64_t hour) {
+  if (!shut_) accepted_.forget_before(hour);  // else the next time
+}
+
+void transfer_progress::taken(const batch& records) {
+  for (const id_run& run : records.runs()) {
+    news_.add_run(ulid::make(run.ms, run.stream, run.seq), run.count);
+  }
+  any_news_ = true;
+}
+
+void transfer_progress::take_passed_looks(const output::batch_sender& to) {
+  while (!looks_.empty() && to.passed(looks_.front().mark)) {
+    news_.note_looked_at(looks_.front().hour, looks_.front().digest);
+    accepted_.note_looked_at(looks_.front().hour, looks_.front().digest);
+    looks_.pop_front();
+    any_news_ = true;
+  }
+}
+
+env::awaitable<void> transfer_progress::run(const output::batch_sender& to) {
+  while (true) {
+    take_passed_looks(to);
+    bool noted = true;
+    if (any_news_) noted = co_await write_news();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled || (stopping_ && (!any_news_ || !noted))) co_return;
+    const bool long_row = kept_.loose_bytes() > std::max(loose_bytes_min, whole_bytes_);
+    if (long_row && !stopping_ && env_.clock.boot() >= whole_not_before_) {
+      co_await write_whole(to);
+    }
+    const duration rest = noted ? note_every : note_again;
+    if (!stopping_) (void)co_await changed_.wait_for(rest);
+  }
+}
+
+void transfer_progress::stop() {
+  stopping_ = true;
+  changed_.notify();
+}
+
+env::awaitable<bool> transfer_progress::write_news() {
+  standing::sent_set some = std::exchange(news_, standing::sent_set());
+  any_news_ = false;
+  auto noted = co_await kept_.add(some.encode());
+  if (noted) {
+    trouble_.clear();
+    co_return true;
+  }
+  if (trouble_.empty()) {
+    env_.log.error("cannot save a transfer's progress: after a restart records are sent again",
+                   {{"err", noted.error().what}});
+  }
+  trouble_ = "cannot save the progress: " + noted.error().what;
+  news_.merge(some);
+  any_news_ = true;
+  co_return false;
+}
+
+bool transfer_progress::settled(const output::batch_sender& to) const {
+  return to.passed(to.mark()) && looks_.empty();
+}
+
+// Replaces all pieces by one. No records are accepted meanwhile, because the pool reads the set.
+env::awaitable<void> transfer_progress::write_whole(const output::batch_sender& to) {
+  shut_ = true;
+  whole_not_before_ = env_.clock.boot() + whole_again;
+  const boot_time until = env_.clock.boot() + settle_wait;
+  while (!settled(to) && !stopping_ && !to.state().trouble && env_.clock.boot() < until) {
+    (void)co_await changed_.wait_for(settle_look);
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) break;
+    take_passed_looks(to);
+    if (any_news_) (void)co_await write_news();
+  }
+  if (settled(to) && !stopping_) {
+    const auto encode = [this] { return accepted_.encode(); };
+    std::string whole = co_await env::offload(env_.loop, encode);
+    const std::size_t bytes = whole.size();
+    const auto noted = co_await kept_.replace(std::move(whole));
+    if (noted) {
+      whole_bytes_ = bytes;
+      whole_not_before_ = {};
+      news_ = standing::sent_set();
+      any_news_ = false;
+    }
+  }
+  shut_ = false;
+  for (const look& l : looks_) accepted_.note_looked_at(l.hour, l.digest);
+  changed_.notify();
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,95 @@
+// Reads the members of an alert's or a transfer's document, with errors that name the member.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "features/standing/alert_rule.h"
+#include "oklog/base/json.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::standing {
+
+inline error wrong_part(const std::string& name, const std::string& expected) {
+  return fail(errc::invalid, name + ": " + expected);
+}
+
+// Reads one member after another, and keeps the first error.
+class rule_reader {
+ public:
+  explicit rule_reader(const ordered_json& from) : from_(from) {}
+
+  void text(const char* name, std::string& into) {
+    if (const ordered_json* value = given(name)) {
+      if (!value->is_string()) return refuse(name, "a text was expected");
+      into = value->get<std::string>();
+    }
+  }
+  void time(const char* name, duration& into, duration least, duration most,
+            const char* example = "5m or 1h30m") {
+    std::string written;
+    text(name, written);
+    if (written.empty() || wrong_) return;
+    const auto read = parse_duration(written);
+    if (!read || *read < least || *read > most) {
+      return refuse(name, excerpt(written) + ": a time from " + short_duration(least) + " to " +
+                              short_duration(most) + " was expected, such as " + example);
+    }
+    into = *read;
+  }
+  void number(const char* name, std::optional<std::uint64_t>& into, std::uint64_t least) {
+    const ordered_json* value = given(name);
+    if (value == nullptr) return;
+    if (!value->is_number_unsigned() || value->get<std::uint64_t>() < least ||
+        value->get<std::uint64_t>() > alert_threshold_max) {
+      return refuse(name, "a whole number from " + std::to_string(least) + " to " +
+                              std::to_string(alert_threshold_max) + " was expected");
+    }
+    into = value->get<std::uint64_t>();
+  }
+  void texts(const char* name, std::vector<std::string>& into, std::size_t most) {
+    const ordered_json* value = given(name);
+    if (value == nullptr) return;
+    if (!value->is_array()) return refuse(name, "a list of texts was expected");
+    for (const ordered_json& one : *value) {
+      if (!one.is_string() || one.get_ref<const std::string&>().empty()) {
+        return refuse(name, "a list of texts was expected, none of them empty");
+      }
+      into.push_back(one.get<std::string>());
+    }
+    if (into.size() > most) refuse(name, "at most " + std::to_string(most) + " are allowed");
+  }
+  void settings(const char* name, std::map<std::string, std::string>& into) {
+    const ordered_json* value = given(name);
+    if (value == nullptr) return;
+    if (!value->is_object()) return refuse(name, "an object was expected");
+    for (const auto& [key, one] : value->items()) {
+      if (!one.is_string()) return refuse(name, excerpt(key) + ": a text was expected");
+      into[key] = one.get<std::string>();
+    }
+  }
+  void yes_or_no(const char* name, bool& into) {
+    if (const ordered_json* value = given(name)) {
+      if (!value->is_boolean()) return refuse(name, "true or false was expected");
+      into = value->get<bool>();
+    }
+  }
+  const std::optional<error>& wrong() const { return wrong_; }
+
+ private:
+  // nullptr if the member is missing or null.
+  const ordered_json* given(const char* name) const {
+    const auto at = from_.find(name);
+    return at == from_.end() || at->is_null() ? nullptr : &*at;
+  }
+  void refuse(const char* name, const std::string& expected) {
+    if (!wrong_) wrong_ = wrong_part(name, expected);
+  }
+
+  const ordered_json& from_;
+  std::optional<error> wrong_;
+};
+
+}  // namespace oklog::standing

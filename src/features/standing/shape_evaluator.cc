@@ -1,0 +1,285 @@
+#include "features/standing/shape_evaluator.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "oklog/base/hash.h"
+#include "oklog/base/utf8.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::standing {
+namespace {
+
+// Between two sweeps the memory may exceed its limits by this many shapes.
+constexpr std::size_t shapes_between_sweeps = 1000;
+constexpr std::int64_t undelivered_kept_ms = 86'400'000;
+// A message links to its lines, and to this much time around them.
+constexpr std::int64_t linked_margin_ms = 60'000;
+constexpr std::size_t reported_shape_bytes_max = 200;
+
+std::int64_t as_ms(duration d) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
+}
+
+std::string basis_of(const alert_rule& rule) {
+  return to_hex(xxh3_128(std::to_string(shape_rules) + ' ' + short_duration(rule.new_within) + ' ' +
+                         rule.question));
+}
+
+struct found_pattern {
+  std::string text;
+  ulid line;
+};
+
+// Shapes that differ in one word are shown as one.
+std::vector<found_pattern> patterns_of(const std::vector<const seen_shape*>& found) {
+  std::vector<std::string_view> shapes;
+  shapes.reserve(found.size());
+  for (const seen_shape* shape : found) shapes.emplace_back(shape->text);
+  std::vector<std::optional<std::string>> shown(shapes.begin(), shapes.end());
+  for (const shape_family& family : merge_shapes(shapes)) {
+    for (const std::size_t member : family.members) shown[member].reset();
+    shown[std::ranges::min(family.members)] = family.text;
+  }
+  std::vector<found_pattern> patterns;
+  for (std::size_t i = 0; i < shown.size(); ++i) {
+    std::optional<std::string>& text = shown[i];
+    if (text) patterns.push_back({std::move(*text), found[i]->line});
+  }
+  return patterns;
+}
+
+// The times of `memory`, without its shapes.
+shape_memory times_of(const shape_memory& memory) {
+  return {memory.learns_to, memory.first_line, memory.read_to, memory.reported, {}};
+}
+
+}  // namespace
+
+shape_evaluator::shape_evaluator(alert_rule rule, std::int64_t now)
+    : rule_(std::move(rule)),
+      window_(as_ms(rule_.new_within)),
+      step_(std::min(window_ / 24, as_ms(std::chrono::hours(1)))),
+      basis_(basis_of(rule_)),
+      now_(now) {
+  targets_.reserve(rule_.notify.size());
+  for (const std::string& address : rule_.notify) targets_.push_back(target_key(address));
+}
+
+void shape_evaluator::load_state(const alert_state& before) {
+  for (const auto& [about, message] : before.shape_messages) messages_[about].merge(message);
+  const auto ours = before.shapes.find(basis_);
+  if (ours == before.shapes.end()) return;
+  memory_.merge(ours->second);
+  has_unreported_ = true;  // pass_time() finds out
+  needs_sweep_ = true;
+}
+
+void shape_evaluator::note_first_line(std::int64_t at) {
+  if (memory_.first_line != 0 && memory_.first_line <= at) return;
+  memory_.first_line = at;
+  times_changed_ = true;
+}
+
+std::optional<std::int64_t> shape_evaluator::begins() const {
+  if (memory_.first_line == 0) return std::nullopt;
+  return std::max(memory_.learns_to, memory_.first_line + as_ms(shapes_learning_time));
+}
+
+std::int64_t shape_evaluator::start_reading(std::int64_t now) {
+  // What is remembered has no bearing on the window any more, so it has to be learned again.
+  if (memory_.read_to < now - window_) {
+    memory_.learns_to = now;
+    note_read(now - window_);
+    times_changed_ = true;
+  }
+  return memory_.read_to;
+}
+
+void shape_evaluator::note_read(std::int64_t at) {
+  if (at <= memory_.read_to) return;
+  if (at / step_ > memory_.read_to / step_) times_changed_ = needs_sweep_ = true;
+  memory_.read_to = at;
+}
+
+// True if the pattern was seen within the window before `at`; then it has now been seen at `at`.
+bool shape_evaluator::refresh(const std::string& id, std::int64_t at) {
+  const auto known = memory_.seen.find(id);
+  if (known == memory_.seen.end() || known->second.last + window_ < at) return false;
+  if (known->second.last < at) remember(id).last = rounded_up(at);
+  return true;
+}
+
+// The same for a family of the shape. Its further shapes are not kept one by one, so that a flood
+// of names cannot push rare shapes out.
+bool shape_evaluator::refresh_family(std::string_view shape, std::int64_t at) {
+  return std::ranges::any_of(families_of(shape), [&](const pattern_id& family) {
+    const std::string id = format(family);
+    if (refresh(id, at)) return true;
+    const auto size = family_sizes_.find(family);
+    if (size == family_sizes_.end() || size->second < merged_shapes_min) return false;
+    remember(id).last = rounded_up(at);
+    return true;
+  });
+}
+
+seen_shape& shape_evaluator::remember(const std::string& id) {
+  changed_shapes_.insert(id);
+  return memory_.seen[id];
+}
+
+void shape_evaluator::count_in_families(std::string_view shape) {
+  for (const pattern_id& family : families_of(shape)) ++family_sizes_[family];
+}
+
+void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
+                          const ulid& line) {
+  if (shape.empty() || (erased_ && erased_->meets(line, line))) return;
+  if (!valid_utf8(shape)) return add(with_replacements(shape), at, now, line);  // saved as JSON
+  if (needs_sweep_) sweep();
+  at = std::min(at, now);
+  const std::string id = format(id_of_shape(shape));
+  if (refresh(id, at) || refresh_family(shape, at)) return;
+  if (!memory_.seen.contains(id)) count_in_families(shape);
+  seen_shape& entry = remember(id);
+  entry.text = shape;
+  entry.line = line;
+  entry.last = rounded_up(at);
+  if (const auto from = begins(); from && at >= *from) {
+    entry.new_at = at;
+    entry.found = std::max(now, memory_.reported + 1);
+    has_unreported_ = true;
+  }
+  if (++added_since_sweep_ >= shapes_between_sweeps) needs_sweep_ = true;
+}
+
+// Forgets the shapes that are too old or too many.
+void shape_evaluator::sweep() {
+  std::erase_if(memory_.seen, [this](const auto& one) {
+    const seen_shape& shape = one.second;
+    const bool to_report = shape.found > memory_.reported && !shape.text.empty();
+    return shape.last + window_ < memory_.read_to && !to_report;
+  });
+  if (memory_.trim()) overflowed_at_ = now_;
+  std::erase_if(changed_shapes_, [this](const auto& id) { return !memory_.seen.contains(id); });
+  family_sizes_.clear();
+  for (const auto& [id, shape] : memory_.seen) count_in_families(shape.text);
+  added_since_sweep_ = 0;
+  needs_sweep_ = false;
+}
+
+void shape_evaluator::pass_time(std::int64_t now) {
+  now_ = now;
+  if (needs_sweep_) sweep();
+  const std::int64_t last = messages_.empty() ? 0 : messages_.rbegin()->second.since;
+  if (has_unreported_ && now >= last + as_ms(shape_message_interval)) report(now);
+  forget_messages(now);
+}
+
+// In the order in which they appeared.
+std::vector<const seen_shape*> shape_evaluator::unreported() const {
+  std::vector<const seen_shape*> all;
+  for (const auto& [id, shape] : memory_.seen) {
+    if (shape.found > memory_.reported && !shape.text.empty()) all.push_back(&shape);
+  }
+  std::ranges::stable_sort(all, {}, &seen_shape::new_at);
+  return all;
+}
+
+void shape_evaluator::report(std::int64_t now) {
+  has_unreported_ = false;
+  const std::vector<const seen_shape*> found = unreported();
+  if (found.empty()) return;
+  const std::vector<found_pattern> patterns = patterns_of(found);
+  const alert_key about = "=" + std::to_string(now);
+  alert_record& message = messages_[about];
+  message.turn = message.fired = 1;
+  message.since = now;
+  message.count = patterns.size();
+  for (std::size_t i = 0; i < std::min(patterns.size(), shapes_in_message_max); ++i) {
+    message.lines.push_back(excerpt(patterns[i].text, reported_shape_bytes_max));
+    message.line_ids.push_back(patterns[i].line);
+  }
+  message.held.add(
+      {found.front()->new_at - linked_margin_ms, found.back()->new_at + linked_margin_ms});
+  for (const std::string& target : targets_) message.told.emplace(target, 0);
+  for (const seen_shape* shape : found) memory_.reported = std::max(memory_.reported, shape->found);
+  changed_messages_.insert(about);
+  times_changed_ = true;
+}
+
+void shape_evaluator::hide(const erased_ptr& list) {
+  if (list == erased_ || list->empty()) return;
+  erased_ = list;
+  if (memory_.drop_erased(*list)) needs_sweep_ = true;
+  for (auto& [about, message] : messages_)
+    drop_erased_samples(message.lines, message.line_ids, *list);
+}
+
+// A target that was added to the rule later does not get earlier messages. Nobody gets one whose
+// patterns were all erased.
+bool shape_evaluator::is_due(const alert_record& message, std::size_t target) const {
+  const auto told = message.told.find(targets_[target]);
+  return told != message.told.end() && told->second == 0 && !message.lines.empty();
+}
+
+void shape_evaluator::forget_messages(std::int64_t now) {
+  for (auto at = messages_.begin(); at != messages_.end();) {
+    bool due = false;
+    for (std::size_t i = 0; i < targets_.size(); ++i) due = due || is_due(at->second, i);
+    const std::int64_t kept_for = due ? undelivered_kept_ms : as_ms(shape_message_fires_for);
+    const bool stays = now < at->second.since + kept_for && messages_.size() <= shape_messages_max;
+    if (!stays && due) message_lost_at_ = now;
+    at = stays ? std::next(at) : messages_.erase(at);
+  }
+}
+
+std::vector<pending_notice> shape_evaluator::pending_notices() const {
+  std::vector<pending_notice> all;
+  for (const auto& [about, message] : messages_) {
+    for (std::size_t i = 0; i < targets_.size(); ++i) {
+      if (is_due(message, i)) all.push_back({about, i, message.turn, true});
+    }
+  }
+  return all;
+}
+
+void shape_evaluator::mark_notified(const pending_notice& news) {
+  const auto message = messages_.find(news.about);
+  if (message == messages_.end()) return;
+  message->second.told[targets_.at(news.target)] = news.turn;
+  changed_messages_.insert(news.about);
+}
+
+std::vector<alert_key> shape_evaluator::firing() const {
+  std::vector<alert_key> all;
+  for (const auto& [about, message] : messages_) {
+    const bool recent = now_ < message.since + as_ms(shape_message_fires_for);
+    if (recent && !message.lines.empty()) all.push_back(about);
+  }
+  return all;
+}
+
+// The times always go with the shapes, so that `read_to` is never saved ahead of them.
+alert_state shape_evaluator::take_changes() {
+  alert_state changes;
+  for (const alert_key& about : std::exchange(changed_messages_, {})) {
+    const auto message = messages_.find(about);
+    if (message != messages_.end()) changes.shape_messages.emplace(*message);
+  }
+  if (!std::exchange(times_changed_, false) && changed_shapes_.empty()) return changes;
+  shape_memory& piece = changes.shapes[basis_] = times_of(memory_);
+  for (const std::string& id : std::exchange(changed_shapes_, {})) {
+    piece.seen.emplace(id, memory_.seen.at(id));
+  }
+  return changes;
+}
+
+alert_state shape_evaluator::everything() const {
+  alert_state all;
+  all.shape_messages = messages_;
+  all.shapes.emplace(basis_, memory_).first->second.trim();
+  return all;
+}
+
+}  // namespace oklog::standing

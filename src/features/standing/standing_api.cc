@@ -1,0 +1,147 @@
+#include "features/standing/standing_api.h"
+
+#include "api/guest_query.h"
+#include "api/json_codecs.h"
+#include "oklog/api/call.h"
+#include "oklog/api/route_list.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::api {
+namespace {
+
+using document::title;
+using http::request;
+using http::responder;
+
+constexpr std::uint64_t report_bytes_max = std::uint64_t{64} << 20;
+constexpr std::uint64_t titles_bytes_max = std::uint64_t{4} << 20;
+// Longer than a duty may take to end.
+constexpr duration peer_wait = std::chrono::seconds(15);
+
+constexpr json_struct alert_status_json([](auto& f, auto& a) {
+  f("by", a.by);
+  f("state", a.state);
+  f("since", a.since);
+  f("count", a.count);
+  f("error", a.error);
+  f.optional("shapes", a.shapes);
+});
+
+constexpr json_struct standing_status_json([](auto& f, auto& s) {
+  f("kind", s.kind);
+  f("name", s.name);
+  f("version", s.version);
+  f("state", s.state);
+  f("node", s.node);
+  f("to", s.to);
+  f("behind_s", s.behind, in_whole_seconds);
+  f("given", s.given);
+  f("given_a_second", s.given_a_second);
+  f("refused", s.refused);
+  f("refused_in", s.refused_in);
+  f("error", s.error);
+  f("error_s", s.error_ago, in_whole_seconds);
+  if (s.kind == "alert") f("alerts", s.alerts, alert_status_json);
+  f.optional("shapes_known", s.shapes_known);
+  f.optional("begins", s.begins);
+});
+
+constexpr json_struct standing_report_json([](auto& f, auto& r) {
+  f("standing", r.standing, standing_status_json);
+  f("missing", r.missing);
+});
+
+constexpr json_struct title_json([](auto& f, auto& t) {
+  f("kind", t.kind);
+  f("name", t.name);
+});
+constexpr json_struct duties_json([](auto& f, auto& all) { f("duties", all, title_json); });
+
+std::string titles_json(const std::vector<title>& all) {
+  return json_text(duties_json.write(all));
+}
+
+result<std::vector<title>> parse_titles(std::string_view text) {
+  std::vector<title> all;
+  if (!duties_json.read(parse_json(text), all)) {
+    return fail(errc::corruption, "not a valid list of standing queries");
+  }
+  return all;
+}
+
+env::awaitable<result<>> handle_standing(standing_service& service, const request& r,
+                                         responder& out) {
+  if (!r.who->topics.every()) co_return co_await out.send_error(403, needs_all_topics);
+  const standing_report all = co_await service.report();
+  co_return co_await out.send_json(200, to_json(all), http::json_headers::utf8_no_store);
+}
+
+env::awaitable<result<>> handle_own_standing(const standing_service& service, const request&,
+                                             responder& out) {
+  standing_report own;
+  own.standing = service.own();
+  out.set(node_header, format(service.node()));
+  return out.send_json(200, to_json(own), http::json_headers::utf8_no_store);
+}
+
+env::awaitable<result<>> handle_hand_over(standing_service& service, const request& r,
+                                          responder& out) {
+  const auto taker = parse_ulid(r.param("for").value_or(""));
+  auto which = parse_titles(r.body);
+  if (!taker || !which) co_return bad_request("a node and its duties were expected");
+  const std::vector<title> ended = co_await service.hand_over(*taker, std::move(*which));
+  out.set(node_header, format(service.node()));
+  co_return co_await out.send_json(200, titles_json(ended), http::json_headers::utf8_no_store);
+}
+
+}  // namespace
+
+std::string to_json(const standing_report& r) {
+  return json_text(standing_report_json.write(r)) + "\n";
+}
+
+result<standing_report> parse_standing(std::string_view text) {
+  const json j = parse_json(text);
+  if (!member_in(j, "standing").is_array()) {
+    return fail(errc::corruption, "the node answered with something else");
+  }
+  standing_report r;
+  (void)standing_report_json.read(j, r);  // another version may have written it
+  return r;
+}
+
+void add_standing_routes(http::router& routes, standing_service& service) {
+  using http::method;
+  add_route(routes, method::get, "/standing", handle_standing, std::ref(service));
+  add_route(routes, method::get, "/standing/_own", handle_own_standing, std::ref(service));
+  add_route(routes, method::post, "/standing/_end", handle_hand_over, std::ref(service))
+      .body_bytes_max = titles_bytes_max;
+}
+
+env::awaitable<result<standing_report>> ask_standing(http::client by, std::string node) {
+  const call_terms terms{.bytes_max = report_bytes_max, .other_4xx = errc::invalid};
+  CO_TRY_LET(const std::string body, co_await call(by, get_request(node + "/standing"), terms));
+  co_return parse_standing(body);
+}
+
+standing_peer_client::standing_peer_client(env::environment env)
+    : client_(env, peer_timeouts(peer_wait)) {}
+
+env::awaitable<result<standing_report>> standing_peer_client::own(std::string api, ulid of) {
+  CO_TRY_LET(const std::string body,
+             co_await call_node(client_, get_request(http::url_of(api, "/standing/_own")), of,
+                                report_bytes_max));
+  co_return parse_standing(body);
+}
+
+env::awaitable<result<std::vector<title>>> standing_peer_client::end(std::string api, ulid of,
+                                                                     ulid taker,
+                                                                     std::vector<title> which) {
+  const std::string url = http::url_of(api, "/standing/_end?for=") + format(taker);
+  CO_TRY_LET(
+      const std::string body,
+      co_await call_node(client_, post_request(url, titles_json(which)), of, report_bytes_max));
+  co_return parse_titles(body);
+}
+
+}  // namespace oklog::api

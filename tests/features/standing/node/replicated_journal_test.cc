@@ -1,0 +1,229 @@
+// What standing queries remember, on several stores: some hosts with nothing but that.
+#include <catch2/catch.hpp>
+#include <map>
+#include <set>
+
+#include "features/standing/node/journal_service.h"
+#include "oklog/http/server.h"
+#include "testing/sim/world.h"
+
+using namespace oklog;
+using namespace oklog::node;
+using namespace std::chrono_literals;
+
+namespace {
+
+const document::title noted_title{"transfer", "to-es"};
+const ulid notes_born = ulid::make(1'700'000'000'000, 1, 1);
+
+struct note_store {
+  note_store(sim::host& at, std::uint64_t number, const std::set<ulid>& gone)
+      : host(at), who(ulid::make(1, 1, number)), members(at.env().loop), http_metrics(registry) {
+    me.id = who;
+    me.data.role = cluster::role::store;
+    me.data.gossip = *cluster::make_address(at.ip(), 7659);
+    me.data.api_port = 7650;
+    cluster::set_documents_known(me.data, 1);
+    keeper = std::make_unique<journal_service>(
+        at.env(), members, "/data",
+        [](const document::title&, const ulid& a, const ulid& b) { return a < b; },
+        [&gone](const api::notes_of& n) { return gone.contains(n.born); });
+    api::add_notes_routes(routes, *keeper);
+    auto listening = at.env().net.listen({at.ip(), 7650});
+    REQUIRE(listening);
+    listener = std::move(*listening);
+    server = std::make_unique<http::server>(at.env(), *listener, routes, limits, http_metrics);
+    tasks = std::make_unique<env::task_group>(at.env().loop);
+    tasks->spawn(server->run());
+    tasks->spawn(keeper->run());
+  }
+
+  sim::host& host;
+  ulid who;
+  cluster::member me;
+  membership members;
+  metrics_registry registry;
+  http::server_metrics http_metrics;
+  http::server_limits limits;
+  http::router routes;
+  std::unique_ptr<journal_service> keeper;
+  std::unique_ptr<env::listener> listener;
+  std::unique_ptr<http::server> server;
+  std::unique_ptr<env::task_group> tasks;
+};
+
+struct note_world {
+  explicit note_world(std::uint64_t count) : world(7) {
+    for (std::uint64_t i = 0; i < count; ++i) {
+      hosts.push_back(&world.add_host("s" + std::to_string(i)));
+      stores.push_back(nullptr);
+      start(i);
+    }
+    tell();
+  }
+  ~note_world() {
+    for (std::uint64_t i = 0; i < stores.size(); ++i) end(i);
+  }
+
+  void start(std::uint64_t i) {
+    if (!hosts[i]->alive()) hosts[i]->start();
+    stores[i] = std::make_unique<note_store>(*hosts[i], i + 1, gone);
+  }
+  void end(std::uint64_t i) {
+    if (!stores[i]) return;
+    stores[i]->tasks->stop();
+    world.run(stores[i]->tasks->join());
+    stores[i].reset();
+  }
+  // Its power goes; the others hear of it in tell().
+  void crash(std::uint64_t i) {
+    hosts[i]->crash();
+    end(i);
+  }
+  // Who can hear whom: all that live, but for `apart`.
+  void tell(const std::set<std::uint64_t>& apart = {}) {
+    for (std::uint64_t i = 0; i < stores.size(); ++i) {
+      if (!stores[i]) continue;
+      std::vector<cluster::member> all{stores[i]->me};
+      for (std::uint64_t j = 0; j < stores.size(); ++j) {
+        if (i != j && stores[j] && apart.contains(i) == apart.contains(j)) {
+          all.push_back(stores[j]->me);
+        }
+      }
+      stores[i]->members.set(std::move(all));
+    }
+  }
+
+  std::unique_ptr<state_journal> open(std::uint64_t i, ulid of = notes_born) {
+    return stores[i]->keeper->open(noted_title, of);
+  }
+  std::multiset<std::string> read(state_journal& n) {
+    auto pieces = world.run(n.read());
+    REQUIRE(pieces);
+    return {pieces->begin(), pieces->end()};
+  }
+  bool add(state_journal& n, std::string piece) {
+    return world.run(n.add(std::move(piece))).has_value();
+  }
+
+  std::set<ulid> gone;  // by `notes_born`
+  sim::world world;
+  std::vector<sim::host*> hosts;
+  std::vector<std::unique_ptr<note_store>> stores;
+};
+
+using note_texts = std::multiset<std::string>;
+
+}  // namespace
+
+TEST_CASE("journal: what was confirmed is there when its store has lost its power for ever",
+          "[node]") {
+  note_world w(3);
+  auto first = w.open(0);
+  CHECK(w.read(*first).empty());
+  const duration before = w.world.elapsed();
+  REQUIRE(w.add(*first, "a"));
+  REQUIRE(w.add(*first, "b"));
+  CHECK(w.world.elapsed() - before < 1s);
+  CHECK(first->loose_bytes() == 2);
+  first.reset();
+  w.crash(0);
+  w.tell();
+  auto second = w.open(1);
+  CHECK(w.read(*second) == note_texts{"a", "b"});
+  REQUIRE(w.add(*second, "c"));
+  second.reset();
+  w.crash(1);
+  w.tell();
+  auto third = w.open(2);  // it was given all when it became the other one
+  CHECK(w.read(*third) == note_texts{"a", "b", "c"});
+  REQUIRE(w.add(*third, "d"));  // alone
+}
+
+TEST_CASE("journal: a store that holds the others' notes is replaced when it dies", "[node]") {
+  note_world w(3);
+  auto journal = w.open(0);
+  REQUIRE(w.add(*journal, "a"));
+  w.crash(1);
+  SECTION("nobody has heard of it") {
+    REQUIRE(w.add(*journal, "b"));
+    CHECK(w.world.elapsed() < 10s);
+  }
+  SECTION("nothing new is noted") {
+    w.tell();
+    w.world.run_for(10s);
+  }
+  w.tell();
+  journal.reset();
+  w.crash(0);
+  w.tell();
+  auto last = w.open(2);
+  CHECK(w.read(*last).count("a") == 1);
+}
+
+TEST_CASE("journal: a whole takes the place of all, also on a store that was away", "[node]") {
+  note_world w(3);
+  auto journal = w.open(0);
+  REQUIRE(w.add(*journal, "a"));
+  w.world.run_for(2min);  // the third has it, too
+  w.crash(2);
+  w.tell();
+  REQUIRE(w.add(*journal, "b"));
+  REQUIRE(w.world.run(journal->replace("ab")));
+  CHECK(journal->loose_bytes() == 0);
+  REQUIRE(w.add(*journal, "c"));
+  w.start(2);
+  w.tell();
+  journal.reset();
+  auto there = w.open(2);
+  CHECK(w.read(*there) == note_texts{"ab", "c"});
+  CHECK(there->loose_bytes() == 1);
+}
+
+TEST_CASE("journal: two halves of a cluster note apart, and then all of it is known", "[node]") {
+  note_world w(4);
+  auto left = w.open(0);
+  REQUIRE(w.add(*left, "before"));
+  w.world.run_for(2min);
+  w.tell({2, 3});
+  w.world.net().partition({"s2", "s3"});
+  auto right = w.open(2);
+  CHECK(w.read(*right) == note_texts{"before"});
+  REQUIRE(w.add(*left, "left"));
+  REQUIRE(w.add(*right, "right"));
+  REQUIRE(w.world.run(right->replace("before, right")));
+  w.world.net().heal();
+  w.tell();
+  right.reset();
+  CHECK(w.read(*left) == note_texts{"before, right", "left"});
+  REQUIRE(w.world.run(left->replace("all")));
+  // What another one has noted meanwhile is not among all.
+  auto other = w.open(3);
+  REQUIRE(w.add(*other, "other"));
+  w.world.run_for(2min);
+  REQUIRE(w.world.run(left->replace("all again")));
+  left.reset();
+  for (std::uint64_t i = 0; i < 4; ++i) {
+    auto any = w.open(i);
+    CHECK(w.read(*any) == note_texts{"all again", "other"});
+  }
+}
+
+TEST_CASE("journal: what is written anew under the same name begins with nothing", "[node]") {
+  note_world w(2);
+  auto old = w.open(0);
+  REQUIRE(w.add(*old, "a"));
+  old.reset();
+  const ulid again = ulid::make(1'700'000'000'001, 1, 1);
+  auto anew = w.open(1, again);
+  CHECK(w.read(*anew).empty());
+  REQUIRE(w.add(*anew, "b"));
+  w.gone.insert(notes_born);
+  w.world.run_for(11min);
+  for (sim::host* h : w.hosts) {
+    const std::vector<std::string> files = h->disk().files();
+    REQUIRE(files.size() == 1);
+    CHECK(files[0].find(format(again)) != std::string::npos);
+  }
+  CHECK(w.read(*anew) == note_texts{"b"});
+}

@@ -1,0 +1,337 @@
+// What a transfer gives out, in a simulated world: each line at least once, whatever happens to the
+// node, to who reads, and to the other side.
+#include "features/standing/node/transfer_loop.h"
+
+#include <catch2/catch.hpp>
+#include <map>
+
+#include "features/standing/node/journal_files.h"
+#include "features/standing/transfer_rule.h"
+#include "node/bucket_cluster.h"
+#include "node/some_nodes.h"
+#include "oklog/api/saved_question.h"
+
+using namespace oklog;
+using namespace oklog::node_test;
+using namespace std::chrono_literals;
+
+namespace {
+
+// What has arrived outlives who has sent it.
+struct arrived {
+  std::map<std::string, int> lines;  // how often
+  std::vector<std::string> order;
+  duration takes = 1ms;
+  bool closed = false;
+};
+
+class other_side final : public output::output {
+ public:
+  other_side(env::environment env, std::shared_ptr<arrived> at) : env_(env), at_(std::move(at)) {}
+  oklog::output::terms wants() const override { return {}; }
+  awaitable<result<std::vector<oklog::output::refused_record>>> give(
+      const batch& records) override {
+    co_await env_.loop.sleep(at_->takes);
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return fail(errc::cancelled, "stopped");
+    if (at_->closed) co_return fail(errc::unavailable, "closed for today");
+    records.for_each([this](const record_view& r) {
+      ++at_->lines[std::string(r.text)];
+      at_->order.emplace_back(r.text);
+    });
+    co_return std::vector<oklog::output::refused_record>();
+  }
+
+ private:
+  env::environment env_;
+  std::shared_ptr<arrived> at_;
+};
+
+// A transfer on the host of a client. It can be stopped, killed, and begin again.
+class running_transfer {
+ public:
+  running_transfer(sim::world& world, sim::host& on, std::string api, duration back = 1h)
+      : world_(world), on_(on), api_(std::move(api)), tasks_(world.loop()) {
+    from_ = unix_ms(on.env().clock.now() - back);
+  }
+  ~running_transfer() {
+    if (life_) stop();
+  }
+  running_transfer(const running_transfer&) = delete;
+  running_transfer& operator=(const running_transfer&) = delete;
+
+  void start() {
+    if (!on_.alive()) on_.start();
+    life_ = std::make_unique<life>();
+    life_->kept = node::open_local_journal(on_.env(), "/state");
+    node::reading what;
+    what.node = api_;
+    what.question = standing::without_own_audit(api::parse_question(question).value());
+    what.name = question;
+    what.from_ms = static_cast<std::uint64_t>(from_);
+    what.to_ms = to_ms;
+    life_->loop = std::make_unique<node::transfer_loop>(
+        on_.env(), std::move(what), std::make_unique<other_side>(on_.env(), other), nullptr,
+        *life_->kept);
+    tasks_.spawn(live(*life_));
+  }
+  void stop() {
+    life_->loop->stop();
+    wait();
+    life_.reset();
+  }
+  void kill() {
+    on_.kill();
+    life_->loop->stop();
+    wait();
+    life_.reset();
+  }
+  bool ended() const { return tasks_.size() == 0; }
+  void wait() {
+    REQUIRE(world_.run_until([this] { return ended(); }, 1min));
+  }
+  const node::transfer_loop& loop() const { return *life_->loop; }
+
+  std::string question;
+  std::optional<std::uint64_t> to_ms;
+  std::shared_ptr<arrived> other = std::make_shared<arrived>();
+
+ private:
+  struct life {
+    std::unique_ptr<node::state_journal> kept;
+    std::unique_ptr<node::transfer_loop> loop;
+  };
+  static awaitable<void> live(life& l) { (void)co_await l.loop->run(); }
+
+  sim::world& world_;
+  sim::host& on_;
+  std::string api_;
+  std::int64_t from_ = 0;
+  std::unique_ptr<life> life_;
+  env::task_group tasks_;
+};
+
+std::string numbered_from(int first, int count) {
+  std::string all;
+  for (int i = first; i < first + count; ++i) all += "line " + std::to_string(i) + "\n";
+  return all;
+}
+
+// Lines that were written long ago.
+void push_dated(one_node& n, duration ago, int first, int count) {
+  http::client_request r;
+  r.method = http::method::post;
+  r.url = "/ingest/lines";
+  const std::int64_t at = unix_ms(n.host.env().clock.now() - ago);
+  for (int i = first; i < first + count; ++i) {
+    r.body += R"({"ts":)" + std::to_string(at + i) + R"(,"n":"old )" + std::to_string(i) + "\"}\n";
+  }
+  const auto answer = n.world.run(n.asking(std::move(r)));
+  REQUIRE(answer.status == 200);
+}
+
+int repeated(const arrived& a) {
+  int more = 0;
+  for (const auto& [line, times] : a.lines) more += times - 1;
+  return more;
+}
+
+}  // namespace
+
+TEST_CASE("transfer: what is stored comes in order, then what comes in, each once", "[node]") {
+  one_node n(1);
+  REQUIRE(n.start());
+  REQUIRE(n.send(n.durable(), numbered_from(0, 500)));
+  n.world.run_for(90min);
+  REQUIRE(n.send(n.durable(), numbered_from(500, 500)));
+  n.world.run_for(20s);
+  running_transfer t(n.world, n.client, n.api(), 3h);
+  t.start();
+  n.world.run_for(5s);
+  REQUIRE(t.other->order.size() == 1000);
+  for (std::size_t i = 0; i < 1000; ++i) CHECK(t.other->order[i] == "line " + std::to_string(i));
+  CHECK(t.loop().read().live);
+  REQUIRE(n.send(n.durable(), numbered_from(1000, 10)));
+  n.world.run_for(1s);
+  CHECK(t.other->order.size() == 1010);
+  // The hour is looked at as a whole once it is over.
+  n.world.run_for(2h);
+  CHECK(t.other->lines.size() == 1010);
+  CHECK(repeated(*t.other) == 0);
+  CHECK(t.loop().behind() < 2s);
+  t.stop();
+}
+
+TEST_CASE("transfer: it asks its question, and leaves out the cluster's own audit lines",
+          "[node]") {
+  one_node n(2);
+  REQUIRE(n.start());
+  running_transfer t(n.world, n.client, n.api());
+  t.question = "q=7";
+  REQUIRE(n.send(n.durable(), numbered_from(0, 50)));
+  t.start();
+  n.world.run_for(5s);
+  REQUIRE(n.send(n.durable(), numbered_from(70, 10)));
+  n.world.run_for(5s);
+  CHECK(t.other->lines.size() == 5 + 10);
+  t.stop();
+}
+
+TEST_CASE("transfer: lines that come hours late are given, and a new start goes on", "[node]") {
+  one_node n(3);
+  REQUIRE(n.start());
+  REQUIRE(n.send(n.durable(), numbered_from(0, 100)));
+  running_transfer t(n.world, n.client, n.api(), 24h);
+  t.start();
+  n.world.run_for(1min);
+  push_dated(n, 5h, 0, 100);
+  n.world.run_for(1min);
+  CHECK(t.other->lines.size() == 200);
+  t.stop();
+  push_dated(n, 5h, 100, 50);
+  push_dated(n, 10h, 200, 50);
+  REQUIRE(n.send(n.durable(), numbered_from(100, 50)));
+  n.world.run_for(1min);
+  t.start();
+  n.world.run_for(1min);
+  CHECK(t.other->lines.size() == 350);
+  CHECK(repeated(*t.other) == 0);
+  t.stop();
+}
+
+TEST_CASE("transfer: whoever is killed, each line arrives, and few of them again", "[node]") {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    INFO("seed " << seed);
+    one_node n(seed);
+    REQUIRE(n.start());
+    running_transfer t(n.world, n.client, n.api());
+    t.other->takes = 50ms;
+    t.start();
+    int sent = 0;
+    for (int round = 0; round < 8; ++round) {
+      REQUIRE(n.send(n.durable(), numbered_from(sent, 40)));
+      sent += 40;
+      n.world.run_for(std::chrono::milliseconds(n.world.random().below(1500)));
+      if (round % 2 == 0) {
+        t.kill();
+        t.start();
+      } else if (round % 4 == 1) {
+        n.kill();
+        REQUIRE(n.start());
+      }
+    }
+    n.world.run_for(3min);
+    CHECK(t.other->lines.size() == static_cast<std::size_t>(sent));
+    // What was taken in the half second before a kill may not be noted.
+    CHECK(repeated(*t.other) <= 4 * 80);
+    t.stop();
+    const int before = repeated(*t.other);
+    t.start();
+    n.world.run_for(1min);
+    CHECK(repeated(*t.other) == before);
+    t.stop();
+  }
+}
+
+TEST_CASE("transfer: an output that takes nothing for hours gets everything later", "[node]") {
+  one_node n(5);
+  REQUIRE(n.start());
+  running_transfer t(n.world, n.client, n.api());
+  t.start();
+  n.world.run_for(10s);
+  t.other->closed = true;
+  const std::string wide(20'000, '.');
+  int sent = 0;
+  for (int hour = 0; hour < 3; ++hour) {
+    for (int i = 0; i < 10; ++i) {
+      std::string some;
+      for (int k = 0; k < 100; ++k) some += std::to_string(sent++) + wide + "\n";
+      REQUIRE(n.send(n.durable(), some));
+      n.world.run_for(6min);
+    }
+  }
+  CHECK(t.loop().given().waiting_bytes < 40'000'000);
+  CHECK(t.loop().behind() > 2h);
+  t.other->closed = false;
+  n.world.run_for(10min);
+  CHECK(t.other->lines.size() == static_cast<std::size_t>(sent));
+  CHECK(repeated(*t.other) == 0);
+  CHECK(t.loop().behind() < 2s);
+  t.stop();
+}
+
+TEST_CASE("transfer: with an end it ends, and says who was missing", "[node]") {
+  whole_nodes c(2);
+  c.start_all();
+  REQUIRE(c.all_see(2));
+  REQUIRE(c.send(0, "one\n"));
+  REQUIRE(c.send(1, "two\n"));
+  auto& client = c.world.add_host("reader");
+  running_transfer t(c.world, client, "http://" + c.host(0).ip() + ":7650");
+  t.to_ms = static_cast<std::uint64_t>(unix_ms(client.env().clock.now()));
+  SECTION("all there") {
+    t.start();
+    t.wait();
+    CHECK(t.other->lines.size() == 2);
+    CHECK(t.loop().read().missing.empty());
+  }
+  SECTION("one away") {
+    c.world.run_for(20s);
+    REQUIRE(c.send(1, "three\n"));
+    c.kill(1);
+    t.to_ms = static_cast<std::uint64_t>(unix_ms(client.env().clock.now()));
+    t.start();
+    t.wait();
+    CHECK(t.other->lines.size() >= 2);
+    CHECK_FALSE(t.loop().read().missing.empty());
+  }
+}
+
+TEST_CASE("K12: a transfer neither skips nor repeats when one class of an hour expires", "[node]") {
+  some_nodes c(1);
+  store_log& log = c[0].storer->log();
+  log.set_keep_rules({{168h, {}}, {{"debug", {24h, {}}}}});
+  const std::uint64_t old_ms = static_cast<std::uint64_t>(unix_ms(c.client.env().clock.now() - 9h));
+  c.put_into_store(0, test::lines(old_ms, 0, 10, "web", 1));
+  c.put_into_store(0, test::lines(old_ms, 10, 10, "debug", 2));
+  c.consume();
+  running_transfer t(c.world, c.client, c.url(0), 100h);
+  t.start();
+  c.world.run_for(30s);
+  CHECK(t.other->lines.size() == 20);
+  log.set_keep_rules({{168h, {}}, {{"debug", {1h, {}}}}});
+  c.world.run_for(2min);
+  REQUIRE(log.segments() == 1);
+  c.put_into_store(0, test::lines(old_ms, 20, 10, "web", 3));
+  c.world.run_for(1min);
+  CHECK(t.other->lines.size() == 30);
+  CHECK(repeated(*t.other) == 0);
+}
+
+TEST_CASE("B4: a transfer neither skips nor repeats when hours move to the bucket", "[node]") {
+  bucket_cluster c(1);
+  c.start_cluster();
+  const auto move = [&c](std::uint64_t ago, const std::string& word) {
+    c.send_hour(0, c.hour() - ago, 10, word);
+    REQUIRE(c.soon([&] { return !c.hours_on_disk(0).empty(); }));
+    REQUIRE(c.soon([&] { return c.hours_on_disk(0).empty(); }, 20min));
+  };
+  move(70, "before");
+  running_transfer t(c.world, c.host(0), "http://" + c.host(0).ip() + ":7650", 100h);
+  t.start();
+  c.world.run_for(30s);
+  CHECK(t.other->lines.size() == 10);
+  move(60, "meanwhile");
+  CHECK(t.other->lines.size() == 20);
+  // Moving changes no digest, so nothing is read again.
+  const std::size_t reads = c.requests("GET", "hours/");
+  c.world.run_for(1min);
+  CHECK(c.requests("GET", "hours/") == reads);
+
+  t.stop();
+  move(60, "late");
+  t.start();
+  c.world.run_for(1min);
+  CHECK(t.other->lines.size() == 30);
+  CHECK(repeated(*t.other) == 0);
+}

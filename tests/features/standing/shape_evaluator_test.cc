@@ -1,0 +1,185 @@
+#include "features/standing/shape_evaluator.h"
+
+#include <catch2/catch.hpp>
+
+#include "oklog/base/prng.h"
+
+namespace oklog::standing::shape_test {
+namespace {
+
+constexpr std::int64_t minute_ms = 60'000;
+constexpr std::int64_t day_ms = 1440 * minute_ms;
+using shape_list = std::vector<std::string>;
+
+// A word of letters, another one for each number.
+std::string word_for(std::uint64_t n) {
+  std::string word = "w";
+  for (; n > 0; n /= 26) word += static_cast<char>('a' + n % 26);
+  return word;
+}
+
+// No two of them differ in only one word.
+std::string unrelated_shape(std::uint64_t n) {
+  return word_for(n) + " and " + word_for(n);
+}
+
+// A rule that has just been added to a cluster whose first line is `age` old.
+struct shape_rig {
+  explicit shape_rig(std::int64_t age = 2 * day_ms) {
+    restart();
+    evaluator->note_first_line(now - age);
+  }
+  void save() { journal.push_back(evaluator->take_changes().encode()); }
+  // From the journal alone, as another node would.
+  void restart(const std::string& question = "q=x") {
+    const std::string text =
+        R"({"new":"7d","notify":["http://h/"],"question":")" + question + "\"}";
+    evaluator.emplace(parse_alert(text).value(), now);
+    for (const std::string& piece : journal)
+      evaluator->load_state(alert_state::decode(piece).value());
+    evaluator->start_reading(now);
+  }
+  void see(const std::string& shape) { evaluator->add(shape, now, now); }
+  // The shapes in the messages that are due after this time.
+  shape_list after(std::int64_t ms) {
+    now += ms;
+    evaluator->note_read(now);
+    evaluator->pass_time(now);
+    shape_list all;
+    for (const pending_notice& news : evaluator->pending_notices()) {
+      const alert_record& message = evaluator->record(news.about);
+      all.insert(all.end(), message.lines.begin(), message.lines.end());
+      count = message.count;
+      evaluator->mark_notified(news);
+    }
+    return all;
+  }
+
+  std::int64_t now = 20'000 * day_ms;
+  std::uint64_t count = 0;  // of the last message
+  std::vector<std::string> journal;
+  std::optional<shape_evaluator> evaluator;
+};
+
+}  // namespace
+
+TEST_CASE("new shapes: stored lines, and those of the first day, are only learned") {
+  shape_rig old;
+  old.evaluator->add("disk is full", old.now - 1, old.now);
+  old.see("disk is full");
+  old.see("no route");
+  old.see("");  // of a blank line
+  CHECK(old.after(1) == shape_list{"no route"});
+
+  shape_rig young(0);
+  young.after(day_ms - 1);
+  young.see("disk is full");
+  CHECK(young.after(1).empty());
+  young.see("disk is full");
+  young.see("no route");
+  CHECK(young.after(1) == shape_list{"no route"});
+}
+
+TEST_CASE("new shapes: a shape is new again only after it was absent for the whole time") {
+  shape_rig r;
+  r.see("no route");
+  CHECK(r.after(1).size() == 1);
+  for (int i = 0; i < 3; ++i) {
+    r.after(7 * day_ms - 1);
+    r.see("no route");
+    CHECK(r.after(1).empty());
+  }
+  r.after(7 * day_ms + 61 * minute_ms);
+  CHECK(r.evaluator->known() == 0);
+  r.see("no route");
+  CHECK(r.after(1).size() == 1);
+}
+
+TEST_CASE(
+    "new shapes: one message a minute, which shows 20 and counts all, and fires for an hour") {
+  shape_rig r;
+  r.see("no route");
+  CHECK(r.after(1).size() == 1);
+  for (std::uint64_t n = 0; n < 25; ++n) r.see(unrelated_shape(n));
+  CHECK(r.after(minute_ms - 1).empty());
+  CHECK(r.after(1).size() == 20);
+  CHECK(r.count == 25);
+  CHECK(r.evaluator->firing().size() == 2);
+  CHECK(r.after(60 * minute_ms).empty());
+  CHECK(r.evaluator->firing().empty());
+}
+
+TEST_CASE("new shapes: from 20 that differ in one word on, a further one is not new") {
+  shape_rig r;
+  for (std::uint64_t n = 1; n <= 21; ++n) {
+    r.see("user " + word_for(n) + " has left");
+    CHECK(r.after(minute_ms).size() == (n <= 20 ? 1 : 0));
+  }
+  // The family outlives its first members, and a restart.
+  for (std::uint64_t n = 22; n < 30; ++n) {
+    r.after(3 * day_ms);
+    r.see("user " + word_for(n) + " has left");
+    CHECK(r.after(1).empty());
+    r.save();
+    r.restart();
+  }
+  for (std::uint64_t n = 1; n <= 500; ++n) r.see("job " + word_for(n) + " failed twice");
+  CHECK(r.after(minute_ms) == shape_list{"job <*> failed twice"});
+  CHECK(r.evaluator->known() == 22);
+}
+
+TEST_CASE("new shapes: restarts at any moment report each shape exactly once") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    prng random(seed);
+    shape_rig r;
+    std::set<std::string> seen;
+    std::multiset<std::string> told;
+    for (int step = 0; step < 100; ++step) {
+      r.see(*seen.insert(unrelated_shape(random.next() % 40) + "\xe2\x82\xac").first);
+      const shape_list some = r.after(5000 + static_cast<std::int64_t>(random.next() % 20'000));
+      told.insert(some.begin(), some.end());
+      r.save();
+      if (random.next() % 20 == 0) r.journal = {r.evaluator->everything().encode()};
+      if (random.next() % 5 != 0) continue;
+      random.shuffle(r.journal);
+      r.restart();
+    }
+    const shape_list last = r.after(minute_ms);
+    told.insert(last.begin(), last.end());
+    CHECK(told == std::multiset<std::string>(seen.begin(), seen.end()));
+  }
+}
+
+TEST_CASE("new shapes: after a change of the question, or a long pause, it learns again") {
+  for (const bool changed : {true, false}) {
+    shape_rig r;
+    r.after(1);
+    r.save();
+    r.now += changed ? day_ms : 8 * day_ms;
+    r.restart(changed ? "q=y" : "q=x");
+    r.evaluator->note_first_line(r.now - 7 * day_ms);
+    r.evaluator->add("disk is full", r.now - minute_ms, r.now);
+    CHECK(r.after(1).empty());
+  }
+}
+
+TEST_CASE("new shapes: memory and undelivered messages are bounded, and it says so") {
+  shape_rig r;
+  for (std::uint64_t n = 0; n < 12'000; ++n) r.see(unrelated_shape(n) + "\xff\x01");
+  r.after(1);
+  CHECK(r.evaluator->known() == shapes_remembered_max);
+  CHECK(r.evaluator->overflowed_at() > 0);
+  for (std::uint64_t n = 0; n < 2000; ++n) r.see(unrelated_shape(n) + std::string(390, '\x01'));
+  CHECK(r.evaluator->everything().encode().size() < shape_memory_bytes_max + 10'000);
+
+  shape_rig unheard;
+  for (std::uint64_t n = 0; n <= shape_messages_max; ++n) {
+    CHECK(unheard.evaluator->message_lost_at() == 0);
+    unheard.see(unrelated_shape(n));
+    unheard.evaluator->pass_time(unheard.now += minute_ms);
+  }
+  CHECK(unheard.evaluator->pending_notices().size() == shape_messages_max);
+  CHECK(unheard.evaluator->message_lost_at() > 0);
+}
+
+}  // namespace oklog::standing::shape_test
