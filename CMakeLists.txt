@@ -31,12 +31,13 @@ oklog_module(bucket  USES http store grep LIBS OpenSSL::Crypto PkgConfig::zstd E
 oklog_module(input   USES record env query grep intake http LIBS yaml-cpp)
 oklog_module(cluster USES base LIBS OpenSSL::Crypto)
 oklog_module(document USES base)
-oklog_module(fleet   USES query document)
 oklog_module(output  USES http query input LIBS PkgConfig::zstd ZLIB::ZLIB)
-oklog_module(api     USES http ingest store bucket cluster intake document fleet LIBS oklog_ui)
+oklog_module(api     USES http ingest store bucket cluster intake document LIBS oklog_ui)
 oklog_module(node    USES api sender input output)
 
 # The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
+oklog_module(features/fleet         WITHOUT node USES api)
+oklog_module(features/fleet/node    USES fleet node input)
 oklog_module(features/standing      WITHOUT node USES api)
 oklog_module(features/standing/node USES standing node sender output)
 oklog_module(features/loki/logql    USES query)
@@ -48,7 +49,7 @@ oklog_module(features/keep/node     USES keep node bucket standing)
 oklog_module(features/cases         USES node)
 
 oklog_module(agent  USES node fleet sender output)
-oklog_module(server USES agent standing_node loki mcp erase keep_node cases)
+oklog_module(server USES agent fleet_node standing_node loki mcp erase keep_node cases)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
 

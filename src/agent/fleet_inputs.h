@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "agent/forward.h"
+#include "features/fleet/orders.h"
+#include "features/fleet/trial.h"
 #include "oklog/base/seldom.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
-#include "oklog/fleet/orders.h"
-#include "oklog/fleet/trial.h"
 #include "oklog/input/config.h"
 
 namespace oklog::node {

@@ -9,9 +9,9 @@
 
 #include "agent/fleet_inputs.h"
 #include "agent/fleet_nodes.h"
-#include "oklog/api/fleet_api.h"
+#include "features/fleet/agent_report.h"
+#include "features/fleet/fleet_api.h"
 #include "oklog/env/task_group.h"
-#include "oklog/fleet/agent_report.h"
 #include "oklog/forward/home.h"
 #include "oklog/http/client.h"
 

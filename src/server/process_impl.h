@@ -7,6 +7,7 @@
 
 #include "agent/own_agent.h"
 #include "features/erase/node/erase_answers.h"
+#include "features/fleet/node/fleet_manager.h"
 #include "features/keep/node/growth_watch.h"
 #include "features/keep/node/keep_answers.h"
 #include "features/loki/node/loki_services.h"
@@ -24,7 +25,6 @@
 #include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
 #include "node/erased/erasure_keeper.h"
-#include "node/fleet/fleet_manager.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"

@@ -1,5 +1,5 @@
 // Agents that read what their fleet says: they follow, and protect their machine.
-#include "node/fleet_agent.h"
+#include "features/fleet/node/fleet_agent.h"
 
 using namespace oklog;
 using namespace oklog::node_test;

@@ -2,10 +2,10 @@
 // by the hash of their text.
 #include <catch2/catch.hpp>
 
+#include "features/fleet/fleet_api.h"
 #include "features/standing/standing_api.h"
 #include "oklog/api/catalogue_api.h"
 #include "oklog/api/confirm_api.h"
-#include "oklog/api/fleet_api.h"
 #include "oklog/api/records_api.h"
 #include "oklog/api/roster_api.h"
 #include "oklog/api/verify_api.h"

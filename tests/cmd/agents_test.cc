@@ -79,7 +79,7 @@ const document::version second{2, ulid::make(1, 1, 1)};
 }  // namespace
 
 TEST_CASE("agents: an action makes of a document what the page makes of it", "[cmd]") {
-  std::ifstream file(OKLOG_SOURCE_DIR "/tests/fleet/actions.json");
+  std::ifstream file(OKLOG_SOURCE_DIR "/tests/features/fleet/actions.json");
   const ordered_json all = ordered_json::parse(file);
   CHECK(all.size() > 10);
   for (const ordered_json& one : all) {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "oklog/fleet/agent_report.h"
+#include "features/fleet/agent_report.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "oklog/fleet/input_document.h"
-#include "oklog/fleet/reach.h"
+#include "features/fleet/input_document.h"
+#include "features/fleet/reach.h"
 
 namespace {
 

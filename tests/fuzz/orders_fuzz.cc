@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "oklog/fleet/orders.h"
+#include "features/fleet/orders.h"
 
 namespace {
 

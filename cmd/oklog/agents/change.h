@@ -1,12 +1,12 @@
 // Actions on inputs and agents, as changes of documents, so that they also reach agents that are
-// offline. Pure. The page does the same; tests/fleet/actions.json tests both.
+// offline. Pure. The page does the same; tests/features/fleet/actions.json tests both.
 #pragma once
 
 #include <set>
 #include <string>
 #include <vector>
 
-#include "oklog/fleet/input_document.h"
+#include "features/fleet/input_document.h"
 
 namespace oklog::cmd {
 

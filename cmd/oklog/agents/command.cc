@@ -8,7 +8,7 @@
 #include "cmd/oklog/ask_cluster.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/yes_or_no.h"
-#include "oklog/fleet/input_document.h"
+#include "features/fleet/input_document.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {

@@ -7,9 +7,9 @@
 
 #include "cmd/oklog/agents/file.h"
 #include "cmd/oklog/credentials.h"
+#include "features/fleet/fleet_api.h"
+#include "features/fleet/selection.h"
 #include "oklog/api/document_api.h"
-#include "oklog/api/fleet_api.h"
-#include "oklog/fleet/selection.h"
 #include "oklog/http/client.h"
 
 namespace oklog::cmd {

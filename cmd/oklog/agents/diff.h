@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "oklog/fleet/input_document.h"
+#include "features/fleet/input_document.h"
 
 namespace oklog::cmd {
 

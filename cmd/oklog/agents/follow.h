@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cmd/oklog/agents/command.h"
+#include "features/fleet/input_document.h"
 #include "oklog/document/document.h"
-#include "oklog/fleet/input_document.h"
 
 namespace oklog::cmd {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "features/fleet/fleet_api.h"
+#include "features/fleet/input_document.h"
 #include "oklog/api/document_api.h"
-#include "oklog/api/fleet_api.h"
 #include "oklog/document/document.h"
-#include "oklog/fleet/input_document.h"
 
 namespace oklog::cmd {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "features/fleet/fleet_api.h"
 #include "oklog/api/document_api.h"
-#include "oklog/api/fleet_api.h"
 
 namespace oklog::cmd {
 

@@ -1,8 +1,8 @@
 #include "cmd/oklog/forward/fleet_flags.h"
 
 #include "cmd/oklog/machine_name.h"
+#include "features/fleet/selection.h"
 #include "oklog/document/document.h"
-#include "oklog/fleet/selection.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {

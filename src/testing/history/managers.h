@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "features/fleet/input_document.h"
+#include "features/fleet/orders.h"
 #include "oklog/api/document_api.h"
-#include "oklog/fleet/input_document.h"
-#include "oklog/fleet/orders.h"
 #include "testing/history/agents.h"
 #include "testing/history/fleet.h"
 

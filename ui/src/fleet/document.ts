@@ -1,5 +1,5 @@
-// The document by which agents read something (include/oklog/fleet/input_document.h), and what people
-// do to it. `oklog agents` does the same: tests/fleet/actions.json holds both to it.
+// The document by which agents read something (src/features/fleet/input_document.h), and what people
+// do to it. `oklog agents` does the same: tests/features/fleet/actions.json holds both to it.
 
 import { count, list, part } from "../node/json.ts";
 import { isEmpty, readSelection, sameSelection, selectionIn, union, type Selection } from "./selection.ts";

@@ -1,4 +1,4 @@
-// The agents of the cluster, as any node shows them (include/oklog/api/fleet_api.h).
+// The agents of the cluster, as any node shows them (src/features/fleet/fleet_api.h).
 
 import { sendChange, type SaveResult } from "./documents.ts";
 import { count, list, text, texts } from "./json.ts";

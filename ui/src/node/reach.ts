@@ -1,4 +1,4 @@
-// Which agents inputs reach, and what a change would do there, as the node works it out (include/oklog/fleet/reach.h).
+// Which agents inputs reach, and what a change would do there, as the node works it out (src/features/fleet/reach.h).
 
 import { getJson } from "./ask.ts";
 import { list, text, texts } from "./json.ts";

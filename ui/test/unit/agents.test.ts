@@ -24,7 +24,7 @@ interface Case {
 
 // `oklog agents` is held to the same cases.
 test("agents: what people do to an input makes the document that a command would make", () => {
-  const file = join(process.env.OKLOG_UI!, "../tests/fleet/actions.json");
+  const file = join(process.env.OKLOG_UI!, "../tests/features/fleet/actions.json");
   for (const c of JSON.parse(readFileSync(file, "utf8")) as Case[]) {
     const on = readSelection(c.on);
     const acts: Record<string, () => Document | null> = {
@@ -49,7 +49,7 @@ test("agents: typed words are tags where there are such, else hosts", () => {
   assert.deepEqual(selectionOf("WEB1 DB1-x web+eu", all), { tags: ["WEB1", "web+eu"], hosts: ["DB1-x"] });
 });
 
-// What the node works out is tested in tests/fleet/reach_test.cc.
+// What the node works out is tested in tests/features/fleet/reach_test.cc.
 test("agents: the node's answer says whom a change reaches, and what happens there", () => {
   const affected = [{ id: "web2", effect: "changes", state: "running" }, { id: "web3", effect: "unheard-of", state: "running" }];
   const answer = { inputs: [{ name: "nginx", reached: ["web2"], later: [{ id: "web1", percent: 98 }], affected }] };

@@ -1,0 +1,284 @@
+#include "features/fleet/node/fleet_manager.h"
+
+#include <algorithm>
+
+#include "features/fleet/input_document.h"
+#include "features/fleet/node/agent_views.h"
+#include "features/fleet/node/fleet_kinds.h"
+#include "oklog/base/hash.h"
+#include "oklog/base/json.h"
+#include "oklog/env/repeat.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr std::size_t places_told = 64;
+constexpr duration gauges_every = std::chrono::seconds(5);
+constexpr duration lost_of_late_for = std::chrono::hours(24);
+constexpr duration withheld_shown_for = std::chrono::minutes(2);  // agents report more often
+constexpr std::uint64_t many_lost = 10;                           // or a tenth of all
+
+constexpr std::array agent_states{api::agent_state::ok, api::agent_state::late,
+                                  api::agent_state::lost, api::agent_state::stopped};
+
+std::size_t place_of(api::agent_state s) {
+  return static_cast<std::size_t>(s);
+}
+
+// Whether the report can be passed on to other nodes unchanged.
+bool on_one_line(const std::string& report) {
+  return report.starts_with('{') && report.ends_with('}') &&
+         report.find_first_of("\r\n") == report.npos;
+}
+
+// The inputs that the agent got from earlier orders.
+std::vector<std::string> inputs_had(const fleet::agent_report& how) {
+  std::vector<std::string> names;
+  for (const fleet::input_report& i : how.inputs) {
+    if (!i.version.empty() || !i.refused_version.empty()) names.push_back(i.name);
+  }
+  return names;
+}
+
+}  // namespace
+
+fleet_manager::fleet_manager(env::environment env, const membership& members,
+                             document_keeper& documents, const authorizer& door,
+                             metrics_registry& registry)
+    : env_(env),
+      members_(members),
+      documents_(documents),
+      authorizer_(door),
+      agents_(static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(env.clock.now())))),
+      round_(env, members, agents_),
+      moved_(env.loop) {
+  for (const api::agent_state s : agent_states) {
+    in_state_[place_of(s)] = registry.make_gauge(
+        "oklog_agents",
+        "Agents that last reported to this node. One node also counts those whose node is gone.",
+        {{"state", std::string(name(s))}});
+  }
+}
+
+void fleet_manager::add_kinds() {
+  documents_.add_agents_kind(std::string(fleet::input_kind), check_input,
+                             [this](document::title of, std::string next) {
+                               return judge_share(std::move(of), std::move(next));
+                             });
+  documents_.add_agents_kind(std::string(fleet::agent_kind), check_agent, {});
+}
+
+env::awaitable<result<>> fleet_manager::judge_share(document::title of, std::string next) {
+  const document::edition* now = documents_.shelf().find(of);
+  if (now == nullptr) co_return result<>{};
+  const api::fleet_view all = co_await view();
+  now = documents_.shelf().find(of);
+  if (now == nullptr) co_return result<>{};
+  co_return check_share(of.name, *now, next, all.agents);
+}
+
+env::awaitable<void> fleet_manager::run() {
+  open_ = true;
+  auto gauges = env::every(env_.loop, gauges_every, [this] { return update_gauges(); });
+  co_await env::both(env_.loop, env::both(env_.loop, watch_documents(), std::move(gauges)),
+                     round_.run());
+}
+
+env::awaitable<void> fleet_manager::close() {
+  open_ = false;
+  moved_.notify();
+  co_await round_.save();
+}
+
+env::awaitable<void> fleet_manager::watch_documents() {
+  std::uint64_t seen = documents_.version();
+  while (true) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    if (documents_.version() != seen) {
+      seen = documents_.version();
+      moved_.notify();
+    }
+    co_await documents_.changed().wait();
+  }
+}
+
+env::awaitable<void> fleet_manager::update_gauges() {
+  const counts now = count();
+  for (std::size_t i = 0; i < in_state_.size(); ++i) {
+    in_state_[i].set(static_cast<double>(now.in_state[i]));
+  }
+  co_return;
+}
+
+// Each agent is counted by one node.
+fleet_manager::counts fleet_manager::count() const {
+  const ulid self = node();
+  const std::vector<cluster::member>& members = members_.all();
+  const bool first = std::none_of(members.begin(), members.end(),
+                                  [&self](const auto& m) { return in_service(m) && m.id < self; });
+  const boot_time now = env_.clock.boot();
+  counts all;
+  for (const auto& [id, a] : agents_.all()) {
+    if (a.node != self && !(first && round_.speaks_for(a))) continue;
+    const api::agent_state state = state_of(a, now);
+    ++all.in_state[place_of(state)];
+    const bool of_late = now - a.at < lost_of_late_for;
+    if (state == api::agent_state::lost && of_late) ++all.lost_of_late;
+    if (is_twice(a, now)) all.twice.push_back(id);
+  }
+  return all;
+}
+
+std::vector<std::string> fleet_manager::attention() const {
+  const counts now = count();
+  std::uint64_t all = 0;
+  for (const std::uint64_t n : now.in_state) all += n;
+  const std::uint64_t lost = now.lost_of_late;
+  std::vector<std::string> out;
+  if (env_.clock.boot() < withheld_until_) out.push_back(withheld_);
+  if (!now.twice.empty()) {
+    out.push_back("two agents report as " + now.twice.front() + ", as on a cloned machine" +
+                  (now.twice.size() == 1
+                       ? ""
+                       : ", and so do " + std::to_string(now.twice.size() - 1) + " more") +
+                  ": start one of them with another -agent.id");
+  }
+  if (lost == 0 || (lost < many_lost && 10 * lost < all)) return out;
+  out.push_back(std::to_string(lost) + " of " + std::to_string(all) +
+                " agents have not been heard for a minute and more; `oklog agents` names them, and "
+                "`oklog agents forget` is for those that will not return");
+  return out;
+}
+
+// An agent that is leaving needs no orders, so a node with outdated documents can answer it.
+result<> fleet_manager::can_answer(bool leaving) const {
+  if (!open_) {
+    return fail(errc::unavailable, "this node is starting or stopping: ask another one");
+  }
+  if (leaving || documents_.caught_up()) return {};
+  return fail(errc::unavailable,
+              "this node has not heard from the others since it began, and might know less than "
+              "they: ask another one");
+}
+
+const fleet::order_maker& fleet_manager::maker() {
+  if (!maker_ || made_for_ != documents_.version()) {
+    made_for_ = documents_.version();
+    made_of_ = documents_.written();
+    maker_.emplace(made_of_->all);
+  }
+  return *maker_;
+}
+
+// Lists this node first. In a large cluster each agent gets its own fixed subset of the nodes. An
+// agent that connected without TLS gets plain addresses, since it may not trust our authority.
+api::agent_answer fleet_manager::answer_to(const std::string& id, bool secure) const {
+  api::agent_answer a;
+  const cluster::member& self = members_.self();
+  a.node = format(self.id);
+  const ulid cluster = identity_of(self.data).cluster;
+  if (cluster != ulid{}) a.cluster = format(cluster);
+  const std::vector<cluster::member>& all = members_.all();
+  const std::size_t first = all.size() > places_told ? xxh3_64(id) % all.size() : 0;
+  const auto add = [&a, secure](const cluster::member& m) {
+    if (!in_service(m) || a.nodes.size() == places_told) return;
+    const bool tls = secure && takes_tls(m.data);
+    a.nodes.push_back((tls ? "https://" : "") + format(m.data.api()));
+    cluster::address lines = m.data.gossip;
+    lines.port = cluster::line_ports_of(m.data).durable;
+    if (lines.port != 0) a.ingesters.push_back((tls ? "tls://" : "") + format(lines));
+  };
+  add(self);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const cluster::member& m = all[(first + i) % all.size()];
+    if (m.id != self.id) add(m);
+  }
+  return a;
+}
+
+// An agent chooses its own id and tags, so only its token can limit what it is told.
+void fleet_manager::withhold_other_topics(const access::principal& who, const std::string& id,
+                                          fleet::orders& orders) {
+  if (who.topics.every()) return;
+  std::erase_if(orders.inputs, [&](const fleet::order& o) {
+    const std::string topic = text_in(parse_json(o.input), "topic");
+    if (topic.empty() || who.topics.allows(topic)) return false;
+    withheld_ = "the agent " + id + " does not get the input " + o.name + ", because " + who.name +
+                " may not write its topic " + topic +
+                ": add the topic to that line of the access file, or change the input";
+    withheld_until_ = env_.clock.boot() + withheld_shown_for;
+    return true;
+  });
+}
+
+env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::request& by,
+                                                              fleet::agent_report how,
+                                                              std::string known, duration wait) {
+  CO_TRY(can_answer(how.leaving));
+  heard_agent a{on_one_line(by.body) ? by.body : fleet::to_json(how), how.leaving, node(),
+                authorizer_.ip_of(by), env_.clock.boot()};
+  (void)agents_.note(how.id, std::move(a));
+  const std::vector<std::string> has = inputs_had(how);
+  const boot_time until = env_.clock.boot() + wait;
+  while (true) {
+    fleet::orders orders = maker().make(how.id, how.host, how.tags, has);
+    withhold_other_topics(*by.who, how.id, orders);
+    std::string digest = digest_of(orders);
+    const boot_time now = env_.clock.boot();
+    if (digest != known || now >= until) {
+      api::agent_answer answer = answer_to(how.id, by.secure);
+      if (digest != known && !how.leaving) answer.orders = std::move(orders);
+      answer.digest = std::move(digest);
+      co_return answer;
+    }
+    co_await moved_.wait_for(until - now);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped)
+      co_return fail(errc::cancelled, "the agent has disconnected, or this node is stopping");
+    CO_TRY(can_answer(how.leaving));
+  }
+}
+
+env::awaitable<api::fleet_view> fleet_manager::view() {
+  co_await round_.refresh();
+  const boot_time now = env_.clock.boot();
+  std::vector<heard_agent> some;
+  some.reserve(agents_.all().size());
+  for (const auto& [id, a] : agents_.all()) some.push_back(a);
+  const api::written_documents_ptr documents = documents_.written();
+  const auto look = [&] { return as_seen(some, documents->all, now); };
+  api::fleet_view v;
+  v.agents = co_await env::offload(env_.loop, look);
+  v.missing = round_.missing();
+  co_return v;
+}
+
+env::awaitable<result<fleet::fleet_reach>> fleet_manager::reach(
+    fleet::proposal change, const std::atomic<bool>& cancelled) {
+  const api::fleet_view all = co_await view();
+  const api::written_documents_ptr documents = documents_.written();
+  const auto work = [&] {
+    return fleet::reach_of(change, documents->all, as_known(all.agents), cancelled);
+  };
+  co_return co_await env::offload(env_.loop, work);
+}
+
+env::awaitable<result<>> fleet_manager::forget(std::string id) {
+  co_await round_.refresh();
+  if (!agents_.forget(id, env_.clock.boot())) {
+    co_return fail(errc::not_found, "no node has heard of such an agent");
+  }
+  co_await round_.tell_to_forget(std::move(id));
+  co_return result<>{};
+}
+
+api::heard_agents fleet_manager::own(std::uint64_t since) const {
+  // A higher number is from another run of this node.
+  const std::uint64_t from = since > agents_.number() ? 0 : since;
+  return told_of(agents_, env_.clock.boot(), [this, from](const heard_agent& a) {
+    return a.number > from && round_.speaks_for(a);
+  });
+}
+
+}  // namespace oklog::node

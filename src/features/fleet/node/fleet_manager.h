@@ -1,0 +1,84 @@
+// Receives the reports of agents, and answers with what they should read. Every node gives the same
+// answer: all have the documents, and they exchange reports (fleet_round.h).
+//
+// A report is a long poll: it is answered when the agent's orders change, or after the time that
+// the agent asked for. Waiting costs no processor time.
+//
+// Loop thread only.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "features/fleet/node/fleet_round.h"
+#include "node/documents/document_keeper.h"
+#include "oklog/base/metrics.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::node {
+
+class fleet_manager final : public api::fleet_service {
+ public:
+  // All outlive it.
+  fleet_manager(env::environment env, const membership& members, document_keeper& documents,
+                const authorizer& door, metrics_registry& registry);
+
+  // Registers the document kinds "input" and "agent".
+  void add_kinds();
+  // Loads the saved agents. `dir` is the data directory of this node.
+  env::awaitable<void> open(std::string dir) { return round_.open(std::move(dir)); }
+  // Answers agents until its task is stopped.
+  env::awaitable<void> run();
+  // Sends waiting agents to other nodes at once, and refuses further reports.
+  env::awaitable<void> close();
+
+  // Warnings about cloned agents and about many lost ones, among those that this node counts.
+  std::vector<std::string> attention() const;
+
+  // --- api::fleet_service
+  ulid node() const override { return members_.self().id; }
+  env::awaitable<result<api::agent_answer>> hear(const http::request& by, fleet::agent_report how,
+                                                 std::string known, duration wait) override;
+  env::awaitable<api::fleet_view> view() override;
+  env::awaitable<result<fleet::fleet_reach>> reach(fleet::proposal change,
+                                                   const std::atomic<bool>& cancelled) override;
+  env::awaitable<result<>> forget(std::string id) override;
+  api::heard_agents own(std::uint64_t since) const override;
+  void forget_here(const std::string& id) override { (void)agents_.forget(id, env_.clock.boot()); }
+
+ private:
+  struct counts {
+    std::array<std::uint64_t, 4> in_state{};  // by api::agent_state
+    std::uint64_t lost_of_late = 0;
+    std::vector<std::string> twice;  // ids under which two agents run
+  };
+  counts count() const;
+  result<> can_answer(bool leaving) const;
+  // For the current documents.
+  const fleet::order_maker& maker();
+  api::agent_answer answer_to(const std::string& id, bool secure) const;
+  void withhold_other_topics(const access::principal& who, const std::string& id,
+                             fleet::orders& orders);
+  env::awaitable<void> watch_documents();
+  env::awaitable<void> update_gauges();
+  env::awaitable<result<>> judge_share(document::title of, std::string next);
+
+  env::environment env_;
+  const membership& members_;
+  document_keeper& documents_;
+  const authorizer& authorizer_;
+  agent_registry agents_;
+  fleet_round round_;
+  std::array<gauge, 4> in_state_;
+  bool open_ = false;
+  env::event moved_;  // documents have changed, or it has closed
+  std::uint64_t made_for_ = 0;
+  api::written_documents_ptr made_of_;
+  std::optional<fleet::order_maker> maker_;
+  std::string withheld_;  // the warning about the last input that an agent was not given
+  boot_time withheld_until_{};
+};
+
+}  // namespace oklog::node

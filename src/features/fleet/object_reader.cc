@@ -1,0 +1,114 @@
+#include "features/fleet/object_reader.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "oklog/base/utf8.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::fleet {
+
+std::string shortened(std::string text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max) return text;
+  text.resize(bytes_max);
+  text.resize(std::min(text.size(), find_invalid(text)));
+  return text;
+}
+
+object_reader::object_reader(const ordered_json& object, const std::string& where)
+    : object_(object), where_(where.empty() ? "" : where + ".") {
+  if (object.is_object()) return;
+  wrong_ = where.empty() ? "a JSON object was expected" : where + ": an object was expected";
+}
+
+void object_reader::refuse(std::string_view name, const std::string& why) {
+  if (!wrong_.empty()) return;
+  wrong_ = where_ + std::string(name);
+  if (name.empty() && !where_.empty()) wrong_.pop_back();
+  wrong_ += (wrong_.empty() ? "" : ": ") + why;
+}
+
+void object_reader::take(const result<>& checked) {
+  if (!checked && wrong_.empty()) wrong_ = where_ + checked.error().what;
+}
+
+const ordered_json* object_reader::find(const char* name) const {
+  if (!wrong_.empty()) return nullptr;
+  const auto at = object_.find(name);
+  return at == object_.end() || at->is_null() ? nullptr : &*at;
+}
+
+result<> object_reader::done() const {
+  if (wrong_.empty()) return {};
+  return fail(errc::invalid, wrong_);
+}
+
+std::string object_reader::text(const char* name, std::size_t bytes_max) {
+  const ordered_json* const value = find(name);
+  if (value == nullptr) return "";
+  if (value->is_string()) return shortened(value->get<std::string>(), bytes_max);
+  refuse(name, "a text was expected");
+  return "";
+}
+
+std::uint64_t object_reader::number(const char* name, std::uint64_t most, std::uint64_t without) {
+  const ordered_json* const value = find(name);
+  if (value == nullptr) return without;
+  if (value->is_number_unsigned() && value->get<std::uint64_t>() <= most) {
+    return value->get<std::uint64_t>();
+  }
+  refuse(name, most == ~0ULL
+                   ? "a whole number was expected"
+                   : "a whole number from 0 to " + std::to_string(most) + " was expected");
+  return without;
+}
+
+double object_reader::rate(const char* name) {
+  const ordered_json* const value = find(name);
+  if (value == nullptr) return 0;
+  const double n = value->is_number() ? value->get<double>() : -1;
+  if (std::isfinite(n) && n >= 0) return n;
+  refuse(name, "a number of 0 or more was expected");
+  return 0;
+}
+
+bool object_reader::flag(const char* name, bool without) {
+  const ordered_json* const value = find(name);
+  if (value == nullptr) return without;
+  if (value->is_boolean()) return value->get<bool>();
+  refuse(name, "true or false was expected");
+  return without;
+}
+
+std::vector<std::string> object_reader::words(const char* name) {
+  const ordered_json* const value = find(name);
+  if (value == nullptr) return {};
+  if (value->is_string()) return {value->get<std::string>()};
+  const auto is_text = [](const ordered_json& one) { return one.is_string(); };
+  if (value->is_array() && std::all_of(value->begin(), value->end(), is_text)) {
+    return value->get<std::vector<std::string>>();
+  }
+  refuse(name, "a list of texts was expected, such as [\"web\"]");
+  return {};
+}
+
+void object_reader::only(std::initializer_list<std::string_view> names) {
+  if (!wrong_.empty()) return;
+  std::string all;
+  for (const std::string_view one : names) all += (all.empty() ? "" : ", ") + std::string(one);
+  for (const auto& [name, value] : object_.items()) {
+    if (std::find(names.begin(), names.end(), name) != names.end()) continue;
+    return refuse(excerpt(name, 64), "there is no such member; expected: " + all);
+  }
+}
+
+bool object_reader::is_list(const char* name, const ordered_json& value, std::size_t most) {
+  if (!value.is_array()) {
+    refuse(name, "a list was expected");
+  } else if (value.size() > most) {
+    refuse(name, "there may be " + std::to_string(most) + " at most");
+  }
+  return wrong_.empty();
+}
+
+}  // namespace oklog::fleet

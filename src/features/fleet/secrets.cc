@@ -1,0 +1,91 @@
+// All nodes store documents and show them to readers. So a document may say where a secret is, but
+// must not contain it.
+#include <algorithm>
+
+#include "features/fleet/input_document.h"
+#include "features/fleet/object_reader.h"
+#include "oklog/base/ascii.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::fleet {
+namespace {
+
+constexpr std::string_view how_to_do_without =
+    "; write it into a file on the machine and name that file, as \"settings\" of a Kafka input "
+    "does, or set OKLOG_KAFKA_PASSWORD where the agent runs";
+
+bool ends_with_any(std::string_view text, std::initializer_list<std::string_view> ends) {
+  return std::any_of(ends.begin(), ends.end(),
+                     [text](std::string_view end) { return text.ends_with(end); });
+}
+
+// Such as "sasl.password", "ssl.key.pem", "api_key". Names that end in "file" or "location" only
+// point to a secret.
+bool names_secret(std::string_view member) {
+  const std::string name = fold_ascii(member);
+  if (ends_with_any(name, {"file", "location", "path", "url"})) return false;
+  for (const char* part :
+       {"password", "passwd", "passphrase", "secret", "credential", "jaas", "oauthbearer.config",
+        "key.pem", "apikey", "api_key", "api.key", "api-key", "access_key", "private_key"}) {
+    if (name.find(part) != name.npos) return true;
+  }
+  return ends_with_any(name, {"token", "pwd"});
+}
+
+// "scheme://user:password@host", anywhere in a text.
+bool has_login(std::string_view text) {
+  for (std::size_t at = text.find("://"); at != text.npos; at = text.find("://", at)) {
+    at += 3;
+    const std::string_view rest = text.substr(at);
+    const std::string_view place = rest.substr(0, rest.find_first_of("/?# \t\n\"'"));
+    const std::size_t login = place.rfind('@');
+    const std::size_t colon = place.find(':');
+    if (login != place.npos && colon < login && colon + 1 < login) return true;
+  }
+  return false;
+}
+
+bool is_private_key(std::string_view text) {
+  const std::size_t begin = text.find("-----BEGIN ");
+  return begin != text.npos && text.find("PRIVATE KEY", begin) != text.npos;
+}
+
+error held(const std::string& where, std::string_view what) {
+  return fail(errc::invalid, where + ": " + std::string(what) +
+                                 " has no place in a document, which every node keeps and shows" +
+                                 std::string(how_to_do_without));
+}
+
+bool says_something(const ordered_json& value) {
+  return !value.is_null() && !value.is_boolean() && !value.empty() && value != ordered_json("");
+}
+
+// REQUIRES: `value` has passed check_object(), which limits the depth of this recursion.
+result<> look_for_secrets(const ordered_json& value, const std::string& where) {
+  if (value.is_string()) {
+    const auto& text = value.get_ref<const std::string&>();
+    if (has_login(text)) return held(where, "a URL with a password");
+    if (is_private_key(text)) return held(where, "a private key");
+  }
+  if (!value.is_structured()) return {};
+  std::size_t number = 0;
+  for (const auto& [name, inner] : value.items()) {
+    std::string place = where;
+    if (value.is_array()) {
+      place += "[" + std::to_string(number++) + "]";
+    } else {
+      place += (where.empty() ? "" : ".") + excerpt(name, 64);
+      if (names_secret(name) && says_something(inner)) return held(place, "a secret");
+    }
+    TRY(look_for_secrets(inner, place));
+  }
+  return {};
+}
+
+}  // namespace
+
+result<> check_no_secrets(const input_document& d) {
+  return look_for_secrets(parse_ordered_json(d.input), "");
+}
+
+}  // namespace oklog::fleet

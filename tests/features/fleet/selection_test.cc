@@ -1,0 +1,68 @@
+#include "features/fleet/selection.h"
+
+#include <catch2/catch.hpp>
+
+using namespace oklog;
+using namespace oklog::fleet;
+
+namespace {
+
+const agent_facts web7{"web7-3f2a", "web7.example.com", {"eu", "web"}};
+
+bool by_tag(std::string tag) {
+  return selects({{std::move(tag)}, {}}, web7);
+}
+bool by_host(std::string pattern) {
+  return selects({{}, {std::move(pattern)}}, web7);
+}
+std::string why_not(const selection& s) {
+  const auto checked = check_selection(s);
+  return checked ? "" : checked.error().what;
+}
+
+}  // namespace
+
+TEST_CASE("selection: an agent is meant by one of the tags") {
+  CHECK(by_tag("web"));
+  CHECK(by_tag("WEB"));
+  CHECK(by_tag("web+eu"));
+  CHECK_FALSE(by_tag("web+us"));
+  CHECK_FALSE(by_tag("we"));
+  CHECK(selects({{"db", "eu"}, {}}, web7));
+  CHECK_FALSE(selects({}, web7));
+}
+
+TEST_CASE("selection: or by a pattern that fits its host or its id") {
+  CHECK(by_host("web7.example.com"));
+  CHECK(by_host("Web7-3F2A"));
+  CHECK(by_host("*"));
+  CHECK(by_host("web?.*"));
+  CHECK(by_host("*.example.*m"));
+  CHECK(by_host("**com"));
+  CHECK_FALSE(by_host("web7"));
+  CHECK_FALSE(by_host("web?.example.com?"));
+  CHECK_FALSE(by_host("*example"));
+  CHECK_FALSE(by_host(""));
+}
+
+TEST_CASE("selection: no pattern takes long") {
+  const agent_facts long_name{std::string(64, 'a'), std::string(255, 'a'), {}};
+  std::string pattern;
+  for (int i = 0; i < 120; ++i) pattern += "*a";
+  CHECK_FALSE(selects({{}, {pattern + "b"}}, long_name));
+  CHECK(selects({{}, {pattern + "*"}}, long_name));
+}
+
+TEST_CASE("selection: what is no tag and no host is named") {
+  CHECK(why_not({{"web", "web+eu", "rack:7/b"}, {"db*", "web?"}}).empty());
+  CHECK(why_not({{"web,eu"}, {}}).find("\"web,eu\"") != std::string::npos);
+  for (const char* tag : {"", "+", "web+", "-web", "a b", "\xff"}) {
+    CHECK(why_not({{tag}, {}}).starts_with("tags: "));
+  }
+  CHECK_FALSE(valid_tag(std::string(65, 'a')));
+  CHECK(valid_tag(std::string(64, 'a')));
+  for (const char* host : {"", "web 1", "web1,web2", "a\nb"}) {
+    CHECK(why_not({{}, {host}}).starts_with("hosts: "));
+  }
+  CHECK(why_not({std::vector<std::string>(selected_max + 1, "a"), {}}).starts_with("tags: "));
+}
