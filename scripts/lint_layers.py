@@ -78,14 +78,14 @@ ONLY = {
     r"<boost/beast": lambda f: f.startswith("src/http/"),
     r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/testing/sim/", "src/testing/sim/")),
     r"<re2/": lambda f: f.startswith(("src/query/", "src/features/loki/logql/")),
-    r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/bucket/")),
-    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/bucket/",
+    r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/features/bucket/")),
+    r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/features/bucket/",
                                           "src/http/websocket.cc")),
     r"<librdkafka/": lambda f: f.startswith(("src/input/kafka_", "include/oklog/input/kafka_", "src/output/kafka")),
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
     r"<systemd/": lambda f: f.startswith("src/input/journal"),
     r"<(protozero/|snappy|lz4frame)": lambda f: f.startswith("src/intake/"),
-    r"<expat": lambda f: f.startswith("src/bucket/"),
+    r"<expat": lambda f: f.startswith("src/features/bucket/"),
     r"<zlib": lambda f: f.startswith(("src/grep/", "src/output/")),
 }
 OURS = re.compile(r'^\s*#include "(?:oklog/)?([a-z]+)/([a-z0-9_]+\.h)"', re.M)

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "features/bucket/s3/key_file.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
-#include "oklog/bucket/key_file.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
 

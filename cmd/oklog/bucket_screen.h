@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "oklog/api/bucket_api.h"
+#include "features/bucket/bucket_api.h"
 
 namespace oklog::cmd {
 

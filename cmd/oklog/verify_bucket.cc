@@ -5,7 +5,7 @@
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/progress.h"
-#include "oklog/bucket/names.h"
+#include "features/bucket/names.h"
 #include "oklog/query/terminal.h"
 #include "oklog/store/bucket_options.h"
 

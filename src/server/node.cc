@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "features/bucket/bucket_api.h"
+#include "features/bucket/node/bucket_holder.h"
 #include "features/cases/node/case_services.h"
 #include "features/erase/node/directory_sweeper.h"
 #include "features/erase/node/queue_sweeper.h"
@@ -19,11 +21,9 @@
 #include "node/ingest/ingester.h"
 #include "node/ingest/label_gate.h"
 #include "node/memory_limits.h"
-#include "node/query/bucket_holder.h"
 #include "node/store/storer.h"
 #include "oklog/access/token.h"
 #include "oklog/api/admin_api.h"
-#include "oklog/api/bucket_api.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/document_exchange_api.h"
 #include "oklog/api/elastic_api.h"

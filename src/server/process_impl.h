@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/own_agent.h"
+#include "features/bucket/node/bucket_services.h"
 #include "features/erase/node/erase_answers.h"
 #include "features/fleet/node/fleet_manager.h"
 #include "features/keep/node/growth_watch.h"
@@ -16,7 +17,6 @@
 #include "features/standing/node/standing_round.h"
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
-#include "node/bucket/bucket_services.h"
 #include "node/cluster/common_clock.h"
 #include "node/cluster/gossip.h"
 #include "node/cluster/membership.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "bucket/searched_bucket.h"
+#include "features/bucket/searched_bucket.h"
 #include "oklog/query/calc_table.h"
 #include "oklog/query/tally.h"
 

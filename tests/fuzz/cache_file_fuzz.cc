@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "bucket/search/cache_file.h"
+#include "features/bucket/search/cache_file.h"
 #include "oklog/base/text.h"
 #include "oklog/segment/footer_tail.h"
 

@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "oklog/bucket/expiry.h"
-#include "oklog/bucket/garbage.h"
-#include "oklog/bucket/next_list.h"
+#include "features/bucket/lists/expiry.h"
+#include "features/bucket/lists/garbage.h"
+#include "features/bucket/lists/next_list.h"
 
 namespace {
 

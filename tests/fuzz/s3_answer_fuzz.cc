@@ -1,8 +1,8 @@
 // What an S3 server answers, and a file of keys.
-#include "bucket/s3/refusal.h"
-#include "bucket/s3/xml_answers.h"
+#include "features/bucket/s3/key_file.h"
+#include "features/bucket/s3/refusal.h"
+#include "features/bucket/s3/xml_answers.h"
 #include "oklog/base/assert.h"
-#include "oklog/bucket/key_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "bucket/weeks/week_filters.h"
+#include "features/bucket/weeks/week_filters.h"
 
 namespace {
 

@@ -1,9 +1,9 @@
 // A bucket_cluster, and what a reader without a node finds in its bucket.
 #pragma once
 
-#include "node/bucket_cluster.h"
+#include "features/bucket/lists/index.h"
+#include "features/bucket/node/bucket_cluster.h"
 #include "oklog/base/text.h"
-#include "oklog/bucket/index.h"
 
 namespace oklog::node_test {
 

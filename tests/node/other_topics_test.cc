@@ -2,7 +2,7 @@
 #include <map>
 #include <set>
 
-#include "node/bucket_cluster.h"
+#include "features/bucket/node/bucket_cluster.h"
 #include "node/raw_request.h"
 #include "node/rights.h"
 #include "oklog/api/route_list.h"

@@ -30,7 +30,7 @@ class Choice(unittest.TestCase):
                 self.assertTrue([test for test in tests if test.startswith("node ")], folder.name)
 
     def test_a_helper_has_the_tests_that_use_it(self):
-        self.assertIn("node case_test", chosen("tests/node/bucket_cluster.h"))  # through erasure_cluster.h
+        self.assertIn("node case_test", chosen("tests/features/bucket/node/bucket_cluster.h"))  # through erasure_cluster.h
         self.assertIn("ctest process.release.mcp", chosen("tests/process/npm_clients.py"))
 
     def test_a_page_has_the_test_that_runs_its_commands(self):

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "cmd/oklog/flags.h"
-#include "oklog/bucket/names.h"
+#include "features/bucket/names.h"
 
 namespace oklog::cmd {
 namespace {

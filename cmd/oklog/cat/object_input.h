@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "features/bucket/erasing/stored_erasures.h"
+#include "features/bucket/s3/client.h"
 #include "oklog/base/read_ahead.h"
-#include "oklog/bucket/client.h"
-#include "oklog/bucket/stored_erasures.h"
 #include "oklog/env/real.h"
 
 namespace oklog::cmd {

@@ -8,10 +8,10 @@
 #include "cmd/oklog/query/archive.h"
 #include "cmd/oklog/query/bucket_scan.h"
 #include "cmd/oklog/query/request.h"
+#include "features/bucket/erasing/stored_erasures.h"
+#include "features/bucket/id_range.h"
+#include "features/bucket/lists/index.h"
 #include "oklog/base/size_text.h"
-#include "oklog/bucket/id_range.h"
-#include "oklog/bucket/index.h"
-#include "oklog/bucket/stored_erasures.h"
 #include "oklog/query/terminal.h"
 #include "oklog/store/context.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "cmd/oklog/query/archive.h"
-#include "oklog/bucket/object_search.h"
+#include "features/bucket/search/object_search.h"
 #include "oklog/store/context.h"
 #include "oklog/store/fetched_neighbours.h"
 

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/bucket/day_list.h"
+#include "features/bucket/lists/day_list.h"
 #include "testing/history/history.h"
 #include "testing/history/keep_times.h"
 #include "testing/history/ledger.h"

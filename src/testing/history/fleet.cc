@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "features/bucket/names.h"
 #include "oklog/access/token.h"
 #include "oklog/base/prng.h"
-#include "oklog/bucket/names.h"
 #include "testing/sim/tls_random.h"
 
 namespace oklog::history {

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "features/bucket/lists/index.h"
 #include "features/keep/node/cluster_keeping.h"
 #include "features/keep/node/rule_keeper.h"
 #include "features/standing/standing_api.h"
 #include "node/cluster/ask_members.h"
-#include "oklog/bucket/index.h"
 #include "oklog/query/source_coverage.h"
 
 namespace oklog::node {

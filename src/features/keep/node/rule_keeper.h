@@ -7,11 +7,11 @@
 #include <optional>
 #include <string>
 
+#include "features/bucket/lists/index.h"
 #include "features/keep/node/rule_ledger.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
 #include "node/store/storer.h"
-#include "oklog/bucket/index.h"
 
 namespace oklog::node {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "features/bucket/lists/index.h"
+#include "features/bucket/stored_object.h"
 #include "features/keep/keep_api.h"
-#include "oklog/bucket/index.h"
-#include "oklog/bucket/stored_object.h"
 #include "oklog/store/compact.h"
 
 namespace oklog::node {

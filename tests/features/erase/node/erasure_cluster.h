@@ -9,8 +9,8 @@
 //   CHECK(c.files_with("secret").empty());
 #pragma once
 
+#include "features/bucket/node/bucket_cluster.h"
 #include "features/erase/erase_api.h"
-#include "node/bucket_cluster.h"
 #include "oklog/base/text.h"
 #include "oklog/segment/block.h"
 

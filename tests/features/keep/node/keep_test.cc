@@ -1,5 +1,5 @@
 // Retention by topic in whole nodes: rules are set over HTTP, and hours leave the disks.
-#include "node/bucket_cluster.h"
+#include "features/bucket/node/bucket_cluster.h"
 #include "node/rights.h"
 
 namespace oklog::node_test {

@@ -1,5 +1,5 @@
 // What Loki's clients get while a node that has lines is down.
-#include "node/bucket_cluster.h"
+#include "features/bucket/node/bucket_cluster.h"
 #include "node/raw_request.h"
 #include "oklog/api/route_list.h"
 #include "oklog/http/url.h"

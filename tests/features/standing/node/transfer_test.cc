@@ -5,9 +5,9 @@
 #include <catch2/catch.hpp>
 #include <map>
 
+#include "features/bucket/node/bucket_cluster.h"
 #include "features/standing/node/journal_files.h"
 #include "features/standing/transfer_rule.h"
-#include "node/bucket_cluster.h"
 #include "node/some_nodes.h"
 #include "oklog/api/saved_question.h"
 

@@ -1,0 +1,61 @@
+// Rule E15: checks the objects that erasures concern, and uploads those with listed records again
+// without them. Day lists and deletions follow from what it notes in the ledger. Loop thread only.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "features/bucket/erasing/object_rewrite.h"
+#include "features/bucket/node/due_jobs.h"
+#include "features/bucket/node/erasure_ledger.h"
+#include "features/bucket/node/list_keeper.h"
+#include "node/disk/disk_watch.h"
+
+namespace oklog::node {
+
+class bucket_eraser {
+ public:
+  // All outlive it.
+  bucket_eraser(const bucket_parts& parts, erasure_ledger& ledger, const list_keeper& lists,
+                const disk_watch& disk, bucket::rewrite_dirs dirs);
+
+  // Until its task is stopped.
+  env::awaitable<void> run();
+  // Why the last attempt at that object, or at the week in that folder, has failed. Null if none.
+  const std::string* failure_of(const std::string& key) const;
+
+ private:
+  struct failure {
+    std::string why;
+    std::uint64_t count = 0;
+    boot_time not_before{};
+  };
+  struct job {
+    const suspect_object* suspect = nullptr;
+    bool may_rewrite = false;
+  };
+
+  env::awaitable<void> round();
+  std::vector<job> due_now(const erasure_survey& survey);
+  bool is_paused(const std::string& key) const;
+  // False if the round should end.
+  bool note_outcome(const std::string& key, const result<>& outcome);
+  env::awaitable<result<>> look_after(job what);
+  env::awaitable<result<>> ask_questions(const suspect_object& suspect);
+  env::awaitable<result<bool>> check(const suspect_object& suspect);
+  env::awaitable<result<>> replace(const suspect_object& suspect);
+  env::awaitable<result<>> read_week(const suspect_week& suspect);
+
+  const bucket_parts& parts_;
+  erasure_ledger& ledger_;
+  const list_keeper& lists_;
+  const disk_watch& disk_;
+  const bucket::rewrite_dirs dirs_;
+  due_jobs due_;
+  std::map<std::string, failure> failures_;
+  counter checked_;
+  counter rewritten_;
+};
+
+}  // namespace oklog::node

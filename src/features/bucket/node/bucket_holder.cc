@@ -1,0 +1,211 @@
+#include "features/bucket/node/bucket_holder.h"
+
+#include <algorithm>
+
+#include "features/bucket/erasing/object_concern.h"
+#include "features/bucket/node/bucket_visit.h"
+#include "node/coverage/query_floors.h"
+#include "oklog/cluster/identity.h"
+#include "oklog/store/context.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr duration look_for_listing_every = std::chrono::milliseconds(20);
+
+// If so, every floor is known.
+bool all_stores_pinned(const bucket_question& what) {
+  return std::ranges::all_of(what.roster.counted(), [&what](const cluster::store_entry* e) {
+    const std::string id = format(e->id);
+    return std::ranges::any_of(what.disks,
+                               [&id](const auto* held) { return held->store_id == id; });
+  });
+}
+
+bool is_on_a_disk(const bucket::stored_object& object, const bucket_question& what) {
+  return std::ranges::any_of(what.disks, [&object](const store_catalogue* held) {
+    const catalogue_partition* const p = held->find(object.name.where);
+    return p != nullptr && is_copy_of(object, *p);
+  });
+}
+
+// An object has the digest of its copy on a disk, so moving to the bucket changes none. Until a day
+// list describes it, only its name is known.
+copy_digest copy_digest_of(const bucket::stored_object& o) {
+  if (o.listed) return {o.name.where, o.digest, o.labels};
+  copy_digest named{o.name.where, {}, {}};
+  named.records.sum = hash128{o.name.hash.hi, o.name.hash.lo};
+  return named;
+}
+
+}  // namespace
+
+bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& p) {
+  return p.labels && bucket::name_object(p.where, p.digest, *p.labels) == object.name;
+}
+
+bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& who) const {
+  const ulid id = identity_of(parts_.members.self().data).cluster;
+  if (id == ulid()) return {};  // a cluster has no objects before it has an id
+  const bucket::contents_ptr known = parts_.index.current();
+  bucket_reach reach = bucket_reach::of(asked, who, parts_.store.log().rules(),
+                                        known ? known->adopted_before() : 0, present_window());
+  // Only a listing can tell whether this cluster continues another one. Until then, nothing is
+  // promised for the time before it began.
+  if (!known) reach.disks_from = std::max(reach.disks_from, window_of(id));
+  return reach;
+}
+
+std::uint64_t bucket_holder::present_window() const {
+  const std::int64_t now_ms = std::max<std::int64_t>(unix_ms(parts_.env.clock.now()), 0);
+  return static_cast<std::uint64_t>(now_ms) / window_ms;
+}
+
+std::string bucket_holder::why_unlisted() const {
+  std::string why = "old lines may be missing: this node ";
+  why += parts_.index.current() ? "has not been able to list the bucket for over " +
+                                      format_duration(parts_.options.timing.listing_age_max())
+                                : "has not listed the bucket since it started";
+  const std::string& trouble = parts_.client.trouble();
+  return trouble.empty() ? why + "; try again shortly" : why + ": " + trouble;
+}
+
+bucket_findings bucket_holder::find(const bucket_question& what) const {
+  const bucket_reach reach = reach_of(what.asked, what.roster);
+  bucket_findings found;
+  if (what.from < reach.disks_from) {
+    found.span.on_disks_since = bucket::start_of_window(reach.disks_from);
+  }
+  const bool fresh = parts_.index.fresh() != nullptr;
+  found.gaps_before = fresh ? reach.disks_from : reach.moved_before;
+  if (found.gaps_before > 0 && !all_stores_pinned(what)) found.gaps_before = reach.read_before;
+  // Without a recent listing the bucket is probably away, and is left alone if possible.
+  const std::uint64_t read_before = fresh ? reach.read_before : found.gaps_before;
+  const bool disks_only = what.asked != nullptr && what.asked->disks_only;
+  found.consulted = what.from < read_before && !disks_only;
+  if (!found.consulted) {
+    found.span.since = found.span.on_disks_since;
+    return found;
+  }
+  if (!fresh) found.gaps.add_missing(why_unlisted());
+  found.contents = parts_.index.current();
+  if (!found.contents) return found;
+
+  bucket::wanted_hours wanted{what.from, std::min(what.to, read_before - 1)};
+  if (what.asked != nullptr) {
+    wanted.topic = [&what](std::string_view topic) { return what.asked->wants_topic(topic); };
+  }
+  wanted.listed_before = moved_below(what.roster, what.asked);  // adopted days need no list of ours
+  bucket::found_objects all = found.contents->find(wanted);
+  found.objects = std::move(all.objects);
+  if (all.covered.since && found.span.on_disks_since) {
+    found.span.since = std::min(all.covered.since, found.span.on_disks_since);
+  }
+  // The gaps of an old listing may have been closed since.
+  if (!fresh || (all.covered.missing.empty() && all.covered.given_up.empty())) return found;
+  wanted.on_disk = [&what](const bucket::stored_object& o) { return is_on_a_disk(o, what); };
+  found.gaps = found.contents->find(wanted).covered;
+  found.gaps.since.reset();
+  return found;
+}
+
+env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uint64_t window,
+                                                        const cluster::roster& who) const {
+  if (parts_.index.current() || q.disks_only) co_return;
+  const bucket_reach reach = reach_of(&q, who);
+  const bool in_last_day = window + bucket::windows_in_day >= present_window();
+  if (window >= (in_last_day ? reach.moved_before : reach.disks_from)) co_return;
+  // A bucket that has never answered holds up only the first question.
+  if (waited_in_vain_ && !parts_.client.clock()) co_return;
+  const boot_time until = parts_.env.clock.boot() + first_listing_wait;
+  bool stopped = false;
+  while (!stopped && !parts_.index.current() && parts_.client.trouble().empty() &&
+         parts_.env.clock.boot() < until) {
+    co_await parts_.env.loop.sleep(look_for_listing_every);
+    stopped = co_await env::is_cancelled();
+  }
+  if (parts_.env.clock.boot() >= until) waited_in_vain_ = true;
+}
+
+bool bucket_holder::has_expired(const bucket::stored_object& object) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
+  if (cluster == nullptr) return false;
+  const std::uint64_t number = bucket::day_of(object.name.where.window);
+  if (number < cluster->origin().expired_before) return true;
+  const bucket::day_ptr day = cluster->day(number);
+  const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr;
+  return entry != nullptr && entry->state == bucket::object_state::expired;
+}
+
+bool bucket_holder::was_erased_whole(const bucket::stored_object& object) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
+  if (cluster == nullptr) return false;
+  const partition& where = object.name.where;
+  const bucket::day_ptr day = cluster->day(bucket::day_of(where.window));
+  if (const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr) {
+    return entry->state == bucket::object_state::erased && entry->merged_into == ulid();
+  }
+  // No list has named it, and nothing has taken its place.
+  return !object.listed && known->objects_of(where).empty() &&
+         bucket::meets_hours(*parts_.erasures.in_force()->listed, where.window, where.window);
+}
+
+bool bucket_holder::is_needed_for(const query& q) const {
+  return !q.disks_only && window_of(context_range(q).first) <
+                              reach_of(&q, parts_.store.roster().roster()).disks_from;
+}
+
+coverage bucket_holder::note_for_disks(const query& q) const {
+  const std::uint64_t floor = reach_of(&q, parts_.store.roster().roster()).disks_from;
+  coverage c;
+  if (window_of(q.from) < floor) c.since = c.on_disks_since = bucket::start_of_window(floor);
+  return c;
+}
+
+// Nobody has said what the disks have, so only the hours that have left them are judged.
+void bucket_holder::predict(accounting& who) const {
+  const std::uint64_t from = who.from_ms / window_ms;
+  const std::uint64_t floor = reach_of(who.asked, who.roster).disks_from;
+  if (from >= floor) return;
+  const bucket_findings found =
+      find({who.asked, from, std::min(who.to_ms / window_ms, floor - 1), who.roster});
+  who.bucket_answered = found.consulted;
+  who.of_bucket = found.span;
+  who.of_bucket.add(shown_gaps(who.asked, found.gaps));
+}
+
+coverage shown_gaps(const query* asked, coverage gaps) {
+  if (asked == nullptr || !asked->without_totals) return gaps;
+  if (!gaps.missing.empty()) {
+    gaps.missing = {
+        "some old lines cannot be read from the bucket; an operator can see why with `oklog "
+        "status`"};
+  }
+  if (!gaps.given_up.empty()) gaps.given_up = {"some old lines in the bucket were lost for good"};
+  return gaps;
+}
+
+std::unique_ptr<old_hours_visit> bucket_holder::visit(const query& q, bool may_end_early) const {
+  return std::make_unique<bucket_visit>(*this, q, may_end_early);
+}
+
+std::vector<copy_digest> bucket_holder::beyond(const std::vector<const store_catalogue*>& disks,
+                                               accounting& who) const {
+  const bucket_question what{nullptr, who.from_ms / window_ms, who.to_ms / window_ms, who.roster,
+                             disks};
+  const bucket_findings found = find(what);
+  who.bucket_answered = found.consulted;
+  // Guests get the digests too, and must not see the names of objects.
+  if (found.gaps.state == coverage_state::partial) {
+    who.of_bucket.add_missing("old hours in the bucket may be missing: see `oklog status`");
+  }
+  std::vector<copy_digest> copies;
+  for (const bucket::object_ptr& object : found.objects) {
+    if (!is_on_a_disk(*object, what)) copies.push_back(copy_digest_of(*object));
+  }
+  return copies;
+}
+
+}  // namespace oklog::node

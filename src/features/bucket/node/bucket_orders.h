@@ -1,0 +1,34 @@
+// Carries out what an admin tells a store about its bucket, and has the other stores look at the
+// result. Loop thread only.
+#pragma once
+
+#include "features/bucket/node/bucket_watch.h"
+#include "features/bucket/node/list_keeper.h"
+#include "features/bucket/node/version_eraser.h"
+
+namespace oklog::node {
+
+class bucket_orders final : public api::bucket_admin {
+ public:
+  // All outlive it.
+  bucket_orders(const bucket_parts& parts, bucket_watch& watch, list_keeper& lists,
+                version_eraser& versions)
+      : parts_(parts), watch_(watch), lists_(lists), versions_(versions) {}
+
+  env::awaitable<api::bucket_report> report() override { return lists_.report(); }
+  env::awaitable<result<api::bucket_report>> adopt(ulid old) override;
+  env::awaitable<result<api::bucket_losses>> accept_losses() override;
+  env::awaitable<result<api::erased_versions>> erase_versions() override;
+  env::awaitable<result<>> list_now() override;
+
+ private:
+  // Returns the addresses of the stores that have not listed the bucket in time.
+  env::awaitable<std::vector<std::string>> tell_stores();
+
+  const bucket_parts& parts_;
+  bucket_watch& watch_;
+  list_keeper& lists_;
+  version_eraser& versions_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,51 @@
+// The objects that one round of a query may read, presented like the pinned data of a store. What
+// cannot be read is noted in the bucket_visit, since nobody else can help out. Loop thread only.
+//
+// All objects of a partition together are one copy (rule B2). Unlike a store, it takes an empty
+// list of partitions for none.
+#pragma once
+
+#include <vector>
+
+#include "features/bucket/node/bucket_visit.h"
+#include "features/bucket/search/object_search.h"
+
+namespace oklog::node {
+
+// Labels are counted from the footer of each object: in the newest so many of one question.
+inline constexpr std::size_t objects_for_costs_max = 1000;
+// Their answer has no keep-alives, and commands wait ten seconds for it.
+inline constexpr duration bucket_costs_wait = std::chrono::seconds(7);
+
+class bucket_part final : public own_part {
+ public:
+  // `visit` outlives it. `objects` ascend by name. `disks`: what the pinned stores hold.
+  bucket_part(bucket_visit& visit, std::vector<bucket::object_ptr> objects,
+              bucket::contents_ptr contents, const std::vector<const store_catalogue*>& disks,
+              std::size_t memory);
+
+  const coverage& covered() const override { return no_gaps_; }
+  std::uint64_t holds_from_ms() const override { return ulid::ms_max; }
+  const store_catalogue& held() const override { return held_; }
+  env::awaitable<query_stats> estimate(api::part_ask what) const override;
+  env::awaitable<result<answer_summary>> give(api::part_ask what, batch_sink& to) override;
+  env::awaitable<api::near_answer> give_near(api::part_ask what,
+                                             std::vector<neighbour_ask> asks) override;
+  env::awaitable<said_costs> give_costs(api::part_ask what, std::string name) override;
+
+ private:
+  std::vector<bucket::object_ptr> objects_of(const std::vector<partition>& which) const;
+  std::unique_ptr<bucket::object_search> search(const query& q,
+                                                std::vector<bucket::object_ptr> objects) const;
+  void hide_erased(query& q) const;
+  void keep_newest(std::vector<bucket::object_ptr>& objects);
+
+  bucket_visit& visit_;
+  const std::vector<bucket::object_ptr> objects_;
+  const bucket::contents_ptr contents_;
+  const std::size_t memory_;
+  const coverage no_gaps_;
+  store_catalogue held_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,41 @@
+// The bucket's line in the receipt of an erasure. Loop thread only.
+#pragma once
+
+#include <string>
+
+#include "features/bucket/node/bucket_eraser.h"
+#include "features/bucket/node/erasure_archive.h"
+#include "features/bucket/node/version_eraser.h"
+#include "node/erased/erasure_place.h"
+
+namespace oklog::node {
+
+class bucket_remains final : public erasure_place {
+ public:
+  // All outlive it.
+  bucket_remains(const bucket_parts& parts, const erasure_ledger& ledger,
+                 const bucket_eraser& eraser, const erasure_archive& archive,
+                 const list_keeper& lists, const version_eraser& versions)
+      : parts_(parts),
+        ledger_(ledger),
+        eraser_(eraser),
+        archive_(archive),
+        lists_(lists),
+        versions_(versions) {}
+
+  std::string name() const override { return "bucket"; }
+  erasure_remains remains_of(const erasure_in_force& e) const override;
+
+ private:
+  void add_object(const suspect_object& suspect, erasure_remains& left) const;
+  void add_failures(const std::string& key, erasure_remains& left) const;
+
+  const bucket_parts& parts_;
+  const erasure_ledger& ledger_;
+  const bucket_eraser& eraser_;
+  const erasure_archive& archive_;
+  const list_keeper& lists_;
+  const version_eraser& versions_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,17 @@
+#include "features/bucket/node/bucket_supply.h"
+
+namespace oklog::node {
+
+env::awaitable<std::optional<span_supply::span>> bucket_supply::next() {
+  std::optional<bucket::search_span> found = co_await search_.next_span();
+  co_await visit_.excuse_expired(search_);
+  done_ = !found;
+  if (!found) co_return std::nullopt;
+  co_return span{found->q.from, found->q.to, std::move(found->blocks)};
+}
+
+std::unique_ptr<scan_driver> bucket_supply::drive(scan& s) {
+  return std::make_unique<scan_driver>(visit_.parts().env.loop, s, env::lane::search, &search_);
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,28 @@
+// The blocks of objects that their filters do not rule out, fetched as a scan needs them. Loop
+// thread only.
+#pragma once
+
+#include "features/bucket/node/bucket_visit.h"
+#include "features/bucket/search/object_search.h"
+#include "node/query/span_supply.h"
+
+namespace oklog::node {
+
+class bucket_supply final : public span_supply {
+ public:
+  // Both outlive it.
+  bucket_supply(bucket_visit& visit, bucket::object_search& search)
+      : visit_(visit), search_(search) {}
+
+  bool done() const override { return done_; }
+  env::awaitable<std::optional<span>> next() override;
+  std::unique_ptr<scan_driver> drive(scan& s) override;
+  query_stats stats() const override { return search_.stats(); }
+
+ private:
+  bucket_visit& visit_;
+  bucket::object_search& search_;
+  bool done_ = false;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,48 @@
+// Deletes what day lists say that nobody needs: expired, merged and erased objects, replaced lists,
+// and the weeks of expired and erased objects (rules B9, B10, E15). Loop thread only.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "features/bucket/lists/garbage.h"
+#include "features/bucket/node/age_judge.h"
+#include "features/bucket/node/due_jobs.h"
+#include "features/bucket/node/erasure_ledger.h"
+
+namespace oklog::node {
+
+class bucket_sweeper {
+ public:
+  // Both outlive it.
+  bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased);
+
+  // Only below the ids of these clusters (rule B11). Errors: those of the client.
+  env::awaitable<result<>> round(std::vector<ulid> clusters, const age_judge& ages);
+
+  struct refusal {
+    boot_time at;
+    std::string why;
+  };
+  // By key. Each is tried again after a day of waiting.
+  const std::map<std::string, refusal>& refused() const { return refused_; }
+
+ private:
+  std::vector<bucket::garbage> garbage_now(const ulid& cluster, std::uint64_t day,
+                                           const age_judge& ages) const;
+  bool has_its_turn(const std::string& job);
+  bool was_refused_lately(const std::string& key) const;
+  env::awaitable<result<>> sweep_day(ulid cluster, std::uint64_t day, const age_judge& ages);
+  env::awaitable<result<>> sweep_week(bucket::stored_week week);
+  // False if the bucket refuses. `under`: by which name that is remembered.
+  env::awaitable<result<bool>> remove(std::string key, std::string under);
+
+  const bucket_parts& parts_;
+  const erasure_ledger& erased_;
+  due_jobs due_;
+  std::map<std::string, refusal> refused_;
+  counter deleted_;
+};
+
+}  // namespace oklog::node

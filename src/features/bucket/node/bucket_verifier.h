@@ -1,0 +1,52 @@
+// Checks the bucket because somebody asks (api/verify_api.h). An object is read in pieces, and
+// compared with the hash in its footer. One that is lost or damaged is uploaded again, if this
+// store has its lines. Loop thread only.
+#pragma once
+
+#include <string>
+
+#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/copy_ledger.h"
+#include "features/bucket/node/erasure_archive.h"
+#include "node/disk/pace.h"
+#include "oklog/api/verify_api.h"
+
+namespace oklog::node {
+
+class bucket_verifier final : public api::bucket_verify_service {
+ public:
+  // Both outlive it.
+  bucket_verifier(const bucket_parts& parts, copy_ledger& ledger, erasure_archive& erasures)
+      : parts_(parts), ledger_(ledger), erasures_(erasures) {}
+
+  // One at a time.
+  env::awaitable<void> answer_verify(api::bucket_check what, http::responder& out) override;
+
+ private:
+  struct run {
+    api::bucket_check what;
+    pace tempo;
+    env::event ended;
+    api::verify_end so_far = {};
+    std::string unsent = {};  // lines
+    bool over = false;
+    std::uint64_t archived = 0;  // objects that were not read for that reason
+  };
+  env::awaitable<void> report(run& r, http::responder& out);
+  env::awaitable<void> work(run& r);
+  env::awaitable<result<>> check_all(run& r);
+  env::awaitable<result<>> check_one(run& r);
+  env::awaitable<result<>> check_erasures(run& r);
+  void compare_lists(run& r, const bucket::contents& known);
+  env::awaitable<result<>> check(run& r, const bucket::stored_object& object, bool whole);
+  env::awaitable<result<>> read_object(run& r, const bucket::stored_object& object, bool whole);
+  bool has_lines_of(const bucket::stored_object& object) const;
+  void add_fault(run& r, const bucket::stored_object& object, const error& why);
+
+  const bucket_parts& parts_;
+  copy_ledger& ledger_;
+  erasure_archive& erasures_;
+  bool running_ = false;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,196 @@
+#include "features/bucket/node/cluster_lives.h"
+
+#include <algorithm>
+
+namespace oklog::node {
+namespace {
+
+constexpr std::size_t neighbours_max = 256;
+// A running cluster writes once a hold, a little late at times.
+constexpr int holds_until_dead = 2;
+
+std::string alive_key(const ulid& cluster) {
+  return bucket::folder_of(cluster) + "alive";
+}
+
+std::string whole_seconds(wall_time time) {
+  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
+}
+
+}  // namespace
+
+void cluster_lives::watch_id() {
+  const ulid now = parts_.index.cluster();
+  if (now == id_ || now == ulid()) return;
+  if (id_ != ulid()) former_ids_.insert(id_);
+  former_ids_.erase(now);
+  id_ = now;
+  said_alive_.reset();
+}
+
+env::awaitable<result<>> cluster_lives::round(bucket::contents_ptr known) {
+  const boot_time now = parts_.env.clock.boot();
+  if (!said_alive_ || now - *said_alive_ >= parts_.options.timing.hold) {
+    CO_TRY(co_await parts_.client.put(alive_key(id_), "this cluster is running\n"));
+    said_alive_ = now;
+  }
+  CO_TRY(co_await continue_former_ids());
+  co_return co_await look_at_adopted(known);
+}
+
+env::awaitable<result<>> cluster_lives::continue_former_ids() {
+  if (former_ids_.empty()) co_return result<>();
+  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(parts_.client));
+  while (!former_ids_.empty()) {
+    const bucket::earlier_life life{*former_ids_.begin(), wall_time(), false};
+    if (std::find(present.begin(), present.end(), life.cluster) != present.end()) {
+      CO_TRY(co_await parts_.client.put(bucket::key_of(id_, life), bucket::life_text(life)));
+      parts_.env.log.info("this cluster continues the objects of the id that this node had before",
+                          {{"former", format(life.cluster)}});
+    }
+    former_ids_.erase(life.cluster);
+  }
+  co_return co_await parts_.index.refresh();
+}
+
+env::awaitable<result<std::optional<wall_time>>> cluster_lives::last_alive(ulid cluster) {
+  bucket::list_request request{alive_key(cluster)};
+  CO_TRY_LET(const bucket::listing found, co_await parts_.client.list(std::move(request)));
+  std::optional<wall_time> last;
+  if (!found.objects.empty()) last = found.objects.front().modified;
+  co_return last;
+}
+
+env::awaitable<result<>> cluster_lives::look_at_adopted(bucket::contents_ptr known) {
+  const bucket::timing& times = parts_.options.timing;
+  std::erase_if(adopted_, [&](const auto& old) { return known->cluster(old.first) == nullptr; });
+  for (const bucket::stored_cluster& cluster : known->clusters()) {
+    for (const bucket::earlier_life& life : cluster.lives) {
+      const boot_time now = parts_.env.clock.boot();
+      const auto seen = adopted_.find(life.cluster);
+      if (life.cluster == id_ || (seen != adopted_.end() && now - seen->second.at < times.turn())) {
+        continue;
+      }
+      CO_TRY_LET(const std::optional<wall_time> last, co_await last_alive(life.cluster));
+      const wall_time lately = parts_.client.clock().value_or(wall_time()) - times.day();
+      // After a merge, the other nodes of this cluster use the former id a moment longer.
+      const wall_time ended = life.adopted + (life.restored ? duration() : times.hold);
+      adopted_[life.cluster] = {now, last && *last > std::max(ended, lately)};
+    }
+  }
+  co_return result<>();
+}
+
+std::vector<ulid> cluster_lives::changeable(const bucket::contents& known) const {
+  std::vector<ulid> ids{known.clusters().front().id};
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    for (const bucket::earlier_life& life : known.cluster(ids[i])->lives) {
+      const auto seen = adopted_.find(life.cluster);
+      if (seen == adopted_.end() || seen->second.running || known.cluster(life.cluster) == nullptr)
+        continue;
+      if (std::find(ids.begin(), ids.end(), life.cluster) == ids.end()) ids.push_back(life.cluster);
+    }
+  }
+  return ids;
+}
+
+std::vector<ulid> cluster_lives::still_running() const {
+  std::vector<ulid> ids;
+  for (const auto& [id, seen] : adopted_) {
+    if (seen.running) ids.push_back(id);
+  }
+  return ids;
+}
+
+env::awaitable<result<std::map<ulid, ulid>>> cluster_lives::heirs(std::vector<ulid> clusters) {
+  std::map<ulid, ulid> found;
+  for (std::size_t i = 0; i < std::min(clusters.size(), neighbours_max); ++i) {
+    if (clusters[i] == parts_.index.cluster()) continue;
+    bucket::list_request request{bucket::folder_of(clusters[i]) + "lives/"};
+    CO_TRY_LET(const bucket::listing lives, co_await parts_.client.list(std::move(request)));
+    for (const bucket::entry& e : lives.objects) {
+      if (const auto old = bucket::parse_life_key(e.key)) found[*old] = clusters[i];
+    }
+  }
+  co_return found;
+}
+
+env::awaitable<result<>> cluster_lives::refuse_if_taken(ulid old) {
+  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(parts_.client));
+  if (std::find(present.begin(), present.end(), old) == present.end()) {
+    co_return fail(errc::not_found, "cluster " + format(old) + " has nothing in " +
+                                        format(parts_.client.where()) +
+                                        "; `oklog bucket` shows the clusters that have");
+  }
+  CO_TRY_LET(const auto continued, co_await heirs(present));
+  if (const auto heir = continued.find(old); heir != continued.end()) {
+    co_return fail(errc::conflict, "cluster " + format(heir->second) +
+                                       " continues it already; if that one is lost too, adopt it "
+                                       "instead, and both are read");
+  }
+  if (continued.contains(parts_.index.cluster())) {
+    co_return fail(errc::conflict, "this cluster was itself adopted, by " +
+                                       format(continued.at(parts_.index.cluster())));
+  }
+  co_return result<>();
+}
+
+// Its last sign of life proves nothing if it is older than this cluster: a restore need not wait.
+env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
+  for (const stranger& node : parts_.members.strangers(parts_.env.clock.boot())) {
+    if (cluster::identity_of(node.data).cluster != old) continue;
+    co_return fail(errc::conflict, "it is still running: its node at " + format(node.data.api()) +
+                                       " was heard a moment ago");
+  }
+  CO_TRY_LET(const std::optional<wall_time> last, co_await last_alive(old));
+  const wall_time now = parts_.client.clock().value_or(wall_time());
+  const duration own_age =
+      parts_.env.clock.now() - from_unix_ms(static_cast<std::int64_t>(parts_.index.cluster().ms()));
+  const duration patience = holds_until_dead * parts_.options.timing.hold;
+  if (!last || now - *last >= std::min(own_age, patience)) co_return result<>();
+  co_return fail(errc::conflict, "it seems to be running: it wrote to the bucket at " +
+                                     whole_seconds(*last) +
+                                     "; if it has stopped since, try again after " +
+                                     whole_seconds(*last + patience));
+}
+
+env::awaitable<result<>> cluster_lives::adopt(ulid old) {
+  CO_TRY(co_await parts_.index.refresh());
+  const ulid own = parts_.index.cluster();
+  if (old == own) co_return fail(errc::conflict, "that is the id of this cluster");
+  const bucket::contents_ptr known = parts_.index.current();
+  if (known && known->cluster(old) != nullptr) co_return result<>();
+  CO_TRY(co_await refuse_if_taken(old));
+  CO_TRY(co_await refuse_if_alive(old));
+  const bucket::earlier_life life{old};
+  CO_TRY(co_await parts_.client.put(bucket::key_of(own, life), bucket::life_text(life)));
+  // Rule B12: of two clusters that do this at once, at least one sees the other, and withdraws.
+  const result<> alone = co_await refuse_if_taken(old);
+  if (!alone) {
+    CO_TRY(co_await parts_.client.remove(bucket::key_of(own, life)));
+    co_return alone;
+  }
+  parts_.env.log.info("this cluster now continues another one", {{"adopted", format(old)}});
+  co_return co_await parts_.index.refresh_all();
+}
+
+env::awaitable<result<std::vector<api::bucket_neighbour>>> cluster_lives::neighbours() {
+  CO_TRY_LET(std::vector<ulid> ids, co_await bucket::list_clusters(parts_.client));
+  const bucket::contents_ptr known = parts_.index.current();
+  std::erase_if(ids, [&](const ulid& id) {
+    return id == parts_.index.cluster() || (known && known->cluster(id) != nullptr);
+  });
+  ids.resize(std::min(ids.size(), neighbours_max));
+  CO_TRY_LET(const auto continued, co_await heirs(ids));
+  std::vector<api::bucket_neighbour> found;
+  for (const ulid& id : ids) {
+    api::bucket_neighbour one;
+    one.id = id;
+    CO_TRY_LET(one.last_alive, co_await last_alive(id));
+    if (continued.contains(id)) one.continued_by = continued.at(id);
+    found.push_back(one);
+  }
+  co_return found;
+}
+
+}  // namespace oklog::node

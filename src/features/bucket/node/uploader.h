@@ -1,0 +1,55 @@
+// Copies this store's partitions to the bucket, one at a time and the oldest first, and reads the
+// footers of their objects (rules B1, B3). Loop thread only.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "features/bucket/node/bucket_watch.h"
+#include "features/bucket/node/upload_plan.h"
+#include "oklog/store/partition_file.h"
+
+namespace oklog::node {
+
+class uploader {
+ public:
+  // All outlive it.
+  uploader(const bucket_parts& parts, copy_ledger& ledger, bucket_watch& watch);
+
+  // Until its task is stopped.
+  env::awaitable<void> run();
+
+  const upload_backlog& backlog() const { return backlog_; }
+  struct failure {
+    partition where;
+    std::string why;
+  };
+  // The last failure, while that partition still needs something.
+  const std::optional<failure>& failing() const { return failing_; }
+
+ private:
+  duration look_every() const;
+  env::awaitable<duration> step();
+  // Both stop at `until`, and return false if something is left that can be done at once.
+  env::awaitable<bool> read_footers(const upload_work& work, boot_time until);
+  env::awaitable<bool> upload_all(const upload_work& work, boot_time until);
+  env::awaitable<result<>> upload(const catalogue_partition& p);
+  env::awaitable<result<>> send(bucket::object_name name, partition_file file);
+  // Whether the bucket has that object, with a sound footer.
+  env::awaitable<result<bool>> is_there(bucket::object_name name, std::uint64_t bytes);
+  std::optional<bucket::object_name> undamaged_object(const partition& where,
+                                                      const partition_file& file) const;
+  void note_outcome(const partition& where, const result<>& outcome);
+
+  const bucket_parts& parts_;
+  copy_ledger& ledger_;
+  bucket_watch& watch_;
+  upload_plan plan_;
+  upload_backlog backlog_;
+  std::optional<failure> failing_;
+  std::set<std::uint64_t> changed_days_;
+  counter uploads_;
+  counter failures_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,281 @@
+#include "features/bucket/node/version_eraser.h"
+
+#include <algorithm>
+
+#include "node/notices.h"
+#include "oklog/base/backoff.h"
+#include "oklog/env/repeat.h"
+
+namespace oklog::node {
+namespace {
+
+constexpr std::size_t version_obstacles_max = 3;
+
+// Counts the versions that remain, by the reason.
+class remaining_versions {
+ public:
+  void add(const std::string& why, const bucket::deleted_object& object) {
+    const bool room = by_reason_.contains(why) || by_reason_.size() < version_obstacles_max;
+    some& same = room ? by_reason_[why] : by_reason_.begin()->second;
+    if (same.versions == 0) same.example = object.key;
+    same.versions += object.versions.size();
+  }
+  std::vector<std::string> sentences() const {
+    std::vector<std::string> all;
+    all.reserve(by_reason_.size());
+    for (const auto& [why, same] : by_reason_) {
+      std::string& text = all.emplace_back(std::to_string(same.versions));
+      text +=
+          same.versions == 1 ? " old version remains, of " : " old versions remain, such as of ";
+      text.append(same.example).append(": ").append(why);
+    }
+    return all;
+  }
+
+ private:
+  struct some {
+    std::uint64_t versions = 0;
+    std::string example;
+  };
+  std::map<std::string, some> by_reason_;
+};
+
+bool has_objects_left(const erasure_survey& survey, const erasure_in_force& e) {
+  const auto concerned = [&e](const auto& suspect) { return suspect.concerns(e); };
+  return std::ranges::any_of(survey.objects, concerned) ||
+         std::ranges::any_of(survey.weeks, concerned);
+}
+
+bool is_passing_failure(const error& why) {
+  return why.code == errc::unavailable || why.code == errc::cancelled;
+}
+
+}  // namespace
+
+version_eraser::version_eraser(const bucket_parts& parts, const erasure_ledger& ledger,
+                               const list_keeper& lists, const bucket_watch& watch)
+    : parts_(parts),
+      ledger_(ledger),
+      lists_(lists),
+      watch_(watch),
+      idle_(parts.env.loop),
+      deleted_(parts.registry.make_counter(
+          "oklog_bucket_erased_versions_total",
+          "Old versions of objects that this store has deleted from the bucket for erasures.")) {}
+
+env::awaitable<void> version_eraser::run() {
+  const duration pause =
+      std::min<duration>(parts_.options.timing.listing_every() / 2, std::chrono::seconds(10));
+  return env::every(parts_.env.loop, pause, [this] { return round(); });
+}
+
+env::awaitable<void> version_eraser::round() {
+  if (!parts_.client.keeps_versions() || !parts_.index.fresh()) co_return;
+  pass p;
+  (void)co_await go_through(p);  // look_after() has noted the failure
+}
+
+env::awaitable<result<api::erased_versions>> version_eraser::erase_all() {
+  api::erased_versions done;
+  CO_TRY(co_await parts_.index.refresh());
+  if (!watch_.probed()) co_return fail(errc::unavailable, "this store has just started; try again");
+  if (!parts_.client.keeps_versions()) co_return done;
+  pass p;
+  p.ordered = true;
+  CO_TRY(co_await go_through(p));
+  done.deleted = p.deleted;
+  const erasures_ptr all = parts_.erasures.in_force();
+  for (const erasure_in_force& e : all->each) {
+    erasure_remains left = remains_of(e);
+    if (left.unchecked > 0) left.obstacles.emplace_back("its objects are still being checked");
+    for (const std::string& why : left.obstacles) {
+      done.obstacles.push_back("erasure " + format(e.id) + ": " + why);
+    }
+  }
+  co_return done;
+}
+
+void version_eraser::look_again() {
+  for (auto& [id, found] : findings_) found.next_attempt = {};
+}
+
+env::awaitable<result<>> version_eraser::go_through(pass& p) {
+  while (busy_) {
+    co_await idle_.wait();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "stopped");
+  }
+  busy_ = true;
+  const survey_ptr survey = ledger_.survey();
+  const std::vector<erasure_in_force> due = due_now(*survey, p.ordered);
+  result<> outcome;
+  for (std::size_t i = 0; i < due.size() && outcome; ++i) outcome = co_await look_after(p, due[i]);
+  busy_ = false;
+  idle_.notify();
+  if (p.deleted > 0) {
+    parts_.env.log.info("deleted old versions of objects with erased records",
+                        {{"versions", p.deleted}});
+  }
+  co_return outcome;
+}
+
+// Those that may delete come first, so that the others do not count what is about to go.
+std::vector<erasure_in_force> version_eraser::due_now(const erasure_survey& survey, bool ordered) {
+  std::vector<erasure_in_force> due;
+  if (!survey.contents) return due;
+  std::map<ulid, finding> still_true;
+  for (const erasure_in_force& e : survey.erasures->each) {
+    if (has_objects_left(survey, e)) continue;
+    const auto known = findings_.find(e.id);
+    if (known == findings_.end() || known->second.list != e.list) {
+      due.push_back(e);
+      continue;
+    }
+    const finding& found = still_true[e.id] = std::move(known->second);
+    const bool again = !found.obstacles.empty() && parts_.env.clock.boot() >= found.next_attempt;
+    if (again || ordered) due.push_back(e);
+  }
+  findings_ = std::move(still_true);
+  std::stable_partition(due.begin(), due.end(),
+                        [this](const erasure_in_force& e) { return !end_of(e); });
+  return due;
+}
+
+env::awaitable<result<>> version_eraser::look_after(pass& p, const erasure_in_force& e) {
+  const bucket::contents_ptr known = parts_.index.current();
+  if (!known) co_return fail(errc::unavailable, "the cluster's id has just changed");
+  std::vector<std::string> prefixes;
+  for (const bucket::stored_cluster& cluster : known->clusters()) {
+    for (std::string& one : bucket::prefixes_with(*e.list, cluster.id)) {
+      prefixes.push_back(std::move(one));
+    }
+  }
+  remaining_versions remaining;
+  std::optional<error> failure;
+  for (std::size_t i = 0; i < prefixes.size() && !failure; ++i) {
+    const auto left = co_await clear(p, e, prefixes[i]);
+    if (!left) failure = left.error();
+    for (std::size_t n = 0; left && n < left->size(); ++n) {
+      const bucket::deleted_object& object = (*left)[n];
+      remaining.add(why_left(p, e, object), object);
+    }
+  }
+  if (failure && failure->code == errc::cancelled) co_return *failure;
+  finding& found = findings_[e.id];
+  found.list = e.list;
+  found.obstacles = remaining.sentences();
+  if (failure) found.obstacles.push_back("old versions cannot be checked: " + failure->what);
+  const duration hold = parts_.options.timing.hold;
+  found.next_attempt = parts_.env.clock.boot() + backoff(hold / 60, hold).after(found.attempts++);
+  if (failure && is_passing_failure(*failure)) co_return *failure;
+  co_return result<>();
+}
+
+// Returns those that remain. Only a new listing counts as proof that a version is gone.
+env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::clear(
+    pass& p, const erasure_in_force& e, const std::string& prefix) {
+  CO_TRY_LET(const std::vector<bucket::deleted_object> found, co_await find(p, e, prefix));
+  for (const bucket::deleted_object& object : found) {
+    if (p.refused.contains(object.key) || !why_spared(p, e, object).empty()) continue;
+    p.listed.erase(prefix);
+    CO_TRY(co_await remove(p, object));
+  }
+  co_return co_await find(p, e, prefix);
+}
+
+env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::find(
+    pass& p, const erasure_in_force& e, const std::string& prefix) {
+  if (!p.listed.contains(prefix)) {
+    auto listed = co_await parts_.client.list_versions(prefix);
+    p.listed.emplace(prefix, std::move(listed));
+  }
+  const auto& all = p.listed.at(prefix);
+  if (!all) co_return all.error();
+  std::vector<bucket::deleted_object> found = bucket::deleted_with(*e.list, *all);
+  // An object that was still there when the erasure finished has none of its records. The hold
+  // allows for the clocks of the stores.
+  if (const std::optional<wall_time> end = end_of(e)) {
+    const wall_time last = *end + parts_.options.timing.hold;
+    std::erase_if(found, [last](const bucket::deleted_object& o) { return o.deleted > last; });
+  }
+  co_return found;
+}
+
+// The markers go last: without them, the newest remaining version would be the object again.
+env::awaitable<result<>> version_eraser::remove(pass& p, const bucket::deleted_object& object) {
+  for (const std::string& id : object.versions) {
+    const result<> removed = co_await parts_.client.remove_version(object.key, id);
+    if (!removed && is_passing_failure(removed.error())) co_return removed;
+    if (!removed) {
+      p.refused[object.key] = removed.error().what;
+      co_return result<>();
+    }
+    ++p.deleted;
+    deleted_.add();
+  }
+  for (const std::string& id : object.markers) {
+    const result<> removed = co_await parts_.client.remove_version(object.key, id);
+    if (!removed) break;  // a marker holds no lines
+  }
+  co_return result<>();
+}
+
+std::string version_eraser::why_spared(const pass& p, const erasure_in_force& e,
+                                       const bucket::deleted_object& object) const {
+  const bucket::contents_ptr known = parts_.index.current();
+  const ulid id = bucket::cluster_of(object.key).value_or(ulid());
+  const bucket::stored_cluster* cluster = known ? known->cluster(id) : nullptr;
+  if (cluster == nullptr || !parts_.may_write()) {
+    return "this store may not change the bucket at the moment";
+  }
+  const std::vector<ulid> changeable = lists_.changeable(*known);
+  if (std::ranges::find(changeable, id) == changeable.end()) {
+    return "the adopted cluster may still be running, so its objects are left alone";
+  }
+  if (bucket::is_lost(*cluster, object)) {
+    return "oklog has not deleted that object, and this may be the last copy of its other lines; "
+           "put it back, or run `oklog bucket accept-loss`";
+  }
+  if (end_of(e) && !p.ordered) {
+    return "the erasure was finished without deleting versions; run `oklog bucket erase-versions`";
+  }
+  return "";
+}
+
+std::string version_eraser::why_left(const pass& p, const erasure_in_force& e,
+                                     const bucket::deleted_object& object) const {
+  if (const auto at = p.refused.find(object.key); at != p.refused.end()) return at->second;
+  const std::string why = why_spared(p, e, object);
+  return why.empty() ? "the server still lists what it was told to delete" : why;
+}
+
+std::optional<wall_time> version_eraser::end_of(const erasure_in_force& e) const {
+  const auto at = parts_.erasures.all().find(e.id);
+  if (at == parts_.erasures.all().end() || !at->second->finished()) return std::nullopt;
+  const wall_time now = parts_.env.clock.now();
+  return at->second->end->at + (parts_.client.clock().value_or(now) - now);
+}
+
+erasure_remains version_eraser::remains_of(const erasure_in_force& e) const {
+  erasure_remains left;
+  if (watch_.probed() && !parts_.client.keeps_versions()) return left;
+  const auto known = findings_.find(e.id);
+  if (known == findings_.end() || known->second.list != e.list) {
+    left.unchecked = 1;
+  } else {
+    left.obstacles = known->second.obstacles;
+  }
+  return left;
+}
+
+void version_eraser::add_status(api::node_status& s) const {
+  const auto stuck = [](const auto& one) { return !one.second.obstacles.empty(); };
+  const auto first = std::ranges::find_if(findings_, stuck);
+  if (first == findings_.end()) return;
+  s.attention.push_back(make_notice("bucket_versions_remain",
+                                    {{"n", std::to_string(std::ranges::count_if(findings_, stuck))},
+                                     {"id", format(first->first)},
+                                     {"reason", first->second.obstacles.front()}}));
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,55 @@
+// Builds the weeks that the bucket lacks, and deletes those that are half-written or replaced.
+// Weeks only make searches faster: nothing is lost without them. Loop thread only.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/weeks/week_builder.h"
+#include "node/disk/disk_watch.h"
+#include "oklog/api/status_api.h"
+
+namespace oklog::node {
+
+class week_keeper {
+ public:
+  // Both outlive it. `work_dir`: for temporary files.
+  week_keeper(const bucket_parts& parts, const disk_watch& disk, std::string work_dir);
+
+  // Until its task is stopped.
+  env::awaitable<void> run();
+  // Of a week that could not be built for a day of waiting.
+  std::optional<api::notice> attention() const;
+
+ private:
+  struct week_state {
+    std::optional<std::uint64_t> settled = {};  // the fingerprint of a job that needs no more work
+    std::optional<boot_time> next_try = {};     // nothing: it is not known to need work
+    std::optional<boot_time> failing_since = {};
+    std::string failure = {};
+  };
+  using week_id = std::pair<std::uint64_t, retention_class>;
+
+  env::awaitable<duration> step();
+  std::vector<bucket::week_job> find_jobs(const bucket::contents& all, wall_time now,
+                                          wall_time bucket_clock);
+  env::awaitable<result<>> look_after(const bucket::week_job& job);
+  void note_built(const bucket::week_job& job, const bucket::built_week& built);
+  void note_outcome(const bucket::week_job& job, const result<>& outcome);
+  bool is_sweep_due();
+  env::awaitable<result<>> sweep(wall_time now);
+
+  const bucket_parts& parts_;
+  const bucket::timing& times_;
+  const disk_watch& disk_;
+  std::string work_dir_;
+  std::map<week_id, week_state> weeks_;
+  std::optional<boot_time> next_sweep_;
+  counter built_;
+  counter failures_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,279 @@
+#include "features/bucket/s3/client.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "features/bucket/s3/s3_link.h"
+#include "features/bucket/s3/xml_answers.h"
+#include "oklog/base/assert.h"
+#include "oklog/base/text.h"
+
+namespace oklog::bucket {
+namespace {
+
+constexpr std::uint64_t listing_page_bytes_max = std::uint64_t{8} << 20;
+constexpr std::size_t listed_keys_max = 2'000'000;
+constexpr std::size_t listing_pages_max = 20'000;
+constexpr std::uint64_t other_answer_bytes_max = std::uint64_t{64} * 1024;
+
+// Of "bytes 0-9/443", or "bytes */443".
+struct content_range {
+  std::optional<std::uint64_t> first;
+  std::optional<std::uint64_t> total;
+};
+content_range content_range_of(const s3_answer& answer) {
+  std::string_view rest = find(answer.headers, "Content-Range").value_or("");
+  take_until(rest, ' ');
+  std::string_view range = take_until(rest, '/');
+  return {take_number<std::uint64_t>(range), parse_number<std::uint64_t>(rest)};
+}
+
+env::awaitable<result<std::string>> piece_of_text(std::shared_ptr<const std::string> text,
+                                                  std::uint64_t offset) {
+  co_return text->substr(offset, body_piece_bytes);
+}
+
+env::awaitable<result<std::string>> piece_of_file(env::scheduler& loop, env::file& file,
+                                                  std::uint64_t offset, std::uint64_t bytes,
+                                                  std::uint64_t hash) {
+  const auto read = [&] { return reread_body_piece(file, offset, bytes, hash); };
+  auto piece = co_await env::offload(loop, read);
+  if (!piece) co_return fail(errc::io, piece.error().what);
+  co_return piece;
+}
+
+// Moves a page to the end of `all`, without the bucket's prefix. Returns its highest whole key.
+std::string append_page(listing& all, listing page, const std::string& prefix) {
+  std::string highest;
+  for (entry& object : page.objects) {
+    highest = std::max(highest, object.key);
+    if (!object.key.starts_with(prefix)) continue;
+    object.key.erase(0, prefix.size());
+    all.objects.push_back(std::move(object));
+  }
+  for (const std::string& folder : page.folders) {
+    if (!folder.starts_with(prefix) || !folder.ends_with('/')) continue;
+    highest = std::max(highest, folder.substr(0, folder.size() - 1) + "0");  // '0' follows '/'
+    all.folders.push_back(folder.substr(prefix.size()));
+  }
+  return highest;
+}
+
+void put_in_order(listing& all, const std::string& after) {
+  std::erase_if(all.objects, [&after](const entry& e) { return e.key <= after; });
+  std::ranges::sort(all.objects, {}, &entry::key);
+  const auto same = [](const entry& a, const entry& b) { return a.key == b.key; };
+  all.objects.erase(std::unique(all.objects.begin(), all.objects.end(), same), all.objects.end());
+  std::ranges::sort(all.folders);
+  all.folders.erase(std::unique(all.folders.begin(), all.folders.end()), all.folders.end());
+}
+
+// Servers list the newest version of a key first, but some give all markers apart from the rest.
+void put_oldest_first(std::vector<object_version>& all) {
+  std::ranges::reverse(all);
+  std::ranges::stable_sort(all, [](const object_version& a, const object_version& b) {
+    return std::tie(a.key, a.latest, a.modified) < std::tie(b.key, b.latest, b.modified);
+  });
+}
+
+}  // namespace
+
+class client::impl {
+ public:
+  impl(env::environment e, client_options options)
+      : env(e),
+        prefix(options.where.prefix.empty() ? "" : options.where.prefix + "/"),
+        link(e, std::move(options)) {}
+
+  s3_call call(operation what, const std::string& key, caller* by = nullptr) const {
+    s3_call made;
+    made.what = what;
+    made.key = prefix + key;
+    made.answer_bytes_max = other_answer_bytes_max;
+    made.by = by;
+    return made;
+  }
+  env::awaitable<result<>> put(std::string key, http::body_source body, body_hashes hashes);
+  env::awaitable<result<listing_page>> list_page(const list_request& what, http::parameter from,
+                                                 caller* by);
+  env::awaitable<result<s3_answer>> read(s3_call request);
+
+  env::environment env;
+  const std::string prefix;  // with its slash
+  s3_link link;
+  std::optional<failed_read> unreadable;
+};
+
+env::awaitable<result<s3_answer>> client::impl::read(s3_call request) {
+  std::string key = request.key.substr(prefix.size());
+  const bool hurried = request.by != nullptr && request.by->hurried;
+  auto answer = co_await link.send(std::move(request));
+  const bool again = unreadable && unreadable->key == key;
+  if (answer || answer.error().code == errc::not_found) {
+    if (again) unreadable.reset();
+  } else if ((hurried || again) && answer.error().code != errc::cancelled) {
+    unreadable = failed_read{std::move(key), answer.error()};
+  }
+  co_return std::move(answer);
+}
+
+env::awaitable<result<>> client::impl::put(std::string key, http::body_source body,
+                                           body_hashes hashes) {
+  s3_call request = call(operation::put, key);
+  request.body = std::make_shared<const http::body_source>(std::move(body));
+  request.hashes = std::move(hashes);
+  CO_TRY(co_await link.send(std::move(request)));
+  co_return result<>{};
+}
+
+env::awaitable<result<listing_page>> client::impl::list_page(const list_request& what,
+                                                             http::parameter from, caller* by) {
+  s3_call request = call(operation::list, "", by);
+  request.key.clear();
+  request.query = {{"list-type", "2"}, {"prefix", prefix + what.prefix}};
+  if (what.folders) request.query.push_back({"delimiter", "/"});
+  if (!from.value.empty()) request.query.push_back(std::move(from));
+  request.answer_bytes_max = listing_page_bytes_max;
+  CO_TRY_LET(const s3_answer answer, co_await link.send(std::move(request)));
+  co_return co_await env::offload(env.loop, [&] { return parse_listing(answer.body); });
+}
+
+client::client(env::environment env, client_options options)
+    : impl_(std::make_unique<impl>(env, std::move(options))) {}
+client::~client() = default;
+
+env::awaitable<result<listing>> client::list(list_request what, caller* by) {
+  listing all;
+  http::parameter from{"start-after", what.after.empty() ? "" : impl_->prefix + what.after};
+  for (std::size_t pages = 0; pages < listing_pages_max; ++pages) {
+    CO_TRY_LET(listing_page page, co_await impl_->list_page(what, from, by));
+    std::string highest = append_page(all, std::move(page.found), impl_->prefix);
+    if (!page.more) {
+      put_in_order(all, what.after);
+      co_return all;
+    }
+    const bool by_token = !page.token.empty();
+    std::string next = std::move(by_token ? page.token : highest);
+    if (next.empty() || next == from.value) {
+      co_return fail(errc::corruption, "the server does not continue its listing");
+    }
+    from = {by_token ? "continuation-token" : "start-after", std::move(next)};
+    if (all.objects.size() + all.folders.size() > listed_keys_max) break;
+  }
+  co_return fail(errc::invalid, "the listing has over 2,000,000 objects or 20,000 pages");
+}
+
+env::awaitable<result<std::string>> client::get(std::string key, std::uint64_t bytes_max,
+                                                caller* by) {
+  s3_call request = impl_->call(operation::get, key, by);
+  request.answer_bytes_max = bytes_max;
+  CO_TRY_LET(s3_answer answer, co_await impl_->read(std::move(request)));
+  co_return std::move(answer.body);
+}
+
+env::awaitable<result<fetched_range>> client::get(std::string key, byte_range range, caller* by) {
+  ASSERT(range.size > 0, "a range of at least one byte");
+  s3_call request = impl_->call(operation::get, key, by);
+  request.range = range;
+  request.answer_bytes_max = range.size;
+  CO_TRY_LET(s3_answer answer, co_await impl_->read(request));
+  const std::uint64_t got = answer.body.size();
+  if (answer.status == 200) co_return fetched_range{std::move(answer.body), got};
+  if (answer.status == 416 && range.offset > 0 && !content_range_of(answer).total) {
+    request.range = byte_range{0, 1};  // not every server says how large the object is
+    request.answer_bytes_max = 1;
+    CO_TRY_LET(const s3_answer first, co_await impl_->link.send(request));
+    co_return fetched_range{"", content_range_of(first).total.value_or(first.body.size())};
+  }
+  const content_range said = content_range_of(answer);
+  if (answer.status == 416) co_return fetched_range{"", said.total.value_or(0)};
+  const bool placed = said.first == range.offset && said.total && *said.total >= range.offset;
+  if (!placed || got != std::min(range.size, *said.total - range.offset)) {
+    co_return fail(errc::corruption, "the server has sent another range than was asked for");
+  }
+  co_return fetched_range{std::move(answer.body), *said.total};
+}
+
+env::awaitable<result<>> client::put(std::string key, std::string body) {
+  const auto text = std::make_shared<const std::string>(std::move(body));
+  body_hashes hashes = co_await env::offload(impl_->env.loop, [&] { return hash_body(*text); });
+  http::body_source source{text->size(),
+                           [text](std::uint64_t at) { return piece_of_text(text, at); }};
+  co_return co_await impl_->put(std::move(key), std::move(source), std::move(hashes));
+}
+
+env::awaitable<result<>> client::put(std::string key, env::file& body, std::uint64_t bytes) {
+  env::scheduler& loop = impl_->env.loop;
+  const auto hash = [&] { return hash_body(body, bytes); };
+  CO_TRY_LET(body_hashes hashes, co_await env::offload(loop, hash));
+  http::body_source source{bytes, [&loop, &body, bytes, pieces = hashes.pieces](std::uint64_t at) {
+                             return piece_of_file(loop, body, at, bytes,
+                                                  pieces[at / body_piece_bytes]);
+                           }};
+  co_return co_await impl_->put(std::move(key), std::move(source), std::move(hashes));
+}
+
+env::awaitable<result<>> client::remove(std::string key) {
+  const auto answer = co_await impl_->link.send(impl_->call(operation::remove, key));
+  if (!answer && answer.error().code != errc::not_found) co_return answer.error();
+  co_return result<>{};
+}
+
+env::awaitable<result<std::vector<object_version>>> client::list_versions(std::string prefix) {
+  std::vector<object_version> all;
+  versions_page last;
+  for (std::size_t pages = 0; pages < listing_pages_max && all.size() <= listed_keys_max; ++pages) {
+    s3_call request = impl_->call(operation::list_versions, "");
+    request.key.clear();
+    request.query = {{"versions", ""}, {"prefix", impl_->prefix + prefix}};
+    if (!last.next_key.empty()) request.query.push_back({"key-marker", last.next_key});
+    if (!last.next_id.empty()) request.query.push_back({"version-id-marker", last.next_id});
+    request.answer_bytes_max = listing_page_bytes_max;
+    CO_TRY_LET(const s3_answer answer, co_await impl_->link.send(std::move(request)));
+    const auto parse = [&] { return parse_versions(answer.body); };
+    CO_TRY_LET(versions_page page, co_await env::offload(impl_->env.loop, parse));
+    for (object_version& version : page.found) {
+      if (!version.key.starts_with(impl_->prefix + prefix)) continue;
+      version.key.erase(0, impl_->prefix.size());
+      all.push_back(std::move(version));
+    }
+    if (!page.more) {
+      put_oldest_first(all);
+      co_return all;
+    }
+    if (page.next_key.empty() || (page.next_key == last.next_key && page.next_id == last.next_id)) {
+      co_return fail(errc::corruption, "the server does not continue its listing");
+    }
+    last = std::move(page);
+  }
+  co_return fail(errc::invalid, "the listing has over 2,000,000 versions or 20,000 pages");
+}
+
+env::awaitable<result<>> client::remove_version(std::string key, std::string id) {
+  s3_call request = impl_->call(operation::remove_version, key);
+  request.query = {{"versionId", std::move(id)}};
+  const auto answer = co_await impl_->link.send(std::move(request));
+  if (!answer && answer.error().code != errc::not_found) co_return answer.error();
+  co_return result<>{};
+}
+
+bool client::keeps_versions() const {
+  return impl_->link.keeps_versions();
+}
+const std::optional<failed_read>& client::unreadable() const {
+  return impl_->unreadable;
+}
+const location& client::where() const {
+  return impl_->link.options().where;
+}
+std::optional<wall_time> client::clock() const {
+  return impl_->link.clock();
+}
+const std::string& client::trouble() const {
+  return impl_->link.trouble();
+}
+const traffic& client::total() const {
+  return impl_->link.total();
+}
+
+}  // namespace oklog::bucket

@@ -1,0 +1,78 @@
+#include "features/bucket/s3/proxy_network.h"
+
+#include "oklog/base/base64.h"
+#include "oklog/base/text.h"
+#include "oklog/env/connect.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::bucket {
+namespace {
+
+constexpr duration proxy_connect_wait = std::chrono::seconds(4);
+constexpr std::size_t proxy_head_bytes_max = 8192;
+
+// It reads a byte at a time, since what follows the head is not the proxy's.
+env::awaitable<result<std::string>> read_proxy_head(env::stream& from) {
+  std::string head;
+  while (!head.ends_with("\r\n\r\n") && !head.ends_with("\n\n")) {
+    if (head.size() == proxy_head_bytes_max) {
+      co_return fail(errc::invalid, "its answer is not valid HTTP");
+    }
+    char byte = 0;
+    CO_TRY_LET(const std::size_t got, co_await from.read_some(&byte, 1));
+    if (got == 0) co_return fail(errc::unavailable, "it has closed the connection");
+    head += byte;
+  }
+  co_return head;
+}
+
+result<> check_proxy_head(std::string_view head) {
+  std::string_view line = trim(take_until(head, '\n'));
+  const bool is_http = take_until(line, ' ').starts_with("HTTP/1.");
+  const auto status = parse_number<unsigned>(line.substr(0, 3));
+  if (!is_http || !status) return fail(errc::invalid, "its answer is not valid HTTP");
+  if (*status / 100 == 2) return {};
+  std::string why = "it answers " + excerpt(line);
+  if (*status == 407) why += "; give -bucket.proxy as http://USER:PASSWORD@HOST:PORT";
+  return fail(*status >= 500 ? errc::unavailable : errc::invalid, std::move(why));
+}
+
+}  // namespace
+
+env::awaitable<result<std::vector<std::string>>> proxy_network::resolve(std::string host) {
+  std::vector<std::string> itself(1, host);
+  co_return itself;
+}
+
+env::awaitable<result<std::unique_ptr<env::stream>>> proxy_network::connect(
+    const env::endpoint& to) {
+  return open_tunnel(format(to));
+}
+
+env::awaitable<result<std::unique_ptr<env::stream>>> proxy_network::open_tunnel(std::string to) {
+  auto tunnel = co_await ask_for_tunnel(to);
+  if (tunnel) co_return std::move(tunnel);
+  const env::endpoint proxy{proxy_.host, proxy_.port};
+  co_return with_context("the proxy " + format(proxy), tunnel.error());
+}
+
+env::awaitable<result<std::unique_ptr<env::stream>>> proxy_network::ask_for_tunnel(
+    const std::string& to) {
+  env::address proxy;
+  proxy.host = proxy_.host;
+  proxy.port = proxy_.port;
+  CO_TRY_LET(auto stream, co_await env::open_connection(direct_, proxy, proxy_connect_wait));
+  std::string request = "CONNECT " + to + " HTTP/1.1\r\nHost: " + to + "\r\n";
+  if (!proxy_.login.empty()) {
+    request += "Proxy-Authorization: Basic ";
+    append_base64(request, proxy_.login);
+    request += "\r\n";
+  }
+  request += "\r\n";
+  CO_TRY(co_await stream->write(request));
+  CO_TRY_LET(const std::string head, co_await read_proxy_head(*stream));
+  CO_TRY(check_proxy_head(head));
+  co_return std::move(stream);
+}
+
+}  // namespace oklog::bucket

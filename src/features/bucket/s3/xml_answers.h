@@ -1,0 +1,36 @@
+// The kinds of XML that an S3 server answers with. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "features/bucket/s3/client.h"
+
+namespace oklog::bucket {
+
+struct listing_page {
+  listing found;      // with whole keys
+  bool more = false;  // it is not the last page
+  std::string token;  // that asks for the next one; old servers give none
+};
+// Error: corruption.
+result<listing_page> parse_listing(std::string_view xml);
+
+struct versions_page {
+  std::vector<object_version> found;  // with whole keys, and the newest of each key first
+  bool more = false;
+  std::string next_key;  // these two ask for the next page
+  std::string next_id;
+};
+// Error: corruption.
+result<versions_page> parse_versions(std::string_view xml);
+
+// All are empty if the text is no such document.
+struct error_document {
+  std::string code;
+  std::string message;
+  std::string region;
+};
+error_document parse_error(std::string_view xml);
+
+}  // namespace oklog::bucket

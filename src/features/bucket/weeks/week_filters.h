@@ -1,0 +1,95 @@
+// The filters of a week, as far as their rows have been read. A row that is not known excludes
+// nothing, so a query can be put to them at any time, and they note which rows it would need next.
+//
+//   while (narrow `left` by the query, and filters.plan(left) is not empty)
+//     for each row: filters.take(row, the bytes of filters.range_of(row))
+//     for each id: filters.take_id(id, what the table of ids says)
+//
+// Pure; one thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "features/bucket/s3/client.h"
+#include "features/bucket/weeks/sparse_columns.h"
+#include "features/bucket/weeks/week_id_table.h"
+#include "features/bucket/weeks/week_layout.h"
+#include "oklog/segment/filter_lookup.h"
+
+namespace oklog::bucket {
+
+class week_filters final : public filter_lookup {
+ public:
+  struct reads {
+    std::vector<std::uint64_t> rows;  // their hashes
+    std::vector<std::uint64_t> ids;   // their keys
+    std::size_t size() const { return rows.size() + ids.size(); }
+  };
+
+  // Both are borrowed.
+  week_filters(const week_layout& layout, const week_id_table& ids);
+
+  void keep_ascii_blocks(block_set& candidates) const override { candidates &= ascii_; }
+  void keep_blocks_with_ids(const shapes_test& test, block_set& candidates) const override;
+  result<> keep_blocks_with_id(std::string_view id, block_set& candidates) override;
+
+  // What is worth reading next; nothing if it is cheaper to read the blocks that are left. The
+  // calls below are about these reads and columns.
+  reads plan(const block_set& left);
+  std::uint64_t part_of(std::uint64_t hash) const;
+  byte_range range_of(std::uint64_t hash) const;
+  // Error: corruption.
+  result<> take(std::uint64_t hash, std::string_view bytes);
+  void take_id(std::uint64_t key, const std::vector<std::uint32_t>& columns);
+  // No more rows should be taken: too many texts are in too many blocks.
+  bool full() const;
+
+ private:
+  // One list of bits that a block must all have.
+  struct probe {
+    std::vector<std::uint64_t> unread;
+    std::optional<sparse_columns> passing;  // nothing: no row has been read
+    std::size_t wanted = 0;                 // columns that it was asked about, and that passed
+    double pass_rate = 0.5;                 // the share of columns that pass one row
+    std::size_t idle_rows = 0;              // read since one has excluded a column
+    std::size_t planned_rows = 0;
+    std::size_t planned_for = 0;  // columns that passed before these
+  };
+  struct id_probe {
+    bool wanted = false;
+    bool asked = false;
+    std::optional<sparse_columns> passing;  // nothing, although asked: it is left to the rows
+  };
+  struct page_span {
+    std::uint64_t row_bit;  // where the row begins in its part
+    std::uint64_t first;
+    std::uint64_t last;
+  };
+
+  result<> keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes,
+                                 block_set& candidates) override;
+  static void learn_from_last_rows(probe& p);
+  std::size_t rows_for(probe& p, std::size_t left) const;
+  std::vector<std::uint64_t> plan_rows(std::size_t left);
+  std::vector<std::uint64_t> plan_ids();
+  void find_groups_left();
+  page_span pages_with(std::uint64_t hash) const;
+
+  const week_layout& layout_;
+  const week_id_table& ids_;
+  block_set ascii_;
+  block_set ids_listed_;
+  std::vector<std::pair<id_shapes, sparse_columns>> with_ids_;
+  std::map<std::vector<std::uint64_t>, probe> probes_;
+  std::map<std::uint64_t, id_probe> id_probes_;  // by key
+  std::size_t probe_bytes_ = 0;
+  block_set left_;
+  std::size_t first_group_ = 0;  // that has columns left
+  std::size_t last_group_ = 0;
+  std::map<std::uint64_t, std::vector<probe*>> planned_;  // by hash
+};
+
+}  // namespace oklog::bucket

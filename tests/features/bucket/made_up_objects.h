@@ -1,0 +1,54 @@
+// Objects and days that exist only as descriptions, for the pure parts of the bucket.
+#pragma once
+
+#include "features/bucket/lists/stored_cluster.h"
+
+namespace oklog::test {
+
+inline constexpr std::uint64_t made_up_day = 20'000;  // 2024-10-04
+inline constexpr ulid made_up_cluster = ulid::make(1'600'000'000'000, 1, 1);
+inline const wall_time made_up_noon =
+    bucket::start_of_window(made_up_day * 24 + 36);  // a day later
+
+// `hour` counts from the start of made_up_day.
+inline bucket::stored_object made_up_object(std::uint64_t hour, std::uint64_t records = 1,
+                                            bucket::shared_topics topics = {"web"}) {
+  bucket::stored_object object;
+  object.cluster = made_up_cluster;
+  object.digest = {records, {hour, records}};
+  object.name = bucket::name_object({made_up_day * 24 + hour, 0}, object.digest, {});
+  object.bytes = 1000;
+  object.topics = std::move(topics);
+  object.listed = true;
+  return object;
+}
+
+inline bucket::day_list made_up_list(const std::vector<bucket::stored_object>& objects) {
+  bucket::day_list list;
+  list.day = list.origin.first_day = made_up_day;
+  bucket::day_list all = list;
+  for (const bucket::stored_object& object : objects) all.entries.push_back({object});
+  list.add(all);
+  return list;
+}
+
+// As the index would know it: the objects were written an hour before the list, at `written`.
+inline bucket::stored_day made_up_stored_day(bucket::day_list list,
+                                             const std::vector<bucket::stored_object>& present,
+                                             wall_time written = made_up_noon) {
+  bucket::stored_day day;
+  day.day = list.day;
+  for (const bucket::list_entry& entry : made_up_list(present).entries) {
+    day.objects.push_back(
+        {entry.object.name, entry.object.bytes, made_up_noon - std::chrono::hours(1)});
+  }
+  const ulid hash = bucket::name_hash(bucket::list_text(list));
+  for (bucket::list_entry& entry : list.entries) {
+    if (entry.state != bucket::object_state::live && !entry.marked) entry.marked = written;
+  }
+  day.named = std::make_shared<const bucket::day_list>(std::move(list));
+  day.lists.push_back({hash, 100, written, day.named});
+  return day;
+}
+
+}  // namespace oklog::test

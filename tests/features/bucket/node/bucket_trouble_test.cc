@@ -1,0 +1,188 @@
+// What nodes do and say when their bucket fails, or when they disagree about it.
+#include "features/bucket/node/upload_cluster.h"
+
+namespace oklog::node_test {
+
+TEST_CASE("C15: a start does not wait for the bucket", "[node]") {
+  upload_cluster c(1);
+  c.s3.faults().delay = std::chrono::minutes(10);
+  REQUIRE(c.start(0));
+  CHECK(c.send(0, "tea\n"));
+  CHECK(c.world.elapsed() < std::chrono::seconds(1));
+  c.world.run_for(std::chrono::seconds(5));
+  REQUIRE(!c.s3.requests().empty());
+  const duration before = c.world.elapsed();
+  CHECK(c.stop(0) == 0);
+  CHECK(c.world.elapsed() - before < std::chrono::seconds(5));
+}
+
+TEST_CASE("B3: while the bucket is away, hours stay on disk, also after a start", "[node]") {
+  upload_cluster c(1);
+  c.start_cluster();
+  c.s3.faults().away = true;
+  c.send_hour(0, c.old, 100);
+  c.avoid_clock_doubt();
+  REQUIRE(c.soon([&] { return c.says(0, "the bucket s3://logs/prod cannot be reached"); }));
+  CHECK_FALSE(c.old_hour_leaves(std::chrono::minutes(2)));
+  CHECK(c.says(0, "1 partition is past its time on disk"));
+  CHECK(c.metric(0, "oklog_bucket_usable") == "0");
+  CHECK(std::stod(c.metric(0, "oklog_bucket_listing_age_seconds")) > 8 * 3600);
+  CHECK(std::stod(c.metric(0, "oklog_bucket_request_failures_total")) > 0);
+  REQUIRE(c.stop(0) == 0);
+  REQUIRE(c.start(0));
+  CHECK_FALSE(c.old_hour_leaves(std::chrono::minutes(2)));
+  c.s3.faults().away = false;
+  CHECK(c.old_hour_leaves());
+  CHECK_FALSE(c.says(0, "bucket"));
+  CHECK(c.metric(0, "oklog_store_foreign_files") == "0");
+}
+
+TEST_CASE("bucket: while it is away, the status says for how long the disk has room", "[node]") {
+  upload_cluster c(1);
+  c.host(0).disk().set_capacity(2'000'000'000);
+  c.s3.faults().away = true;
+  c.start_cluster();
+  CHECK(c.soon([&] {
+    REQUIRE(c.send_records(0, c.noisy_lines(c.hour(), 20)));
+    c.world.run_for(std::chrono::seconds(10));
+    return c.says(0, "while no hours can leave for the bucket, the disk of data/store has room");
+  }));
+}
+
+TEST_CASE("bucket: each reason for a refusal is named before any hour is due", "[node]") {
+  upload_cluster c(1);
+  std::string expected;
+  SECTION("no right to write") {
+    c.s3.faults().read_only = true;
+    expected = "can be searched, but not written to";
+  }
+  SECTION("the server says which right is missing") {
+    c.s3.faults().read_only = true;
+    expected = c.s3.faults().denial = std::string(250, '-') + " may not: kms:GenerateDataKey";
+  }
+  SECTION("the server says why it does not list") {
+    c.s3.faults().may_not_list = true;
+    expected = c.s3.faults().denial = "explicit deny in a service control policy";
+  }
+  SECTION("no right to list") {
+    c.s3.faults().may_not_list = true;
+    expected = "can be written to, but not listed: allow s3:ListBucket";
+  }
+  SECTION("wrong keys") {
+    c.config[0].st.bucket.client.keys.id = "nobody";
+    c.config[0].st.bucket.client.keys.secret = "hunter2";
+    expected = "cannot be used: the server does not know the access key";
+  }
+  SECTION("another region") {
+    c.s3.faults().region = "eu-central-1";
+    expected = "use -bucket.region eu-central-1";
+  }
+  c.start_cluster();
+  const std::string said = c.notices(0);
+  INFO(said);
+  CHECK(has(said, expected));
+  CHECK_FALSE(has(said, "lost"));
+  CHECK_FALSE(has(c.get(0, "/-/status") + c.get(0, "/metrics"), "hunter2"));
+  CHECK_FALSE(c.logged(0, "hunter2"));
+  c.send_hour(0, c.old, 100);
+  c.world.run_for(c.hold);
+  CHECK(c.uploads() == 0);
+}
+
+TEST_CASE("bucket: a key for one prefix works, although missing objects are forbidden", "[node]") {
+  upload_cluster c(1);
+  c.s3.faults().hides_missing = true;
+  c.start_cluster();
+  c.send_hour(0, c.old, 100);
+  CHECK(c.old_hour_leaves());
+  CHECK(c.found(0, "line") == 100);
+  CHECK(c.metric(0, "oklog_bucket_request_failures_total") == "0");
+}
+
+TEST_CASE("bucket: a server that refuses everything later is not taken for one missing right",
+          "[node]") {
+  upload_cluster c(1);
+  c.start_cluster();
+  c.s3.faults().region = "eu-central-1";
+  c.world.run_for(c.hold);
+  CHECK(c.says(0, "cannot be used: "));
+  CHECK_FALSE(c.says(0, "ListBucket"));
+}
+
+TEST_CASE("bucket: wrong flags are reported before the cluster has an id", "[node]") {
+  upload_cluster c(1);
+  c.config[0].gossip.alone_after = std::chrono::minutes(10);
+  c.s3.faults().region = "eu-central-1";
+  c.start_cluster();
+  CHECK(c.says(0, "use -bucket.region eu-central-1"));
+  CHECK(c.says(0, "nothing is uploaded until the cluster has an id"));
+  CHECK(c.s3.objects().empty());
+}
+
+TEST_CASE("bucket: a clock that differs by over ten minutes is reported, and uploads go on",
+          "[node]") {
+  upload_cluster c(1);
+  const int minutes = GENERATE(9, -40);
+  c.s3.host().step_wall_clock(std::chrono::minutes(minutes));
+  c.start_cluster();
+  c.send_hour(0, c.old, 100);
+  CHECK(c.uploaded(1));
+  CHECK(c.says(0, "the clocks of the bucket and of this node differ by") == (minutes != 9));
+}
+
+TEST_CASE("B3 history 15: a store with another bucket, or none, is named", "[node]") {
+  upload_cluster c(2);
+  bucket::options& other = c.config[1].st.bucket;
+  std::string expected;
+  std::size_t objects = 1;
+  SECTION("none: its hours go as without a bucket") {
+    other = {};
+    expected = "has no bucket";
+  }
+  SECTION("another: its hours go when that one has them") {
+    other.client.where.prefix = "other";
+    expected = "has another bucket than s3://logs/prod";
+    objects = 2;
+  }
+  SECTION("other times") {
+    other.keep *= 2;
+    expected = "has another -bucket.keep";
+  }
+  c.start_cluster();
+  CHECK(c.says(0, c.id(1) + " at " + c.host(1).ip() + ":7650 " + expected));
+  c.send_hour(0, c.old, 100);
+  CHECK(c.old_hour_leaves());
+  CHECK(c.objects() == objects);
+  CHECK(c.found(0, "line") == 100);
+}
+
+TEST_CASE("K30 history 16: nothing is written or deleted while an older version is a member",
+          "[node]") {
+  upload_cluster c(2);
+  const bucket::options with_bucket = c.config[0].st.bucket;
+  for (node::config& older : c.config) {
+    older.st.bucket = {};
+    older.reads = cluster::all_formats & ~(cluster::bucket_format | cluster::classes_format);
+  }
+  const auto upgrade = [&](std::size_t i) {
+    REQUIRE(c.stop(i) == 0);
+    c.config[i].reads = cluster::all_formats;
+    c.config[i].st.bucket = with_bucket;
+    REQUIRE(c.start(i));
+    c.world.run_for(std::chrono::seconds(10));
+  };
+  c.start_cluster();
+  upgrade(0);
+  c.send_hour(0, c.old, 100);
+  c.skip(std::chrono::hours(9));
+  c.world.run_for(std::chrono::minutes(3));
+  CHECK(c.requests("PUT", "") == 0);
+  CHECK(c.hours_on_disk(0).contains(c.old));
+  CHECK(c.says(0, "until these nodes are upgraded: " + c.id(1)));
+  upgrade(1);
+  CHECK(c.old_hour_leaves());
+  CHECK(c.objects() == 1);
+  CHECK_FALSE(c.says(0, "upgraded"));
+}
+
+}  // namespace oklog::node_test
