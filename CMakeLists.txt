@@ -56,15 +56,15 @@ oklog_module(testing/history USES server sim)
 
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)
-  set_source_files_properties(src/input/journal_files.cc src/input/journal_library.cc src/input/journal_thread.cc
+  set_source_files_properties(src/input/journal/journal_files.cc src/input/journal/journal_library.cc src/input/journal/journal_thread.cc
                               PROPERTIES HEADER_FILE_ONLY ON)
 endif()
 if(OKLOG_KAFKA)
-  set_source_files_properties(src/input/kafka_left_out.cc src/output/kafka_left_out.cc
+  set_source_files_properties(src/input/kafka/kafka_left_out.cc src/output/kafka_left_out.cc
                               PROPERTIES HEADER_FILE_ONLY ON)
 else()
-  set_source_files_properties(src/input/kafka_consumer.cc src/input/kafka_library.cc
-                              src/input/kafka_thread.cc src/output/kafka.cc src/output/kafka_producer.cc
+  set_source_files_properties(src/input/kafka/kafka_consumer.cc src/input/kafka/kafka_library.cc
+                              src/input/kafka/kafka_thread.cc src/output/kafka.cc src/output/kafka_producer.cc
                               PROPERTIES HEADER_FILE_ONLY ON)
 endif()
 

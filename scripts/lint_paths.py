@@ -37,7 +37,7 @@ def main() -> int:
     # The check checks itself.
     assert list(complaints("x.md", "`src/base/nowhere.cc`"))
     assert list(complaints("x.md", "`src/base/assert.cc` `nowhere()`"))
-    assert not list(complaints("x.md", "`src/store/scan.cc` `next_work()`, `store/scan.h`"))
+    assert not list(complaints("x.md", "`src/store/scan/scan.cc` `next_work()`, `store/scan.h`"))
     print("\n".join(found) or f"{len(pages)} pages name files that exist")
     return 1 if found else 0
 

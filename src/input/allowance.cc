@@ -4,7 +4,7 @@
 #include <cctype>
 #include <filesystem>
 
-#include "input/file_search.h"
+#include "input/file/file_search.h"
 #include "oklog/base/text.h"
 
 namespace oklog::input {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "input/event_time.h"
-#include "input/file_dates.h"
+#include "input/file/file_dates.h"
 #include "oklog/base/find_bytes.h"
 
 namespace oklog::input {

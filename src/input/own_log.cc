@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "input/journal_access.h"
+#include "input/journal/journal_access.h"
 #include "oklog/base/text.h"
 
 namespace oklog::input {

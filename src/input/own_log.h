@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "input/journal_entry.h"
+#include "input/journal/journal_entry.h"
 #include "oklog/env/fs.h"
 
 namespace oklog::input {

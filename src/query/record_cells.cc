@@ -4,7 +4,7 @@
 
 #include "oklog/base/utf8.h"
 #include "oklog/query/record_writer.h"
-#include "query/quantity.h"
+#include "query/fields/quantity.h"
 
 namespace oklog {
 namespace {

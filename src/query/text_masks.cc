@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "oklog/query/matcher.h"
-#include "query/regexes.h"
+#include "query/match/regexes.h"
 #include "query/text_secrets.h"
 
 namespace oklog {

@@ -24,7 +24,7 @@
 #include "node/cluster/store_clocks.h"
 #include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
-#include "node/erased/erasure_keeper.h"
+#include "node/erasures/erasure_keeper.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/live.h"
 #include "node/intake/port.h"

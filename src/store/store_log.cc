@@ -12,7 +12,7 @@
 #include "oklog/store/erasure_checks.h"
 #include "oklog/store/quarantine.h"
 #include "oklog/store/release.h"
-#include "store/column_maker.h"
+#include "store/write/column_maker.h"
 
 namespace oklog {
 

@@ -8,7 +8,7 @@
 
 #include "oklog/columns/encoder.h"
 #include "oklog/columns/reader.h"
-#include "store/column_rules.h"
+#include "store/write/column_rules.h"
 
 namespace oklog::test {
 

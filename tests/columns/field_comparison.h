@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "oklog/base/text.h"
-#include "store/column_field.h"
+#include "store/scan/columns/column_field.h"
 
 namespace oklog::test {
 

@@ -9,7 +9,7 @@
 #include "columns/lines.h"
 #include "oklog/base/assert.h"
 #include "oklog/columns/encoder.h"
-#include "store/column_rules.h"
+#include "store/write/column_rules.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "oklog/base/bytes.h"
-#include "store/saved_checks.h"
+#include "store/erase/saved_checks.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "oklog/query/fields.h"
-#include "query/quantity.h"
+#include "query/fields/quantity.h"
 
 namespace {
 

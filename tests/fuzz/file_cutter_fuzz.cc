@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "input/file_cutter.h"
+#include "input/file/file_cutter.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "input/journal_record.h"
+#include "input/journal/journal_record.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "input/kafka/kafka_text.h"
 #include "oklog/input/kafka_settings.h"
-#include "input/kafka_text.h"
 
 namespace {
 

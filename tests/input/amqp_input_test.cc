@@ -1,7 +1,7 @@
 // The loop's half of the RabbitMQ input, between a broker and a sink of virtual time: connections
 // break, messages come again late and behind newer ones, and a killed agent forgets what its spool
 // has not got.
-#include "input/amqp_input.h"
+#include "input/amqp/amqp_input.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>

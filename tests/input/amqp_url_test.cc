@@ -1,4 +1,4 @@
-#include "input/amqp_url.h"
+#include "input/amqp/amqp_url.h"
 
 #include <catch2/catch.hpp>
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "input/etcd_url.h"
+#include "input/etcd/etcd_url.h"
 #include "oklog/base/base64.h"
 #include "oklog/env/event.h"
 #include "oklog/http/server.h"

@@ -1,4 +1,4 @@
-#include "input/file_agenda.h"
+#include "input/file/file_agenda.h"
 
 #include <catch2/catch.hpp>
 

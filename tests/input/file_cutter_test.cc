@@ -1,9 +1,9 @@
-#include "input/file_cutter.h"
+#include "input/file/file_cutter.h"
 
 #include <catch2/catch.hpp>
 
-#include "input/file_containers.h"
-#include "input/file_text.h"
+#include "input/file/file_containers.h"
+#include "input/file/file_text.h"
 #include "oklog/base/prng.h"
 
 namespace oklog::input {

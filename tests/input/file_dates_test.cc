@@ -1,5 +1,5 @@
 // When the lines of followed files were written, over restarts of the agent and in all zones.
-#include "input/file_dates.h"
+#include "input/file/file_dates.h"
 
 #include <catch2/catch.hpp>
 

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "input/file_search.h"
+#include "input/file/file_search.h"
 #include "input/memory_sink.h"
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"

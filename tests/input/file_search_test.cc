@@ -1,8 +1,8 @@
-#include "input/file_search.h"
+#include "input/file/file_search.h"
 
 #include <catch2/catch.hpp>
 
-#include "input/file_state.h"
+#include "input/file/file_state.h"
 #include "testing/sim/disk.h"
 
 namespace oklog::input {

@@ -1,6 +1,6 @@
 // The loop's half of the journal, between a journal and a sink of virtual time: killed at any
 // moment, it goes on behind what the sink has kept.
-#include "input/journal_input.h"
+#include "input/journal/journal_input.h"
 
 #include <catch2/catch.hpp>
 #include <deque>

@@ -1,9 +1,9 @@
 // What becomes of entries: which are taken, their text and their labels.
-#include "input/journal_record.h"
+#include "input/journal/journal_record.h"
 
 #include <catch2/catch.hpp>
 
-#include "input/journal_parts.h"
+#include "input/journal/journal_parts.h"
 #include "oklog/query/field_condition.h"
 
 namespace oklog::input {

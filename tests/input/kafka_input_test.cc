@@ -1,6 +1,6 @@
 // The loop's half of the Kafka input, between a consumer group and a sink of virtual time:
 // partitions go from one agent to another, agents die, and what was not committed is read again.
-#include "input/kafka_input.h"
+#include "input/kafka/kafka_input.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>

@@ -1,5 +1,5 @@
 // What becomes of messages and of settings, odd ones too.
-#include "input/kafka_text.h"
+#include "input/kafka/kafka_text.h"
 
 #include <catch2/catch.hpp>
 

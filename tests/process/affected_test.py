@@ -15,7 +15,7 @@ def chosen(*changed):
 
 class Choice(unittest.TestCase):
     def test_a_module_has_all_its_tests_run(self):
-        for file in ("src/store/compact.cc", "include/oklog/store/catalogue.h", "tests/store/gone_test.cc"):
+        for file in ("src/store/write/compact.cc", "include/oklog/store/catalogue.h", "tests/store/gone_test.cc"):
             self.assertEqual(chosen(file), ["module store"], file)
 
     def test_a_folder_of_the_node_has_those_that_are_named_for_it(self):

@@ -1,4 +1,4 @@
-#include "query/quantity.h"
+#include "query/fields/quantity.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // Columns say of each field exactly what the field reader says of the text.
-#include "store/column_field.h"
+#include "store/scan/columns/column_field.h"
 
 #include "columns/encoded.h"
 #include "columns/field_comparison.h"

@@ -7,8 +7,8 @@
 #include "oklog/segment/rebuild.h"
 #include "oklog/store/column_saving.h"
 #include "oklog/store/select.h"
-#include "store/column_maker.h"
 #include "store/store_world.h"
+#include "store/write/column_maker.h"
 
 using namespace oklog;
 using namespace oklog::test;

@@ -5,8 +5,8 @@
 #include "oklog/record/topic.h"
 #include "oklog/segment/names.h"
 #include "oklog/store/select.h"
+#include "store/erase/saved_checks.h"
 #include "store/erasing_store.h"
-#include "store/saved_checks.h"
 
 using namespace oklog;
 using namespace oklog::test;

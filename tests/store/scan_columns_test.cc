@@ -8,8 +8,8 @@
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/search.h"
 #include "oklog/store/context.h"
-#include "store/column_rules.h"
 #include "store/scan_files.h"
+#include "store/write/column_rules.h"
 
 using namespace oklog;
 using namespace oklog::scan_world;

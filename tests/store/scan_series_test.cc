@@ -15,8 +15,8 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/series_reader.h"
-#include "store/column_rules.h"
 #include "store/scan_files.h"
+#include "store/write/column_rules.h"
 
 using namespace oklog;
 using namespace oklog::scan_world;

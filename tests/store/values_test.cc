@@ -3,9 +3,9 @@
 #include <map>
 #include <set>
 
+#include "store/scan/value_summary.h"
 #include "store/scan_files.h"
 #include "store/store_world.h"
-#include "store/value_summary.h"
 
 using namespace oklog;
 using namespace oklog::test;

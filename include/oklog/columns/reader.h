@@ -46,7 +46,7 @@ class reader {
   result<> lines_with_id_part(std::string_view part, std::vector<std::uint32_t>& out);
 
   // Below, a `column` is an index into this list. All views are valid until the next open(), and
-  // values are as written in the text. store/column_field.h reads them as fields.
+  // values are as written in the text. store/scan/columns/column_field.h reads them as fields.
   std::span<const column_info> columns() const;
   // REQUIRES: has_dictionary(type). There is a code for each value: an index into the dictionary.
   result<std::span<const dictionary_entry>> dictionary(std::uint32_t column);

@@ -1,5 +1,5 @@
 // Where a context_writer finds the records beside a match: among a node's own blocks
-// (store/neighbours.h), or among those that the sources of a cluster have been asked for
+// (store/scan/neighbours.h), or among those that the sources of a cluster have been asked for
 // (fetched_neighbours.h).
 #pragma once
 

@@ -10,7 +10,7 @@
 #include <set>
 #include <string>
 
-#include "node/files/hashed_files.h"
+#include "node/lists/hashed_files.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/metrics.h"
 #include "oklog/base/seldom.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/cluster/membership.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "oklog/env/env.h"
 
 namespace oklog::node {

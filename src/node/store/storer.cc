@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "node/store/cache_room.h"
 #include "oklog/env/repeat.h"
 #include "oklog/store/erasure_checks.h"

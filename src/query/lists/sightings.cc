@@ -7,7 +7,7 @@
 #include "oklog/query/histogram.h"
 #include "oklog/query/json_line.h"
 #include "oklog/query/record_writer.h"
-#include "query/packed_counts.h"
+#include "query/counts/packed_counts.h"
 
 namespace oklog {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/field_condition.h"
-#include "query/quantity.h"
+#include "query/fields/quantity.h"
 #include "query/search/field_values.h"
 
 namespace oklog::grammar {

@@ -4,7 +4,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/matcher.h"
-#include "query/regexes.h"
+#include "query/match/regexes.h"
 #include "query/search/field_term.h"
 #include "query/search/syntax.h"
 

@@ -5,7 +5,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
-#include "query/simple_case.h"
+#include "query/match/simple_case.h"
 
 namespace oklog::grammar {
 namespace {

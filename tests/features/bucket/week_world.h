@@ -11,7 +11,7 @@
 #include "features/bucket/weeks/week_sieve.h"
 #include "oklog/columns/encoder.h"
 #include "segment/gram_hash.h"
-#include "store/column_rules.h"
+#include "store/write/column_rules.h"
 
 namespace oklog::test {
 

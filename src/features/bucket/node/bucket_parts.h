@@ -7,7 +7,7 @@
 
 #include "features/bucket/lists/index.h"
 #include "node/cluster/membership.h"
-#include "node/erased/erasure_keeper.h"
+#include "node/erasures/erasure_keeper.h"
 #include "node/store/storer.h"
 
 namespace oklog::node {

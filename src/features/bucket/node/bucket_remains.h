@@ -6,7 +6,7 @@
 #include "features/bucket/node/bucket_eraser.h"
 #include "features/bucket/node/erasure_archive.h"
 #include "features/bucket/node/version_eraser.h"
-#include "node/erased/erasure_place.h"
+#include "node/erasures/erasure_place.h"
 
 namespace oklog::node {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "features/bucket/node/erasure_ledger.h"
-#include "node/erased/erasure_place.h"
+#include "node/erasures/erasure_place.h"
 
 namespace oklog::node {
 

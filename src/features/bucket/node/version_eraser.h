@@ -11,7 +11,7 @@
 #include "features/bucket/node/bucket_watch.h"
 #include "features/bucket/node/erasure_ledger.h"
 #include "features/bucket/node/list_keeper.h"
-#include "node/erased/erasure_place.h"
+#include "node/erasures/erasure_place.h"
 #include "oklog/env/event.h"
 
 namespace oklog::node {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "features/cases/node/case_ledger.h"
-#include "node/erased/erasure_source.h"
-#include "node/files/hashed_files.h"
+#include "node/erasures/erasure_source.h"
+#include "node/lists/hashed_files.h"
 #include "node/query/match_sources.h"
 #include "oklog/store/record_buffer.h"
 

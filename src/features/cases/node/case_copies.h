@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "features/cases/node/case_book.h"
-#include "node/files/hashed_files.h"
+#include "node/lists/hashed_files.h"
 #include "node/store/storer.h"
 #include "oklog/api/status_api.h"
 

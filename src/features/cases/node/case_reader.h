@@ -2,7 +2,7 @@
 #pragma once
 
 #include "features/cases/node/case_ledger.h"
-#include "node/files/hashed_files.h"
+#include "node/lists/hashed_files.h"
 #include "node/query/pinned_data.h"
 
 namespace oklog::node {

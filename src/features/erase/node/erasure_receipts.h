@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "features/erase/erase_api.h"
-#include "node/erased/erasure_keeper.h"
+#include "node/erasures/erasure_keeper.h"
 
 namespace oklog::node {
 

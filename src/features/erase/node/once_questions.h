@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "node/erased/erasure_keeper.h"
+#include "node/erasures/erasure_keeper.h"
 
 namespace oklog::node {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "node/erased/erasure_place.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_source.h"
 #include "node/store/storer.h"
 #include "oklog/store/erasure_checks.h"
 

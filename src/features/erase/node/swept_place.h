@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "node/erased/erasure_place.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_source.h"
 #include "oklog/env/env.h"
 #include "oklog/store/erased_findings.h"
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "oklog/base/text.h"
-#include "query/regexes.h"
+#include "query/match/regexes.h"
 
 namespace oklog::logql {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "features/standing/alert_api.h"
 #include "features/standing/node/standing_job.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "node/rule_source.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/metrics.h"

@@ -7,7 +7,7 @@
 
 #include "features/standing/node/journal_service.h"
 #include "features/standing/node/refused_directory.h"
-#include "node/erased/erasure_place.h"
+#include "node/erasures/erasure_place.h"
 
 namespace oklog::node {
 

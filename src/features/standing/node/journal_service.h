@@ -14,7 +14,7 @@
 #include "features/standing/node/state_journal.h"
 #include "features/standing/notes_api.h"
 #include "node/cluster/membership.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "node/turns.h"
 
 namespace oklog::node {

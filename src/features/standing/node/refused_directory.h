@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "oklog/output/refused.h"
 
 namespace oklog::node {

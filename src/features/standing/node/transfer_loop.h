@@ -11,7 +11,7 @@
 
 #include "features/standing/node/matches.h"
 #include "features/standing/node/transfer_progress.h"
-#include "node/erased/erasure_source.h"
+#include "node/erasures/erasure_source.h"
 #include "oklog/env/event.h"
 #include "oklog/output/batch_sender.h"
 #include "oklog/output/refused.h"

@@ -6,7 +6,7 @@
 #include "features/loki/logql/stages/step.h"
 #include "features/loki/logql/stages/value_matcher.h"
 #include "oklog/base/text.h"
-#include "query/field_escapes.h"
+#include "query/fields/field_escapes.h"
 
 namespace oklog::logql {
 namespace {

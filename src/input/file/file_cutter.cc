@@ -1,0 +1,429 @@
+#include "input/file/file_cutter.h"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "input/file/file_containers.h"
+#include "input/file/file_text.h"
+#include "oklog/base/find_bytes.h"
+#include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
+
+namespace oklog::input {
+namespace {
+
+constexpr std::size_t none = std::string_view::npos;
+
+// Dates a record that begins there in the text; 0: now.
+using dater = std::function<std::uint64_t(std::string_view record, std::size_t at)>;
+
+std::string_view without_feed(std::string_view lines) {
+  if (lines.ends_with('\n')) lines.remove_suffix(1);
+  return lines;
+}
+
+// Consecutive single-line records with the same date share a piece.
+void add_line(std::string_view line, std::uint64_t ms, std::vector<piece>& to) {
+  if (line.size() > sink::add_bytes_max) {
+    to.push_back({without_feed(line), 0, ms, false});
+    return;
+  }
+  if (!to.empty()) {
+    piece& last = to.back();
+    const bool joins =
+        last.lines > 0 && last.ms == ms && last.text.data() + last.text.size() == line.data();
+    if (joins) {
+      last.text = {last.text.data(), last.text.size() + line.size()};
+      ++last.lines;
+      return;
+    }
+  }
+  to.push_back({line, 1, ms, false});
+}
+
+// Groups whole lines into records. Returns the start of the last record if it may continue; that
+// one is held back, unless it fills the whole read (`full`) and would never advance.
+std::size_t add_records(std::string_view lines, const cut_rules& rules, const dater& date,
+                        bool full, std::vector<piece>& to) {
+  std::vector<std::uint32_t> starts;
+  rules.starts->find(lines, starts);
+  std::size_t begin = 0;
+  for (std::size_t next = 0; begin < lines.size();) {
+    while (next < starts.size() && starts[next] <= begin) ++next;
+    const bool open = next == starts.size();
+    const std::size_t end = open ? lines.size() : starts[next];
+    const bool complete = !open || rules.quiet || rules.last || (full && begin == 0);
+    if (!complete) return begin;
+    const std::string_view record = lines.substr(begin, end - begin);
+    const bool goes_on = begin == 0 && (starts.empty() || starts[0] != 0);
+    const std::uint64_t ms = date(record, begin);
+    if (record.find('\n') + 1 == record.size() && !goes_on) {
+      add_line(record, ms, to);
+    } else {
+      to.push_back({without_feed(record), 0, ms, goes_on});
+    }
+    begin = end;
+  }
+  return lines.size();
+}
+
+// Where the record that includes the line before `at` ends.
+std::size_t end_of_record(std::string_view lines, std::size_t at, const record_starts& rule) {
+  std::vector<std::uint32_t> starts;
+  rule.find(lines, starts);
+  const auto next = std::lower_bound(starts.begin(), starts.end(), at);
+  return next == starts.end() ? lines.size() : *next;
+}
+
+// The end of the lines for one add(): many lines, or one long one. 0 if there is no line feed.
+std::size_t end_of_lines(std::string_view text) {
+  std::size_t feed = text.rfind('\n');
+  if (feed == none) return 0;
+  if (feed >= sink::add_bytes_max) feed = text.rfind('\n', sink::add_bytes_max - 1);
+  return (feed == none ? text.find('\n') : feed) + 1;
+}
+
+// The same for UTF-16, which may grow when it is decoded.
+std::size_t end_of_wide_lines(std::string_view text, file_format order) {
+  const std::string_view feed = order == file_format::utf16_little ? std::string_view("\n\0", 2)
+                                                                   : std::string_view("\0\n", 2);
+  std::size_t end = 0;
+  for (std::size_t at = 0; at + 2 <= text.size(); at += 2) {
+    if (end > 0 && at >= sink::add_bytes_max / 2) break;
+    if (text.substr(at, 2) == feed) end = at + 2;
+  }
+  return end;
+}
+
+class cutter {
+ public:
+  cutter(const cut_position& from, file_format format, const cut_rules& rules)
+      : from_(from), format_(format), rules_(rules) {
+    out_.after = from;
+  }
+
+  cut_text run(std::string_view text) {
+    if (format_ == file_format::docker || format_ == file_format::cri) {
+      cut_container(text);
+    } else if (format_ == file_format::plain || format_ == file_format::unknown) {
+      cut_plain(text);
+    } else {
+      cut_utf16(text);
+    }
+    return std::move(out_);
+  }
+
+ private:
+  dater own_dates() const {
+    return [times = rules_.times](std::string_view record, std::size_t) {
+      return times ? times->date(record) : std::uint64_t{0};
+    };
+  }
+
+  void pass(std::size_t bytes) { out_.after.offset += bytes; }
+
+  void add_part(std::vector<piece> pieces) {
+    if (pieces.empty()) return;
+    out_.parts.push_back({std::move(pieces), 0, out_.after});
+  }
+
+  void cut_plain(std::string_view text) {
+    pass(rules_.skip[0]);
+    text.remove_prefix(rules_.skip[0]);
+    const std::size_t holes = std::min(text.find_first_not_of('\0'), text.size());
+    if (holes == text.size() && !rules_.last) return;  // text may still overwrite the zeros
+    pass(holes);
+    text.remove_prefix(holes);
+    // If a hole of zeros follows, take only the lines before it.
+    if (std::memchr(text.data(), '\0', text.size()) != nullptr) {
+      const std::size_t hole = text.find(std::string_view("\n\0", 2));
+      if (hole != none) text = text.substr(0, hole + 1);
+      if (rules_.last) {
+        const std::size_t end = text.find_last_not_of('\0');
+        text = text.substr(0, end + 1);
+      }
+    }
+    if (out_.after.within_line && !take_line_rest(text)) return;
+    std::size_t end = end_of_lines(text);
+    // Skip the mark only together with text: a mark alone cannot identify a file.
+    const bool marked = out_.after.offset == 0 && text.starts_with(byte_order_mark);
+    if (marked && (end > 0 || rules_.last || text.size() >= rules_.line_bytes_max)) {
+      pass(byte_order_mark.size());
+      text.remove_prefix(byte_order_mark.size());
+      end -= std::min(end, byte_order_mark.size());
+    }
+    const std::string_view rest = text.substr(end);
+    if (rest.empty() && take_with_next(text)) return;
+    take_lines(text.substr(0, end));
+    if (rest.find('\n') == none) take_unfinished(rest);
+  }
+
+  // Takes the file's last lines together with the rest of their record. False if the next file has
+  // no such rest.
+  bool take_with_next(std::string_view lines) {
+    const std::string_view next = rules_.next.substr(0, rules_.next.find('\0'));
+    if (!rules_.starts || lines.empty() || next.empty() || from_.taken[0] != 0) return false;
+    std::string& joined = out_.made.emplace_back(lines);
+    joined += next.substr(0, end_of_lines(next));
+    joined.resize(end_of_record(joined, lines.size(), *rules_.starts));
+    if (joined.size() == lines.size()) return false;
+    if (rules_.times) rules_.times->look_ahead(joined);
+    std::vector<piece> pieces;
+    add_records(joined, rules_, own_dates(), false, pieces);
+    out_.after.taken[0] = joined.size() - lines.size();
+    pass(lines.size());
+    add_part(std::move(pieces));
+    return true;
+  }
+
+  void take_lines(std::string_view lines) {
+    if (lines.empty()) return;
+    if (rules_.times) rules_.times->look_ahead(lines);
+    std::vector<piece> pieces;
+    std::size_t taken = lines.size();
+    if (rules_.starts) {
+      const bool full = lines.size() >= sink::add_bytes_max / 2;
+      taken = add_records(lines, rules_, own_dates(), full, pieces);
+    } else if (lines.size() > sink::add_bytes_max) {
+      pieces.push_back({without_feed(lines), 0, own_dates()(lines, 0), false});
+    } else if (rules_.times) {
+      rules_.times->add_lines(lines, pieces);
+    } else {
+      pieces.push_back({lines, count_line_feeds(lines), 0, false});
+    }
+    pass(taken);
+    add_part(std::move(pieces));
+  }
+
+  // The end of a line whose beginning was sent. False: it is still not there.
+  bool take_line_rest(std::string_view& text) {
+    const std::size_t feed = text.find('\n');
+    if (feed == none && text.size() < rules_.line_bytes_max && !rules_.last) return false;
+    const std::size_t size = std::min({feed, text.size(), rules_.line_bytes_max});
+    const bool ends = size == feed;
+    out_.after.within_line = !ends;
+    pass(size + (size == feed ? 1 : 0));
+    if (size > 0) {
+      std::vector<piece> rest{{text.substr(0, size), 0, continued_date(), true}};
+      add_part(std::move(rest));
+    }
+    text.remove_prefix(std::min(size + (size == feed ? 1 : 0), text.size()));
+    return ends;
+  }
+
+  std::uint64_t continued_date() const { return rules_.times ? rules_.times->last() : 0; }
+
+  // A line without its line feed.
+  void take_unfinished(std::string_view line) {
+    const bool first = out_.after.offset == from_.offset;
+    const bool too_long = first && line.size() >= rules_.line_bytes_max;
+    const bool is_all = rules_.last && line.size() <= rules_.line_bytes_max;
+    if (line.empty() || (!too_long && !is_all)) return;
+    line = line.substr(0, rules_.line_bytes_max);
+    out_.after.within_line = true;  // the writer may still continue it
+    pass(line.size());
+    std::vector<piece> pieces{{line, 0, own_dates()(line, 0), false}};
+    add_part(std::move(pieces));
+  }
+
+  void cut_utf16(std::string_view text) {
+    const std::string_view mark = format_ == file_format::utf16_little ? "\xff\xfe" : "\xfe\xff";
+    if (out_.after.offset == 0 && text.starts_with(mark)) {
+      pass(mark.size());
+      text.remove_prefix(mark.size());
+    }
+    std::size_t end = end_of_wide_lines(text, format_);
+    const bool open = end == 0 && (rules_.last || text.size() >= rules_.line_bytes_max);
+    if (open) end = text.size() / 2 * 2;
+    if (end == 0) return;
+    std::string& decoded = out_.made.emplace_back(decode_utf16(text.substr(0, end), format_));
+    if (!decoded.ends_with('\n')) decoded += '\n';
+    if (rules_.times) rules_.times->look_ahead(decoded);
+    std::vector<piece> pieces;
+    std::string_view lines = decoded;
+    if (out_.after.within_line) {
+      const std::string_view rest = lines.substr(0, lines.find('\n'));
+      if (!rest.empty()) pieces.push_back({rest, 0, continued_date(), true});
+      lines.remove_prefix(rest.size() + 1);
+    }
+    const std::size_t taken = decoded.size() - lines.size() + add_decoded(lines, end, pieces);
+    const bool all = taken == decoded.size();
+    out_.after.within_line = open && all;
+    pass(all ? end : utf16_bytes(std::string_view(decoded).substr(0, taken)));
+    add_part(std::move(pieces));
+  }
+
+  // Returns how many bytes it took. `wide_bytes`: their size in the file.
+  std::size_t add_decoded(std::string_view lines, std::size_t wide_bytes, std::vector<piece>& to) {
+    if (lines.empty()) return 0;
+    if (rules_.starts) {
+      const bool full = wide_bytes >= sink::add_bytes_max / 4;
+      return add_records(lines, rules_, own_dates(), full, to);
+    }
+    if (lines.size() > sink::add_bytes_max) {
+      to.push_back({without_feed(lines), 0, own_dates()(lines, 0), false});
+    } else if (rules_.times) {
+      rules_.times->add_lines(lines, to);
+    } else {
+      to.push_back({lines, count_line_feeds(lines), 0, false});
+    }
+    return lines.size();
+  }
+
+  // -- containers: lines of two streams, each with its own progress.
+
+  struct line_mark {
+    std::size_t begin;    // in the stream's text
+    std::uint64_t place;  // in the file, of its first part
+    std::uint64_t ms;
+  };
+  struct stream_text {
+    std::string* text = nullptr;
+    std::vector<line_mark> marks;
+    bool open = false;  // the last line goes on
+    std::uint64_t done = 0;
+  };
+
+  void cut_container(std::string_view text) {
+    std::size_t end = end_of_lines(text);
+    if (end == 0 && (rules_.last || text.size() >= rules_.line_bytes_max)) end = text.size();
+    if (end == 0) return;
+    std::array<stream_text, 2> streams;
+    for (std::size_t i = 0; i < streams.size(); ++i) {
+      const std::uint64_t done = from_.ahead_stream == i + 1 ? from_.ahead : from_.offset;
+      streams[i].text = &out_.made.emplace_back();
+      streams[i].done = std::max(done, rules_.skip[i]);
+    }
+    read_parts(text.substr(0, end), streams);
+    for (const std::uint8_t i : {std::uint8_t{0}, std::uint8_t{1}}) {
+      take_stream(i, from_.offset + end, end >= sink::add_bytes_max / 2, streams);
+    }
+    note_progress(streams);
+  }
+
+  void read_parts(std::string_view text, std::array<stream_text, 2>& streams) {
+    container_lines lines(format_);
+    std::string part_text;
+    std::uint64_t place = from_.offset;
+    while (!text.empty()) {
+      const std::size_t left = text.size();
+      const std::string_view line = take_until(text, '\n');
+      part_text.clear();
+      const container_part part = lines.read(line, part_text);
+      stream_text& s = streams[part.stream - 1U];
+      if (place >= s.done) {
+        if (!s.open) s.marks.push_back({s.text->size(), place, part.ms});
+        s.text->append(part_text);
+        if (!part.goes_on) *s.text += '\n';
+        s.open = part.goes_on;
+      }
+      place += left - text.size();
+    }
+  }
+
+  void take_stream(std::uint8_t number, std::uint64_t end, bool full,
+                   std::array<stream_text, 2>& streams) {
+    stream_text& s = streams[number];
+    std::uint64_t done = std::max(end, s.done);
+    // A record that started at the beginning of this read and is still open would block all
+    // progress.
+    full = full && !s.marks.empty() && s.marks.front().place == from_.offset;
+    take_rest(number, s);
+    if (s.open) {
+      if (rules_.quiet || rules_.last || (full && s.marks.size() == 1)) {
+        *s.text += '\n';
+      } else {
+        done = s.marks.back().place;
+        s.text->resize(s.marks.back().begin);
+        s.marks.pop_back();
+      }
+    }
+    std::vector<piece> pieces;
+    const std::string_view text = *s.text;
+    const auto mark_of = [&](std::size_t at) {
+      const auto behind =
+          std::upper_bound(s.marks.begin(), s.marks.end(), at,
+                           [](std::size_t wanted, const line_mark& m) { return wanted < m.begin; });
+      return std::prev(behind);
+    };
+    const dater said = [&](std::string_view, std::size_t at) { return mark_of(at)->ms; };
+    if (rules_.starts) {
+      const std::size_t held = add_records(text, rules_, said, full, pieces);
+      if (held < text.size()) done = mark_of(held)->place;
+    } else {
+      for (std::size_t at = 0; at < text.size();) {
+        const std::size_t next = text.find('\n', at) + 1;
+        add_line(text.substr(at, next - at), said({}, at), pieces);
+        at = next;
+      }
+    }
+    s.done = done;
+    if (pieces.empty()) return;
+    note_progress(streams);
+    out_.parts.push_back({std::move(pieces), static_cast<std::uint8_t>(number + 1), out_.after});
+  }
+
+  // Completes the stream's last line, and its last record, from the next file.
+  void take_rest(std::uint8_t number, stream_text& s) {
+    const bool may_go_on = s.open || (rules_.starts != nullptr && !s.marks.empty());
+    if (!may_go_on || rules_.next.empty() || from_.taken[number] != 0) return;
+    std::string joined = *s.text;
+    const std::map<std::size_t, std::uint64_t> ends = append_next(number, joined);
+    if (ends.empty()) return;
+    joined.resize(ends.rbegin()->first);
+    std::size_t end = s.open ? ends.begin()->first : s.text->size();
+    if (rules_.starts) end = end_of_record(joined, end, *rules_.starts);
+    const auto place = ends.find(end);
+    const bool too_much = end > sink::add_bytes_max && s.marks.size() > 1;
+    if (place == ends.end() || too_much) return;
+    *s.text = joined.substr(0, end);
+    s.open = false;
+    out_.after.taken[number] = place->second;
+  }
+
+  // Appends the stream's text from the next file. Returns where each line ends, in `text` and in
+  // that file.
+  std::map<std::size_t, std::uint64_t> append_next(std::uint8_t number, std::string& text) const {
+    std::map<std::size_t, std::uint64_t> ends;
+    container_lines lines(format_);
+    std::string part_text;
+    std::string_view next = rules_.next;
+    while (next.find('\n') != none) {
+      part_text.clear();
+      const container_part part = lines.read(take_until(next, '\n'), part_text);
+      if (part.ms == 0) break;
+      if (part.stream != number + 1) continue;
+      text += part_text;
+      if (part.goes_on) continue;
+      text += '\n';
+      ends.emplace(text.size(), rules_.next.size() - next.size());
+    }
+    return ends;
+  }
+
+  void note_progress(const std::array<stream_text, 2>& streams) {
+    const std::uint64_t a = streams[0].done;
+    const std::uint64_t b = streams[1].done;
+    out_.after.offset = std::min(a, b);
+    out_.after.ahead_stream = a == b ? 0 : (a > b ? standard_output : standard_error);
+    out_.after.ahead = a == b ? 0 : std::max(a, b);
+  }
+
+  cut_position from_;
+  file_format format_;
+  const cut_rules& rules_;
+  cut_text out_;
+};
+
+}  // namespace
+
+cut_text cut_lines(std::string_view text, const cut_position& from, file_format format,
+                   const cut_rules& rules) {
+  return cutter(from, format, rules).run(text);
+}
+
+}  // namespace oklog::input

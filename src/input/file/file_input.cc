@@ -1,0 +1,1388 @@
+// Follows files: surveys find them, two tasks read them, and one object on the loop holds the
+// state. The first survey covers everything, later ones only what has changed. Directories without
+// change notifications are polled.
+
+#include <algorithm>
+#include <deque>
+#include <limits>
+#include <set>
+
+#include "grep/rotated_name.h"
+#include "input/file/file_agenda.h"
+#include "input/file/file_containers.h"
+#include "input/file/file_table.h"
+#include "oklog/base/backoff.h"
+#include "oklog/base/seldom.h"
+#include "oklog/base/text.h"
+#include "oklog/env/event.h"
+#include "oklog/env/task_group.h"
+#include "oklog/env/watch.h"
+#include "oklog/input/files.h"
+#include "oklog/query/csv_columns.h"
+
+namespace oklog::input {
+
+// How often timeouts are checked.
+inline constexpr duration follow_tick = std::chrono::milliseconds(250);
+// An open record is complete after record_wait without more text. A last line without a line feed
+// is complete after gone_wait if its file is gone, quiet_wait if nobody writes to it, and
+// written_wait at the latest.
+inline constexpr duration record_wait = std::chrono::seconds(1);
+inline constexpr duration gone_wait = std::chrono::seconds(5);
+inline constexpr duration quiet_wait = std::chrono::minutes(1);
+inline constexpr duration written_wait = std::chrono::hours(1);
+// Text older than this is dated by its own lines.
+inline constexpr duration just_written = std::chrono::minutes(1);
+
+// Prefixes of saved positions: for a file, and for a pattern that was used before.
+inline constexpr std::string_view file_prefix = "file:";
+inline constexpr std::string_view pattern_prefix = "files:";
+
+struct active_rule {
+  file_rule is;
+  std::shared_ptr<const record_starts> starts;  // null: each line is a record
+  double room = 0;                              // bytes that may be read now
+  boot_time filled{};
+};
+
+class file_input::impl {
+ public:
+  impl(env::environment env, std::vector<file_rule> rules, std::vector<std::string> own,
+       std::shared_ptr<env::time_zones> zones)
+      : env_(env),
+        own_(std::move(own)),
+        zones_(zones ? std::move(zones) : std::make_shared<env::time_zones>(env.fs)),
+        agenda_news_(env.loop),
+        live_news_(env.loop),
+        backlog_news_(env.loop),
+        read_one_(env.loop),
+        settled_(env.loop) {
+    configure(std::move(rules));
+  }
+
+  env::awaitable<result<>> run(sink& to);
+  std::vector<source_status> status() const;
+  std::vector<source_status> busy_status() const;
+  void configure(std::vector<file_rule> rules);
+  env::awaitable<result<>> reset(std::string name);
+  std::uint64_t read_until_ms() const;
+
+ private:
+  using files = std::vector<followed_file*>;
+
+  env::awaitable<bool> until_surveyed();
+  env::awaitable<void> begin_anew(followed_file& f);
+
+  std::optional<source_status> status_of(const followed_file& f) const;
+  std::vector<pattern_number> unused_patterns() const;
+  void log_unused_patterns();
+
+  void restore();
+  env::awaitable<void> follow();
+  void take_changes();
+  env::awaitable<void> look_around();
+  env::awaitable<void> survey(file_scope scope);
+  survey_order order_survey(file_scope scope);
+  std::set<std::string> read_since(const std::vector<known_file>& known) const;
+  env::awaitable<void> take_directories(file_scope scope, std::vector<std::string> found,
+                                        std::set<std::string> silent);
+  env::awaitable<void> take_findings(const survey_order& order, survey_result found);
+  std::vector<surveyed> take_known(const survey_order& order, std::vector<surveyed> files);
+  bool came_from_elsewhere(const surveyed& s, const std::vector<known_file>& known, boot_time when);
+  void note_useless(const file_scope& asked);
+  void look_again_at(const followed_file& f);
+  env::awaitable<bool> take_fresh(std::vector<surveyed> fresh, std::uint64_t begun_ms);
+  env::awaitable<void> note_looks(std::uint64_t until_ms);
+  followed_file& add_fresh(const surveyed& s, std::optional<file_state> at_end);
+  env::awaitable<void> note(position at);
+  bool outdated(const surveyed& s, const std::vector<known_file>& known);
+  bool is_first(const surveyed& s) const;
+  bool starts_at_end(const surveyed& s) const;
+
+  boot_time all_seen(boot_time told) const;
+  void look_at_clocks();
+  boot_time look_at(followed_file& f, boot_time now);
+  void log_deleted(followed_file& f);
+  env::awaitable<void> add_loss_notices();
+  static duration last_line_wait(const followed_file& f);
+  std::optional<boot_time> read_to(const followed_file& f, boot_time now) const;
+
+  env::awaitable<void> read_live();
+  env::awaitable<void> read_backlog();
+  files oldest_backlog();
+  bool joins_lines(const followed_file& f) const;
+  bool may_go_on_in(const followed_file& older, const followed_file& f) const;
+  bool waits_for_older(const followed_file& f) const;
+  env::awaitable<bool> read_news();
+  env::awaitable<void> read(files which);
+  read_order order_for(const followed_file& f, boot_time now) const;
+  env::awaitable<bool> take(followed_file& f, file_reading& reading);
+  void take_outcome(followed_file& f, const file_reading& reading, std::uint64_t before);
+  void take_other_text(followed_file& f);
+  void move_on(followed_file& f, state_ptr to);
+  void add_taken_starts(const followed_file& f, read_order& order) const;
+  std::string lend_next(const followed_file& f, read_order& order);
+  env::awaitable<void> settle_taken(const followed_file& f, const file_reading& reading);
+  bool has_room(followed_file& f);
+  std::uint64_t stream_of(followed_file& f, std::uint8_t stream);
+  void close_streams(followed_file& f);
+
+  std::string new_id() { return std::string(file_prefix) + std::to_string(env_.random.next()); }
+  std::uint64_t wall_ms_of(boot_time when) const;
+  std::uint64_t now_ms() const {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 1));
+  }
+  std::uint64_t booted() const {
+    const duration up = env_.clock.boot().time_since_epoch();
+    const auto since = env_.clock.now() - up;
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(since) / 1000, 1));
+  }
+
+  env::environment env_;
+  std::vector<std::string> own_;
+  std::shared_ptr<env::time_zones> zones_;
+  own_process process_;
+  std::vector<active_rule> rules_;
+  std::uint64_t rules_version_ = 0;
+  sink* sink_ = nullptr;
+  file_table table_;
+  std::unique_ptr<env::dir_watch> watch_;
+  std::vector<outside_path> outside_;
+  std::set<pattern_number> used_;              // patterns that found a file
+  std::map<std::string, pattern_look> looks_;  // by pattern that was ever used
+
+  file_agenda agenda_;
+  std::set<std::string> watched_;  // directories with change notifications
+  boot_time told_{};               // all notifications before this time are taken
+  bool surveyed_ = false;
+  std::uint64_t surveyed_version_ = 0;  // of the rules
+  bool surveying_ = false;
+  bool reading_waits_ = false;  // for a survey
+  bool moved_ = false;          // something was renamed during the last one
+  bool found_all_ = false;      // by the last survey: no file waits for another
+  boot_time no_other_{};        // all files written before this time are known
+  std::optional<boot_time> read_until_;
+  boot_time ticked_{};
+  std::deque<std::string> lost_;  // ids of files that need a loss notice
+  std::size_t open_files_ = 0;
+  std::deque<std::string> backlog_;  // ids, the next one first
+  std::vector<std::string> buffers_;
+  std::string last_read_;  // its id: the next ones are read first
+  bool reading_live_ = false;
+  env::event agenda_news_;
+  env::event live_news_;
+  env::event backlog_news_;
+  env::event read_one_;
+  env::event settled_;  // a survey has ended, or a file is to be read from its beginning
+  mark anew_noted_ = 0;
+  std::set<std::string> troubles_;
+  std::set<std::string> told_unused_;  // patterns
+  seldom failures_;
+};
+
+namespace {
+
+// While lines trickle in, wait this long for more.
+constexpr duration gather_time = std::chrono::milliseconds(20);
+constexpr duration kept_open = std::chrono::seconds(5);
+// A directory may be away for a while, and its files with it.
+constexpr duration forget_after = std::chrono::hours(24);
+constexpr backoff unreadable_retry(std::chrono::seconds(1), std::chrono::seconds(64));
+
+void add_to(source_status& sum, const source_status& s) {
+  sum.lines += s.lines;
+  sum.bytes += s.bytes;
+  sum.behind += s.behind;
+  sum.held_back += s.held_back;
+  if (sum.error.empty()) sum.error = s.error;
+}
+
+// Older versions saved only "1", for a pattern that was used.
+pattern_look parse_look(std::string_view noted, std::uint64_t now) {
+  const std::uint64_t since = take_number<std::uint64_t>(noted).value_or(0);
+  return since > 1 ? pattern_look{since, true, since} : pattern_look{now, false, 0};
+}
+
+}  // namespace
+
+result<> check_rule(const file_rule& rule) {
+  if (rule.paths.empty()) return fail(errc::invalid, "no path is given");
+  for (const std::string& path : rule.paths) {
+    if (path.empty()) return fail(errc::invalid, "a path is empty");
+  }
+  if (!rule.zone.empty()) {
+    if (auto named = env::check_zone_name(rule.zone); !named)
+      return with_context("zone", named.error());
+    if (rule.time == line_time::now) {
+      return fail(errc::invalid, "zone: lines are dated now, so it does nothing");
+    }
+  }
+  if (!rule.multiline.empty()) {
+    auto starts = record_starts::make(rule.multiline);
+    if (!starts) return with_context("multiline", starts.error());
+  }
+  return {};
+}
+
+void file_input::impl::configure(std::vector<file_rule> rules) {
+  const std::vector<active_rule> before = std::exchange(rules_, {});
+  for (file_rule& rule : rules) {
+    const auto same = std::find_if(before.begin(), before.end(),
+                                   [&rule](const active_rule& r) { return r.is == rule; });
+    if (same != before.end()) {
+      rules_.push_back(*same);
+      continue;
+    }
+    active_rule r;
+    if (!rule.multiline.empty()) {
+      auto starts = record_starts::make(rule.multiline);
+      if (starts) r.starts = std::make_shared<const record_starts>(std::move(*starts));
+    }
+    r.is = std::move(rule);
+    r.filled = env_.clock.boot();
+    rules_.push_back(std::move(r));
+  }
+  // The next survey finds the files that still match. Meanwhile, files of unchanged rules are still
+  // read.
+  for (auto& [id, one] : table_.all()) {
+    followed_file& f = one;
+    const auto same = std::find_if(rules_.begin(), rules_.end(), [&](const active_rule& r) {
+      return f.active && r.is == before[f.rule].is;
+    });
+    if (same != rules_.end()) {
+      f.rule = static_cast<std::size_t>(same - rules_.begin());
+      continue;
+    }
+    f.active = false;
+    f.news = false;
+    close_streams(f);
+    table_.wake(f);
+  }
+  outside_.clear();
+  used_.clear();
+  ++rules_version_;
+  agenda_.begin_anew();
+  agenda_news_.notify();
+}
+
+void file_input::impl::restore() {
+  std::vector<std::string> useless;
+  for (const auto& [source, state] : sink_->states()) {
+    if (source.starts_with(pattern_prefix)) {
+      looks_.emplace(source.substr(pattern_prefix.size()), parse_look(state, now_ms()));
+    } else if (source.starts_with(file_prefix)) {
+      auto known = parse_file_state(state);
+      if (known) {
+        table_.restore(source, std::move(*known));
+      } else {
+        env_.log.error("the position of a file is lost", {{"why", known.error().what}});
+        useless.push_back(source);
+      }
+    }
+  }
+  for (const std::string& source : useless) sink_->forget(source);
+}
+
+env::awaitable<result<>> file_input::impl::run(sink& to) {
+  sink_ = &to;
+  restore();
+  watch_ = env_.fs.watch_directories(env_.loop);
+  const auto find_process = [this] { process_ = find_own_process(env_.fs); };
+  co_await env::offload(env_.loop, find_process);
+  env::task_group tasks(env_.loop);
+  tasks.spawn(read_backlog());
+  tasks.spawn(read_live());
+  tasks.spawn(look_around());
+  co_await follow();
+  tasks.stop();
+  co_await tasks.join();
+  co_return result<>();
+}
+
+env::awaitable<void> file_input::impl::follow() {
+  for (;;) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    take_changes();
+    look_at_clocks();
+    if (!table_.with_news().empty()) live_news_.notify();
+    co_await watch_->wait(follow_tick);
+    co_await env_.loop.sleep(gather_time);
+  }
+}
+
+void file_input::impl::take_changes() {
+  const boot_time now = env_.clock.boot();
+  told_ = now;
+  const env::dir_changes changes = watch_->take();
+  if (changes.missed) {
+    table_.all_changed();
+    agenda_.add_everything();
+  }
+  for (const auto& [directory, name] : changes.entries) {
+    if (name.empty()) {
+      agenda_.add(directory);
+      continue;
+    }
+    std::string path = path_in(directory == "." ? "" : directory, name);
+    if (!table_.changed(path)) agenda_.add_told(std::move(path), now);
+  }
+  if (!agenda_.clear()) agenda_news_.notify();
+}
+
+// The time before which all changes have been seen. `told`: that time for watched directories.
+boot_time file_input::impl::all_seen(boot_time told) const {
+  if (agenda_.silent().empty()) return told;
+  return watched_.empty() ? agenda_.silent_seen() : std::min(told, agenda_.silent_seen());
+}
+
+// Handles timeouts. Sleeping files cost nothing.
+void file_input::impl::look_at_clocks() {
+  const boot_time now = env_.clock.boot();
+  if (now - ticked_ < follow_tick) return;
+  ticked_ = now;
+  open_files_ = 0;
+  table_.wake_due(now);
+  const bool sure = surveyed_version_ == rules_version_;
+  if (sure && found_all_ && !surveying_ && agenda_.clear()) {
+    no_other_ = std::max(no_other_, all_seen(told_));
+  }
+  boot_time least = no_other_;
+  if (!table_.in_backlog().empty()) least = std::min(least, read_until_.value_or(boot_time()));
+  const std::vector<followed_file*> awake(table_.awake().begin(), table_.awake().end());
+  for (followed_file* f : awake) {
+    const boot_time alarm = f->busy ? now : look_at(*f, now);
+    if (f->opened) ++open_files_;
+    if (!f->busy && !f->opened && f->gone && now - *f->gone >= forget_after) {
+      close_streams(*f);
+      sink_->forget(f->id);
+      table_.forget(std::string(f->id));
+      continue;
+    }
+    if (!sure) continue;
+    const std::optional<boot_time> to = read_to(*f, no_other_);
+    if (to) {
+      f->read_to = std::max(f->read_to, *to);
+      least = std::min(least, f->read_to);
+    }
+    const bool rests = !f->busy && !f->news && !f->anew && !f->other && !f->opened;
+    const bool queued = !f->busy && f->news && f->in_backlog() && !f->opened;
+    if (rests && (!to || *to >= no_other_)) table_.let_sleep(*f, alarm, to.has_value());
+    if (queued) table_.let_sleep(*f, boot_time::max(), false);
+  }
+  if (!sure) return;
+  table_.set_all_read_to(no_other_);
+  if (least != boot_time()) read_until_ = std::max(read_until_.value_or(least), least);
+}
+
+// How long a last line without a line feed waits before it counts as complete.
+duration file_input::impl::last_line_wait(const followed_file& f) {
+  if (f.gone) return gone_wait;
+  return f.rotated() || f.tried < 2 ? quiet_wait : written_wait;
+}
+
+// Returns when to check it again if nothing happens.
+boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
+  const bool had_news = f.news;
+  boot_time next = boot_time::max();
+  // True if the wait is over; otherwise schedules a check for its end.
+  const auto is_over = [&](boot_time since, duration wait) {
+    if (now - since >= wait) return true;
+    next = std::min(next, since + wait);
+    return false;
+  };
+  const bool readable = f.active && !f.passed_over && (!f.gone || f.opened) && f.left() > 0;
+  const int tries = f.gone || f.rotated() ? 2 : 3;
+  if (readable && f.tried < tries && is_over(f.grown, last_line_wait(f))) {
+    f.tried = f.tried < 2 ? 2 : 3;
+    f.news = true;
+  } else if (readable && joins_lines(f) && f.tried < 1 && is_over(f.grown, record_wait)) {
+    f.tried = 1;
+    f.news = true;
+  }
+  if (f.other && !f.gone) f.news = true;
+  const bool fails = f.active && !f.gone && !f.passed_over && !f.trouble.empty() && f.left() > 0;
+  const duration pause = unreadable_retry.after(f.failures);
+  if (fails && is_over(f.failed_at, pause)) f.news = true;
+  if (!f.news && is_over(f.grown, f.gone ? 2 * gone_wait : kept_open)) f.opened.reset();
+  if (f.gone && !f.opened) {
+    const bool unread = !f.told_lost && f.left() > 0;
+    if (unread && is_over(*f.gone, gone_wait)) log_deleted(f);
+    if (unread && is_over(*f.gone, search_time)) {
+      f.told_lost = true;
+      lost_.push_back(f.id);
+      backlog_news_.notify();
+    }
+    (void)is_over(*f.gone, forget_after);
+  }
+  if (f.news != had_news) table_.wake(f);
+  return next;
+}
+
+// Says nothing while another file may turn out to be this one, such as one being compressed.
+void file_input::impl::log_deleted(followed_file& f) {
+  const bool looked = f.looked_for && found_all_ && agenda_.clear();
+  if (!looked || std::exchange(f.told_gone, true)) return;
+  env_.log.warn("a file was deleted before it was read to its end",
+                {{"file", f.path}, {"unread_bytes", f.left()}});
+}
+
+// These files will not turn up under another name now. Add a line for each, so that a search of
+// that time shows what is missing.
+env::awaitable<void> file_input::impl::add_loss_notices() {
+  while (!lost_.empty()) {
+    const std::string id = std::exchange(lost_.front(), {});
+    lost_.pop_front();
+    followed_file* f = table_.find(id);
+    if (f == nullptr || !f->active) continue;
+    const std::string text = "oklog forward: " + std::to_string(f->left()) +
+                             " bytes are missing here: " + f->path +
+                             " was deleted before they were read";
+    const auto written =
+        static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(f->modified), 1));
+    const std::vector<piece> sentence{{text, 0, written, false}};
+    const std::uint64_t stream = stream_of(*f, 0);
+    position none;
+    (void)co_await sink_->add(stream, sentence, std::move(none));
+  }
+}
+
+void file_input::impl::close_streams(followed_file& f) {
+  for (std::uint64_t& number : f.streams) {
+    if (number != 0) sink_->close(number);
+    number = 0;
+  }
+}
+
+std::optional<source_status> file_input::impl::status_of(const followed_file& f) const {
+  if (!f.active || (f.gone && f.looked_for)) return std::nullopt;
+  // Hide rotated files that no pattern matches and that had nothing to read.
+  const bool unread = f.lines_read == 0 && f.behind() == 0;
+  if (unread && f.rotated() && !rule_matches(rules_[f.rule].is, f.path)) return std::nullopt;
+  source_status s;
+  s.name = f.path;
+  s.input = rules_[f.rule].is.name;
+  s.lines = f.lines_read;
+  s.bytes = f.bytes_read;
+  s.offset = f.state->offset;
+  s.behind = f.passed_over ? 0 : f.behind();
+  s.held_back = f.held_back;
+  s.error = f.trouble;
+  return s;
+}
+
+std::vector<source_status> file_input::impl::busy_status() const {
+  std::vector<source_status> out;
+  for (const followed_file* f : table_.awake()) {
+    if (auto s = status_of(*f)) out.push_back(std::move(*s));
+  }
+  return out;
+}
+
+std::vector<pattern_number> file_input::impl::unused_patterns() const {
+  std::vector<pattern_number> out;
+  if (surveyed_version_ != rules_version_) return out;
+  std::set<pattern_number> used = used_;
+  for (const auto& [id, f] : table_.all()) {
+    if (f.active && !f.gone) used.insert({f.rule, f.pattern});
+  }
+  for (std::size_t r = 0; r < rules_.size(); ++r) {
+    for (std::size_t p = 0; p < rules_[r].is.paths.size(); ++p) {
+      if (!used.contains({r, p})) out.emplace_back(r, p);
+    }
+  }
+  return out;
+}
+
+// Only once per pattern: it may be intended.
+void file_input::impl::log_unused_patterns() {
+  for (const auto& [r, p] : unused_patterns()) {
+    const std::string& pattern = rules_[r].is.paths[p];
+    if (!told_unused_.insert(pattern).second) continue;
+    env_.log.warn("no file matches a pattern yet", {{"pattern", pattern}});
+  }
+}
+
+std::vector<source_status> file_input::impl::status() const {
+  std::vector<source_status> out;
+  for (const auto& [id, f] : table_.all()) {
+    if (auto s = status_of(f)) out.push_back(std::move(*s));
+  }
+  for (const auto& [r, p] : unused_patterns()) {
+    source_status s;
+    s.name = rules_[r].is.paths[p];
+    s.input = rules_[r].is.name;
+    s.note = "no file matches this pattern";
+    out.push_back(std::move(s));
+  }
+  for (const outside_path& o : outside_) {
+    source_status s;
+    s.name = o.path;
+    s.input = rules_[o.rule].is.name;
+    s.error = "a link leads out of what this machine's owner allows (-fleet.allow)";
+    out.push_back(std::move(s));
+  }
+  std::sort(out.begin(), out.end(),
+            [](const source_status& a, const source_status& b) { return a.name < b.name; });
+  // A truncated file and what it held before have one name.
+  for (std::size_t i = out.size(); i > 1; --i) {
+    if (out[i - 1].name != out[i - 2].name) continue;
+    add_to(out[i - 2], out[i - 1]);
+    out.erase(out.begin() + static_cast<std::ptrdiff_t>(i) - 1);
+  }
+  return out;
+}
+
+file_input::file_input(env::environment env, std::vector<file_rule> rules,
+                       std::vector<std::string> own, std::shared_ptr<env::time_zones> zones)
+    : impl_(std::make_unique<impl>(env, std::move(rules), std::move(own), std::move(zones))) {}
+file_input::~file_input() = default;
+env::awaitable<result<>> file_input::run(sink& to) {
+  return impl_->run(to);
+}
+std::vector<source_status> file_input::status() const {
+  return impl_->status();
+}
+std::vector<source_status> file_input::busy_status() const {
+  return impl_->busy_status();
+}
+void file_input::configure(std::vector<file_rule> rules) {
+  impl_->configure(std::move(rules));
+}
+std::uint64_t file_input::read_until_ms() const {
+  return impl_->read_until_ms();
+}
+env::awaitable<result<>> file_input::reset(std::string name) {
+  return impl_->reset(std::move(name));
+}
+
+// Choosing and reading files.
+
+namespace {
+
+constexpr std::size_t files_at_once = 16;
+constexpr std::size_t small_files_at_once = 64;
+constexpr std::size_t open_files_max = 512;
+// A file without change notifications may be remote, and look shorter than it is.
+constexpr duration remote_doubt = std::chrono::minutes(1);
+
+}  // namespace
+
+bool file_input::impl::has_room(followed_file& f) {
+  active_rule& rule = rules_[f.rule];
+  if (rule.is.bytes_a_second == 0) return true;
+  const auto rate = static_cast<double>(rule.is.bytes_a_second);
+  const boot_time now = env_.clock.boot();
+  rule.room = std::min(rate, rule.room + rate * in_seconds(now - rule.filled));
+  rule.filled = now;
+  if (rule.room > 0) return true;
+  f.waits_for_limit = true;
+  return false;
+}
+
+bool file_input::impl::joins_lines(const followed_file& f) const {
+  return f.active && (rules_[f.rule].starts || f.from_container());
+}
+
+// Whether the last record of `older` is still to be read, and may end in the log's next file, `f`.
+bool file_input::impl::may_go_on_in(const followed_file& older, const followed_file& f) const {
+  if (f.state->offset > 0 || f.state->ahead > 0 || f.busy || f.lent) return false;
+  if (!joins_lines(older) || older.passed_over || !older.trouble.empty()) return false;
+  if (older.gone && !older.opened) return !older.looked_for;  // its copy may turn up
+  // Two files that are written side by side do not continue each other.
+  if (older.grown != older.found && older.grown - f.found >= gone_wait) return false;
+  // New lines wait only so long for old ones, unless they share a limit anyway.
+  const bool is_new = !f.in_backlog() || (!f.rotated() && f.left() <= sink::add_bytes_max);
+  const bool overtakes = older.in_backlog() && is_new &&
+                         rules_[older.rule].is.bytes_a_second == 0 &&
+                         env_.clock.boot() - f.found >= quiet_wait;
+  return !overtakes && (older.news || (older.left() > 0 && older.tried == 0));
+}
+
+// Its first lines may belong to a record of the previous file, and are then read with that one.
+bool file_input::impl::waits_for_older(const followed_file& f) const {
+  const followed_file* const older = f.state->offset == 0 ? table_.before(f) : nullptr;
+  return f.lent || (older != nullptr && may_go_on_in(*older, f));
+}
+
+env::awaitable<void> file_input::impl::read_live() {
+  for (;;) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    if (reading_waits_) {
+      (void)co_await settled_.wait_for(follow_tick);
+      continue;
+    }
+    const bool more = co_await read_news();
+    if (!more) (void)co_await live_news_.wait_for(follow_tick);
+  }
+}
+
+// False if there is nothing to read now.
+env::awaitable<bool> file_input::impl::read_news() {
+  files next;
+  const file_set& waiting = table_.with_news();
+  // Round robin: start after the files that were read last.
+  const auto first = waiting.upper_bound(std::string_view(last_read_));
+  const auto choose = [&](auto from, auto to) {
+    for (auto f = from; f != to && next.size() < files_at_once; ++f) {
+      if (!waits_for_older(**f) && has_room(**f)) next.push_back(*f);
+    }
+  };
+  choose(first, waiting.end());
+  choose(waiting.begin(), first);
+  if (next.empty()) co_return false;
+  last_read_ = next.back()->id;
+  reading_live_ = true;
+  co_await read(std::move(next));
+  reading_live_ = false;
+  read_one_.notify();
+  co_return true;
+}
+
+// The oldest of the backlog: one, or several small ones.
+file_input::impl::files file_input::impl::oldest_backlog() {
+  const auto waits = [](const followed_file& f) {
+    return f.news && f.active && !f.busy && f.in_backlog();
+  };
+  files next;
+  std::uint64_t bytes = 0;
+  for (int round = 0; round < 2 && next.empty(); ++round) {
+    bool blocked =
+        false;  // by an older file, which may have joined the backlog since it was sorted
+    for (auto id = backlog_.begin(); id != backlog_.end() && next.size() < small_files_at_once;) {
+      followed_file* f = table_.find(*id);
+      if (f == nullptr || !waits(*f)) {
+        id = backlog_.erase(id);
+        continue;
+      }
+      ++id;
+      if (waits_for_older(*f)) {
+        blocked = true;
+        continue;
+      }
+      if (!has_room(*f)) continue;  // a rate-limited file lets others pass
+      bytes += f->left();
+      if (!next.empty() && bytes > sink::add_bytes_max) break;
+      next.push_back(f);
+    }
+    if (round > 0 || !next.empty() || (!backlog_.empty() && !blocked)) break;
+    backlog_ = table_.backlog_by_age();
+  }
+  return next;
+}
+
+// Lines of many different hours at once would keep the stores busy for long (rule K29): so old
+// files are read one after the other, the oldest first.
+env::awaitable<void> file_input::impl::read_backlog() {
+  for (;;) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    co_await add_loss_notices();
+    files next = oldest_backlog();
+    if (next.empty()) {
+      (void)co_await backlog_news_.wait_for(follow_tick);
+    } else {
+      co_await read(std::move(next));
+    }
+  }
+}
+
+read_order file_input::impl::order_for(const followed_file& f, boot_time now) const {
+  const active_rule& rule = rules_[f.rule];
+  read_order order;
+  order.state = f.state;
+  order.opened = f.opened;
+  if (!f.opened) order.within = rule.is.within;
+  order.starts = rule.starts;
+  const duration quiet = now - f.grown;
+  order.bytes = f.bytes;
+  order.empty_copy = f.bytes == 0 && f.state->offset == 0 && has_rotated_name(*f.state);
+  order.quiet = quiet >= record_wait;
+  order.last = quiet >= (f.gone ? gone_wait : f.rotated() ? quiet_wait : written_wait);
+  order.gone = f.gone.has_value();
+  order.last_unless_written = !f.gone && quiet >= quiet_wait;
+  const bool late = f.within_old_bytes() || now - f.all_read > just_written;
+  order.dated = rule.is.time == line_time::line || (rule.is.time == line_time::automatic && late);
+  order.live = !late;
+  order.anew = f.streams == decltype(f.streams){};
+  order.zone = rule.is.zone;
+  order.zones = zones_.get();
+  if (rule.is.bytes_a_second > 0) {
+    constexpr double least = 4096;
+    order.bytes_max =
+        std::min(sink::add_bytes_max, static_cast<std::size_t>(std::max(rule.room, least)));
+  }
+  order.now = now_ms();
+  // Lines of the live file sort after those of the rotated one.
+  order.stamp = sink_->by_ingesters_clock(order.now) - (f.rotated() ? 1 : 0);
+  order.booted = booted();
+  if (f.state->offset == 0) add_taken_starts(f, order);
+  order.columns = !f.columns && is_csv_name(f.state->source);
+  return order;
+}
+
+void file_input::impl::add_taken_starts(const followed_file& f, read_order& order) const {
+  for (const followed_file* other : table_.all_of_log(f)) {
+    if (other->state->taken != taken_start{}) order.taken.push_back(other->state->taken);
+  }
+  // Older versions saved a position beyond the end of the previous file.
+  const followed_file* const older = table_.before(f);
+  if (older != nullptr && older->state->offset == older->bytes &&
+      older->state->ahead > older->bytes) {
+    order.before = older->state;
+  }
+}
+
+// Lets the reading of `f` take the start of its log's next file. Returns that file's id, if any.
+std::string file_input::impl::lend_next(const followed_file& f, read_order& order) {
+  followed_file* const next = f.rotated() || f.gone ? table_.behind(f) : nullptr;
+  if (next == nullptr || next->gone || !may_go_on_in(f, *next)) return {};
+  next->lent = true;
+  order.next = next->state;
+  return next->id;
+}
+
+env::awaitable<void> file_input::impl::read(files which) {
+  const boot_time now = env_.clock.boot();
+  std::vector<read_order> orders;
+  std::vector<file_reading> readings(which.size());
+  std::vector<std::string> lent;
+  for (followed_file* f : which) {
+    f->busy = true;
+    table_.wake(*f);
+  }
+  for (followed_file* f : which) {
+    orders.push_back(order_for(*f, now));
+    lent.push_back(lend_next(*f, orders.back()));
+  }
+  std::vector<std::string> buffers(which.size());
+  for (std::string& buffer : buffers) {
+    if (buffers_.empty()) break;
+    buffer = std::move(buffers_.back());
+    buffers_.pop_back();
+  }
+  const auto work = [&] {
+    for (std::size_t i = 0; i < orders.size(); ++i) {
+      read_order& o = orders[i];
+      o.last = o.last || (o.last_unless_written && !watch_->may_be_written(o.state->place));
+      readings[i] = read_more(env_.fs, orders[i], std::move(buffers[i]));
+    }
+  };
+  co_await env::offload(env_.loop, work);
+  for (std::size_t i = 0; i < which.size(); ++i) which[i]->under_way = readings[i].after;
+  bool going = true;
+  for (std::size_t i = 0; i < which.size(); ++i) {
+    followed_file& f = *which[i];
+    const std::uint64_t before = f.state->offset;
+    if (going && f.active) {
+      co_await f.old_lines.redate(env_, *sink_, rules_[f.rule].is.topic, orders[i], readings[i]);
+    }
+    if (going && f.active) going = co_await take(f, readings[i]);
+    f.under_way.reset();
+    if (followed_file* const next = table_.find(lent[i])) next->lent = false;
+    if (buffers_.size() < files_at_once) buffers_.push_back(std::move(readings[i].buffer));
+    if (going && f.anew) {
+      co_await begin_anew(f);
+      continue;
+    }
+    f.busy = false;
+    if (going && f.active) {
+      take_outcome(f, readings[i], before);
+      if (f.opened && !f.opened->text->packed()) f.note_reading(now);
+    }
+    if (std::exchange(f.told, false)) table_.changed(f);
+    if (!f.active) look_again_at(f);  // a new rule may match it
+    table_.wake(f);
+    // Otherwise it would be decompressed again at each start.
+    if (going && f.state->complete) {
+      position done{f.id, to_text(*f.state)};
+      co_await note(std::move(done));
+    }
+  }
+}
+
+void file_input::impl::look_again_at(const followed_file& f) {
+  agenda_.add(f.state->place);
+  if (f.path != f.state->place) agenda_.add(f.path);
+  agenda_news_.notify();
+}
+
+// False once we are stopped.
+env::awaitable<bool> file_input::impl::take(followed_file& f, file_reading& reading) {
+  if (reading.columns) f.columns = reading.columns;
+  for (read_part& part : reading.parts) {
+    position after{f.id, to_text(*part.after)};
+    if (f.anew) co_return true;
+    const std::uint64_t stream = stream_of(f, part.stream);
+    const auto added = co_await sink_->add(stream, part.pieces, std::move(after));
+    if (!added && added.error().code == errc::cancelled) co_return false;
+    if (!added) {
+      f.trouble = added.error().what;
+      reading.is = file_reading::outcome::failed;
+      reading.why = f.trouble;
+      co_return true;
+    }
+    for (const piece& p : part.pieces) f.lines_read += std::max<std::uint32_t>(p.lines, 1);
+    move_on(f, part.after);
+    if (!f.active) co_return true;  // configured anew meanwhile
+  }
+  if (!reading.skipped.empty() && reading.after->offset > 0) co_await settle_taken(f, reading);
+  co_return true;
+}
+
+// Saves f's position, and then forgets which of its text other files took: a later file may begin
+// with the same text.
+env::awaitable<void> file_input::impl::settle_taken(const followed_file& f,
+                                                    const file_reading& reading) {
+  position own{f.id, to_text(*reading.after)};
+  co_await note(std::move(own));
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped) co_return;
+  std::vector<position> notes;
+  for (followed_file* other : table_.all_of_log(f)) {
+    const auto& skipped = reading.skipped;
+    const bool took =
+        std::find(skipped.begin(), skipped.end(), other->state->taken) != skipped.end();
+    if (!took || other->busy || other->news) continue;
+    file_state settled = *other->state;
+    settled.taken = {};
+    other->state = std::make_shared<const file_state>(std::move(settled));
+    notes.push_back({other->id, to_text(*other->state)});
+  }
+  for (position& at : notes) co_await note(std::move(at));
+}
+
+// Counts the bytes up to the new position, also against the limit. A container's position is that
+// of its slower stream, so it often moves only after the last part of a reading.
+void file_input::impl::move_on(followed_file& f, state_ptr to) {
+  const std::uint64_t bytes = to->offset - std::min(f.state->offset, to->offset);
+  f.bytes_read += bytes;
+  if (f.waits_for_limit) f.held_back += bytes;
+  if (f.active) rules_[f.rule].room -= static_cast<double>(bytes);
+  f.state = std::move(to);
+}
+
+void file_input::impl::take_outcome(followed_file& f, const file_reading& reading,
+                                    std::uint64_t before) {
+  using outcome = file_reading::outcome;
+  f.news = false;
+  switch (reading.is) {
+    case outcome::read:
+      break;
+    case outcome::missing:
+    case outcome::replaced:
+      return look_again_at(f);
+    case outcome::changed:
+      return take_other_text(f);
+    case outcome::no_text:
+      return f.will_not_be_read(reading.why.substr(0, reading.why.find(';')));
+    case outcome::failed:
+      f.trouble = reading.why;
+      f.failed_at = env_.clock.boot();
+      ++f.failures;
+      f.opened.reset();
+      if (const auto times = failures_.note(env_.clock.boot())) {
+        env_.log.warn("cannot read a file", {{"why", reading.why}, {"times", times}});
+      }
+      return;
+  }
+  if (reading.unclear_dates && troubles_.insert(f.path).second) {
+    env_.log.warn("lines count as undated: 03/04/2026 could be two days, and no other date tells",
+                  {{"file", f.path}});
+  }
+  const boot_time now = env_.clock.boot();
+  if (f.bytes != reading.facts.bytes) {
+    f.grown = now;
+    f.tried = 0;
+  }
+  f.bytes = reading.facts.bytes;
+  f.modified = reading.facts.modified;
+  move_on(f, reading.after);
+  f.other.reset();
+  f.trouble = reading.why;
+  f.failures = 0;
+  f.waits_for_limit = false;
+  f.opened = reading.opened;
+  const bool moved = f.state->offset != before || !reading.parts.empty();
+  if (reading.ended) {
+    file_state done = *f.state;
+    done.complete = true;
+    f.state = std::make_shared<const file_state>(std::move(done));
+    f.opened.reset();
+    if (!reading.why.empty()) {
+      env_.log.warn("a packed file is damaged", {{"file", f.path}, {"why", reading.why}});
+    }
+    return;
+  }
+  const bool packed = reading.opened->text->packed();
+  if (packed) f.bytes_when_found = std::numeric_limits<std::uint64_t>::max();
+  // Another one may have taken its name.
+  if (!reading.named && !f.gone) look_again_at(f);
+  f.news = moved && (packed || f.left() > 0);
+  if (!f.news) f.all_read = now;
+  if (!moved) f.backlog = false;
+  if (!moved) f.ended_at = f.bytes;
+  if (!f.news && open_files_ >= open_files_max) f.opened.reset();
+}
+
+void file_input::impl::take_other_text(followed_file& f) {
+  const boot_time now = env_.clock.boot();
+  f.opened.reset();
+  if (!f.other) f.other = now;
+  const std::string& place = f.state->place;
+  const bool remote = agenda_.silent().contains(directory_of(place));
+  if (remote && now - *f.other < remote_doubt) return;
+  close_streams(f);
+  table_.split(f, new_id(), now);
+  look_again_at(f);
+}
+
+std::uint64_t file_input::impl::stream_of(followed_file& f, std::uint8_t stream) {
+  std::uint64_t& number = f.streams[stream];
+  if (number != 0) return number;
+  const file_rule& rule = rules_[f.rule].is;
+  std::vector<label> all = container_labels(f.state->source);
+  all.push_back({std::string(source_label), f.state->source});
+  if (stream != 0) all.push_back({"stream", stream == standard_output ? "stdout" : "stderr"});
+  if (f.columns) all.push_back({std::string(columns_label), *f.columns});
+  all.insert(all.end(), rule.labels.begin(), rule.labels.end());
+  origin of;
+  of.topic = rule.topic;
+  of.labels = std::make_shared<const label_set>(std::move(all));
+  number = sink_->open(of);
+  return number;
+}
+
+// Resets: reading files again from their beginning.
+
+// False once we are stopped.
+env::awaitable<bool> file_input::impl::until_surveyed() {
+  while (surveyed_version_ != rules_version_) {
+    co_await settled_.wait();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return false;
+  }
+  co_return true;
+}
+
+env::awaitable<result<>> file_input::impl::reset(std::string name) {
+  if (sink_ == nullptr) co_return fail(errc::busy, "nothing is being read yet");
+  const bool surveyed = co_await until_surveyed();
+  if (!surveyed) co_return fail(errc::cancelled, "the agent is stopping");
+  files idle;
+  std::vector<std::string> ids;
+  for (auto& [id, f] : table_.all()) {
+    if (!f.active || f.gone || rules_[f.rule].is.name != name) continue;
+    // A rotated file that only its live name leads to was read under that.
+    if (!rule_matches(rules_[f.rule].is, f.path)) continue;
+    f.anew = true;
+    ids.push_back(id);
+    table_.wake(f);
+    if (f.busy) continue;
+    f.busy = true;
+    idle.push_back(&f);
+  }
+  for (followed_file* f : idle) co_await begin_anew(*f);
+  const auto waits = [this](const std::string& id) {
+    const followed_file* f = table_.find(id);
+    return f != nullptr && f->anew;
+  };
+  while (std::any_of(ids.begin(), ids.end(), waits)) {
+    co_await settled_.wait();
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "the agent is stopping");
+  }
+  co_return co_await sink_->until_kept(anew_noted_);
+}
+
+// REQUIRES: the caller has marked it busy, so that it is not read before the reset is saved.
+env::awaitable<void> file_input::impl::begin_anew(followed_file& f) {
+  file_state fresh;
+  fresh.place = f.state->place;
+  fresh.source = f.state->source;
+  fresh.device = f.state->device;
+  fresh.inode = f.state->inode;
+  fresh.booted = booted();
+  const std::span<const piece> nothing;
+  position beginning{f.id, to_text(fresh)};
+  const auto noted = co_await sink_->add(0, nothing, std::move(beginning));
+  if (noted) {
+    anew_noted_ = std::max(anew_noted_, *noted);
+    f.state = std::make_shared<const file_state>(std::move(fresh));
+    f.opened.reset();
+    f.other.reset();
+    f.bytes_when_found = f.bytes;
+    f.backlog = true;
+    f.passed_over = false;
+    f.tried = 0;
+    f.news = f.active;
+  }
+  f.busy = false;
+  f.anew = false;
+  f.ended_at = 0;
+  table_.wake(f);
+  settled_.notify();
+  backlog_news_.notify();
+}
+
+// Surveys, and where new files start.
+
+namespace {
+
+// Reads wait for a short survey, so that both see the same state. The survey in turn waits for a
+// running read, unless that is stuck, as on a full spool.
+constexpr std::size_t short_look = 2000;
+constexpr duration reading_takes = std::chrono::milliseconds(100);
+// What may become a copy of another file, or is being packed, is looked at again.
+constexpr duration look_again_after = std::chrono::seconds(1);
+constexpr duration old_file = std::chrono::hours(24);
+// Modification times may lag behind our clock: by a kernel tick, and by more if another machine
+// wrote the file.
+constexpr std::uint64_t tick_ms = 20;
+constexpr std::uint64_t clocks_differ_ms = 60'000;
+constexpr std::uint64_t note_looks_every_ms = 600'000;
+
+// `known`: in the order of ids.
+const known_file* find_known(const std::vector<known_file>& known, const std::string& id) {
+  const auto at = std::lower_bound(
+      known.begin(), known.end(), id,
+      [](const known_file& k, const std::string& wanted) { return k.id < wanted; });
+  return at == known.end() || at->id != id ? nullptr : &*at;
+}
+
+}  // namespace
+
+env::awaitable<void> file_input::impl::note(position at) {
+  const std::span<const piece> nothing;
+  const auto noted = co_await sink_->add(0, nothing, std::move(at));
+  if (!noted && noted.error().code != errc::cancelled) {
+    env_.log.warn("cannot save the position of a file", {{"why", noted.error().what}});
+  }
+}
+
+env::awaitable<void> file_input::impl::look_around() {
+  for (;;) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    file_scope due = agenda_.take_due(env_.clock.boot());
+    if (!due.empty()) {
+      co_await survey(std::move(due));
+    } else if (agenda_.clear()) {
+      (void)co_await agenda_news_.wait_for(follow_tick);
+    } else {
+      co_await env_.loop.sleep(gather_time);
+    }
+  }
+}
+
+survey_order file_input::impl::order_survey(file_scope scope) {
+  survey_order order;
+  for (const active_rule& r : rules_) order.rules.push_back(r.is);
+  order.own = own_;
+  order.process = process_;
+  order.scope = std::move(scope);
+  order.known = table_.known_in(order.scope, env_.clock.boot());
+  order.now = now_ms();
+  for (auto& [pattern, look] : looks_) {  // the clock may have been put back
+    if (look.since > order.now) look.since = order.now - clocks_differ_ms;
+  }
+  order.looks = looks_;
+  return order;
+}
+
+// The live names of files that were read during a survey.
+std::set<std::string> file_input::impl::read_since(const std::vector<known_file>& known) const {
+  std::set<std::string> out;
+  for (const known_file& k : known) {
+    const followed_file* f = table_.find(k.id);
+    // During a file's first read, its copies cannot be recognised yet.
+    const bool begun_on = f != nullptr && f->busy && k.state->offset == 0;
+    const bool same = f != nullptr && f->latest() == k.state && !begun_on;
+    if (!same) out.insert(grep::read_rotated_name(k.state->place).set);
+  }
+  return out;
+}
+
+env::awaitable<void> file_input::impl::survey(file_scope scope) {
+  surveying_ = true;
+  const bool is_short = !scope.is_everything() || table_.all().size() <= short_look;
+  reading_waits_ = is_short;
+  if (is_short && reading_live_) (void)co_await read_one_.wait_for(reading_takes);
+  const file_scope asked = scope;
+  const survey_order order = order_survey(std::move(scope));
+  const std::uint64_t version = rules_version_;
+  const boot_time begun = env_.clock.boot();
+  const boot_time told = order.scope.is_everything() ? begun : told_;
+  survey_result found;
+  std::set<std::string> silent;
+  const auto look = [&] {
+    found = survey_files(env_.fs, order, [&](const std::string& directory) {
+      if (!watch_->add(directory)) silent.insert(directory);
+    });
+  };
+  co_await env::offload(env_.loop, look);
+  if (version == rules_version_) {  // otherwise the rules have changed meanwhile
+    const std::size_t files = found.files.size();
+    co_await take_directories(order.scope, found.directories, std::move(silent));
+    agenda_.note_look(order.scope, begun, env_.clock.boot(), files);
+    co_await take_findings(order, std::move(found));
+    if (found_all_) {
+      no_other_ = std::max(no_other_, all_seen(told));
+      co_await note_looks(wall_ms_of(no_other_));
+    }
+    note_useless(asked);
+    const bool first = surveyed_version_ != version;
+    surveyed_ = true;
+    surveyed_version_ = version;
+    if (first) log_unused_patterns();
+  }
+  reading_waits_ = false;
+  surveying_ = false;
+  settled_.notify();
+  live_news_.notify();
+  backlog_news_.notify();
+}
+
+// Rate-limits notified paths that are neither followed nor matched by a rule.
+void file_input::impl::note_useless(const file_scope& asked) {
+  const auto is_meant = [this](const std::string& path) {
+    return std::any_of(rules_.begin(), rules_.end(), [&path](const active_rule& r) {
+      return rule_matches(r.is, path) || rule_matches(r.is, grep::read_rotated_name(path).set);
+    });
+  };
+  const boot_time now = env_.clock.boot();
+  for (const std::string& path : asked.paths()) {
+    const bool told = !agenda_.silent().contains(path);
+    if (told && !table_.is_there(path) && !is_meant(path)) agenda_.note_useless(path, now);
+  }
+}
+
+env::awaitable<void> file_input::impl::take_directories(file_scope scope,
+                                                        std::vector<std::string> found,
+                                                        std::set<std::string> silent) {
+  std::set<std::string> all_silent = agenda_.silent();
+  std::vector<std::string> left;
+  std::erase_if(all_silent, [&](const std::string& d) { return scope.holds(d); });
+  for (const std::string& d : watched_) {
+    if (scope.holds(d) && !std::binary_search(found.begin(), found.end(), d)) left.push_back(d);
+  }
+  for (const std::string& d : left) watched_.erase(d);
+  std::erase_if(silent, [&](const std::string& d) {
+    return !std::binary_search(found.begin(), found.end(), d);
+  });
+  for (std::string& d : found) {
+    if (!silent.contains(d)) watched_.insert(std::move(d));
+  }
+  all_silent.merge(silent);
+  agenda_.set_silent(std::move(all_silent));
+  const auto remove = [&] {
+    for (const std::string& d : left) watch_->remove(d);
+  };
+  if (!left.empty()) co_await env::offload(env_.loop, remove);
+}
+
+env::awaitable<void> file_input::impl::take_findings(const survey_order& order,
+                                                     survey_result found) {
+  const boot_time now = env_.clock.boot();
+  const file_scope& scope = order.scope;
+  std::erase_if(outside_, [&](const outside_path& o) { return scope.holds(o.path); });
+  outside_.insert(outside_.end(), found.outside.begin(), found.outside.end());
+  if (scope.is_everything()) used_.clear();
+  used_.merge(found.used);
+  // Repeat a survey that saw a rename only once: some directories change all the time.
+  moved_ = found.moved && !moved_;
+  found_all_ = !moved_;
+  if (moved_) agenda_.add(scope);
+  std::set<std::string> inherited;
+  for (const surveyed& s : found.files) {
+    if (s.is == surveyed::verdict::successor) inherited.insert(s.id);
+  }
+  std::vector<surveyed> fresh = take_known(order, std::move(found.files));
+  for (const std::string& id : found.missing) {
+    if (inherited.contains(id)) continue;
+    if (const followed_file* f = table_.find(id)) used_.erase({f->rule, f->pattern});
+    table_.missing(id, now);
+  }
+  const bool all_taken = co_await take_fresh(std::move(fresh), order.now);
+  found_all_ = found_all_ && all_taken;
+  for (const std::string& trouble : found.troubles) {
+    if (troubles_.insert(trouble).second)
+      env_.log.warn("cannot look for files", {{"why", trouble}});
+  }
+}
+
+// Returns those that are new.
+std::vector<surveyed> file_input::impl::take_known(const survey_order& order,
+                                                   std::vector<surveyed> files) {
+  const std::set<std::string> read_on = read_since(order.known);
+  const boot_time now = env_.clock.boot();
+  const boot_time soon = now + follow_tick;
+  std::vector<surveyed> fresh;
+  for (surveyed& s : files) {
+    const bool known = s.is == surveyed::verdict::same || s.is == surveyed::verdict::successor;
+    // One that is new may be a copy of what was read meanwhile.
+    const bool again = known ? outdated(s, order.known)
+                             : read_on.contains(grep::read_rotated_name(s.file.place).set) ||
+                                   came_from_elsewhere(s, order.known, soon);
+    if (again) {
+      agenda_.add_later(s.file.path, soon);
+      found_all_ = false;
+    } else if (known) {
+      followed_file& f = *table_.find(s.id);
+      const std::size_t rule = f.rule;
+      table_.take(s, now, !surveyed_);
+      if (f.rule != rule) close_streams(f);  // it has another topic, or other labels
+    } else if (s.is == surveyed::verdict::waits) {
+      agenda_.add_later(s.file.path, now + look_again_after);
+      found_all_ = false;
+    } else {
+      fresh.push_back(std::move(s));
+    }
+  }
+  return fresh;
+}
+
+// True if a known file outside this survey has the same inode: it may have moved here from another
+// directory. Both are then surveyed together, at `when`.
+bool file_input::impl::came_from_elsewhere(const surveyed& s, const std::vector<known_file>& known,
+                                           boot_time when) {
+  bool found = false;
+  for (const followed_file* f : table_.with_inode(s.file.facts)) {
+    if (find_known(known, f->id) != nullptr) continue;
+    agenda_.add_later(f->state->place, when);
+    agenda_.add_later(f->path, when);
+    found = true;
+  }
+  return found;
+}
+
+// The backlog is read during a survey, so a verdict may rest on an outdated state. It then waits
+// for the next survey. `known` is sorted by id.
+bool file_input::impl::outdated(const surveyed& s, const std::vector<known_file>& known) {
+  const known_file* at = find_known(known, s.id);
+  const followed_file* f = table_.find(s.id);
+  if (f == nullptr || at == nullptr) return true;
+  if (s.is == surveyed::verdict::successor) return f->latest() != at->state;
+  return at->state->inode != 0 && f->state->inode != at->state->inode;  // it was split
+}
+
+bool file_input::impl::is_first(const surveyed& s) const {
+  const file_rule& rule = rules_[s.file.rule].is;
+  return std::none_of(rule.paths.begin(), rule.paths.end(), [&](const std::string& pattern) {
+    return looks_.contains(pattern) &&
+           (pattern_means(pattern, s.file.path) || pattern_means(pattern, s.source));
+  });
+}
+
+bool file_input::impl::starts_at_end(const surveyed& s) const {
+  if (s.at_end) return true;
+  const file_start start = rules_[s.file.rule].is.start;
+  if (start == file_start::beginning || !is_first(s)) return false;
+  return start == file_start::end || s.file.facts.modified + old_file < env_.clock.now();
+}
+
+// False: some are to be looked for again.
+env::awaitable<bool> file_input::impl::take_fresh(std::vector<surveyed> fresh,
+                                                  std::uint64_t begun_ms) {
+  std::vector<std::optional<file_state>> ends(fresh.size());
+  std::vector<std::size_t> at_end;
+  std::vector<std::string> moved;
+  for (std::size_t i = 0; i < fresh.size(); ++i) {
+    const bool is_new = fresh[i].is == surveyed::verdict::fresh;
+    if (is_new && starts_at_end(fresh[i])) at_end.push_back(i);
+  }
+  const auto find_ends = [&] {
+    for (const std::size_t i : at_end) {
+      const found_file& f = fresh[i].file;
+      auto state = state_at_end(env_.fs, rules_[f.rule].is.within, f.place);
+      if (!state && state.error().code == errc::not_found) moved.push_back(f.path);
+      if (state) ends[i] = std::move(*state);
+    }
+  };
+  const std::uint64_t version = rules_version_;
+  if (!at_end.empty()) co_await env::offload(env_.loop, find_ends);
+  if (version != rules_version_) co_return false;
+  std::vector<position> notes;
+  for (std::size_t i = 0; i < fresh.size(); ++i) {
+    if (fresh[i].at_end && !ends[i]) continue;
+    const bool noted = ends[i].has_value() || fresh[i].is == surveyed::verdict::copy;
+    const followed_file& f = add_fresh(fresh[i], std::move(ends[i]));
+    if (noted) notes.push_back({f.id, to_text(*f.state)});
+  }
+  for (const active_rule& r : rules_) {
+    for (const std::string& pattern : r.is.paths) {
+      if (!looks_.emplace(pattern, pattern_look{begun_ms - tick_ms, false, 0}).second) continue;
+      notes.push_back({std::string(pattern_prefix) + pattern, "1"});
+    }
+  }
+  for (std::string& path : moved) agenda_.add(std::move(path));
+  for (position& at : notes) co_await note(std::move(at));
+  co_return moved.empty();
+}
+
+// Records that all files written before `until_ms` are known.
+env::awaitable<void> file_input::impl::note_looks(std::uint64_t until_ms) {
+  std::vector<position> notes;
+  for (const active_rule& r : rules_) {
+    for (const std::string& pattern : r.is.paths) {
+      pattern_look& look = looks_[pattern];
+      look.since = std::max(look.since, until_ms - clocks_differ_ms);
+      const bool stale = look.noted + note_looks_every_ms < until_ms || look.noted > until_ms;
+      if (std::exchange(look.complete, true) && !stale) continue;
+      look.noted = until_ms;
+      notes.push_back({std::string(pattern_prefix) + pattern, std::to_string(look.since)});
+    }
+  }
+  for (position& at : notes) co_await note(std::move(at));
+}
+
+followed_file& file_input::impl::add_fresh(const surveyed& s, std::optional<file_state> at_end) {
+  const bool is_copy = s.is == surveyed::verdict::copy;
+  file_state state = is_copy ? *s.state : std::move(at_end).value_or(file_state());
+  state.place = s.file.place;
+  if (!is_copy) state.source = s.source;
+  // The next survey may come before the first reading.
+  if (state.inode == 0) {
+    state.device = s.file.facts.device;
+    state.inode = s.file.facts.inode;
+  }
+  state.booted = booted();
+  const boot_time now = env_.clock.boot();
+  followed_file& f = table_.add(new_id(), std::move(state), s.file, now);
+  // A file that appears while we run is read as live text.
+  const bool written_now = s.file.facts.modified + just_written > env_.clock.now();
+  f.bytes_when_found = surveyed_ && written_now ? 0 : s.file.facts.bytes;
+  f.backlog = true;
+  f.opening = s.opening;
+  f.all_read = now;
+  f.read_to = read_until_.value_or(boot_time());
+  // A live file is read once before it joins the backlog: that is all that a small one needs.
+  if (f.rotated()) table_.wake(f);
+  return f;
+}
+
+// The time up to which everything is read. In doubt, text counts as unread.
+
+// Returns nothing if no lines are expected from the file.
+std::optional<boot_time> file_input::impl::read_to(const followed_file& f, boot_time now) const {
+  if (!f.active || f.passed_over || f.state->complete) return std::nullopt;
+  const bool gone = f.gone && f.looked_for && !f.opened;
+  if (gone && (f.left() == 0 || f.told_lost)) return std::nullopt;
+  const bool is_read =
+      !f.news && !f.busy && !f.anew && !f.other && f.trouble.empty() && (!f.gone || f.looked_for);
+  // A last line may never get its line feed, so wait only quiet_wait for it.
+  const bool is_all = f.left() == 0 || (!gone && now - f.grown >= quiet_wait);
+  return is_read && is_all ? now : f.read_to;
+}
+
+std::uint64_t file_input::impl::read_until_ms() const {
+  return read_until_ ? wall_ms_of(*read_until_) : 0;
+}
+
+std::uint64_t file_input::impl::wall_ms_of(boot_time when) const {
+  const auto ago = env_.clock.boot() - when;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now() - ago), 0));
+}
+
+}  // namespace oklog::input

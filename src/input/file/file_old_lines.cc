@@ -1,0 +1,110 @@
+#include "input/file/file_old_lines.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "oklog/env/task_group.h"
+
+namespace oklog::input {
+namespace {
+
+// Stores keep every line at least this long.
+constexpr std::uint64_t always_kept_ms = 60'000;
+// Beyond this much old text the search ends, and the lines get the earliest date.
+constexpr std::uint64_t look_ahead_bytes_max = std::uint64_t{1024} * 1024 * 1024;
+constexpr duration old_lines_logged_each = std::chrono::minutes(1);
+
+// The date of the first line that `wanted` accepts; 0: none.
+template <class Predicate>
+std::uint64_t first_date_in(const file_reading& reading, Predicate wanted) {
+  for (const read_part& part : reading.parts) {
+    for (const piece& p : part.pieces) {
+      if (p.ms != 0 && wanted(p.ms)) return p.ms;
+    }
+  }
+  return 0;
+}
+
+std::uint64_t first_kept_in(const file_reading& reading, std::uint64_t since) {
+  return first_date_in(reading, [since](std::uint64_t ms) { return ms >= since; });
+}
+
+// Reads on from `from` without delivering anything. 0 if no kept line is found; a file that cannot
+// be read is reported when its turn comes. It opens the file again, since packed text is read only
+// forwards.
+env::awaitable<std::uint64_t> first_kept_after(const env::environment& env, read_order order,
+                                               state_ptr from, std::uint64_t since) {
+  const std::uint64_t end = from->offset + look_ahead_bytes_max;
+  if (order.opened && !order.opened->text->packed()) {
+    order.opened = std::make_shared<open_file>(open_file{order.opened->file, nullptr});
+  } else {
+    order.opened = nullptr;
+  }
+  order.state = std::move(from);
+  order.bytes_max = sink::add_bytes_max;
+  order.next = nullptr;
+  order.anew = order.columns = false;
+  order.quiet = order.last = true;
+  file_reading reading;
+  const auto read = [&] { reading = read_more(env.fs, order, std::move(reading.buffer)); };
+  while (order.state->offset < end) {
+    co_await env::offload(env.loop, read);
+    const bool stopped = co_await env::is_cancelled();
+    const std::uint64_t found = first_kept_in(reading, since);
+    if (found != 0 || stopped || reading.after->offset <= order.state->offset) co_return found;
+    order.state = reading.after;
+    order.opened = reading.opened;
+  }
+  co_return 0;
+}
+
+}  // namespace
+
+env::awaitable<void> file_old_lines::redate(const env::environment& env, sink& to,
+                                            std::string topic, const read_order& order,
+                                            file_reading& reading) {
+  if (order.state->offset == 0) date_ = 0;
+  const auto may_be_old = [&order](std::uint64_t ms) { return ms + always_kept_ms < order.stamp; };
+  date_limits limits;
+  if (first_date_in(reading, may_be_old) != 0) limits = co_await to.limits_for(std::move(topic));
+  const auto is_old = [&limits](std::uint64_t ms) { return ms < limits.since; };
+  if (date_ == 0 && first_date_in(reading, is_old) != 0) {
+    date_ = first_kept_in(reading, limits.since);
+    // No line is dated after the last change of its file.
+    const auto changed = std::max<std::int64_t>(unix_ms(reading.facts.modified), 0);
+    if (date_ == 0 && static_cast<std::uint64_t>(changed) > limits.earliest) {
+      date_ = co_await first_kept_after(env, order, reading.after, limits.since);
+    }
+    date_ = std::clamp(date_, limits.earliest, limits.latest);
+  }
+  const std::uint64_t lines = apply(limits, reading);
+  to.count_redated(lines);
+  unlogged_ += lines;
+  const bool more_may_follow = lines > 0 && !reading.after->at_end;
+  if (!more_may_follow) log(env, order.state->place);
+}
+
+// An old line after kept ones gets the date of the last of these.
+std::uint64_t file_old_lines::apply(const date_limits& limits, file_reading& reading) {
+  std::uint64_t lines = 0;
+  for (read_part& part : reading.parts) {
+    for (piece& p : part.pieces) {
+      if (p.ms != 0 && p.ms < limits.since) {
+        p.ms = date_ = std::clamp(date_, limits.earliest, limits.latest);
+        lines += p.continuation ? 0 : std::max<std::uint32_t>(p.lines, 1);
+      } else if (p.ms != 0) {
+        date_ = p.ms;
+      }
+    }
+  }
+  return lines;
+}
+
+void file_old_lines::log(const env::environment& env, const std::string& file) {
+  if (unlogged_ == 0 || env.clock.boot() < log_again_) return;
+  log_again_ = env.clock.boot() + old_lines_logged_each;
+  env.log.warn("lines of a file are older than the stores keep, and got a later date",
+               {{"file", file}, {"lines", std::exchange(unlogged_, 0)}});
+}
+
+}  // namespace oklog::input

@@ -1,0 +1,544 @@
+#include "input/file/file_reader.h"
+
+#include <algorithm>
+
+#include "input/file/file_containers.h"
+#include "input/file/file_search.h"
+#include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
+#include "oklog/grep/text_source.h"
+#include "oklog/input/first_date.h"
+#include "oklog/query/csv_columns.h"
+
+namespace oklog::input {
+namespace {
+
+// Enough of the last lines to find a date in them.
+constexpr std::size_t last_lines_bytes = 2048;
+// What comes so soon may belong to the line before.
+constexpr std::uint64_t goes_on_ms = 5'000;
+// After a reboot, which may lose the last writes, only positions this close to the last one are
+// tried.
+constexpr std::uint64_t final_minute_ms = 60'000;
+constexpr std::uint64_t day_ms = 86'400'000;
+constexpr std::uint64_t same_boot_seconds = 10;  // allows for clock adjustments
+
+std::uint64_t ms_of(wall_time t) {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(t), 1));
+}
+
+cut_position position_of(const file_state& s) {
+  return {s.offset, s.ahead_stream, s.ahead, s.within_line, {s.taken[0].bytes, s.taken[1].bytes}};
+}
+
+bool is_wide(file_format format) {
+  return format == file_format::utf16_little || format == file_format::utf16_big;
+}
+
+// Detects the format from the start of the text; unknown until the first line is complete.
+file_format detect_format(std::string_view text) {
+  if (grep::packing_of(text.substr(0, grep::packing_bytes)) == grep::packing::utf16) {
+    const bool little = text[0] == '\xff' || text[1] == '\0';
+    return little ? file_format::utf16_little : file_format::utf16_big;
+  }
+  text.remove_prefix(std::min(text.find_first_not_of('\0'), text.size()));
+  const std::size_t feed = text.find('\n');
+  return feed == text.npos ? file_format::unknown : format_of(text.substr(0, feed));
+}
+
+class reader {
+ public:
+  reader(env::filesystem& fs, const read_order& order, std::string buffer)
+      : fs_(fs), order_(order), state_(*order.state) {
+    out_.buffer = std::move(buffer);
+    out_.opened = order.opened;
+    out_.after = order.state;
+  }
+
+  file_reading run() {
+    const result<> done = read();
+    if (!done && out_.is == outcome::read) {
+      out_.is = outcome::failed;
+      out_.why = done.error().what;
+    }
+    if (out_.is != outcome::read) {
+      out_.parts.clear();
+      out_.after = order_.state;
+    }
+    return std::move(out_);
+  }
+
+ private:
+  using outcome = file_reading::outcome;
+
+  result<> stop(outcome is, std::string why) {
+    out_.is = is;
+    return fail(errc::invalid, std::move(why));
+  }
+
+  result<> read() {
+    const bool fresh = !out_.opened;
+    if (fresh) {
+      TRY(open());
+    }
+    TRY_LET(out_.facts, out_.opened->file->facts());
+    if (!fresh) {
+      const auto named = fs_.facts_of(state_.place);
+      out_.named = named && named->inode == out_.facts.inode;
+    }
+    if (order_.empty_copy && out_.named && out_.facts.bytes > 0) {
+      return stop(outcome::replaced, "it may have been overwritten");
+    }
+    TRY(find_text());
+    TRY(find_place(fresh));
+    TRY(find_skip());
+    TRY(cut_some());
+    if (order_.columns && !out_.parts.empty()) {
+      TRY(find_columns());
+    }
+    return check_again();
+  }
+
+  // Finds how much of our start was read with another file. Only the text can tell: files may have
+  // been renamed, packed or deleted since.
+  result<> find_skip() {
+    if (const state_ptr& before = order_.before) {
+      skip_[before->ahead_stream == standard_error ? 1 : 0] = before->ahead - before->offset;
+    }
+    for (const taken_start& taken : order_.taken) {
+      bool fits = true;
+      for (const text_hash& one : taken) {
+        TRY_LET(const std::string_view start, out_.opened->text->load(0, one.bytes, out_.buffer));
+        fits = fits && (one.bytes == 0 || one.fits(start));
+      }
+      if (!fits) continue;
+      out_.skipped.push_back(taken);
+      for (std::size_t i = 0; i < skip_.size(); ++i) {
+        skip_[i] = std::max<std::uint64_t>(skip_[i], taken[i].bytes);
+      }
+    }
+    return {};
+  }
+
+  // Reads more than was ordered where that holds no whole record.
+  result<> cut_some() {
+    const std::size_t share = is_wide(state_.format) ? 2 : 1;
+    const std::size_t most = sink::add_bytes_max / share;
+    const auto stuck = [&] { return out_.parts.empty() && state_.offset == order_.state->offset; };
+    for (std::size_t size = order_.bytes_max / share;; size = std::min(4 * size, most)) {
+      TRY(cut(size));
+      if (!stuck()) return {};
+      if (!full_ || size >= most) break;
+    }
+    // A line is long, or only the record that may end in the next file is left.
+    return full_ || order_.next ? cut(line_bytes_max) : result<>();
+  }
+
+  // Uses its own buffer, since the pieces point into the main one.
+  result<> find_columns() {
+    constexpr std::size_t first_bytes = 4 * label_value_bytes_max;
+    TRY_LET(const auto text, open_text(out_.opened->file));
+    std::string buffer;
+    TRY_LET(const std::string_view first, text->load(0, first_bytes, buffer));
+    const std::string line =
+        is_wide(state_.format) ? decode_utf16(first, state_.format) : std::string(first);
+    out_.columns = csv_columns(state_.source, std::string_view(line).substr(0, line.find('\n')));
+    return {};
+  }
+
+  result<> open() {
+    auto file = open_place(fs_, order_.within, state_.place);
+    if (!file) {
+      const bool swapped = order_.within && file.error().code == errc::invalid;
+      const bool missing = swapped || file.error().code == errc::not_found;
+      return stop(missing ? outcome::missing : outcome::failed, out_.why = file.error().what);
+    }
+    out_.opened = std::make_shared<open_file>();
+    out_.opened->file = std::move(*file);
+    TRY_LET(const env::file_facts facts, out_.opened->file->facts());
+    if (state_.inode != 0 && facts.inode != state_.inode) {
+      return stop(outcome::replaced, "another file has its name");
+    }
+    return {};
+  }
+
+  result<> find_text() {
+    if (out_.opened->text) return {};
+    auto text = open_text(out_.opened->file);
+    if (!text && text.error().code == errc::invalid) {
+      return stop(outcome::no_text, out_.why = text.error().what);
+    }
+    if (!text) return text.error();
+    out_.opened->text = std::move(*text);
+    return {};
+  }
+
+  // Verifies that this is the known file, up to our position.
+  result<> find_place(bool fresh) {
+    file_text& text = *out_.opened->text;
+    if (state_.offset == 0 || (text.packed() && !fresh)) return {};
+    const bool shorter = !text.packed() && out_.facts.bytes < state_.offset;
+    if (!shorter && (!fresh || head_fits())) {
+      if (text.packed()) return before_fits(state_.notes.back()) ? result<>() : other_text();
+      return {};  // cut() looks at what stands before
+    }
+    return go_back() ? result<>() : other_text();
+  }
+
+  result<> other_text() { return stop(outcome::changed, "it holds another text"); }
+
+  bool head_fits() {
+    const auto head = out_.opened->text->load(0, state_.head.bytes, out_.buffer);
+    return head && state_.head.fits(*head);
+  }
+
+  bool before_fits(const file_note& n) {
+    const auto before =
+        out_.opened->text->load(n.offset - n.before.bytes, n.before.bytes, out_.buffer);
+    return before && n.before.fits(*before);
+  }
+
+  // A power cut loses the end of a file. A position from the last minute may still match.
+  bool go_back() {
+    const std::uint64_t apart =
+        std::max(state_.booted, order_.booted) - std::min(state_.booted, order_.booted);
+    if (apart <= same_boot_seconds || state_.notes.empty()) return false;
+    const std::uint64_t since =
+        state_.notes.back().ms - std::min(state_.notes.back().ms, final_minute_ms);
+    while (!state_.notes.empty() && state_.notes.back().ms >= since) {
+      const file_note& last = state_.notes.back();
+      if (last.offset > 0 && last.offset <= out_.facts.bytes && before_fits(last)) {
+        went_back_ = true;
+        state_.offset = last.offset;
+        if (state_.head.bytes > last.offset) state_.head = last.before;
+        state_.ahead_stream = 0;
+        state_.ahead = 0;
+        state_.within_line = false;
+        return true;
+      }
+      state_.notes.pop_back();
+    }
+    return false;
+  }
+
+  result<> cut(std::size_t size) {
+    file_text& text = *out_.opened->text;
+    const std::size_t known = state_.notes.empty() ? 0 : state_.notes.back().before.bytes;
+    const std::uint64_t from = state_.offset - known;
+    const std::size_t wanted = known + size + std::max(skip_[0], skip_[1]);
+    TRY_LET(const std::string_view window, text.load(from, wanted, out_.buffer));
+    if (known > 0 && !text.packed() && !state_.notes.back().before.fits(window.substr(0, known))) {
+      if (went_back_ || !go_back()) return other_text();
+      return cut(size);
+    }
+    full_ = window.size() == wanted;
+    const std::string_view news = window.substr(std::min(known, window.size()));
+    const bool hole =
+        full_ && state_.offset == 0 && !text.packed() && news.find_first_not_of('\0') == news.npos;
+    if (hole) {
+      TRY_LET(const std::uint64_t begin, begin_of_text(news.size()));
+      if (begin > 0) {
+        begin_behind_hole(begin);
+        return cut(size);
+      }
+    }
+    if (state_.format == file_format::unknown && state_.offset == 0) {
+      state_.format = detect_format(news);
+    }
+    cut_rules rules = rules_for(size);
+    if (news.size() < rules.skip[0]) rules.skip = {};  // it was truncated meanwhile
+    const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
+    if (ends && order_.next) next_ = beginning_of(*order_.next);
+    rules.next = next_;
+    TRY_LET(cut_text lines, cut_dated(news, rules));
+    state_.at_end = !full_;
+    take(std::move(lines), window, from);
+    out_.ended = text.packed() && !full_ && state_.offset == from + window.size();
+    if (out_.ended) out_.why = text.damage();
+    return {};
+  }
+
+  // For the text that was just loaded. Only the end of the file completes an open record, or the
+  // largest read. A record that may end in the next file is left to that read, too.
+  cut_rules rules_for(std::size_t size) const {
+    cut_rules rules;
+    rules.starts = order_.starts.get();
+    rules.line_bytes_max = line_bytes_max;
+    rules.skip = skip_;
+    if (size < line_bytes_max && (full_ || order_.next)) return rules;
+    const bool still = order_.bytes == out_.facts.bytes;
+    // A file that was just renamed may go on in one that we do not know yet.
+    rules.quiet = order_.quiet && still && (out_.named || order_.gone);
+    rules.last = !full_ && (out_.opened->text->packed() || (order_.last && still));
+    return rules;
+  }
+
+  // Empty where it cannot be read: then what is here stands alone.
+  std::string beginning_of(const file_state& next) {
+    auto file = open_place(fs_, order_.within, next.place);
+    if (!file) return {};
+    const auto facts = (*file)->facts();
+    if (!facts || facts->inode != next.inode) return {};
+    const auto text = open_text(std::shared_ptr<env::file>(std::move(*file)));
+    if (!text) return {};
+    std::string buffer;
+    const auto first = (*text)->load(0, line_bytes_max, buffer);
+    return first ? std::string(*first) : std::string();
+  }
+
+  // A writer without O_APPEND continues at its old offset after a truncation, which leaves zeros
+  // before its text. Returns where the text starts; 0 if there is none yet.
+  result<std::uint64_t> begin_of_text(std::uint64_t from) {
+    std::string buffer;
+    for (std::uint64_t at = from;;) {
+      TRY_LET(const std::string_view part,
+              out_.opened->text->load(at, sink::add_bytes_max, buffer));
+      if (part.empty()) return std::uint64_t{0};
+      const std::size_t text = part.find_first_not_of('\0');
+      if (text != part.npos) return at + text;
+      at += part.size();
+    }
+  }
+
+  void begin_behind_hole(std::uint64_t begin) {
+    const std::string nothing(known_bytes, '\0');
+    state_.head = hash_of(nothing);
+    state_.offset = begin;
+    state_.note(nothing, order_.now);
+  }
+
+  bool dates_itself() const {
+    return state_.format != file_format::docker && state_.format != file_format::cri;
+  }
+
+  result<cut_text> cut_dated(std::string_view news, cut_rules& rules) {
+    env::zone_ptr here;
+    if (order_.zones && order_.zone.empty()) here = order_.zones->local();
+    if (order_.zones && !order_.zone.empty()) {
+      TRY_LET(here, order_.zones->named(order_.zone));
+    }
+    cut_text lines = cut_by(news, rules, here);
+    const bool another_zone = order_.live && order_.zone.empty() && learn_zone(lines, here);
+    if (another_zone && order_.dated) lines = cut_by(news, rules, here);
+    return lines;
+  }
+
+  cut_text cut_by(std::string_view news, cut_rules& rules, const env::zone_ptr& here) {
+    using source = file_dates::source;
+    file_dates& dates = state_.dates;
+    by_ = source::clock;
+    if (!order_.dated) return cut_lines(news, position_of(state_), state_.format, rules);
+    const std::uint64_t read = state_.notes.empty() ? 0 : state_.notes.back().ms;
+    const bool soon = !order_.live || order_.now < read + goes_on_ms;
+    const bool goes_on = dates.by == source::itself && !order_.anew && soon;
+    const std::uint64_t written = std::min(ms_of(out_.facts.modified), order_.now);
+    event_time times(written, order_.zone.empty() ? dates.zone_of(here) : here,
+                     goes_on ? dates.last : 0);
+    times.set_slashes(dates.slashes);
+    rules.times = &times;
+    cut_text lines = cut_lines(news, position_of(state_), state_.format, rules);
+    rules.times = nullptr;
+    by_ = times.last() != 0 ? source::itself : source::file;
+    dates.slashes = times.slashes();
+    out_.unclear_dates = out_.unclear_dates || times.unclear();
+    return lines;
+  }
+
+  // What was added to a file that we had read to its end was written just now.
+  bool learn_zone(const cut_text& lines, const env::zone_ptr& here) {
+    const std::uint64_t offset = order_.state->offset;
+    const bool was_read = offset > 0 && (state_.at_end || order_.bytes == offset);
+    const bool shows = was_read && !full_ && dates_itself() && !lines.parts.empty() && here;
+    if (!shows) return false;
+    std::string_view last = lines.parts.back().pieces.back().text;
+    if (last.size() > last_lines_bytes) {
+      last.remove_prefix(last.size() - last_lines_bytes);
+      last.remove_prefix(std::min(last.find('\n'), last.size() - 1) + 1);
+    }
+    event_time clock(order_.now + day_ms);
+    std::vector<piece> unused;
+    clock.add_lines(last, unused);
+    if (!clock.shown()) return false;
+    return state_.dates.learn(*clock.shown() / 1000, static_cast<std::int64_t>(order_.now / 1000),
+                              *here);
+  }
+
+  // `before`: the last date of the previous stream. Lines of the same millisecond would mix with
+  // its lines.
+  void put_in_order(std::vector<piece>& pieces, std::uint64_t before) {
+    const std::uint64_t now = order_.stamp != 0 ? order_.stamp : order_.now;
+    for (piece& p : pieces) {
+      if (dates_itself()) {
+        p.ms = state_.dates.next(p.ms != 0 ? p.ms : now, by_, now);
+        continue;
+      }
+      // A container's runtime has dated its lines, of two streams.
+      if (p.ms != 0 && p.ms == before) ++p.ms;
+      state_.dates.last = std::max(state_.dates.last, p.ms);
+    }
+  }
+
+  void take(cut_text cut, std::string_view window, std::uint64_t from) {
+    const auto move_to = [&](const cut_position& to) {
+      const bool moved = to.offset != state_.offset;
+      state_.offset = to.offset;
+      state_.ahead_stream = to.ahead_stream;
+      state_.ahead = to.ahead;
+      state_.within_line = to.within_line;
+      for (std::size_t i = 0; i < to.taken.size(); ++i) {
+        if (to.taken[i] == state_.taken[i].bytes) continue;
+        state_.taken[i] = hash_of(std::string_view(next_).substr(0, to.taken[i]));
+      }
+      state_.modified = ms_of(out_.facts.modified);
+      state_.booted = order_.booted;
+      state_.device = out_.facts.device;
+      state_.inode = out_.facts.inode;
+      if (!moved) return;
+      const std::string_view read = window.substr(0, to.offset - from);
+      if (from == 0 && state_.head.bytes < known_bytes) {
+        state_.head = hash_of(read.substr(0, known_bytes));
+      }
+      state_.note(read, order_.now);
+    };
+    const bool anew = order_.anew && !cut.parts.empty();
+    const std::uint64_t before = anew ? state_.dates.last : 0;
+    if (anew) state_.dates.begin_stream();
+    for (cut_part& part : cut.parts) {
+      put_in_order(part.pieces, before);
+      move_to(part.after);
+      out_.parts.push_back(
+          {std::move(part.pieces), part.stream, std::make_shared<const file_state>(state_)});
+    }
+    move_to(cut.after);
+    out_.after = std::make_shared<const file_state>(state_);
+    out_.made = std::move(cut.made);
+  }
+
+  // Verifies that the file was not rewritten during the read.
+  result<> check_again() {
+    if (out_.parts.empty() || out_.opened->text->packed()) return {};
+    if (order_.state->offset == 0 || order_.state->notes.empty() || went_back_) return {};
+    const file_note& n = order_.state->notes.back();
+    std::string buffer;
+    TRY_LET(const std::string_view before,
+            out_.opened->text->load(n.offset - n.before.bytes, n.before.bytes, buffer));
+    return n.before.fits(before) ? result<>() : other_text();
+  }
+
+  static constexpr std::size_t line_bytes_max = std::size_t{1024} * 1024;
+
+  env::filesystem& fs_;
+  const read_order& order_;
+  file_state state_;
+  file_reading out_;
+  bool full_ = false;  // the read filled its buffer
+  bool went_back_ = false;
+  by_stream<std::uint64_t> skip_{};  // see cut_rules
+  std::string next_;
+  file_dates::source by_ = file_dates::source::none;  // of the lines that were cut last
+};
+
+}  // namespace
+
+file_reading read_more(env::filesystem& fs, const read_order& order, std::string buffer) {
+  return reader(fs, order, std::move(buffer)).run();
+}
+
+text_likeness compare_text(file_text& text, const file_state& known) {
+  using degree = text_likeness::degree;
+  if (known.notes.empty()) return {};
+  std::string buffer;
+  const auto head = text.load(0, known.head.bytes, buffer);
+  if (!head) return {};
+  const bool short_head = head->size() < known.head.bytes;
+  if (!short_head && !known.head.fits(*head)) return {};
+  bool fits = !short_head && known.head.bytes == known_bytes;
+  for (const file_note& n : known.notes) {
+    if (n.offset == 0) continue;
+    const auto before = text.load(n.offset - n.before.bytes, n.before.bytes, buffer);
+    if (!before || before->size() < n.before.bytes) {
+      return fits ? text_likeness{degree::beginning, 0} : text_likeness{};
+    }
+    if (!n.before.fits(*before)) return {};
+    fits = true;
+  }
+  return {degree::whole, known.offset};
+}
+
+file_opening opening_of(file_text& text, wall_time written) {
+  constexpr std::size_t opening_bytes = std::size_t{32} * 1024;  // two parts of a container's line
+  std::string buffer;
+  const auto first = text.load(0, opening_bytes, buffer);
+  if (!first) return {};
+  file_opening out{detect_format(*first), 0};
+  std::string decoded;
+  std::string_view lines = *first;
+  if (out.format == file_format::docker || out.format == file_format::cri) {
+    out.ms = container_lines(out.format).read(take_until(lines, '\n'), decoded).ms;
+    return out;
+  }
+  if (is_wide(out.format)) lines = decoded = decode_utf16(lines, out.format);
+  if (lines.starts_with(byte_order_mark)) lines.remove_prefix(byte_order_mark.size());
+  event_time dates(ms_of(written) + day_ms);  // their zone may be ahead of UTC
+  while (!lines.empty() && out.ms == 0) {
+    out.ms = dates.own_date(take_until(lines, '\n')).value_or(0);
+  }
+  return out;
+}
+
+std::uint64_t first_date_in(env::filesystem& fs, const std::string& path) {
+  auto file = fs.open_given(path);
+  if (!file) return 0;
+  const auto facts = (*file)->facts();
+  const auto text = open_text(std::move(*file));
+  return facts && text ? opening_of(**text, facts->modified).ms : 0;
+}
+
+result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,
+                                const std::string& place) {
+  TRY_LET(std::shared_ptr<env::file> file, open_place(fs, within, place));
+  TRY_LET(const env::file_facts facts, file->facts());
+  TRY_LET(const auto text, open_text(file));
+  file_state s;
+  s.place = place;
+  s.device = facts.device;
+  s.inode = facts.inode;
+  s.modified = ms_of(facts.modified);
+  std::string buffer;
+  TRY_LET(const std::string_view first, text->load(0, 64 * known_bytes, buffer));
+  s.format = detect_format(first);
+  s.head = hash_of(first.substr(0, known_bytes));
+  s.complete = text->packed();
+  if (s.complete) {
+    s.offset = s.head.bytes;
+    s.note(first.substr(0, known_bytes), s.modified);
+    return s;
+  }
+  const std::uint64_t from = facts.bytes - std::min<std::uint64_t>(facts.bytes, 64 * known_bytes);
+  TRY_LET(const std::string_view tail, text->load(from, 64 * known_bytes, buffer));
+  // A line that is being written is read whole.
+  const std::size_t feed = is_wide(s.format) ? tail.npos : tail.rfind('\n');
+  const std::size_t end = feed == tail.npos ? tail.size() / 2 * 2 : feed + 1;
+  s.offset = from + end;
+  s.within_line = feed == tail.npos && !is_wide(s.format) && s.offset > 0;
+  s.head = hash_of(first.substr(0, std::min<std::size_t>(known_bytes, s.offset)));
+  if (s.offset > 0) s.note(tail.substr(0, end), s.modified);
+  return s;
+}
+
+result<file_state> state_of_copy(file_text& text, const file_state& known, std::uint64_t end,
+                                 std::uint64_t now) {
+  file_state s = known;
+  const std::uint64_t from = end - std::min<std::uint64_t>(end, known_bytes);
+  std::string buffer;
+  TRY_LET(const std::string_view before, text.load(from, end - from, buffer));
+  s.offset = end;
+  s.ahead_stream = 0;
+  s.ahead = 0;
+  s.within_line = false;
+  s.complete = text.packed();
+  s.note(before, now);
+  return s;
+}
+
+}  // namespace oklog::input

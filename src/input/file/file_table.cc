@@ -1,0 +1,424 @@
+#include "input/file/file_table.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "grep/rotated_name.h"
+#include "oklog/grep/rotated_names.h"
+
+namespace oklog::input {
+namespace {
+
+// A backlog up to this size is read with the live files.
+constexpr std::uint64_t small_bytes = std::uint64_t{1024} * 1024;
+
+known_file as_known(const followed_file& f, boot_time now) {
+  return {f.id,    f.latest(), f.gone && now - *f.gone > search_time,
+          f.bytes, f.modified, f.opening.has_value()};
+}
+
+std::string without_packing(const std::string& path) {
+  const std::size_t dot = path.rfind('.');
+  const std::string ending = dot == path.npos ? "" : path.substr(dot);
+  return ending == ".gz" || ending == ".zst" || ending == ".zstd" ? path.substr(0, dot) : path;
+}
+
+// Rotated files come first, then a truncated one whose copy is still looked for, then the live one.
+std::vector<followed_file*> oldest_first(const file_set& log) {
+  std::vector<followed_file*> rotated;
+  std::vector<followed_file*> live;
+  std::vector<grep::log_file> names;
+  std::map<std::string, std::uint64_t> dates;
+  for (followed_file* f : log) {
+    if (f->gone && f->looked_for && !f->opened) continue;
+    if (!f->rotated()) {
+      live.insert(f->gone || !f->active ? live.begin() : live.end(), f);
+    } else if (f->bytes > 0) {
+      rotated.push_back(f);
+      names.push_back({f->state->place, f->modified.time_since_epoch().count()});
+      if (f->opening) dates[f->state->place] = f->opening->ms;
+    }
+  }
+  // The live file shows which way the numbers count.
+  if (!live.empty()) {
+    names.push_back({live.back()->state->place, live.back()->modified.time_since_epoch().count()});
+  }
+  std::vector<followed_file*> out;
+  const auto date_of = [&dates](const std::string& place) { return dates[place]; };
+  for (const std::size_t i : grep::oldest_first(names, date_of)) {
+    if (i < rotated.size()) out.push_back(rotated[i]);
+  }
+  out.insert(out.end(), live.begin(), live.end());
+  return out;
+}
+
+void put_in(file_set& set, followed_file& f, bool in) {
+  if (in) {
+    set.insert(&f);
+  } else {
+    set.erase(&f);
+  }
+}
+
+}  // namespace
+
+void followed_file::will_not_be_read(std::string why) {
+  passed_over = true;
+  news = false;
+  opened.reset();
+  trouble = std::move(why);
+}
+
+void followed_file::forget_other_text() {
+  other.reset();
+  bytes = std::max(seen_bytes, state->offset);
+}
+
+void followed_file::note_reading(boot_time now) {
+  if (state->offset >= seen_bytes) {
+    read_to = std::max(read_to, seen);
+    seen = now;
+    seen_bytes = bytes;
+  }
+  if (left() == 0) read_to = std::max(read_to, now);
+}
+
+void file_table::restore(std::string id, file_state state) {
+  followed_file& f = files_[id];
+  f.id = std::move(id);
+  f.path = state.source;
+  f.state = std::make_shared<const file_state>(std::move(state));
+  reorder(f);
+  wake(f);
+}
+
+// Call this when a file's place in its log may have changed.
+void file_table::reorder(followed_file& f) {
+  rotated_log& log = logs_[f.state->source];
+  log.files.insert(&f);
+  log.in_order.clear();
+}
+
+const std::vector<followed_file*>& file_table::log_of(const followed_file& f) const {
+  const rotated_log& log = logs_.at(f.state->source);
+  if (log.in_order.empty()) log.in_order = oldest_first(log.files);
+  return log.in_order;
+}
+
+const followed_file* file_table::before(const followed_file& f) const {
+  const std::vector<followed_file*>& log = log_of(f);
+  const auto at = std::find(log.begin(), log.end(), &f);
+  return at == log.end() || at == log.begin() ? nullptr : *std::prev(at);
+}
+
+followed_file* file_table::behind(const followed_file& f) {
+  const std::vector<followed_file*>& log = log_of(f);
+  const auto at = std::find(log.begin(), log.end(), &f);
+  return at == log.end() || std::next(at) == log.end() ? nullptr : *std::next(at);
+}
+
+// Sorts by the time of the last change. The files of each log then share out their places in the
+// log's own order, since copying changes those times.
+std::deque<std::string> file_table::backlog_by_age() const {
+  std::vector<followed_file*> by_time(backlog_.begin(), backlog_.end());
+  std::stable_sort(
+      by_time.begin(), by_time.end(),
+      [](const followed_file* a, const followed_file* b) { return a->modified < b->modified; });
+  std::map<std::string_view, std::size_t> next_of_log;
+  std::deque<std::string> ids;
+  for (const followed_file* f : by_time) {
+    const std::vector<followed_file*>& log = log_of(*f);
+    if (std::find(log.begin(), log.end(), f) != log.end()) {
+      std::size_t& next = next_of_log[f->state->source];
+      while (!backlog_.contains(log[next])) ++next;
+      f = log[next++];
+    }
+    ids.push_back(f->id);
+  }
+  return ids;
+}
+
+std::vector<known_file> file_table::known(boot_time now) const {
+  std::vector<known_file> out;
+  out.reserve(files_.size());
+  for (const auto& [id, f] : files_) out.push_back(as_known(f, now));
+  return out;
+}
+
+std::vector<known_file> file_table::known_in(file_scope& scope, boot_time now) {
+  if (scope.is_everything()) return known(now);
+  file_set found;
+  for (const std::string& path : scope.paths()) add_relatives(path, found);
+  std::vector<known_file> out;
+  for (const followed_file* f : found) {
+    out.push_back(as_known(*f, now));
+    for (const std::string* path : {&f->state->place, &f->path}) {
+      if (!scope.holds(*path)) scope.add(*path);
+    }
+  }
+  return out;
+}
+
+// Adds the files that share the path's live name, and all files below it.
+void file_table::add_relatives(const std::string& path, file_set& to) {
+  const std::string below = path.ends_with('/') ? path : path + "/";
+  for (auto at = sets_.lower_bound(below); at != sets_.end() && at->first.starts_with(below);
+       ++at) {
+    to.insert(at->second.begin(), at->second.end());
+  }
+  const grep::rotated_name name = grep::read_rotated_name(path);
+  const auto set = sets_.find(name.set);
+  if (set == sets_.end()) return;
+  // worker-1.log to worker-9999.log have nothing to do with each other.
+  const std::string unpacked = without_packing(path);
+  for (followed_file* f : set->second) {
+    const std::string& place = f->state->place;
+    const bool alone = name.doubtful || (f->names_doubtful && place != name.set);
+    const bool near = place == name.set || f->path == path || without_packing(place) == unpacked;
+    if (!alone || near || f->gone) to.insert(f);
+  }
+}
+
+file_set file_table::with_inode(const env::file_facts& facts) const {
+  const auto at = inodes_.find({facts.device, facts.inode});
+  return at == inodes_.end() ? file_set() : at->second;
+}
+
+void file_table::index(followed_file& f) {
+  const std::pair inode{f.state->device, f.state->inode};
+  const std::hash<std::string> hash;
+  const std::size_t names = hash(f.state->place) * 31 + hash(f.path);
+  if (f.named == names && f.named_inode == inode) return;
+  remove_from_index(f);
+  f.named = names;
+  f.named_inode = inode;
+  grep::rotated_name name = grep::read_rotated_name(f.state->place);
+  f.names_doubtful = name.doubtful;
+  f.names = {std::move(name.set)};
+  if (f.path != f.state->place) f.names.push_back(grep::read_rotated_name(f.path).set);
+  for (const std::string& live : f.names) sets_[live].insert(&f);
+  if (inode.second != 0) inodes_[inode].insert(&f);
+}
+
+void file_table::remove_from_index(followed_file& f) {
+  for (const std::string& live : f.names) {
+    const auto at = sets_.find(live);
+    if (at == sets_.end()) continue;  // both names may be one
+    at->second.erase(&f);
+    if (at->second.empty()) sets_.erase(at);
+  }
+  f.names.clear();
+  const auto at = inodes_.find(f.named_inode);
+  if (at == inodes_.end()) return;
+  at->second.erase(&f);
+  if (at->second.empty()) inodes_.erase(at);
+}
+
+void file_table::wake(followed_file& f) {
+  index(f);
+  if (!f.awake) {
+    if (f.all_read_asleep) f.read_to = std::max(f.read_to, all_read_to_);
+    alarms_.erase({f.alarm, f.id});
+    f.awake = true;
+    awake_.insert(&f);
+  }
+  const bool ready = f.news && f.active && !f.busy;
+  put_in(news_, f, ready && !f.in_backlog());
+  put_in(backlog_, f, ready && f.in_backlog());
+}
+
+void file_table::wake_due(boot_time now) {
+  while (!alarms_.empty() && alarms_.begin()->first <= now) {
+    wake(*find(alarms_.begin()->second));
+  }
+}
+
+void file_table::let_sleep(followed_file& f, boot_time alarm, bool all_read) {
+  f.awake = false;
+  f.all_read_asleep = all_read;
+  f.alarm = alarm;
+  awake_.erase(&f);
+  if (alarm != boot_time::max()) alarms_.emplace(alarm, f.id);
+}
+
+void file_table::forget(const std::string& id) {
+  followed_file* f = find(id);
+  if (f == nullptr) return;
+  remove_from_index(*f);
+  reorder(*f);
+  const auto log = logs_.find(f->state->source);
+  log->second.files.erase(f);
+  if (log->second.files.empty()) logs_.erase(log);
+  for (file_set* set : {&awake_, &news_, &backlog_}) set->erase(f);
+  alarms_.erase({f->alarm, id});
+  files_.erase(id);
+}
+
+const followed_file* file_table::find(std::string_view id) const {
+  const auto at = files_.find(id);
+  return at == files_.end() ? nullptr : &at->second;
+}
+
+followed_file* file_table::find(std::string_view id) {
+  const auto at = files_.find(id);
+  return at == files_.end() ? nullptr : &at->second;
+}
+
+void file_table::free_place(const followed_file& f) {
+  const auto at = ids_.find(f.state->place);
+  if (at != ids_.end() && at->second == f.id) ids_.erase(at);
+}
+
+void file_table::place(followed_file& f, const found_file& found, boot_time now) {
+  const bool moved = f.state->place != found.place;
+  const bool changed = f.bytes != found.facts.bytes || f.modified != found.facts.modified;
+  const bool resumed = !f.active || f.gone;
+  if (resumed) {
+    f.found = now;
+    f.grown = now;
+    f.tried = 0;
+  }
+  // Its last record may go on in the file that takes its name.
+  if (!f.rotated() && found.path != f.path) f.grown = now;
+  if (moved || changed || resumed || found.path != f.path) reorder(f);
+  if (moved) {
+    f.tried = 0;  // its last line may be final now
+    free_place(f);
+    file_state s = *f.state;
+    s.place = found.place;
+    f.state = std::make_shared<const file_state>(std::move(s));
+  }
+  ids_[found.place] = f.id;
+  f.path = found.path;
+  f.rule = found.rule;
+  f.pattern = found.pattern;
+  f.active = true;
+  f.gone.reset();
+  if (changed) {
+    if (found.facts.bytes < f.bytes) f.passed_over = false;
+    f.bytes = found.facts.bytes;
+    f.modified = found.facts.modified;
+    f.grown = now;
+    f.tried = 0;
+  }
+  const bool more = f.bytes != f.state->offset && (resumed || f.bytes != f.ended_at);
+  if (changed || more) f.news = !f.state->complete && !f.passed_over;
+  if (f.left() == 0 && !f.news) f.all_read = now;
+  if (changed || moved || resumed || f.news) wake(f);
+}
+
+followed_file& file_table::add(std::string id, file_state state, const found_file& found,
+                               boot_time now) {
+  followed_file& f = files_[id];
+  f.id = std::move(id);
+  f.state = std::make_shared<const file_state>(std::move(state));
+  place(f, found, now);
+  return f;
+}
+
+void file_table::take(const surveyed& found, boot_time now, bool first) {
+  followed_file* f = find(found.id);
+  if (f == nullptr) return;
+  if (found.opening) {
+    f->opening = found.opening;
+    reorder(*f);
+  }
+  if (f->busy) {
+    f->told = true;
+    return;
+  }
+  const bool successor = found.is == surveyed::verdict::successor;
+  if (successor) {
+    f->opened.reset();
+    free_place(*f);
+    f->state = found.state;
+    f->other.reset();
+    f->backlog = true;
+  }
+  const bool back = !f->active || successor;
+  if (successor) f->active = false;
+  place(*f, found.file, now);
+  if (first || back) {
+    f->bytes_when_found = found.file.facts.bytes;
+    f->backlog = f->left() > small_bytes || f->state->notes.empty();
+    wake(*f);
+  }
+}
+
+void file_table::missing(const std::string& id, boot_time now) {
+  followed_file* f = find(id);
+  if (f == nullptr || f->busy) return;
+  f->looked_for = true;
+  reorder(*f);
+  if (f->gone) return;
+  f->gone = now;
+  f->tried = 0;
+  if (f->other) f->forget_other_text();
+  free_place(*f);
+  // What is open can still be read to its end.
+  f->news = f->opened != nullptr;
+  wake(*f);
+}
+
+bool file_table::changed(const std::string& path) {
+  const auto at = ids_.find(path);
+  if (at == ids_.end()) return false;
+  followed_file* f = find(at->second);
+  if (f == nullptr) return false;
+  changed(*f);
+  return !f->state->complete;  // a compressed file may have been replaced by another
+}
+
+void file_table::changed(followed_file& f) {
+  f.told = f.busy;
+  f.news = f.active && !f.state->complete && !f.passed_over;
+  f.tried = 0;
+  wake(f);
+}
+
+void file_table::all_changed() {
+  for (auto& [id, f] : files_) changed(f);
+}
+
+void file_table::add_truncated(const followed_file& f, const std::string& new_id, boot_time now) {
+  file_state fresh;
+  fresh.place = f.state->place;
+  fresh.source = f.state->source;
+  fresh.device = f.state->device;
+  fresh.inode = f.state->inode;
+  followed_file& next = files_[new_id];
+  next.id = new_id;
+  next.state = std::make_shared<const file_state>(std::move(fresh));
+  next.path = f.path;
+  next.rule = f.rule;
+  next.active = f.active;
+  next.bytes = f.bytes;
+  next.modified = f.modified;
+  next.grown = now;
+  next.found = now;
+  next.all_read = now;
+  next.read_to = f.read_to;
+  next.news = true;
+  ids_[next.state->place] = next.id;
+  reorder(next);
+  wake(next);
+}
+
+void file_table::split(followed_file& f, const std::string& new_id, boot_time now) {
+  free_place(f);
+  // If it is gone, a survey has judged the new text already.
+  if (!f.gone && !has_rotated_name(*f.state)) add_truncated(f, new_id, now);
+  file_state left = *f.state;
+  left.device = 0;  // its inode is that of the other one
+  left.inode = 0;
+  f.state = std::make_shared<const file_state>(std::move(left));
+  f.gone = now;
+  f.looked_for = false;
+  f.news = false;
+  f.opened.reset();
+  f.forget_other_text();
+  reorder(f);
+  wake(f);
+}
+
+}  // namespace oklog::input

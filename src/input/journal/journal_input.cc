@@ -1,0 +1,184 @@
+#include "input/journal/journal_input.h"
+
+#include <algorithm>
+
+#include "oklog/env/task_group.h"
+
+namespace oklog::input {
+namespace {
+
+// Then all are closed, and opened anew as they are needed.
+constexpr std::size_t journal_streams_max = 1000;
+// journald dates an entry a moment before it writes it.
+constexpr duration writing_takes = std::chrono::seconds(1);
+
+}  // namespace
+
+journal_input::journal_input(env::environment env, const std::string& place, starter start,
+                             std::vector<std::string> names)
+    : env_(env),
+      name_("journal:" + place + "#"),
+      start_(std::move(start)),
+      names_(std::move(names)) {
+  for (const std::string& name : names_) by_name_.try_emplace(name);
+  status_.name = "systemd journal" + (place.empty() ? "" : " " + place);
+}
+
+std::vector<source_status> journal_input::status() const {
+  std::vector<source_status> out;
+  for (const auto& [name, count] : by_name_) {
+    source_status& now = out.emplace_back(status_);
+    if (!name.empty()) now.name += " (" + name + ")";
+    now.input = name;
+    now.lines = count.lines;
+    now.bytes = count.bytes;
+    if (source_) now.behind = source_->waiting();
+  }
+  return out;
+}
+
+std::uint64_t journal_input::read_until_ms() const {
+  if (!reached_) return 0;
+  const duration ago = env_.clock.boot() - *reached_ + writing_takes;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now() - ago), 0));
+}
+
+journal_places journal_input::places_in(const sink& to) const {
+  journal_places out;
+  const auto& states = to.states();
+  for (auto at = states.lower_bound(name_); at != states.end() && at->first.starts_with(name_);
+       ++at) {
+    const std::string machine = at->first.substr(name_.size());
+    if (machine.find('#') == machine.npos) out.emplace(machine, at->second);
+  }
+  return out;
+}
+
+env::awaitable<result<mark>> journal_input::forget_places(sink& to) {
+  journal_places places = places_in(to);
+  if (places.empty()) places.emplace("", "");
+  mark last = 0;
+  for (const auto& [machine, cursor] : places) {
+    const std::span<const piece> none;
+    position beginning{name_ + machine, std::string(journal_beginning)};
+    CO_TRY_LET(last, co_await to.add(0, none, std::move(beginning)));
+  }
+  co_return last;
+}
+
+env::awaitable<result<>> journal_input::run(sink& to) {
+  CO_TRY_LET(source_, start_(places_in(to)));
+  result<> ended = co_await take_news(to);
+  close_streams(to);
+  const auto stop = [this] { source_->stop(); };
+  co_await env::offload(env_.loop, stop);
+  source_.reset();
+  if (!ended && ended.error().code != errc::cancelled) co_return ended.error();
+  co_return result<>{};
+}
+
+env::awaitable<result<>> journal_input::take_news(sink& to) {
+  while (true) {
+    const std::vector<journal_event> some = co_await source_->news();
+    if (some.empty()) co_return result<>{};
+    for (std::size_t at = 0; at < some.size();) {
+      const journal_event& next = some[at];
+      if (next.is == journal_event::kind::record) {
+        CO_TRY_LET(at, co_await add_run(to, some, at));
+        continue;
+      }
+      if (next.is == journal_event::kind::passed) {
+        const std::span<const piece> none;
+        position after{name_ + next.machine, next.cursor};
+        const auto noted = co_await to.add(0, none, std::move(after));
+        if (!noted) co_return noted.error();
+      } else {
+        note(next);
+      }
+      ++at;
+    }
+  }
+}
+
+env::awaitable<result<std::size_t>> journal_input::add_run(sink& to,
+                                                           const std::vector<journal_event>& news,
+                                                           std::size_t at) {
+  const journal_event& first = news[at];
+  std::vector<piece> pieces;
+  std::size_t bytes = 0;
+  for (; at < news.size(); ++at) {
+    const journal_event& n = news[at];
+    const bool joins = n.is == journal_event::kind::record && n.record.from == first.record.from &&
+                       n.machine == first.machine;
+    if (!joins || (!pieces.empty() && bytes + n.record.text.size() + 1 > sink::add_bytes_max))
+      break;
+    bytes += n.record.text.size() + 1;
+    piece p;
+    p.text = n.record.text;
+    p.ms = n.record.ms;
+    p.number = n.record.number;
+    pieces.push_back(p);
+  }
+  position after{name_ + first.machine, news[at - 1].cursor};
+  const stream_number stream = stream_of(to, first.record.from);
+  const result<mark> added = co_await to.add(stream, pieces, std::move(after));
+  if (!added) co_return added.error();
+  counts& of_rule = by_name_[names_.at(first.record.rule)];
+  of_rule.lines += pieces.size();
+  of_rule.bytes += bytes;
+  co_return at;
+}
+
+stream_number journal_input::stream_of(sink& to, const origin_ptr& from) {
+  if (const auto known = streams_.find(from.get()); known != streams_.end()) {
+    return known->second.number;
+  }
+  if (streams_.size() >= journal_streams_max) close_streams(to);
+  const stream_number number = to.open(*from);
+  streams_.emplace(from.get(), open_stream{from, number});
+  return number;
+}
+
+void journal_input::close_streams(sink& to) {
+  for (const auto& [from, stream] : streams_) to.close(stream.number);
+  streams_.clear();
+}
+
+void journal_input::note(const journal_event& news) {
+  switch (news.is) {
+    case journal_event::kind::opened:
+      if (!broken_.empty()) env_.log.info("reading the journal again", {{"of", status_.name}});
+      broken_.clear();
+      break;
+    case journal_event::kind::missing:
+      if (const auto times = gaps_.note(env_.clock.boot())) {
+        env_.log.warn("entries of the journal are missing: continuing with the next one",
+                      {{"of", status_.name}, {"why", news.text}, {"times", times}});
+      }
+      break;
+    case journal_event::kind::trouble:
+      trouble_ = news.text;
+      if (trouble_.empty()) break;
+      env_.log.warn("not all of the journal can be read",
+                    {{"of", status_.name}, {"err", trouble_}});
+      break;
+    case journal_event::kind::broken:
+      // Once for each reason, however often it is tried.
+      if (broken_ != news.text) {
+        env_.log.warn("not reading the journal: trying again",
+                      {{"of", status_.name}, {"err", news.text}});
+      }
+      broken_ = news.text;
+      break;
+    case journal_event::kind::reached:
+      if (trouble_.empty()) reached_ = news.at;
+      break;
+    case journal_event::kind::record:
+    case journal_event::kind::passed:
+      break;
+  }
+  // The cause is more useful than its consequence.
+  status_.error = trouble_.empty() ? broken_ : trouble_;
+}
+
+}  // namespace oklog::input

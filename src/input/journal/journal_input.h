@@ -1,0 +1,65 @@
+// The loop's side of a journal: adds its records to the sink, with their cursors.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "input/journal/journal_source.h"
+#include "oklog/base/seldom.h"
+#include "oklog/env/env.h"
+#include "oklog/input/input.h"
+
+namespace oklog::input {
+
+class journal_input final : public input {
+ public:
+  using starter =
+      std::function<result<std::unique_ptr<journal_source>>(const journal_places& places)>;
+
+  // `place`: as journal_rule has it. `names`: of the rules' inputs, in their order.
+  journal_input(env::environment env, const std::string& place, starter start,
+                std::vector<std::string> names = {""});
+
+  env::awaitable<result<>> run(sink& to) override;
+  env::awaitable<result<mark>> forget_places(sink& to) override;
+  std::vector<source_status> status() const override;
+  std::uint64_t read_until_ms() const override;
+
+ private:
+  struct open_stream {
+    origin_ptr from;
+    stream_number number = 0;
+  };
+
+  journal_places places_in(const sink& to) const;
+  env::awaitable<result<>> take_news(sink& to);
+  void note(const journal_event& news);
+  // Adds the run of records from `at` that share a stream. Returns the index after it.
+  env::awaitable<result<std::size_t>> add_run(sink& to, const std::vector<journal_event>& news,
+                                              std::size_t at);
+  stream_number stream_of(sink& to, const origin_ptr& from);
+  void close_streams(sink& to);
+
+  env::environment env_;
+  std::string name_;  // of its positions; a machine's id follows
+  starter start_;
+  std::unique_ptr<journal_source> source_;
+  std::map<const origin*, open_stream> streams_;
+  std::string trouble_;
+  std::string broken_;
+  source_status status_;  // of the journal itself
+  std::vector<std::string> names_;
+  struct counts {
+    std::uint64_t lines = 0;
+    std::uint64_t bytes = 0;
+  };
+  std::map<std::string, counts> by_name_;
+  seldom gaps_;
+  std::optional<boot_time> reached_;
+};
+
+}  // namespace oklog::input

@@ -1,0 +1,277 @@
+#include "input/journal/journal_record.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "oklog/base/text.h"
+#include "oklog/intake/logfmt.h"
+
+namespace oklog::input {
+
+namespace {
+
+constexpr std::size_t field_value_bytes_max = std::size_t{4} * 1024;  // what is longer is cut
+// Longer messages are not searched for a level.
+constexpr std::size_t levelled_bytes_max = std::size_t{1} << 20;
+constexpr std::string_view all_own_fields = "*";
+constexpr std::string_view no_fields = "none";
+
+std::optional<unsigned> priority_of(const journal_entry& entry) {
+  const std::string_view text = entry.find("PRIORITY");
+  if (text.size() != 1 || text[0] < '0' || text[0] > '7') return std::nullopt;
+  return static_cast<unsigned>(text[0] - '0');
+}
+
+// Docker's and podman's drivers give every line of standard error the same priority.
+bool is_of_container(const journal_entry& entry) {
+  return !entry.find("CONTAINER_ID").empty();
+}
+
+std::string_view stream_of_container(const journal_entry& entry) {
+  const auto priority = priority_of(entry);
+  if (!priority || !is_of_container(entry)) return {};
+  return *priority < 4 ? "stderr" : "stdout";
+}
+
+// A JSON object is recognised only at the very end of a line.
+bool ends_in_json(std::string_view message) {
+  if (!trim_right(message).ends_with('}')) return false;
+  return message.front() == '{' || message.find(" {") != message.npos;
+}
+
+bool is_own_field(std::string_view name) {
+  static constexpr std::array<std::string_view, 9> known{
+      "MESSAGE",         "MESSAGE_ID",        "PRIORITY",
+      "SYSLOG_FACILITY", "SYSLOG_IDENTIFIER", "SYSLOG_PID",
+      "SYSLOG_RAW",      "SYSLOG_TIMESTAMP",  "TID"};
+  const bool ours = name.starts_with('_') || name.starts_with("CONTAINER_PARTIAL_");
+  return !ours && std::find(known.begin(), known.end(), name) == known.end();
+}
+
+bool names(const std::vector<std::string>& fields, std::string_view name) {
+  return std::find(fields.begin(), fields.end(), name) != fields.end();
+}
+
+void add_fields(std::string& to, const journal_entry& entry, const std::vector<std::string>& wanted,
+                bool all_own) {
+  all_own = all_own || names(wanted, all_own_fields);
+  std::vector<journal_field> some;
+  for (std::size_t i = 0; i < entry.size(); ++i) {
+    const journal_field f = entry.field(i);
+    if (names(wanted, f.name) || (all_own && is_own_field(f.name))) some.push_back(f);
+  }
+  // The journal has them in no order.
+  std::sort(some.begin(), some.end());
+  for (const journal_field& f : some) {
+    intake::append_field(to, f.name, f.value.substr(0, field_value_bytes_max));
+  }
+}
+
+std::string text_with_fields(const journal_rule& rule, const journal_entry& entry,
+                             std::string_view message, line_level level) {
+  std::string fields;
+  // Without a message they are all that there is.
+  add_fields(fields, entry, rule.fields, message.empty());
+  const std::string_view pid = entry.find("_PID");
+  const std::string_view told_pid = pid.empty() ? entry.find("SYSLOG_PID") : pid;
+  // For a container's line, the pid is Docker's.
+  if (!told_pid.empty() && !is_of_container(entry)) intake::append_field(fields, "pid", told_pid);
+  if (level != line_level::none) intake::append_field(fields, "level", name(level));
+  return intake::with_fields(message, fields);
+}
+
+// Adds only the requested fields, and in front, so that a JSON object stays at the end.
+std::string text_alone(const journal_rule& rule, const journal_entry& entry,
+                       std::string_view message) {
+  std::string out;
+  if (!names(rule.fields, no_fields)) add_fields(out, entry, rule.fields, false);
+  if (!out.empty()) out += ' ';
+  return out.append(message);
+}
+
+std::string_view without_last_feed(std::string_view message) {
+  if (message.ends_with('\n')) message.remove_suffix(1);
+  return message;
+}
+
+bool holds_matches(const std::vector<std::string>& matches, const journal_entry& entry) {
+  return std::all_of(matches.begin(), matches.end(), [&](const std::string& match) {
+    const std::string_view name = std::string_view(match).substr(0, match.find('=') + 1);
+    return std::any_of(matches.begin(), matches.end(), [&](const std::string& other) {
+      return other.starts_with(name) && entry.holds(other);
+    });
+  });
+}
+
+}  // namespace
+
+journal_number number_of(std::string_view cursor) {
+  journal_number out;
+  std::string_view number;
+  while (!cursor.empty()) {
+    const std::string_view part = take_until(cursor, ';');
+    if (part.starts_with("s=")) out.series = part.substr(2);
+    if (part.starts_with("i=")) number = part.substr(2);
+  }
+  const auto parsed = parse_number<std::uint64_t>(number, 16);
+  if (!parsed || out.series.empty()) return {};
+  out.number = *parsed;
+  return out;
+}
+
+journal_recorder::journal_recorder(std::vector<journal_rule> rules, std::string boot,
+                                   own_process own)
+    : rules_(std::move(rules)), boot_(std::move(boot)), own_(std::move(own)) {
+  for (journal_rule& rule : rules_) {
+    for (std::string& unit : rule.units) unit = whole_unit_name(unit);
+  }
+}
+
+journal_record journal_recorder::record(const journal_entry& entry) {
+  const journal_units units = units_of(entry);
+  const journal_rule* const rule = rule_for(entry, units);
+  if (rule == nullptr) return {};
+  const std::string_view message = without_last_feed(entry.find("MESSAGE"));
+  const line_level level = level_to_add(entry, message);
+  const bool alone = ends_in_json(message) || names(rule->fields, no_fields);
+  journal_record out;
+  // If nothing may follow the text, the level becomes a label.
+  out.from = make_origin(*rule, entry, units, alone ? level : line_level::none);
+  out.text =
+      alone ? text_alone(*rule, entry, message) : text_with_fields(*rule, entry, message, level);
+  out.ms = std::max<std::uint64_t>(entry.usec / 1000, 1);
+  out.number = number_of(entry.cursor).number;
+  out.rule = static_cast<std::size_t>(rule - rules_.data());
+  return out;
+}
+
+const journal_rule* journal_recorder::rule_for(const journal_entry& entry,
+                                               const journal_units& units) const {
+  if (is_own_entry(own_, entry)) return nullptr;
+  const auto found = std::find_if(rules_.begin(), rules_.end(), [&](const journal_rule& rule) {
+    return holds(rule, entry, units);
+  });
+  return found == rules_.end() ? nullptr : &*found;
+}
+
+bool journal_recorder::holds(const journal_rule& rule, const journal_entry& entry,
+                             const journal_units& units) const {
+  if (rule.this_boot && entry.find("_BOOT_ID") != boot_) return false;
+  if (rule.priority) {
+    const auto priority = priority_of(entry);
+    if (!priority || *priority > *rule.priority) return false;
+  }
+  const bool of_unit = rule.units.empty() || std::any_of(rule.units.begin(), rule.units.end(),
+                                                         [&](const std::string& unit) {
+                                                           return is_of_unit(units, unit);
+                                                         });
+  return of_unit && holds_matches(rule.matches, entry);
+}
+
+// The priority as a level, if it was really chosen: not the default of standard output, nor that of
+// `logger "ERROR: disk full"`, which is always "notice".
+line_level journal_recorder::level_to_add(const journal_entry& entry, std::string_view message) {
+  const auto priority = priority_of(entry);
+  if (!priority || is_of_container(entry)) return line_level::none;
+  const line_level said = level_of_syslog(*priority);
+  if (said > line_level::info) return said;
+  if (said == line_level::info && entry.find("_TRANSPORT") == "stdout") return line_level::none;
+  const bool own =
+      message.size() <= levelled_bytes_max && fields_.level(message) != line_level::none;
+  return own ? line_level::none : said;
+}
+
+origin_ptr journal_recorder::make_origin(const journal_rule& rule, const journal_entry& entry,
+                                         const journal_units& units, line_level level) {
+  const std::string_view series = number_of(entry.cursor).series;
+  const std::array<journal_field, 8> made{{{host_label, entry.find("_HOSTNAME")},
+                                           {source_label, source_of(entry, units)},
+                                           {"app", entry.find("SYSLOG_IDENTIFIER")},
+                                           {"unit", units.system},
+                                           {"boot", entry.find("_BOOT_ID")},
+                                           {"container", entry.find("CONTAINER_NAME")},
+                                           {"stream", stream_of_container(entry)},
+                                           {"level", name(level)}}};
+  std::string key = std::to_string(&rule - rules_.data());
+  key.append(1, '\0').append(series);
+  for (const journal_field& l : made) key.append(1, '\0').append(l.value);
+  if (const auto known = origins_.find(key); known != origins_.end()) return known->second;
+  std::vector<label> labels;
+  labels.reserve(made.size() + rule.labels.size());
+  for (const journal_field& l : made) labels.push_back({std::string(l.name), std::string(l.value)});
+  labels.insert(labels.end(), rule.labels.begin(), rule.labels.end());
+  auto out = std::make_shared<origin>();
+  out->topic = rule.topic;
+  out->labels = std::make_shared<const label_set>(std::move(labels));
+  if (!series.empty()) out->identity = "journal " + std::string(series);
+  // Programs may name themselves anew with every line.
+  if (origins_.size() >= origins_max) origins_.clear();
+  origins_.emplace(std::move(key), out);
+  return out;
+}
+
+namespace {
+
+constexpr std::string_view manager_scope = "init.scope";  // in which systemd itself runs
+
+// Only root is trusted to name another program's unit.
+std::string_view named_unit(const journal_entry& entry) {
+  if (entry.find("_PID") == "1") {
+    if (const auto unit = entry.find("UNIT"); !unit.empty()) return unit;
+  }
+  if (entry.find("_UID") != "0") return {};
+  for (const std::string_view name : {"COREDUMP_UNIT", "OBJECT_SYSTEMD_UNIT"}) {
+    if (const auto unit = entry.find(name); !unit.empty()) return unit;
+  }
+  return {};
+}
+
+bool names_a_service(std::string_view unit) {
+  return !unit.empty() && !unit.ends_with(".scope") && !unit.ends_with(".slice");
+}
+
+}  // namespace
+
+journal_units units_of(const journal_entry& entry) {
+  journal_units out;
+  out.process = entry.find("_SYSTEMD_UNIT");
+  out.system = named_unit(entry);
+  if (out.system.empty()) out.system = out.process;
+  out.user = entry.find("_SYSTEMD_USER_UNIT");
+  const std::string_view told = out.user == manager_scope ? entry.find("USER_UNIT") : "";
+  if (!told.empty()) out.user = told;
+  out.slice = entry.find("_SYSTEMD_SLICE");
+  return out;
+}
+
+std::string whole_unit_name(std::string_view typed) {
+  static constexpr std::array<std::string_view, 11> types{
+      ".service", ".socket", ".target", ".device", ".mount", ".automount",
+      ".swap",    ".timer",  ".path",   ".slice",  ".scope"};
+  const bool typed_whole = std::any_of(
+      types.begin(), types.end(), [typed](std::string_view type) { return typed.ends_with(type); });
+  const bool pattern = typed.find_first_of("*?[") != typed.npos;
+  return std::string(typed) + (typed_whole || pattern ? "" : ".service");
+}
+
+bool is_of_unit(const journal_units& units, const std::string& unit) {
+  const std::array<std::string_view, 4> all{units.system, units.process, units.user, units.slice};
+  return std::any_of(all.begin(), all.end(), [&unit](std::string_view one) {
+    if (one.empty()) return false;
+    return one == unit || ::fnmatch(unit.c_str(), std::string(one).c_str(), 0) == 0;
+  });
+}
+
+std::string_view source_of(const journal_entry& entry, const journal_units& units) {
+  const std::string_view unit = units.user.empty() ? units.system : units.user;
+  if (names_a_service(unit)) return unit;
+  for (const std::string_view name : {"SYSLOG_IDENTIFIER", "_COMM", "_TRANSPORT"}) {
+    if (const auto value = entry.find(name); !value.empty()) return value;
+  }
+  return "journal";
+}
+
+}  // namespace oklog::input

@@ -1,0 +1,370 @@
+// A journal's thread: reads its entries, and makes records of them.
+//
+// libsystemd merges all files of a journal by time, and never shows an entry that arrives behind
+// the current position. That cannot happen on one machine. So a directory with the journals of
+// several machines is read machine by machine, each with its own cursor.
+
+#include <algorithm>
+#include <atomic>
+#include <list>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "input/journal/journal_access.h"
+#include "input/journal/journal_files.h"
+#include "input/journal/journal_input.h"
+#include "input/journal/journal_library.h"
+#include "input/journal/journal_parts.h"
+#include "input/journal/journal_record.h"
+#include "input/journal/journal_source.h"
+#include "oklog/env/env.h"
+#include "oklog/env/side_thread.h"
+#include "oklog/env/task_group.h"
+
+namespace oklog::input {
+
+class journal_thread final : public journal_source {
+ public:
+  // `rules` are all of one place. `places`: as far as it was read before.
+  journal_thread(env::environment env, const journal_library& library,
+                 std::vector<journal_rule> rules, const journal_places& places);
+  result<> start();
+
+  env::awaitable<std::vector<journal_event>> news() override { return thread_.take(); }
+  std::uint64_t waiting() const override { return waiting_; }
+  void stop() override { thread_.join(); }
+
+ private:
+  struct row {
+    std::string machine;
+    std::string cursor;      // of the last entry that was read
+    std::string told;        // the last cursor passed to the loop
+    std::uint64_t usec = 0;  // of that entry
+    bool late = false;       // it appeared while others were being read: read all of it
+  };
+
+  // On the thread.
+  result<> open_and_read();
+  result<> keep_reading(journal_files& files);
+  result<> list_rows(journal_files& files);
+  void add_row(std::string machine);
+  result<bool> read_some(journal_files& files);
+  result<bool> read_row(journal_files& files, row& r);
+  result<> place(journal_files& files, row& r);
+  result<> begin(journal_files& files, row& r);
+  void take(row& r);
+  void tell_entry(row& r, const journal_entry& entry);
+  void tell_old_parts();
+  void tell_passed();
+  void tell_reached(boot_time at);
+  result<> count_waiting(journal_files& files);
+  // True: it is another one than before.
+  bool look_for_trouble();
+  void tell(journal_event news);
+  void tell_of(journal_event::kind what, std::string text);
+
+  env::environment env_;
+  const journal_library& library_;
+  std::string place_;
+  file_start start_;
+  journal_recorder recorder_;
+  // The rest is the thread's.
+  std::list<row> rows_;  // one, until there are several machines
+  bool placed_ = false;  // `files` is at the row's cursor; never true with several rows
+  bool listed_ = false;
+  unsigned damaged_ = 0;  // how often reading has failed at the same entry
+  journal_entry entry_;
+  journal_parts parts_;
+  std::string trouble_;
+  boot_time trouble_due_{};
+  boot_time passed_due_{};
+  boot_time reached_due_{};
+  boot_time count_due_{};
+  std::atomic<std::uint64_t> waiting_ = 0;  // entries; asked by the loop, too
+  env::reader_thread<journal_event> thread_;
+};
+
+namespace {
+
+constexpr std::size_t cursor_bytes = 200;  // about
+constexpr backoff journal_retry(std::chrono::milliseconds(500), std::chrono::seconds(30));
+constexpr duration look_again = std::chrono::seconds(10);
+// How often the loop is told that it has caught up.
+constexpr duration tell_reached_every = std::chrono::seconds(1);
+// Without change notifications.
+constexpr duration look_again_soon = std::chrono::seconds(2);
+// Between two rounds over several machines, each of which has to be looked for anew.
+constexpr duration round_pause = std::chrono::milliseconds(100);
+constexpr int entries_at_once = 1000;  // of one machine, then the next has its turn
+constexpr duration note_passed_every = std::chrono::minutes(1);
+constexpr duration count_waiting_every = std::chrono::seconds(5);
+constexpr duration trouble_every = std::chrono::minutes(1);
+constexpr duration recent = std::chrono::hours(24);  // for start: auto
+// An entry that fails this often is skipped, with ever larger steps after it.
+constexpr unsigned damaged_max = 3;
+
+}  // namespace
+
+journal_thread::journal_thread(env::environment env, const journal_library& library,
+                               std::vector<journal_rule> rules, const journal_places& places)
+    : env_(env),
+      library_(library),
+      place_(rules.front().place),
+      start_(rules.front().start),
+      recorder_(std::move(rules), id_of_this_boot(env.fs), find_own_process(env.fs)),
+      listed_(!places.empty()) {
+  for (const auto& [machine, cursor] : places) {
+    const bool anew = cursor == journal_beginning;
+    const std::string known = anew ? "" : cursor;
+    rows_.push_back({machine, known, known, 0, anew});
+  }
+}
+
+result<> journal_thread::start() {
+  const auto failed = [this](const error& why) {
+    if (why.code == errc::corruption) ++damaged_;
+    tell_of(journal_event::kind::broken, why.what);
+  };
+  return thread_.start(
+      env_, journal_retry, [this] { return open_and_read(); }, failed);
+}
+
+void journal_thread::tell(journal_event news) {
+  const std::size_t bytes = cursor_bytes + news.text.size() + news.record.text.size();
+  thread_.put(std::move(news), bytes);
+  thread_.wake_loop();
+}
+
+void journal_thread::tell_of(journal_event::kind what, std::string text) {
+  journal_event news;
+  news.is = what;
+  news.text = std::move(text);
+  tell(std::move(news));
+}
+
+result<> journal_thread::open_and_read() {
+  (void)look_for_trouble();
+  TRY_LET(const auto files, journal_files::open(library_, place_));
+  placed_ = false;
+  TRY(list_rows(*files));
+  tell_of(journal_event::kind::opened, "");
+  return keep_reading(*files);
+}
+
+// Until it is to be opened again, or the thread is to end.
+result<> journal_thread::keep_reading(journal_files& files) {
+  while (!thread_.stopping()) {
+    const bool full = thread_.full();
+    if (full) thread_.wait(-1, count_waiting_every);
+    bool more = full;
+    const boot_time at = env_.clock.boot();
+    if (!full) {
+      TRY_LET(more, read_some(files));
+    }
+    if (more) {
+      TRY(count_waiting(files));
+      continue;
+    }
+    waiting_ = 0;
+    tell_old_parts();
+    tell_passed();
+    tell_reached(at);
+    if (look_for_trouble()) return {};
+    // In a directory of many machines a look takes longer.
+    const duration quiet = place_.empty() ? tell_reached_every : look_again;
+    thread_.wait(files.descriptor(), files.tells_of_changes() ? quiet : look_again_soon);
+    if (rows_.size() > 1) thread_.wait(-1, round_pause);
+    TRY(files.process());
+  }
+  return {};
+}
+
+// Machines may join at any time.
+result<> journal_thread::list_rows(journal_files& files) {
+  if (place_.empty()) {
+    if (rows_.empty()) rows_.emplace_back();
+    return {};
+  }
+  TRY_LET(const std::vector<std::string> machines, files.machines());
+  for (const std::string& id : machines) add_row(id);
+  if (rows_.empty()) rows_.emplace_back();
+  listed_ = true;
+  return {};
+}
+
+void journal_thread::add_row(std::string machine) {
+  const auto known = std::find_if(rows_.begin(), rows_.end(),
+                                  [&machine](const row& r) { return r.machine == machine; });
+  if (known != rows_.end()) return;
+  // The only one may have been there before anybody knew its name.
+  if (rows_.size() == 1 && rows_.front().machine.empty()) {
+    rows_.front().machine = std::move(machine);
+  } else {
+    rows_.push_back({std::move(machine), "", "", 0, listed_});
+  }
+}
+
+result<bool> journal_thread::read_some(journal_files& files) {
+  TRY(list_rows(files));
+  if (rows_.size() > 1) placed_ = false;
+  bool more = false;
+  for (row& r : rows_) {
+    if (!placed_) {
+      TRY(place(files, r));
+    }
+    TRY_LET(const bool unread, read_row(files, r));
+    more = more || unread;
+  }
+  return more;
+}
+
+result<> journal_thread::place(journal_files& files, row& r) {
+  TRY(files.show_machine(rows_.size() > 1 ? r.machine : ""));
+  if (damaged_ >= damaged_max && r.usec != 0) {
+    const duration step = std::chrono::milliseconds(1) * (1LL << std::min(damaged_, 30U));
+    tell_of(journal_event::kind::missing, "some are damaged");
+    TRY(files.go_to_time(wall_time(std::chrono::microseconds(r.usec)) + step));
+  } else if (r.cursor.empty()) {
+    TRY(begin(files, r));
+  } else {
+    TRY_LET(const bool missing, files.go_behind(r.cursor));
+    if (missing) tell_of(journal_event::kind::missing, "the journal has dropped them");
+  }
+  placed_ = rows_.size() == 1;
+  return {};
+}
+
+result<> journal_thread::begin(journal_files& files, row& r) {
+  if (!r.late && start_ == file_start::automatic) {
+    return files.go_to_time(env_.clock.now() - recent);
+  }
+  if (!r.late && start_ == file_start::end) {
+    TRY_LET(r.cursor, files.go_to_end());
+    r.late = true;  // where it is empty, too
+    passed_due_ = {};
+    return {};
+  }
+  return files.go_to_beginning();
+}
+
+// True: there may be more.
+result<bool> journal_thread::read_row(journal_files& files, row& r) {
+  for (int n = 0; n < entries_at_once; ++n) {
+    if (thread_.full()) return true;
+    TRY_LET(const bool found, files.next());
+    if (!found) return false;
+    TRY(files.read(entry_));
+    const std::string_view machine = entry_.find("_MACHINE_ID");
+    if (!place_.empty() && !machine.empty() && machine != r.machine) {
+      // It has come since they were listed, and is read from a place of its own.
+      add_row(std::string(machine));
+      placed_ = false;
+      return true;
+    }
+    take(r);
+  }
+  return true;
+}
+
+void journal_thread::take(row& r) {
+  const std::string before = std::exchange(r.cursor, entry_.cursor);
+  r.usec = entry_.usec;
+  damaged_ = 0;
+  if (parts_.join(entry_, before, env_.clock.boot())) tell_entry(r, entry_);
+}
+
+void journal_thread::tell_entry(row& r, const journal_entry& entry) {
+  journal_event news;
+  news.record = recorder_.record(entry);
+  if (!news.record.from) return;
+  news.machine = r.machine;
+  news.cursor = parts_.safe_cursor(r.machine, r.cursor);
+  r.told = news.cursor;
+  tell(std::move(news));
+}
+
+void journal_thread::tell_old_parts() {
+  if (parts_.empty()) return;
+  for (const journal_entry& entry : parts_.take_old(env_.clock.boot())) {
+    const std::string_view machine = entry.find("_MACHINE_ID");
+    const auto of = std::find_if(rows_.begin(), rows_.end(),
+                                 [machine](const row& r) { return r.machine == machine; });
+    tell_entry(of == rows_.end() ? rows_.front() : *of, entry);
+  }
+}
+
+// Saves the cursor past entries that no rule wants, so that a restart need not scan them again.
+void journal_thread::tell_passed() {
+  if (env_.clock.boot() < passed_due_) return;
+  passed_due_ = env_.clock.boot() + note_passed_every;
+  for (row& r : rows_) {
+    const std::string safe = parts_.safe_cursor(r.machine, r.cursor);
+    if (r.told == safe) continue;
+    r.told = safe;
+    journal_event news;
+    news.is = journal_event::kind::passed;
+    news.machine = r.machine;
+    news.cursor = safe;
+    tell(std::move(news));
+  }
+}
+
+void journal_thread::tell_reached(boot_time at) {
+  if (at < reached_due_ || !parts_.empty()) return;
+  reached_due_ = at + tell_reached_every * 9 / 10;
+  journal_event news;
+  news.is = journal_event::kind::reached;
+  news.at = at;
+  tell(std::move(news));
+}
+
+// Counts by the numbers of the last entries. This moves the position, so the next read must seek
+// again.
+result<> journal_thread::count_waiting(journal_files& files) {
+  if (env_.clock.boot() < count_due_) return {};
+  count_due_ = env_.clock.boot() + count_waiting_every;
+  std::uint64_t entries = 0;
+  placed_ = false;
+  for (const row& r : rows_) {
+    TRY(files.show_machine(rows_.size() > 1 ? r.machine : ""));
+    TRY_LET(const std::string end, files.go_to_end());
+    const journal_number last = number_of(end);
+    const journal_number here = number_of(r.cursor);
+    if (last.series == here.series && last.number > here.number) {
+      entries += last.number - here.number;
+    }
+  }
+  waiting_ = entries;
+  return {};
+}
+
+bool journal_thread::look_for_trouble() {
+  if (env_.clock.boot() < trouble_due_) return false;
+  trouble_due_ = env_.clock.boot() + trouble_every;
+  std::string now = journal_trouble(env_.fs, place_);
+  if (now == trouble_) return false;
+  trouble_ = std::move(now);
+  tell_of(journal_event::kind::trouble, trouble_);
+  return true;
+}
+
+result<std::unique_ptr<input>> make_journal_input(env::environment env,
+                                                  std::vector<journal_rule> rules) {
+  TRY_LET(const journal_library* const library, load_journal_library());
+  const std::string place = rules.front().place;
+  std::vector<std::string> names;
+  names.reserve(rules.size());
+  for (const journal_rule& r : rules) names.push_back(r.name);
+  auto start = [env, library, rules = std::move(rules)](
+                   const journal_places& places) -> result<std::unique_ptr<journal_source>> {
+    auto thread = std::make_unique<journal_thread>(env, *library, rules, places);
+    TRY(thread->start());
+    return std::unique_ptr<journal_source>(std::move(thread));
+  };
+  return std::unique_ptr<input>(
+      std::make_unique<journal_input>(env, place, std::move(start), std::move(names)));
+}
+
+}  // namespace oklog::input

@@ -1,0 +1,65 @@
+#include "input/kafka/kafka_places.h"
+
+#include <regex.h>
+
+#include <algorithm>
+
+#include "oklog/base/text.h"
+
+namespace oklog::input {
+namespace {
+
+constexpr std::string_view kafka_place_prefix = "kafka:";
+
+// As librdkafka does it.
+bool is_topic(const std::string& asked, const std::string& topic) {
+  if (!asked.starts_with('^')) return asked == topic;
+  regex_t pattern;
+  if (::regcomp(&pattern, asked.c_str(), REG_EXTENDED | REG_NOSUB) != 0) return false;
+  const bool matches = ::regexec(&pattern, topic.c_str(), 0, nullptr, 0) == 0;
+  ::regfree(&pattern);
+  return matches;
+}
+
+std::string place_of_group(const kafka_partition& of) {
+  return std::string(kafka_place_prefix) + of.cluster + "/" + of.group + "/";
+}
+
+}  // namespace
+
+kafka_places::kafka_places(const states& noted) {
+  const auto first = noted.lower_bound(kafka_place_prefix);
+  const auto last = std::find_if_not(
+      first, noted.end(), [](const auto& s) { return s.first.starts_with(kafka_place_prefix); });
+  noted_.insert(first, last);
+}
+
+std::string kafka_places::name_of(const kafka_partition& of) {
+  return place_of_group(of) + of.topic + "/" + std::to_string(of.number);
+}
+
+// No topic has a slash in its name.
+std::string kafka_places::name_of(const kafka_partition& any, const std::string& topic) {
+  return place_of_group(any) + topic + "/all";
+}
+
+std::optional<std::uint64_t> kafka_places::find(const kafka_partition& of) const {
+  const auto found = noted_.find(name_of(of));
+  if (found == noted_.end()) return std::nullopt;
+  return parse_number<std::uint64_t>(found->second);
+}
+
+bool kafka_places::is_new(const kafka_partition& of, const std::vector<std::string>& topics) const {
+  return std::none_of(topics.begin(), topics.end(), [&](const std::string& asked) {
+    return is_topic(asked, of.topic) && noted_.contains(name_of(of, asked));
+  });
+}
+
+bool kafka_places::note(const std::string& name, const std::string& state) {
+  const auto [at, added] = noted_.try_emplace(name, state);
+  if (!added && at->second == state) return false;
+  at->second = state;
+  return true;
+}
+
+}  // namespace oklog::input

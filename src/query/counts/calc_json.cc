@@ -1,0 +1,99 @@
+#include "oklog/query/calc_json.h"
+
+#include <cmath>
+
+#include "oklog/base/json.h"
+#include "oklog/query/calc_table.h"
+#include "oklog/query/record_writer.h"
+#include "query/counts/calc_rows.h"
+
+namespace oklog {
+namespace {
+
+// Whole numbers are written without ".0".
+ordered_json result_json(const std::optional<double>& number) {
+  if (!number) return nullptr;
+  const bool whole = *number == std::trunc(*number) && std::abs(*number) <= 0x1p53;
+  return whole ? ordered_json(static_cast<std::int64_t>(*number)) : ordered_json(*number);
+}
+
+ordered_json functions_json(const calc_table& table) {
+  ordered_json all = ordered_json::array();
+  for (const calc_function& f : table.calc()->functions()) {
+    ordered_json one{{"name", f.text}};
+    const calc_unit unit = f.kind >= calc_kind::sum ? table.field(f.field).unit() : calc_unit::none;
+    if (unit != calc_unit::none) one["unit"] = unit == calc_unit::bytes ? "bytes" : "seconds";
+    one["exact"] = true;
+    all.push_back(std::move(one));
+  }
+  return all;
+}
+
+ordered_json measured_fields_json(const calc_table& table) {
+  ordered_json all = ordered_json::array();
+  for (std::size_t i = 0; i < table.calc()->fields().size(); ++i) {
+    const field_measure& field = table.field(i);
+    all.push_back({{"name", table.calc()->fields()[i].name},
+                   {"values", field.values()},
+                   {"not_numbers", field.not_numbers()},
+                   {"other_units", field.other_units()}});
+  }
+  return all;
+}
+
+// Marks in `functions` those that had to estimate.
+ordered_json calc_row_json(const time_histogram& h, const calc_row& row, bool over_time,
+                           ordered_json& functions) {
+  const calc_table& table = *h.calc();
+  ordered_json j;
+  if (over_time) j["from_ms"] = h.axis().begin_ms + row.bucket * h.axis().width_ms;
+  if (row.is == calc_row::kind::value) j["value"] = row.value;
+  if (row.is == calc_row::kind::others) j["others"] = true;
+  if (row.is == calc_row::kind::none) j["none"] = true;
+  j["lines"] = table.lines_in(row.cells);
+  ordered_json& results = j["results"];
+  const double seconds = static_cast<double>(h.axis().width_ms) / 1000;
+  for (const calc_function& f : table.calc()->functions()) {
+    const calc_value value = table.result_of(f, row.cells, seconds);
+    if (!value.exact) functions[results.size()]["exact"] = false;
+    results.push_back(result_json(value.number));
+  }
+  return j;
+}
+
+}  // namespace
+
+std::string calc_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                      std::size_t groups_max, bool over_time, std::optional<bool> done) {
+  const calc_table& table = *h.calc();
+  ordered_json j;
+  if (done) j["done"] = *done;
+  if (table.full()) {
+    j["error"] = "too many groups and spans: a calculation may have " +
+                 std::to_string(calc_cells_max) + " of them together, in " +
+                 std::to_string(calc_bytes_max >> 20) +
+                 " MiB. Group by a field with fewer values, or ask for longer spans or fewer lines";
+    return json_text(j);
+  }
+  const bool grouped = h.by_fields() && !h.fields()->names().empty();
+  ordered_json functions = functions_json(table);
+  ordered_json rows = ordered_json::array();
+  for (const calc_row& row :
+       grouped ? rows_of_groups(table, groups_max) : rows_of_spans(table, h.axis().buckets)) {
+    rows.push_back(calc_row_json(h, row, over_time, functions));
+  }
+  j["functions"] = std::move(functions);
+  if (grouped) j["by"] = h.fields()->names().front();
+  if (over_time) {
+    j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
+    j["from_ms"] = h.axis().begin_ms;
+    j["width_ms"] = h.axis().width_ms;
+  }
+  j["rows"] = std::move(rows);
+  j["fields"] = measured_fields_json(table);
+  j["total"] = h.total();
+  j["coverage"] = parse_ordered_json(to_json(c, s));
+  return json_text(j);
+}
+
+}  // namespace oklog

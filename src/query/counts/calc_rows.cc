@@ -1,0 +1,78 @@
+#include "query/counts/calc_rows.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+namespace oklog {
+namespace {
+
+struct ranked_group {
+  std::string_view value;
+  std::vector<std::uint32_t> cells = {};
+  std::optional<double> result = {};
+  std::uint64_t lines = 0;
+};
+
+// The first `ranked` are in order.
+std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranked) {
+  std::vector<ranked_group> groups;
+  value_dictionary values;
+  for (std::uint32_t cell = 0; cell < table.cells(); ++cell) {
+    const calc_table::group value = table.group_of(cell);
+    if (!value) continue;
+    const std::uint32_t number = values.add(*value);
+    if (number == groups.size()) groups.push_back({*value});
+    groups[number].cells.push_back(cell);
+  }
+  for (ranked_group& g : groups) {
+    g.result = table.result_of(table.calc()->functions().front(), g.cells, 1).number;
+    g.lines = table.lines_in(g.cells);
+  }
+  const auto end = groups.begin() + static_cast<std::ptrdiff_t>(std::min(ranked, groups.size()));
+  std::partial_sort(groups.begin(), end, groups.end(), [](const auto& a, const auto& b) {
+    return std::tie(b.result, b.lines, a.value) < std::tie(a.result, a.lines, b.value);
+  });
+  return groups;
+}
+
+}  // namespace
+
+std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t buckets) {
+  std::vector<calc_row> rows(buckets);
+  for (std::uint32_t bucket = 0; bucket < buckets; ++bucket) rows[bucket].bucket = bucket;
+  for (std::uint32_t cell = 0; cell < table.cells(); ++cell) {
+    rows[table.bucket_of(cell)].cells.push_back(cell);
+  }
+  return rows;
+}
+
+std::vector<calc_row> rows_of_groups(const calc_table& table, std::size_t groups_max) {
+  std::map<std::tuple<std::uint32_t, calc_row::kind, std::size_t>, calc_row> ordered;
+  const auto place = [&](std::uint32_t cell, calc_row::kind is, std::size_t rank) -> calc_row& {
+    calc_row& row = ordered[{table.bucket_of(cell), is, rank}];
+    row.is = is;
+    row.bucket = table.bucket_of(cell);
+    row.cells.push_back(cell);
+    return row;
+  };
+  const std::vector<ranked_group> groups = rank_groups(table, groups_max);
+  for (std::size_t rank = 0; rank < groups.size(); ++rank) {
+    for (const std::uint32_t cell : groups[rank].cells) {
+      if (rank < groups_max) {
+        place(cell, calc_row::kind::value, rank).value = groups[rank].value;
+      } else {
+        place(cell, calc_row::kind::others, 0);
+      }
+    }
+  }
+  for (std::uint32_t cell = 0; cell < table.cells(); ++cell) {
+    if (!table.group_of(cell)) place(cell, calc_row::kind::none, 0);
+  }
+  std::vector<calc_row> rows;
+  rows.reserve(ordered.size());
+  for (auto& [key, row] : ordered) rows.push_back(std::move(row));
+  return rows;
+}
+
+}  // namespace oklog

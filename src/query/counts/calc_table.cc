@@ -1,0 +1,126 @@
+#include "oklog/query/calc_table.h"
+
+#include <algorithm>
+
+#include "oklog/base/bytes.h"
+#include "query/counts/packed_counts.h"
+
+namespace oklog {
+
+calc_table::calc_table(std::shared_ptr<const calculation> calc) : calc_(std::move(calc)) {
+  fields_.reserve(calc_->fields().size());
+  for (const calc_field& f : calc_->fields()) fields_.emplace_back(f);
+}
+
+std::uint32_t calc_table::cell_of(group value, std::uint32_t bucket) {
+  key_.clear();
+  put_int(key_, bucket);
+  if (value) key_.append(1, '=').append(*value);
+  return cell_with_key(key_);
+}
+
+std::uint32_t calc_table::cell_with_key(std::string_view key) {
+  const std::uint32_t cell = keys_.add(key);
+  if (cell == lines_.size()) {
+    lines_.push_back(0);
+    for (field_measure& f : fields_) f.add_cell();
+  }
+  return cell;
+}
+
+calc_table::group calc_table::group_of(std::uint32_t cell) const {
+  const std::string_view rest = keys_[cell].substr(sizeof(std::uint32_t));
+  return rest.empty() ? group() : rest.substr(1);
+}
+
+std::uint32_t calc_table::bucket_of(std::uint32_t cell) const {
+  return get_int<std::uint32_t>(keys_[cell].data());
+}
+
+void calc_table::add(std::span<const std::string_view> groups, std::uint32_t bucket,
+                     std::span<const std::vector<std::string_view>> values, std::uint64_t lines) {
+  if (full_) return;
+  for (std::size_t g = 0; g < std::max<std::size_t>(groups.size(), 1); ++g) {
+    const std::uint32_t cell = cell_of(groups.empty() ? group() : groups[g], bucket);
+    lines_[cell] += lines;
+    for (std::size_t f = 0; f < values.size(); ++f) {
+      for (const std::string_view value : values[f]) {
+        const field_measure::parsed parsed = fields_[f].parse(value);
+        for (std::uint64_t n = 0; n < lines; ++n) fields_[f].add(cell, parsed);
+      }
+    }
+  }
+  check_limits();
+}
+
+void calc_table::add(const calc_table& other) {
+  if (other.full_) give_up();
+  if (full_) return;
+  std::vector<std::uint32_t> ours(other.cells());
+  for (std::uint32_t theirs = 0; theirs < other.cells(); ++theirs) {
+    ours[theirs] = cell_with_key(other.keys_[theirs]);
+    lines_[ours[theirs]] += other.lines_[theirs];
+  }
+  for (std::size_t f = 0; f < fields_.size(); ++f) fields_[f].add(other.fields_[f], ours);
+  check_limits();
+}
+
+std::size_t calc_table::limited_bytes() const {
+  constexpr std::size_t bytes_per_cell = 40;
+  std::size_t all = keys_.text_bytes() + cells() * bytes_per_cell;
+  for (const field_measure& f : fields_) all += f.bytes();
+  return all;
+}
+
+std::size_t calc_table::bytes() const {
+  std::size_t all = limited_bytes();
+  for (const field_measure& f : fields_) all += f.hashes() * 2 * sizeof(std::uint64_t);
+  return all;
+}
+
+void calc_table::check_limits() {
+  if (cells() > calc_cells_max || limited_bytes() > calc_bytes_max) give_up();
+}
+
+void calc_table::give_up() {
+  *this = calc_table(calc_);
+  full_ = true;
+}
+
+std::uint64_t calc_table::lines_in(std::span<const std::uint32_t> cells) const {
+  std::uint64_t all = 0;
+  for (const std::uint32_t cell : cells) all += lines_[cell];
+  return all;
+}
+
+calc_value calc_table::result_of(const calc_function& f, std::span<const std::uint32_t> cells,
+                                 double seconds) const {
+  if (f.kind == calc_kind::lines) return {static_cast<double>(lines_in(cells))};
+  if (f.kind == calc_kind::rate) return {static_cast<double>(lines_in(cells)) / seconds};
+  return fields_[f.field].result_of(f, cells);
+}
+
+void calc_table::pack(std::string& out) const {
+  put_varint(out, full_ ? 1 : 0);
+  put_varint(out, cells());
+  for (std::uint32_t cell = 0; cell < cells(); ++cell) put_text(out, keys_[cell]);
+  pack_counts(out, lines_);
+  for (const field_measure& f : fields_) f.pack(out);
+}
+
+bool calc_table::unpack(bytes_reader& in, std::uint32_t buckets) {
+  full_ = in.take_varint() != 0;
+  const std::uint64_t count = in.take_varint();
+  if (count > calc_cells_max) return false;
+  for (std::uint32_t cell = 0; cell < count; ++cell) {
+    const std::string_view key = take_text(in);
+    if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
+    if (bucket_of(cell) >= buckets || limited_bytes() > calc_bytes_max) return false;
+  }
+  if (!unpack_counts(in, lines_)) return false;
+  return std::ranges::all_of(fields_, [&](field_measure& f) {
+    return f.unpack(in, calc_bytes_max - limited_bytes() + f.bytes());
+  });
+}
+
+}  // namespace oklog

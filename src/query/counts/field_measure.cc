@@ -1,0 +1,253 @@
+#include "oklog/query/field_measure.h"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "oklog/base/hash.h"
+#include "query/counts/packed_counts.h"
+#include "query/fields/quantity.h"
+
+namespace oklog {
+
+field_measure::parsed field_measure::parse(std::string_view value) const {
+  parsed p;
+  if (wanted_.distinct) p.hash = xxh3_64(value);
+  const std::optional<quantity> q = wanted_.numbers ? quantity_of(value) : std::nullopt;
+  if (!q || q->kind == quantity_kind::level || !std::isfinite(q->amount)) return p;
+  p.amount = q->amount;
+  p.unit = q->kind == quantity_kind::number ? calc_unit::none
+           : q->kind == quantity_kind::size ? calc_unit::bytes
+                                            : calc_unit::seconds;
+  return p;
+}
+
+void field_measure::add_cell() {
+  values_of_.push_back(0);
+  if (wanted_.distinct) distinct_.emplace_back();
+  bytes_ += sizeof(std::uint64_t) + (wanted_.numbers ? sizeof(summary) : 0) +
+            (wanted_.distinct ? sizeof(distinct_sketch) : 0);
+}
+
+void field_measure::summary::add(const summary& other) {
+  count += other.count;
+  min = std::min(min, other.min);
+  max = std::max(max, other.max);
+  sum.add(other.sum);
+  quantiles.add(other.quantiles);
+}
+
+[[gnu::always_inline]] inline void field_measure::add_number(summary& to, double number) {
+  number += 0.0;  // turns -0 into 0
+  ++to.count;
+  if (number < to.min) [[unlikely]]
+    to.min = number;
+  if (number > to.max) [[unlikely]]
+    to.max = number;
+  if (wanted_.sum) {
+    const std::size_t before = to.sum.bytes();
+    to.sum.add(number);
+    if (to.sum.bytes() != before) [[unlikely]]
+      bytes_ += to.sum.bytes() - before;
+  }
+  if (wanted_.quantiles && !to.quantiles.add_quickly(number)) [[unlikely]] {
+    bytes_ -= to.quantiles.bytes();
+    to.quantiles.add(number);
+    to.quantiles.limit(numbers_kept_);
+    bytes_ += to.quantiles.bytes();
+  }
+}
+
+// `value` is a hash or a sketch.
+template <class Value>
+void field_measure::add_distinct(std::uint32_t cell, const Value& value) {
+  distinct_sketch& to = distinct_[cell];
+  const auto hashes = [&to] { return to.exact() ? to.count() : exact_distinct_max + 1; };
+  hashes_ -= hashes();
+  bytes_ -= to.bytes();
+  to.add(value);
+  to.limit(crowded_ ? distinct_few_values : exact_distinct_max);
+  hashes_ += hashes();
+  bytes_ += to.bytes();
+  if (hashes_ > distinct_hashes_max) limit_hashes();
+}
+
+void field_measure::add(std::uint32_t cell, const parsed& value) {
+  ++values_of_[cell];
+  ++values_;
+  if (wanted_.distinct) add_distinct(cell, value.hash);
+  if (!value.unit) return;
+  any_size_ = any_size_ || value.unit == calc_unit::bytes;
+  summaries& kind = value.unit == calc_unit::seconds ? durations_ : amounts_;
+  if (kind.cells.size() <= cell) kind.cells.resize(values_of_.size());
+  ++kind.count;
+  limit_numbers();
+  add_number(kind.cells[cell], value.amount);
+}
+
+void field_measure::add_numbers(std::span<const std::uint32_t> cells,
+                                std::span<const double> numbers) {
+  values_ += cells.size();
+  if (!wanted_.numbers) {
+    for (const std::uint32_t cell : cells) ++values_of_[cell];
+    return;
+  }
+  amounts_.cells.resize(values_of_.size());
+  amounts_.count += cells.size();
+  limit_numbers();
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    ++values_of_[cells[i]];
+    add_number(amounts_.cells[cells[i]], numbers[i]);
+  }
+}
+
+void field_measure::add(const field_measure& other, std::span<const std::uint32_t> cells) {
+  values_ += other.values_;
+  for (std::size_t i = 0; i < cells.size(); ++i) values_of_[cells[i]] += other.values_of_[i];
+  any_size_ = any_size_ || other.any_size_;
+  amounts_.count += other.amounts_.count;
+  durations_.count += other.durations_.count;
+  limit_numbers();
+  merge(amounts_, other.amounts_, cells);
+  merge(durations_, other.durations_, cells);
+  if (other.crowded_) limit_hashes();
+  for (std::size_t i = 0; i < other.distinct_.size(); ++i) {
+    add_distinct(cells[i], other.distinct_[i]);
+  }
+}
+
+void field_measure::merge(summaries& to, const summaries& from,
+                          std::span<const std::uint32_t> cells) {
+  if (!from.cells.empty()) to.cells.resize(values_of_.size());
+  for (std::size_t i = 0; i < from.cells.size(); ++i) {
+    summary& ours = to.cells[cells[i]];
+    bytes_ -= ours.bytes();
+    ours.add(from.cells[i]);
+    ours.quantiles.limit(numbers_kept_);
+    bytes_ += ours.bytes();
+  }
+}
+
+void field_measure::limit_numbers() {
+  const bool within = amounts_.count + durations_.count <= exact_numbers_max;
+  if (within || numbers_kept_ == quantile_few_numbers) return;
+  numbers_kept_ = quantile_few_numbers;
+  for (summaries* kind : {&amounts_, &durations_}) {
+    for (summary& s : kind->cells) {
+      bytes_ -= s.bytes();
+      s.quantiles.limit(numbers_kept_);
+      bytes_ += s.bytes();
+    }
+  }
+}
+
+void field_measure::limit_hashes() {
+  if (crowded_) return;
+  crowded_ = true;
+  for (distinct_sketch& s : distinct_) s.limit(distinct_few_values);
+}
+
+const field_measure::summaries& field_measure::chosen() const {
+  return durations_.count > amounts_.count ? durations_ : amounts_;
+}
+
+calc_unit field_measure::unit() const {
+  if (&chosen() == &durations_) return calc_unit::seconds;
+  return any_size_ ? calc_unit::bytes : calc_unit::none;
+}
+
+std::uint64_t field_measure::not_numbers() const {
+  return wanted_.numbers ? values_ - amounts_.count - durations_.count : 0;
+}
+
+calc_value field_measure::distinct_in(std::span<const std::uint32_t> cells) const {
+  distinct_sketch merged;
+  if (cells.size() != 1) {
+    for (const std::uint32_t cell : cells) {
+      merged.add(distinct_[cell]);
+      merged.limit(exact_distinct_max);
+    }
+  }
+  const distinct_sketch& all = cells.size() == 1 ? distinct_[cells.front()] : merged;
+  return {static_cast<double>(all.count()), all.exact()};
+}
+
+calc_value field_measure::result_of(const calc_function& f,
+                                    std::span<const std::uint32_t> cells) const {
+  if (f.kind == calc_kind::distinct) return distinct_in(cells);
+  if (f.kind == calc_kind::values) {
+    std::uint64_t count = 0;
+    for (const std::uint32_t cell : cells) count += values_of_[cell];
+    return {static_cast<double>(count)};
+  }
+  const std::vector<summary>& known = chosen().cells;
+  summary merged;
+  const bool single = cells.size() == 1 && cells.front() < known.size();
+  for (const std::uint32_t cell : cells) {
+    if (single || cell >= known.size()) continue;
+    merged.add(known[cell]);
+    merged.quantiles.limit(exact_numbers_max);
+  }
+  const summary& all = single ? known[cells.front()] : merged;
+  if (all.count == 0) return {};
+  if (f.kind == calc_kind::min) return {all.min};
+  if (f.kind == calc_kind::max) return {all.max};
+  if (f.kind == calc_kind::quantile) {
+    return {std::clamp(all.quantiles.nearest_rank(f.rank), all.min, all.max),
+            all.quantiles.exact()};
+  }
+  const double sum = all.sum.value();
+  if (!std::isfinite(sum)) return {};
+  return {f.kind == calc_kind::sum ? sum : sum / static_cast<double>(all.count)};
+}
+
+void field_measure::pack(std::string& out) const {
+  put_varint(out, (any_size_ ? 1 : 0) | (crowded_ ? 2 : 0));
+  pack_counts(out, values_of_);
+  pack_summaries(amounts_, out);
+  pack_summaries(durations_, out);
+  for (const distinct_sketch& s : distinct_) s.pack(out);
+}
+
+void field_measure::pack_summaries(const summaries& kind, std::string& out) const {
+  put_varint(out, kind.cells.size());
+  for (const summary& s : kind.cells) {
+    put_varint(out, s.count);
+    if (s.count == 0) continue;
+    pack_double(out, s.min);
+    pack_double(out, s.max);
+    if (wanted_.sum) s.sum.pack(out);
+    if (wanted_.quantiles) s.quantiles.pack(out);
+  }
+}
+
+bool field_measure::unpack(bytes_reader& in, std::size_t bytes_max) {
+  const std::uint64_t flags = in.take_varint();
+  any_size_ = (flags & 1) != 0;
+  crowded_ = (flags & 2) != 0;
+  if (!unpack_counts(in, values_of_)) return false;
+  values_ = std::accumulate(values_of_.begin(), values_of_.end(), std::uint64_t{0});
+  return unpack_summaries(in, amounts_, bytes_max) && unpack_summaries(in, durations_, bytes_max) &&
+         std::ranges::all_of(distinct_, [&in](distinct_sketch& s) { return s.unpack(in); });
+}
+
+bool field_measure::unpack_summaries(bytes_reader& in, summaries& kind, std::size_t bytes_max) {
+  const std::uint64_t cells = in.take_varint();
+  if (cells > (wanted_.numbers ? values_of_.size() : 0)) return false;
+  kind.cells.resize(cells);
+  for (summary& s : kind.cells) {
+    if (!unpack_counts(in, {&s.count, 1})) return false;
+    if (s.count == 0) continue;
+    s.min = unpack_double(in);
+    s.max = unpack_double(in);
+    if (!std::isfinite(s.min) || !std::isfinite(s.max) || s.min > s.max) return false;
+    if (wanted_.sum && !s.sum.unpack(in)) return false;
+    if (wanted_.quantiles && !s.quantiles.unpack(in, s.count)) return false;
+    kind.count += s.count;
+    bytes_ += s.bytes();
+    if (bytes_ > bytes_max) return false;
+  }
+  return in.ok();
+}
+
+}  // namespace oklog

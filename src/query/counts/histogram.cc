@@ -1,0 +1,347 @@
+#include "oklog/query/histogram.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+
+#include "oklog/base/json.h"
+#include "oklog/query/calc_table.h"
+#include "oklog/query/record_writer.h"
+#include "oklog/query/series_counts.h"
+#include "oklog/query/shape_table.h"
+#include "oklog/query/sightings.h"
+#include "oklog/query/tally.h"
+#include "oklog/record/topic.h"
+#include "query/counts/packed_counts.h"
+
+namespace oklog {
+
+// A tally as answers show it.
+// Over time: {"name":"level","values":{"info":[...],"error":[...]},"others":[...],"none":[...],
+// "exact":true}, the `values_max` most frequent first; `others` where there are any.
+ordered_json over_time_json(const time_histogram& h, std::size_t values_max);
+
+// In all: {"name":"status","values":[{"value":"502","lines":N},...],"none":N,"others":N,
+// "exact":true}. With a second name, each value has "by":[{"value":...,"lines":N},...], "none" and
+// "others" of it.
+ordered_json in_all_json(const time_histogram& h, std::size_t values_max);
+
+histogram_axis histogram_axis::over(const ulid& from, const ulid& to, std::uint32_t buckets) {
+  histogram_axis axis;
+  const std::uint64_t span = std::max(from.ms(), to.ms()) - from.ms() + 1;
+  axis.begin_ms = from.ms();
+  axis.width_ms = std::max<std::uint64_t>((span + buckets - 1) / buckets, 1);
+  axis.buckets = buckets;
+  return axis;
+}
+
+result<histogram_axis> histogram_axis::every(std::uint64_t width_ms, std::int64_t zone,
+                                             const ulid& from, const ulid& to) {
+  const auto width = static_cast<std::int64_t>(width_ms);
+  const auto first = static_cast<std::int64_t>(from.ms());
+  const std::int64_t past = ((first + zone * 1000) % width + width) % width;
+  histogram_axis axis;
+  axis.begin_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(first - past, 0));
+  axis.width_ms = width_ms;
+  const std::uint64_t spans = (std::max(to.ms(), from.ms()) - axis.begin_ms) / width_ms + 1;
+  if (spans > histogram_buckets_max) {
+    return fail(errc::invalid, "parsing 'every': that makes " + std::to_string(spans) +
+                                   " spans, and at most " + std::to_string(histogram_buckets_max) +
+                                   " are allowed: ask for longer ones, or a later 'from'");
+  }
+  axis.buckets = static_cast<std::uint32_t>(spans);
+  return axis;
+}
+
+result<count_question> count_question::make(const std::vector<std::string>& by,
+                                            const extraction& extracted,
+                                            std::optional<std::string_view> calc) {
+  count_question asked;
+  std::vector<std::string> measured;
+  if (calc) {
+    if (by.size() > 1) return fail(errc::invalid, "a calculation is grouped by one field at most");
+    auto parsed = calculation::parse(*calc);
+    if (!parsed) return with_context("parsing 'calc'", parsed.error());
+    measured = parsed->field_names();
+    asked.calc = std::make_shared<const calculation>(std::move(*parsed));
+  }
+  if (by.empty() && measured.empty()) return asked;
+  TRY_LET(grouping fields, grouping::make(by, extracted, measured));
+  asked.fields = std::make_shared<const grouping>(std::move(fields));
+  return asked;
+}
+
+time_histogram::time_histogram(histogram_axis axis, count_question asked)
+    : axis_(axis), asked_(std::move(asked)) {
+  if (asked_.series) series_ = std::make_unique<series_counts>(asked_.series, asked_.memory);
+  if (asked_.calc) calc_ = std::make_unique<calc_table>(asked_.calc);
+  if (!by_fields()) return;
+  reader_ = std::make_unique<group_reader>(*asked_.fields);
+  found_.resize(asked_.fields->asked().size());
+  if (asked_.fields->is_by_shapes()) {
+    shapes_ = std::make_unique<shape_table>(axis.buckets);
+    found_.emplace_back();  // the example
+  } else if (asked_.fields->list()) {
+    listed_ = std::make_unique<sightings>(asked_.fields->list());
+  } else if (!calc_) {
+    by_ = std::make_unique<tally>(axis.buckets);
+  }
+}
+time_histogram::~time_histogram() = default;
+time_histogram::time_histogram(time_histogram&&) noexcept = default;
+time_histogram& time_histogram::operator=(time_histogram&&) noexcept = default;
+
+void time_histogram::add(const record_view& r) {
+  const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
+  add(r.topic, bucket, 1);
+  if (series_) {
+    series_->add(r);
+  } else if (shapes_) {
+    shapes_->add(reader_->read_shape(origin_of(r), r.text), r.id, bucket, r.text);
+  } else if (listed_) {
+    listed_->add(reader_->read(origin_of(r), r.text), r.id.ms());
+  } else if (by_fields()) {
+    add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
+  }
+}
+
+std::string_view time_histogram::stand_in(const record_view& r) {
+  return series_ ? series_->stand_in(r) : reader_->stand_in(r.text, origin_of(r));
+}
+
+void time_histogram::add_stand_in(const record_view& r) {
+  const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
+  add(r.topic, bucket, 1);
+  if (series_) return series_->add_stand_in(r);
+  const std::string_view groups = reader_->read_stand_in(origin_of(r), r.text);
+  if (listed_) return listed_->add(groups, r.id.ms());
+  if (!shapes_) return add_groups(groups, bucket, 1);
+  (void)split_groups(groups, found_);
+  const auto first = [this](std::size_t i) { return found_[i].empty() ? "" : found_[i].front(); };
+  const line_shape shape{cut_value(first(0), shape_bytes_max), level_of_word(first(1))};
+  shapes_->add(shape, r.id, bucket, first(2));
+}
+
+void time_histogram::add_stream(const record_origin& origin, std::uint32_t bucket,
+                                std::uint64_t lines) {
+  if (const auto groups = reader_->read_stream(origin)) add_groups(*groups, bucket, lines);
+}
+
+void time_histogram::add_groups(std::string_view groups, std::uint32_t bucket,
+                                std::uint64_t lines) {
+  (void)split_groups(groups, found_);
+  if (by_) {
+    by_->add(found_, bucket, lines);
+  } else if (asked_.fields->names().empty()) {
+    calc_->add({}, bucket, found_, lines);
+  } else {
+    calc_->add(found_.front(), bucket, std::span(found_).subspan(1), lines);
+  }
+}
+
+void time_histogram::add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
+  count(topic, bucket, matches);
+  if (calc_ && !by_fields() && matches > 0) calc_->add({}, bucket, {}, matches);
+}
+
+void time_histogram::count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
+  if (matches == 0) return;
+  auto at = topics_.find(topic);
+  if (at == topics_.end()) {
+    if ((topics_.size() + 1) * axis_.buckets > histogram_counts_max) topic = other_topics;
+    at = topics_.find(topic);
+  }
+  if (at == topics_.end()) {
+    at = topics_.emplace(topic, std::vector<std::uint64_t>(axis_.buckets)).first;
+  }
+  at->second[bucket] += matches;
+  total_ += matches;
+}
+
+void time_histogram::add(const time_histogram& other) {
+  for (const auto& [topic, counts] : other.topics_) {
+    for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
+  }
+  if (by_) by_->add(*other.by_);
+  if (calc_) calc_->add(*other.calc_);
+  if (shapes_) shapes_->add(*other.shapes_);
+  if (series_) series_->add(*other.series_);
+  if (listed_) listed_->add(*other.listed_);
+}
+
+void time_histogram::add(time_histogram&& other) {
+  if (total_ == 0) {
+    *this = std::move(other);
+  } else {
+    add(other);
+  }
+}
+
+std::string time_histogram::pack() const {
+  std::string out;
+  put_varint(out, topics_.size());
+  for (const auto& [topic, counts] : topics_) {
+    put_text(out, topic);
+    pack_counts(out, counts);
+  }
+  if (by_) by_->pack(out);
+  if (calc_) calc_->pack(out);
+  if (shapes_) shapes_->pack(out);
+  if (series_) series_->pack(out);
+  if (listed_) listed_->pack(out);
+  return out;
+}
+
+result<> time_histogram::add_packed(std::string_view bytes) {
+  bytes_reader in(bytes);
+  time_histogram other = fresh();
+  if (!other.unpack(in) || !in.ok() || !in.at_end())
+    return fail(errc::corruption, "its sums are not valid");
+  add(std::move(other));
+  return {};
+}
+
+bool time_histogram::unpack(bytes_reader& in) {
+  std::vector<std::uint64_t> counts(axis_.buckets);
+  for (std::uint64_t left = in.take_varint(); left > 0; --left) {
+    const std::string_view topic = take_text(in);
+    if (!unpack_counts(in, counts) || (topic != other_topics && !valid_topic(topic))) return false;
+    for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
+  }
+  return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets)) &&
+         (!shapes_ || shapes_->unpack(in)) && (!series_ || series_->unpack(in)) &&
+         (!listed_ || listed_->unpack(in));
+}
+
+bool time_histogram::full() const {
+  return (calc_ && calc_->full()) || (series_ && series_->hopeless()) ||
+         (listed_ && listed_->full());
+}
+
+std::size_t time_histogram::bytes() const {
+  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) +
+         (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0) +
+         (listed_ ? listed_->bytes() : 0);
+}
+
+std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                    std::size_t values_max, std::optional<bool> done) {
+  ordered_json j;
+  if (done) j["done"] = *done;
+  j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
+  j["from_ms"] = h.axis().begin_ms;
+  j["width_ms"] = h.axis().width_ms;
+  j["total"] = h.total();
+  std::vector<std::uint64_t> all(h.axis().buckets);
+  for (const auto& [topic, counts] : h.by_topic()) {
+    for (std::size_t i = 0; i < counts.size(); ++i) all[i] += counts[i];
+  }
+  j["counts"] = all;
+  j["topics"] = h.by_topic();
+  if (h.by() != nullptr) j["by"] = over_time_json(h, values_max);
+  j["answer"] = parse_ordered_json(to_json(c, s));
+  return json_text(j);
+}
+
+std::string values_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                        std::size_t values_max, std::optional<bool> done) {
+  ordered_json j = in_all_json(h, values_max);
+  if (done) j["done"] = *done;
+  j["total"] = h.total();
+  j["coverage"] = parse_ordered_json(to_json(c, s));
+  return json_text(j);
+}
+
+namespace {
+
+using spans = std::vector<std::uint64_t>;
+
+std::uint64_t sum(const spans& of) {
+  return std::accumulate(of.begin(), of.end(), std::uint64_t{0});
+}
+
+// Where values were counted together, each of those that are left may have lost some lines.
+void add_exactness(ordered_json& j, std::uint64_t short_by) {
+  j["exact"] = short_by == 0;
+  if (short_by > 0) j["short_by"] = short_by;
+}
+
+// What the values that are not shown come to.
+spans others_of(const value_counts& all, const std::vector<value_counts::entry>& shown) {
+  spans others = all.all();
+  for (const value_counts::entry& e : shown) {
+    for (std::size_t i = 0; i < others.size(); ++i) others[i] -= e.lines[i];
+  }
+  return others;
+}
+
+// What stands under one value of the first name.
+struct second_counts {
+  ordered_json values = ordered_json::array();
+  std::uint64_t none = 0;
+  std::uint64_t others = 0;
+};
+
+std::map<std::string_view, second_counts> second_values(
+    const tally& t, const std::vector<value_counts::entry>& shown, std::size_t values_max) {
+  std::map<std::string_view, second_counts> by_first;
+  for (const value_counts::entry& e : shown) by_first.try_emplace(e.value);
+  for (const value_counts::entry& e : t.pairs().top(t.pairs().size())) {
+    const tally::pair p = tally::split_pair(e.value);
+    const auto at = by_first.find(p.first);
+    if (at == by_first.end()) continue;
+    if (!p.has_second) {
+      at->second.none = e.total;
+    } else if (at->second.values.size() < values_max) {
+      at->second.values.push_back({{"value", p.second}, {"lines", e.total}});
+    } else {
+      at->second.others += e.total;
+    }
+  }
+  return by_first;
+}
+
+}  // namespace
+
+ordered_json over_time_json(const time_histogram& h, std::size_t values_max) {
+  const tally& t = *h.by();
+  const auto shown = t.values().top(values_max);
+  ordered_json j;
+  j["name"] = h.fields()->names().front();
+  j["values"] = ordered_json::object();
+  for (const value_counts::entry& e : shown)
+    j["values"][std::string(e.value)] = spans(e.lines.begin(), e.lines.end());
+  const spans others = others_of(t.values(), shown);
+  if (sum(others) > 0) j["others"] = others;
+  j["none"] = t.none();
+  add_exactness(j, t.values().short_by());
+  return j;
+}
+
+ordered_json in_all_json(const time_histogram& h, std::size_t values_max) {
+  const tally& t = *h.by();
+  const auto shown = t.values().top(values_max);
+  const bool two = h.fields()->names().size() > 1;
+  auto seconds =
+      two ? second_values(t, shown, values_max) : std::map<std::string_view, second_counts>();
+  ordered_json j;
+  j["name"] = h.fields()->names().front();
+  if (two) j["by"] = h.fields()->names().back();
+  j["values"] = ordered_json::array();
+  for (const value_counts::entry& e : shown) {
+    ordered_json one{{"value", e.value}, {"lines", e.total}};
+    if (two) {
+      second_counts& under = seconds[e.value];
+      one["by"] = std::move(under.values);
+      one["none"] = under.none;
+      one["others"] = under.others;
+    }
+    j["values"].push_back(std::move(one));
+  }
+  j["none"] = sum(t.none());
+  j["others"] = sum(others_of(t.values(), shown));
+  add_exactness(j, t.values().short_by() + t.pairs().short_by());
+  return j;
+}
+
+}  // namespace oklog

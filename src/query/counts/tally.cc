@@ -1,0 +1,62 @@
+#include "oklog/query/tally.h"
+
+#include "oklog/base/bytes.h"
+#include "query/counts/packed_counts.h"
+
+namespace oklog {
+namespace {
+
+constexpr char with_second = '+';
+constexpr char without_second = '-';
+
+}  // namespace
+
+void tally::add(std::span<const std::vector<std::string_view>> found, std::uint32_t bucket,
+                std::uint64_t lines) {
+  if (found[0].empty()) none_[bucket] += lines;
+  for (const std::string_view value : found[0]) {
+    values_.add(value, bucket, lines);
+    if (found.size() > 1) count_pairs(value, found[1], lines);
+  }
+}
+
+void tally::count_pairs(std::string_view first, std::span<const std::string_view> seconds,
+                        std::uint64_t lines) {
+  key_.clear();
+  put_varint(key_, first.size());
+  key_.append(first);
+  const std::size_t shared = key_.size();
+  if (seconds.empty()) pairs_.add(key_ += without_second, 0, lines);
+  for (const std::string_view second : seconds) {
+    key_.resize(shared);
+    key_.push_back(with_second);
+    pairs_.add(key_.append(second), 0, lines);
+  }
+}
+
+void tally::add(const tally& other) {
+  values_.add(other.values_);
+  pairs_.add(other.pairs_);
+  for (std::size_t i = 0; i < none_.size(); ++i) none_[i] += other.none_[i];
+}
+
+tally::pair tally::split_pair(std::string_view key) {
+  bytes_reader parts(key);
+  pair p;
+  p.first = parts.take(parts.take_varint());
+  p.has_second = parts.take(1) == std::string_view(&with_second, 1);
+  p.second = parts.take(parts.left());
+  return p;
+}
+
+void tally::pack(std::string& out) const {
+  pack_counts(out, none_);
+  values_.pack(out);
+  pairs_.pack(out);
+}
+
+bool tally::unpack(bytes_reader& in) {
+  return unpack_counts(in, none_) && values_.unpack(in) && pairs_.unpack(in);
+}
+
+}  // namespace oklog

@@ -1,0 +1,304 @@
+#include "oklog/query/field_condition.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <array>
+#include <compare>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/ascii.h"
+#include "oklog/query/matcher.h"
+#include "oklog/query/needed.h"
+#include "oklog/query/terminal.h"
+#include "query/fields/field_escapes.h"
+#include "query/fields/quantity.h"
+#include "query/match/atoms.h"
+#include "query/match/regexes.h"
+#include "query/shapes/pattern_set.h"
+
+namespace oklog {
+
+// What a text must contain to hold the wanted value, however that is escaped: JSON writers differ
+// in what they escape.
+struct field_needs {
+  std::vector<needed_literal> literals;
+  std::vector<std::string> words;
+  bool any_case = false;  // of the words
+};
+field_needs needs_of_value(std::string_view value, bool ignore_case);
+// REQUIRES: it compiles.
+field_needs needs_of_regex(const std::string& regex, bool ignore_case);
+
+namespace {
+
+enum class sign : std::uint8_t { none, equal, match, less, less_equal, greater, greater_equal };
+
+struct spelled_sign {
+  std::string_view text;
+  sign is;
+  bool negated = false;
+};
+// The longer ones first.
+constexpr std::array spelled_signs{
+    spelled_sign{"!=", sign::equal, true}, spelled_sign{"!~", sign::match, true},
+    spelled_sign{"<=", sign::less_equal},  spelled_sign{">=", sign::greater_equal},
+    spelled_sign{"=", sign::equal},        spelled_sign{"~", sign::match},
+    spelled_sign{"<", sign::less},         spelled_sign{">", sign::greater},
+};
+
+error wrong_condition(std::string_view text, const std::string& why) {
+  return fail(errc::invalid, "parsing 'where': " + excerpt(text) + ": " + why);
+}
+
+void drop_spaces(std::string_view& text) {
+  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+}
+
+// A quoted name, or all up to a space or an operator. Nothing if a quote is not closed.
+std::optional<std::string_view> take_condition_name(std::string_view& text) {
+  const bool quoted = text.starts_with('"');
+  const std::size_t begin = quoted ? 1 : 0;
+  const std::size_t end =
+      quoted ? text.find('"', 1) : std::min(text.find_first_of(" =!~<>"), text.size());
+  if (end == text.npos) return std::nullopt;
+  const std::string_view name = text.substr(begin, end - begin);
+  text.remove_prefix(end + begin);
+  return name;
+}
+
+bool in_order(sign s, std::partial_ordering order) {
+  switch (s) {
+    case sign::less:
+      return std::is_lt(order);
+    case sign::less_equal:
+      return std::is_lteq(order);
+    case sign::greater:
+      return std::is_gt(order);
+    default:
+      return std::is_gteq(order);
+  }
+}
+
+}  // namespace
+
+struct field_condition::parts {
+  parts(std::string_view n, const extraction& extracted) : name(n, extracted) {}
+
+  std::string text;
+  field_name name;
+  sign op = sign::none;
+  bool negated = false;
+  std::string value;
+  std::optional<matcher> match;
+  std::optional<re2::RE2> verbatim_match;  // for a derived label, whose CR or BOM counts
+  std::optional<quantity> bound;
+  std::optional<pattern_set> patterns;
+  field_needs needs;
+
+  bool fits(std::string_view v) const {
+    if (op == sign::none) return true;
+    if (patterns) return patterns->has(v);
+    if (verbatim_match) return re2::RE2::PartialMatch({v.data(), v.size()}, *verbatim_match);
+    if (match) return match->matches(v);
+    if (!bound) return v == value;
+    const std::optional<quantity> q = quantity_of(v);
+    return q && in_order(op, *q <=> *bound);
+  }
+
+  truth judge(const field_values& found) const {
+    if (name.is_derived() && found.there == truth::no && op != sign::none) {
+      return fits("") != negated ? truth::yes : truth::no;
+    }
+    const bool fit = op == sign::none ? found.there == truth::yes
+                                      : std::any_of(found.values.begin(), found.values.end(),
+                                                    [this](std::string_view v) { return fits(v); });
+    if (!fit && found.there == truth::unknown) return truth::unknown;
+    return fit != negated ? truth::yes : truth::no;
+  }
+
+  // A stream whose labels are unknown is shown without any. That can meet a condition on a derived
+  // label, but only its real labels could fail it.
+  truth judge(const field_values& found, const record_origin& origin) const {
+    const truth holds = judge(found);
+    const bool doubtful = holds == truth::no && name.is_derived() && origin.labels == nullptr;
+    return doubtful ? truth::unknown : holds;
+  }
+
+  // REQUIRES: all other members are set.
+  void find_needs(bool ignore_case) {
+    if (negated || name.is_level() || !name.asks_text() || name.is_computed()) return;
+    if (op == sign::equal) needs = needs_of_value(value, ignore_case);
+    if (op == sign::match) needs = needs_of_regex(value, ignore_case);
+    if (!needs.words.empty() || !name.is_written()) return;
+    needs.any_case = false;
+    needs.words.push_back(name.last_part());
+  }
+
+  result<> take_value(std::string_view v, bool ignore_case) {
+    if (name.is_pattern()) {
+      if (op != sign::equal) return fail(errc::invalid, "patterns are chosen with = or != and ids");
+      TRY_LET(patterns, pattern_set::parse(v));
+      return {};
+    }
+    // Levels are compared by their canonical names.
+    const line_level known = name.is_level() ? level_of_word(v) : line_level::none;
+    value = op == sign::equal && known != line_level::none ? oklog::name(known) : v;
+    if (op > sign::match) {
+      bound = quantity_of(value);  // it points into `value`
+      if (bound) return {};
+      return fail(errc::invalid,
+                  "a number, a size (3KiB), a duration (250ms) or a level was expected");
+    }
+    if (op == sign::equal && !ignore_case) return {};
+    const std::string pattern =
+        op == sign::match ? value : "\\A" + re2::RE2::QuoteMeta(value) + "\\z";
+    match_options options;
+    options.regex = true;
+    options.ignore_case = ignore_case || name.is_level();
+    TRY_LET(match, matcher::make({pattern}, options));
+    if (name.is_derived()) verbatim_match.emplace(pattern, regex_options({ignore_case}));
+    return {};
+  }
+};
+
+result<field_condition> field_condition::make(std::string_view text, bool ignore_case,
+                                              const extraction& extracted) {
+  constexpr const char* expected = "NAME=VALUE was expected, or one of != ~ !~ < <= > >=";
+  std::string_view rest = text;
+  drop_spaces(rest);
+  const bool missing = rest.starts_with('!');
+  if (missing) rest.remove_prefix(1);
+  const auto name = take_condition_name(rest);
+  if (!name) return wrong_condition(text, "the quote after the name is missing");
+  if (name->empty()) return wrong_condition(text, expected);
+  auto p = std::make_unique<parts>(*name, extracted);
+  p->text = text;
+  p->negated = missing;
+  drop_spaces(rest);
+  if (rest.empty()) {
+    p->find_needs(ignore_case);
+    return field_condition(std::move(p));
+  }
+  const auto* const s =
+      std::find_if(spelled_signs.begin(), spelled_signs.end(),
+                   [&](const spelled_sign& o) { return rest.starts_with(o.text); });
+  if (s == spelled_signs.end()) {
+    return wrong_condition(text,
+                           std::string("put a name with spaces in double quotes; ") + expected);
+  }
+  if (missing) return wrong_condition(text, "!NAME takes no value; write NAME!=VALUE");
+  p->op = s->is;
+  p->negated = s->negated;
+  rest.remove_prefix(s->text.size());
+  drop_spaces(rest);
+  if (const auto taken = p->take_value(rest, ignore_case); !taken) {
+    return wrong_condition(text, taken.error().what);
+  }
+  p->find_needs(ignore_case);
+  return field_condition(std::move(p));
+}
+
+field_condition::field_condition(std::unique_ptr<const parts> p) : p_(std::move(p)) {}
+field_condition::~field_condition() = default;
+field_condition::field_condition(field_condition&&) noexcept = default;
+field_condition& field_condition::operator=(field_condition&&) noexcept = default;
+
+const std::string& field_condition::text() const {
+  return p_->text;
+}
+const field_name& field_condition::name() const {
+  return p_->name;
+}
+bool field_condition::negated() const {
+  return p_->negated;
+}
+const std::vector<needed_literal>& field_condition::needed() const {
+  return p_->needs.literals;
+}
+
+bool field_condition::fits(std::string_view value) const {
+  return p_->fits(value);
+}
+
+truth field_condition::holds(const field_values& found) const {
+  return p_->judge(found);
+}
+bool field_condition::compares() const {
+  return p_->bound.has_value();
+}
+const std::string* field_condition::only_value() const {
+  return p_->op == sign::equal && !p_->match && !p_->patterns ? &p_->value : nullptr;
+}
+
+const std::vector<std::string>& field_condition::words() const {
+  return p_->needs.words;
+}
+bool field_condition::words_in_any_case() const {
+  return p_->needs.any_case;
+}
+
+truth field_condition::holds(field_reader& reader, const record_origin& origin) const {
+  return p_->judge(reader.find(p_->name, origin), origin);
+}
+
+truth field_condition::holds(field_reader& reader, const record_origin& origin,
+                             std::string_view text) const {
+  return p_->judge(reader.find(p_->name, origin, text), origin);
+}
+
+namespace {
+
+constexpr std::size_t word_bytes_min = 2;  // shorter ones match too often
+constexpr std::size_t tried_atoms_max = 64;
+
+void add_text(std::string_view text, field_needs& out) {
+  for (const std::string_view plain : unescaped_runs(text)) {
+    // Ignoring case, k and s also match two letters outside ASCII.
+    const auto runs = out.any_case ? ascii_runs(plain, true) : std::vector{plain};
+    for (const std::string_view run : runs) {
+      if (run.size() >= word_bytes_min) out.words.emplace_back(run);
+    }
+  }
+}
+
+void add_literal(field_needs& out) {
+  std::vector<std::string> pieces;
+  for (const std::string& word : out.words) {
+    if (word.size() >= needed_bytes_min) pieces.push_back(fold_ascii(word));
+  }
+  if (!pieces.empty()) out.literals.push_back({pieces, pieces});
+}
+
+}  // namespace
+
+field_needs needs_of_value(std::string_view value, bool ignore_case) {
+  field_needs out;
+  out.any_case = ignore_case;
+  add_text(value, out);
+  add_literal(out);
+  return out;
+}
+
+// The atoms that every match must contain.
+field_needs needs_of_regex(const std::string& regex, bool ignore_case) {
+  field_needs out;
+  out.any_case = true;  // RE2 returns atoms in lower case
+  const atoms all({regex}, {ignore_case, false}, static_cast<int>(word_bytes_min));
+  const std::size_t count = all.all().size();
+  if (count == 0 || count > tried_atoms_max) return out;
+  for (std::size_t i = 0; i < count; ++i) {
+    std::vector<int> others(count);
+    std::iota(others.begin(), others.end(), 0);
+    others.erase(others.begin() + static_cast<std::ptrdiff_t>(i));
+    if (!all.may_match(others)) add_text(all.all()[i], out);
+  }
+  add_literal(out);
+  return out;
+}
+
+}  // namespace oklog

@@ -1,0 +1,260 @@
+#include "oklog/query/field_heads.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "oklog/base/text.h"
+#include "oklog/base/utf16.h"
+#include "oklog/query/fields.h"
+#include "query/fields/field_time.h"
+
+namespace oklog {
+namespace {
+
+std::string_view unless_dash(std::string_view word) {
+  return word == "-" ? std::string_view() : word;
+}
+
+// Removes "..." and a space after it from `text`. Nothing if it does not begin so.
+std::optional<std::string_view> take_quoted(std::string_view& text) {
+  if (!text.starts_with('"')) return std::nullopt;
+  const std::size_t end = find_closing_quote(text, 1);
+  if (end == text.npos) return std::nullopt;
+  const std::string_view inside = text.substr(1, end - 1);
+  text.remove_prefix(end + 1);
+  if (text.starts_with(' ')) text.remove_prefix(1);
+  return inside;
+}
+
+// The end of a leading [...][...]. Brackets in quoted values do not count.
+std::size_t data_end(std::string_view text) {
+  std::size_t at = 0;
+  while (at < text.size() && text[at] == '[') {
+    while (at < text.size() && text[at] != ']') {
+      if (text[at] == '"') at = std::min(find_closing_quote(text, at + 1), text.size() - 1);
+      ++at;
+    }
+    ++at;
+  }
+  return std::min(at, text.size());
+}
+
+// RFC 5424; `text` begins after "<PRI>1 ".
+std::optional<syslog_head> new_syslog_head(std::string_view text) {
+  if (text.empty() || (text[0] != '-' && iso_time_end(text) == 0)) return std::nullopt;
+  take_until(text, ' ');
+  syslog_head head;
+  head.host = unless_dash(take_until(text, ' '));
+  head.app = unless_dash(take_until(text, ' '));
+  head.pid = unless_dash(take_until(text, ' '));
+  take_until(text, ' ');  // the message's id
+  const std::size_t end =
+      text.starts_with('[') ? data_end(text) : std::min(text.find(' '), text.size());
+  if (text.starts_with('[')) head.data = text.substr(0, end);
+  head.rest = without_mark(text.substr(std::min(end + 1, text.size())));
+  return head;
+}
+
+// Parses APP[PID]: or APP: into `head`.
+bool take_app(std::string_view word, syslog_head& head) {
+  if (!word.ends_with(':')) return false;
+  word.remove_suffix(1);
+  const std::size_t bracket = word.rfind('[');
+  if (word.ends_with(']') && bracket != word.npos) {
+    const std::string_view pid = word.substr(bracket + 1, word.size() - bracket - 2);
+    if (!all_digits(pid)) return false;
+    head.pid = pid;
+    word = word.substr(0, bracket);
+  }
+  head.app = word;
+  return !word.empty() && word.find(':') == word.npos;
+}
+
+// Parses [ID NAME="VALUE" ...][...].
+void list_params(std::string_view data, field_texts& texts, std::vector<head_field>& out) {
+  std::string_view id;
+  while (!data.empty()) {
+    if (data[0] == '[') {
+      const std::size_t end = std::min(data.find_first_of(" ]"), data.size());
+      id = data.substr(1, end - 1);
+      data.remove_prefix(end);
+    } else if (data[0] == ' ' || data[0] == ']') {
+      data.remove_prefix(1);
+    } else {
+      const std::size_t equals = data.find('=');
+      if (equals == data.npos) return;
+      const std::string_view name = data.substr(0, equals);
+      data.remove_prefix(equals + 1);
+      const auto value = take_quoted(data);
+      if (!value) return;
+      if (id.size() + name.size() >= field_name_bytes_max) continue;
+      out.push_back({texts.joined(id, '.', name), texts.decoded(*value)});
+    }
+  }
+}
+
+// The space before the first [ that a digit follows.
+std::size_t access_time(std::string_view text) {
+  for (std::size_t at = text.find('[', 1); at != text.npos; at = text.find('[', at + 1)) {
+    if (text[at - 1] == ' ' && at + 1 < text.size() && is_digit(text[at + 1])) return at - 1;
+  }
+  return text.npos;
+}
+
+// METHOD PATH PROTOCOL. The path may contain spaces, and the protocol may be missing.
+void take_request(std::string_view asked, access_line& line) {
+  const std::size_t space = asked.find(' ');
+  if (space == asked.npos) return;
+  line.method = asked.substr(0, space);
+  line.path = asked.substr(space + 1);
+  const std::size_t last = line.path.rfind(" HTTP/");
+  if (last == line.path.npos) return;
+  line.protocol = line.path.substr(last + 1);
+  line.path = line.path.substr(0, last);
+}
+
+void pass_spaces(std::string_view& text) {
+  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+}
+
+// CLIENT - USER, possibly with more before it, or one more value after it.
+bool take_client(std::string_view front, access_line& line) {
+  const auto take_last = [&front] {
+    front = front.substr(0, front.find_last_not_of(' ') + 1);
+    const std::size_t space = front.rfind(' ');
+    const std::string_view word = front.substr(space + 1);
+    front = front.substr(0, space == front.npos ? 0 : space);
+    return word;
+  };
+  std::string_view user = take_last();
+  std::string_view own = take_last();  // the ident field
+  if (front.empty()) return false;
+  std::string_view client = take_last();
+  if (client == "-" && !front.empty()) {
+    user = std::exchange(own, client);
+    client = take_last();
+  }
+  line.user = unless_dash(user);
+  line.client = unless_dash(client);
+  return true;
+}
+
+// True for "GET /tea HTTP/1.1", but not for any other quoted words.
+bool is_request(std::string_view quoted) {
+  const std::size_t method = quoted.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ-_");
+  if (method == quoted.npos || method < 3 || quoted[method] != ' ') return false;
+  return quoted.substr(method + 1).starts_with('/') || quoted.find(" HTTP/") != quoted.npos;
+}
+
+// STATUS BYTES, after at most `others` other values.
+bool take_status(std::string_view& text, int others, access_line& line) {
+  std::string_view rest = text;
+  for (; others >= 0; --others) {
+    pass_spaces(rest);
+    if (take_quoted(rest)) continue;
+    const std::string_view word = take_until(rest, ' ');
+    if (word.size() != 3 || !all_digits(word)) continue;
+    pass_spaces(rest);
+    line.status = word;
+    line.bytes = take_until(rest, ' ');
+    if (!all_digits(line.bytes)) line.bytes = {};
+    text = rest;
+    return true;
+  }
+  return false;
+}
+
+// The request, then status and size. Servers may be set up to log more values before either.
+bool take_answer(std::string_view& text, access_line& line) {
+  constexpr int others_max = 3;
+  for (int others = 0; others <= others_max; ++others) {
+    pass_spaces(text);
+    const auto quoted = take_quoted(text);
+    if (!quoted) take_until(text, ' ');
+    const bool request = quoted && is_request(*quoted);
+    if (!request && (!quoted || others > 0)) continue;
+    if (take_status(text, request ? others_max : 0, line)) {
+      take_request(*quoted, line);
+      return true;
+    }
+  }
+  return false;
+}
+
+std::string_view take_next_quoted(std::string_view& text) {
+  constexpr int others_max = 3;
+  std::string_view rest = text;
+  for (int others = 0; others <= others_max && !rest.empty(); ++others) {
+    pass_spaces(rest);
+    if (const auto quoted = take_quoted(rest)) {
+      text = rest;
+      return *quoted;
+    }
+    take_until(rest, ' ');
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<syslog_head> syslog_head_of(std::string_view text) {
+  if (const std::size_t end = syslog_priority(text).end; end > 0) {
+    text.remove_prefix(end);
+    if (text.starts_with("1 ")) return new_syslog_head(text.substr(2));
+  }
+  const std::size_t time = std::max(syslog_time_end(text), iso_time_end(text));
+  if (time == 0 || time >= text.size() || text[time] != ' ') return std::nullopt;
+  text.remove_prefix(time + 1);
+  syslog_head head;
+  head.host = take_until(text, ' ');
+  const bool no_host = head.host.empty() || head.host.find_first_of("[]:=\"") == 0 ||
+                       head.host.ends_with(':') || level_of_word(head.host) != line_level::none;
+  if (no_host || !take_app(take_until(text, ' '), head)) return std::nullopt;
+  head.rest = text;
+  return head;
+}
+
+std::optional<access_line> access_line_of(std::string_view text) {
+  const std::size_t time = access_time(text);
+  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
+  access_line line;
+  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
+  text.remove_prefix(end + 1);
+  if (!take_answer(text, line)) return std::nullopt;
+  line.referer = unless_dash(take_next_quoted(text));
+  line.agent = unless_dash(take_next_quoted(text));
+  return line;
+}
+
+void list_head_fields(std::string_view text, field_texts& texts, std::vector<head_field>& out) {
+  const auto add = [&out](std::string_view name, std::string_view value) {
+    if (!value.empty()) out.push_back({name, value});
+  };
+  if (const auto head = syslog_head_of(text)) {
+    add("host", head->host);
+    add("app", head->app);
+    add("pid", head->pid);
+    list_params(head->data, texts, out);
+  }
+  const auto a = access_line_of(text);
+  if (!a) return;
+  add("client", a->client);
+  add("user", a->user);
+  add("method", a->method);
+  add("path", a->path);
+  add("protocol", a->protocol);
+  add("status", a->status);
+  add("bytes", a->bytes);
+  add("referer", a->referer);
+  add("agent", a->agent);
+}
+
+bool is_head_field(std::string_view name) {
+  constexpr std::array<std::string_view, 12> names{"host",   "app",    "pid",     "client",
+                                                   "user",   "method", "path",    "protocol",
+                                                   "status", "bytes",  "referer", "agent"};
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+}  // namespace oklog

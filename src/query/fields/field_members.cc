@@ -1,0 +1,146 @@
+#include "query/fields/field_members.h"
+
+#include <algorithm>
+
+#include <numeric>
+
+namespace oklog {
+namespace {
+
+// Whether the member `name` is the one that `path` asks for, or leads there.
+bool leads_to(std::string_view name, std::string_view path) {
+  return path.starts_with(name) && (path.size() == name.size() || path[name.size()] == '.');
+}
+
+field_type type_of(json_kind kind) {
+  if (kind == json_kind::text) return field_type::text;
+  return kind == json_kind::number ? field_type::number : field_type::boolean;
+}
+
+}  // namespace
+
+bool field_members::find(std::string_view name, std::vector<std::string_view>& out) {
+  values_ = &out;
+  candidates_.clear();
+  if (!json_.is_array()) return find_member(0, json_.end(), name);
+  bool found = false;
+  for (std::size_t i = 0; i < json_.end(); i = json_[i].next) {
+    if (json_[i].kind == json_kind::object) found |= find_member(i + 1, json_[i].next, name);
+  }
+  return found;
+}
+
+// A name with dots can be spelled in several ways: {"a.b":1} or {"a":{"b":1}}. The last spelling
+// that has a value decides; within one spelling only the last member counts.
+bool field_members::find_member(std::size_t first, std::size_t end, std::string_view path) {
+  const std::size_t before = candidates_.size();
+  for (std::size_t i = first; i < end; i = json_[i].next) {
+    const std::string_view name = name_of(json_[i]);
+    if (!leads_to(name, path)) continue;
+    const auto mine = candidates_.begin() + static_cast<std::ptrdiff_t>(before);
+    candidates_.erase(
+        std::remove_if(mine, candidates_.end(),
+                       [name](const candidate& c) { return c.name_size == name.size(); }),
+        candidates_.end());
+    candidates_.push_back({i, name.size()});
+  }
+  bool found = false;
+  for (std::size_t i = candidates_.size(); i > before && !found; --i) {
+    const candidate c = candidates_[i - 1];
+    found = find_value(c.node, path.substr(c.name_size));
+  }
+  candidates_.resize(before);
+  return found;
+}
+
+// `rest` is the path after the node's name: empty, or a dot and more.
+bool field_members::find_value(std::size_t node, std::string_view rest) {
+  if (rest.empty()) return take(node);
+  const json_node& n = json_[node];
+  if (n.kind == json_kind::object) return find_member(node + 1, n.next, rest.substr(1));
+  bool found = false;
+  if (n.kind == json_kind::array) {
+    for (std::size_t i = node + 1; i < n.next; i = json_[i].next) found |= find_value(i, rest);
+  }
+  return found;
+}
+
+bool field_members::take(std::size_t node) {
+  const json_node& n = json_[node];
+  if (n.kind == json_kind::array) {
+    for (std::size_t i = node + 1; i < n.next; i = json_[i].next) take(i);
+  } else if (!n.holds_others() && n.kind != json_kind::null) {
+    values_->push_back(value_of(n));
+  }
+  return n.kind != json_kind::null;
+}
+
+void field_members::list(field_list& out) {
+  fields_ = &out;
+  if (!json_.is_array()) return list_members(0, json_.end(), nullptr);
+  for (std::size_t i = 0; i < json_.end(); i = json_[i].next) {
+    if (json_[i].kind == json_kind::object) list_members(i + 1, json_[i].next, nullptr);
+  }
+}
+
+// Which of the members [first, end) of one object are hidden by a later one of the same name. Empty
+// if none is.
+std::vector<bool> field_members::hidden_members(std::size_t first, std::size_t end) {
+  name_sieve sieve;
+  bool any = false;
+  for (std::size_t i = first; i < end && !any; i = json_[i].next)
+    any = sieve.seen(name_of(json_[i]));
+  if (!any) return {};
+  std::vector<std::string_view> names;
+  for (std::size_t i = first; i < end; i = json_[i].next) names.push_back(name_of(json_[i]));
+  return repeated_names(names);
+}
+
+void field_members::list_members(std::size_t first, std::size_t end,
+                                 const std::string_view* prefix) {
+  const std::vector<bool> hidden = hidden_members(first, end);
+  std::size_t number = 0;
+  for (std::size_t i = first; i < end && !fields_->full(); i = json_[i].next) {
+    if (!hidden.empty() && hidden[number++]) continue;
+    std::string_view name = name_of(json_[i]);
+    if ((prefix != nullptr ? prefix->size() : 0) + name.size() >= field_name_bytes_max) continue;
+    if (prefix != nullptr) name = texts_.joined(*prefix, '.', name);
+    if (json_[i].holds_others()) {
+      list_inside(i, name);
+    } else {
+      list_value(json_[i], name);
+    }
+  }
+}
+
+void field_members::list_value(const json_node& n, std::string_view name) {
+  if (n.kind != json_kind::null) fields_->add(name, value_of(n), type_of(n.kind));
+}
+
+void field_members::list_inside(std::size_t node, std::string_view name) {
+  const json_node& n = json_[node];
+  if (n.kind == json_kind::object) return list_members(node + 1, n.next, &name);
+  for (std::size_t i = node + 1; i < n.next && !fields_->full(); i = json_[i].next) {
+    if (json_[i].holds_others()) {
+      list_inside(i, name);
+    } else {
+      list_value(json_[i], name);
+    }
+  }
+}
+
+std::vector<bool> repeated_names(const std::vector<std::string_view>& names) {
+  std::vector<std::uint32_t> order(names.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::sort(order.begin(), order.end(), [&names](std::uint32_t a, std::uint32_t b) {
+    const int sign = names[a].compare(names[b]);
+    return sign != 0 ? sign < 0 : a < b;
+  });
+  std::vector<bool> hidden(names.size());
+  for (std::size_t i = 1; i < order.size(); ++i) {
+    if (names[order[i - 1]] == names[order[i]]) hidden[order[i - 1]] = true;
+  }
+  return hidden;
+}
+
+}  // namespace oklog

@@ -1,0 +1,358 @@
+#include "oklog/query/fields.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "oklog/base/ascii.h"
+#include "oklog/base/text.h"
+#include "oklog/query/derived_labels.h"
+#include "oklog/query/field_heads.h"
+#include "oklog/query/field_pairs.h"
+#include "oklog/query/field_texts.h"
+#include "oklog/query/json_object.h"
+#include "oklog/query/level.h"
+#include "oklog/query/level_members.h"
+#include "query/fields/field_columns.h"
+#include "query/fields/field_escapes.h"
+#include "query/fields/field_line.h"
+#include "query/fields/field_list.h"
+#include "query/fields/field_members.h"
+#include "query/fields/field_number.h"
+#include "query/fields/field_time.h"
+#include "query/fields/level_head.h"
+#include "query/match/line_text.h"
+#include "query/shapes/line_shaper.h"
+
+namespace oklog {
+
+void field_line::read(std::string_view text, field_texts& texts) {
+  if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
+  text = texts.uncoloured(text);
+  front_ = text;
+  has_json_ = false;
+  std::string_view whole = trim_right(text);
+  // An array with a line for each element, or all in one line.
+  if (whole.ends_with(',')) whole = trim_right(whole.substr(0, whole.size() - 1));
+  if (whole.ends_with(']') && (whole.starts_with('[') || whole.starts_with('{'))) {
+    if (json_.read_array(whole)) return take_json({});
+    whole = trim_right(whole.substr(0, whole.size() - 1));
+  }
+  if (!whole.ends_with('}')) return;
+  const std::size_t first = whole.starts_with('[') ? whole.find_first_not_of(" \t", 1) : 0;
+  if (first > 0 && whole[first] == '{' && json_.read(whole.substr(first))) return take_json({});
+  const std::size_t begin = find_object(whole);
+  if (begin != text.npos && json_.read(whole.substr(begin))) take_json(text.substr(0, begin));
+}
+
+void field_line::take_json(std::string_view front) {
+  has_json_ = true;
+  front_ = front;
+}
+
+// Finds the level of a line by the rules of docs/fields.md. Keeps buffers: one for each thread.
+class level_finder {
+ public:
+  line_level of(const field_line& line);
+
+ private:
+  field_line message_;  // the message of a JSON line, which may be JSON itself
+  field_texts texts_;
+};
+
+namespace {
+
+constexpr std::string_view of_the_text = "text.";
+constexpr std::string_view of_the_labels = "label.";
+constexpr std::string_view level_field = "level";
+
+field_type type_of(std::string_view value) {
+  if (value.empty()) return field_type::text;
+  const char* const end = value.data() + value.size();
+  return number_end(value.data(), end) == end ? field_type::number : field_type::text;
+}
+
+std::string_view without_scope(std::string_view name) {
+  for (const std::string_view scope : {of_the_text, of_the_labels, derived_scope}) {
+    if (name.starts_with(scope)) return name.substr(scope.size());
+  }
+  return name;
+}
+
+std::string last_part_of(std::string_view name) {
+  return std::string(name.substr(name.rfind('.') + 1));
+}
+
+// The value of a label called level: its canonical name, if it is a known level.
+std::string_view as_level(std::string_view value) {
+  const line_level l = level_of_word(value);
+  return l == line_level::none ? value : name(l);
+}
+
+}  // namespace
+
+field_name::field_name(std::string_view name, const extraction& extracted)
+    : extracted_(extracted.find(name)),
+      name_(without_scope(name)),
+      derived_(!extracted_ && name.starts_with(derived_scope)),
+      topic_(!extracted_ && name == "topic"),
+      level_(!extracted_ && !derived_ && name_ == level_field),
+      pattern_(!extracted_ && name == pattern_field),
+      labels_(!extracted_ && !topic_ && !pattern_ && !name.starts_with(of_the_text)),
+      text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
+      written_(!is_computed() && !level_ && !is_head_field(name_) &&
+               !may_be_escaped(last_part_of(name_))),
+      last_part_(last_part_of(name_)) {}
+
+// The current text, parsed only as far as needed.
+struct field_reader::buffers {
+  field_texts texts;
+  field_line line;
+  field_members members{line.json(), texts};
+  field_columns columns;
+  level_finder levels;
+  std::vector<std::string_view> values;
+  field_list fields;
+  std::vector<head_field> heads;
+  std::string extracted;
+  line_shaper shaper;
+  std::string shaped_text;  // several conditions may ask for the shape of one line
+  std::string shape;
+
+  std::string_view shape_of(std::string_view text) {
+    if (text != shaped_text) {
+      read(text);
+      shape = shaper.shape(text, line);
+      shaped_text = text;
+    }
+    return shape;
+  }
+
+  void read(std::string_view text) {
+    texts.clear();
+    line.read(text, texts);
+  }
+
+  std::string_view value_of(const field_pair& pair) {
+    return pair.quoted ? texts.decoded(pair.value) : pair.value;
+  }
+
+  bool find_level() {
+    const line_level l = levels.of(line);
+    if (l != line_level::none) values.push_back(name(l));
+    return l != line_level::none;
+  }
+
+  // The first of the text's sources that has the name decides.
+  bool find(const field_name& wanted) {
+    const std::string& name = wanted.name();
+    if (wanted.is_level() && find_level()) return true;
+    if (line.has_json() && members.find(name, values)) return true;
+    if (find_pair(name)) return true;
+    const bool in_data = name.find('.') != name.npos;
+    return (in_data || is_head_field(name)) && find_in_head(name);
+  }
+
+  bool find_pair(std::string_view name) {
+    std::optional<field_pair> last;
+    field_pairs pairs(line.front());
+    while (const auto pair = pairs.next()) {
+      if (pair->name == name) last = pair;
+    }
+    if (last) values.push_back(value_of(*last));
+    return last.has_value();
+  }
+
+  bool find_in_head(std::string_view name) {
+    heads.clear();
+    list_head_fields(line.front(), texts, heads);
+    const auto found = std::find_if(heads.rbegin(), heads.rend(),
+                                    [name](const head_field& f) { return f.name == name; });
+    if (found != heads.rend()) values.push_back(found->value);
+    return found != heads.rend();
+  }
+
+  void list() {
+    fields.clear();
+    if (!line.front().empty()) list_front();
+    const std::size_t front = fields.size();
+    if (line.has_json()) members.list(fields);
+    if (front > 0) hide_repeated(front);
+    const line_level l = levels.of(line);
+    if (l != line_level::none) fields.set(level_field, name(l), field_type::text);
+  }
+
+  void list_front() {
+    heads.clear();
+    list_head_fields(line.front(), texts, heads);
+    for (const head_field& f : heads) fields.add(f.name, f.value, type_of(f.value));
+    field_pairs pairs(line.front());
+    for (auto pair = pairs.next(); pair && !fields.full(); pair = pairs.next()) {
+      if (pair->name.size() > field_name_bytes_max) continue;
+      const std::string_view value = value_of(*pair);
+      fields.add(pair->name, value, pair->quoted ? field_type::text : type_of(value));
+    }
+  }
+
+  // Removes those of the first `front` fields whose name comes again later.
+  void hide_repeated(std::size_t front) {
+    name_sieve sieve;
+    bool any = false;
+    for (const text_field& f : fields.all()) any |= sieve.seen(f.name);
+    if (!any) return;
+    std::vector<std::string_view> names;
+    for (const text_field& f : fields.all()) names.push_back(f.name);
+    const std::vector<bool> hidden = repeated_names(names);
+    fields.drop([&](const text_field&, std::size_t i) { return i < front && hidden[i]; });
+  }
+};
+
+field_reader::field_reader() : b_(std::make_unique<buffers>()) {}
+field_reader::~field_reader() = default;
+field_reader::field_reader(field_reader&&) noexcept = default;
+field_reader& field_reader::operator=(field_reader&&) noexcept = default;
+
+field_values field_reader::find(const field_name& name, const record_origin& origin) {
+  b_->values.clear();
+  const auto found = [this](std::string_view value) {
+    b_->values.push_back(value);
+    return field_values{truth::yes, b_->values};
+  };
+  if (name.is_topic()) return found(origin.topic);
+  if (name.is_derived()) {
+    const auto value = derived_label(name.name(), origin.topic, origin.labels);
+    if (!value) return {truth::unknown, {}};
+    return value->empty() ? field_values{truth::no, {}} : found(*value);
+  }
+  if (!name.asks_labels() || origin.labels == nullptr) return {truth::unknown, {}};
+  if (const std::string* const value = origin.labels->find(name.name())) {
+    return found(name.is_level() ? as_level(*value) : *value);
+  }
+  const std::string* const severity = name.is_level() ? origin.labels->find("severity") : nullptr;
+  if (severity != nullptr && level_of_word(*severity) != line_level::none) {
+    return found(as_level(*severity));
+  }
+  return {name.asks_text() ? truth::unknown : truth::no, {}};
+}
+
+field_values field_reader::find(const field_name& name, const record_origin& origin,
+                                std::string_view text) {
+  const field_values known = find(name, origin);
+  if (known.there != truth::unknown || !name.asks_text()) return known;
+  if (name.is_pattern()) {
+    b_->values.push_back(b_->shape_of(text));
+    return {truth::yes, b_->values};
+  }
+  if (name.extracted() != nullptr) {
+    const auto value = name.extracted()->find(text, b_->extracted);
+    if (value) b_->values.push_back(*value);
+    return {value ? truth::yes : truth::no, b_->values};
+  }
+  if (name.asks_labels() && b_->columns.read(origin.labels)) {
+    b_->texts.clear();
+    if (const auto value = b_->columns.find(name.name(), text, b_->texts)) {
+      b_->values.push_back(name.is_level() ? as_level(*value) : *value);
+      return {truth::yes, b_->values};
+    }
+  }
+  if (name.may_be_in(text)) {
+    b_->read(text);
+    if (b_->find(name)) return {truth::yes, b_->values};
+  }
+  // The level is never unknown: without labels the text decides.
+  const bool unknown = name.asks_labels() && !name.is_level() && origin.labels == nullptr;
+  return {unknown ? truth::unknown : truth::no, {}};
+}
+
+std::span<const text_field> field_reader::all(std::string_view text, const label_set* labels) {
+  b_->read(text);
+  b_->list();
+  if (b_->columns.read(labels)) b_->columns.list(text, b_->texts, b_->fields);
+  return b_->fields.all();
+}
+
+line_shape field_reader::shape(std::string_view text) {
+  b_->read(text);
+  return {b_->shaper.shape(text, b_->line), b_->levels.of(b_->line)};
+}
+
+line_level field_reader::level(std::string_view text) {
+  b_->read(text);
+  return b_->levels.of(b_->line);
+}
+
+namespace {
+
+constexpr int messages_max = 3;  // JSON inside a JSON message, as in container logs
+
+bool names_level(std::string_view key) {
+  constexpr std::array<std::string_view, 4> keys{"level", "lvl", "severity", "loglevel"};
+  return std::any_of(keys.begin(), keys.end(), [key](std::string_view k) {
+    return k.size() == key.size() && fold_ascii(key[0]) == k[0] && fold_ascii(key) == k;
+  });
+}
+
+// A quick test for an = after the last letter of such a key. Most lines have none.
+bool may_have_level_pair(std::string_view text) {
+  for (std::size_t at = text.find('='); at != text.npos; at = text.find('=', at + 1)) {
+    if (at < 3) continue;
+    const char last = fold_ascii(text[at - 1]);
+    if ((last == 'l' || last == 'y') && fold_ascii(text[at - 2]) == (last == 'l' ? 'e' : 't')) {
+      return true;
+    }
+    if (last == 'l' && fold_ascii(text[at - 2]) == 'v') return true;
+  }
+  return false;
+}
+
+line_level level_of_pairs(std::string_view text) {
+  if (!may_have_level_pair(text)) return line_level::none;
+  line_level found = line_level::none;
+  field_pairs pairs(text);
+  while (const auto pair = pairs.next()) {
+    if (!names_level(pair->name)) continue;
+    const line_level l = level_of_word(pair->value);
+    if (l != line_level::none) found = l;
+  }
+  return found;
+}
+
+line_level level_of_plain(std::string_view text) {
+  if (text.empty()) return line_level::none;
+  if (const line_level l = level_of_klog(text); l != line_level::none) return l;
+  if (const line_level l = level_of_pairs(text); l != line_level::none) return l;
+  if (const auto head = syslog_head_of(text)) text = head->rest;
+  if (const line_level l = level_of_crash(text); l != line_level::none) return l;
+  return level_of_head(text);
+}
+
+struct judged_line {
+  line_level level = line_level::none;
+  std::string_view message;  // decides if there is no level
+};
+
+judged_line judge(const field_line& line) {
+  if (const syslog_priority p(line.front()); p.end > 0) return {level_of_syslog(p.severity), {}};
+  level_members members;
+  if (line.has_json()) members = level_members_of(line.json());
+  if (members.level != line_level::none) return {members.level, {}};
+  return {level_of_plain(line.front()), members.message};
+}
+
+}  // namespace
+
+line_level level_finder::of(const field_line& line) {
+  judged_line judged = judge(line);
+  if (judged.message.empty()) return judged.level;
+  texts_.clear();
+  for (int i = 0; i < messages_max && judged.level == line_level::none && !judged.message.empty();
+       ++i) {
+    message_.read(texts_.decoded(judged.message), texts_);
+    judged = judge(message_);
+  }
+  return judged.level;
+}
+
+}  // namespace oklog

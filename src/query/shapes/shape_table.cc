@@ -1,0 +1,181 @@
+#include "oklog/query/shape_table.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "oklog/base/hash.h"
+#include "oklog/query/grouping.h"
+#include "oklog/query/histogram.h"
+#include "query/counts/packed_counts.h"
+
+namespace oklog {
+namespace {
+
+void add_lines_of(const shape_row& from, shape_row& to) {
+  for (std::uint32_t i = 0; i < from.counts.size(); ++i) to.count(i, from.counts[i]);
+  to.note(from.first, from.last, from.level, from.example);
+}
+
+std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t buckets) {
+  shape_row row;
+  row.text = take_text(in);
+  const std::uint64_t word = in.take_varint();
+  const auto level = in.take_int<std::uint8_t>();
+  row.first = unpack_id(in);
+  row.last = unpack_id(in);
+  row.example = take_text(in);
+  row.counts.resize(buckets);
+  if (!unpack_counts(in, {&row.shapes, 1}) || !unpack_counts(in, row.counts)) return std::nullopt;
+  // A family's text is longer than its members if their words are shorter than the mark.
+  const bool fits = row.text.size() <= shape_bytes_max + variable_mark.size() &&
+                    row.example.size() <= example_bytes_max && word <= shape_bytes_max;
+  if (!fits || level >= line_levels || row.last < row.first) return std::nullopt;
+  row.id = {xxh3_64(row.text), static_cast<std::uint32_t>(word)};
+  row.level = static_cast<line_level>(level);
+  row.lines = std::accumulate(row.counts.begin(), row.counts.end(), std::uint64_t{0});
+  return row;
+}
+
+}  // namespace
+
+void shape_row::note(const ulid& first_id, const ulid& last_id, line_level of,
+                     std::string_view last_line) {
+  level = std::max(level, of);
+  first = std::min(first, first_id);
+  if (last_id < last) return;
+  last = last_id;
+  example = cut_value(last_line, example_bytes_max);
+}
+
+shape_table::shape_table(std::uint32_t buckets, std::size_t rows_max)
+    : buckets_(buckets), rows_max_(std::min(rows_max, histogram_counts_max / buckets)) {}
+
+void shape_table::add(const line_shape& shape, const ulid& id, std::uint32_t bucket,
+                      std::string_view line) {
+  shape_row* const row = row_for(shape.text);
+  if (row == nullptr) return add_ungrouped(1);
+  row->count(bucket, 1);
+  row->note(id, id, shape.level, line);
+}
+
+shape_row* shape_table::row_for(std::string_view shape) {
+  return find_or_add(id_of_shape(shape), shape);
+}
+
+shape_row* shape_table::find_or_add(const pattern_id& id, std::string_view text) {
+  std::optional<std::size_t> at = find(id, text);
+  if (!at && rows_.size() >= rows_max_ && !crowded_) {
+    merge_families();
+    crowded_ = rows_.size() > rows_max_ - rows_max_ / 8;
+    at = find(id, text);
+  }
+  if (at) return &rows_[*at];
+  return rows_.size() < rows_max_ ? &append(id, text) : nullptr;
+}
+
+std::optional<std::size_t> shape_table::find(const pattern_id& id, std::string_view text) const {
+  if (const auto found = index_.find(id); found != index_.end()) return found->second;
+  return id.word == 0 ? find_family(text) : std::nullopt;
+}
+
+std::optional<std::size_t> shape_table::find_family(std::string_view shape) const {
+  if (families_ == 0) return std::nullopt;
+  for (const pattern_id& family : families_of(shape)) {
+    if (const auto found = index_.find(family); found != index_.end()) return found->second;
+  }
+  return std::nullopt;
+}
+
+shape_row& shape_table::append(const pattern_id& id, std::string_view text) {
+  index_.emplace(id, rows_.size());
+  families_ += id.word > 0 ? 1 : 0;
+  shape_row& row = rows_.emplace_back(shape_row{id, std::string(text)});
+  row.counts.resize(buckets_);
+  return row;
+}
+
+void shape_table::add_row(const shape_row& row) {
+  shape_row* const ours = find_or_add(row.id, row.text);
+  if (ours == nullptr) return add_ungrouped(row.lines);
+  ours->shapes = std::max(ours->shapes, row.shapes);
+  add_lines_of(row, *ours);
+}
+
+void shape_table::add(const shape_table& other) {
+  for (const shape_row& row : other.rows_) add_row(row);
+  ungrouped_ += other.ungrouped_;
+}
+
+void shape_table::merge_families() {
+  std::vector<shape_row> single;
+  std::vector<shape_row> before = std::exchange(rows_, {});
+  for (shape_row& row : before) (row.id.word > 0 ? rows_ : single).push_back(std::move(row));
+  reindex();
+  // A family may have come from another table after some of its members.
+  std::erase_if(single, [this](const shape_row& row) {
+    const auto family = find_family(row.text);
+    if (family) add_lines_of(row, rows_[*family]);
+    return family.has_value();
+  });
+  std::vector<std::string_view> texts(single.size());
+  for (std::size_t i = 0; i < single.size(); ++i) texts[i] = single[i].text;
+  std::vector<bool> merged(single.size());
+  for (const shape_family& family : merge_shapes(texts)) {
+    shape_row& row = append(family.id, family.text);
+    row.shapes = family.members.size();
+    for (const std::size_t member : family.members) {
+      add_lines_of(single[member], row);
+      merged[member] = true;
+    }
+  }
+  for (std::size_t i = 0; i < single.size(); ++i) {
+    if (!merged[i]) rows_.push_back(std::move(single[i]));
+  }
+  reindex();
+}
+
+void shape_table::reindex() {
+  index_.clear();
+  families_ = 0;
+  for (std::size_t i = 0; i < rows_.size(); ++i) {
+    index_.emplace(rows_[i].id, i);
+    families_ += rows_[i].id.word > 0 ? 1 : 0;
+  }
+}
+
+void shape_table::pack(std::string& out) const {
+  put_varint(out, ungrouped_);
+  put_varint(out, rows_.size());
+  for (const shape_row& row : rows_) {
+    put_text(out, row.text);
+    put_varint(out, row.id.word);
+    put_int(out, static_cast<std::uint8_t>(row.level));
+    pack_id(out, row.first);
+    pack_id(out, row.last);
+    put_text(out, row.example);
+    put_varint(out, row.shapes);
+    pack_counts(out, row.counts);
+  }
+}
+
+bool shape_table::unpack(bytes_reader& in) {
+  std::uint64_t ungrouped = 0;
+  if (!unpack_counts(in, {&ungrouped, 1})) return false;
+  add_ungrouped(ungrouped);
+  const std::uint64_t rows = in.take_varint();
+  if (rows > rows_max_) return false;
+  for (std::uint64_t i = 0; i < rows; ++i) {
+    const auto row = unpack_shape_row(in, buckets_);
+    if (!row) return false;
+    add_row(*row);
+  }
+  return in.ok();
+}
+
+std::size_t shape_table::bytes() const {
+  constexpr std::size_t bytes_per_row = 512;  // with a typical text and example
+  return rows_.size() * (bytes_per_row + buckets_ * sizeof(std::uint64_t));
+}
+
+}  // namespace oklog

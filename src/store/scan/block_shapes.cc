@@ -1,0 +1,156 @@
+#include "store/scan/block_shapes.h"
+
+#include <algorithm>
+#include <unordered_map>
+#include <utility>
+
+#include "oklog/query/shape_table.h"
+#include "oklog/query/value_dictionary.h"
+
+namespace oklog {
+namespace {
+
+// The key of a kind is its shape, and a byte with its level or this.
+constexpr std::uint8_t unknown_level_name = line_levels;
+
+bool is_open(where_clause::condition_bits open, std::size_t number) {
+  return (open >> number & 1) != 0;
+}
+
+}  // namespace
+
+std::string block_shapes::encode(const batch& records) {
+  field_reader reader;
+  value_dictionary keys;
+  std::vector<std::string_view> last_lines;
+  std::string key;
+  std::string lines;
+  records.for_each([&](const record_view& r) {
+    const line_shape shape = reader.shape(r.text);
+    const bool unknown = shape.level == line_level::none && r.text.find("level") != r.text.npos;
+    key = shape.text;
+    put_int(key, unknown ? unknown_level_name : static_cast<std::uint8_t>(shape.level));
+    const std::uint32_t number = keys.add(key);
+    last_lines.resize(keys.size());
+    last_lines[number] = r.text;
+    put_varint(lines, number);
+  });
+  std::string out;
+  put_varint(out, keys.size());
+  for (std::uint32_t i = 0; i < keys.size(); ++i) {
+    put_text(out, keys[i]);
+    put_text(out, cut_value(last_lines[i], example_bytes_max));
+  }
+  out.append(lines).shrink_to_fit();
+  return out;
+}
+
+block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
+  kinds_.resize(lines_.take_varint());
+  for (kind& k : kinds_) {
+    k.shape.text = lines_.take(lines_.take_varint() - 1);
+    const auto level = lines_.take_int<std::uint8_t>();
+    k.may_name_level = level == unknown_level_name;
+    if (!k.may_name_level) k.shape.level = static_cast<line_level>(level);
+    k.last_line = take_text(lines_);
+  }
+}
+
+bool block_shapes::can_decide(const where_clause& where, where_clause::condition_bits open) {
+  for (std::size_t i = 0; i < where.size(); ++i) {
+    const field_name& asked = where[i].name();
+    if (asked.is_pattern() || asked.is_level()) open &= ~(where_clause::condition_bits{1} << i);
+  }
+  return open == 0;
+}
+
+bool block_shapes::keep_meeting(const where_clause& where, where_clause::condition_bits open) {
+  for (std::size_t i = 0; i < where.size(); ++i) {
+    if (!is_open(open, i)) continue;
+    const bool by_level = where[i].name().is_level();
+    for (kind& k : kinds_) {
+      if (!k.wanted) continue;
+      if (by_level && k.may_name_level) return false;
+      const std::string_view value = by_level ? name(k.shape.level) : k.shape.text;
+      field_values found;
+      if (!by_level || !value.empty()) found = {truth::yes, {&value, 1}};
+      k.wanted = where[i].holds(found) == truth::yes;
+    }
+  }
+  return true;
+}
+
+bool block_shapes::leave_out(const erased_lines& erased) {
+  erased_ = erased;
+  if (erased.empty()) return true;
+  enum class kind_is : std::uint8_t { unused, shown, without_example };
+  std::vector<kind_is> states(kinds_.size(), kind_is::unused);
+  auto next = erased.begin();
+  bytes_reader lines = lines_;
+  for (std::uint32_t number = 0; !lines.at_end(); ++number) {
+    kind_is& state = states[lines.take_varint()];
+    if (next == erased.end() || next->number != number) {
+      state = kind_is::shown;
+      continue;
+    }
+    ++next;
+    if (state == kind_is::shown) state = kind_is::without_example;
+  }
+  return std::ranges::count(states, kind_is::without_example) == 0;
+}
+
+std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_run>& runs,
+                                  const stream_labels* labels, time_histogram& counts) {
+  const histogram_axis& axis = counts.axis();
+  const bool labelled = labels != nullptr && counts.shapes() != nullptr;
+  std::unordered_map<std::uint64_t, std::optional<line_level>> stream_levels;
+  const auto level_of = [&](std::uint64_t stream) {
+    const auto [at, fresh] = stream_levels.try_emplace(stream);
+    const labels_ptr* const known = fresh ? labels->find(stream) : nullptr;
+    if (known != nullptr) at->second = counts.level_of_stream({topic, known->get()});
+    return at->second;
+  };
+  std::uint64_t lines = 0;
+  std::uint32_t bucket = 0;
+  for (const id_run& run : runs) {
+    if (const std::uint32_t next = axis.bucket_of(run.ms); next != bucket) {
+      lines += flush(topic, std::exchange(bucket, next), counts);
+    }
+    note_run(run, labelled ? level_of(run.stream) : std::nullopt);
+  }
+  return lines + flush(topic, bucket, counts);
+}
+
+void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stream) {
+  for (std::uint32_t i = 0; i < run.count; ++i) {
+    kind& k = kinds_[lines_.take_varint()];
+    const bool erased = !erased_.empty() && erased_.front().number == next_line_;
+    ++next_line_;
+    if (erased) erased_ = erased_.subspan(1);
+    if (erased || !k.wanted) continue;
+    k.last = ulid::make(run.ms, run.stream, run.seq + i);
+    if (k.lines++ == 0) k.first = k.last;
+    k.level = std::max(k.level, of_stream.value_or(k.shape.level));
+  }
+}
+
+std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t bucket,
+                                  time_histogram& counts) {
+  shape_table* const table = counts.shapes();
+  std::uint64_t all = 0;
+  for (kind& k : kinds_) {
+    const std::uint64_t lines = std::exchange(k.lines, 0);
+    all += lines;
+    if (lines == 0 || table == nullptr) continue;
+    if (shape_row* const row = table->row_for(k.shape.text)) {
+      row->count(bucket, lines);
+      row->note(k.first, k.last, k.level, k.last_line);
+    } else {
+      table->add_ungrouped(lines);
+    }
+  }
+  counts.add(topic, bucket, all);
+  return all;
+}
+
+}  // namespace oklog

@@ -1,0 +1,82 @@
+#include "store/scan/columns/column_calc.h"
+
+namespace oklog {
+
+std::span<const std::string_view> column_calc::decode(std::string_view encoded) {
+  (void)split_groups(encoded, decoded_);
+  return decoded_.front();
+}
+
+void column_calc::add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
+                      std::uint32_t bucket, calc_table& to) {
+  if (to.full()) return;
+  parsed_.resize(to.calc()->fields().size());
+  lines_.assign(lines.begin(), lines.end());
+  if (fields.size() > parsed_.size()) {
+    find_cells(fields.front(), lines, bucket, to);
+    fields = fields.subspan(1);
+    for (const std::uint32_t cell : cells_) to.add_lines(cell, 1);
+  } else {
+    const std::uint32_t cell = to.cell_of(std::nullopt, bucket);
+    cells_.assign(lines.size(), cell);
+    to.add_lines(cell, lines.size());
+  }
+  const bool consecutive =
+      cells_.size() == lines.size() && lines.back() - lines.front() + 1 == lines.size();
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if (consecutive && fields[i].only_amounts()) {
+      to.field(i).add_numbers(cells_, fields[i].amounts().subspan(lines.front(), lines.size()));
+    } else {
+      add_field(fields[i], parsed_[i], to.field(i));
+    }
+  }
+  to.check_limits();
+}
+
+void column_calc::find_cells(const column_values& groups, std::span<const std::uint32_t> lines,
+                             std::uint32_t bucket, calc_table& to) {
+  known_.resize(groups.encoded().size());
+  cells_.resize(lines.size());
+  const std::span<const std::uint32_t> numbers = groups.numbers();
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    known_cell& known = known_[numbers[lines[i]]];
+    if (known.bucket == bucket) [[likely]] {
+      cells_[i] = known.cell;
+      continue;
+    }
+    const std::span<const std::string_view> values = decode(groups.encoded()[numbers[lines[i]]]);
+    cells_[i] = to.cell_of(values.empty() ? calc_table::group() : values.front(), bucket);
+    if (values.size() <= 1) known = {bucket, cells_[i]};
+    for (std::size_t k = 1; k < values.size(); ++k) {
+      lines_.push_back(lines[i]);
+      cells_.push_back(to.cell_of(values[k], bucket));
+    }
+  }
+}
+
+void column_calc::add_field(const column_values& field, parsed_values& parsed, field_measure& to) {
+  while (parsed.ends.size() < field.encoded().size()) {
+    const auto number = static_cast<std::uint32_t>(parsed.ends.size());
+    for (const std::string_view value : decode(field.encoded()[number])) {
+      parsed.values.push_back(to.parse(value));
+    }
+    parsed.ends.push_back(static_cast<std::uint32_t>(parsed.values.size()));
+  }
+  amount_cells_.resize(lines_.size());
+  amounts_.resize(lines_.size());
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < lines_.size(); ++i) {
+    const std::uint32_t number = field.numbers()[lines_[i]];
+    if (number == column_values::amount) {
+      amount_cells_[count] = cells_[i];
+      amounts_[count++] = field.amounts()[lines_[i]];
+    } else if (number != column_values::none) {
+      for (std::uint32_t k = parsed.ends[number - 1]; k < parsed.ends[number]; ++k) {
+        to.add(cells_[i], parsed.values[k]);
+      }
+    }
+  }
+  to.add_numbers(std::span(amount_cells_).first(count), std::span(amounts_).first(count));
+}
+
+}  // namespace oklog

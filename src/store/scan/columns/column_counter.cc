@@ -1,0 +1,124 @@
+#include "store/scan/columns/column_counter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "store/scan/series/series_counter.h"
+
+namespace oklog {
+
+column_counter::column_counter(const time_histogram& empty) : counts_(empty.fresh()) {
+  if (counts_.series() != nullptr) series_ = std::make_unique<series_counter>(*counts_.series());
+  if (!counts_.by_fields()) return;
+  const grouping& by = *counts_.fields();
+  fields_.reserve(by.asked().size());
+  for (std::size_t i = 0; i < by.names().size(); ++i) fields_.emplace_back(by, i, false);
+  if (counts_.calc() == nullptr) return;
+  for (const calc_field& measured : counts_.calc()->calc()->fields()) {
+    fields_.emplace_back(by, fields_.size(), !measured.distinct);
+  }
+}
+
+column_counter::~column_counter() = default;
+
+result<bool> column_counter::count(columnar_block& block, const block_columns& ids,
+                                   const stream_labels* labels, const line_selection& selected) {
+  if (series_) return false;
+  divide(ids, labels);
+  for (std::size_t name = 0; name < fields_.size(); ++name) {
+    TRY_LET(const bool read, read_field(name, block, selected));
+    if (!read) return false;
+  }
+  std::span<const std::uint32_t> rest = selected.lines;
+  for (const span_lines& span : spans_) {
+    const std::span<const std::uint32_t> lines(rest.begin(),
+                                               std::ranges::lower_bound(rest, span.end));
+    rest = rest.subspan(lines.size());
+    counts_.add(ids.topics[span.topic], span.bucket, lines.size());
+    if (lines.empty() || fields_.empty()) continue;
+    if (counts_.calc() != nullptr) {
+      calc_.add(fields_, lines, span.bucket, *counts_.calc());
+    } else {
+      tally_.add(fields_, lines, span.bucket, counts_);
+    }
+  }
+  return true;
+}
+
+void column_counter::divide(const block_columns& ids, const stream_labels* labels) {
+  streams_.clear();
+  spans_.clear();
+  const histogram_axis& axis = counts_.axis();
+  std::uint32_t bucket = 0;
+  std::uint64_t bucket_begin = axis.begin_ms;
+  const id_run* before = nullptr;
+  std::uint32_t end = 0;
+  for (const id_run& run : ids.runs) {
+    const std::uint32_t begin = std::exchange(end, end + run.count);
+    const bool new_topic = before == nullptr || before->topic != run.topic;
+    if (run.ms - bucket_begin >= axis.width_ms) {  // spares a division for each run
+      bucket = axis.bucket_of(run.ms);
+      bucket_begin = axis.begin_ms + bucket * axis.width_ms;
+    }
+    if (new_topic || spans_.back().bucket != bucket) spans_.push_back({end, run.topic, bucket});
+    spans_.back().end = end;
+    if (new_topic || (!fields_.empty() && before->stream != run.stream)) {
+      const labels_ptr* const known = labels != nullptr ? labels->find(run.stream) : nullptr;
+      const label_set* const set = known != nullptr ? known->get() : nullptr;
+      if (new_topic || streams_.back().origin.labels != set) {
+        streams_.push_back({begin, end, {ids.topics[run.topic], set}});
+      }
+    }
+    streams_.back().end = end;
+    before = &run;
+  }
+}
+
+// Topic and labels decide first, as in field_reader::find().
+result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
+                                        const line_selection& selected) {
+  const field_name& asked = counts_.fields()->asked()[name];
+  const auto is_decided = [&](const field_values& found) {
+    return found.there != truth::unknown || !asked.asks_text();
+  };
+  std::size_t decided = 0;
+  for (const stream_lines& some : streams_) {
+    if (is_decided(reader_.find(asked, some.origin))) {
+      ++decided;
+    } else if (needs_text(asked, some.origin.labels)) {
+      return false;
+    }
+  }
+  column_values& field = fields_[name];
+  field.clear(static_cast<std::uint32_t>(selected.verdicts.size()));
+  if (decided < streams_.size()) {
+    TRY_LET(columns::reader* const reader, block.open_fields());
+    if (reader == nullptr) return false;
+    const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
+                           selected.lines.size() == selected.verdicts.size();
+    TRY(field.read(*reader, selected, any_order));
+  }
+  if (decided == 0) return true;
+  for (const stream_lines& some : streams_) {
+    const field_values found = reader_.find(asked, some.origin);
+    if (is_decided(found)) field.set(some.begin, some.end, field.number_of(found.values));
+  }
+  return true;
+}
+
+void column_counter::add_to(time_histogram& total) && {
+  total.add(std::move(counts_));
+  tally_.flush(fields_, total);
+}
+
+std::size_t column_counter::bytes() const {
+  const auto bytes_of = [](const value_dictionary& values) {
+    constexpr std::size_t bytes_per_value = 48;
+    return values.text_bytes() + values.size() * bytes_per_value;
+  };
+  std::size_t all = counts_.bytes() + bytes_of(tally_.pairs());
+  for (const column_values& field : fields_) all += bytes_of(field.encoded());
+  return all;
+}
+
+}  // namespace oklog

@@ -1,0 +1,272 @@
+#include "store/scan/columns/column_field.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "oklog/base/assert.h"
+
+namespace oklog {
+namespace {
+
+using columns::column_info;
+using columns::value_kind;
+
+// Whether a column's name, without the brackets of arrays, is `name`.
+bool is_column_of(std::string_view column, std::string_view name) {
+  std::size_t matched = 0;
+  for (const char c : column) {
+    if (c == '[' || c == ']') continue;
+    if (matched == name.size() || name[matched++] != c) return false;
+  }
+  return matched == name.size();
+}
+
+bool stands_for_missing(value_kind kind, std::string_view value) {
+  if (kind == value_kind::bare) return value == "null";
+  if (kind == value_kind::head) return value == "-";
+  return kind == value_kind::level && value.empty();
+}
+
+bool has_escapes(const columns::integer_form& form) {
+  return form.prefix.find('\\') != form.prefix.npos || form.suffix.find('\\') != form.suffix.npos;
+}
+
+}  // namespace
+
+result<> column_field::read(columns::reader& block, const field_name& name) {
+  block_ = &block;
+  parts_.clear();
+  memory_.clear();
+  levels_ = {};
+  find_columns(name.name());
+  if (name.is_level()) {
+    TRY_LET(const bool settled, add_levels());
+    if (settled) return {};
+  }
+  TRY_LET(const bool independent, columns_are_independent());
+  if (independent) {
+    for (const std::uint32_t column : named_) {
+      TRY(add_column(column));
+    }
+  } else {
+    TRY(add_line_by_line());
+  }
+  return whole_ == no_column ? result<>() : add_whole_lines(name);
+}
+
+void column_field::find_columns(std::string_view name) {
+  named_.clear();
+  whole_ = no_column;
+  level_ = no_column;
+  const std::span<const column_info> all = block_->columns();
+  for (std::uint32_t i = 0; i < all.size(); ++i) {
+    if (all[i].kind == value_kind::line) {
+      whole_ = i;
+    } else if (all[i].kind == value_kind::level) {
+      level_ = i;
+    } else if (all[i].kind != value_kind::token && is_column_of(all[i].name, name)) {
+      named_.push_back(i);
+    }
+  }
+}
+
+// True if no more is to be said. A line without a level may still have a key of that name.
+result<bool> column_field::add_levels() {
+  if (level_ == no_column) return fail(errc::corruption, "columns: the block has no levels");
+  TRY(add_column(level_));
+  TRY_LET(const auto levels, entries(parts_.back()));
+  const auto none = std::ranges::find(levels, true, &field_entry::missing);
+  if (none == levels.end() || (named_.empty() && whole_ == no_column)) return true;
+  no_level_ = static_cast<std::uint16_t>(none - levels.begin());
+  TRY_LET(levels_, block_->codes(level_));
+  return false;
+}
+
+// Whether each column can be a part as it is, because no line has more than one of their values.
+result<bool> column_field::columns_are_independent() {
+  if (named_.empty()) return true;
+  if (!levels_.empty()) return false;
+  std::size_t heads = 0;
+  for (const std::uint32_t column : named_) {
+    const column_info& info = block_->columns()[column];
+    if (info.name.find('[') != info.name.npos) return false;
+    if (info.kind == value_kind::head) ++heads;
+  }
+  if (heads == 0 || heads == named_.size()) return true;
+  TRY(block_->occurrences(named_, places_));
+  return std::ranges::adjacent_find(places_, {}, &columns::occurrence::line) == places_.end();
+}
+
+result<> column_field::add_column(std::uint32_t column) {
+  const column_info& info = block_->columns()[column];
+  source& s = next_source(column);
+  if (info.kind == value_kind::container) {
+    add_part(field_shape::no_value, info.values);
+  } else if (has_dictionary(info.type)) {
+    add_part(field_shape::coded, info.values);
+  } else if (has_integers(info.type) && !has_escapes(block_->form(column))) {
+    add_part(field_shape::integers, info.values);
+    parts_.back().form = &block_->form(column);
+  } else {
+    TRY_LET(const auto values, block_->texts(column));
+    const bool as_written = has_hex_digits(info.type);
+    for (std::uint32_t i = 0; i < values.size(); ++i) {
+      if (stands_for_missing(info.kind, values[i])) continue;
+      s.texts.push_back(as_written ? values[i] : decoded(info.kind, values[i]));
+      s.picked.push_back(i);
+    }
+    add_part(field_shape::texts, s.texts.size());
+  }
+  return {};
+}
+
+result<> column_field::add_line_by_line() {
+  TRY(block_->occurrences(named_, places_));
+  unread_.assign(block_->columns().size(), {});
+  for (const std::uint32_t column : named_) {
+    if (block_->columns()[column].kind == value_kind::container) continue;
+    TRY_LET(unread_[column], block_->texts(column));
+  }
+  source& s = next_source(no_column);
+  valueless_.clear();
+  for (auto first = places_.begin(); first != places_.end();) {
+    const auto end = std::find_if(first, places_.end(),
+                                  [first](const auto& place) { return place.line != first->line; });
+    take_line({first, end}, s);
+    first = end;
+  }
+  add_texts_and_valueless(s.lines, no_column, &source::lines);
+  return {};
+}
+
+// JSON and key=value decide before access logs and syslog.
+void column_field::take_line(std::span<const columns::occurrence> places, source& out) {
+  const std::uint32_t line = places.front().line;
+  const bool wanted = levels_.empty() || levels_[line] == no_level_;
+  const std::size_t before = out.texts.size();
+  bool has_container = false;
+  std::optional<std::string_view> head;
+  for (const columns::occurrence& place : places) {
+    const value_kind kind = block_->columns()[place.column].kind;
+    if (kind == value_kind::container) {
+      has_container = true;
+      continue;
+    }
+    const std::string_view value = unread_[place.column].front();
+    unread_[place.column] = unread_[place.column].subspan(1);
+    if (!wanted || stands_for_missing(kind, value)) continue;
+    if (kind == value_kind::head) {
+      head = value;
+    } else {
+      out.texts.push_back(decoded(kind, value));
+    }
+  }
+  if (wanted && out.texts.size() == before) {
+    if (has_container) {
+      valueless_.push_back(line);
+    } else if (head) {
+      out.texts.push_back(*head);
+    }
+  }
+  out.lines.resize(out.texts.size(), line);
+}
+
+result<> column_field::add_whole_lines(const field_name& name) {
+  TRY_LET(const auto whole, block_->texts(whole_));
+  if (!levels_.empty()) {
+    TRY(block_->occurrences({&whole_, 1}, places_));
+  }
+  const field_name of_text("text." + name.name());
+  source& s = next_source(whole_);
+  valueless_.clear();
+  for (std::uint32_t i = 0; i < whole.size(); ++i) {
+    if (!levels_.empty() && levels_[places_[i].line] != no_level_) continue;
+    const field_values found = reader_.find(of_text, {}, whole[i]);
+    if (found.there == truth::yes && found.values.empty()) valueless_.push_back(i);
+    for (const std::string_view value : found.values) {
+      s.texts.push_back(value.empty() ? "" : memory_.joined(value, {}));  // a copy
+      s.picked.push_back(i);
+    }
+  }
+  add_texts_and_valueless(s.picked, whole_, &source::picked);
+  return {};
+}
+
+// `owners` and `valueless_` are lines or picked values, as `which` says.
+void column_field::add_texts_and_valueless(const std::vector<std::uint32_t>& owners,
+                                           std::uint32_t column,
+                                           std::vector<std::uint32_t> source::*which) {
+  add_part(field_shape::texts, owners.size(), std::ranges::adjacent_find(owners) != owners.end());
+  next_source(column).*which = valueless_;
+  add_part(field_shape::no_value, valueless_.size());
+}
+
+column_field::source& column_field::next_source(std::uint32_t column) {
+  if (sources_.size() == parts_.size()) sources_.emplace_back();
+  source& s = sources_[parts_.size()];
+  s.column = column;
+  s.picked.clear();
+  s.lines.clear();
+  s.entries.clear();
+  s.texts.clear();
+  return s;
+}
+
+void column_field::add_part(field_shape shape, std::size_t size, bool repeats) {
+  if (size == 0) return;
+  parts_.push_back({.shape = shape,
+                    .size = static_cast<std::uint32_t>(size),
+                    .every_line = !repeats && size == block_->lines(),
+                    .repeats = repeats,
+                    .index = static_cast<std::uint32_t>(parts_.size())});
+}
+
+std::string_view column_field::decoded(value_kind kind, std::string_view value) {
+  return kind == value_kind::quoted ? memory_.decoded(value) : value;
+}
+
+result<std::span<const field_entry>> column_field::entries(const field_part& part) {
+  ASSERT(part.shape == field_shape::coded, "the part has entries");
+  source& s = sources_[part.index];
+  if (s.entries.empty()) {
+    TRY_LET(const auto dictionary, block_->dictionary(s.column));
+    const value_kind kind = block_->columns()[s.column].kind;
+    s.entries.reserve(dictionary.size());
+    for (const columns::dictionary_entry& e : dictionary) {
+      s.entries.push_back({decoded(kind, e.text), e.count, stands_for_missing(kind, e.text)});
+    }
+  }
+  return std::span<const field_entry>(s.entries);
+}
+
+result<std::span<const std::uint16_t>> column_field::codes(const field_part& part) {
+  ASSERT(part.shape == field_shape::coded, "the part has codes");
+  return block_->codes(sources_[part.index].column);
+}
+
+result<std::span<const std::int64_t>> column_field::integers(const field_part& part) {
+  ASSERT(part.shape == field_shape::integers, "the part has integers");
+  return block_->integers(sources_[part.index].column);
+}
+
+std::span<const std::string_view> column_field::texts(const field_part& part) const {
+  ASSERT(part.shape == field_shape::texts, "the part has texts");
+  return sources_[part.index].texts;
+}
+
+result<std::span<const std::uint32_t>> column_field::lines(const field_part& part) {
+  source& s = sources_[part.index];
+  if (s.lines.empty() && part.every_line) {
+    s.lines.resize(part.size);
+    std::iota(s.lines.begin(), s.lines.end(), 0U);
+  } else if (s.lines.empty()) {
+    TRY(block_->occurrences({&s.column, 1}, places_));
+    s.lines.resize(part.size);
+    for (std::size_t i = 0; i < part.size; ++i) {
+      s.lines[i] = places_[s.picked.empty() ? i : s.picked[i]].line;
+    }
+  }
+  return std::span<const std::uint32_t>(s.lines);
+}
+
+}  // namespace oklog

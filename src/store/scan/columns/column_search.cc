@@ -1,0 +1,36 @@
+#include "store/scan/columns/column_search.h"
+
+#include <algorithm>
+
+#include "oklog/base/find_bytes.h"
+
+namespace oklog {
+
+column_search& column_search::of_this_thread() {
+  thread_local column_search search;
+  return search;
+}
+
+result<line_selection> column_search::select(const block_ref& ref, const block_columns& ids,
+                                             const block_choice& choice, const where_clause& where,
+                                             const key_range& wanted, const erased_lines& erased) {
+  return selector_.select(block_, ref, ids.runs, choice, where, wanted, erased);
+}
+
+result<std::string_view> column_search::assemble(std::span<const std::uint32_t> lines,
+                                                 std::span<const std::uint32_t> unknown) {
+  assembled_.resize(lines.size() + unknown.size());
+  std::ranges::merge(lines, unknown, assembled_.begin());
+  TRY_LET(columns::reader* const reader, block_.open());
+  TRY(reader->some_lines(assembled_, text_));
+  if (count_line_feeds(text_) != assembled_.size() || !text_.ends_with('\n')) {
+    return fail(errc::corruption, "a block's number of lines differs from its number of records");
+  }
+  return std::string_view(text_);
+}
+
+void column_search::renumber(std::vector<text_hit>& hits) const {
+  for (text_hit& hit : hits) hit.record = assembled_[hit.record];
+}
+
+}  // namespace oklog

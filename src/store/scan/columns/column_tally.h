@@ -1,0 +1,39 @@
+// Counts lines by the numbers of their values (column_values.h). A value is only looked up in the
+// histogram once for each span of time, however many blocks have it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "oklog/query/histogram.h"
+#include "store/scan/columns/column_values.h"
+
+namespace oklog {
+
+class column_tally {
+ public:
+  // `fields` has one name or two. All calls have the same `fields`.
+  void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
+           std::uint32_t bucket, time_histogram& to);
+  // Hands over what is still held back.
+  void flush(std::span<const column_values> fields, time_histogram& to);
+
+  const value_dictionary& pairs() const { return pairs_; }
+
+ private:
+  void count(std::uint32_t group) {
+    if (lines_[group]++ == 0) counted_.push_back(group);
+  }
+  void add_pairs(const column_values& first, const column_values& second,
+                 std::span<const std::uint32_t> lines);
+
+  std::uint32_t bucket_ = 0;
+  std::vector<std::uint64_t> lines_;    // of each value or pair, in that bucket
+  std::vector<std::uint32_t> counted_;  // those that have any
+  value_dictionary pairs_;              // the encoded values of both names
+  integer_cache known_pairs_;
+};
+
+}  // namespace oklog

@@ -1,0 +1,30 @@
+#include "store/scan/columns/columnar_block.h"
+
+#include "oklog/query/fields.h"
+
+namespace oklog {
+
+result<columns::reader*> columnar_block::open() {
+  if (opened_) return &reader_;
+  TRY(reader_.open(static_cast<byte_source&>(*this)));
+  if (reader_.lines() != ref_->records || reader_.raw_bytes() != ref_->raw_bytes) {
+    return fail(errc::corruption, "its columns differ from the index");
+  }
+  opened_ = true;
+  return &reader_;
+}
+
+result<columns::reader*> columnar_block::open_fields() {
+  TRY_LET(columns::reader* const reader, open());
+  return reader->rules() == field_rules ? reader : nullptr;
+}
+
+result<> columnar_block::read(std::size_t offset, std::span<char> out) {
+  const std::uint64_t at = ref_->offset + ref_->header_frame_bytes + offset;
+  TRY_LET(const std::size_t got, ref_->file->file->read_at(at, out.data(), out.size()));
+  bytes_read_ += got;
+  if (got != out.size()) return fail(errc::corruption, "the file ends within it");
+  return {};
+}
+
+}  // namespace oklog

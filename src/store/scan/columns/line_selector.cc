@@ -1,0 +1,284 @@
+#include "store/scan/columns/line_selector.h"
+
+#include <algorithm>
+#include <cstring>
+#include <numeric>
+#include <unordered_map>
+#include <utility>
+
+#include "oklog/query/search_filter.h"
+
+namespace oklog {
+namespace {
+
+line_verdict verdict_from(truth holds) {
+  if (holds == truth::unknown) return line_verdict::unknown;
+  return holds == truth::yes ? line_verdict::yes : line_verdict::no;
+}
+
+// verdicts[i] = min(verdicts[i], by_fit[fits[i]]), 16 lines at a time.
+void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
+                const std::array<line_verdict, 3> by_fit) {
+  using bytes = std::uint8_t __attribute__((vector_size(16)));
+  const auto spread = [&](std::size_t fit) {
+    return bytes{} + static_cast<std::uint8_t>(by_fit[fit]);
+  };
+  const std::array<bytes, 3> allowed{spread(0), spread(1), spread(2)};
+  std::size_t i = 0;
+  for (; i + sizeof(bytes) <= verdicts.size(); i += sizeof(bytes)) {
+    bytes fit;
+    bytes before;
+    std::memcpy(&fit, &fits[i], sizeof fit);
+    std::memcpy(&before, &verdicts[i], sizeof before);
+    const bytes most = fit == 0 ? allowed[0] : fit == 1 ? allowed[1] : allowed[2];
+    const bytes after = most < before ? most : before;
+    std::memcpy(&verdicts[i], &after, sizeof after);
+  }
+  for (; i < verdicts.size(); ++i) {
+    verdicts[i] = std::min(verdicts[i], by_fit[static_cast<std::size_t>(fits[i])]);
+  }
+}
+
+line_verdict opposite_verdict(line_verdict v) {
+  return static_cast<line_verdict>(static_cast<int>(line_verdict::yes) - static_cast<int>(v));
+}
+
+// `condition` is null for a test of the text.
+bool has_columns_for(const field_condition* condition, const label_set* labels) {
+  return condition != nullptr && condition->name().asks_text() &&
+         !needs_text(condition->name(), labels);
+}
+
+test_bits tests_needing_text(const search_filter& search, const search_state& known,
+                             const label_set* labels) {
+  test_bits tests = 0;
+  for (std::size_t i = 0; i < search.size(); ++i) {
+    if (!known.decides(i) && !has_columns_for(search.condition(i), labels))
+      tests |= test_bits{1} << i;
+  }
+  return tests;
+}
+
+}  // namespace
+
+bool needs_text(const field_name& name, const label_set* labels) {
+  return name.is_computed() || (name.asks_labels() && has_csv_columns(labels));
+}
+
+result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
+                                             const std::vector<id_run>& runs,
+                                             const block_choice& choice, const where_clause& where,
+                                             const key_range& ids, const erased_lines& erased) {
+  verdicts_.resize(ref.records);
+  std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
+  choose_runs(runs, choice);
+  for (const erased_line& line : erased) verdicts_[line.number] = line_verdict::no;
+  if (!ids.holds(ref.min) || !ids.holds(ref.max)) keep_range(runs, ids);
+  if (ref.id_parts) {
+    TRY(keep_id_parts(block, *ref.id_parts));
+  }
+  line_selection found;
+  for (std::size_t i = 0; i < where.size() && !open_.empty(); ++i) {
+    if (!has(line_verdict::yes) && !has(line_verdict::unknown)) break;
+    TRY_LET(const bool tested, keep_meeting(block, where, i));
+    found.exact = found.exact && tested;
+  }
+  if (where.search() != nullptr && (has(line_verdict::yes) || has(line_verdict::unknown))) {
+    TRY_LET(const bool tested, keep_searched(block, *where.search()));
+    found.exact = found.exact && tested;
+  }
+  found.verdicts = verdicts_;
+  found.lines = lines_with(line_verdict::yes, lines_);
+  found.unknown = lines_with(line_verdict::unknown, unknown_);
+  return found;
+}
+
+void line_selector::choose_runs(const std::vector<id_run>& runs, const block_choice& choice) {
+  open_.clear();
+  std::uint32_t end = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const std::uint32_t begin = std::exchange(end, end + runs[i].count);
+    const auto set_all = [&](line_verdict v) { std::fill_n(&verdicts_[begin], end - begin, v); };
+    if (!choice.runs[i]) set_all(line_verdict::no);
+    if (!choice.runs[i] || choice.asked.empty()) continue;
+    const where_clause::choice& of = choice.asked[i];
+    if (of.is == wanted::unknown) set_all(line_verdict::unknown);
+    // Lines in between are not wanted, and no condition changes that.
+    if (!open_.empty() && open_.back().open == of.open && open_.back().labels == of.by &&
+        open_.back().tests == of.tests) {
+      open_.back().end = end;
+    } else {
+      open_.push_back({begin, end, of.open, of.by, of.tests});
+    }
+  }
+}
+
+void line_selector::keep_range(const std::vector<id_run>& runs, const key_range& ids) {
+  std::uint32_t line = 0;
+  for (const id_run& run : runs) {
+    for (std::uint32_t i = 0; i < run.count; ++i, ++line) {
+      if (!ids.holds(ulid::make(run.ms, run.stream, run.seq + i))) {
+        verdicts_[line] = line_verdict::no;
+      }
+    }
+  }
+}
+
+result<> line_selector::keep_id_parts(columnar_block& block,
+                                      const std::vector<std::string>& parts) {
+  TRY_LET(columns::reader* const reader, block.open());
+  std::vector<line_verdict> kept(verdicts_.size(), line_verdict::no);
+  for (const std::string& part : parts) {
+    TRY(reader->lines_with_id_part(part, lines_));
+    for (const std::uint32_t line : lines_) kept[line] = verdicts_[line];
+  }
+  verdicts_.swap(kept);
+  return {};
+}
+
+// The verdict for each field_fit, in a stream with these labels.
+std::array<line_verdict, 3> line_selector::verdicts_for(const field_condition& condition,
+                                                        const label_set* labels) {
+  const record_origin origin{{}, labels};
+  const line_verdict by_labels = verdict_from(condition.holds(reader_, origin));
+  if (by_labels != line_verdict::unknown) return {by_labels, by_labels, by_labels};
+  const bool negated = condition.negated();
+  return {verdict_from(condition.holds(reader_, origin, "")),
+          negated ? line_verdict::yes : line_verdict::no,
+          negated ? line_verdict::no : line_verdict::yes};
+}
+
+// Returns false if some lines can only be tested on their text.
+result<bool> line_selector::keep_meeting(columnar_block& block, const where_clause& where,
+                                         std::size_t number) {
+  const field_condition& condition = where[number];
+  bool all_tested = true;
+  bool any = false;
+  bool absence_matters = false;
+  std::unordered_map<const label_set*, std::array<line_verdict, 3>> known;
+  for (open_lines& some : open_) {
+    some.by_fit.fill(line_verdict::yes);
+    if ((some.open >> number & 1) == 0) continue;
+    const auto [at, fresh] = known.try_emplace(some.labels, some.by_fit);
+    if (fresh && needs_text(condition.name(), some.labels)) {
+      all_tested = false;
+    } else if (fresh) {
+      at->second = verdicts_for(condition, some.labels);
+      any = true;
+      absence_matters = absence_matters || at->second[0] != at->second[1];
+    }
+    some.by_fit = at->second;
+  }
+  if (!any) return all_tested;
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader == nullptr) return false;
+  TRY_LET(const auto fits, conditions_.test(*reader, condition, absence_matters));
+  for (const open_lines& some : open_) {
+    apply_fits(std::span(verdicts_).subspan(some.begin, some.end - some.begin), &fits[some.begin],
+               some.by_fit);
+  }
+  return all_tested;
+}
+
+// Returns false if some lines can only be tested on their text. Tests that need the text count as
+// unknown, so the columns may still rule lines out.
+result<bool> line_selector::keep_searched(columnar_block& block, const search_filter& search) {
+  bool all_tested = true;
+  bool pays = false;
+  for (open_lines& some : open_) {
+    some.searched = search.holds(some.tests) == truth::unknown;
+    if (!some.searched) continue;
+    const test_bits skipped = tests_needing_text(search, some.tests, some.labels);
+    all_tested = all_tested && skipped == 0;
+    pays = pays || skipped == 0 || search.can_fail(some.tests, skipped);
+  }
+  if (!pays) return all_tested;
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader == nullptr) return false;
+  std::vector<line_verdict> found;
+  TRY(judge(*reader, search, search.root(), found));
+  for (const open_lines& some : open_) {
+    for (std::uint32_t line = some.begin; some.searched && line < some.end; ++line) {
+      if (all_tested || found[line] == line_verdict::no) {
+        verdicts_[line] = std::min(verdicts_[line], found[line]);
+      }
+    }
+  }
+  return all_tested;
+}
+
+// The verdict of one node of the search on each line.
+result<> line_selector::judge(columns::reader& block, const search_filter& search,
+                              const search_node& node, std::vector<line_verdict>& out) {
+  const bool any = node.is == search_node::kind::any;
+  out.assign(verdicts_.size(), any ? line_verdict::no : line_verdict::yes);
+  if (node.is == search_node::kind::test) {
+    TRY(judge_test(block, search, node.test, out));
+  }
+  std::vector<line_verdict> of_child;
+  for (const search_node& child : node.children) {
+    TRY(judge(block, search, child, of_child));
+    std::ranges::transform(out, of_child, out.begin(), [any](line_verdict a, line_verdict b) {
+      return any ? std::max(a, b) : std::min(a, b);
+    });
+  }
+  if (node.negated) std::ranges::transform(out, out.begin(), opposite_verdict);
+  return {};
+}
+
+// REQUIRES: `out` is all yes.
+result<> line_selector::judge_test(columns::reader& block, const search_filter& search,
+                                   std::size_t test, std::vector<line_verdict>& out) {
+  const field_condition* const condition = search.condition(test);
+  std::span<const field_fit> fits;
+  for (const open_lines& some : open_) {
+    if (!some.searched) continue;
+    const auto lines = std::span(out).subspan(some.begin, some.end - some.begin);
+    if (some.tests.decides(test)) {
+      if ((some.tests.met >> test & 1) == 0) std::ranges::fill(lines, line_verdict::no);
+    } else if (!has_columns_for(condition, some.labels)) {
+      std::ranges::fill(lines, line_verdict::unknown);
+    } else {
+      if (fits.empty()) {
+        const auto unlabelled = [](const open_lines& l) { return l.labels == nullptr; };
+        TRY_LET(fits, conditions_.test(block, *condition, std::ranges::any_of(open_, unlabelled)));
+      }
+      apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels));
+    }
+  }
+  return {};
+}
+
+bool line_selector::has(line_verdict verdict) const {
+  return std::memchr(verdicts_.data(), static_cast<int>(verdict), verdicts_.size()) != nullptr;
+}
+
+std::span<const std::uint32_t> line_selector::lines_with(line_verdict verdict,
+                                                         std::vector<std::uint32_t>& out) {
+  if (!has(verdict)) return {};
+  const std::span<const line_verdict> all = verdicts_;
+  if (verdict == line_verdict::yes && !has(line_verdict::no) && !has(line_verdict::unknown)) {
+    if (all_lines_.size() < all.size()) {
+      all_lines_.resize(all.size());
+      std::iota(all_lines_.begin(), all_lines_.end(), 0U);
+    }
+    return std::span(all_lines_).first(all.size());
+  }
+  out.resize(std::max(out.size(), all.size()));
+  std::size_t count = 0;
+  // Usually most lines are not wanted, and are passed eight at a time.
+  static_assert(static_cast<int>(line_verdict::no) == 0);
+  for (std::uint32_t line = 0; line < all.size();) {
+    const std::size_t end = std::min(all.size(), std::size_t{line} + 8);
+    std::uint64_t eight = 1;
+    if (end - line == sizeof eight) std::memcpy(&eight, &all[line], sizeof eight);
+    if (eight == 0) line += sizeof eight;
+    for (; line < end; ++line) {
+      out[count] = line;
+      count += all[line] == verdict ? 1 : 0;
+    }
+  }
+  return std::span(out).first(count);
+}
+
+}  // namespace oklog

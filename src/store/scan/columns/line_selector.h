@@ -1,0 +1,80 @@
+// Finds the lines of a columnar block that a query may want, without their text: by topic, labels
+// and time, by conditions on fields, and by parts of ids. Patterns are left to the caller.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "oklog/query/query.h"
+#include "oklog/segment/erased_memo.h"
+#include "store/scan/columns/column_condition.h"
+#include "store/scan/columns/columnar_block.h"
+#include "store/scan/scan_labels.h"
+#include "store/scan/scan_run.h"
+
+namespace oklog {
+
+struct search_node;
+
+// In this order, "and" is the minimum.
+enum class line_verdict : std::uint8_t { no, unknown, yes };
+
+struct line_selection {
+  std::span<const line_verdict> verdicts;  // of each line of the block
+  std::span<const std::uint32_t> lines;    // those whose verdict is yes, ascending
+  std::span<const std::uint32_t> unknown;  // those that only unknown labels could decide (K28)
+  bool exact = true;                       // false: some conditions need the text
+};
+
+// Whether no column can tell what this field is in a stream with these labels, which may be null.
+bool needs_text(const field_name& name, const label_set* labels);
+
+// For one thread at a time; keeps its buffers.
+class line_selector {
+ public:
+  // `ids`: the range of ids that is wanted. `erased` lines are left out. The result is valid until
+  // the next call. Errors are those of the block.
+  result<line_selection> select(columnar_block& block, const block_ref& ref,
+                                const std::vector<id_run>& runs, const block_choice& choice,
+                                const where_clause& where, const key_range& ids,
+                                const erased_lines& erased);
+
+ private:
+  // Consecutive lines whose labels leave the same conditions open.
+  struct open_lines {
+    std::uint32_t begin;
+    std::uint32_t end;
+    where_clause::condition_bits open;
+    const label_set* labels;
+    search_state tests = {};
+    bool searched = false;                    // the search is still open
+    std::array<line_verdict, 3> by_fit = {};  // for the current condition
+  };
+
+  void choose_runs(const std::vector<id_run>& runs, const block_choice& choice);
+  void keep_range(const std::vector<id_run>& runs, const key_range& ids);
+  result<> keep_id_parts(columnar_block& block, const std::vector<std::string>& parts);
+  result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
+  result<bool> keep_searched(columnar_block& block, const search_filter& search);
+  result<> judge(columns::reader& block, const search_filter& search, const search_node& node,
+                 std::vector<line_verdict>& out);
+  result<> judge_test(columns::reader& block, const search_filter& search, std::size_t test,
+                      std::vector<line_verdict>& out);
+  std::array<line_verdict, 3> verdicts_for(const field_condition& condition,
+                                           const label_set* labels);
+  std::span<const std::uint32_t> lines_with(line_verdict verdict, std::vector<std::uint32_t>& out);
+  bool has(line_verdict verdict) const;
+
+  std::vector<line_verdict> verdicts_;
+  std::vector<open_lines> open_;
+  std::vector<std::uint32_t> lines_;
+  std::vector<std::uint32_t> unknown_;
+  std::vector<std::uint32_t> all_lines_;  // 0, 1, 2, ...
+  column_condition conditions_;
+  field_reader reader_;
+};
+
+}  // namespace oklog

@@ -1,0 +1,433 @@
+#include "oklog/store/scan.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "oklog/base/assert.h"
+#include "oklog/query/record_packer.h"
+#include "oklog/segment/erased_blocks.h"
+#include "store/scan/counter_pool.h"
+#include "store/scan/scan_pending.h"
+#include "store/scan/scan_search.h"
+#include "store/scan/scan_sinks.h"
+
+namespace oklog {
+
+// The inside of a scan: its blocks in order, the pass under way, and what waits to be given out.
+struct scan_work::state {
+  struct outcome {
+    std::size_t number;
+    result<scan_found> found;
+  };
+  std::shared_ptr<const scan_task> task;
+  key_range wanted;
+  erased_ptr erased;
+  std::vector<scan_block> blocks;
+  std::vector<outcome> outcomes;
+  counter_pool::lease counter;
+  query_stats stats;
+};
+
+struct scan::state {
+  std::shared_ptr<scan_task> task;
+  const query& q;
+  erased_ptr erased;  // q.erased, or a newer list
+  scan_options options;
+  std::vector<scan_block> blocks;  // in order of their lowest key
+  std::vector<bool> finished;      // a block that no later pass needs: counted, or not readable
+
+  // This pass: keys from wanted.first on, below `cut` where memory did not suffice for more.
+  key_range wanted;
+  std::optional<ulid> cut;
+  std::size_t next = 0;
+  std::multiset<ulid> under_way;  // the lowest key of each piece of work not absorbed yet
+  std::size_t work_blocks = 1;    // in the next piece, where few matches may be enough
+  std::size_t table_blocks = 1;   // the same where tables are charged between pieces
+
+  scan_pending pending;
+  std::unique_ptr<record_packer> packer;
+  time_histogram counts;
+  counter_pool counters{counts};
+  query_stats stats;
+  coverage covered;
+  std::vector<unread_block> unread;
+  bool stopped = false;  // by its limit, or because nobody wants the rest
+  bool count_given = false;
+
+  state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, const scan_options& o);
+  bool count_unread(const scan_block& block);
+  bool has_blocks() const;
+  void skip_blocks();
+  std::optional<ulid> frontier() const;
+  bool ready() const;
+  void settle();
+  bool complete() const;
+  void end();
+  std::unique_ptr<scan_work::state> make_work();
+  void absorb(scan_work::state::outcome outcome);
+  void absorb_unread(std::size_t number, const error& failure);
+  void count_ready();
+  void pace_tables(const column_counter& used);
+  std::uint64_t left() const { return q.limit - stats.records_matched; }
+};
+
+namespace {
+
+std::shared_ptr<scan_task> make_task(query q, const scan_options& options) {
+  auto task = std::make_shared<scan_task>();
+  task->order = scan_order(q.order);
+  task->as_records = options.as_records;
+  task->clock = options.clock;
+  task->packer = options.packer;
+  task->q = std::move(q);
+  return task;
+}
+
+std::shared_ptr<scan_task> make_counting_task(query q, const time_histogram& empty,
+                                              const scan_options& options) {
+  q.order = output_order::ascending;
+  auto task = make_task(std::move(q), options);
+  task->counting = true;
+  task->counts = empty.fresh();
+  return task;
+}
+
+}  // namespace
+
+scan_work::scan_work(std::unique_ptr<state> s) : state_(std::move(s)) {}
+scan_work::~scan_work() = default;
+scan_work::scan_work(scan_work&&) noexcept = default;
+scan_work& scan_work::operator=(scan_work&&) noexcept = default;
+
+void scan_work::run() {
+  block_searcher searcher(*state_->task, state_->wanted, state_->erased, *state_->counter.counter);
+  for (const scan_block& block : state_->blocks) {
+    if (block.ref.records == 0) {
+      state_->outcomes.push_back({block.number, scan_found{{}, true}});
+    } else {
+      state_->outcomes.push_back({block.number, searcher.search(block)});
+    }
+  }
+  state_->stats = searcher.stats();
+}
+
+std::vector<block_ref*> scan_work::blocks() {
+  std::vector<block_ref*> refs;
+  refs.reserve(state_->blocks.size());
+  for (scan_block& block : state_->blocks) refs.push_back(&block.ref);
+  return refs;
+}
+
+scan::scan(query q, std::vector<block_ref> blocks, scan_options options) {
+  auto task = q.count_only ? make_counting_task(std::move(q), {}, options)
+                           : make_task(std::move(q), options);
+  state_ = std::make_unique<state>(std::move(task), std::move(blocks), options);
+}
+scan::scan(query q, std::vector<block_ref> blocks, const time_histogram& empty,
+           scan_options options)
+    : state_(std::make_unique<state>(make_counting_task(std::move(q), empty, options),
+                                     std::move(blocks), options)) {}
+scan::~scan() = default;
+scan::scan(scan&&) noexcept = default;
+
+bool scan::done() const {
+  state_->skip_blocks();
+  return state_->complete() && (!state_->q.count_only || state_->count_given);
+}
+
+std::vector<scan_work> scan::next_work(unsigned pieces) {
+  state& s = *state_;
+  s.settle();
+  std::vector<scan_work> works;
+  if (s.ready() && s.pending.bytes() > s.options.pending_bytes_max / 2) return works;
+  for (unsigned i = 0; i < pieces; ++i) {
+    auto work = s.make_work();
+    if (work->blocks.empty()) break;
+    s.under_way.insert(work->blocks.front().first);
+    work->counter = s.counters.borrow();
+    works.push_back(scan_work(std::move(work)));
+  }
+  return works;
+}
+
+void scan::absorb(std::vector<scan_work> works) {
+  state& s = *state_;
+  for (scan_work& w : works) {
+    scan_work::state& work = *w.state_;
+    ASSERT(work.outcomes.size() == work.blocks.size(), "absorbed work must have run");
+    s.under_way.erase(s.under_way.find(work.blocks.front().first));
+    for (auto& outcome : work.outcomes) s.absorb(std::move(outcome));
+    s.stats.add(work.stats);
+    s.pace_tables(*work.counter.counter);
+    s.counters.give_back(std::move(work.counter));
+  }
+  s.skip_blocks();
+  if (s.task->counting) s.count_ready();
+  if (s.pending.bytes() > s.options.pending_bytes_max) {
+    const auto cut = s.pending.drop_highest(s.options.pending_bytes_max / 2);
+    if (cut) s.cut = *cut;
+  }
+  s.settle();
+  if (!s.has_blocks() && s.under_way.empty()) s.counters.flush();
+}
+
+bool scan::has_output() const {
+  state_->skip_blocks();
+  if (state_->q.count_only) return state_->complete() && !state_->count_given;
+  return state_->ready();
+}
+
+std::string scan::take_output() {
+  state& s = *state_;
+  std::string out;
+  s.skip_blocks();
+  if (s.q.count_only) {
+    if (!s.complete() || s.count_given) return out;
+    s.count_given = true;
+    return std::to_string(std::min(s.counts.total(), s.q.limit)) + "\n";
+  }
+  if (s.ready()) out.reserve(scan_output_bytes_target + scan_output_bytes_target / 4);
+  s.pending.give(s.frontier(), wire_sink{*s.packer, s.stats, s.q.limit, out});
+  s.packer->finish(out);
+  if (s.left() == 0) s.end();
+  s.settle();
+  return out;
+}
+
+void scan::take_records(const std::function<bool(const record_view&)>& fn) {
+  state& s = *state_;
+  ASSERT(s.options.as_records, "a scan for records");
+  s.skip_blocks();
+  s.pending.give(s.frontier(), record_sink{fn, s.stats, s.q.limit});
+  if (s.left() == 0) s.end();
+  s.settle();
+}
+
+std::vector<unread_block> scan::take_unread() {
+  ASSERT(state_->options.unread_apart, "a scan that tells unread blocks apart");
+  return std::exchange(state_->unread, {});
+}
+
+output_order scan::order() const {
+  return state_->q.order;
+}
+
+std::optional<ulid> scan::reached() const {
+  const state& s = *state_;
+  std::optional<ulid> lowest = s.frontier();
+  if (s.cut && (!lowest || *s.cut < *lowest)) lowest = s.cut;
+  if (!s.pending.empty() && (!lowest || s.pending.lowest() < *lowest)) lowest = s.pending.lowest();
+  return lowest ? std::optional(s.task->order.id(*lowest)) : std::nullopt;
+}
+
+std::size_t scan::waiting_bytes() const {
+  return state_->pending.bytes();
+}
+
+void scan::hide(erased_ptr list) {
+  state& s = *state_;
+  ASSERT(!s.task->counting, "a scan for records");
+  s.erased = std::move(list);
+  s.skip_blocks();
+  const std::optional<ulid> from = reached();
+  if (!from) return;
+  s.cut = std::max(s.task->order.key(*from), s.wanted.first);
+  s.pending.drop_from(*s.cut);
+  s.settle();
+}
+
+void scan::stop() {
+  state_->end();
+}
+
+bool scan::stopped() const {
+  return state_->stopped;
+}
+
+const query_stats& scan::stats() const {
+  return state_->stats;
+}
+const coverage& scan::covered() const {
+  return state_->covered;
+}
+const time_histogram& scan::counts() const {
+  return state_->counts;
+}
+time_histogram scan::take_counts() {
+  return std::exchange(state_->counts, state_->counts.fresh());
+}
+
+namespace {
+
+constexpr std::size_t work_blocks_max = 64;
+
+// Where a block lies, for people.
+std::string place(const block_ref& ref) {
+  if (!ref.file) return "block in memory";
+  const std::string& path = ref.file->path;
+  return "block at " + std::to_string(ref.offset) + " of " + path.substr(path.rfind('/') + 1);
+}
+
+}  // namespace
+
+scan::state::state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, const scan_options& o)
+    : task(std::move(t)),
+      q(task->q),
+      erased(q.erased),
+      options(o),
+      packer(make_packer(o.packer, q)),
+      counts(task->counts.fresh()) {
+  ASSERT(q.match != nullptr, "a scan needs a matcher");
+  const scan_timer timed(options.clock, stats.plan_time);
+  const ulid from = task->order.key(q.from);
+  const ulid to = task->order.key(q.to);
+  wanted = {std::min(from, to), std::max(from, to)};
+  std::set<const data_file*> files;
+  std::vector<block_ref> met;
+  stats.blocks = refs.size();
+  for (block_ref& ref : refs) {
+    if (ref.records == 0 || ref.max < q.from || q.to < ref.min) {
+      ++stats.blocks_skipped_time;
+    } else if ((!ref.topic.empty() && !q.wants_topic(ref.topic)) || is_closed_block(ref, erased)) {
+      ++stats.blocks_skipped_topic;
+    } else {
+      if (ref.file) files.insert(ref.file.get());
+      stats.max_data_set_bytes += ref.raw_bytes;
+      met.push_back(std::move(ref));
+    }
+  }
+  stats.segments_queried = files.size();
+  blocks = order_blocks(std::move(met), task->order);
+  finished.resize(blocks.size(), false);
+  for (const scan_block& block : blocks) finished[block.number] = count_unread(block);
+}
+
+// Counts a block from the index alone, where that is enough.
+bool scan::state::count_unread(const scan_block& block) {
+  if (!q.match->everything() || !task->only_number_matters(block, wanted)) return false;
+  const std::optional<erased_lines> hidden = known_erased_lines(block.ref, erased);
+  if (!hidden) return false;
+  ++stats.blocks_counted;
+  const std::uint64_t lines = block.ref.records - hidden->size();
+  stats.records_matched += lines;
+  if (lines > 0) counts.add(block.ref.topic, counts.axis().bucket_of(block.ref.min.ms()), lines);
+  return true;
+}
+
+// Passes over blocks that this pass does not need.
+void scan::state::skip_blocks() {
+  while (next < blocks.size() && (finished[next] || blocks[next].last < wanted.first)) ++next;
+}
+
+bool scan::state::has_blocks() const {
+  return !stopped && next < blocks.size() && (!cut || blocks[next].first < *cut);
+}
+
+// The lowest key that may still come; nothing where nothing will.
+std::optional<ulid> scan::state::frontier() const {
+  std::optional<ulid> lowest;
+  if (has_blocks()) lowest = blocks[next].first;
+  if (!under_way.empty())
+    lowest = lowest ? std::min(*lowest, *under_way.begin()) : *under_way.begin();
+  return lowest;
+}
+
+bool scan::state::ready() const {
+  if (pending.empty()) return false;
+  const auto bound = frontier();
+  return !bound || pending.lowest() < *bound;
+}
+
+// Begins the next pass where one is over and something was dropped.
+void scan::state::settle() {
+  skip_blocks();
+  if (!cut || has_blocks() || !under_way.empty() || !pending.empty()) return;
+  wanted.first = *cut;
+  cut.reset();
+  next = 0;
+  skip_blocks();
+}
+
+bool scan::state::complete() const {
+  return !has_blocks() && under_way.empty() && pending.empty() && !cut;
+}
+
+// Nothing more is wanted: what is under way ends soon, and is thrown away.
+void scan::state::end() {
+  stopped = true;
+  task->stop = true;
+  pending = scan_pending();
+  cut.reset();
+}
+
+std::unique_ptr<scan_work::state> scan::state::make_work() {
+  auto work = std::make_unique<scan_work::state>();
+  work->task = task;
+  work->wanted = wanted;
+  work->erased = erased;
+  std::size_t bytes = 0;
+  std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
+  if (counts.by_fields() && counts.question().memory)
+    blocks_max = std::min(blocks_max, table_blocks);
+  for (skip_blocks(); has_blocks(); skip_blocks()) {
+    const std::size_t more = task->work_bytes(blocks[next]);
+    const bool full = bytes + more > scan_work_bytes_target || work->blocks.size() >= blocks_max;
+    if (full && !work->blocks.empty()) break;
+    bytes += more;
+    work->blocks.push_back(blocks[next++]);
+  }
+  work_blocks = std::min(work_blocks * 2, work_blocks_max);
+  return work;
+}
+
+// The columns of 64 blocks are quickly read, and can fill a table before anybody may stop it. So
+// pieces grow only while their counts stay small.
+void scan::state::pace_tables(const column_counter& used) {
+  constexpr std::size_t small_bytes = std::size_t{1024} * 1024;
+  table_blocks = used.bytes() > small_bytes ? 1 : std::min(table_blocks * 2, work_blocks_max);
+}
+
+void scan::state::absorb_unread(std::size_t number, const error& failure) {
+  if (stopped && failure.code == errc::cancelled) return;
+  const scan_block& block = blocks[number];
+  std::string why = with_context(place(block.ref), failure).what;
+  note_unreadable(block.ref, failure);
+  // Also where the answer needs it no more: nobody else may ever hear of it.
+  if (options.on_unread) options.on_unread(why);
+  if (stopped) return;
+  finished[number] = true;
+  ++stats.error_count;
+  if (options.unread_apart) {
+    unread.push_back({block.ref.file, block.ref.min, block.ref.max, std::move(why)});
+  } else {
+    covered.add_missing(std::move(why));
+  }
+}
+
+void scan::state::absorb(scan_work::state::outcome outcome) {
+  if (!outcome.found) {
+    absorb_unread(outcome.number, outcome.found.error());
+    return;
+  }
+  if (stopped) return;
+  scan_found& found = *outcome.found;
+  stats.unlabelled = stats.unlabelled || found.unlabelled;
+  if (found.counted) {
+    // `cut` is never inside the range of a block that is counted where it lies, so that it is
+    // counted whole or not at all.
+    finished[outcome.number] = true;
+    return;
+  }
+  if (cut) found.run.drop_from(*cut);
+  pending.add(std::move(found.run));
+}
+
+void scan::state::count_ready() {
+  pending.give(frontier(), count_sink{counts, stats});
+}
+
+}  // namespace oklog

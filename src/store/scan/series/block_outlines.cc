@@ -1,0 +1,153 @@
+#include "store/scan/series/block_outlines.h"
+
+#include "oklog/base/bytes.h"
+
+namespace oklog {
+
+using columns::form_piece;
+
+result<bool> block_outlines::read(columns::reader& block, std::uint64_t code_limit) {
+  // Each form costs about as much as reading this many lines as text.
+  constexpr std::size_t lines_per_form = 4;
+  constexpr std::size_t forms_always_read = 16;
+  TRY_LET(const bool few, block.forms(forms_always_read + block.lines() / lines_per_form, lines_));
+  if (!few) return false;
+  forms_.clear();
+  for (const std::vector<form_piece>& pieces : lines_.all)
+    forms_.push_back(find_form(pieces, block));
+  TRY(read_columns(block));
+  next_value_.assign(block.columns().size(), 0);
+  next_line_ = 0;
+  for (std::size_t form = 0; form < forms_.size(); ++form) watch(form, code_limit);
+  return true;
+}
+
+block_outlines::block_form block_outlines::find_form(std::span<const form_piece> pieces,
+                                                     const columns::reader& block) {
+  form_key_.clear();
+  for (const form_piece& piece : pieces) {
+    put_text(form_key_, piece.literal);
+    if (piece.column == form_piece::no_column) break;
+    const columns::column_info& column = block.columns()[piece.column];
+    form_key_ += static_cast<char>(column.kind);
+    put_text(form_key_, column.name);
+  }
+  const std::uint32_t number = known_forms_.add(form_key_);
+  if (number == plans_.size()) {
+    plans_.push_back(planner_.plan(pieces, block.columns()));
+    plan_bytes_ += form_key_.size() + pieces.size() * sizeof(form_plan::place);
+  }
+  return {number, plans_[number] ? &*plans_[number] : nullptr};
+}
+
+// A column is judged once, by the rules of all its places.
+result<> block_outlines::read_columns(columns::reader& block) {
+  std::vector<std::optional<value_rule>> rules(block.columns().size());
+  for (std::size_t form = 0; form < forms_.size(); ++form) {
+    const form_plan* const plan = forms_[form].plan;
+    for (std::size_t place = 0; plan != nullptr && place < plan->places.size(); ++place) {
+      std::optional<value_rule>& rule = rules[lines_.all[form][place].column];
+      if (!rule) rule.emplace();
+      rule->add(plan->places[place].rule);
+    }
+  }
+  of_column_.assign(rules.size(), nullptr);
+  std::size_t used = 0;
+  for (std::uint32_t column = 0; column < rules.size(); ++column) {
+    if (!rules[column]) continue;
+    if (used == judged_.size()) judged_.emplace_back();
+    TRY(judged_[used].read(block, column, *rules[column], judge_));
+    if (!judged_[used].is_ignored()) of_column_[column] = &judged_[used++];
+  }
+  return {};
+}
+
+// Forms without a plan are watched too, since they use up values.
+void block_outlines::watch(std::size_t number, std::uint64_t code_limit) {
+  block_form& form = forms_[number];
+  const std::vector<form_piece>& pieces = lines_.all[number];
+  std::uint64_t room = code_limit / forms_.size();
+  for (std::uint32_t place = 0; place < pieces.size(); ++place) {
+    const std::uint32_t column = pieces[place].column;
+    if (column == form_piece::no_column || of_column_[column] == nullptr) continue;
+    form.watched.push_back({place, of_column_[column], &next_value_[column]});
+    room /= of_column_[column]->code_limit();
+  }
+  if (room == 0) form.plan = nullptr;
+  for (const watched_place& w : form.watched) {
+    if (form.plan != nullptr && form.plan->passed == w.place) form.passed = &w;
+  }
+}
+
+std::uint64_t block_outlines::move_to(std::uint32_t line) {
+  if (forms_.size() == 1) {
+    for (const watched_place& w : forms_.front().watched) *w.next += line - next_line_;
+    next_line_ = line;
+  }
+  for (; next_line_ < line; ++next_line_) {
+    for (const watched_place& w : forms_[lines_.of_line[next_line_]].watched) ++*w.next;
+  }
+  form_ = lines_.of_line[next_line_++];
+  block_form& form = forms_[form_];
+  bool has_outline = form.plan != nullptr;
+  std::uint64_t code = 0;
+  for (watched_place& w : form.watched) {
+    w.value = (*w.next)++;
+    const std::uint32_t own = w.values->code(w.value);
+    has_outline = has_outline && own != judged_column::whole_line;
+    code = code * w.values->code_limit() + own;
+  }
+  return has_outline ? code * forms_.size() + form_ : no_outline;
+}
+
+std::optional<double> block_outlines::passed_number() const {
+  const watched_place* const w = forms_[form_].passed;
+  if (w == nullptr || !passes_number_ || is_kept(*w, false)) return std::nullopt;
+  return w->values->number(w->value);
+}
+
+std::optional<std::string_view> block_outlines::passed_text() {
+  const block_form& form = forms_[form_];
+  if (form.passed == nullptr || passes_number_) return std::nullopt;
+  const std::string_view text = form.passed->values->text(form.passed->value);
+  return judge_.can_pass(form.plan->passed_rule, text) ? std::optional(text) : std::nullopt;
+}
+
+bool block_outlines::is_kept(const watched_place& w, bool passes_text) const {
+  if (passes_text && &w == forms_[form_].passed) return false;
+  return w.values->code(w.value) != judged_column::replaced;
+}
+
+void block_outlines::append_key(std::string& out, bool passes_text) {
+  put_varint(out, forms_[form_].number);
+  for (const watched_place& w : forms_[form_].watched) {
+    if (!is_kept(w, passes_text)) continue;
+    put_varint(out, w.place);
+    put_text(out, w.values->text(w.value));
+  }
+}
+
+std::string block_outlines::write(std::string& out, bool passes_text, bool second_variant) {
+  const block_form& form = forms_[form_];
+  const std::vector<form_piece>& pieces = lines_.all[form_];
+  auto watched = form.watched.begin();
+  std::string passed;
+  out.clear();
+  for (std::size_t place = 0; place < pieces.size(); ++place) {
+    out += pieces[place].literal;
+    if (pieces[place].column == form_piece::no_column) break;
+    const std::array<char, 2>& digits = form.plan->places[place].digits;
+    const bool is_watched = watched != form.watched.end() && watched->place == place;
+    if (is_watched && is_kept(*watched, passes_text)) {
+      out += watched->values->text(watched->value);
+    } else if (form.plan->passed == place) {
+      out += passed = second_variant ? std::string(2, digits[1]) : std::string(1, digits[0]);
+    } else {
+      out += digits[0];
+    }
+    if (is_watched) ++watched;
+  }
+  return passed;
+}
+
+}  // namespace oklog

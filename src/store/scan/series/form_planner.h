@@ -1,0 +1,65 @@
+// Works out what each value in one form of line (columns/line_forms.h) means to a question.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "oklog/columns/column.h"
+#include "oklog/columns/line_forms.h"
+#include "oklog/query/json_object.h"
+#include "store/scan/series/value_judge.h"
+
+namespace oklog {
+
+struct form_plan {
+  struct place {
+    value_rule rule;
+    // Two digits that may replace its value. A passed value is tried with both.
+    std::array<char, 2> digits = {};
+  };
+  std::vector<place> places;  // one for each piece that has a value
+  // The only place that may give line_reading::passed, if it gives no other label. Its values are
+  // kept unless they are numbers, but `passed_rule` says which of them could be replaced.
+  std::optional<std::size_t> passed = {};
+  value_rule passed_rule = {};
+};
+
+// For one thread at a time.
+class form_planner {
+ public:
+  // Both outlive it.
+  form_planner(const line_reading& reading, value_judge& judge)
+      : reading_(reading), judge_(judge) {}
+
+  // Nothing if lines of this form have no outline.
+  std::optional<form_plan> plan(std::span<const columns::form_piece> pieces,
+                                std::span<const columns::column_info> columns);
+
+ private:
+  bool add_words();
+  bool add_json();
+  bool add_logfmt();
+  bool add_pair(std::size_t& at);
+  void add_named(std::size_t place, std::string_view key, bool whole_value);
+  void choose_passed();
+  bool choose_digits();
+  // The places from that byte of the outline up to, but not including, the other.
+  std::pair<std::size_t, std::size_t> places_between(std::size_t begin, std::size_t end) const;
+
+  const line_reading& reading_;
+  value_judge& judge_;
+  json_object json_;
+  // Of the current form:
+  std::span<const columns::form_piece> pieces_;
+  std::span<const columns::column_info> columns_;
+  std::string outline_;               // with a digit for every value
+  std::vector<std::size_t> offsets_;  // of those digits
+  std::vector<std::size_t> passed_;   // the places that may give line_reading::passed
+  form_plan plan_;
+};
+
+}  // namespace oklog

@@ -1,0 +1,65 @@
+// The samples of outlines (value_judge.h). Each is asked of the question once, and then remembered
+// for all blocks. For one thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "oklog/query/series_counts.h"
+#include "store/scan/series/block_outlines.h"
+
+namespace oklog {
+
+// What becomes of the lines that have one outline, class of stream and level.
+struct outline_sample {
+  enum class kind : std::uint8_t {
+    none,
+    value,
+    number,      // the value is that of block_outlines::passed_number()
+    needs_text,  // each line has to be sampled by itself
+  };
+  kind is = kind::none;
+  std::uint32_t series = series_table::no_series;
+  double value = 0;
+};
+
+class outline_samples {
+ public:
+  // `counts` outlives it, and gets the series.
+  explicit outline_samples(series_counts& counts) : counts_(counts) {}
+
+  // Of the current line of `outlines`, which is null if the question reads no text. `line` is that
+  // record without its text.
+  outline_sample of(record_view line, std::uint32_t stream_class, line_level level,
+                    block_outlines* outlines);
+
+  std::size_t bytes() const;  // roughly
+
+ private:
+  struct known_sample {
+    outline_sample sample;
+    std::uint32_t key = no_key;  // in key_forms_, if the series depends on a passed text
+  };
+  // The key of a series before and after that text.
+  struct key_form {
+    std::string before;
+    std::string after;
+  };
+  static constexpr std::uint32_t no_key = ~0U;
+
+  known_sample ask(record_view line, line_level level, block_outlines* outlines, bool passes_text);
+  known_sample find_key_form(std::string_view key, std::string_view second_key,
+                             std::string_view second_passed);
+
+  series_counts& counts_;
+  value_dictionary outlines_;
+  std::vector<known_sample> samples_;  // of those
+  std::vector<key_form> key_forms_;
+  std::size_t key_form_bytes_ = 0;
+  std::string passed_;
+  std::string key_;
+  std::string text_;
+};
+
+}  // namespace oklog

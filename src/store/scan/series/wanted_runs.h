@@ -1,0 +1,58 @@
+// The runs of a block's ids that can have samples, judging by their time and their stream.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "oklog/query/span_cursor.h"
+#include "store/scan/scan_labels.h"
+#include "store/scan/scan_run.h"
+#include "store/scan/series/key_numbers.h"
+#include "store/scan/series/stream_classes.h"
+
+namespace oklog {
+
+// For one thread at a time; keeps its buffers.
+class wanted_runs {
+ public:
+  struct run {
+    const id_run* ids;
+    std::uint32_t first_line;
+    std::uint32_t span;
+    std::uint32_t stream;  // in streams()
+  };
+  struct stream {
+    std::string_view topic;
+    const labels_ptr* labels = nullptr;
+    std::optional<stream_class> kind = {};  // never nothing for the stream of a run
+  };
+
+  // `axis` outlives it.
+  explicit wanted_runs(const series_axis& axis) : spans_(axis) {}
+
+  // Finds those that lie in `range` and in a span. False if the range ends within a run. `ids` must
+  // stay valid.
+  bool find(const block_columns& ids, const key_range& range);
+  // One of these runs for each stream, for a stream_chooser.
+  const block_columns& examples() const { return examples_; }
+  // Drops the runs of other streams. False if only the text can tell whether some would be wanted,
+  // were their labels known (rule K28). `choice` must stay valid.
+  bool keep_chosen(const block_choice& choice, stream_classes& classes);
+
+  std::span<const run> runs() const { return {runs_.data(), size_}; }
+  std::span<const stream> streams() const { return streams_; }
+  std::size_t lines() const { return lines_; }  // of all runs
+  record_view record_of(const run& r, std::uint32_t offset, std::string_view text) const;
+
+ private:
+  span_cursor spans_;
+  key_numbers numbers_;
+  block_columns examples_;
+  std::vector<run> runs_;  // some may be spare
+  std::size_t size_ = 0;
+  std::vector<stream> streams_;
+  std::size_t lines_ = 0;
+};
+
+}  // namespace oklog

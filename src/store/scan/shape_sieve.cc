@@ -1,0 +1,60 @@
+#include "store/scan/shape_sieve.h"
+
+#include <map>
+
+#include "oklog/segment/filter_reader.h"
+#include "store/scan/kept_shapes.h"
+
+namespace oklog {
+namespace {
+
+result<block_set> blocks_by_kept_shapes(const sought_shapes& sought, const store_segment& segment,
+                                        const block_set& candidates) {
+  TRY_LET(const shape_table kept, read_kept_shapes(segment));
+  block_set possible(candidates.blocks());
+  for (const shape_row& row : kept.rows()) {
+    if (!sought.concerns(row)) continue;
+    candidates.for_each([&](std::size_t i) {
+      const block_header& block = segment.footer.blocks[i].header;
+      if (row.first <= block.max && block.min <= row.last) possible.add(i);
+    });
+  }
+  return possible;
+}
+
+result<block_set> blocks_by_words(const sought_shapes& sought, const store_segment& segment,
+                                  const block_set& candidates) {
+  filter_reader filters(segment);
+  if (sought.words().empty() || !filters.has_filters()) return candidates;
+  std::map<std::string_view, block_set> holders;  // of each word
+  block_set possible(candidates.blocks());
+  for (const std::vector<std::string>& words : sought.words()) {
+    block_set with_all = candidates;
+    block_set with_all_but_one = candidates;
+    for (const std::string& word : words) {
+      const auto [at, fresh] = holders.try_emplace(word, candidates);
+      if (fresh) {
+        TRY(filters.keep_blocks_that_may_hold(word, at->second));
+      }
+      with_all_but_one &= at->second;
+      with_all_but_one |= with_all;
+      with_all &= at->second;
+    }
+    possible |= with_all_but_one;
+    if (possible == candidates) break;
+  }
+  return possible;
+}
+
+}  // namespace
+
+result<> keep_blocks_with_shapes(const sought_shapes& sought, const store_segment& segment,
+                                 block_set& candidates) {
+  if (candidates.empty()) return {};
+  const bool kept = segment.footer.shapes.rules == shape_rules;
+  TRY_LET(candidates,
+          (kept ? blocks_by_kept_shapes : blocks_by_words)(sought, segment, candidates));
+  return {};
+}
+
+}  // namespace oklog

@@ -1,0 +1,89 @@
+#include "store/write/column_maker.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace oklog {
+namespace {
+
+// Less text gains too little. Compaction joins it with its neighbours.
+constexpr std::size_t columnar_bytes_min = std::size_t{32} * 1024;
+// After a refusal so much stays text without a try; twice and four times that after further ones.
+constexpr std::uint64_t skipped_bytes = std::uint64_t{16} * 1024 * 1024;
+constexpr unsigned skipped_doublings_max = 2;
+constexpr unsigned uncompared_blocks_max = 16;
+constexpr std::size_t remembered_topics_max = 4096;
+
+bool can_be_columns(const batch& records) {
+  return records.lengths().empty() && records.bytes() >= columnar_bytes_min &&
+         records.records() <= columns::lines_max;
+}
+
+}  // namespace
+
+column_maker::history& column_maker::history_of(std::string_view topic) {
+  const auto known = topics_.find(topic);
+  if (known != topics_.end()) return known->second;
+  if (topics_.size() == remembered_topics_max) topics_.clear();
+  return topics_[std::string(topic)];
+}
+
+bool column_maker::wants(const batch& records) {
+  history& past = history_of(records.topics().front());
+  if (past.skipped_left > 0 || !can_be_columns(records)) return false;
+  return past.columnar || encode(records, past);
+}
+
+std::optional<encoded_block> column_maker::make(const batch& records) {
+  if (!can_be_columns(records) || !encode(records, history_of(records.topics().front()))) {
+    return std::nullopt;
+  }
+  counts_.raw_bytes += records.bytes();
+  return encode_columnar_block(frames_, records);
+}
+
+bool column_maker::encode(const batch& records, history& past) {
+  const columns::outcome outcome = encoder_.encode(records.text(), frames_);
+  if (outcome == columns::outcome::mismatch) ++counts_.mismatches;
+  const bool encoded = outcome == columns::outcome::encoded;
+  if (encoded && is_smaller_than_text(records, past)) {
+    past.columnar = true;
+    past.refusals = 0;
+    return true;
+  }
+  // Columns of a short block may be too large where those of a full one are not.
+  if (outcome == columns::outcome::plain_text ||
+      records.bytes() >= columns::text_bytes_target / 2) {
+    past.columnar = false;
+    past.skipped_left = skipped_bytes << std::min(past.refusals++, skipped_doublings_max);
+  } else if (!past.columnar) {
+    past.skipped_left = 4 * records.bytes();
+  }
+  return false;
+}
+
+// Compressing the text takes as long as making the columns, so the last comparison counts for a
+// while, unless the columns grow.
+bool column_maker::is_smaller_than_text(const batch& records, history& past) const {
+  const auto share = [&records](std::size_t bytes) {
+    return static_cast<double>(bytes) / static_cast<double>(records.bytes());
+  };
+  const double own = share(frames_.size());
+  if (own < past.accepted_share && ++past.uncompared < uncompared_blocks_max) return true;
+  const double text =
+      share(encode_block(records, block_compression_level, {}).header.text_frame_bytes);
+  past.accepted_share = std::min(own * 1.1, text * 0.9);
+  past.uncompared = 0;
+  return own < text;
+}
+
+void column_maker::note_text(std::string_view topic, std::size_t bytes) {
+  std::uint64_t& left = history_of(topic).skipped_left;
+  left -= std::min<std::uint64_t>(left, bytes);
+}
+
+column_counts column_maker::take_counts() {
+  return std::exchange(counts_, {});
+}
+
+}  // namespace oklog

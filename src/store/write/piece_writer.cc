@@ -1,0 +1,176 @@
+#include "store/write/piece_writer.h"
+
+#include <algorithm>
+
+#include "oklog/base/assert.h"
+#include "oklog/query/fields.h"
+#include "store/write/column_maker.h"
+
+namespace oklog {
+namespace {
+
+// Records of one ULID stay in one block, so that the ranges of neighbours never touch, unless a
+// reader would refuse so large a block. REQUIRES: `block` is not empty.
+bool ends_before(const batch& block, const record_view& next, bool columnar) {
+  const std::size_t size = block.bytes() + next.text.size() + 1;
+  const bool full = columnar
+                        ? size > columns::text_bytes_target || block.records() >= columns::lines_max
+                        : size > block_bytes_target;
+  return (full && next.id != block.max()) || size > block_bytes_max;
+}
+
+// Calls fn(record) for each one until it fails.
+template <class Fn>
+result<> try_each(const batch& records, Fn&& fn) {
+  result<> done;
+  records.for_each([&](const record_view& r) {
+    if (done) done = fn(r);
+  });
+  return done;
+}
+
+}  // namespace
+
+piece_writer::piece_writer(env::filesystem& fs, std::string dir, id_source& ids,
+                           std::uint64_t file_bytes_max, piece_placement placement,
+                           const stream_labels& labels, column_maker* maker)
+    : fs_(&fs),
+      dir_(std::move(dir)),
+      ids_(&ids),
+      file_bytes_max_(file_bytes_max),
+      placement_(std::move(placement)),
+      labels_(&labels),
+      maker_(maker) {}
+
+result<> piece_writer::add(const record_view& r, const partition& where) {
+  if (!pending_.empty() && (ends_before(pending_, r, for_columns_) ||
+                            r.topic != pending_.topics().front() || where != where_)) {
+    TRY(flush_block());
+  }
+  if (!writer_ || where != where_) {
+    TRY(open(where));
+  }
+  if (pending_.empty()) for_columns_ = maker_ != nullptr && maker_->is_worth_trying(r.topic);
+  pending_.add(r);
+  return {};
+}
+
+result<> piece_writer::add_block(decoded_block& block, const partition& where) {
+  if (!keeps_form(block)) {
+    return try_each(block.records, [&](const record_view& r) { return add(r, where); });
+  }
+  TRY(flush_block());
+  if (!writer_ || where != where_) {
+    TRY(open(where));
+  }
+  ++copied_blocks_;
+  return append(std::move(block.encoded), block.records, block.details.ids);
+}
+
+bool piece_writer::keeps_form(const decoded_block& block) {
+  if (block.encoded.header.columnar) return maker_ != nullptr && block.details.rules == field_rules;
+  return maker_ == nullptr || !maker_->wants(block.records);
+}
+
+result<> piece_writer::flush_block() {
+  if (pending_.empty()) return {};
+  auto columnar = for_columns_ ? maker_->make(pending_) : std::nullopt;
+  if (columnar) {
+    ++encoded_blocks_;
+    TRY(append(std::move(*columnar), pending_, maker_->ids()));
+  } else {
+    TRY(for_columns_ ? write_as_text(pending_) : write_text_block(pending_));
+  }
+  pending_.clear();
+  return {};
+}
+
+// In blocks of the usual size.
+result<> piece_writer::write_as_text(const batch& records) {
+  batch part;
+  TRY(try_each(records, [&](const record_view& r) -> result<> {
+    if (!part.empty() && ends_before(part, r, false)) {
+      TRY(write_text_block(part));
+      part.clear();
+    }
+    part.add(r);
+    return {};
+  }));
+  return write_text_block(part);
+}
+
+result<> piece_writer::write_text_block(const batch& records) {
+  ++encoded_blocks_;
+  // The labels go to the file's index.
+  return append(encode_block(records, block_compression_level, {}), records, {});
+}
+
+// A file is closed before the block that would make it too large.
+result<> piece_writer::append(encoded_block block, const batch& records,
+                              std::span<const columns::text_span> ids) {
+  const std::string& topic = records.topics().front();
+  if (maker_ != nullptr && !block.header.columnar) maker_->note_text(topic, records.bytes());
+  set_digest digest;
+  records.for_each([&digest](const record_view& r) { digest.add(r); });
+  block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
+  const std::size_t size = block.bytes.size() + filter.bytes();
+  if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
+    TRY(open(where_));
+  }
+  if (shapes_) shapes_->add(records);
+  std::vector<stream_share> shares;
+  if (!labels_->empty()) shares = shares_of(records);
+  return writer_->append(std::move(block), topic, digest, std::move(filter), shares);
+}
+
+result<> piece_writer::open(const partition& where) {
+  TRY(publish());
+  where_ = where;
+  std::vector<std::string> holders = placement_.write_set(where);
+  ASSERT(!holders.empty(), "a piece is written for somebody");
+  const std::string& self = placement_.self;
+  staged_ = !self.empty() && std::find(holders.begin(), holders.end(), self) == holders.end();
+  TRY_LET(writer_,
+          store_segment_writer::create(*fs_, dir_, where, std::move(holders), ids_->next()));
+  writer_->label(*labels_);
+  return {};
+}
+
+result<> piece_writer::publish() {
+  if (!writer_) return {};
+  std::unique_ptr<store_segment_writer> writer = std::move(writer_);
+  if (writer->empty()) return {};
+  if (shapes_) shapes_->finish(*writer);
+  TRY_LET(auto published, staged_ ? writer->stage() : writer->publish());
+  written_bytes_ += published.file_bytes;
+  published_.push_back(std::move(published));
+  return {};
+}
+
+result<> piece_writer::finish() {
+  TRY(flush_block());
+  return publish();
+}
+
+error piece_writer::abandon(error why) {
+  writer_.reset();
+  for (const auto& p : published_) {
+    const auto removed = fs_->remove(dir_ + "/" + p.name);
+    if (!removed) why.what += "; it could not be removed: " + removed.error().what;
+  }
+  published_.clear();
+  return why;
+}
+
+result<std::vector<segment_ptr>> open_published(
+    env::filesystem& fs, const std::string& dir,
+    const std::vector<store_segment_writer::published>& published) {
+  std::vector<segment_ptr> opened;
+  for (const auto& p : published) {
+    TRY_LET(store_segment segment, open_store_segment(fs, dir, p.name));
+    opened.push_back(std::make_shared<const store_segment>(std::move(segment)));
+  }
+  return opened;
+}
+
+}  // namespace oklog

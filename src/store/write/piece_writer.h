@@ -1,0 +1,109 @@
+// Writes records that come in the store's order (partition, topic, ULID, text) into as many store
+// segments as it takes: cuts blocks at 256 KiB of text (columnar ones at 1 MiB) and files at a
+// size, and publishes each file by rule C1. Blocking; one thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/segment/store_segment.h"
+#include "oklog/store/compact.h"
+#include "store/scan/kept_shapes.h"
+
+namespace oklog {
+
+class column_maker;
+
+// Hands out ids for file names.
+class id_source {
+ public:
+  explicit id_source(ulid first) : next_(first) {}
+  std::string next() { return format(ulid{next_.hi, next_.lo++}); }
+
+ private:
+  ulid next_;
+};
+
+// A block of another file, with what it holds.
+struct decoded_block {
+  encoded_block encoded;
+  batch records;
+  columnar_details details;
+};
+
+// Where the pieces of a partition belong.
+struct piece_placement {
+  std::function<std::vector<std::string>(const partition&)> write_set;
+  // A store whose pieces are published; those that only others are to hold are staged. Empty: all
+  // are published.
+  std::string self;
+};
+
+class piece_writer {
+ public:
+  // `labels`: of all streams that are to come, as far as they are known; outlives it. So does
+  // `maker`; null: all blocks are written as text.
+  piece_writer(env::filesystem& fs, std::string dir, id_source& ids, std::uint64_t file_bytes_max,
+               piece_placement placement, const stream_labels& labels, column_maker* maker);
+
+  // The footers get the shapes of their lines. REQUIRES: nothing was added yet.
+  void keep_shapes() { shapes_.emplace(); }
+
+  // REQUIRES: after the record before, in the store's order.
+  result<> add(const record_view& r, const partition& where);
+  // A whole block of one topic. It is copied, and its bytes are taken, if it has the form that is
+  // wanted. REQUIRES: as add(), for all its records; not of one ULID with the record before.
+  result<> add_block(decoded_block& block, const partition& where);
+  // Text that waits for its block to fill.
+  std::size_t pending_bytes() const { return pending_.bytes(); }
+  // Closes the block that is being filled.
+  result<> flush_block();
+
+  // The rest goes to disk. Success: all published() are on disk under their final names, or staged.
+  result<> finish();
+  const std::vector<store_segment_writer::published>& published() const { return published_; }
+  std::uint64_t encoded_blocks() const { return encoded_blocks_; }
+  std::uint64_t copied_blocks() const { return copied_blocks_; }
+  std::uint64_t written_bytes() const { return written_bytes_; }
+
+  // Removes what was published: for those who failed, because of `why`, before anybody was told.
+  // What cannot be removed holds only records that are elsewhere too; `why` comes back with it.
+  error abandon(error why);
+
+ private:
+  result<> open(const partition& where);
+  bool keeps_form(const decoded_block& block);
+  result<> write_as_text(const batch& records);
+  result<> write_text_block(const batch& records);
+  result<> append(encoded_block block, const batch& records,
+                  std::span<const columns::text_span> ids);
+  result<> publish();
+
+  env::filesystem* fs_;
+  std::string dir_;
+  id_source* ids_;
+  std::uint64_t file_bytes_max_;
+  piece_placement placement_;
+  const stream_labels* labels_;
+  column_maker* maker_;
+  bool staged_ = false;  // the piece that is being written
+  std::unique_ptr<store_segment_writer> writer_;
+  std::optional<shape_collector> shapes_;  // of that piece
+  partition where_;
+  batch pending_;
+  bool for_columns_ = false;  // pending_ is collected for them
+  std::vector<store_segment_writer::published> published_;
+  std::uint64_t encoded_blocks_ = 0;
+  std::uint64_t copied_blocks_ = 0;
+  std::uint64_t written_bytes_ = 0;
+};
+
+// Opens what was published, for the table of live segments.
+result<std::vector<segment_ptr>> open_published(
+    env::filesystem& fs, const std::string& dir,
+    const std::vector<store_segment_writer::published>& published);
+
+}  // namespace oklog
