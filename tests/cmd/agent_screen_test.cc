@@ -1,4 +1,4 @@
-#include "cmd/oklog/agent_screen.h"
+#include "cmd/oklog/status/agent_screen.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // What `oklog bucket` prints, after the way through JSON.
-#include "cmd/oklog/bucket_screen.h"
+#include "cmd/oklog/bucket/bucket_screen.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,11 +1,11 @@
 // oklog keep, and the bucket in oklog status, drawn.
-#include "cmd/oklog/keep_screen.h"
+#include "cmd/oklog/keep/keep_screen.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>
 
 #include "cmd/oklog/human.h"
-#include "cmd/oklog/status_screen.h"
+#include "cmd/oklog/status/status_screen.h"
 
 namespace oklog::cmd {
 namespace {

@@ -1,4 +1,4 @@
-#include "cmd/oklog/log_choice.h"
+#include "cmd/oklog/query/log_choice.h"
 
 #include <catch2/catch.hpp>
 

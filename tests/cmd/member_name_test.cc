@@ -1,5 +1,5 @@
 // Members by their ids and names.
-#include "cmd/oklog/member_name.h"
+#include "cmd/oklog/members/member_name.h"
 
 #include <catch2/catch.hpp>
 #include <map>

@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "cmd/oklog/query/follow.h"
-#include "cmd/oklog/stream.h"
+#include "cmd/oklog/query/stream.h"
 #include "oklog/env/task_group.h"
 #include "testing/sim/world.h"
 

@@ -1,5 +1,5 @@
 // oklog status, drawn.
-#include "cmd/oklog/status_screen.h"
+#include "cmd/oklog/status/status_screen.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "cmd/oklog/stream_status.h"
+#include "cmd/oklog/query/stream_status.h"
 
 #include <catch2/catch.hpp>
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "cmd/oklog/stream_status.h"
+#include "cmd/oklog/query/stream_status.h"
 
 using namespace oklog::cmd;
 

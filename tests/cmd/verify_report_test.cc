@@ -1,5 +1,5 @@
 // oklog verify: what is said of what the stores said.
-#include "cmd/oklog/verify_report.h"
+#include "cmd/oklog/verify/verify_report.h"
 
 #include <catch2/catch.hpp>
 

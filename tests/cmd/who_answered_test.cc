@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "cmd/oklog/status_screen.h"
+#include "cmd/oklog/status/status_screen.h"
 
 using namespace oklog::cmd;
 

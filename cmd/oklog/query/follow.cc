@@ -8,9 +8,9 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/explain.h"
 #include "cmd/oklog/query/last.h"
+#include "cmd/oklog/query/refusal.h"
 #include "cmd/oklog/query/seen_records.h"
-#include "cmd/oklog/refusal.h"
-#include "cmd/oklog/stream_status.h"
+#include "cmd/oklog/query/stream_status.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/task_group.h"
 

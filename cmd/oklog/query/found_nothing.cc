@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cmd/oklog/costs.h"
+#include "cmd/oklog/labels/costs.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/file_grep.h"

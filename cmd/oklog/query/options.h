@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/oklog/bucket_flags.h"
+#include "cmd/oklog/bucket/bucket_flags.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/list_flags.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "cmd/oklog/costs.h"
-#include "cmd/oklog/log_choice.h"
+#include "cmd/oklog/labels/costs.h"
+#include "cmd/oklog/query/log_choice.h"
 #include "oklog/api/call.h"
 
 namespace oklog::cmd {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "cmd/oklog/coverage_print.h"
-#include "cmd/oklog/refusal.h"
-#include "cmd/oklog/stream_status.h"
+#include "cmd/oklog/query/refusal.h"
+#include "cmd/oklog/query/stream_status.h"
 #include "oklog/base/text.h"
 #include "oklog/http/retry_after.h"
 #include "oklog/http/url.h"

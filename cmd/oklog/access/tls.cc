@@ -1,0 +1,214 @@
+// oklog tls: an authority and certificates for a cluster, so that TLS takes one command.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include "cmd/oklog/access/packaged.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/base/text.h"
+#include "oklog/env/real.h"
+#include "oklog/env/task_group.h"
+#include "oklog/env/tls.h"
+#include "oklog/env/tls_authority.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr duration authority_lasts = std::chrono::hours(24 * 3650);
+// Apple's clients refuse certificates for more than 825 days.
+constexpr duration certificate_lasts = std::chrono::hours(24 * 800);
+constexpr duration clocks_differ = std::chrono::hours(1);
+constexpr std::size_t host_name_max = 253;
+constexpr std::uint64_t pem_file_max = std::uint64_t{64} * 1024;
+
+struct tls_order {
+  std::string file;  // without its extension
+  env::tls_subject who;
+};
+
+bool is_host(std::string_view text) {
+  const auto fits = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_' || c == ':' || c == '*';
+  };
+  return !text.empty() && text.size() <= host_name_max && text.front() != '-' &&
+         text.front() != '.' && std::all_of(text.begin(), text.end(), fits);
+}
+
+// "n1,10.0.0.1": the first names the files.
+result<tls_order> read_order(const std::string& text, wall_time now) {
+  tls_order order;
+  for (const std::string_view host : split(text, ',')) {
+    if (!is_host(host)) {
+      return fail(errc::invalid, "\"" + text + "\" is not a host: give a name, an IP address, or " +
+                                     "several for one host with commas, as in n1,10.0.0.1");
+    }
+    order.who.hosts.emplace_back(host);
+  }
+  order.who.name = order.who.hosts.front();
+  order.file = order.who.name;
+  std::replace(order.file.begin(), order.file.end(), '*', '_');
+  order.who.begins = now - clocks_differ;
+  order.who.expires = now + certificate_lasts;
+  return order;
+}
+
+void add_host(std::vector<std::string>& hosts, const std::string& host) {
+  if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) hosts.push_back(host);
+}
+
+// Nodes know each other by IP, whatever their names.
+env::awaitable<void> add_addresses(env::network& net, tls_order& order) {
+  const std::vector<std::string> given = order.who.hosts;
+  for (const std::string& host : given) {
+    if (host.find('*') != host.npos) continue;
+    const auto found = co_await net.resolve(host);
+    if (!found) continue;
+    for (const std::string& ip : *found) add_host(order.who.hosts, ip);
+  }
+  for (const char* own : {"localhost", "127.0.0.1", "::1"}) add_host(order.who.hosts, own);
+}
+
+// Never overwrites. Certificates are readable by everybody, keys only by their owner.
+result<> write_new(env::filesystem& fs, const std::string& path, const std::string& text,
+                   bool secret) {
+  TRY_LET(const auto file, fs.create(path));
+  TRY(file->append(text));
+  TRY(file->sync());
+  if (secret) return {};
+  std::error_code why;
+  std::filesystem::permissions(path, std::filesystem::perms(0644), why);
+  if (why) return fail(errc::io, path + ": " + why.message());
+  return {};
+}
+
+// The key first, so that there is never a certificate without one.
+result<> write_pair(env::filesystem& fs, const std::string& stem, const env::tls_pair& pair) {
+  TRY(write_new(fs, stem + ".key", pair.key, true));
+  return write_new(fs, stem + ".crt", pair.cert, false);
+}
+
+result<env::tls_pair> read_pair(env::filesystem& fs, const std::string& stem) {
+  env::tls_pair pair;
+  TRY_LET(pair.cert, env::read_given_file(fs, stem + ".crt", pem_file_max));
+  TRY_LET(pair.key, env::read_given_file(fs, stem + ".key", pem_file_max));
+  return pair;
+}
+
+// The existing authority, or a new one.
+result<env::tls_pair> authority_in(env::environment env, const std::string& dir) {
+  const std::string stem = dir + "/ca";
+  const bool there = env.fs.facts_of(stem + ".crt") || env.fs.facts_of(stem + ".key");
+  if (there) return read_pair(env.fs, stem);
+  TRY(env.fs.make_dirs(dir));
+  env::tls_subject self;
+  self.name = "oklog cluster";
+  self.begins = env.clock.now() - clocks_differ;
+  self.expires = env.clock.now() + authority_lasts;
+  TRY_LET(auto made, env::make_authority(self));
+  TRY(write_pair(env.fs, stem, made));
+  return made;
+}
+
+std::string listed_hosts(const std::vector<std::string>& hosts) {
+  std::string all;
+  for (const std::string& host : hosts) {
+    if (!all.empty()) all += ", ";
+    all += host;
+  }
+  return all;
+}
+
+result<std::string> make_one(env::environment env, const env::tls_pair& authority,
+                             const std::string& dir, const tls_order& order) {
+  const std::string stem = dir + "/" + order.file;
+  if (env.fs.facts_of(stem + ".crt")) {
+    TRY_LET(const auto old, read_pair(env.fs, stem));
+    env::tls_texts pem;
+    pem.cert = old.cert;
+    pem.key = old.key;
+    const auto keys = env::read_tls_keys(pem);
+    if (!keys) return with_context(stem + ".crt", keys.error());
+    return stem + ".crt already exists, and is kept (valid until " +
+           format_rfc3339((*keys)->own()->expires).substr(0, 10) +
+           "; for a new one, remove it and its key)";
+  }
+  TRY_LET(const auto pair, env::issue_certificate(authority, order.who));
+  TRY(write_pair(env.fs, stem, pair));
+  return stem + ".crt is for " + listed_hosts(order.who.hosts);
+}
+
+void say_what_next(const std::string& dir, const std::vector<tls_order>& orders) {
+  std::printf("\nCopy %s/ca.crt to every node, and to each its own two files. Then start it with\n",
+              dir.c_str());
+  for (const tls_order& o : orders) {
+    std::printf("  -tls.cert %s.crt -tls.key %s.key -tls.ca ca.crt\n", o.file.c_str(),
+                o.file.c_str());
+  }
+  std::printf(
+      "The node of the Debian package runs as the user oklog, and must be able to read its key in "
+      "/etc/oklog:\n  %s\n",
+      how_to_give);
+  const std::string& one = orders.front().who.name;
+  const std::string host = one.find(':') == one.npos ? one : "[" + one + "]";
+  std::printf(
+      "Nodes still accept plain connections. Once all clients use TLS, add -tls.require.\n"
+      "\nClients need ca.crt, which is not secret:\n"
+      "  oklog query -tls.ca %s/ca.crt -store https://%s:7650 WORD\n"
+      "  oklog forward -tls.ca %s/ca.crt tls://%s:7651\n"
+      "  curl --cacert %s/ca.crt https://%s:7650/-/ready\n"
+      "\n%s/ca.key can issue certificates that all of them trust: keep it here, and secret.\n",
+      dir.c_str(), host.c_str(), dir.c_str(), host.c_str(), dir.c_str(), host.c_str(), dir.c_str());
+}
+
+env::awaitable<int> make_all(env::environment env, std::string dir, std::vector<tls_order> orders) {
+  const auto authority = authority_in(env, dir);
+  if (!authority) co_return say("tls", authority.error().what, exit_failed);
+  for (tls_order& order : orders) {
+    co_await add_addresses(env.net, order);
+    const auto made = make_one(env, *authority, dir, order);
+    if (!made) co_return say("tls", made.error().what, exit_failed);
+    std::puts(made->c_str());
+  }
+  const auto kept = env.fs.sync_dir(dir);
+  if (!kept) co_return say("tls", kept.error().what, exit_failed);
+  say_what_next(dir, orders);
+  // Not the authority's key.
+  std::vector<std::string> for_node{dir};
+  for (const tls_order& o : orders) for_node.push_back(dir + "/" + o.file + ".key");
+  const auto given = give_to_service(for_node);
+  if (!given) co_return say("tls", given.error().what, exit_failed);
+  if (!given->empty()) {
+    std::printf(
+        "\nThe keys of nodes in %s belong to root:oklog now: the node here can read them.\n",
+        dir.c_str());
+  }
+  co_return exit_done;
+}
+
+}  // namespace
+
+int run_tls(const std::vector<std::string>& args) {
+  std::vector<std::string> words;
+  flags f("tls",
+          "Creates a private authority in DIR, and a certificate for each HOST: a name, an IP, or\n"
+          "several for one host, as in n1,10.0.0.1. Existing files are kept: run it again to\n"
+          "add hosts.",
+          "DIR HOST...");
+  f.add_positional(words);
+  if (auto code = f.parse(args)) return *code;
+  if (words.size() < 2) {
+    return say("tls", "name a directory, and the hosts: oklog tls certs n1 n2 n3", exit_usage);
+  }
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  std::vector<tls_order> orders;
+  for (auto host = words.begin() + 1; host != words.end(); ++host) {
+    auto order = read_order(*host, world.env().clock.now());
+    if (!order) return say("tls", order.error().what, exit_usage);
+    orders.push_back(std::move(*order));
+  }
+  auto making = make_all(world.env(), words.front(), std::move(orders));
+  return world.run(std::move(making), end_by);
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,214 @@
+// oklog token: creates a token and its line for the access file. The first line of standard output
+// is the token. The second is the line for the file, unless -add is given.
+#include "oklog/access/token.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "cmd/oklog/access/packaged.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/access/rules.h"
+#include "oklog/base/ascii.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct token_flags {
+  flags f{"token",
+          "Creates an access token, shows it once, and prints its line for the nodes' access file\n"
+          "(-access). That file holds only the token's SHA-256, never the token.",
+          "NAME -may watch|read|write|admin [flags]"};
+  std::vector<std::string> names;
+  std::string may;
+  std::vector<std::string> topics;
+  std::string until;
+  std::string limit;
+  std::string add;
+
+  token_flags() {
+    f.add("may", may, "watch (metrics and health), read, write or admin (everything)");
+    f.add_names("topics", topics, "only these topics, such as web,db (default: all)");
+    f.add("until", until, "last day on which it is valid, such as 2027-06-30, or 90d from now");
+    f.add("limit", limit, "rate limit for sending, such as 50MB/s");
+    f.add("add", add, "add the line to this access file instead of printing it");
+    f.add_positional(names);
+  }
+};
+
+constexpr duration whole_day = std::chrono::hours(24);
+
+// The last valid day if `end` is at midnight, else the exact time.
+std::string until_text(wall_time end) {
+  const bool midnight = end.time_since_epoch() % whole_day == duration::zero();
+  const std::string text = format_rfc3339(midnight ? end - whole_day : end);
+  return midnight ? text.substr(0, text.find('T')) : text;
+}
+
+result<std::string> read_until(const std::string& text, wall_time now) {
+  const auto ahead = parse_duration(text);
+  if (ahead && *ahead > duration::zero() && *ahead <= 36500 * whole_day) {
+    const wall_time end = now + *ahead;
+    const bool days = *ahead % whole_day == duration::zero();
+    return until_text(days ? wall_time(std::chrono::ceil<std::chrono::days>(end))
+                           : wall_time(std::chrono::ceil<std::chrono::seconds>(end)));
+  }
+  TRY_LET(const wall_time end, access::parse_until(text));
+  if (end <= now) return fail(errc::invalid, "that is in the past");
+  return until_text(end);
+}
+
+// If a flag is invalid, prints the error and returns the exit code.
+std::optional<int> check_flags(const token_flags& t) {
+  if (t.names.size() != 1) {
+    return say("token", "give one name for the token, as in: oklog token grafana -may read",
+               exit_usage);
+  }
+  if (!access::valid_name(t.names.front())) {
+    return say("token", "a name has up to 64 letters, digits and . _ - @ +", exit_usage);
+  }
+  const auto is_may = [&t](access::role r) { return fold_ascii(t.may) == name(r); };
+  const auto roles = {access::role::watch, access::role::read, access::role::write,
+                      access::role::admin};
+  if (std::none_of(roles.begin(), roles.end(), is_may)) {
+    return t.f.wrong("may", "expected a role: watch, read, write or admin");
+  }
+  const bool all = t.topics == std::vector<std::string>{"*"};
+  if (!all && !std::all_of(t.topics.begin(), t.topics.end(), valid_topic)) {
+    return t.f.wrong("topics", "expected names such as web,db, or '*' in quotes for all");
+  }
+  if (!t.limit.empty()) {
+    if (const auto rate = access::parse_rate(t.limit); !rate) {
+      return t.f.wrong("limit", rate.error().what);
+    }
+  }
+  return std::nullopt;
+}
+
+std::string make_line(const token_flags& t, const std::string& hash, const std::string& until) {
+  const std::string may = fold_ascii(t.may);
+  std::string topics;
+  for (const std::string& topic : t.topics) {
+    if (!topics.empty()) topics += ',';
+    topics += topic;
+  }
+  if (topics.empty()) topics = may == name(access::role::watch) ? "-" : "*";
+  std::string line = t.names.front() + "  " + may + "  " + topics + "  " + hash;
+  if (!t.limit.empty()) line += "  limit=" + t.limit;
+  if (!until.empty()) line += "  until=" + until;
+  return line;
+}
+
+// Removes "line 7: " from an error about the new line.
+std::string without_line(const std::string& what) {
+  const std::size_t colon = what.find(": ");
+  return what.starts_with("line ") && colon != what.npos ? what.substr(colon + 2) : what;
+}
+
+// Appends all of the line or nothing, and only if the file is valid afterwards.
+result<> add_line(env::filesystem& fs, const std::string& file, const std::string& line) {
+  const auto path = fs.real_path(file);
+  if (!path && path.error().code == errc::not_found) {
+    return fail(errc::not_found,
+                "\"" + excerpt(file) +
+                    "\" does not exist. Begin an access file with a line that still lets everybody "
+                    "in: echo 'everyone admin * open' > FILE; chmod 640 FILE (for the node of the "
+                    "Debian package, also: chown root:oklog FILE)");
+  }
+  if (!path) return path.error();
+  TRY_LET(const auto lock, fs.lock(*path));
+  TRY_LET(const std::string text, env::read_file(fs, *path, access::rules::bytes_max));
+  std::string added = text.empty() || text.ends_with('\n') ? "" : "\n";
+  added += line + "\n";
+  if (const auto after = access::rules::parse(text + added); !after) {
+    const std::string& why = after.error().what;
+    const auto before = access::rules::parse(text);
+    const bool was_wrong = !before && before.error().what == why;
+    return fail(errc::invalid, was_wrong ? file + ": " + why : without_line(why));
+  }
+  TRY_LET(const auto out, fs.open_append(*path));
+  auto written = out->append(added);
+  if (written) written = out->sync();
+  if (!written) (void)out->truncate(text.size());  // report the first error
+  return written;
+}
+
+access::token_seed draw_seed() {
+  access::token_seed seed{};
+  for (std::size_t i = 0; i < seed.size(); i += sizeof(std::uint64_t)) {
+    const std::uint64_t bits = env::system_entropy();
+    for (std::size_t j = i; j < std::min(i + sizeof bits, seed.size()); ++j) {
+      seed[j] = static_cast<std::uint8_t>(bits >> 8 * (j - i));
+    }
+  }
+  return seed;
+}
+
+// Only on a terminal; scripts read standard output.
+void explain(const token_flags& t) {
+  if (::isatty(STDERR_FILENO) == 0) return;
+  const std::string& who = t.names.front();
+  const std::string rest =
+      t.add.empty() ? "Add the line below it to the access file of every node."
+                    : "Its line was added to " + t.add + ": add it to the other nodes' files too.";
+  std::fprintf(stderr,
+               "\nThe first line is the token, which is not shown again: give it to %s.\n%s\n",
+               who.c_str(), rest.c_str());
+}
+
+}  // namespace
+
+int run_token(const std::vector<std::string>& args) {
+  token_flags t;
+  if (auto code = t.f.parse(args)) return *code;
+  if (auto code = check_flags(t)) return *code;
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  std::string until;
+  if (!t.until.empty()) {
+    auto read = read_until(t.until, world.env().clock.now());
+    if (!read) return t.f.wrong("until", read.error().what);
+    until = std::move(*read);
+  }
+  const std::string token = access::make_token(draw_seed());
+  const std::string line = make_line(t, access::token_hash(token), until);
+  if (const auto rules = access::rules::parse(line); !rules) {
+    return say("token", without_line(rules.error().what), exit_usage);
+  }
+  if (!t.add.empty()) {
+    if (const auto added = add_line(world.env().fs, t.add, line); !added) {
+      return say("token", "nothing was added: " + added.error().what, exit_failed);
+    }
+  }
+  if (!write_out(token + "\n" + (t.add.empty() ? line + "\n" : ""))) {
+    return say("token", "the token could not be shown: it is lost, so create a new one",
+               exit_failed);
+  }
+  explain(t);
+  if (!t.add.empty()) {
+    const auto given = give_to_service({t.add});
+    if (!given) return say("token", given.error().what, exit_failed);
+    if (!given->empty()) {
+      return say("token",
+                 t.add +
+                     " belongs to root:oklog now (640): the node here, which runs as the user "
+                     "oklog, can read it",
+                 exit_done);
+    }
+  }
+  const auto open = t.add.empty() ? result<bool>(false) : world.env().fs.readable_by_others(t.add);
+  if (open && *open) {
+    return say(
+        "token",
+        "every user of this machine can read the access file, which nodes refuse: chmod 640 it",
+        exit_done);
+  }
+  return exit_done;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,132 @@
+// oklog bucket: what the bucket holds, a restore, giving up losses, erasing old versions.
+// Exit codes: 0 done; 1 refused, or the bucket has losses, cannot be listed or keeps erased lines;
+// 2 error.
+#include <array>
+
+#include "cmd/oklog/bucket/bucket_screen.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
+#include "oklog/env/real.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr std::uint64_t bucket_answer_bytes_max = std::uint64_t{4} * 1024 * 1024;
+
+enum class bucket_action { show, adopt, accept_loss, erase_versions };
+
+struct bucket_order {
+  bucket_action action = bucket_action::show;
+  ulid old;
+  bool as_json = false;
+};
+
+// Errors: invalid, if the store refuses; others, if it or its bucket does not answer.
+constexpr std::array<api::refusal_rule, 1> bucket_refusals{{{404, errc::invalid}}};
+
+env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::string base,
+                                                     bucket_order order) {
+  std::string url = base + "/-/bucket";
+  if (order.action == bucket_action::adopt) url += "/adopt?id=" + format(order.old);
+  if (order.action == bucket_action::accept_loss) url += "/accept-loss";
+  if (order.action == bucket_action::erase_versions) url += "/erase-versions";
+  http::client_options limits;
+  limits.head_wait = std::chrono::minutes(10);  // years of day lists may be read or written
+  http::client client(env, limits);
+  http::client_request what = api::get_request(url);
+  if (order.action != bucket_action::show) what.method = http::method::post;
+  const api::call_terms terms{.bytes_max = bucket_answer_bytes_max,
+                              .rules = bucket_refusals,
+                              .other_4xx = errc::invalid,
+                              .unknown_route = errc::invalid,
+                              .feature = "buckets",
+                              .unanswered = about_usual_node};
+  co_return co_await api::call(client, std::move(what), terms);
+}
+
+env::awaitable<int> carry_out_bucket_order(env::environment env, std::string base,
+                                           bucket_order order) {
+  const auto body = co_await ask_about_bucket(env, std::move(base), order);
+  if (!body) {
+    const bool refused = body.error().code == errc::invalid;
+    co_return say("bucket", body.error().what, refused ? exit_failed : exit_error);
+  }
+  const json said = parse_json(*body);
+  if (!said.is_object()) co_return say("bucket", "the answer is not valid JSON", exit_error);
+  if (order.action == bucket_action::accept_loss) {
+    (void)write_out(order.as_json ? *body : accepted_losses_text(api::read_bucket_losses(said)));
+    co_return exit_done;
+  }
+  if (order.action == bucket_action::erase_versions) {
+    const api::erased_versions done = api::read_erased_versions(said);
+    (void)write_out(order.as_json ? *body : erased_versions_text(done));
+    co_return done.obstacles.empty() ? exit_done : exit_failed;
+  }
+  const api::bucket_report report = api::read_bucket_report(said);
+  if (order.action == bucket_action::adopt) {
+    (void)write_out(order.as_json ? *body : adoption_text(report, order.old));
+    co_return exit_done;
+  }
+  (void)write_out(order.as_json ? *body : bucket_text(report));
+  co_return report.problem.empty() && report.losses.empty() ? exit_done : exit_failed;
+}
+
+result<bucket_order> bucket_order_of(const std::vector<std::string>& words) {
+  bucket_order order;
+  if (words.empty()) return order;
+  const bool accepts = words.front() == "accept-loss";
+  if (accepts || words.front() == "erase-versions") {
+    if (words.size() > 1) return fail(errc::invalid, words.front() + " takes no arguments");
+    order.action = accepts ? bucket_action::accept_loss : bucket_action::erase_versions;
+    return order;
+  }
+  if (words.front() != "adopt") {
+    return fail(errc::invalid, "adopt, accept-loss or erase-versions was expected");
+  }
+  const auto id = parse_ulid(words.back());
+  if (words.size() != 2 || !id) {
+    return fail(errc::invalid,
+                "adopt needs the whole id of one cluster, as `oklog bucket` shows it");
+  }
+  order.action = bucket_action::adopt;
+  order.old = *id;
+  return order;
+}
+
+}  // namespace
+
+int run_bucket(const std::vector<std::string>& args) {
+  std::string store = "localhost:7650";
+  bool as_json = false;
+  credentials who;
+  std::vector<std::string> words;
+  flags f("bucket",
+          "Shows what the cluster has in its bucket, what is lost there, and other clusters that\n"
+          "have written to the same place. `adopt` continues a cluster whose nodes are lost: its\n"
+          "lines are searched, and deleted at their age. `accept-loss` gives up what the bucket\n"
+          "has lost, so that answers are no longer partial. `erase-versions` deletes the old\n"
+          "versions of objects that earlier erasures have left in a bucket with versioning.",
+          "[flags] [adopt OLD-ID | accept-loss | erase-versions]");
+  f.add("store", store, "address of any node that has a store");
+  declare(f, who);
+  f.add("json", as_json, "print the node's answer as JSON");
+  f.add_positional(words);
+  if (auto code = f.parse(args)) return *code;
+  auto order = bucket_order_of(words);
+  if (!order) return say("bucket", order.error().what, exit_usage);
+  order->as_json = as_json;
+  const auto base = store_url(store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  return world.run(carry_out_bucket_order(self.env(), *base, *order),
+                   [](int) { std::_Exit(exit_failed); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,100 @@
+#include "cmd/oklog/bucket/bucket_screen.h"
+
+#include "cmd/oklog/human.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+std::string bucket_time_text(const std::optional<wall_time>& time) {
+  return time ? format_rfc3339(std::chrono::floor<std::chrono::seconds>(*time)) : "-";
+}
+
+std::string loss_lines(const api::bucket_losses& losses) {
+  std::string text;
+  const auto add = [&](std::string_view title, const api::named_losses& some) {
+    if (some.count == 0) return;
+    text.append(title).append(": ").append(with_commas(some.count)).append("\n");
+    for (const std::string& name : some.names)
+      text.append("  ").append(printable(name)).append("\n");
+    if (some.count > some.names.size()) text += "  ...\n";
+  };
+  add("lost objects", losses.lost);
+  add("damaged objects", losses.damaged);
+  add("objects that lack damaged lines", losses.incomplete);
+  add("days whose list was lost", losses.days);
+  return text;
+}
+
+std::string lives_table(const std::vector<api::bucket_life>& lives) {
+  std::vector<std::vector<std::string>> rows{
+      {"CLUSTER", "", "OBJECTS", "SIZE", "FROM", "TO", "LISTED UNTIL"}};
+  for (const api::bucket_life& life : lives) {
+    rows.push_back({format(life.id), rows.size() == 1 ? "this one" : "adopted",
+                    with_commas(life.objects), bytes_text(life.bytes), bucket_time_text(life.from),
+                    bucket_time_text(life.to), bucket_time_text(life.listed_until)});
+  }
+  return columns(rows);
+}
+
+std::string neighbours_table(const std::vector<api::bucket_neighbour>& others) {
+  std::vector<std::vector<std::string>> rows{
+      {"OTHER CLUSTER", "LAST SEEN RUNNING", "CONTINUED BY"}};
+  for (const api::bucket_neighbour& other : others) {
+    rows.push_back({format(other.id), bucket_time_text(other.last_alive),
+                    other.continued_by ? format(*other.continued_by) : "-"});
+  }
+  return columns(rows);
+}
+
+}  // namespace
+
+std::string bucket_text(const api::bucket_report& report) {
+  std::string text = printable(report.where) + "\n";
+  if (!report.problem.empty()) {
+    text += wrapped("it cannot be listed now: " + printable(report.problem));
+  } else if (report.lives.empty()) {
+    text += "this cluster has no id yet, and has written nothing\n";
+  }
+  if (!report.lives.empty()) text += "\n" + lives_table(report.lives);
+  if (!report.others.empty()) {
+    text += "\n" + neighbours_table(report.others);
+    text += "If this cluster replaces one whose nodes are lost, run `oklog bucket adopt ID`.\n";
+  }
+  if (!report.losses.empty()) {
+    text += "\n" + loss_lines(report.losses);
+    text += "Answers about these hours are partial until you run `oklog bucket accept-loss`.\n";
+  }
+  return text;
+}
+
+std::string adoption_text(const api::bucket_report& report, const ulid& old) {
+  std::string text = "this cluster continues " + format(old) + "\n";
+  for (const api::bucket_life& life : report.lives) {
+    if (life.id != old || !life.to) continue;
+    text += wrapped("its lines from " + bucket_time_text(life.from) + " to " +
+                    bucket_time_text(life.to) + " (" + bytes_text(life.bytes) +
+                    ") can be searched; those that it had not uploaded are lost");
+  }
+  for (const std::string& store : report.untold) {
+    text += wrapped("the store " + printable(store) +
+                    " has not confirmed it; its answers may lack these lines for some minutes");
+  }
+  return text + wrapped(
+                    "Its lines are kept as long as it kept them, but new lines are not: set its "
+                    "`oklog keep` rules again.");
+}
+
+std::string erased_versions_text(const api::erased_versions& done) {
+  std::string text = "deleted " + with_commas(done.deleted) +
+                     (done.deleted == 1 ? " old version\n" : " old versions\n");
+  for (const std::string& sentence : done.obstacles) text += wrapped(printable(sentence));
+  return done.obstacles.empty() ? text + "none with erased lines remains\n" : text;
+}
+
+std::string accepted_losses_text(const api::bucket_losses& losses) {
+  if (losses.empty()) return "the bucket has lost nothing that was not given up before\n";
+  return loss_lines(losses) + "These are given up: answers name them, and are no longer partial.\n";
+}
+
+}  // namespace oklog::cmd

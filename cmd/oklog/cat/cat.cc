@@ -1,0 +1,229 @@
+// oklog cat: the lines in segment files, as far as they can be read.
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "cmd/oklog/bucket/bucket_flags.h"
+#include "cmd/oklog/cat/object_input.h"
+#include "cmd/oklog/cat/segment_files.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/query/file_set.h"
+#include "cmd/oklog/query/pipe_input.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+#include "oklog/segment/block_stream.h"
+#include "oklog/segment/file_header.h"
+
+namespace oklog::cmd {
+namespace {
+
+enum class cat_output { lines, safe_lines, text_blocks };
+
+class segment_printer {
+ public:
+  segment_printer(env::environment env, cat_output output) : env_(env), output_(output) {}
+
+  // False once nobody reads the output.
+  bool print(const named_file& f) {
+    if (f.is == named_file::kind::directory) return print_directory(f.name);
+    if (is_output(f)) {
+      report(f.name + " is also the output, and is skipped");
+      return true;
+    }
+    const auto input = open(f);
+    if (!input) {
+      report(input.error().what);
+      return true;
+    }
+    return print_blocks(
+        f.name, [&input](char* out, std::size_t size) { return (*input)->read(out, size); });
+  }
+
+  // The same for a bucket. If that is away, its further objects are not tried.
+  bool print(const std::string& url, object_input& objects) {
+    const auto keys = objects.keys();
+    if (!keys) report(url + ": " + keys.error().what);
+    if (keys && !learn_erased(url, objects, *keys)) return true;
+    for (std::size_t i = 0; keys && i < keys->size(); ++i) {
+      const std::string& key = (*keys)[i];
+      if (!print_blocks(objects.url_of(key), objects.open(key))) return false;
+      if (!objects.away() || i + 1 == keys->size()) continue;
+      report(url + ": " + std::to_string(keys->size() - i - 1) + " more object(s) were not read");
+      break;
+    }
+    return true;
+  }
+
+  int exit_code() const {
+    if (!troubled_) return exit_done;
+    return written_ > 0 ? exit_partial : exit_error;
+  }
+
+ private:
+  // False if the bucket is away. A key may be allowed to read an object, but not to list the lists.
+  bool learn_erased(const std::string& url, object_input& objects,
+                    const std::vector<std::string>& keys) {
+    erased_.reset();
+    const auto read = objects.erased(keys);
+    if (!read && objects.away()) {
+      report(url + ": " + read.error().what);
+      return false;
+    }
+    if (!read) {
+      report(url +
+             ": erased lines may be shown, since their lists cannot be read: " + read.error().what);
+      return true;
+    }
+    for (const std::string& why : read->unreadable) report(why);
+    erased_ = read->listed;
+    return true;
+  }
+
+  bool print_directory(const std::string& path) {
+    const segment_files found = find_segment_files(env_.fs, path);
+    for (const std::string& trouble : found.troubles) report(trouble);
+    return std::all_of(found.paths.begin(), found.paths.end(), [this](const std::string& file) {
+      return print({file, file, named_file::kind::plain});
+    });
+  }
+
+  result<std::unique_ptr<grep::byte_input>> open(const named_file& f) {
+    if (f.is == named_file::kind::pipe) {
+      auto pipe = open_pipe(f.path, env_.clock, never_);
+      if (!pipe) return with_context(f.name, pipe.error());
+      return pipe;
+    }
+    TRY_LET(auto file, env_.fs.open_given(f.name));
+    return grep::make_file_input(std::move(file));
+  }
+
+  bool print_blocks(const std::string& name, read_ahead::source input) {
+    block_stream blocks(std::move(input));
+    while (true) {
+      const auto block = blocks.next();
+      if (output_unread()) return false;  // a pipe ends early then, which is no damage
+      if (!block) {
+        report(name + ": " + block.error().what);
+      } else if (!*block) {
+        return true;
+      } else if (!print_block(**block)) {
+        return false;
+      }
+    }
+  }
+
+  bool print_block(const streamed_block& block) {
+    if (!erased_ || !erased_->meets(block.records.min(), block.records.max())) {
+      return print_records(block.records, block.columnar ? std::string_view() : block.bytes);
+    }
+    batch rest;
+    block.records.for_each([&](const record_view& r) {
+      if (!erased_->has(r)) rest.add(r);
+    });
+    return rest.records() == 0 || print_records(rest, {});
+  }
+
+  // `as_text`: their block, if it is at hand and has no columns.
+  bool print_records(const batch& records, std::string_view as_text) {
+    if (output_ == cat_output::lines) return write(records.text());
+    if (output_ == cat_output::safe_lines) return write(printable_lines(records.text()));
+    // The form of an ingest segment allows any topics and times in any order.
+    if (written_ == 0 && !write(file_header(segment_kind::ingest))) return false;
+    std::string bytes = as_text.empty() ? encode_block(records, block_compression_level).bytes
+                                        : std::string(as_text);
+    place_block(bytes, written_, written_);
+    return write(bytes);
+  }
+
+  bool write(std::string_view bytes) {
+    written_ += bytes.size();
+    return write_out(bytes);
+  }
+
+  void report(const std::string& trouble) {
+    troubled_ = true;
+    (void)say("cat", printable(trouble), exit_partial);
+  }
+
+  env::environment env_;
+  cat_output output_;
+  erased_ptr erased_;  // null: none
+  reading_end never_;
+  std::uint64_t written_ = 0;
+  bool troubled_ = false;
+};
+
+struct cat_bucket_flags {
+  bucket_flags access;
+  std::string ca;
+};
+
+int cat_objects(env::real_world& world, const flags& f, const cat_bucket_flags& how,
+                const std::vector<std::string>& urls, segment_printer& printer) {
+  for (const std::string& url : urls) {
+    const auto where = bucket::parse_location(url);
+    if (!where) return say("cat", where.error().what, exit_usage);
+    bucket::client_options options;
+    if (auto code = how.access.read(f, *where, how.ca, options)) return *code;
+    if (auto code = check_key_file(f, world.env().fs, options)) return *code;
+    object_input objects(world, std::move(options));
+    if (!printer.print(url, objects)) return exit_done;
+  }
+  return printer.exit_code();
+}
+
+int cat_files(const flags& f, const std::vector<std::string>& names, segment_printer& printer) {
+  if (auto code = bucket_flags::refuse_unused(f, "s3://...")) return *code;
+  if (f.typed("tls.ca")) return f.wrong("tls.ca", "has no effect without s3://...");
+  const auto files = find_files(names);
+  if (!files) return say("cat", files.error().what, exit_error);
+  for (const named_file& file : *files) {
+    if (!printer.print(file)) return exit_done;
+  }
+  return printer.exit_code();
+}
+
+}  // namespace
+
+int run_cat(const std::vector<std::string>& args) {
+  std::vector<std::string> names;
+  bool as_text = false;
+  cat_bucket_flags of_bucket;
+  flags f("cat",
+          "Prints the lines in data files (segments) or data directories, or in an object or a "
+          "folder of a bucket (s3://...); - is standard input. It needs no node, and continues "
+          "after damage. Lines come as they are stored: unlike 'oklog query -files DIRECTORY' it "
+          "neither sorts them nor drops duplicates. Exit code 3 if something could not be read, 2 "
+          "if nothing could.",
+          "[flags] FILE...");
+  of_bucket.access.declare(f);
+  f.add("tls.ca", of_bucket.ca,
+        "file with the certificate of a private authority, for an https:// bucket");
+  f.own_variables();
+  f.add("text", as_text,
+        "write one compressed file without columns, in which zstdcat finds every line");
+  f.add_positional(names);
+  if (auto code = f.parse(args)) return *code;
+  if (names.empty()) {
+    return say("cat", "name a file or a data directory, or - for standard input", exit_usage);
+  }
+  const bool terminal = ::isatty(STDOUT_FILENO) == 1;
+  if (as_text && terminal) {
+    return f.wrong("text", "writes compressed data, which is not for a terminal: add > NEW.zst");
+  }
+  const auto urls = std::ranges::count_if(names, bucket::is_bucket_url);
+  if (urls > 0 && urls < std::ssize(names)) {
+    return say("cat", "name either files or objects in a bucket, not both", exit_usage);
+  }
+  (void)std::signal(SIGPIPE, SIG_IGN);  // `| head` is no failure
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  const cat_output lines = terminal ? cat_output::safe_lines : cat_output::lines;
+  segment_printer printer(world.env(), as_text ? cat_output::text_blocks : lines);
+  if (urls > 0) return cat_objects(world, f, of_bucket, names, printer);
+  return cat_files(f, names, printer);
+}
+
+}  // namespace oklog::cmd

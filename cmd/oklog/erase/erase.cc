@@ -1,0 +1,224 @@
+// oklog erase: removes lines from every answer and every disk, and shows the receipts.
+#include <cstdio>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/erase/erase_screen.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/query.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "cmd/oklog/yes_or_no.h"
+#include "oklog/base/size_text.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct erase_options {
+  query_options search;  // the node, the range, and the flags that choose lines
+  bool yes = false;
+  bool dry_run = false;
+  bool once = false;
+  bool json = false;
+  std::vector<std::string> words;
+  parameters question;  // derived, like the next two
+  bool excludes = false;
+  std::optional<ulid> erasure;  // of `list ID` and `end ID`
+
+  bool lists() const { return !words.empty() && words.front() == "list"; }
+  bool ends() const { return !words.empty() && words.front() == "end"; }
+};
+
+void declare_erase(flags& f, erase_options& o) {
+  query_options& s = o.search;
+  s.from.clear();
+  f.add("store", s.store, "address of a node that has a store");
+  declare(f, s.who);
+  f.own_variables();  // what is set for queries must not change what is erased
+  f.add("from", s.from, "start of the range, as for `oklog query` (default: everything stored)");
+  f.add("to", s.to, "end of the range");
+  declare_question(f, s.pattern);
+  f.add("extract", s.pattern.extract,
+        "make a field of each named group of this regular expression, for -where (repeatable)");
+  f.add("once", o.once,
+        "keep lines that arrive later, and delete the question as soon as all disks are done; use "
+        "it for a password");
+  f.add("yes", o.yes, "do not ask");
+  f.add("dry-run", o.dry_run, "only show what would be erased");
+  f.add("allow-partial", s.allow_partial,
+        "go ahead even if the search could not reach all lines; the receipt says so");
+  f.add("json", o.json, "print JSON");
+  f.add_positional(o.words);
+}
+
+int say_erase_failure(const error& why, const std::string& base) {
+  const bool refused =
+      why.code == errc::invalid || why.code == errc::conflict || why.code == errc::not_found;
+  if (refused) return say("erase", why.what, exit_failed);
+  return say("erase", about_usual_node(why, base + "/").what, exit_error);
+}
+
+env::awaitable<int> list_erasures(env::environment env, std::string base, erase_options o) {
+  api::erase_client client(env, base);
+  const auto all = co_await client.receipts(o.erasure);
+  if (!all) co_return say_erase_failure(all.error(), base);
+  if (o.json) {
+    (void)write_out(to_json(*all));
+  } else {
+    const bool one = o.erasure && all->size() == 1;
+    (void)write_out(one ? erase_receipt_screen(all->front()) : erase_list_screen(*all));
+  }
+  co_return exit_done;
+}
+
+env::awaitable<int> end_erasure(env::environment env, std::string base, erase_options o) {
+  api::erase_client client(env, base);
+  const auto done = co_await client.end(*o.erasure);
+  if (!done) co_return say_erase_failure(done.error(), base);
+  (void)write_out(o.json ? to_json(*done) : erase_ended_screen(*done));
+  co_return exit_done;
+}
+
+void show_erase_progress(const api::erase_progress& now) {
+  std::string text = "searching: " + erased_lines_text(now.lines) + " so far";
+  if (now.text_bytes > 0) text += ", in " + bytes_text(now.text_bytes);
+  show_progress(text);
+}
+
+// Nothing if the erasure is to go ahead, otherwise the exit code.
+env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const erase_options& o,
+                                                  const api::erase_preview& preview) {
+  const erasure_findings& found = preview.found;
+  const bool refused = !found.searched_everything && !o.search.allow_partial;
+  const bool pointless = found.lines == 0 && o.excludes;
+  end_progress();
+  if (!o.json) {
+    (void)write_out(erase_preview_screen(preview));
+  } else if (o.dry_run || refused || pointless) {
+    (void)write_out(to_json(preview));
+  } else if (!o.yes) {
+    std::fputs(erase_preview_screen(preview).c_str(), stderr);
+  }
+  if (refused) {
+    co_return say(
+        "erase",
+        std::string("nothing was erased, because the search was partial: try again when `oklog "
+                    "status` is well") +
+            (o.once ? "" : ", or add -allow-partial"),
+        exit_partial);
+  }
+  if (o.dry_run) {
+    if (!o.json) (void)write_out("\nNothing was erased: this was a dry run.\n");
+    co_return exit_done;
+  }
+  if (pointless) co_return say("erase", "there is nothing to erase", exit_failed);
+  if (o.yes) co_return std::nullopt;
+  std::string question = "\nErase matching lines that arrive late?";
+  if (o.once) question = "\nErase matching lines from the trash and other unused files?";
+  if (found.lines > 0) question = "\nErase " + erased_lines_text(found.lines) + "?";
+  question += " This cannot be undone.";
+  const bool agreed = co_await person_agrees(loop, std::move(question));
+  if (agreed) co_return std::nullopt;
+  co_return say("erase", "nothing was erased", exit_failed);
+}
+
+env::awaitable<int> erase_lines(env::environment env, std::string base, erase_options o) {
+  api::erase_client client(env, base);
+  api::erase_client::progress_fn progress = show_erase_progress;
+  const auto preview = co_await client.find(o.question, o.dry_run, std::move(progress));
+  if (!preview && o.once && preview.error().what.ends_with("does not take 'once'")) {
+    co_return say("erase", "that node runs an older version, which has no -once", exit_failed);
+  }
+  if (!preview) co_return say_erase_failure(preview.error(), base);
+  const std::optional<int> code = co_await review_erasure(env.loop, o, *preview);
+  if (code) co_return *code;
+  const auto done = co_await client.confirm(preview->id, o.search.allow_partial);
+  if (!done) {
+    const int failed = say_erase_failure(done.error(), base);
+    if (failed != exit_error) co_return failed;
+    co_return say("erase", "to see whether it is in force: oklog erase list " + format(preview->id),
+                  failed);
+  }
+  (void)write_out(o.json ? to_json(*done) : erase_done_screen(*done));
+  co_return exit_done;
+}
+
+// `list` and `end`.
+std::optional<int> check_erase_verb(const flags& f, erase_options& o) {
+  const std::string& verb = o.words.front();
+  for (const char* flag :
+       {"from", "to", "search", "q", "and", "not", "regex", "i", "invert", "topic", "where",
+        "extract", "once", "yes", "dry-run", "allow-partial"}) {
+    if (f.typed(flag)) return f.wrong(flag, "has no effect on `oklog erase " + verb + "`");
+  }
+  if (o.lists() && o.words.size() == 1) return std::nullopt;
+  const auto id = parse_ulid(o.words.back());
+  if (!id || o.words.size() != 2) {
+    return say("erase", verb + " takes the id of one erasure, as `oklog erase list` shows it",
+               exit_usage);
+  }
+  o.erasure = *id;
+  return std::nullopt;
+}
+
+// -search is sent as it was typed, so that the receipt shows it that way.
+std::optional<int> make_erase_question(const flags& f, erase_options& o, wall_time now) {
+  if (!o.words.empty()) return say("erase", about_words_to_erase(o.words), exit_usage);
+  query_options& s = o.search;
+  split_patterns(s.pattern);
+  if (auto code = check(f, s.pattern)) return code;
+  s.from_given = f.given("from");
+  if (!s.from_given) s.from = since_ever;
+  if (auto code = read_range(f, s, now)) return code;
+  std::vector<http::parameter> asked{{"from", s.from}, {"to", s.to}};
+  s.pattern.append_to(asked);
+  for (const http::parameter& p : asked) {
+    if (p.name != "continuation") o.question.emplace_back(p.name, p.value);
+  }
+  if (o.once) o.question.emplace_back("once", "1");
+  const auto request = parse_erasure_request(o.question, now);
+  if (!request) return say("erase", request.error().what, exit_usage);
+  o.excludes = excludes(request->asked);
+  if (o.once && s.allow_partial) {
+    return f.wrong("allow-partial",
+                   "cannot be used with -once, which keeps no question to search the rest with");
+  }
+  if (o.yes && o.dry_run) return f.wrong("yes", "has no effect with -dry-run");
+  if (o.yes || o.dry_run || can_ask_person()) return std::nullopt;
+  return say("erase",
+             "nothing was erased, because there is no terminal to ask on: see what would go with "
+             "-dry-run, then add -yes",
+             exit_failed);
+}
+
+}  // namespace
+
+int run_erase(const std::vector<std::string>& args) {
+  erase_options o;
+  flags f(
+      "erase",
+      "Erases the lines that match: from all answers at once, and then from all disks and the\n"
+      "bucket. It first shows how many there are, and asks. This cannot be undone. `oklog erase\n"
+      "list` shows the receipts. `oklog erase end` deletes the question of a finished erasure,\n"
+      "which then takes no more late lines. All need an admin. Exit code: 0 done, 1 refused,\n"
+      "2 error, 3 the search was partial.",
+      "[flags] | list [ID] | end ID");
+  declare_erase(f, o);
+  if (auto code = f.parse(args)) return *code;
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  const wall_time now = world.env().clock.now();
+  const bool has_verb = o.lists() || o.ends();
+  if (auto code = has_verb ? check_erase_verb(f, o) : make_erase_question(f, o, now)) return *code;
+  const auto base = store_url(o.search.store);
+  if (!base) return f.wrong("store", base.error().what);
+  command_caller self(world.env(), o.search.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  auto* work = erase_lines;
+  if (has_verb) work = o.lists() ? list_erasures : end_erasure;
+  return world.run(work(self.env(), *base, o), [](int signal) { end_by(signal); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,248 @@
+#include "cmd/oklog/erase/erase_screen.h"
+
+#include <array>
+
+#include "cmd/oklog/human.h"
+#include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::cmd {
+namespace {
+
+using erase_rows = std::vector<std::vector<std::string>>;
+
+constexpr std::size_t listed_question_bytes_max = 60;
+constexpr std::size_t listed_nodes_max = 5;
+
+std::string erase_count(std::uint64_t n, const char* noun) {
+  return with_commas(n) + " " + noun + (n == 1 ? "" : "s");
+}
+
+// "Tuesday, 2026-12-22 15:00 UTC"
+std::string weekday_and_time(wall_time time) {
+  constexpr std::array<const char*, 7> names{"Sunday",   "Monday", "Tuesday", "Wednesday",
+                                             "Thursday", "Friday", "Saturday"};
+  const std::chrono::weekday day(std::chrono::floor<std::chrono::days>(time));
+  return std::string(names.at(day.c_encoding())) + ", " + hour_text(time);
+}
+
+std::string time_of_id(const ulid& id) {
+  return hour_text(from_unix_ms(static_cast<std::int64_t>(id.ms())));
+}
+
+std::string erase_section(const char* title, const std::vector<std::string>& sentences) {
+  if (sentences.empty()) return "";
+  std::string out = std::string("\n") + title + "\n";
+  for (const std::string& sentence : sentences) out += wrapped(printable(sentence), "  - ");
+  return out;
+}
+
+std::string table_of_days(const erasure_findings& found) {
+  if (found.days.empty()) return "";
+  erase_rows rows{{"TOPIC", "DAY (UTC)", "LINES"}};
+  for (const lines_of_day& d : found.days) {
+    rows.push_back({printable(d.topic), printable(d.day), with_commas(d.lines)});
+  }
+  if (found.more_days == 0) return columns(rows);
+  return columns(rows) + "... and " + erase_count(found.more_days, "more row") + "\n";
+}
+
+std::string what_stays(const erasure_findings& found, const std::vector<std::string>& beyond) {
+  return erase_section("The search was partial, and could not reach:", found.missing) +
+         erase_section("Cases keep their copies:", found.cases) +
+         erase_section("The cluster cannot erase:", beyond);
+}
+
+std::string files_left(const api::place_receipt& p, const char* noun) {
+  std::string text;
+  if (p.holding > 0) text = erase_count(p.holding, noun) + " to rewrite";
+  if (p.holding > 0 && p.unchecked > 0) text += " and ";
+  if (p.unchecked > 0) text += erase_count(p.unchecked, noun) + " to check";
+  return text.empty() ? "cannot finish" : "has " + text;
+}
+
+// What follows the name of a place in a sentence.
+std::string what_place_does(const api::place_receipt& p, const char* noun) {
+  if (p.state == api::erase_working) return files_left(p, noun);
+  if (p.state == api::erase_behind) return "is still exchanging the list";
+  if (p.state == api::erase_silent) return "does not answer";
+  if (p.state == api::erase_older) return "runs an older version, and must be upgraded";
+  if (p.state != api::erase_away) return "is " + printable(p.state);
+  return p.away_since ? "has been away since " + weekday_and_time(*p.away_since) : "is away";
+}
+
+// "gone from 2 of 3 disks; n2 has been away since Tuesday, ..."
+std::string progress_of_erasure(const api::erase_receipt& r) {
+  std::string text =
+      "gone from " + with_commas(r.gone_from) + " of " + erase_count(r.disks, "disk");
+  if (r.bucket && r.bucket->gone()) text += ", and from the bucket";
+  if (r.bucket && r.bucket->gone() && !r.other_clusters.empty()) {
+    text += ", except for the objects of other clusters";
+  }
+  std::size_t left = 0;
+  for (const api::place_receipt& p : r.nodes) {
+    if (p.gone() || ++left > listed_nodes_max) continue;
+    text.append("; ").append(printable(p.name)).append(" ").append(what_place_does(p, "file"));
+  }
+  if (left > listed_nodes_max) text += "; and " + with_commas(left - listed_nodes_max) + " more";
+  if (r.bucket && !r.bucket->gone()) text += "; the bucket " + what_place_does(*r.bucket, "object");
+  return text;
+}
+
+std::string question_of_receipt(const api::erase_receipt& r) {
+  if (!r.question.empty()) return printable(r.question);
+  return r.question_deleted ? "(deleted)" : "(not known: only its list was restored)";
+}
+
+std::string late_lines_of_receipt(const api::erase_receipt& r) {
+  if (!r.closed.empty()) return "are dropped: the topic and the range stay closed for good";
+  if (r.takes_late_lines) return "are erased too, if they match and are dated in the range";
+  if (r.full) return "are kept, because the limit of listed lines was reached: erase them again";
+  if (!r.facts.found.takes_late_lines)
+    return "are kept, because of -once, or because the question excludes";
+  if (r.question_deleted) return "are no longer erased, because the question is deleted";
+  return "are kept, because this node does not have the question, or cannot read it";
+}
+
+std::vector<std::string> obstacles_of_receipt(const api::erase_receipt& r) {
+  std::vector<std::string> all;
+  const auto add = [&all](const api::place_receipt& p) {
+    for (const std::string& sentence : p.obstacles) all.push_back(p.name + ": " + sentence);
+  };
+  for (const api::place_receipt& p : r.nodes) add(p);
+  if (r.bucket) add(*r.bucket);
+  return all;
+}
+
+std::string about_other_lines(const api::erase_preview& preview) {
+  if (!preview.others) return "";
+  const std::uint64_t lines = preview.others->lines;
+  std::string text = lines > erasure_records_max ? "At least " : "";
+  text += erase_count(lines, "other line") + (lines == 1 ? " contains" : " contain") +
+          " the condition as text, and would stay. The text may also be a part of a longer value, "
+          "so check the preview of the command that takes them:";
+  return "\n" + wrapped(text) + "  oklog erase " + printable(preview.others->question) +
+         (preview.once ? " -once\n" : "\n");
+}
+
+std::string about_later_lines(const api::erase_preview& preview) {
+  if (!preview.closed.empty()) {
+    return "These lines are too many to list one by one, so this topic and range stay closed for "
+           "good: any line of the topic that is dated in the range is dropped, however late it "
+           "arrives. Lines that are dated later are kept.";
+  }
+  if (preview.once) {
+    return "Lines that arrive later would be kept, and the question would be deleted as soon as "
+           "all disks are done.";
+  }
+  const std::string for_secrets =
+      " For a password or another secret, add -once, which does not keep it.";
+  if (preview.found.takes_late_lines) {
+    return "Matching lines of this time range that arrive later would be erased too, so every node "
+           "keeps the question." +
+           for_secrets;
+  }
+  return "Lines that arrive later would be kept, because the question excludes (-not, !=, "
+         "-invert). Every node keeps the question." +
+         for_secrets;
+}
+
+}  // namespace
+
+std::string erased_lines_text(std::uint64_t lines) {
+  return erase_count(lines, "line");
+}
+
+std::string erase_preview_screen(const api::erase_preview& preview) {
+  const erasure_findings& found = preview.found;
+  std::string out = table_of_days(found);
+  out += found.lines == 0 ? "No stored line matches.\n"
+                          : erased_lines_text(found.lines) + " would be erased.\n";
+  if (preview.parts > 0) {
+    out += "That includes " + erase_count(preview.parts, "other part") +
+           " of long lines: all parts of a line go together.\n";
+  }
+  for (const std::string& line : preview.samples) out += "  | " + printable(line) + "\n";
+  out += about_other_lines(preview) + "\n" + wrapped(about_later_lines(preview));
+  return out + what_stays(found, preview.beyond_reach);
+}
+
+std::string erase_done_screen(const api::erase_confirmation& done) {
+  std::string out = "\nErased " + erased_lines_text(done.lines) + ".";
+  if (done.lines > 0) out += " Answers leave them out from now on, and the files follow.";
+  out += "\n";
+  for (const std::string& node : done.untold) {
+    out += wrapped(printable(node) + " did not answer, and may show them until it hears of this",
+                   "! ");
+  }
+  return out + "The receipt: oklog erase list " + format(done.id) + "\n";
+}
+
+std::string erase_ended_screen(const api::erase_confirmation& done) {
+  std::string out =
+      "The question is deleted. The erased lines stay gone, and lines that arrive later are "
+      "kept.\n";
+  for (const std::string& node : done.untold) {
+    out += wrapped(
+        printable(node) + " did not answer, and keeps the question until it hears of this", "! ");
+  }
+  return out;
+}
+
+std::string erase_list_screen(const std::vector<api::erase_receipt>& all) {
+  if (all.empty()) return "Nothing has been erased.\n";
+  erase_rows rows{{"ID", "CONFIRMED", "BY", "LINES", "QUESTION", "STATE"}};
+  for (const api::erase_receipt& r : all) {
+    std::string state = progress_of_erasure(r);
+    if (!r.facts.found.searched_everything) state += "; the search was partial";
+    if (!r.facts.found.cases.empty()) state += "; it touched a case";
+    rows.push_back({format(r.facts.id), hour_text(r.facts.confirmed), printable(r.facts.who),
+                    with_commas(r.lines),
+                    excerpt(question_of_receipt(r), listed_question_bytes_max), std::move(state)});
+  }
+  return columns(rows) +
+         "\n`oklog erase list ID` has the details, and what the cluster cannot erase.\n";
+}
+
+std::string erase_receipt_screen(const api::erase_receipt& r) {
+  const erasure_facts& facts = r.facts;
+  const std::string from = facts.from.ms() == 0 ? "everything stored" : time_of_id(facts.from);
+  std::string lines = with_commas(r.lines);
+  if (r.late_lines > 0) lines += ", of which " + with_commas(r.late_lines) + " arrived late";
+  std::string out = "erasure     " + format(facts.id) + "\n";
+  out += "confirmed   " + hour_text(facts.confirmed) + " by " + printable(facts.who) + "\n";
+  out += "question    " + question_of_receipt(r) + "\n";
+  out += "range       " + from + " until " + time_of_id(facts.to) + "\n";
+  out += "lines       " + lines + "\n";
+  out += wrapped(late_lines_of_receipt(r), "late lines  ");
+  out += wrapped(progress_of_erasure(r), "state       ");
+  if (r.end && r.gone) out += "finished    " + hour_text(r.end->at) + "\n";
+  if (!facts.found.days.empty()) out += "\n" + table_of_days(facts.found);
+  return out + erase_section("What is in the way:", obstacles_of_receipt(r)) +
+         what_stays(facts.found, r.beyond_reach);
+}
+
+std::string about_words_to_erase(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) text.append(text.empty() ? "" : " ").append(word);
+  const auto command = [](const char* flag, const std::string& value) {
+    return "  oklog erase " + question_flags({{flag, value}});
+  };
+  erase_rows rows{{command("q", text), "every line that has this text anywhere"}};
+  const bool is_condition = text.find_first_of("=<>~") != std::string::npos;
+  const bool is_number = text.find_first_not_of("0123456789") == std::string::npos;
+  if (words.size() > 1) {
+    rows.push_back({command("search", text), "every line that has all of these words"});
+  } else if (is_condition) {
+    rows.push_back({command("where", text), "the lines whose field or label meets this condition"});
+  } else if (valid_topic(text) && !is_number) {
+    rows.push_back({command("topic", text), "all lines of this topic"});
+  } else {
+    rows.push_back({command("where", "user=" + text), "the lines in which a field has this value"});
+  }
+  std::string out = "a word alone does not say what to erase; it could mean:\n" + columns(rows);
+  out.pop_back();
+  return out;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,432 @@
+// oklog forward: standard input, or files, to one or more ingesters.
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "agent/forward.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/config_flags.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/forward/agent_flags.h"
+#include "cmd/oklog/forward/fleet_flags.h"
+#include "cmd/oklog/forward/input_options.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/machine_zones.h"
+#include "cmd/oklog/query/file_grep.h"
+#include "cmd/oklog/query/file_set.h"
+#include "cmd/oklog/standing/standing_flags.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/base/utf8.h"
+#include "oklog/env/env.h"
+#include "oklog/env/real.h"
+#include "oklog/grep/text_pieces.h"
+#include "oklog/output/output.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+
+// The lines of files as one stream, for `oklog forward FILE...`.
+// One file after the other, unpacked where they are packed, each line with its line feed. Errors
+// name the file. REQUIRES: plain files. What it is asked for without waiting, when the process is
+// to stop, is an error: the rest was not read.
+std::unique_ptr<env::stream> make_file_lines(env::environment env, std::vector<named_file> files);
+
+namespace {
+
+constexpr const char* default_ingester = "localhost:7651";
+constexpr std::uint16_t lines_port = 7651;
+
+struct forward_words {
+  std::vector<std::string> files;
+  std::vector<env::address> ingesters;
+  std::string output;  // in place of them
+};
+
+// Others' systems that may get lines without a cluster between.
+bool is_output(const std::string& word) {
+  static constexpr std::string_view schemes[] = {"kafka",      "es",     "es+https",  "loki",
+                                                 "loki+https", "syslog", "syslog+tls"};
+  const std::size_t end = word.find("://");
+  return end != word.npos && std::find(std::begin(schemes), std::end(schemes),
+                                       std::string_view(word).substr(0, end)) != std::end(schemes);
+}
+
+bool is_directory(const std::string& word) {
+  std::error_code none;
+  return std::filesystem::is_directory(word, none);
+}
+
+// "logs/app" and "app.log" are no hosts, whether or not they exist.
+bool must_be_file(const std::string& word) {
+  static constexpr std::string_view endings[] = {".log", ".txt", ".json", ".gz",
+                                                 ".zst", ".out", ".err",  ".csv"};
+  if (word.find("://") != word.npos) return false;
+  return word.find('/') != word.npos ||
+         std::any_of(std::begin(endings), std::end(endings),
+                     [&word](std::string_view ending) { return word.ends_with(ending); });
+}
+
+// With lines coming in through a pipe, "node1" is where they go, even if a file has that name.
+bool lines_are_piped() {
+  struct stat in {};
+  return ::fstat(STDIN_FILENO, &in) == 0 && S_ISFIFO(in.st_mode);
+}
+
+// Named files are checked by open_words().
+bool reads_regular_files(const std::vector<std::string>& files) {
+  if (!files.empty() && files.front() != "-") return true;
+  struct stat in {};
+  return ::fstat(STDIN_FILENO, &in) == 0 && S_ISREG(in.st_mode);
+}
+
+result<forward_words> sort_words(const std::vector<std::string>& words) {
+  forward_words out;
+  for (const std::string& word : words) {
+    if (is_output(word)) {
+      if (!out.output.empty()) return fail(errc::invalid, "lines can go to only one output");
+      out.output = word;
+      continue;
+    }
+    if (must_be_file(word) && is_directory(word)) {
+      return fail(errc::invalid, excerpt(word) + " is a directory: name the files in it");
+    }
+    const bool is_host =
+        is_directory(word) || (word != "-" && !must_be_file(word) && lines_are_piped());
+    if (names_file(word) && !is_host) {
+      out.files.push_back(word);
+    } else if (must_be_file(word)) {
+      return fail(errc::invalid, excerpt(word) + ": there is no such file");
+    } else {
+      if (names_file(word)) {
+        (void)say("forward",
+                  "treating " + excerpt(word) + " as a host name, although it is also a " +
+                      (is_directory(word) ? "directory" : "file"),
+                  exit_done);
+      }
+      TRY_LET(env::address ingester, env::parse_address(word, lines_port));
+      out.ingesters.push_back(std::move(ingester));
+    }
+  }
+  if (!out.output.empty() && !out.ingesters.empty()) {
+    return fail(errc::invalid, "lines go to " + output::shown(out.output) +
+                                   " or to ingesters, not to both: run two forwarders, each with "
+                                   "its own -spool");
+  }
+  return out;
+}
+
+// What a shell makes of -file *.log without quotes: the first name follows the flag, the others are
+// words. Returns the pattern as it may have been; empty: nothing of that kind.
+std::string expanded_pattern(const std::vector<std::string>& args,
+                             const std::vector<std::string>& words) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i + 1 < args.size(); ++i) {
+    if (args[i] == "-file" || args[i] == "--file") names.push_back(args[i + 1]);
+  }
+  if (names.empty()) return "";
+  names.erase(names.begin(), names.end() - 1);
+  std::error_code none;
+  std::copy_if(words.begin(), words.end(), std::back_inserter(names), [&](const std::string& w) {
+    return must_be_file(w) && std::filesystem::exists(w, none);
+  });
+  if (names.size() < 2 || !std::filesystem::exists(names.front(), none)) return "";
+  const std::filesystem::path first(names.front());
+  const bool alike = std::all_of(names.begin(), names.end(), [&first](const std::string& n) {
+    return std::filesystem::path(n).extension() == first.extension();
+  });
+  const std::string name = alike ? "*" + first.extension().string() : "*";
+  return (first.parent_path() / name).string();
+}
+
+// Files one after the other, or a single pipe.
+result<std::unique_ptr<env::stream>> open_words(env::real_world& world,
+                                                const std::vector<std::string>& words) {
+  if (words.empty() || (words.size() == 1 && words.front() == "-")) {
+    return world.open_input(STDIN_FILENO);
+  }
+  TRY_LET(auto files, find_files(words));
+  for (const named_file& f : files) {
+    if (f.is != named_file::kind::plain) {
+      return fail(errc::invalid, excerpt(f.name) + " is not a plain file: send it by " + "\"cat " +
+                                     excerpt(f.name) + " | oklog forward HOST\"");
+    }
+  }
+  return make_file_lines(world.env(), std::move(files));
+}
+
+constexpr const char* prefix_alone = "%s";
+
+// With its space; empty without prefixes.
+result<std::string> make_prefix(const std::vector<std::string>& prefixes, std::string format) {
+  const std::size_t at = format.find(prefix_alone);
+  if (at == format.npos) {
+    return fail(errc::invalid, "it needs %s in place of the prefix, as in '[%s ]'");
+  }
+  if (prefixes.empty() && format != prefix_alone) {
+    return fail(errc::invalid, "it needs -prefix");
+  }
+  std::string all;
+  for (const std::string& p : prefixes) all += (all.empty() ? "" : " ") + p;
+  format.replace(at, std::strlen(prefix_alone), all);
+  return prefixes.empty() ? "" : format + " ";
+}
+
+// An ingester that somebody has named may come later. Where nobody has, there may be none at all.
+env::awaitable<int> forward_all(env::environment e, node::forwarder& forwarder, bool named) {
+  if (!named) {
+    const auto there = co_await reach_localhost(e, lines_port);
+    if (!there) {
+      co_return say("forward",
+                    std::string("no ingester is running at ") + default_ingester + " (" +
+                        there.error().what +
+                        "): start one with \"oklog ingeststore\", or name one: oklog forward FILE "
+                        "HOST:7651",
+                    exit_failed);
+    }
+  }
+  const int code = co_await forwarder.run();
+  const std::string why = forwarder.why_rejected();
+  if (code == exit_done || why.empty()) co_return code;
+  co_return say("forward", "no ingester accepts the lines: " + why, exit_failed);
+}
+
+// What runs until it is stopped: files, queues.
+int run_agent(node::forward_config config, const input_options& options, const flags& f,
+              const credentials& who, bool debug) {
+  env::share_one_heap();
+  env::real_world world(make_stderr_logger(debug ? log_level::debug : log_level::info), 2);
+  command_caller self(world.env(), who);
+  if (const auto code = self.begin(f, config.targets)) return *code;
+  for (const env::address& node : config.fleet.nodes) self.expect(node);
+  agent_place place;
+  place.id = config.fleet.id;
+  place.state = config.spool;
+  place.ca = who.ca;
+  place.by_fleet = !config.fleet.nodes.empty();
+  place.allowed = config.fleet.allow;
+  place.zones = machine_zones(world.env());
+  auto all = make_inputs(options, world.env(), place);
+  if (!all) return say(f.verb().c_str(), all.error().what, exit_usage);
+  if (only_check(options)) return exit_done;
+  config.fleet.inputs = place.inputs;
+  node::forwarder forwarder(self.env(), std::move(config), std::move(*all));
+  int signals = 0;
+  return world.run(
+      forwarder.run(),
+      [&forwarder, &signals](int) {
+        if (signals++ > 0) std::_Exit(exit_failed);
+        forwarder.stop();
+      },
+      [&forwarder] { forwarder.reload(); });
+}
+
+// Standard input, or files that are sent once.
+int run_pipe(node::forward_config config, const std::vector<std::string>& files,
+             const std::vector<std::unique_ptr<input_option>>& options, bool named, const flags& f,
+             const credentials& who, bool debug) {
+  env::real_world world(make_stderr_logger(debug ? log_level::debug : log_level::info), 1);
+  for (const auto& option : options) {
+    const auto applied = option->apply_once(f, world.env(), files, config);
+    if (!applied) return say("forward", applied.error().what, exit_usage);
+  }
+  command_caller self(world.env(), who);
+  if (const auto code = self.begin(f, config.targets)) return *code;
+  auto input = open_words(world, files);
+  if (!input) return say("forward", input.error().what, exit_usage);
+  config.fail_fast = reads_regular_files(files);
+  std::error_code unknown;
+  const auto path = std::filesystem::absolute(files.empty() ? "" : files.front(), unknown);
+  if (files.size() == 1 && files.front() != "-" && !unknown) {
+    config.labels.push_back({std::string(source_label), path.lexically_normal().string()});
+    const labels_ptr own = labels_of_file(world.env().fs, path.string());
+    config.labels.insert(config.labels.end(), own->all().begin(), own->all().end());
+  }
+  node::forwarder forwarder(self.env(), std::move(config), std::move(*input));
+  int signals = 0;
+  return world.run(forward_all(world.env(), forwarder, named), [&forwarder, &signals](int) {
+    if (signals++ > 0) std::_Exit(exit_failed);
+    forwarder.stop();
+  });
+}
+
+// An exit code where the output or what was said of it is wrong, everything having been said.
+std::optional<int> apply_output(const flags& f, const std::string& output,
+                                const std::vector<std::string>& set, node::forward_config& config) {
+  if (const auto code = check_settings(f, set)) return code;
+  if (output.empty() && !set.empty()) {
+    return f.wrong("set", "it is for an output such as kafka://BROKER/TOPIC, and none is named");
+  }
+  if (output.empty()) return std::nullopt;
+  if (f.typed("ack")) {
+    return f.wrong("ack", "it applies to ingesters only; " + output::shown(output) +
+                              " acknowledges lines in its own way");
+  }
+  config.output = output;
+  config.output_settings = read_settings(set);
+  const auto good = output::check(output, config.output_settings);
+  if (!good) return say("forward", good.error().what, exit_usage);
+  return std::nullopt;
+}
+
+std::optional<int> apply_api(const flags& f, const std::string& api, node::forward_config& config) {
+  if (api.empty()) return std::nullopt;
+  auto at = env::parse_listen_address(api, 7650);
+  if (!at) return f.wrong("api", at.error().what);
+  config.api = *at;
+  return std::nullopt;
+}
+
+}  // namespace
+
+int run_forward(const std::vector<std::string>& args) {
+  std::string api;
+  std::vector<std::string> prefixes;
+  std::string prefix_format{prefix_alone};
+  std::vector<std::string> words;
+  bool debug = false;
+  node::forward_config config;
+  agent_flags how;
+  fleet_flags fleet;
+  flags f(
+      "forward",
+      "Sends standard input, line by line, to an ingester; if it fails, to the next one. Ends\n"
+      "when the input has ended and the ingester has everything. An argument that is a file is\n"
+      "sent once instead of standard input, to localhost:7651 if no ingester is named.",
+      "[flags] [FILE...] [INGESTER...|kafka://BROKER/TOPIC]");
+  f.add("api", api, "listen address for health checks, metrics and status");
+  f.add("addr.file", config.addr_file,
+        "write the address of the API to this file, once it listens");
+  f.add("debug", debug, "log more");
+  f.add("prefix", prefixes, "put this and a space in front of each line (repeatable)");
+  f.add("prefix-format", prefix_format,
+        "how to write the prefix, with %s in its place: '[%s ]' gives \"[APP ] text\"");
+  how.declare(f);
+  std::vector<std::string> set;
+  declare_settings(f, set);
+  fleet.declare(f);
+  auto options = make_input_options();
+  for (const auto& option : options) option->declare(f);
+  f.add_positional(words);
+  auto given = with_config(args, f, true);
+  if (!given) return say("forward", given.error().what, exit_usage);
+  if (auto code = f.parse(given->args)) return *code;
+  if (words.empty()) words = given->ingesters;
+  const auto wants_input = [](const auto& option) { return option->wanted(); };
+  const bool runs_on = fleet.wanted() || std::any_of(options.begin(), options.end(), wants_input);
+  if (words.empty() && !runs_on) {
+    return say("forward",
+               "name an ingester, such as localhost:7651, or a file to send (oklog help forward)",
+               exit_usage);
+  }
+  if (const std::string pattern = expanded_pattern(given->args, words); !pattern.empty()) {
+    return say(
+        "forward",
+        "the shell has expanded the pattern: put it in quotes: -file '" + printable(pattern) + "'",
+        exit_usage);
+  }
+  auto sorted = sort_words(words);
+  if (!sorted) return say("forward", sorted.error().what, exit_usage);
+  if (runs_on && !sorted->files.empty()) {
+    return say("forward",
+               excerpt(sorted->files.front()) + ": a file that is sent once needs a run of its own",
+               exit_usage);
+  }
+  if (const auto code = apply_output(f, sorted->output, set, config)) return *code;
+  const bool named = !sorted->ingesters.empty() || !config.output.empty();
+  config.targets = std::move(sorted->ingesters);
+  // A fleet knows its ingesters.
+  if (!named && !fleet.wanted()) {
+    config.targets.push_back(*env::parse_address(default_ingester, lines_port));
+  }
+  const auto prefix = make_prefix(prefixes, prefix_format);
+  if (!prefix) return f.wrong("prefix-format", prefix.error().what);
+  config.prefix = *prefix;
+  if (const auto code = apply_api(f, api, config)) return *code;
+  if (const auto code = how.apply(f, runs_on, config)) return *code;
+  if (const auto code = fleet.apply(f, config)) return *code;
+  if (runs_on) return run_agent(std::move(config), options, f, how.who(), debug);
+  return run_pipe(std::move(config), sorted->files, options, named, f, how.who(), debug);
+}
+
+namespace {
+
+class file_lines final : public env::stream {
+ public:
+  file_lines(env::environment env, std::vector<named_file> files)
+      : env_(env), files_(std::move(files)) {}
+
+  env::awaitable<result<std::size_t>> read_some(char* out, std::size_t size) override {
+    result<std::size_t> n = std::size_t{0};
+    co_await env::offload(env_.loop, [&] { n = read(out, size); });
+    co_return n;
+  }
+  env::awaitable<result<>> wait_readable() override { co_return result<>{}; }
+  result<std::size_t> read_now(char*, std::size_t) override {
+    return fail(errc::cancelled, "stopped before all files were read");
+  }
+  result<std::size_t> write_now(std::string_view) override { return only_read(); }
+  env::awaitable<result<>> write(std::string_view) override { co_return only_read(); }
+  result<> shutdown_send() override { return only_read(); }
+  void close(bool) override {}
+  env::endpoint remote() const override { return {}; }
+
+ private:
+  static error only_read() { return fail(errc::invalid, "files can only be read"); }
+
+  // On the pool.
+  result<std::size_t> read(char* out, std::size_t size) {
+    while (text_.empty()) {
+      if (!pieces_ && next_ == files_.size()) return std::size_t{0};
+      if (auto more = load_next(); !more) {
+        return with_context(excerpt(files_[next_ - 1].name), more.error());
+      }
+    }
+    const std::size_t count = std::min(size, text_.size());
+    std::memcpy(out, text_.data(), count);
+    text_.remove_prefix(count);
+    return count;
+  }
+
+  result<> load_next() {
+    if (!pieces_) {
+      TRY_LET(auto file, env_.fs.open_read(files_[next_++].path));
+      TRY_LET(pieces_, grep::text_pieces::open(std::move(file)));
+      begins_ = true;
+      return {};
+    }
+    TRY_LET(piece_, pieces_->next());
+    if (!piece_) {
+      pieces_.reset();
+      return {};
+    }
+    TRY_LET(text_, piece_->load(buffer_));
+    const bool marked = std::exchange(begins_, false) && text_.starts_with(byte_order_mark);
+    if (marked) text_.remove_prefix(byte_order_mark.size());
+    return {};
+  }
+
+  env::environment env_;
+  std::vector<named_file> files_;
+  std::size_t next_ = 0;  // file to open
+  std::optional<grep::text_pieces> pieces_;
+  std::optional<grep::text_piece> piece_;
+  std::string buffer_;
+  std::string_view text_;  // of the piece, not handed out yet
+  bool begins_ = false;    // the next piece is a file's first
+};
+
+}  // namespace
+
+std::unique_ptr<env::stream> make_file_lines(env::environment env, std::vector<named_file> files) {
+  return std::make_unique<file_lines>(env, std::move(files));
+}
+
+}  // namespace oklog::cmd

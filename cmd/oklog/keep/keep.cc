@@ -1,0 +1,197 @@
+// oklog keep: how long each topic is kept, on the disks and in the bucket.
+#include <algorithm>
+#include <array>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/keep/keep_screen.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr std::uint64_t keep_answer_bytes_max = std::uint64_t{64} << 20;
+// The node asks the stores, the standing queries and the agents, and waits for other disks.
+constexpr duration keep_answer_wait = std::chrono::seconds(45);
+
+struct keep_options {
+  std::string store = "localhost:7650";
+  std::string disk;
+  std::string bucket;
+  bool remove = false;
+  bool dry_run = false;
+  bool anyway = false;
+  bool json = false;
+  std::vector<std::string> topics;
+
+  bool changes() const { return remove || !disk.empty() || !bucket.empty(); }
+};
+
+constexpr std::array<api::refusal_rule, 2> keep_refusals{
+    {{400, errc::invalid}, {404, errc::invalid}}};
+
+// The body of an answer with a list or a plan. Error: invalid, if the node has refused.
+env::awaitable<result<std::string>> ask_about_keeping(env::environment env,
+                                                      http::client_request what) {
+  http::client_options limits;
+  limits.connect_wait = std::chrono::seconds(2);
+  limits.head_wait = keep_answer_wait;
+  http::client client(env, limits);
+  const api::call_terms terms{.bytes_max = keep_answer_bytes_max,
+                              .also = 409,
+                              .rules = keep_refusals,
+                              .unknown_route = errc::unavailable,
+                              .unanswered = about_usual_node};
+  return api::call(client, std::move(what), terms);
+}
+
+int say_keep_failure(const error& why) {
+  return say("keep", why.what, why.code == errc::invalid ? exit_failed : exit_error);
+}
+
+env::awaitable<result<api::keep_list>> ask_keep_list(env::environment env, std::string base) {
+  http::client_request what;
+  what.url = base + "/-/keep";
+  CO_TRY_LET(const std::string body, co_await ask_about_keeping(env, std::move(what)));
+  co_return api::parse_keep_list(body);
+}
+
+env::awaitable<int> list_kept(env::environment env, std::string base, keep_options o) {
+  auto list = co_await ask_keep_list(env, std::move(base));
+  if (!list) co_return say_keep_failure(list.error());
+  if (!o.topics.empty()) {
+    std::erase_if(list->topics, [&o](const auto& t) { return t.topic != o.topics.front(); });
+    if (list->topics.empty()) {
+      co_return say("keep", "the topic " + o.topics.front() + " has neither lines nor a rule",
+                    exit_failed);
+    }
+  }
+  (void)write_out(o.json ? to_json(*list) : keep_list_screen(*list));
+  co_return list->missing.empty() ? exit_done : exit_partial;
+}
+
+// What leaving out -bucket means. To the node it would mean "none".
+struct unsaid_bucket {
+  std::string note;                       // for the user; may be empty
+  std::optional<api::keep_plan> refused;  // set if the change would delete objects
+};
+
+// An existing rule keeps its time in the bucket, which is filled into `change`. A first rule has
+// none, so it is tried out first.
+env::awaitable<result<unsaid_bucket>> settle_bucket(env::environment env, std::string base,
+                                                    api::keep_change& change) {
+  CO_TRY_LET(const api::keep_list list, co_await ask_keep_list(env, base));
+  unsaid_bucket settled;
+  if (list.bucket.empty()) co_return settled;
+  const auto known = std::ranges::find(list.topics, change.topic, &api::kept_topic::topic);
+  if (known != list.topics.end() && known->rule) {
+    if (known->rule->bucket == duration::zero()) co_return settled;
+    change.rule->bucket = std::max(known->rule->bucket, change.rule->disk);
+    settled.note = kept_bucket_text(known->rule->bucket, change.rule->bucket);
+    co_return settled;
+  }
+  if (change.anyway) co_return settled;
+  http::client_request trial = api::keep_request(base, change, true);
+  CO_TRY_LET(const std::string body, co_await ask_about_keeping(env, std::move(trial)));
+  CO_TRY_LET(api::keep_plan plan, api::parse_keep_plan(body));
+  const bool shorter = plan.after.longest() < plan.before.longest();
+  if (plan.refusal || !shorter || plan.shortened_objects == 0U) co_return settled;
+  plan.refusal = bucket_unsaid_refusal(plan);
+  settled.refused = std::move(plan);
+  co_return settled;
+}
+
+env::awaitable<int> change_kept(env::environment env, std::string base, keep_options o,
+                                api::keep_change change) {
+  result<unsaid_bucket> settled = unsaid_bucket();
+  if (change.rule && o.bucket.empty()) settled = co_await settle_bucket(env, base, change);
+  if (!settled) co_return say_keep_failure(settled.error());
+  if (const std::optional<api::keep_plan>& refused = settled->refused) {
+    if (o.json || o.dry_run)
+      (void)write_out(o.json ? to_json(*refused) : keep_plan_screen(*refused));
+    co_return say("keep", keep_obstacles(*refused, false), exit_failed);
+  }
+  http::client_request what = api::keep_request(base, change, o.dry_run);
+  const auto body = co_await ask_about_keeping(env, std::move(what));
+  if (!body) co_return say_keep_failure(body.error());
+  const auto plan = api::parse_keep_plan(*body);
+  if (!plan) co_return say_keep_failure(plan.error());
+  const std::string obstacles = keep_obstacles(*plan, o.anyway);
+  if (o.json) {
+    (void)write_out(*body);
+  } else if (!plan->refusal) {
+    std::string out = keep_plan_screen(*plan) + settled->note;
+    for (const api::notice& objection : plan->objections) {
+      if (o.anyway) out += wrapped(printable(objection.text), "! ");
+    }
+    if (o.dry_run && obstacles.empty()) out += "Nothing was changed: this was a dry run.\n";
+    (void)write_out(out);
+  }
+  co_return obstacles.empty() ? exit_done : say("keep", obstacles, exit_failed);
+}
+
+// Empty if the flags and arguments go together.
+std::string misuse_of(const keep_options& o) {
+  if (o.topics.size() > 1) return "expected one topic";
+  if (!o.changes()) return o.dry_run || o.anyway ? "nothing to change: add -disk or -remove" : "";
+  if (o.topics.empty()) {
+    return "name the topic, as in `oklog keep debug -disk 1d`; topics without a rule follow "
+           "-store.segment-retain and -bucket.keep of the nodes";
+  }
+  if (o.remove && (!o.disk.empty() || !o.bucket.empty())) return "-remove takes no times";
+  if (!o.remove && o.disk.empty()) return "a rule needs -disk too, as in -disk 7d -bucket 2y";
+  return "";
+}
+
+}  // namespace
+
+int run_keep(const std::vector<std::string>& args) {
+  keep_options o;
+  credentials who;
+  flags f("keep",
+          "Shows how long each topic is kept and what it takes, or sets a topic's times and says\n"
+          "what that saves or costs. A longer time takes effect at once, a shorter one after an\n"
+          "hour (in the bucket: a day). Exit code: 0 done, 1 refused, 2 error, 3 a store is not\n"
+          "counted in the list.",
+          "[flags] [TOPIC]");
+  f.add("store", o.store, "address of any node");
+  declare(f, who);
+  f.own_variables();  // OKLOG_BUCKET is the nodes' bucket
+  f.add("disk", o.disk, "keep the topic on the disks for this long, such as 36h, 1d, 2w or 90d");
+  f.add("bucket", o.bucket,
+        "keep it in the bucket until it is this old, such as 2y, or `none`. Without this flag a "
+        "rule keeps its time in the bucket, and a topic's first rule has none");
+  f.add("remove", o.remove, "remove the topic's rule, so that it is kept like all other topics");
+  f.add("dry-run", o.dry_run, "only say what the change would do");
+  f.add("anyway", o.anyway,
+        "go ahead although an alert, a standing query or an agent needs the topic for longer, or a "
+        "first rule without -bucket deletes objects");
+  f.add("json", o.json, "print JSON");
+  f.add_positional(o.topics);
+  if (auto code = f.parse(args)) return *code;
+  if (const std::string why = misuse_of(o); !why.empty()) return say("keep", why, exit_usage);
+  api::keep_change change;
+  if (!o.topics.empty()) {
+    auto read = api::read_keep_change(o.topics.front(), o.disk, o.bucket == "none" ? "" : o.bucket);
+    if (!read) return say("keep", read.error().what, exit_usage);
+    change = std::move(*read);
+    change.anyway = o.anyway;
+  }
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  auto work = o.changes() ? change_kept(self.env(), *base, o, std::move(change))
+                          : list_kept(self.env(), *base, o);
+  return world.run(std::move(work), [](int) { std::_Exit(exit_error); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,157 @@
+// oklog labels: which labels lines have, and what each of their values costs.
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/labels/costs.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/typed_time.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/base/window.h"
+#include "oklog/env/real.h"
+#include "oklog/query/query.h"
+#include "oklog/query/search.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct labels_options {
+  std::string store = "localhost:7650";
+  std::string from = "1970-01-01T00:00:00Z";
+  std::string to = "now";
+  std::vector<std::string> topics;
+  std::vector<std::string> where;
+  std::vector<std::string> search;
+  std::vector<std::string> names;
+  credentials who;
+  bool disks_only = false;  // no range was given
+
+  std::string name() const { return names.empty() ? "" : names.front(); }
+};
+
+std::string text_of(const cost_table& table, bool of_one) {
+  std::vector<std::vector<std::string>> rows;
+  for (const cost_row& r : table.rows) {
+    rows.push_back({r.name.empty() ? "(others)" : printable(r.name)});
+    if (!of_one) rows.back().push_back(std::to_string(r.values));
+    rows.back().push_back(std::to_string(r.cost.lines));
+    rows.back().push_back(bytes_text(r.cost.bytes));
+  }
+  return columns(rows);
+}
+
+env::awaitable<int> list_labels(env::environment env, labels_options o, std::string base,
+                                std::vector<http::parameter> asked) {
+  const bool of_one = !o.names.empty();
+  const auto said = co_await ask_costs(env, base, o.name(), std::move(asked));
+  if (!said) {
+    const bool old = said.error().what.find("404") != std::string::npos;
+    co_return say(
+        "labels",
+        said.error().what + (old ? ": does that node have a store, and run this version?" : ""),
+        exit_error);
+  }
+  if (!write_out(text_of(*said, of_one))) co_return exit_done;
+  if (said->unknown.lines > 0) {
+    (void)say("labels",
+              count_text(said->unknown.lines) + " more lines (" + bytes_text(said->unknown.bytes) +
+                  ") have unknown labels: they were stored before labels were kept",
+              exit_done);
+  }
+  coverage covered = said->covered;
+  if (o.disks_only) say_bucket_left_out("labels", covered, "-from includes them");
+  if (covered.state == coverage_state::partial) {
+    say_coverage(covered);
+    co_return exit_partial;
+  }
+  if (!said->rows.empty()) co_return exit_done;
+  if (of_one) {
+    const std::string why = co_await about_unknown_label(env, base, o.names);
+    if (!why.empty()) (void)say("labels", why, exit_failed);
+  }
+  co_return exit_failed;
+}
+
+// Only whole hours are counted: tells the user if that differs from the requested range.
+void say_hours(const std::string& from, const std::string& to, wall_time now) {
+  const auto begin = parse_from(from, now);
+  const auto end = parse_to(to, now);
+  if (!begin || !end) return;
+  const std::uint64_t first = begin->ms() / window_ms * window_ms;
+  const std::uint64_t last = (end->ms() / window_ms + 1) * window_ms;
+  if (first == begin->ms() && last == end->ms() + 1) return;
+  (void)say("labels",
+            "counting whole hours, from " + format_local(first) + " to " + format_local(last),
+            exit_done);
+}
+
+bool searches_for_words(const search_term& term) {
+  if (term.is_group()) return std::ranges::any_of(term.children, searches_for_words);
+  return term.conditions.empty();
+}
+
+result<> add_label_search(const labels_options& o, std::vector<http::parameter>& asked) {
+  TRY_LET(const search_term search, parse_searches(o.search));
+  if (searches_for_words(search)) {
+    return fail(errc::invalid,
+                "no lines are read, so only conditions on labels work; to count lines with words: "
+                "oklog query -search ... -top NAME");
+  }
+  const lowered_search lowered = lower_search(search, {.conditions = o.where.size()});
+  for (const std::string& condition : lowered.where) asked.push_back({"where", condition});
+  if (!lowered.rest.children.empty()) asked.push_back({"search", search_text(lowered.rest)});
+  return {};
+}
+
+}  // namespace
+
+int run_labels(const std::vector<std::string>& args) {
+  labels_options o;
+  flags f("labels",
+          "Lists the labels that lines have: name, number of values, lines, bytes. With NAME: its "
+          "values, largest first. Exit code: 0 found, 1 nothing found, 2 error, 3 the answer is "
+          "partial.",
+          "[flags] [NAME]");
+  f.add("store", o.store, "address of the node to ask");
+  declare(f, o.who);
+  f.add("from", o.from, "start of the range, as for query; whole hours are counted");
+  f.add("to", o.to, "end of the range");
+  f.add("topic", o.topics, "only lines of this topic (repeatable)");
+  f.add("where", o.where, "only lines with this label, as for query (repeatable)");
+  f.add("search", o.search, "the same as a search, without words: 'host=web* OR env=test'");
+  f.add_positional(o.names);
+  if (auto code = f.parse(args)) return *code;
+  if (o.names.size() > 1) {
+    return say("labels", "unexpected argument \"" + excerpt(o.names[1]) + "\"", exit_usage);
+  }
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  const wall_time now = world.env().clock.now();
+  const std::string begin = typed_time(o.from, false, now).text;
+  const std::string end = typed_end(o.to, begin, now).text;
+  std::vector<http::parameter> asked{{"from", begin}, {"to", end}};
+  for (const std::string& topic : o.topics) asked.push_back({"topic", topic});
+  for (const std::string& condition : o.where) asked.push_back({"where", condition});
+  if (const auto added = add_label_search(o, asked); !added) {
+    return f.wrong("search", added.error().what);
+  }
+  parameters params;
+  for (const http::parameter& p : asked) params.emplace_back(p.name, p.value);
+  if (const auto q = parse_query(params, now); !q) {
+    return say("labels", q.error().what, exit_usage);
+  }
+  o.disks_only = !f.given("from") && !f.given("to");
+  if (o.disks_only) {
+    asked.push_back({"bucket", "no"});
+  } else {
+    say_hours(begin, end, now);
+  }
+  return run_while_read(world, list_labels(self.env(), o, *base, std::move(asked)), end_by);
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,121 @@
+// oklog topics: which topics there are, and how many lines each has.
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/labels/costs.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/typed_time.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/http/url.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct topic_row {
+  std::string name;
+  std::uint64_t lines = 0;
+  std::string bytes = {};
+};
+
+// The most frequent first.
+std::vector<topic_row> rows_in(const ordered_json& histogram) {
+  std::vector<topic_row> rows;
+  const ordered_json& topics = member_in(histogram, "topics");
+  if (!topics.is_object()) return rows;
+  for (const auto& [name, counts] : topics.items()) {
+    topic_row row{name.empty() ? "(others)" : printable(name)};
+    for (const auto& count : counts) {
+      if (count.is_number_unsigned()) row.lines += count.get<std::uint64_t>();
+    }
+    rows.push_back(std::move(row));
+  }
+  std::stable_sort(rows.begin(), rows.end(),
+                   [](const topic_row& a, const topic_row& b) { return a.lines > b.lines; });
+  return rows;
+}
+
+// Counted in whole hours, from the index. Older nodes do not report them.
+env::awaitable<void> add_bytes(env::environment env, std::string base,
+                               std::vector<http::parameter> asked, std::vector<topic_row>& rows) {
+  const auto costs =
+      co_await ask_costs(env, std::move(base), std::string(topic_label), std::move(asked));
+  if (!costs) co_return;
+  for (topic_row& row : rows) {
+    const auto is = [&row](const cost_row& c) { return printable(c.name) == row.name; };
+    const auto at = std::find_if(costs->rows.begin(), costs->rows.end(), is);
+    if (at != costs->rows.end()) row.bytes = bytes_text(at->cost.bytes);
+  }
+}
+
+env::awaitable<int> list_topics(env::environment env, std::string base,
+                                std::vector<http::parameter> asked, bool bytes, bool disks_only) {
+  const std::string url = base + "/store/histogram?" + http::format_query(asked);
+  const auto said = co_await get_json(env, url);
+  if (!said) co_return say("topics", said.error().what, exit_error);
+  std::vector<topic_row> rows = rows_in(said->json);
+  if (bytes) co_await add_bytes(env, base, asked, rows);
+  std::vector<std::vector<std::string>> table;
+  for (const topic_row& row : rows) {
+    table.push_back({row.name, std::to_string(row.lines)});
+    if (!row.bytes.empty()) table.back().push_back(row.bytes);
+  }
+  if (!write_out(columns(table))) co_return exit_done;
+  if (rows.size() == 1 && stderr_is_terminal()) {
+    (void)say("topics",
+              "a node that runs with -ingest.topic-mode dynamic takes each line's first word as "
+              "its topic",
+              exit_done);
+  }
+  const auto answer = said->json.find("answer");
+  auto summary = parse_summary(answer == said->json.end() ? "" : answer->dump());
+  if (summary && disks_only) say_bucket_left_out("topics", summary->covered, "-from includes them");
+  if (summary && summary->covered.state == coverage_state::partial) {
+    say_coverage(summary->covered);
+    co_return exit_partial;
+  }
+  co_return rows.empty() ? exit_failed : exit_done;
+}
+
+}  // namespace
+
+int run_topics(const std::vector<std::string>& args) {
+  std::string store = "localhost:7650";
+  std::string from = "1970-01-01T00:00:00Z";
+  std::string to = "now";
+  bool bytes = false;
+  credentials who;
+  flags f("topics",
+          "Lists the topics that lines belong to, with the number of lines of each. Exit code:\n"
+          "0 there are topics, 1 there are none, 2 error, 3 the answer is partial.");
+  f.add("store", store, "address of the node to ask");
+  declare(f, who);
+  f.add("from", from, "start of the range, as for query");
+  f.add("to", to, "end of the range");
+  f.add("bytes", bytes,
+        "also print each topic's bytes of text, counted in whole hours (always on a terminal)");
+  if (auto code = f.parse(args)) return *code;
+  const auto base = store_url(store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  const wall_time now = world.env().clock.now();
+  const std::string begin = typed_time(from, false, now).text;
+  std::vector<http::parameter> asked{
+      {"from", begin}, {"to", typed_end(to, begin, now).text}, {"buckets", "1"}, {"summary", "1"}};
+  const bool disks_only = !f.given("from") && !f.given("to");
+  if (disks_only) asked.push_back({"bucket", "no"});
+  const bool shown = bytes || ::isatty(STDOUT_FILENO) == 1;  // scripts expect two columns
+  return run_while_read(world, list_topics(self.env(), *base, asked, shown, disks_only), end_by);
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,181 @@
+// oklog drain: a store takes nothing new, and lets go of all that it holds once others hold it.
+// Exit codes: 0 drained (or -cancel, -no-wait: the node was told); 1 refused; 2 error.
+#include <algorithm>
+
+#include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/members/member_name.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/api/status_api.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr duration look_every = std::chrono::seconds(2);
+constexpr int failures_max = 30;     // looks in a row without an answer
+constexpr unsigned said_every = 30;  // looks, where there is no terminal to draw on
+
+struct drain_options {
+  std::string store = "localhost:7650";
+  std::string name;
+  bool cancel = false;
+  bool no_wait = false;
+  credentials who;
+};
+
+// Why the drain may not be making progress. An hour is handed over as a whole.
+std::string hint(const api::store_status& store, wall_time now) {
+  if (store.damaged > 0) {
+    return " (" + std::to_string(store.damaged) +
+           " damaged segments hold it up: see `oklog status`)";
+  }
+  if (store.segments == 0) return " (and " + std::to_string(store.case_files) + " files of cases)";
+  if (!store.newest || now >= *store.newest + std::chrono::hours(1)) return "";
+  return " (the current hour is handed over a few minutes after it ends)";
+}
+
+api::store_status store_status_in(const ordered_json& status) {
+  return api::read_status(status).store.value_or(api::store_status());
+}
+
+// Until the store holds nothing.
+env::awaitable<int> watch(env::environment env, seen_member of) {
+  std::uint64_t most = 0;
+  unsigned looks = 0;
+  for (int failures = 0; failures < failures_max;) {
+    auto said = co_await get_json(env, of.url("/-/status"));
+    if (said) {
+      failures = 0;
+      const api::store_status store = store_status_in(said->json);
+      if (!store.draining) co_return say("drain", "somebody cancelled it", exit_failed);
+      const std::uint64_t left = store.bytes;
+      most = std::max(most, left);
+      if (store.segments == 0 && store.case_files == 0) {
+        (void)write_out("drained: other stores hold everything it held; it can be stopped\n");
+        const std::uint64_t odd = store.quarantined + store.unreadable;
+        if (odd > 0) {
+          (void)say("drain",
+                    std::to_string(odd) +
+                        " of its files are damaged or could not be read, and may hold records that "
+                        "nobody else has: see `oklog status` before you wipe its disk",
+                    exit_done);
+        }
+        co_return exit_done;
+      }
+      const double done = most == 0 ? 0 : 1 - static_cast<double>(left) / static_cast<double>(most);
+      const std::string text = bar(done, 40) + " " + bytes_text(left) + " in " +
+                               std::to_string(store.partitions) + " partitions left" +
+                               hint(store, env.clock.now());
+      show_progress(text);
+      const bool silent = !stderr_is_terminal();
+      if (silent && looks++ % said_every == 0) (void)say("drain", text, exit_done);
+    } else {
+      ++failures;
+    }
+    co_await env.loop.sleep(look_every);
+  }
+  co_return say("drain", "the node has stopped answering; the drain goes on once it runs again",
+                exit_error);
+}
+
+// Without the others that are draining themselves, or do not answer.
+env::awaitable<std::vector<seen_member>> able_to_hold(env::environment env,
+                                                      std::vector<seen_member> members,
+                                                      std::string name) {
+  const auto answers = co_await ask_all(env, std::move(members), "/-/status");
+  std::vector<seen_member> able;
+  for (const member_answer& a : answers) {
+    const bool drains = a.said && store_status_in(*a.said).draining;
+    if (a.member.name == name || (a.said && !drains)) able.push_back(a.member);
+  }
+  co_return able;
+}
+
+// Nothing where the others can hold what the store lets go of.
+std::string too_few_others(const std::vector<seen_member>& members, const std::string& name) {
+  std::uint64_t wanted = 1;
+  std::uint64_t others = 0;
+  for (const seen_member& m : members) {
+    if (!m.has_store() || !m.in_service()) continue;
+    wanted = std::max(wanted, m.factor);
+    others += m.name == name ? 0 : 1;
+  }
+  if (others >= wanted) return "";
+  return std::to_string(wanted) + " copies are wanted, but there " +
+         (others == 1 ? "is only 1 other store"
+                      : "are only " + std::to_string(others) + " other stores") +
+         " to hold them. Add a store first, or restart all of them with a smaller "
+         "-store.segment-replication-factor";
+}
+
+// Why that member cannot be told; empty: it can. Another node may answer at its address.
+env::awaitable<std::string> why_not(env::environment env, seen_member m) {
+  if (!m.has_store()) co_return "it has no store: it can just be stopped";
+  if (!m.in_service()) {
+    co_return "it is not running (" + printable(m.state) +
+        "). Start it, then drain it; if its disk is lost, run `oklog forget` instead";
+  }
+  const auto said = co_await get_json(env, m.url("/-/status"));
+  if (!said) co_return "it does not answer at " + printable(m.api) + ": " + said.error().what;
+  const std::string other = other_speaker(m, said->json);
+  if (other.empty()) co_return "";
+  co_return "another node, " + printable(other) + ", answers at its address " + printable(m.api);
+}
+
+env::awaitable<int> drain(env::environment env, drain_options o, std::string base) {
+  const auto members = co_await ask_members(env, std::move(base));
+  if (!members) co_return say("drain", members.error().what, exit_error);
+  const auto name = find_running(o.name, *members);
+  if (!name) co_return say("drain", name.error().what, exit_code_of(name.error()));
+  const auto found = std::find_if(members->begin(), members->end(),
+                                  [&name](const seen_member& m) { return m.name == *name; });
+  if (found == members->end()) co_return say("drain", "no member has that name", exit_failed);
+  const std::string refused = co_await why_not(env, *found);
+  if (!refused.empty()) co_return say("drain", refused, exit_failed);
+  if (!o.cancel) {
+    const auto able = co_await able_to_hold(env, *members, *name);
+    const std::string few = too_few_others(able, *name);
+    if (!few.empty()) co_return say("drain", few, exit_failed);
+  }
+  const std::string target = o.cancel ? "/-/drain?cancel" : "/-/drain";
+  const auto told = co_await tell(env, found->url(target));
+  if (!told) co_return say("drain", told.error().what, exit_failed);
+  if (o.cancel || o.no_wait) co_return exit_done;
+  co_return co_await watch(env, *found);
+}
+
+}  // namespace
+
+int run_drain(const std::vector<std::string>& args) {
+  drain_options o;
+  std::vector<std::string> names;
+  flags f("drain",
+          "Empties a store so that it can be removed: it accepts nothing new, and hands over what\n"
+          "it holds to the other stores. When it is done the node can be stopped. Draining goes\n"
+          "on if you end this command, and after a restart of the node, until -cancel.",
+          "[flags] NAME");
+  f.add("store", o.store, "address of a node of the cluster");
+  declare(f, o.who);
+  f.add("cancel", o.cancel,
+        "put the store back into service, also one that was drained and has returned");
+  f.add("no-wait", o.no_wait, "return at once instead of waiting until the store is empty");
+  f.add_positional(names);
+  if (auto code = f.parse(args)) return *code;
+  if (names.size() != 1) return say("drain", one_name_expected, exit_usage);
+  o.name = names.front();
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  return world.run(drain(self.env(), o, *base), [](int) { std::_Exit(exit_failed); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,101 @@
+// oklog forget: a member will not come back. Its copies are made anew at once, or what only it held
+// is given up. Exit codes: 0 done, 1 refused, 2 error.
+#include <algorithm>
+
+#include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/members/member_name.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/base/ulid.h"
+#include "oklog/env/real.h"
+
+namespace oklog::cmd {
+namespace {
+
+int say_failure(const error& why) {
+  return say("forget", why.what, why.code == errc::invalid ? exit_failed : exit_error);
+}
+
+env::awaitable<int> give_up(env::environment env, std::string base, std::string text) {
+  std::vector<seen_member> members;
+  // A whole id may be of one whom members have forgotten, and stores have not.
+  if (!parse_ulid(text)) {
+    auto asked = co_await ask_members(env, base);
+    if (!asked) co_return say_failure(asked.error());
+    members = std::move(*asked);
+  }
+  const auto name = find_name(text, members);
+  if (!name) co_return say("forget", name.error().what, exit_code_of(name.error()));
+  const auto done = co_await tell(env, base + "/-/forget?accept-loss&name=" + *name);
+  co_return done ? exit_done : say_failure(done.error());
+}
+
+// Each store judges for itself who is gone, so all are told.
+env::awaitable<int> replace_copies(env::environment env, std::string base, std::string text) {
+  const auto members = co_await ask_members(env, base);
+  if (!members) co_return say_failure(members.error());
+  const auto name = find_name(text, *members);
+  if (!name) co_return say("forget", name.error().what, exit_code_of(name.error()));
+  const auto gone = std::find_if(members->begin(), members->end(),
+                                 [&name](const seen_member& m) { return m.name == *name; });
+  const bool known = gone != members->end();
+  if (known && gone->in_service()) {
+    co_return say("forget", "it is alive: stop it first", exit_failed);
+  }
+  if (known && !gone->has_store()) {
+    co_return say(
+        "forget",
+        "it has no store, so there are no copies to replace; -accept-loss gives up what it "
+        "had not handed over",
+        exit_failed);
+  }
+  std::size_t told = 0;
+  for (const seen_member& m : *members) {
+    if (!m.in_service() || !m.has_store()) continue;
+    const auto done = co_await tell(env, m.url("/-/forget?name=" + *name));
+    if (!done) co_return say_failure(with_context("store " + m.name, done.error()));
+    ++told;
+  }
+  if (told == 0) co_return say("forget", "no store is running that could make copies", exit_failed);
+  (void)write_out("its copies are being replaced; oklog status shows the progress\n");
+  const bool took_lines = known && gone->role != "store";
+  if (took_lines && (gone->state == "dead" || gone->kept_records)) {
+    (void)write_out(
+        "lines that its ingester had not handed over are reported as missing until it is back, or "
+        "you use -accept-loss\n");
+  }
+  co_return exit_done;
+}
+
+}  // namespace
+
+int run_forget(const std::vector<std::string>& args) {
+  std::string store = "localhost:7650";
+  bool accept_loss = false;
+  credentials who;
+  std::vector<std::string> names;
+  flags f("forget",
+          "Tells the cluster that a member is gone for good, whether it was lost or taken away.\n"
+          "It must not be running. Other stores replace the copies that it held at once; until\n"
+          "that is done, answers report it as missing.",
+          "[flags] NAME");
+  f.add("store", store, "address of any node that has a store");
+  declare(f, who);
+  f.add("accept-loss", accept_loss, "stop reporting it as missing, and give up what only it held");
+  f.add_positional(names);
+  if (auto code = f.parse(args)) return *code;
+  if (names.size() != 1) return say("forget", one_name_expected, exit_usage);
+  const auto base = store_url(store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  auto work = accept_loss ? give_up(self.env(), *base, names.front())
+                          : replace_copies(self.env(), *base, names.front());
+  return world.run(std::move(work), [](int) { std::_Exit(exit_failed); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,103 @@
+#include "cmd/oklog/patterns/pattern_table.h"
+
+#include <algorithm>
+#include <array>
+
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+
+namespace oklog::cmd {
+namespace {
+
+std::string small_chart(const ordered_json& counts) {
+  constexpr std::array<const char*, 9> bars{"·", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+  std::vector<std::uint64_t> lines;
+  lines.reserve(counts.size());
+  for (const ordered_json& n : counts)
+    lines.push_back(n.is_number_unsigned() ? n.get<std::uint64_t>() : 0);
+  std::uint64_t most = 1;
+  for (const std::uint64_t n : lines) most = std::max(most, n);
+  std::string chart;
+  for (const std::uint64_t n : lines) chart += bars.at((n * (bars.size() - 1) + most - 1) / most);
+  return chart;
+}
+
+std::string age_of_line(const std::string& id, wall_time now) {
+  const auto parsed = parse_ulid(id);
+  if (!parsed) return "";
+  const std::int64_t ms = unix_ms(now) - static_cast<std::int64_t>(parsed->ms());
+  return age_text(std::max<std::int64_t>(ms, 0) / 1000) + " ago";
+}
+
+cell_row pattern_row_for_people(const ordered_json& p, wall_time now) {
+  return {with_commas(count_in(p, "lines")),
+          text_in(p, "level"),
+          small_chart(list_in(p, "counts")),
+          age_of_line(text_in(p, "first_id"), now),
+          age_of_line(text_in(p, "last_id"), now),
+          text_in(p, "id"),
+          text_in(p, "pattern")};
+}
+
+std::vector<cell_row> pattern_rows_for_programs(const ordered_json& answer, bool examples) {
+  cell_row names{"lines", "level", "first", "last", "id", "pattern"};
+  if (answer.contains("new")) names.emplace_back("new");
+  if (examples) names.emplace_back("example");
+  std::vector<cell_row> rows{names};
+  for (const ordered_json& p : list_in(answer, "patterns")) {
+    cell_row& row = rows.emplace_back();
+    for (const std::string& name : names) {
+      row.push_back(name == "lines" ? std::to_string(count_in(p, "lines"))
+                                    : text_in(p, name.c_str()));
+    }
+  }
+  return rows;
+}
+
+std::string novelty_note(const ordered_json& novelty, std::uint64_t patterns) {
+  const std::string since = format_local(count_in(novelty, "since_ms"));
+  if (patterns == 0) return "no pattern is new since " + since;
+  if (flag_in(novelty, "certain")) {
+    return "new since " + since + ", for certain: not in any matching line stored before";
+  }
+  std::string note = "probably new since " + since + ": ";
+  const std::uint64_t checked = count_in(novelty, "checked_from_ms");
+  if (checked < count_in(novelty, "since_ms")) {
+    note += "certainly not seen from " + format_local(checked) + " until then, but ";
+  }
+  const std::string reason = text_in(novelty, "reason");
+  if (reason == "partial") return note + "some earlier lines cannot be read now (see oklog status)";
+  if (reason == "disks_only") return note + "the older lines in the bucket were not searched";
+  if (reason == "too_many_shapes") return note + "earlier lines have too many shapes to tell";
+  return note + "time ran out before all earlier lines were read; asking again may get further";
+}
+
+}  // namespace
+
+std::string pattern_table(const ordered_json& answer, table_look look, wall_time now) {
+  if (look != table_look::columns) {
+    return format_table(pattern_rows_for_programs(answer, look == table_look::csv), look);
+  }
+  std::vector<cell_row> rows{{"lines", "level", "over time", "first", "last", "id", "pattern"}};
+  for (const ordered_json& p : list_in(answer, "patterns"))
+    rows.push_back(pattern_row_for_people(p, now));
+  return format_table(rows, look);
+}
+
+std::vector<std::string> pattern_notes(const ordered_json& answer) {
+  std::vector<std::string> notes;
+  const std::uint64_t shown = list_in(answer, "patterns").size();
+  const std::uint64_t all = count_in(answer, "distinct");
+  if (shown < all) {
+    notes.push_back("showing " + with_commas(shown) + " of " + with_commas(all) +
+                    " patterns; -m shows up to 1,000");
+  }
+  if (const std::uint64_t lines = count_in(answer, "ungrouped"); lines > 0) {
+    notes.push_back(with_commas(lines) + " lines are in no pattern, because there are too many " +
+                    "shapes: narrow the search");
+  }
+  if (answer.contains("new")) notes.push_back(novelty_note(answer["new"], all));
+  return notes;
+}
+
+}  // namespace oklog::cmd

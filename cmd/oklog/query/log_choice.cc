@@ -1,0 +1,123 @@
+#include "cmd/oklog/query/log_choice.h"
+
+#include <algorithm>
+
+#include "oklog/base/text.h"
+#include "oklog/input/journal.h"
+#include "oklog/input/journal_words.h"
+#include "oklog/query/level.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+std::string glob_regex(std::string_view pattern) {
+  std::string out;
+  for (const char c : pattern) {
+    if (c == '*' || c == '?') {
+      out += c == '*' ? ".*" : ".";
+    } else {
+      out += c == '[' || c == ']' || c == '-' ? std::string(1, c) : literal_regex({&c, 1});
+    }
+  }
+  return out;
+}
+
+// A condition that the value matches one of the regular expressions.
+std::string one_of(const std::string& name, const std::vector<std::string>& regexes) {
+  std::string all;
+  for (const std::string& one : regexes) all += (all.empty() ? "" : "|") + one;
+  return name + "~^(" + all + ")$";
+}
+
+void add_values(std::vector<std::string>& to, const std::string& name,
+                const std::vector<std::string>& values) {
+  if (values.empty()) return;
+  if (values.size() == 1) {
+    to.push_back(name + "=" + values.front());
+    return;
+  }
+  std::vector<std::string> regexes;
+  regexes.reserve(values.size());
+  for (const std::string& value : values) regexes.push_back(literal_regex(value));
+  to.push_back(one_of(name, regexes));
+}
+
+void add_units(std::vector<std::string>& to, const std::vector<std::string>& units) {
+  if (units.empty()) return;
+  std::vector<std::string> regexes;
+  regexes.reserve(units.size());
+  for (const std::string& unit : units) {
+    regexes.push_back(glob_regex(input::whole_unit_name(unit)));
+  }
+  const bool pattern = units.front().find_first_of("*?[") != std::string::npos;
+  const bool plain = units.size() == 1 && !pattern;
+  to.push_back(plain ? "unit=" + input::whole_unit_name(units.front()) : one_of("unit", regexes));
+}
+
+// "err", "4", "err..crit". Several syslog priorities map to the same level.
+result<void> add_priority(std::vector<std::string>& to, const std::string& priority) {
+  if (priority.empty()) return {};
+  const std::size_t dots = priority.find("..");
+  const auto level_of = [](const std::string& word) -> result<std::string> {
+    auto number = input::parse_journal_priority(word);
+    if (!number) return with_context("-priority", number.error());
+    return std::string(name(level_of_syslog(*number)));
+  };
+  TRY_LET(const std::string one, level_of(priority.substr(0, dots)));
+  if (dots == priority.npos) {
+    to.push_back("level>=" + one);
+    return {};
+  }
+  TRY_LET(const std::string other, level_of(priority.substr(dots + 2)));
+  const bool graver = level_of_word(one) > level_of_word(other);
+  to.push_back("level>=" + (graver ? other : one));
+  to.push_back("level<=" + (graver ? one : other));
+  return {};
+}
+
+// "app=web,tier!=test,!canary".
+result<void> add_selector(std::vector<std::string>& to, const std::string& selector) {
+  if (selector.find('(') != selector.npos) {
+    return fail(errc::invalid, "-selector: " + excerpt(selector) +
+                                   ": for one of several values use -where 'app~^(web|db)$'");
+  }
+  for (const std::string_view part : split(selector, ',')) {
+    std::string term(trim(part, " "));
+    if (term.empty()) return fail(errc::invalid, "-selector: app=web,tier!=test was expected");
+    if (const std::size_t twice = term.find("=="); twice != term.npos) term.erase(twice, 1);
+    // Labels are stored with _ for /: app.kubernetes.io/name is app.kubernetes.io_name.
+    const auto name_end =
+        term.begin() + static_cast<std::ptrdiff_t>(std::min(term.find('='), term.size()));
+    std::replace(term.begin(), name_end, '/', '_');
+    to.push_back(std::move(term));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string literal_regex(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (std::string_view("\\.+*?()|[]{}^$").find(c) != std::string_view::npos) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
+result<std::vector<std::string>> log_choice::conditions() const {
+  std::vector<std::string> all;
+  add_values(all, "container", containers);
+  add_values(all, "namespace", namespaces);
+  for (const std::string& selector : selectors) {
+    TRY(add_selector(all, selector));
+  }
+  add_units(all, units);
+  TRY(add_priority(all, priority));
+  if (!boot.empty()) all.push_back("boot=" + boot);
+  if (dmesg) all.emplace_back("source=kernel");
+  return all;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,196 @@
+// oklog query: greps what a store has, or files, and says by its exit code what came of it.
+#include "cmd/oklog/query/query.h"
+
+#include <cstdlib>
+
+#include "cmd/oklog/case/search.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/pattern_flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/counts.h"
+#include "cmd/oklog/query/files.h"
+#include "cmd/oklog/query/follow.h"
+#include "cmd/oklog/query/found_nothing.h"
+#include "cmd/oklog/query/last.h"
+#include "cmd/oklog/query/list_report.h"
+#include "cmd/oklog/query/previous.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/typed_time.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/env/real.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+// A long search is no silence.
+env::awaitable<void> show_time(env::environment e, const answer_printer& to) {
+  const boot_time begun = e.clock.boot();
+  while (!to.begun()) {
+    co_await e.loop.sleep(std::chrono::seconds(1));
+    const bool ended = co_await env::is_cancelled();
+    if (ended || to.begun()) co_return;
+    const auto took = std::chrono::round<std::chrono::seconds>(e.clock.boot() - begun);
+    show_progress("searching, " + format_duration(took) + " (Ctrl-C stops)");
+  }
+}
+
+env::awaitable<int> answer(env::environment e, query_options o, std::string base) {
+  query_session session(e, std::move(o), std::move(base));
+  int code = exit_error;
+  if (session.options.pattern.list) {
+    const result<> sent = co_await hand_over_list(
+        session.client, session.base, session.options.pattern.list, api::list_use::search);
+    if (!sent) co_return complain("-store " + session.options.store + ": " + sent.error().what);
+  }
+  if (!session.options.in_case.empty()) {
+    const bool entered = co_await enter_case(session);
+    if (!entered) co_return code;
+  }
+  if (session.options.previous) {
+    const auto narrowed = co_await ask_previous(session);
+    if (!narrowed) {
+      const bool none = narrowed.error().code == errc::not_found;
+      co_return say("logs", narrowed.error().what, none ? exit_failed : exit_error);
+    }
+  }
+  if (session.options.follow) {
+    code = co_await follow(session);
+    co_return code;
+  }
+  if (session.options.table.sightings) co_return co_await ask_for_sightings(session);
+  if (session.options.table.counts()) {
+    code = co_await print_counts(session);
+    co_return code;
+  }
+  answer_printer to(session.options);
+  const bool shown = !session.options.stats && !session.options.nocopy;
+  env::task_group beside(e.loop);
+  if (stderr_is_terminal()) beside.spawn(show_time(e, to));
+  if (shown && asks_twice(session.options)) {
+    code = co_await print_last(session, to);
+  } else {
+    code = co_await print_all(session, to);
+  }
+  beside.stop();
+  co_await beside.join();
+  end_progress();
+  const bool by_label = !session.options.pattern.where.empty();
+  if (code == exit_failed && by_label && !session.of_go) {
+    const std::string why = co_await why_no_label(session);
+    if (!why.empty()) {
+      (void)complain(why);
+      co_return code;
+    }
+  }
+  if (!stderr_is_terminal() || session.of_go) co_return code;
+  if (code == exit_failed && shown) {
+    const std::string why = co_await why_nothing(session);
+    (void)complain(why);
+  } else if (code == exit_error && session.options.store == default_store) {
+    const auto there = co_await reach_localhost(e, 7650);
+    if (!there) {
+      (void)complain(no_node_here);
+    }
+  }
+  co_return code;
+}
+
+// Where "14:00" may have meant another day's, or an hour is there twice, a person is told.
+void read_times(const char* verb, query_options& o, wall_time now) {
+  const read_time from = typed_time(o.from, false, now);
+  const read_time to = o.from_given ? typed_end(o.to, from.text, now) : typed_time(o.to, true, now);
+  // It is a month in Grafana and Elasticsearch, but released versions read a minute.
+  if (o.from.ends_with('M') && from.text.ends_with('m')) {
+    say(verb, "-from " + o.from + " is read as minutes; write a month as 30d", exit_done);
+  }
+  o.from = from.text;
+  o.to = to.text;
+  if ((!from.guessed && !to.guessed) || !stderr_is_terminal()) return;
+  const auto begin = parse_from(o.from, now);
+  const auto end = parse_to(o.to, now);
+  if (begin && end) {
+    say(verb, "searching from " + format_local(begin->ms()) + " to " + format_local(end->ms()),
+        exit_done);
+  }
+}
+
+}  // namespace
+
+std::optional<int> read_range(const flags& f, query_options& o, wall_time now) {
+  read_times(f.verb().c_str(), o, now);
+  for (const auto& [flag, text] : {std::pair("from", &o.from), std::pair("to", &o.to)}) {
+    const std::string two = two_days(*text);
+    if (!two.empty()) return f.wrong(flag, "\"" + *text + "\" could be two days: write " + two);
+    if (!parse_from(*text, now)) {
+      return f.wrong(flag, "couldn't parse \"" + *text +
+                               "\" as either duration or time, such as 5m, 7d, " +
+                               "14:03, yesterday, \"2026-12-19 10:00\" or 2026-12-19T09:00:05Z");
+    }
+  }
+  return std::nullopt;
+}
+
+int search_store(const flags& f, query_options o) {
+  return search_store(f, std::move(o), answer);
+}
+
+int search_store(const flags& f, query_options o, const store_question& ask_store) {
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  if (auto code = read_range(f, o, world.env().clock.now())) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  // To end what goes on for ever is no failure.
+  const bool follow = o.follow;
+  return run_while_read(world, ask_store(self.env(), std::move(o), *base),
+                        [follow](int signal) { follow ? std::_Exit(exit_done) : end_by(signal); });
+}
+
+int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
+               const own_choice& choose) {
+  declare(f, o);
+  if (auto code = f.parse(args)) return *code;
+  if (choose) {
+    if (auto code = choose(f, o)) return *code;
+  }
+  complete(f, o);
+  if (auto code = check(f, o)) return *code;
+  if (o.list.given()) {
+    env::real_world reading(make_stderr_logger(log_level::warn), 1);
+    if (auto code = read_list(f, o.list, reading.env().fs, o.pattern.list)) return *code;
+  }
+  // Beside files one of them may be a file that is missing.
+  if (o.words.size() > 1 && (stderr_is_terminal() || !o.files.empty())) {
+    (void)say(f.verb().c_str(), about_all_words(f.verb(), o.words), exit_done);
+  }
+  if (f.typed("v") && f.words_before("v") == 0 && !o.words.empty() && stderr_is_terminal()) {
+    (void)say(f.verb().c_str(),
+              "-v prints details of the request; for the lines without a word: -not " +
+                  excerpt(o.words.front()),
+              exit_done);
+  }
+  if (o.files.empty()) return search_store(f, o);
+  env::real_world world(make_stderr_logger(log_level::warn), file_threads);
+  read_times("query", o, world.env().clock.now());
+  const int code = run_query_files(world, f, o);
+  if (code == exit_failed && stderr_is_terminal() && !o.table.sightings) {
+    return world.run(say_why_files_have_nothing(world.env(), o), end_by);
+  }
+  return code;
+}
+
+int run_query(const std::vector<std::string>& args) {
+  query_options o;
+  flags f("query",
+          "Searches the lines that are stored, or files. Exit code: 0 found, 1 nothing found, 2 "
+          "error, 3 the answer is partial.",
+          "[flags] [WORD] [FILE...]");
+  return run_search(f, o, args);
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,128 @@
+// oklog stream: prints matching lines as they come in, until Ctrl-C or until the store ends it.
+#include "cmd/oklog/query/stream.h"
+
+#include <cstdlib>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/pattern_flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/refusal.h"
+#include "cmd/oklog/query/request.h"
+#include "cmd/oklog/query/stream_status.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/env/real.h"
+#include "oklog/http/client.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+std::string url_of(const stream_options& o, const std::string& base) {
+  std::vector<http::parameter> p{{"window", format_duration(o.window)}};
+  o.pattern.append_to(p);
+  p.push_back({"summary", "1"});
+  return base + "/store/stream?" + http::format_query(p);
+}
+
+int complain_of_stream(const std::string& what) {
+  return say("stream", what, exit_failed);
+}
+
+// Nothing, or the exit code.
+std::optional<int> take_stream_words(const flags& f, const std::vector<std::string>& words,
+                                     pattern_flags& p) {
+  if (words.empty()) return std::nullopt;
+  const std::string begin = "unexpected argument \"" + excerpt(words.back()) + "\": ";
+  if (f.typed("q")) return say("stream", begin + "-q has the pattern", exit_usage);
+  const std::string by_flags = flags_for_operators(words);
+  if (!by_flags.empty()) {
+    return say("stream", begin + "for further words: oklog stream " + by_flags, exit_usage);
+  }
+  look_for_all(p, words);
+  if (!stderr_is_terminal()) return std::nullopt;
+  if (words.size() > 1) (void)say("stream", about_all_words("stream", words), exit_done);
+  return std::nullopt;
+}
+
+}  // namespace
+
+env::awaitable<int> print_stream(env::environment e, stream_options o, std::string base) {
+  http::client client(e, stream_limits());
+  const std::string lacking = lacking_in_go(o.pattern);
+  if (!lacking.empty()) {
+    const bool of_go = co_await is_go_node(client, base);
+    if (of_go) co_return say("stream", lacking, exit_error);
+  }
+  auto answer = co_await client.get(url_of(o, base));
+  if (!answer) {
+    const error why = about_usual_node(answer.error(), base + "/");
+    co_return complain_of_stream("-store " + o.store + ": " + stream_failure(why));
+  }
+  if (answer->status() != 200) {
+    const std::string why = co_await refusal(e, *answer);
+    co_return complain_of_stream(why);
+  }
+  const std::string unknown = not_understood(o.pattern, *answer);
+  if (!unknown.empty()) co_return say("stream", unknown, exit_error);
+  record_printer printer(prefix_of(o.ulid, o.time), make_painter(o.pattern),
+                         o.pattern.shows_origins());
+  stream_status said("stream");
+  line_cutter lines;
+  while (o.first != 0) {
+    auto piece = co_await answer->next();
+    if (!piece) {
+      co_return complain_of_stream("the connection was lost: " + stream_failure(piece.error()));
+    }
+    if (!*piece) co_return exit_done;
+    std::string out;
+    lines.feed(**piece, [&](std::string_view line) {
+      if (said.take(line) || o.first == 0) return;
+      if (o.first) --*o.first;
+      if (o.pattern.json()) {
+        out.append(line) += '\n';
+      } else {
+        printer.print(line, out);
+      }
+    });
+    // Each piece ends with whole records; a line must be seen when it is there.
+    if (!o.pattern.json()) printer.finish(out);
+    if (!write_out(out)) break;
+  }
+  co_return exit_done;
+}
+
+int run_stream(const std::vector<std::string>& args) {
+  stream_options o;
+  std::vector<std::string> words;
+  flags f(
+      "stream",
+      "Shows lines as they come in, until Ctrl-C. To start with stored lines, use oklog query -f.",
+      "[flags] [WORD]");
+  f.add("store", o.store, "address of the node to ask");
+  declare(f, o.who);
+  declare(f, o.pattern);
+  f.add("m", o.first, "stop after N lines");
+  f.add("window", o.window, "how long to look for duplicates of a line");
+  f.add("ulid", o.ulid, "print each line's ULID in front of it");
+  f.add("time", o.time, "print each line's time in front of it");
+  f.add_positional(words);
+  if (auto code = f.parse(args)) return *code;
+  if (auto code = take_stream_words(f, words, o.pattern)) return *code;
+  split_patterns(o.pattern);
+  apply_search(o.pattern);
+  if (auto code = check(f, o.pattern)) return *code;
+  if (o.first == 0) return f.wrong("m", "must be at least 1");
+  auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  return run_while_read(world, print_stream(self.env(), o, *base),
+                        [](int) { std::_Exit(exit_done); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,144 @@
+// oklog tail, oklog logs: `query` for people who know tail, kubectl logs or journalctl.
+#include <algorithm>
+
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/log_choice.h"
+#include "cmd/oklog/query/query.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/base/text.h"
+#include "oklog/env/real.h"
+#include "oklog/input/journal_words.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr const char* tail_lines = "10";
+
+// "tail -5" and "tail -n -5" are "tail -n 5", and "tail -5f" is "tail -n 5 -f".
+std::vector<std::string> with_number(const std::vector<std::string>& args) {
+  std::vector<std::string> out;
+  for (const std::string& arg : args) {
+    const std::string text = arg.starts_with('-') ? arg.substr(1) : "";
+    const bool follows = text.ends_with('f') && all_digits(text.substr(0, text.size() - 1));
+    if (all_digits(text) && !out.empty() && out.back() == "-n") {
+      out.push_back(text);
+    } else if (all_digits(text) || follows) {
+      out.push_back("-n=" + text.substr(0, text.size() - (follows ? 1 : 0)));
+      if (follows) out.emplace_back("-f");
+    } else {
+      out.push_back(arg);
+    }
+  }
+  return out;
+}
+
+// How kubectl, docker, journalctl and tail ask for all lines.
+constexpr std::pair<std::string_view, std::string_view> all_lines[] = {
+    {"--tail", "-1"},  {"--tail", "all"}, {"--lines", "all"},
+    {"--lines", "+1"}, {"-n", "all"},     {"-n", "+1"}};
+
+// Removes such a flag from `args`. True if there was one.
+bool take_all_lines(std::vector<std::string>& args) {
+  for (std::size_t i = 0; i < args.size(); ++i) {
+    for (const auto& [name, value] : all_lines) {
+      const bool apart = args[i] == name && i + 1 < args.size() && args[i + 1] == value;
+      if (!apart && args[i] != std::string(name) + "=" + std::string(value)) continue;
+      const auto at = args.begin() + static_cast<std::ptrdiff_t>(i);
+      args.erase(at, at + (apart ? 2 : 1));
+      return true;
+    }
+  }
+  return false;
+}
+
+constexpr std::pair<const char*, const char*> familiar_flags[] = {
+    {"F", "f"},        {"follow", "f"},
+    {"lines", "n"},    {"tail", "n"},
+    {"since", "from"}, {"since-time", "from"},
+    {"until", "to"},   {"timestamps", "time"},
+    {"t", "time"},     {"grep", "q"},
+    {"g", "q"},        {"u", "topic"},
+    {"S", "from"},     {"U", "to"}};
+
+void take_familiar(flags& f) {
+  for (const auto& [theirs, ours] : familiar_flags) f.also(theirs, ours);
+}
+
+void declare(flags& f, log_choice& c) {
+  f.add("container", c.containers, "only lines of this container (repeatable)");
+  f.add("namespace", c.namespaces, "only lines of this Kubernetes namespace (repeatable)");
+  f.add("selector", c.selectors, "only lines with these labels: app=web,tier!=test (repeatable)");
+  f.add("unit", c.units, "only lines of this systemd unit: nginx, 'backup-*' (repeatable)");
+  f.add("priority", c.priority, "only lines of this severity or worse: err, warning, 4");
+  f.add("dmesg", c.dmesg, "only kernel messages");
+}
+
+// For kubectl -n is a namespace, but here it has always been a number of lines.
+std::string taken_for_kubectl(const std::vector<std::string>& args) {
+  const auto at = std::find(args.begin(), args.end(), "-n");
+  if (at == args.end() || at + 1 == args.end() || all_digits(at[1])) return "";
+  return "-n is a number of lines; for a namespace: --namespace " + excerpt(at[1]);
+}
+
+}  // namespace
+
+int run_tail(const std::vector<std::string>& args) {
+  query_options o;
+  o.file_alone = true;
+  flags f("tail",
+          "Shows the last 10 stored lines, or the last 10 that contain WORD. With -f it then "
+          "follows new lines.",
+          "[flags] [WORD] [FILE...]");
+  take_familiar(f);
+  f.also("unit", "topic");
+  std::vector<std::string> all = args;
+  const bool every = take_all_lines(all);
+  all = with_number(all);
+  all.insert(all.begin(), {every ? "-from" : "-n", every ? since_ever : tail_lines});
+  return run_search(f, o, all);
+}
+
+int run_logs(const std::vector<std::string>& typed) {
+  std::vector<std::string> args = typed;
+  const bool every = take_all_lines(args);
+  args = with_number(args);
+  if (every) args.insert(args.begin(), {"-from", since_ever});
+  if (const std::string wrong = taken_for_kubectl(args); !wrong.empty()) {
+    return say("logs", wrong, exit_usage);
+  }
+  query_options o;
+  log_choice choice;
+  bool this_boot = false;
+  flags f("logs",
+          "Shows the lines of the last hour, or those that contain WORD. Like `oklog query`, but "
+          "also takes the long flags of kubectl logs and journalctl, such as --since and --tail.",
+          "[flags] [WORD]");
+  take_familiar(f);
+  f.also("prefix", "H");
+  declare(f, choice);
+  f.add("boot", this_boot, "only journal entries of this machine's current boot");
+  f.add("previous", o.previous,
+        "only what containers wrote before their last restart in the time range");
+  const auto choose = [&](const flags& given, query_options& to) -> std::optional<int> {
+    if (this_boot) {
+      env::real_world world(make_stderr_logger(log_level::warn), 1);
+      choice.boot = input::id_of_this_boot(world.env().fs);
+      if (choice.boot.empty()) return given.wrong("boot", "cannot read this machine's boot id");
+      if (!given.given("from")) to.from = since_ever;
+    }
+    auto conditions = choice.conditions();
+    if (!conditions) return say("logs", conditions.error().what, exit_usage);
+    to.pattern.where.insert(to.pattern.where.end(), conditions->begin(), conditions->end());
+    if (given.typed("c") && stderr_is_terminal()) {
+      (void)say("logs", "-c counts lines; for a container: --container NAME", exit_done);
+    }
+    return std::nullopt;
+  };
+  const int code = run_search(f, o, args, choose);
+  if (code != exit_failed || choice.units.empty()) return code;
+  return say("logs", "--unit names a systemd unit; for a topic use -topic",
+             code);  // which --unit used to mean
+}
+
+}  // namespace oklog::cmd

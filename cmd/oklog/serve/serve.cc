@@ -1,0 +1,466 @@
+// oklog ingest, store, ingeststore: flags -> config -> node.
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <memory>
+#include <optional>
+
+#include "cmd/oklog/config_flags.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/forward/local_flags.h"
+#include "cmd/oklog/machine_name.h"
+#include "cmd/oklog/mask_flags.h"
+#include "cmd/oklog/serve/node_bucket_flags.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/access/network.h"
+#include "oklog/base/byte_count.h"
+#include "oklog/base/log.h"
+#include "oklog/cluster/identity.h"
+#include "oklog/cluster/node_name.h"
+#include "oklog/env/address.h"
+#include "oklog/env/real.h"
+#include "oklog/http/url.h"
+#include "oklog/node/access_options.h"
+#include "oklog/record/splitter.h"
+#include "oklog/record/topic.h"
+#include "server/node.h"
+
+namespace oklog::cmd {
+
+// The flags of a node for TLS.
+void declare_tls(flags& f, node::tls_options& tls);
+// Nothing, or the exit code: everything has been said.
+std::optional<int> check_tls(const flags& f, const node::tls_options& tls);
+
+// The flags of a node that say who may come in.
+void declare_access(flags& f, node::access_options& access);
+// Nothing, or the exit code: everything has been said.
+std::optional<int> check_access(const flags& f, const node::access_options& access);
+
+namespace {
+
+constexpr std::uint16_t cluster_port = 7659;
+constexpr std::uint64_t open_files_wanted = 16 * 1024;
+constexpr std::uint64_t factor_max = 16;
+constexpr std::uint64_t segment_target_min = 64 * 1024;
+// With filters and footer far below what other stores take as one piece.
+constexpr std::uint64_t segment_target_max = piece_bytes_max / 2;
+
+// What the flags say, in their own types.
+struct serve_flags {
+  flags f;
+  node::config config;
+  std::string api = "tcp://:7650";
+  std::string fast = "tcp://:7651";
+  std::string durable = "tcp://:7652";
+  std::string bulk = "tcp://:7653";
+  std::vector<std::string> syslog;
+  std::vector<std::string> gelf;
+  std::string fluent;
+  std::string cluster = "tcp://:7659";
+  std::string encrypt = "require";
+  std::vector<std::string> peers;
+  std::string filesystem = "real";
+  std::string topic_mode = "static";
+  std::string topic_flag;  // Go's names differ between ingest and ingeststore
+  std::string topic_mode_flag;
+  std::uint64_t consumers = 1;
+  std::uint64_t buffer_size = 1024 * 1024;
+  std::uint64_t replication_factor = 2;
+  std::string cache;
+  std::string columns;
+  node_bucket_flags bucket;
+  text_rules masks;
+  bool ui_local = false;
+  bool debug = false;
+  std::string file;                  // with flags
+  std::optional<local_flags> local;  // what it reads of its own machine; declares -config, too
+
+  serve_flags(const std::string& verb, const std::string& summary) : f(verb, summary) {}
+};
+
+void declare_common(serve_flags& s) {
+  s.f.add("api", s.api, "listen address for the HTTP API");
+  s.f.add_names("api.host", s.config.api_hosts,
+                "host names that requests may use, separated by commas (repeatable; default: any)");
+  s.f.add("addr.file", s.config.addr_file,
+          "file to write the listen addresses to once the node is ready");
+  s.f.add("cluster", s.cluster, "listen address for gossip (UDP and TCP)");
+  s.f.add("cluster.advertise-addr", s.config.gossip.advertise,
+          "address at which other nodes reach this one (default: found automatically)");
+  s.f.add("cluster.keyring", s.config.gossip.keyring,
+          "file with one base64 key of 32 bytes per line; the first encrypts gossip, all decrypt; "
+          "reloaded at SIGHUP");
+  s.f.add("cluster.encrypt", s.encrypt,
+          "with a keyring: off (send unencrypted), send (accept unencrypted too), require");
+  s.f.add("cluster.name", s.config.gossip.name,
+          "name of the cluster; nodes with different names never join each other");
+  if (!s.local) {
+    s.f.add("config", s.file,
+            "YAML file that sets any of these flags by name, or a directory of such files; the "
+            "command line takes precedence");
+  }
+  s.f.add("debug", s.debug, "log debug messages");
+  s.f.add_bytes("disk.reserve", s.config.disk_reserve,
+                "bytes to keep free on each disk (0: 5 % of it, at most 1 GiB)");
+  s.f.add("drain-timeout", s.config.drain_timeout,
+          "at SIGTERM, spend at most this long handing over records");
+  s.f.add("filesystem", s.filesystem, "kept for compatibility: must be real");
+  s.f.add("name", s.config.in.machine,
+          "name of this machine: shown by `oklog members`, accepted by `oklog drain` and `forget`, "
+          "and used as `host` for lines from its own programs (default: its host name)");
+  s.f.add_names("peer", s.peers,
+                "nodes of the cluster to join, separated by commas: host, host:port, "
+                "dns+srv://name (repeatable)");
+}
+
+void declare_ingest(serve_flags& s) {
+  node::ingest_options& in = s.config.in;
+  s.f.add("ingest.fast", s.fast, "listen address for lines that need not survive a power failure");
+  s.f.add("ingest.durable", s.durable, "listen address for lines that are synced to disk");
+  s.f.add("ingest.bulk", s.bulk,
+          "listen address for lines that are confirmed once the stores have all copies; opened "
+          "only if this flag is given");
+  s.f.add("ingest.syslog", s.syslog,
+          "listen address for syslog: udp://:5514, tcp://:5514, relp://:2514 (rsyslog's lossless "
+          "protocol), unix:///run/oklog/log (repeatable)");
+  s.f.add("ingest.gelf", s.gelf,
+          "listen address for GELF: udp://:12201, tcp://:12201 (repeatable)");
+  s.f.add("ingest.fluent", s.fluent,
+          "listen address for Fluent Forward (Docker, Fluent Bit, Fluentd), such as tcp://:24224; "
+          "opened only if this flag is given");
+  s.f.add("ingest.fluent-key", in.fluent_key,
+          "file with the shared key that clients of -ingest.fluent must authenticate with");
+  s.f.add("ingest.path", in.path, "data directory of the ingester");
+  s.f.add_bytes("ingest.max-line", in.log.receive.line_bytes_max,
+                "split longer lines into records of this many bytes");
+  s.f.add("ingest.segment-flush-age", in.log.flush_age,
+          "hand a segment to the stores after this long");
+  s.f.add_bytes("ingest.segment-flush-size", in.log.flush_bytes,
+                "hand a segment to the stores once it has this many bytes");
+  s.f.add("ingest.segment-pending-timeout", in.log.pending_timeout,
+          "offer a segment again if a store has not taken it over within this time");
+  const std::string dot = s.config.store ? "ingest." : "";
+  s.topic_flag = dot + "topic";
+  s.topic_mode_flag = dot + "topic-mode";
+  s.f.add(s.topic_flag, in.log.receive.topic, "topic of lines that do not name one");
+  s.f.add(s.topic_mode_flag, s.topic_mode,
+          "static: all lines get that topic; dynamic: the first word is the topic");
+  declare_masks(s.f, s.masks);
+}
+
+void declare_store(serve_flags& s) {
+  store_config& log = s.config.st.log;
+  s.f.add("store.path", log.path, "data directory of the store");
+  s.f.add("store.cache", s.cache,
+          "memory for decoded blocks, so that searching them again is quick: 2GB, 512MiB, or 0 for "
+          "none (default: a tenth of the machine's memory)");
+  s.f.add("store.columns", s.columns,
+          "on: store structured lines as columns; off: store everything as text. It is remembered, "
+          "the other stores follow, and off wins (default: as the cluster does)");
+  s.f.add("store.segment-consumers", s.consumers, "kept for compatibility: has no effect");
+  s.f.add_bytes("store.segment-target-size", log.compact.target_bytes,
+                "merge segments up to about this many bytes");
+  s.f.add("store.segment-target-age", s.config.st.consume.target_age,
+          "store records fetched from ingesters after this long");
+  s.f.add("store.segment-delay", s.config.st.consume.delay,
+          "pause before asking an idle ingester again");
+  s.f.add_bytes("store.segment-buffer-size", s.buffer_size,
+                "kept for compatibility: has no effect");
+  s.f.add("store.segment-replication-factor", s.replication_factor,
+          "number of stores that keep each record");
+  s.f.add("store.segment-retain", log.retention.retain,
+          "delete records after this long, unless their topic has a rule (`oklog keep`)");
+  s.f.add_bytes("store.segment-retain-size", log.retention.retain_bytes,
+                "delete the oldest hours when segments exceed this many bytes (0: no limit); a "
+                "topic with a rule that takes less than an equal share is spared");
+  s.f.add("store.segment-purge", log.retention.purge,
+          "keep deleted segments in the trash for this long");
+  s.f.add("store.keep-delay", s.config.st.keep_delay,
+          "wait this long before a shorter time on disk from `oklog keep` takes effect");
+  s.f.add("store.erase-delay", s.config.st.erase_delay,
+          "wait this long for further erasures before files are rewritten without their lines");
+  s.f.add_bytes("store.cases-max", s.config.st.cases_bytes_max,
+                "the most that all open cases (`oklog case`) may take together, in one copy");
+  s.f.add("store.repair-after", s.config.st.repair_after,
+          "replace the copies of a store that has been away for this long");
+  s.f.add("store.scrub-every", s.config.st.scrub_every,
+          "read and check every segment this often (0: never)");
+  s.f.add_bytes("store.repair-rate", s.config.st.repair_bytes_per_second,
+                "bytes per second at which missing copies are fetched (0: no limit)");
+  s.bucket.declare(s.f, s.config.st.bucket);
+  s.f.add("ui.url", s.config.page_url,
+          "public address of the page, such as https://logs.example.com, for links in alerts "
+          "(default: this node's own address)");
+  s.f.add("ui.local", s.ui_local, "kept for compatibility: has no effect");
+}
+
+// Values that are well written but not to be had. Nothing, or the exit code.
+std::optional<int> check_values(serve_flags& s) {
+  if (s.filesystem != "real") {
+    return s.f.wrong("filesystem", "\"" + s.filesystem + "\" is not supported, only real");
+  }
+  const std::string& page = s.config.page_url;
+  if (const auto url = http::parse_url(page); !page.empty() && !url) {
+    return s.f.wrong("ui.url", url.error().what);
+  }
+  if (s.config.store && (s.replication_factor < 1 || s.replication_factor > factor_max)) {
+    return s.f.wrong("store.segment-replication-factor",
+                     "must be from 1 to " + std::to_string(factor_max));
+  }
+  s.config.st.replication_factor = static_cast<std::uint8_t>(s.replication_factor);
+  const std::uint64_t target = s.config.st.log.compact.target_bytes;
+  if (s.config.store && (target < segment_target_min || target > segment_target_max)) {
+    return s.f.wrong("store.segment-target-size",
+                     "must be from " + std::to_string(segment_target_min) + " to " +
+                         std::to_string(segment_target_max) + " bytes");
+  }
+  if (!s.cache.empty()) {
+    const auto bytes = parse_bytes(s.cache);
+    if (!bytes) return s.f.wrong("store.cache", bytes.error().what);
+    s.config.st.cache_bytes = *bytes;
+  }
+  if (s.config.store && s.f.given("store.columns")) {
+    if (s.columns != "on" && s.columns != "off") {
+      return s.f.wrong("store.columns", "\"" + s.columns + "\" is not valid: use on or off");
+    }
+    s.config.st.columns = s.columns == "on";
+  }
+  if (!s.config.ingest) return std::nullopt;
+  ingest::receiver_options& lines = s.config.in.log.receive;
+  if (!valid_topic(lines.topic))
+    return s.f.wrong(s.topic_flag, "topic name \"" + lines.topic + "\" invalid");
+  if (s.topic_mode != "static" && s.topic_mode != "dynamic" && s.topic_mode != "prefix") {
+    return s.f.wrong(s.topic_mode_flag, "topic mode \"" + s.topic_mode +
+                                            "\" invalid, must be \"static\" or \"dynamic\"");
+  }
+  lines.mode = s.topic_mode == "static" ? ingest::topic_mode::fixed : ingest::topic_mode::dynamic;
+  if (lines.line_bytes_max < line_bytes_max_lowest ||
+      lines.line_bytes_max > line_bytes_max_highest) {
+    return s.f.wrong("ingest.max-line", "must be from " + std::to_string(line_bytes_max_lowest) +
+                                            " to " + std::to_string(line_bytes_max_highest) +
+                                            " bytes");
+  }
+  return std::nullopt;
+}
+
+std::optional<int> read_address(const serve_flags& s, const std::string& flag,
+                                const std::string& text, std::uint16_t port, env::endpoint& out) {
+  auto endpoint = env::parse_listen_address(text, port);
+  if (!endpoint) return s.f.wrong(flag, endpoint.error().what);
+  out = *endpoint;
+  return std::nullopt;
+}
+
+std::optional<cluster::encrypt_mode> encrypt_mode_of(const std::string& text) {
+  if (text == "off") return cluster::encrypt_mode::off;
+  if (text == "send") return cluster::encrypt_mode::send;
+  if (text == "require") return cluster::encrypt_mode::require;
+  return std::nullopt;
+}
+
+std::optional<int> read_cluster(serve_flags& s) {
+  node::gossip_options& g = s.config.gossip;
+  if (auto code = read_address(s, "cluster", s.cluster, cluster_port, g.listen)) return code;
+  for (const std::string& text : s.peers) {
+    auto peer = env::parse_address(text, cluster_port);
+    if (!peer) return s.f.wrong("peer", peer.error().what);
+    g.peers.push_back(std::move(*peer));
+  }
+  if (const auto good = cluster::check_cluster_name(g.name); !good) {
+    return s.f.wrong("cluster.name", good.error().what);
+  }
+  std::string& machine = s.config.in.machine;
+  if (!s.f.given("name")) {
+    machine = machine_name();
+  } else if (const auto good = cluster::check_node_name(machine, g.name); !good) {
+    return s.f.wrong("name", good.error().what);
+  }
+  const auto mode = encrypt_mode_of(s.encrypt);
+  if (!mode)
+    return s.f.wrong("cluster.encrypt",
+                     "\"" + s.encrypt + "\" is not valid: use off, send or require");
+  g.encrypt = *mode;
+  if (s.f.given("cluster.encrypt") && *mode != cluster::encrypt_mode::off && g.keyring.empty()) {
+    return s.f.wrong("cluster.encrypt", s.encrypt + " needs a -cluster.keyring");
+  }
+  return std::nullopt;
+}
+
+std::optional<int> read_addresses(serve_flags& s) {
+  if (auto code = read_address(s, "api", s.api, 7650, s.config.api)) return code;
+  if (auto code = read_cluster(s)) return code;
+  if (!s.config.ingest) return std::nullopt;
+  if (auto code = read_address(s, "ingest.fast", s.fast, 7651, s.config.in.fast)) return code;
+  if (auto code = read_address(s, "ingest.durable", s.durable, 7652, s.config.in.durable)) {
+    return code;
+  }
+  for (const std::string& text : s.syslog) {
+    auto at = node::parse_syslog_listen(text);
+    if (!at) return s.f.wrong("ingest.syslog", at.error().what);
+    s.config.in.syslog.push_back(std::move(*at));
+  }
+  for (const std::string& text : s.gelf) {
+    auto at = node::parse_gelf_listen(text);
+    if (!at) return s.f.wrong("ingest.gelf", at.error().what);
+    s.config.in.syslog.push_back(std::move(*at));
+  }
+  if (s.f.given("ingest.fluent")) {
+    env::endpoint& at = s.config.in.fluent.emplace();
+    if (auto code = read_address(s, "ingest.fluent", s.fluent, 24224, at)) return code;
+  } else if (!s.config.in.fluent_key.empty()) {
+    return s.f.wrong("ingest.fluent-key", "has no effect without -ingest.fluent");
+  }
+  if (!s.f.given("ingest.bulk")) return std::nullopt;
+  return read_address(s, "ingest.bulk", s.bulk, 7653, s.config.in.bulk.emplace());
+}
+
+// Old scripts have these, and go on working.
+void tell_useless(const serve_flags& s, logger& log) {
+  constexpr std::array<const char*, 3> useless{"store.segment-consumers",
+                                               "store.segment-buffer-size", "ui.local"};
+  for (const char* name : useless) {
+    if (!s.f.has(name) || !s.f.given(name)) continue;
+    log.warn("this flag of the original OK Log has no effect any more: leave it out",
+             {{"flag", "-" + std::string(name)}});
+  }
+}
+
+// Who names one port of a node runs several on this machine. The usual ones of the others may be
+// taken then.
+void leave_ports_open(serve_flags& s) {
+  const auto given = [&s](const char* flag) { return s.f.given(flag); };
+  const char* const all[] = {"api", "cluster", "ingest.fast", "ingest.durable"};
+  if (std::none_of(std::begin(all), std::end(all),
+                   [&](const char* flag) { return s.f.has(flag) && given(flag); })) {
+    return;
+  }
+  s.config.api_anywhere = !given("api");
+  s.config.gossip.anywhere = !given("cluster");
+  if (!s.config.ingest) return;
+  s.config.in.fast_anywhere = !given("ingest.fast");
+  s.config.in.durable_anywhere = !given("ingest.durable");
+}
+
+int serve(const std::vector<std::string>& args, serve_flags& s) {
+  declare_common(s);
+  if (s.config.ingest) declare_ingest(s);
+  if (s.config.store) declare_store(s);
+  declare_access(s.f, s.config.access);
+  declare_tls(s.f, s.config.tls);
+  if (s.local) s.local->declare(s.f);
+  const auto given = with_config(args, s.f, s.local.has_value());
+  if (!given) return say(s.f.verb().c_str(), given.error().what, exit_usage);
+  if (auto code = s.f.parse(given->args)) return *code;
+  if (auto code = check_access(s.f, s.config.access)) return *code;
+  if (auto code = check_tls(s.f, s.config.tls)) return *code;
+  if (auto code = read_masks(s.f, s.masks, s.config.in.log.receive.filter)) return *code;
+  if (auto code = check_values(s)) return *code;
+  if (auto code = read_addresses(s)) return *code;
+  if (auto code = s.config.store ? s.bucket.read(s.f, s.config) : std::nullopt) return *code;
+  leave_ports_open(s);
+  env::share_one_heap();
+  env::real_world world(make_stderr_logger(s.debug ? log_level::debug : log_level::info),
+                        node::pool_threads());
+  const env::environment env = world.env();
+  std::unique_ptr<node::local_inputs> local;
+  if (s.local) {
+    if (auto code = s.local->apply(s.f, *given, s.config, env, local)) return *code;
+  }
+  if (auto code = check_key_file(s.f, env.fs, s.config.st.bucket.client)) return *code;
+  tell_useless(s, env.log);
+  const std::uint64_t files = env::raise_open_files();
+  env.log.info("limit of open files", {{"limit", files}});
+  if (files < open_files_wanted) {
+    env.log.warn("the limit of open files is too low for a large store: raise it (ulimit -Hn)",
+                 {{"wanted", open_files_wanted}});
+  }
+  node::process process(env, s.config, std::move(local));
+  int signals = 0;
+  const auto on_signal = [&process, &signals](int) {
+    if (signals++ > 0) std::_Exit(exit_failed);  // the second one means now
+    process.stop();
+  };
+  const auto on_hangup = [&process] { process.reload(); };
+  return world.run(process.run(), on_signal, on_hangup);
+}
+
+}  // namespace
+
+int run_ingest(const std::vector<std::string>& args) {
+  serve_flags s("ingest",
+                "Runs an ingester: receives lines on the fast and durable ports, and keeps them "
+                "until stores have taken them over.");
+  s.config.ingest = true;
+  return serve(args, s);
+}
+
+int run_store(const std::vector<std::string>& args) {
+  serve_flags s("store",
+                "Runs a store: keeps the records that ingesters received, and answers queries.");
+  s.config.store = true;
+  return serve(args, s);
+}
+
+int run_ingeststore(const std::vector<std::string>& args) {
+  serve_flags s(
+      "ingeststore",
+      "Runs an ingester and a store in one process: all that one machine needs. With -file, "
+      "-journal and the like it also reads the logs of this machine, as `oklog forward` does.");
+  s.config.ingest = true;
+  s.config.store = true;
+  s.local.emplace();
+  return serve(args, s);
+}
+
+void declare_access(flags& f, node::access_options& access) {
+  f.add("access", access.file,
+        "access control file (`oklog token` creates its lines); without it everybody has full "
+        "access; reloaded when it changes");
+  f.add_names("proxy", access.proxies,
+              "networks of trusted proxies (X-Forwarded-For), separated by commas: 10.1.0.0/16 "
+              "(repeatable)");
+  for (std::size_t at = 0; at < access.own_key.size(); at += sizeof(std::uint64_t)) {
+    const std::uint64_t random = env::system_entropy();
+    std::memcpy(access.own_key.data() + at, &random, sizeof random);
+  }
+}
+
+std::optional<int> check_access(const flags& f, const node::access_options& access) {
+  for (const std::string& proxy : access.proxies) {
+    if (access::parse_network(proxy)) continue;
+    return f.wrong("proxy", "\"" + proxy + "\" is not a network such as 10.1.0.0/16");
+  }
+  return std::nullopt;
+}
+
+void declare_tls(flags& f, node::tls_options& tls) {
+  f.add("tls.cert", tls.cert,
+        "this node's certificate and its chain, in PEM; all ports except -cluster then accept TLS "
+        "as well as plain connections; files are reloaded when they change");
+  f.add("tls.key", tls.key, "private key in PEM (default: in the file of -tls.cert)");
+  f.add("tls.ca", tls.ca,
+        "certificate authorities in PEM for other nodes and for clients, which can then "
+        "authenticate with a certificate (default: those that this system trusts)");
+  f.add("tls.require", tls.require, "refuse connections without TLS");
+}
+
+std::optional<int> check_tls(const flags& f, const node::tls_options& tls) {
+  // A store asks ingesters, its own too, and would be refused itself.
+  if (tls.require && !tls.cert.empty() && tls.ca.empty()) {
+    return f.wrong(
+        "tls.require",
+        "nodes then connect to each other and to themselves over TLS: name the authority that "
+        "issued their certificates with -tls.ca");
+  }
+  if (!tls.cert.empty()) return std::nullopt;
+  constexpr const char* missing = "there is no certificate: name it with -tls.cert";
+  if (!tls.key.empty()) return f.wrong("tls.key", missing);
+  if (tls.require) return f.wrong("tls.require", missing);
+  return std::nullopt;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,482 @@
+// oklog alert: manages alert rules. They are stored in the cluster: any node accepts a change, and
+// one node evaluates each rule.
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/credentials.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/list_flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/standing/standing_flags.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "features/standing/alert_api.h"
+#include "features/standing/alert_rule.h"
+#include "features/standing/standing_api.h"
+#include "oklog/api/document_api.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/json.h"
+#include "oklog/base/ulid.h"
+#include "oklog/env/env.h"
+#include "oklog/env/real.h"
+#include "oklog/http/client.h"
+#include "oklog/output/notify.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct alert_options {
+  std::string store = "localhost:7650";
+  credentials who;
+  standing_flags asked;
+  list_flags list;
+  list_ptr entries;  // read from -list
+  std::string over = "5m";
+  std::optional<std::uint64_t> more_than;
+  std::optional<std::uint64_t> fewer_than;
+  std::string new_within;
+  std::string by;
+  std::string lasting = "0s";
+  std::string delay = "15s";
+  std::vector<std::string> expect;
+  std::vector<std::string> notify;
+  std::string body_template;  // a file
+  bool replace = false;
+  std::vector<std::string> words;  // the action, and the alert's name
+};
+
+inline int say_alert(const std::string& why, int code) {
+  return say("alert", why, code);
+}
+
+constexpr std::uint64_t template_file_max = std::uint64_t{16} * 1024;
+
+// An error starts with the name of a member of the document, which is also the flag's name.
+int say_wrong_rule(const flags& f, const std::string& why) {
+  std::string part = why.substr(0, why.find(':'));
+  std::replace(part.begin(), part.end(), '_', '-');
+  if (!f.has(part)) return say_alert(why, exit_usage);
+  return f.wrong(part, why.substr(std::min(why.size(), part.size() + 2)));
+}
+
+std::string lines_word(std::uint64_t n) {
+  return std::to_string(n) + (n == 1 ? " line" : " lines");
+}
+
+// Describes an entry of the rule's list that has too many lines since `from`. Empty if none has.
+env::awaitable<std::string> listed_already(http::client by, std::string node,
+                                           standing::alert_rule rule, std::int64_t from) {
+  if (!rule.by.empty() && rule.more_than != 0) co_return "";  // the lines may be of several values
+  const std::string url = node + "/store/sightings?list=" + rule.list +
+                          "&from=" + format(ulid::lowest(static_cast<std::uint64_t>(from))) + "&" +
+                          rule.question;
+  const auto said = co_await get_json(by.environment(), url);
+  if (!said) co_return "";
+  for (const auto& row : list_in(said->json, "rows")) {
+    const std::uint64_t lines = count_in(row, "lines");
+    if (lines > rule.more_than)
+      co_return lines_word(lines) + " with " + excerpt(text_in(row, "entry"), 60);
+  }
+  co_return "";
+}
+
+// Describes the stored lines that already meet the condition. Empty if there are none.
+env::awaitable<std::string> what_is_true(http::client by, std::string node,
+                                         standing::alert_rule rule) {
+  const std::int64_t delay =
+      std::chrono::duration_cast<std::chrono::milliseconds>(rule.delay).count();
+  const std::int64_t over =
+      std::chrono::duration_cast<std::chrono::milliseconds>(rule.over).count();
+  const std::int64_t to = unix_ms(by.environment().clock.now()) - (rule.of_silence() ? delay : 0);
+  if (!rule.list.empty()) co_return co_await listed_already(by, node, rule, to - over + 1);
+  const std::string target = rule.by.empty()
+                                 ? "/store/histogram?buckets=1"
+                                 : "/store/fields?limit=1000&name=" + http::percent_encode(rule.by);
+  const std::string url =
+      node + target + "&from=" + format(ulid::lowest(static_cast<std::uint64_t>(to - over + 1))) +
+      "&to=" + format(ulid::highest(static_cast<std::uint64_t>(to))) + "&" + rule.question;
+  const auto said = co_await get_json(by.environment(), url);
+  if (!said) co_return "";
+  const auto holds = [&rule](std::uint64_t lines) {
+    return rule.of_silence() ? lines < *rule.fewer_than : lines > *rule.more_than;
+  };
+  if (rule.by.empty()) {
+    const std::uint64_t lines = count_in(said->json, "total");
+    co_return holds(lines) ? lines_word(lines) : std::string();
+  }
+  for (const auto& one : list_in(said->json, "values")) {
+    const std::uint64_t lines = count_in(one, "lines");
+    if (!holds(lines) || !member_in(one, "value").is_string()) continue;
+    co_return lines_word(lines) + " of " + rule.by + " " + excerpt(text_in(one, "value"), 60);
+  }
+  co_return "";
+}
+
+std::string whom_of(const standing::alert_rule& rule) {
+  if (rule.notify.empty()) {
+    return "nobody is notified (-notify): it shows in oklog alert list, on the page and in "
+           "/metrics";
+  }
+  std::string all;
+  for (const std::string& address : rule.notify) {
+    all += (all.empty() ? "" : ", ") + output::shown(address);
+  }
+  return "notifies " + all;
+}
+
+// Sets what makes the rule fire. On a mistake, prints it and returns the exit code.
+std::optional<int> read_condition(const flags& f, const alert_options& o,
+                                  standing::alert_rule& rule) {
+  for (const char* name : {"fewer-than", "new", "expect", "invert"}) {
+    if (o.list.given() && f.given(name)) return f.wrong(name, "cannot be combined with -list");
+  }
+  if (!o.more_than && !o.fewer_than && o.new_within.empty() && !o.list.given()) {
+    return f.wrong("more-than",
+                   "say how many lines are too many (-more-than 0: any one), or too few "
+                   "(-fewer-than 1: silence), or ask for new patterns (-new 7d)");
+  }
+  rule.more_than = o.list.given() ? o.more_than.value_or(0) : o.more_than;
+  rule.fewer_than = o.fewer_than;
+  rule.by = o.by;
+  rule.expect = o.expect;
+  for (const auto& [name, text, into] :
+       {std::tuple("over", &o.over, &rule.over), std::tuple("for", &o.lasting, &rule.lasting),
+        std::tuple("delay", &o.delay, &rule.delay)}) {
+    const auto read = parse_duration(*text);
+    if (!read) return f.wrong(name, read.error().what);
+    *into = *read;
+  }
+  if (o.new_within.empty()) return std::nullopt;
+  for (const char* name : {"over", "more-than", "fewer-than", "by", "for", "delay", "expect"}) {
+    if (f.given(name)) return f.wrong(name, "it has no effect with -new, which counts no lines");
+  }
+  const auto within = parse_duration(o.new_within);
+  if (!within) return f.wrong("new", within.error().what);
+  if (*within <= duration::zero()) return f.wrong("new", "expected a time such as 7d");
+  rule.new_within = *within;
+  return std::nullopt;
+}
+
+// Builds the rule from the flags. On a mistake, prints it and returns the exit code.
+std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o,
+                                                env::filesystem& fs) {
+  if (auto code = check(f, o.asked)) return *code;
+  standing::alert_rule rule;
+  if (auto code = read_condition(f, o, rule)) return *code;
+  if (auto code = check(f, o.list)) return *code;
+  if (o.list.given()) {
+    if (auto code = read_list(f, o.list, fs, o.entries)) return *code;
+    rule.list = o.entries->name();
+  }
+  rule.question = api::format_question(question_of(o.asked));
+  rule.notify = o.notify;
+  rule.settings = settings_of(o.asked);
+  if (!o.body_template.empty()) {
+    auto text = env::read_given_file(fs, o.body_template, template_file_max);
+    if (!text) return f.wrong("template", text.error().what);
+    rule.body_template = std::move(*text);
+  }
+  // Validate it as a node will.
+  auto read = standing::parse_alert(standing::to_json(rule));
+  if (!read) return say_wrong_rule(f, read.error().what);
+  const auto told = output::check_notifiers(rule.notify, rule.settings, rule.body_template);
+  if (!told)
+    return f.wrong(told.error().what.starts_with("template") ? "template" : "notify",
+                   told.error().what);
+  return std::move(*read);
+}
+
+// Saves the rule, prints a summary, and warns if the condition is already true.
+env::awaitable<int> add_alert(http::client by, std::string node, std::string name,
+                              standing::alert_rule rule, list_ptr list, bool replace) {
+  if (list) {
+    const result<> sent = co_await hand_over_list(by, node, list, api::list_use::alert);
+    if (!sent) co_return say_alert(sent.error().what, exit_error);
+  }
+  const document::title title{"alert", name};
+  document::version before;
+  if (replace) {
+    const auto old = co_await api::read_document(by, node, title);
+    if (old) before = old->is.at;
+    if (!old && old.error().code != errc::not_found) {
+      co_return say_alert(old.error().what, exit_error);
+    }
+  }
+  const auto written = co_await write_rule(by, node, title, standing::to_json(rule), before);
+  if (!written && written.error().code == errc::conflict && !replace) {
+    co_return say_alert("an alert named " + name + " already exists: use -replace to change it",
+                        exit_failed);
+  }
+  if (!written) {
+    const bool refused = written.error().code == errc::invalid;
+    co_return say_alert(written.error().what, refused ? exit_usage : exit_error);
+  }
+  const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
+  (void)write_out(name + ": " + rule.condition() + by_field + "; " + whom_of(rule) + "\n");
+  if (rule.of_shapes()) {
+    co_return say_alert(
+        "it first learns the stored patterns, and begins once there is a day of lines", exit_done);
+  }
+  const std::string now = co_await what_is_true(by, node, rule);
+  if (!now.empty()) {
+    (void)say_alert("the condition is already true (" + now + "), so it fires at once", exit_done);
+  }
+  co_return exit_done;
+}
+
+constexpr const char* what_to_do =
+    "say what to do: add, list, show, test, pause, resume or remove, and the alert's name, as in\n"
+    "oklog alert add oom -q OutOfMemory -over 5m -more-than 3 -notify https://...";
+
+int say_why(const error& e) {
+  if (e.code == errc::not_found) return say_alert("there is no such alert", exit_failed);
+  return say_alert(e.what, e.code == errc::invalid ? exit_failed : exit_error);
+}
+
+std::string question_text(const standing::alert_rule& rule) {
+  const auto asked = api::read_question(rule.question);
+  if (!asked) return printable(rule.question);
+  std::string text = rule.list.empty() ? "" : "list=" + rule.list.substr(0, 12);
+  for (const auto& [name, value] : *asked) {
+    if (name == "audit") continue;  // every rule leaves it out
+    if (!text.empty()) text += ' ';
+    text.append(name).append("=").append(value);
+  }
+  return text.empty() ? "everything" : printable(text);
+}
+
+std::string state_text(const api::standing_status& s) {
+  std::size_t firing = 0;
+  for (const api::alert_status& a : s.alerts) {
+    if (a.state == "unjudged") return "cannot be judged";
+    if (a.state == "firing") ++firing;
+  }
+  if (firing == 1) return "firing";
+  if (firing > 1) return "firing: " + std::to_string(firing);
+  return s.state == "running" ? "quiet" : s.state;
+}
+
+const api::standing_status* status_in(const api::standing_report& all, const std::string& name) {
+  const auto at = std::find_if(all.standing.begin(), all.standing.end(), [&name](const auto& s) {
+    return s.kind == "alert" && s.name == name;
+  });
+  return at == all.standing.end() ? nullptr : &*at;
+}
+
+env::awaitable<int> list_alerts(http::client by, std::string node) {
+  const auto rules = co_await api::list_documents(by, node, "alert");
+  if (!rules) co_return say_why(rules.error());
+  if (rules->empty()) {
+    co_return say_alert("there are none yet: oklog help alert shows how to add one", exit_failed);
+  }
+  const auto now = co_await api::ask_standing(by, node);
+  std::vector<std::vector<std::string>> rows;
+  for (const api::named_edition& d : *rules) {
+    const auto rule = standing::parse_alert(d.is.text);
+    const api::standing_status* s = now ? status_in(*now, d.name) : nullptr;
+    rows.push_back({d.name, s == nullptr ? "unknown" : state_text(*s),
+                    rule ? rule->condition() : printable(rule.error().what),
+                    rule ? question_text(*rule) : ""});
+  }
+  (void)write_out(columns(rows));
+  if (!now) co_return say_alert("cannot get their status: " + now.error().what, exit_partial);
+  if (now->missing.empty()) co_return exit_done;
+  co_return say_alert(listed("some nodes did not report their status", now->missing), exit_partial);
+}
+
+std::string shown_rule(const standing::alert_rule& rule) {
+  std::vector<std::vector<std::string>> rows{
+      {"question", question_text(rule)},
+      {"condition", rule.condition() + (rule.by.empty() ? "" : ", for each " + rule.by)}};
+  if (rule.lasting > duration::zero()) {
+    rows.push_back({"for", standing::short_duration(rule.lasting)});
+  }
+  if (!rule.of_shapes()) rows.push_back({"delay", standing::short_duration(rule.delay)});
+  for (const std::string& value : rule.expect) rows.push_back({"expects", printable(value)});
+  for (const std::string& to : rule.notify) rows.push_back({"notifies", output::shown(to)});
+  return columns(rows);
+}
+
+// What a rule for new patterns knows, and what it has reported lately.
+std::string shown_patterns(const api::standing_status& s, wall_time now) {
+  std::string text = "knows      " + std::to_string(s.shapes_known.value_or(0)) + " patterns\n";
+  if (s.state == "learning") {
+    const std::string when = !s.begins         ? "a day after the first line"
+                             : *s.begins > now ? format_rfc3339(*s.begins)
+                                               : "once it has read the stored lines";
+    text += "begins     " + when + "\n";
+  }
+  for (const api::alert_status& a : s.alerts) {
+    const auto since = std::chrono::round<std::chrono::seconds>(now - a.since).count();
+    text += "new        " + std::to_string(a.count) + " in the last " + age_text(since) + "\n";
+    for (const std::string& shape : a.shapes) text.append(11, ' ').append(printable(shape)) += '\n';
+  }
+  return text;
+}
+
+std::string shown_alerts(const api::standing_status& s, wall_time now) {
+  if (s.shapes_known) return shown_patterns(s, now);
+  std::vector<std::vector<std::string>> rows;
+  for (const api::alert_status& a : s.alerts) {
+    const auto since = std::chrono::round<std::chrono::seconds>(now - a.since).count();
+    rows.push_back({a.state, a.by.empty() ? "" : printable(a.by), "since " + age_text(since),
+                    a.error.empty() ? std::to_string(a.count) + " lines" : printable(a.error)});
+  }
+  return columns(rows);
+}
+
+env::awaitable<int> show_alert(http::client by, std::string node, std::string name) {
+  const document::title title{"alert", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_why(is.error());
+  const auto rule = standing::parse_alert(is->is.text);
+  if (!rule) co_return say_alert(rule.error().what, exit_error);
+  std::string text = shown_rule(*rule);
+  const auto now = co_await api::ask_standing(by, node);
+  const api::standing_status* s = now ? status_in(*now, name) : nullptr;
+  if (s != nullptr) {
+    text += "state      " + state_text(*s) + "\n" + shown_alerts(*s, by.environment().clock.now());
+    if (!s->error.empty()) text += "trouble    " + printable(s->error) + "\n";
+  }
+  (void)write_out(text);
+  co_return exit_done;
+}
+
+env::awaitable<int> test_alert(http::client by, std::string node, std::string name) {
+  const document::title title{"alert", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_why(is.error());
+  const auto told = co_await api::ask_alert_test(by, node, is->is.text);
+  if (!told) co_return say_alert(told.error().what, exit_error);
+  if (told->empty()) co_return say_alert("it notifies nobody: it has no -notify", exit_failed);
+  int code = exit_done;
+  for (const api::alert_test& t : *told) {
+    if (!t.error.empty()) code = exit_failed;
+    (void)write_out(printable(t.to) + (t.error.empty() ? " accepted it: " : ": ") +
+                    printable(t.error.empty() ? t.said : t.error) + "\n");
+  }
+  co_return code;
+}
+
+env::awaitable<int> pause_alert(http::client by, std::string node, std::string name, bool paused) {
+  const document::title title{"alert", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_why(is.error());
+  auto rule = standing::parse_alert(is->is.text);
+  if (!rule) co_return say_alert(rule.error().what, exit_error);
+  if (rule->paused == paused) co_return exit_done;
+  rule->paused = paused;
+  const auto written = co_await write_rule(by, node, title, standing::to_json(*rule), is->is.at);
+  co_return written ? exit_done : say_why(written.error());
+}
+
+env::awaitable<int> remove_alert(http::client by, std::string node, std::string name) {
+  const document::title title{"alert", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_why(is.error());
+  const auto now = co_await api::ask_standing(by, node);
+  const api::standing_status* s = now ? status_in(*now, name) : nullptr;
+  const bool fires = s != nullptr && state_text(*s).starts_with("firing");
+  const auto gone = co_await api::delete_document(by, node, title, is->is.at);
+  if (!gone) co_return say_why(gone.error());
+  if (fires && !s->shapes_known) {
+    (void)say_alert("it was firing: no resolved notification will be sent", exit_done);
+  }
+  co_return exit_done;
+}
+
+env::awaitable<int> act(http::client by, std::string node, std::string what, std::string name) {
+  if (what == "show") co_return co_await show_alert(by, node, name);
+  if (what == "test") co_return co_await test_alert(by, node, name);
+  if (what == "remove") co_return co_await remove_alert(by, node, name);
+  co_return co_await pause_alert(by, node, name, what == "pause");
+}
+
+void declare(flags& f, alert_options& o) {
+  f.add("store", o.store, "address of any node of the cluster");
+  declare(f, o.who);
+  declare(f, o.asked);
+  declare(f, o.list,
+          "only lines with an entry of this file, as for `oklog query`: each entry gets its own "
+          "alert, by default at its first line");
+  f.add("over", o.over, "length of the window in which lines are counted: 30s, 5m, 1h, 1d");
+  f.add("more-than", o.more_than, "fire if the window has more lines than this");
+  f.add("fewer-than", o.fewer_than,
+        "fire if the window has fewer lines than this; 1: if it has none");
+  f.add("new", o.new_within,
+        "instead of counting, report patterns of lines that were not seen for this long: 7d");
+  f.add("by", o.by, "count by this field, such as host: each value gets its own alert");
+  f.add("for", o.lasting, "fire only after the condition has been true for this long");
+  f.add("delay", o.delay, "grace period for late lines, before silence is judged");
+  f.add(
+      "expect", o.expect,
+      "with -fewer-than and -by: a value that must appear, even if it was never seen (repeatable)");
+  f.add("notify", o.notify,
+        "where to send notifications: https://... (a webhook, such as a chat's) or\n"
+        "alertmanager://HOST:9093 (repeatable)");
+  f.add("template", o.body_template, "file with the body for the webhook; {{names}} are replaced");
+  f.add("replace", o.replace, "replace the alert with this name, if it exists");
+  f.add_positional(o.words);
+}
+
+std::optional<int> check_words(const alert_options& o) {
+  static constexpr std::string_view known[] = {"add",   "list",   "show",  "test",
+                                               "pause", "resume", "remove"};
+  if (o.words.empty()) return say_alert(what_to_do, exit_usage);
+  const std::string& what = o.words.front();
+  if (std::find(std::begin(known), std::end(known), what) == std::end(known)) {
+    return say_alert("there is no \"" + excerpt(what) + "\": " + what_to_do, exit_usage);
+  }
+  if (what == "list" && o.words.size() == 1) return std::nullopt;
+  if (o.words.size() != 2) {
+    return say_alert(o.words.size() < 2 ? "name the alert: oklog alert " + what + " NAME"
+                                        : "unexpected argument \"" + excerpt(o.words[2]) +
+                                              "\"; words to look for are given by -q",
+                     exit_usage);
+  }
+  if (document::valid_name(o.words[1])) return std::nullopt;
+  return say_alert("a name has letters, digits, \"_\", \".\" and \"-\", at most 64 of them",
+                   exit_usage);
+}
+
+}  // namespace
+
+int run_alert(const std::vector<std::string>& args) {
+  alert_options o;
+  flags f(
+      "alert",
+      "Notifies you when there are too many matching lines, too few, or new kinds of them. Rules "
+      "are\nstored in the cluster, and one node evaluates each. Exit code: 0 done, 1 refused, 2 "
+      "error, 3\nsome nodes did not answer.",
+      "add|list|show|test|pause|resume|remove [NAME] [flags]");
+  declare(f, o);
+  if (auto code = f.parse(args)) return *code;
+  if (auto code = check_words(o)) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  const std::string what = o.words.front();
+  std::optional<standing::alert_rule> rule;
+  if (what == "add") {
+    auto read = rule_of(f, o, world.env().fs);
+    if (const int* code = std::get_if<int>(&read)) return *code;
+    rule = std::move(std::get<standing::alert_rule>(read));
+  }
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  const http::client by(self.env());
+  auto work = rule ? add_alert(by, *base, o.words[1], std::move(*rule), o.entries, o.replace)
+              : what == "list" ? list_alerts(by, *base)
+                               : act(by, *base, what, o.words[1]);
+  return world.run(std::move(work), [](int signal) { end_by(signal); });
+}
+
+}  // namespace oklog::cmd

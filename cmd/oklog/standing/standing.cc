@@ -1,0 +1,284 @@
+// oklog standing: transfers that the cluster runs by itself, whichever of its nodes are alive.
+#include <algorithm>
+#include <variant>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/standing/standing_flags.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/typed_time.h"
+#include "cmd/oklog/verbs.h"
+#include "features/standing/node/outputs.h"
+#include "features/standing/standing_api.h"
+#include "features/standing/transfer_rule.h"
+#include "oklog/api/document_api.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr const char* standing_actions =
+    "say what to do: add, list, show, pause, resume or remove, and a name, as in\n"
+    "oklog standing add to-es -q ERROR es://search:9200/logs-%Y.%m.%d";
+
+struct standing_options {
+  std::string store = "localhost:7650";
+  credentials who;
+  std::string from = "now";
+  bool replace = false;
+  standing_flags asked;
+  std::vector<std::string> words;  // the action, the name, the destination
+};
+
+int say_standing(const std::string& why, int code) {
+  return say("standing", why, code);
+}
+
+int say_failed(const error& e) {
+  if (e.code == errc::not_found) {
+    return say_standing("there is no transfer with that name", exit_failed);
+  }
+  const bool refused = e.code == errc::invalid || e.code == errc::conflict;
+  return say_standing(e.what, refused ? exit_failed : exit_error);
+}
+
+std::string question_shown(const std::string& question) {
+  const auto decoded = percent_decode(question);
+  if (question.empty()) return "everything";
+  return printable(decoded ? *decoded : question);
+}
+
+const api::standing_status* transfer_in(const api::standing_report& all, const std::string& name) {
+  const auto at = std::find_if(all.standing.begin(), all.standing.end(), [&name](const auto& s) {
+    return s.kind == "transfer" && s.name == name;
+  });
+  return at == all.standing.end() ? nullptr : &*at;
+}
+
+std::string behind_text(const api::standing_status& s) {
+  const auto whole = std::chrono::floor<std::chrono::seconds>(s.behind).count();
+  return whole < 2 ? "up to date" : age_text(whole) + " behind";
+}
+
+env::awaitable<int> add_transfer(http::client by, std::string node, std::string name,
+                                 standing::transfer_rule rule, bool replace) {
+  const document::title title{"transfer", name};
+  document::version before;
+  if (replace) {
+    const auto is = co_await api::read_document(by, node, title);
+    if (!is && is.error().code != errc::not_found) co_return say_failed(is.error());
+    if (is) {
+      before = is->is.at;
+      // Keep the earlier start: a later one would skip lines that have not been sent yet.
+      const auto old = standing::parse_transfer(is->is.text);
+      if (old) rule.from = std::min(rule.from, old->from);
+    }
+  }
+  const auto written = co_await write_rule(by, node, title, standing::to_json(rule), before);
+  if (!written && written.error().code == errc::conflict && !replace) {
+    co_return say_standing("a transfer with that name already exists: use -replace to change it",
+                           exit_failed);
+  }
+  if (!written) co_return say_failed(written.error());
+  (void)write_out(name + " sends " + question_shown(rule.question) + " to " +
+                  output::shown(rule.to) + ", from " + format_rfc3339(rule.from) +
+                  " on; oklog standing show " + name + " shows its progress\n");
+  co_return exit_done;
+}
+
+env::awaitable<int> list_transfers(http::client by, std::string node) {
+  const auto rules = co_await api::list_documents(by, node, "transfer");
+  if (!rules) co_return say_failed(rules.error());
+  if (rules->empty()) {
+    co_return say_standing("there are none yet: oklog help standing shows how to add one",
+                           exit_failed);
+  }
+  const auto now = co_await api::ask_standing(by, node);
+  std::vector<std::vector<std::string>> rows;
+  for (const api::named_edition& d : *rules) {
+    const auto rule = standing::parse_transfer(d.is.text);
+    const api::standing_status* s = now ? transfer_in(*now, d.name) : nullptr;
+    rows.push_back({d.name, s == nullptr ? "unknown" : printable(s->state),
+                    s == nullptr ? "" : behind_text(*s),
+                    rule ? output::shown(rule->to) : printable(rule.error().what),
+                    rule ? question_shown(rule->question) : ""});
+  }
+  (void)write_out(columns(rows));
+  if (!now) {
+    co_return say_standing("cannot get their status: " + now.error().what, exit_partial);
+  }
+  if (now->missing.empty()) co_return exit_done;
+  co_return say_standing(listed("some nodes did not report their status", now->missing),
+                         exit_partial);
+}
+
+std::string shown_transfer(const standing::transfer_rule& rule) {
+  std::vector<std::vector<std::string>> rows{{"question", question_shown(rule.question)},
+                                             {"from", format_rfc3339(rule.from)},
+                                             {"to", output::shown(rule.to)}};
+  for (const auto& [name, value] : rule.settings) {
+    rows.push_back({"set", printable(name) + "=" + printable(value)});
+  }
+  return columns(rows);
+}
+
+std::string shown_status(const api::standing_status& s) {
+  std::vector<std::vector<std::string>> rows{{"state", printable(s.state)}};
+  if (!s.node.empty()) rows.push_back({"node", printable(s.node)});
+  rows.push_back({"sent", std::to_string(s.given) + " records since it started on this node, " +
+                              count_text(static_cast<std::uint64_t>(s.given_a_second)) + "/s, " +
+                              behind_text(s)});
+  if (s.refused > 0) {
+    rows.push_back({"refused", std::to_string(s.refused) + " records, which are in " +
+                                   printable(s.refused_in) + " on that node"});
+  }
+  if (!s.error.empty()) {
+    const auto ago = std::chrono::floor<std::chrono::seconds>(s.error_ago.value_or(duration()));
+    rows.push_back({"error", age_text(ago.count()) + " ago: " + printable(s.error)});
+  }
+  return columns(rows);
+}
+
+std::string shown_history(const std::vector<document::edition>& all) {
+  std::vector<std::vector<std::string>> rows;
+  for (const document::edition& e : all) {
+    const auto rule = standing::parse_transfer(e.text);
+    const std::string what =
+        e.deleted      ? "removed"
+        : !rule        ? printable(rule.error().what)
+        : rule->paused ? "paused"
+                       : question_shown(rule->question) + " to " + output::shown(rule->to);
+    const auto written = static_cast<std::int64_t>(e.written_ms);
+    rows.push_back({"version " + std::to_string(e.at.number),
+                    format_rfc3339(std::chrono::floor<std::chrono::seconds>(from_unix_ms(written))),
+                    e.author.empty() ? "-" : printable(e.author), what});
+  }
+  return columns(rows);
+}
+
+env::awaitable<int> show_transfer(http::client by, std::string node, std::string name) {
+  const document::title title{"transfer", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_failed(is.error());
+  const auto rule = standing::parse_transfer(is->is.text);
+  if (!rule) co_return say_standing(rule.error().what, exit_error);
+  std::string text = shown_transfer(*rule);
+  const auto now = co_await api::ask_standing(by, node);
+  const api::standing_status* s = now ? transfer_in(*now, name) : nullptr;
+  if (s != nullptr) text += shown_status(*s);
+  const auto history = co_await api::read_history(by, node, title);
+  if (history) text += "\n" + shown_history(*history);
+  (void)write_out(text);
+  if (now) co_return exit_done;
+  co_return say_standing("cannot get its status: " + now.error().what, exit_partial);
+}
+
+env::awaitable<int> pause_transfer(http::client by, std::string node, std::string name,
+                                   bool paused) {
+  const document::title title{"transfer", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_failed(is.error());
+  auto rule = standing::parse_transfer(is->is.text);
+  if (!rule) co_return say_standing(rule.error().what, exit_error);
+  if (rule->paused == paused) co_return exit_done;
+  rule->paused = paused;
+  const auto written = co_await write_rule(by, node, title, standing::to_json(*rule), is->is.at);
+  co_return written ? exit_done : say_failed(written.error());
+}
+
+env::awaitable<int> remove_transfer(http::client by, std::string node, std::string name) {
+  const document::title title{"transfer", name};
+  const auto is = co_await api::read_document(by, node, title);
+  if (!is) co_return say_failed(is.error());
+  const auto gone = co_await api::delete_document(by, node, title, is->is.at);
+  co_return gone ? exit_done : say_failed(gone.error());
+}
+
+std::optional<int> check_actions(const standing_options& o) {
+  static constexpr std::string_view known[] = {"add", "list", "show", "pause", "resume", "remove"};
+  if (o.words.empty()) return say_standing(standing_actions, exit_usage);
+  const std::string& what = o.words.front();
+  if (std::find(std::begin(known), std::end(known), what) == std::end(known)) {
+    return say_standing("there is no \"" + excerpt(what) + "\": " + standing_actions, exit_usage);
+  }
+  if (what == "list" && o.words.size() == 1) return std::nullopt;
+  const std::size_t wanted = what == "list" ? 1 : what == "add" ? 3 : 2;
+  if (o.words.size() > wanted) {
+    return say_standing("unexpected argument \"" + excerpt(o.words[wanted]) +
+                            "\"; words to look for are given by -q",
+                        exit_usage);
+  }
+  if (o.words.size() < wanted) {
+    return say_standing("usage: oklog standing " + what + (what == "add" ? " NAME URL" : " NAME"),
+                        exit_usage);
+  }
+  if (document::valid_name(o.words[1])) return std::nullopt;
+  return say_standing("a name has letters, digits, \"_\", \".\" and \"-\", at most 64 of them",
+                      exit_usage);
+}
+
+// Builds the rule from the flags. On a mistake, prints it and returns the exit code.
+std::variant<standing::transfer_rule, int> transfer_of(const flags& f, standing_options& o,
+                                                       wall_time now) {
+  if (auto code = check(f, o.asked)) return *code;
+  standing::transfer_rule rule;
+  query question = question_of(o.asked);
+  question.without_audit = false;  // the node leaves it out, unless it is named
+  rule.question = api::format_question(question);
+  rule.settings = settings_of(o.asked);
+  rule.to = o.words[2];
+  const auto from = parse_from(typed_time(o.from, false, now).text, now);
+  if (!from) return f.wrong("from", from.error().what);
+  rule.from = from_unix_ms(static_cast<std::int64_t>(from->ms()));
+  const auto output = node::check_output(rule.to, rule.settings);
+  if (!output) return say_standing(output.error().what, exit_usage);
+  return rule;
+}
+
+env::awaitable<int> act_on(http::client by, std::string node, std::string what, std::string name) {
+  if (what == "show") co_return co_await show_transfer(by, node, name);
+  if (what == "remove") co_return co_await remove_transfer(by, node, name);
+  co_return co_await pause_transfer(by, node, name, what == "pause");
+}
+
+}  // namespace
+
+int run_standing(const std::vector<std::string>& args) {
+  standing_options o;
+  flags f("standing",
+          "Manages transfers that the cluster runs: all matching lines go to another system, each "
+          "once,\n"
+          "even if nodes fail. Exit code: 0 done, 1 refused, 2 error, 3 some nodes did not answer.",
+          "add|list|show|pause|resume|remove [NAME] [URL] [flags]");
+  f.add("store", o.store, "address of any node of the cluster");
+  declare(f, o.who);
+  f.add("from", o.from, "where to begin: now, 5m (ago), 14:03, yesterday, RFC 3339");
+  declare(f, o.asked);
+  f.add("replace", o.replace, "replace the transfer with this name, if it exists");
+  f.add_positional(o.words);
+  if (auto code = f.parse(args)) return *code;
+  if (auto code = check_actions(o)) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  const std::string what = o.words.front();
+  std::optional<standing::transfer_rule> rule;
+  if (what == "add") {
+    auto read = transfer_of(f, o, world.env().clock.now());
+    if (const int* code = std::get_if<int>(&read)) return *code;
+    rule = std::move(std::get<standing::transfer_rule>(read));
+  }
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  const http::client by(self.env());
+  auto work = rule             ? add_transfer(by, *base, o.words[1], std::move(*rule), o.replace)
+              : what == "list" ? list_transfers(by, *base)
+                               : act_on(by, *base, what, o.words[1]);
+  return world.run(std::move(work), [](int signal) { end_by(signal); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,88 @@
+#include "cmd/oklog/standing/standing_flags.h"
+
+#include "features/standing/transfer_rule.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/api/search_api.h"
+#include "oklog/base/json.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+result<query> read_question_of(const standing_flags& s) {
+  parameters all{{"from", "1970-01-01T00:00:00Z"}};
+  std::vector<http::parameter> named;
+  s.pattern.append_to(named);
+  for (http::parameter& p : named) {
+    if (p.name != "continuation") all.emplace_back(std::move(p.name), std::move(p.value));
+  }
+  return parse_query(all, wall_time{});
+}
+
+}  // namespace
+
+void declare(flags& f, standing_flags& s) {
+  declare_question(f, s.pattern);
+  declare_settings(f, s.set);
+}
+
+void declare_settings(flags& f, std::vector<std::string>& set) {
+  f.add("set", set,
+        "setting of the destination, as NAME=VALUE (repeatable): user, password.file, token.file,\n"
+        "ca.file, 'header=Name: value', and others that depend on its kind");
+}
+
+std::optional<int> check(const flags& f, standing_flags& s) {
+  split_patterns(s.pattern);
+  apply_search(s.pattern);
+  if (auto code = check(f, s.pattern)) return code;
+  if (const auto code = check_settings(f, s.set)) return code;
+  if (const auto q = read_question_of(s); !q) return f.wrong("q", q.error().what);
+  return std::nullopt;
+}
+
+std::optional<int> check_settings(const flags& f, const std::vector<std::string>& set) {
+  for (const std::string& one : set) {
+    const std::size_t equals = one.find('=');
+    if (equals == one.npos || equals == 0) {
+      return f.wrong("set", excerpt(one) + " is not NAME=VALUE, such as token.file=/etc/token");
+    }
+  }
+  return std::nullopt;
+}
+
+query question_of(const standing_flags& s) {
+  return standing::without_own_audit(read_question_of(s).value());
+}
+
+env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
+                                                      document::title of, std::string text,
+                                                      document::version before) {
+  const auto q = api::parse_question(text_in(parse_json(text), "question"));
+  if (q && q->has_search && !document::is_paused(text)) {
+    CO_TRY_LET(const bool known, co_await api::knows_search(by, node));
+    if (!known) {
+      co_return fail(errc::invalid,
+                     "the node that was asked runs an older version, which would take this search "
+                     "for every line: upgrade all nodes first");
+    }
+  }
+  co_return co_await api::write_document(by, node, of, text, before);
+}
+
+output::settings settings_of(const standing_flags& s) {
+  return read_settings(s.set);
+}
+
+output::settings read_settings(const std::vector<std::string>& set) {
+  output::settings all;
+  for (const std::string& one : set) {
+    const std::size_t equals = one.find('=');
+    std::string& value = all[one.substr(0, equals)];
+    if (!value.empty()) value += '\n';  // several headers
+    value += one.substr(equals + 1);
+  }
+  return all;
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,283 @@
+// oklog transfer: sends all lines that match a query to another system, in the foreground.
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/standing/standing_flags.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/typed_time.h"
+#include "cmd/oklog/verbs.h"
+#include "features/standing/node/transfer.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/hash.h"
+#include "oklog/base/result.h"
+#include "oklog/base/text.h"
+#include "oklog/document/document.h"
+#include "oklog/env/fs.h"
+#include "oklog/env/real.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr const char* no_state = "none";
+constexpr const char* begin_name = "BEGIN";  // a file with milliseconds since 1970
+// With -to the user is waiting, so a node that is down for longer is an error.
+constexpr duration node_patience = std::chrono::minutes(1);
+
+struct transfer_options {
+  std::string store = "localhost:7650";
+  credentials who;
+  std::string from = "1h";
+  std::string to;
+  std::string name;
+  std::string state;
+  bool again = false;
+  standing_flags asked;
+  std::vector<std::string> words;
+};
+
+// Where a transfer saves its progress by default. Empty if there is no home directory.
+std::string usual_transfer_state() {
+  const auto directory = [](const char* variable) {
+    const char* value = std::getenv(variable);
+    return std::string(value == nullptr ? "" : value);
+  };
+  const std::string state = directory("XDG_STATE_HOME");
+  if (!state.empty()) return state + "/oklog/transfer";
+  const std::string home = directory("HOME");
+  return home.empty() ? "" : home + "/.local/state/oklog/transfer";
+}
+
+// Returns the earliest start of any run of this transfer, and saves it. Otherwise "an hour ago"
+// would move on with each restart, and leave a gap.
+result<std::uint64_t> settle_begin(env::filesystem& fs, const std::string& directory,
+                                   std::uint64_t from_ms) {
+  const auto noted = env::read_file(fs, directory + "/" + begin_name, 64);
+  if (noted) {
+    std::string_view text = *noted;
+    const auto before = take_number<std::uint64_t>(text);
+    if (before && *before <= from_ms) return *before;
+  } else if (noted.error().code != errc::not_found) {
+    return noted.error();
+  }
+  TRY(fs.make_dirs(directory));
+  TRY(env::write_file(fs, directory, begin_name, std::to_string(from_ms) + "\n"));
+  return from_ms;
+}
+
+// Deletes the saved progress. Error: busy, while the transfer is running.
+result<> forget_transfer(env::filesystem& fs, const std::string& directory) {
+  const auto there = fs.list(directory);
+  if (!there && there.error().code == errc::not_found) return {};
+  if (!there) return there.error();
+  TRY_LET(const auto held, fs.lock(directory + "/LOCK"));
+  for (const env::dir_entry& e : *there) {
+    const bool refused = e.name.find(".refused.") != std::string::npos;  // the only copy
+    if (e.kind == env::file_kind::regular && e.name != "LOCK" && !refused) {
+      TRY(fs.remove(directory + "/" + e.name));
+    }
+  }
+  return fs.sync_dir(directory);
+}
+
+int complain_of_transfer(const std::string& why, int code = exit_error) {
+  return say("transfer", why, code);
+}
+
+std::string progress_of(const node::transfer_state& s, double megabytes_a_second) {
+  std::string text = count_text(s.given) + " records";
+  if (s.live) {
+    text += ", " + count_text(static_cast<std::uint64_t>(s.given_a_second)) + "/s, ";
+    const auto behind = std::chrono::floor<std::chrono::seconds>(s.behind).count();
+    text += behind < 2 ? "up to date" : age_text(behind) + " behind";
+  } else {
+    char speed[32];
+    std::snprintf(speed, sizeof speed, ", %.0f MB/s, at ", megabytes_a_second);
+    text += speed + format_local(s.reached_ms);
+  }
+  if (s.refused > 0) text += ", " + count_text(s.refused) + " refused";
+  if (s.output_trouble) text += "; waiting: " + printable(s.output_trouble->what);
+  if (s.node_trouble) text += "; waiting: " + printable(s.node_trouble->what);
+  return text;
+}
+
+// Shows the progress, and stops a transfer that is stuck.
+env::awaitable<void> watch(env::environment e, node::transfer& t, bool ends, std::string& failure) {
+  std::optional<boot_time> away_since;
+  std::uint64_t bytes_before = 0;
+  while (true) {
+    co_await e.loop.sleep(std::chrono::milliseconds(500));
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+    const node::transfer_state s = t.state();
+    const auto more =
+        static_cast<double>(s.given_bytes - std::exchange(bytes_before, s.given_bytes));
+    show_progress(progress_of(s, more / 0.5e6));
+    const bool wrong = s.output_trouble && s.output_trouble->code == errc::invalid;
+    if (wrong && s.given == 0) failure = s.output_trouble->what;
+    if (!s.node_trouble) away_since.reset();
+    if (s.node_trouble && !away_since) away_since = e.clock.boot();
+    const bool away = away_since && e.clock.boot() - *away_since >= node_patience;
+    if (ends && away) failure = s.node_trouble->what;
+    if (failure.empty()) continue;
+    t.stop();
+    co_return;
+  }
+}
+
+void say_summary(const node::transfer_state& s, duration took) {
+  const double seconds = std::max(0.001, in_seconds(took));
+  const auto speed = static_cast<std::uint64_t>(static_cast<double>(s.given_bytes) / seconds);
+  std::string text = "transferred " + std::to_string(s.given - s.refused) + " records, " +
+                     bytes_text(s.given_bytes) + ", in " +
+                     format_duration(std::chrono::round<std::chrono::milliseconds>(took)) + " (" +
+                     bytes_text(speed) + "/s)";
+  if (s.refused > 0) {
+    text += "; the destination refused " + std::to_string(s.refused);
+    if (!s.refused_path.empty()) text += ", which are in " + printable(s.refused_path);
+  }
+  (void)complain_of_transfer(text, exit_done);
+}
+
+env::awaitable<int> transfer_all(env::environment e, node::transfer& t, bool ends,
+                                 const bool& interrupted) {
+  const boot_time begun = e.clock.boot();
+  std::string failure;
+  env::task_group beside(e.loop);
+  beside.spawn(watch(e, t, ends, failure));
+  const auto done = co_await t.run();
+  beside.stop();
+  co_await beside.join();
+  end_progress();
+  const node::transfer_state s = t.state();
+  if (!done && failure.empty()) failure = done.error().what;
+  if (!failure.empty()) co_return complain_of_transfer(failure);
+  say_summary(s, e.clock.boot() - begun);
+  if (interrupted || s.missing.empty()) co_return exit_done;
+  co_return complain_of_transfer(
+      listed("the answer is partial, records may be missing; the next start asks again", s.missing),
+      exit_partial);
+}
+
+// Named after -name, or else after the query and the destination.
+result<std::string> directory_of(const transfer_options& o, const node::transfer_config& c) {
+  if (o.state == no_state) return std::string();
+  std::string root = o.state.empty() ? usual_transfer_state() : o.state;
+  if (root.empty()) {
+    return fail(errc::invalid,
+                "there is no home directory to save the progress in: name a directory (-state "
+                "DIR), or use -state none");
+  }
+  if (!o.name.empty()) return root + "/" + o.name;
+  const hash128 h = xxh3_128(api::format_question(c.question) + "\n" + c.to);
+  return root + "/" + to_hex(h).substr(0, 16);
+}
+
+std::optional<int> read_range(const flags& f, const transfer_options& o, wall_time now,
+                              node::transfer_config& c) {
+  const read_time from = typed_time(o.from, false, now);
+  const auto begin = parse_from(from.text, now);
+  if (!begin) return f.wrong("from", begin.error().what);
+  c.from_ms = begin->ms();
+  if (o.to.empty()) return std::nullopt;
+  const auto end = parse_to(typed_end(o.to, from.text, now).text, now);
+  if (!end) return f.wrong("to", end.error().what);
+  c.to_ms = end->ms();
+  if (*c.to_ms < c.from_ms) return f.wrong("to", "is before -from");
+  return std::nullopt;
+}
+
+// "[WORD] URL".
+std::optional<int> read_words(const flags& f, transfer_options& o, node::transfer_config& c) {
+  const bool pattern = o.words.size() == 2 && !f.typed("q");
+  if (o.words.empty() || (o.words.size() > 1 && !pattern)) {
+    return complain_of_transfer(
+        "name one destination, such as es://search:9200/logs-%Y.%m.%d, kafka://broker/topic, "
+        "https://hook or file:/backup/%Y-%m-%d.log.zst",
+        exit_usage);
+  }
+  if (pattern) o.asked.pattern.patterns = {o.words.front()};
+  c.to = o.words.back();
+  return std::nullopt;
+}
+
+int run_in_foreground(const flags& f, const transfer_options& o, node::transfer_config c) {
+  env::share_one_heap();
+  env::real_world world(make_stderr_logger(log_level::warn), 2);
+  if (auto code = read_range(f, o, world.env().clock.now(), c)) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  c.node = *base;
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  auto directory = directory_of(o, c);
+  if (!directory) return f.wrong("state", directory.error().what);
+  c.directory = std::move(*directory);
+  if (!c.directory.empty()) {
+    const auto forgotten = o.again ? forget_transfer(world.env().fs, c.directory) : result<>{};
+    if (!forgotten) return complain_of_transfer(forgotten.error().what);
+  }
+  const bool ends = c.to_ms.has_value();
+  if (!c.directory.empty() && !ends) {
+    const auto begin = settle_begin(world.env().fs, c.directory, c.from_ms);
+    if (!begin) return complain_of_transfer(begin.error().what);
+    c.from_ms = *begin;
+  }
+  node::transfer t(self.env(), std::move(c));
+  const auto open = t.open();
+  if (!open) return complain_of_transfer(open.error().what, exit_usage);
+  bool interrupted = false;
+  return world.run(transfer_all(self.env(), t, ends, interrupted), [&](int) {
+    if (std::exchange(interrupted, true)) std::_Exit(exit_failed);
+    t.stop();
+  });
+}
+
+}  // namespace
+
+int run_transfer(const std::vector<std::string>& args) {
+  transfer_options o;
+  flags f("transfer",
+          "Sends all matching lines to another system, each once: first the stored ones, then new "
+          "ones.\n"
+          "After a restart it continues where it stopped. With -to it ends; exit code: 0 all lines "
+          "were\n"
+          "accepted, 2 error, 3 the answer is partial.",
+          "[flags] [WORD] URL");
+  f.add("store", o.store, "address of the node to ask");
+  declare(f, o.who);
+  f.add("from", o.from,
+        "where to begin: 5m (ago), 14:03, yesterday, \"2026-12-19 14:03\", RFC 3339, now");
+  f.add("to", o.to, "where to end, in the same forms; by default it never ends");
+  declare(f, o.asked);
+  f.add("name", o.name,
+        "name of this transfer; a transfer with the same name continues where it stopped,\n"
+        "even if its query has changed");
+  f.add("state", o.state,
+        "directory for its progress; none: save nothing\n"
+        "(default: oklog/transfer in $XDG_STATE_HOME or ~/.local/state)");
+  f.add("again", o.again, "ignore saved progress and start over");
+  f.add_positional(o.words);
+  if (auto code = f.parse(args)) return *code;
+  node::transfer_config c;
+  if (auto code = read_words(f, o, c)) return *code;
+  if (auto code = check(f, o.asked)) return *code;
+  if (!o.name.empty() && !document::valid_name(o.name)) {
+    return f.wrong("name", "use letters, digits, \"_\", \".\" and \"-\", at most 64 of them");
+  }
+  c.question = question_of(o.asked);
+  c.settings = settings_of(o.asked);
+  return run_in_foreground(f, o, std::move(c));
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,155 @@
+#include "cmd/oklog/status/agent_screen.h"
+
+#include "cmd/oklog/human.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+std::string agent_text(const ordered_json& j, const char* key) {
+  return printable(text_in(j, key));
+}
+
+// Inputs named by a path are behind by bytes; queues and journals by messages.
+std::string behind_text(const ordered_json& source) {
+  const std::uint64_t n = count_in(source, "behind");
+  return agent_text(source, "name").starts_with('/') ? bytes_text(n) : count_text(n);
+}
+
+std::string rate_text(const ordered_json& source) {
+  const double rate = number_in(source, "bytes_a_second");
+  return bytes_text(rate > 0 ? static_cast<std::uint64_t>(rate) : 0) + "/s";
+}
+
+std::string sessions_text(const ordered_json& status) {
+  std::string out;
+  const std::string output = agent_text(member_in(status, "output"), "address");
+  if (!output.empty()) out = "output        " + output + "\n";
+  for (const ordered_json& s : list_in(status, "sessions")) {
+    const std::string address = agent_text(s, "address");
+    const std::string error = agent_text(s, "error");
+    out += out.empty() ? "ingester      " : "              ";
+    out += address.empty() ? "none takes lines" : address;
+    if (!address.empty()) {
+      out += ", " + count_text(count_in(s, "unanswered")) + " blocks not acknowledged yet";
+    }
+    if (address.empty() && !error.empty()) out += ": " + error;
+    out += "\n";
+  }
+  return out;
+}
+
+std::string spool_text(const ordered_json& s) {
+  const std::string directory = agent_text(s, "directory");
+  std::string out = "waiting       " + count_text(count_in(s, "lines")) + " lines, " +
+                    bytes_text(count_in(s, "bytes")) + " of " +
+                    bytes_text(count_in(s, "bytes_max")) +
+                    (directory.empty() ? " in memory" : " in " + directory);
+  const std::uint64_t age = count_in(s, "oldest_seconds");
+  if (age > 0) out += ", the oldest from " + age_text(static_cast<std::int64_t>(age)) + " ago";
+  out += "\nacknowledged  " + count_text(count_in(s, "acknowledged")) + " lines since the start\n";
+  return out;
+}
+
+std::string fleet_text(const ordered_json& fleet) {
+  if (!fleet.is_object()) return "";
+  std::string tags;
+  for (const ordered_json& tag : list_in(fleet, "tags")) {
+    if (tag.is_string()) tags += (tags.empty() ? "" : ", ") + printable(tag.get<std::string>());
+  }
+  const bool answers = flag_in(fleet, "answers");
+  std::string out = "fleet         " + agent_text(fleet, "id");
+  if (!tags.empty()) out += " (" + tags + ")";
+  out += answers ? ", told by " + agent_text(fleet, "node") : ", going on with what it was told";
+  for (const ordered_json& i : list_in(fleet, "inputs")) {
+    const std::string version = agent_text(i, "version");
+    out += "\n              " + agent_text(i, "name") + ": " + agent_text(i, "state");
+    if (!version.empty()) out += ", version " + version.substr(0, version.find('.'));
+  }
+  return out + "\n";
+}
+
+void add_fleet_attention(const ordered_json& fleet, std::vector<std::string>& all) {
+  if (!fleet.is_object()) return;
+  if (const std::string why = agent_text(fleet, "error"); !why.empty()) {
+    all.push_back("no node of the fleet answers: " + why);
+  }
+  for (const ordered_json& i : list_in(fleet, "inputs")) {
+    const std::string refused = agent_text(i, "refused_version");
+    if (refused.empty()) continue;
+    all.push_back(agent_text(i, "name") + ": version " + refused.substr(0, refused.find('.')) +
+                  " is not in force here: " + agent_text(i, "error"));
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> agent_attention(const ordered_json& status) {
+  std::vector<std::string> all;
+  const ordered_json& s = member_in(status, "spool");
+  for (const ordered_json& session : list_in(status, "sessions")) {
+    if (agent_text(session, "address").empty()) {
+      all.emplace_back("no ingester takes lines: they wait here");
+    }
+  }
+  const ordered_json& output = member_in(status, "output");
+  if (const std::string error = agent_text(output, "error"); !error.empty()) {
+    all.push_back(agent_text(output, "address") + " takes no lines, and they wait here: " + error);
+  }
+  if (const auto n = count_in(output, "refused"); n > 0) {
+    all.push_back(count_text(n) + " lines were permanently refused by " +
+                  agent_text(output, "address"));
+  }
+  if (const std::string error = agent_text(s, "error"); !error.empty()) {
+    all.push_back("the spool cannot be written to, so nothing is read: " + error);
+  }
+  if (std::string wait = agent_text(s, "warning"); !wait.empty()) all.push_back(std::move(wait));
+  if (const auto n = count_in(s, "blocks_set_aside"); n > 0) {
+    all.push_back(count_text(n) + " blocks are refused by the ingesters, and retried every hour");
+  }
+  if (const auto n = count_in(s, "dropped"); n > 0) {
+    all.push_back(count_text(n) + " lines were dropped because the spool was full");
+  }
+  add_fleet_attention(member_in(status, "fleet"), all);
+  for (const ordered_json& source : list_in(status, "inputs")) {
+    const std::string error = agent_text(source, "error");
+    if (!error.empty()) all.push_back(agent_text(source, "name") + ": " + error);
+  }
+  return all;
+}
+
+namespace {
+
+// Remarks about things that may be intended.
+std::vector<std::string> agent_notes(const ordered_json& status) {
+  std::vector<std::string> all;
+  for (const ordered_json& source : list_in(status, "inputs")) {
+    const std::string note = agent_text(source, "note");
+    if (!note.empty()) all.push_back(agent_text(source, "name") + ": " + note);
+  }
+  return all;
+}
+
+}  // namespace
+
+std::string agent_screen(const ordered_json& status) {
+  std::string out = sessions_text(status) + spool_text(member_in(status, "spool")) +
+                    fleet_text(member_in(status, "fleet"));
+  std::vector<std::vector<std::string>> rows{
+      {"INPUT", "LINES", "READ", "RATE", "BEHIND", "HELD BACK", "DROPPED"}};
+  for (const ordered_json& s : list_in(status, "inputs")) {
+    if (!agent_text(s, "note").empty()) continue;
+    rows.push_back({agent_text(s, "name"), count_text(count_in(s, "lines")),
+                    bytes_text(count_in(s, "bytes")), rate_text(s), behind_text(s),
+                    bytes_text(count_in(s, "held_back")), count_text(count_in(s, "dropped"))});
+  }
+  if (rows.size() > 1) out += "\n" + columns(rows);
+  std::vector<std::string> all = agent_attention(status);
+  const std::vector<std::string> notes = agent_notes(status);
+  all.insert(all.end(), notes.begin(), notes.end());
+  if (!all.empty()) out += "\n";
+  for (const std::string& sentence : all) out += "! " + sentence + "\n";
+  return out;
+}
+
+}  // namespace oklog::cmd

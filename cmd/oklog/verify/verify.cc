@@ -1,0 +1,148 @@
+// oklog verify: every store reads all that it holds, and what they hold is compared. Exit codes: 0
+// sound; 1 damage, differences or missing copies; 2 error; 3 not everybody answered.
+#include <algorithm>
+
+#include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "cmd/oklog/verify/verify_bucket.h"
+#include "oklog/api/catalogue_api.h"
+#include "oklog/env/real.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+struct verify_options {
+  std::string store = "localhost:7650";
+  std::uint64_t rate = api::verify_rate;
+  bool fast = false;
+  bool json = false;
+  bool bucket = false;
+  credentials who;
+};
+
+void show_read(const verify_input& of) {
+  std::uint64_t done = 0;
+  std::uint64_t all = 0;
+  for (const verified_store& s : of.stores) {
+    done += s.said.done.bytes;
+    all += std::max(s.said.begun.bytes, s.said.done.bytes);
+  }
+  const double share = all == 0 ? 0 : static_cast<double>(done) / static_cast<double>(all);
+  show_progress(bar(share, 40) + " " + bytes_text(done) + " of " + bytes_text(all) + " read");
+}
+
+env::awaitable<void> verify_one(env::environment env, verified_store& s, std::uint64_t rate,
+                                const verify_input& in) {
+  const auto show = [&in] { show_read(in); };
+  const auto read = co_await api::ask_verify(env, s.api, rate, s.said, show);
+  if (!read) s.failure = printable(read.error().what);
+  s.denied = !read && read.error().code == errc::invalid;
+  const std::string who = printable(s.said.begun.store);
+  if (who.empty() || who == s.name) co_return;
+  s.said = {};
+  s.failure = "another store, " + who + ", answers at its address";
+}
+
+// All at one time, or what is new would be with some and not yet with others.
+env::awaitable<void> list_one(env::environment env, verified_store& s) {
+  api::catalogue_client client(env);
+  auto held = co_await client.ask(s.api, s.name, nullptr);
+  if (held) {
+    s.held = std::move(*held);
+  } else if (s.failure.empty()) {
+    s.failure = printable(held.error().what);
+  }
+}
+
+verify_input stores_of(const std::vector<seen_member>& members) {
+  verify_input in;
+  for (const seen_member& m : members) {
+    if (!m.has_store()) continue;
+    if (m.in_service()) {
+      verified_store s;
+      s.name = printable(m.name);
+      s.api = printable(m.api);
+      in.stores.push_back(std::move(s));
+      in.factor =
+          std::max(in.factor, static_cast<unsigned>(std::min<std::uint64_t>(m.factor, 255)));
+    } else if (m.state == "dead" || m.kept_records) {
+      in.away.push_back(printable(m.name));
+    }
+  }
+  return in;
+}
+
+// The only store that was ever known makes the one copy it can. Who is the last one left knows.
+env::awaitable<bool> is_lone(env::environment env, const verify_input& in) {
+  if (in.stores.size() != 1 || !in.away.empty()) co_return false;
+  seen_member only;
+  only.api = in.stores.front().api;
+  const auto said = co_await get_json(env, only.url("/-/status"));
+  co_return said&& flag_in(member_in(said->json, "store"), "lone");
+}
+
+env::awaitable<int> verify(env::environment env, const verify_options& o, std::string base) {
+  const auto members = co_await ask_members(env, std::move(base));
+  if (!members) co_return say("verify", members.error().what, exit_error);
+  verify_input in = stores_of(*members);
+  const bool lone = co_await is_lone(env, in);
+  if (lone) in.factor = 1;
+  co_await compare_bucket(env, in);
+  if (o.bucket && !in.bucket) {
+    co_return say("verify", "-bucket: no store that answers has a bucket", exit_error);
+  }
+  const std::uint64_t rate = o.fast ? 0 : o.rate;
+  if (o.bucket) co_await read_bucket(env, in, rate);
+  co_await mend_bucket(env, in);
+  std::vector<env::awaitable<void>> asked;
+  for (verified_store& s : in.stores) {
+    asked.push_back(verify_one(env, s, rate, in));
+  }
+  co_await env::all(env.loop, std::move(asked));
+  if (!in.stores.empty() && std::ranges::all_of(in.stores, &verified_store::denied)) {
+    co_return say("verify", in.stores.front().failure, exit_error);
+  }
+  std::vector<env::awaitable<void>> listed;
+  for (verified_store& s : in.stores) listed.push_back(list_one(env, s));
+  co_await env::all(env.loop, std::move(listed));
+  const verify_report r = compare(in);
+  (void)write_out(o.json ? report_json(in, r).dump(2) + "\n" : report_text(in, r));
+  co_return exit_code(r);
+}
+
+}  // namespace
+
+int run_verify(const std::vector<std::string>& args) {
+  verify_options o;
+  flags f("verify",
+          "Makes every store of the cluster read and check everything it holds, then compares the "
+          "copies. Damaged segments are replaced from other stores. A bucket's listing is compared "
+          "with its day lists. Exit codes: 0 sound; 1 damage, "
+          "differences or missing copies; 3 not every store answered.");
+  f.add("store", o.store, "address of any node; all stores are asked");
+  declare(f, o.who);
+  f.add_bytes("rate", o.rate, "how many bytes each store may read per second");
+  f.add("fast", o.fast, "read as fast as possible");
+  f.add("bucket", o.bucket,
+        "also read and check every object in the bucket, after naming the price of that");
+  f.add("json", o.json, "print the whole report as JSON");
+  if (auto code = f.parse(args)) return *code;
+  if (o.rate < api::verify_rate_min)
+    return f.wrong("rate", "must be at least 65536 bytes per second");
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), o.who);
+  if (auto code = self.begin(f, *base)) return *code;
+  return world.run(verify(self.env(), o, *base), [](int) { std::_Exit(exit_failed); });
+}
+
+}  // namespace oklog::cmd
