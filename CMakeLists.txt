@@ -32,7 +32,7 @@ oklog_module(cluster USES base LIBS OpenSSL::Crypto)
 oklog_module(document USES base)
 oklog_module(output  USES http query input LIBS PkgConfig::zstd ZLIB::ZLIB)
 oklog_module(api     USES http ingest store cluster intake document LIBS oklog_ui)
-oklog_module(node    USES api session input)
+oklog_module(node    USES api session)
 
 # The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
 oklog_module(features/bucket        WITHOUT node USES api LIBS OpenSSL::Crypto PkgConfig::zstd EXPAT::EXPAT)

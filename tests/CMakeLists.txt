@@ -26,7 +26,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(features/bucket oklog_bucket oklog_sim)
   oklog_test(output oklog_output oklog_sim)
   oklog_test(features/mcp oklog_mcp oklog_sim)
-  oklog_test(api oklog_api oklog_sim)
+  oklog_test(api oklog_api oklog_fleet oklog_standing oklog_sim)  # for the bytes of their messages
   oklog_test(testing/sim oklog_sim)
   # All tests of whole nodes are one program, since most of its code is the fixtures that they share.
   oklog_test(node PARTS 18 COST 60 oklog_server oklog_sim ALSO server agent features/*/node)
