@@ -29,4 +29,9 @@ std::string in_words(duration d) {
   return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
 }
 
+void add_notices(std::vector<api::notice>& to, notice_code code,
+                 const std::vector<std::string>& sentences) {
+  for (const std::string& one : sentences) to.push_back(make_notice(code, {{"detail", one}}));
+}
+
 }  // namespace oklog::node

@@ -372,6 +372,9 @@ struct notice_code {
 };
 
 api::notice make_notice(notice_code code, api::notice::value_map values = {});
+// Adds a notice for each sentence, for codes whose text is "{detail}".
+void add_notices(std::vector<api::notice>& to, notice_code code,
+                 const std::vector<std::string>& sentences);
 
 // "5 minutes", "30 hours"
 std::string in_words(duration d);

@@ -2,24 +2,13 @@
 
 #include <algorithm>
 
-#include "features/bucket/bucket_api.h"
-#include "features/bucket/node/bucket_holder.h"
-#include "features/cases/node/case_services.h"
-#include "features/erase/node/directory_sweeper.h"
-#include "features/erase/node/queue_sweeper.h"
-#include "features/erase/node/refused_sweeper.h"
-#include "features/erase/node/segment_eraser.h"
-#include "features/mcp/mcp_api.h"
-#include "features/standing/node/alert_job.h"
-#include "features/standing/node/alert_lists.h"
-#include "features/standing/node/search_check.h"
-#include "features/standing/node/transfer_job.h"
 #include "node/access/access_report.h"
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/label_gate.h"
+#include "node/lists/list_shelf.h"
 #include "node/memory_limits.h"
 #include "node/store/storer.h"
 #include "oklog/access/token.h"
@@ -36,7 +25,6 @@
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
 #include "server/process_impl.h"
-#include "server/session_briefing.h"
 
 namespace oklog::node {
 
@@ -107,29 +95,22 @@ env::awaitable<result<>> process::impl::open() {
   if (ingester_) ingester_->labels().follow([this] { return formats_->not_yet(); });
   co_await open_columns();
   co_await disk_.look();
-  if (storer_ && config_.st.bucket.on()) {
-    bucket_ = std::make_unique<bucket_services>(env_, *storer_, members_, *erasures_, *formats_,
-                                                disk_, registry_);
-  }
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
   queries_->local.use_erasures(*erasures_);
-  if (bucket_) queries_->local.use_bucket(std::make_shared<bucket_holder>(bucket_->parts()));
   past before = past_of(home, storer_ ? &storer_->roster() : nullptr);
   auto opening = gossip_.open(std::move(before));
   CO_TRY(co_await std::move(opening));
   co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
-  make_erasing();
-  if (storer_) {
-    rules_ = std::make_unique<rule_keeper>(env_, members_, *formats_, *documents_, *storer_);
-    co_await rules_->open();
-  }
-  fleet_ = std::make_unique<fleet_manager>(env_, members_, *documents_, authorizer_, registry_);
-  co_await fleet_->open(home);
+  documents_->add_saved_kinds(
+      [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
   CO_TRY(co_await open_lists(home));
-  CO_TRY(co_await open_cases());
+  features_.emplace(core(home));
+  for (const auto& f : *features_) {
+    CO_TRY(co_await f->open());
+  }
   co_return co_await authorizer_.open();
 }
 
@@ -147,14 +128,24 @@ env::awaitable<result<>> process::impl::open_lists(std::string home) {
   co_return co_await lists_->open(std::move(home));
 }
 
-env::awaitable<result<>> process::impl::open_cases() {
-  if (!storer_ || !cluster::keeps_up(config_.reads, cluster::cases_format)) co_return result<>{};
-  const case_services::parts parts{members_,     *storer_,      disk_,     *formats_,
-                                   *documents_,  authorizer_,   *queries_, *erasures_,
-                                   lists_.get(), config_.ingest};
-  cases_ = std::make_shared<case_services>(in_common_time(), parts);
-  erasing_->on_cases([this](erased_ptr list) { return cases_->touched_by(std::move(list)); });
-  co_return co_await cases_->open();
+node_core process::impl::core(std::string home) {
+  return {.env = env_,
+          .common_time = in_common_time(),
+          .settings = config_,
+          .home = std::move(home),
+          .registry = registry_,
+          .members = members_,
+          .disk = disk_,
+          .auth = authorizer_,
+          .formats = *formats_,
+          .erasures = *erasures_,
+          .documents = *documents_,
+          .queries = *queries_,
+          .in = ingester_.get(),
+          .store = storer_.get(),
+          .lists = lists_.get(),
+          .own_url = [this] { return http::url_of(own_address(api_->local()), ""); },
+          .page_url = [this] { return page_address(); }};
 }
 
 env::awaitable<void> process::impl::open_columns() {
@@ -251,10 +242,7 @@ env::awaitable<result<>> process::impl::open_for_lines() {
     CO_TRY(co_await begin_agent());
   }
   ready_ = true;
-  loops_.spawn(job_scheduler_->run());
-  loops_.spawn(fleet_->run());
-  if (notes_) loops_.spawn(notes_->run());
-  if (job_scrubber_) loops_.spawn(job_scrubber_->run());
+  for (const auto& f : *features_) f->on_ready(loops_);
   co_return co_await announce();
 }
 
@@ -299,10 +287,8 @@ env::awaitable<result<>> process::impl::start() {
   if (storer_) co_await storer_->roster().begin();
   co_await formats_->look();  // a node that is alone has them from its first line on
   if (columns_) co_await columns_->look();
-  add_kinds();
-  add_keeping();
   make_upkeep();
-  start_sweepers();
+  for (const auto& f : *features_) f->start(loops_);
   add_routes();
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
                                            authorizer_.guards() ? &authorizer_ : nullptr);
@@ -320,50 +306,16 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
-  if (can_erase()) loops_.spawn(erasing_->run());
-  if (lists_) loops_.spawn(keep_alert_lists(env_.loop, *documents_, *lists_));
   loops_.spawn(queries_->local.holdings().run());
-  if (ingester_) {
-    ingester_->start(loops_);
-    loops_.spawn(brief_sessions(env_, members_, *documents_, storer_.get(), ingester_->updates()));
-  }
+  if (ingester_) ingester_->start(loops_);
   if (clock_) loops_.spawn(clock_->run());
-  loops_.spawn(growth_->run());
   if (storer_) {
     storer_->roster().on_restored([this] { loops_.spawn(take_new_id()); });
     loops_.spawn(storer_->roster().run());
-    rules_->refresh();
-    loops_.spawn(rules_->run());
     storer_->start(loops_, ingester_ ? own_address(api_->local()) : "");
     upkeep_->start(loops_);
-    if (cases_) loops_.spawn(cases_->run());
-    eraser_->start(loops_);
-    if (bucket_) bucket_->start(loops_);
   }
   co_return result<>{};
-}
-
-void process::impl::start_sweepers() {
-  const duration delay = config_.st.erase_delay;
-  if (storer_) {
-    sweepers_.push_back(
-        std::make_shared<directory_sweeper>(env_, *erasures_, delay, storer_->log()));
-  }
-  if (job_scrubber_) {
-    const auto drop = [this](refused_sweeper::questions all) {
-      return job_scrubber_->refused().drop_matching(std::move(all));
-    };
-    sweepers_.push_back(std::make_shared<refused_sweeper>(env_, *erasures_, drop));
-  }
-  if (ingester_) {
-    sweepers_.push_back(std::make_shared<queue_sweeper>(env_, *erasures_, delay, *ingester_));
-    sweepers_.push_back(
-        std::make_shared<directory_sweeper>(env_, *erasures_, delay, ingester_->log()));
-  }
-  for (const auto& sweeper : sweepers_) {
-    erasures_->add_place(*sweeper);
-    loops_.spawn(sweeper->run());
-  }
 }
 
 env::awaitable<void> process::impl::publish_free_space() {
@@ -434,10 +386,9 @@ env::awaitable<bool> process::impl::drain() {
   const boot_time until = env_.clock.boot() + config_.drain_timeout;
   env_.log.info("stopping: no new lines are taken, and those received are written to disk");
   if (agent_) co_await agent_->end();
-  co_await fleet_->close();
   std::vector<env::awaitable<void>> leaving;
   for (const auto& p : ports_) leaving.push_back(p->drain(senders_patience));
-  leaving.push_back(job_scheduler_->drain(std::min(job_stop_timeout, config_.drain_timeout / 2)));
+  for (const auto& f : *features_) leaving.push_back(f->drain());
   co_await env::all(env_.loop, std::move(leaving));
   taking_.stop();
   co_await taking_.join();
@@ -519,24 +470,12 @@ void process::impl::make_upkeep() {
   parts.formats = formats_.get();
   parts.auth = &authorizer_;
   parts.open_to_others = open_to_others(config_);
-  parts.standing = [this] { return job_scheduler_->attention(); };
-  parts.fleet = [this] { return fleet_->attention(); };
   if (columns_) parts.columns = [this] { return column_notes(); };
-  if (bucket_) parts.add_bucket = [this](api::node_status& s) { bucket_->add_status(s); };
-  parts.add_erasures = [this](api::node_status& s) { erasing_->add_status(s); };
-  if (cases_) parts.add_cases = [this](api::node_status& s) { cases_->add_status(s); };
-  growth_ = std::make_unique<growth_watch>(env_, disk_, ingester_.get(), storer_.get());
-  parts.add_keeping = [this](api::node_status& s) {
-    if (rules_) rules_->add_status(s, bucket_ ? bucket_->parts().index.current() : nullptr);
-    growth_->add_status(s);
-  };
+  parts.features = &*features_;
   parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   if (storer_) {
     upkeep_ = std::make_unique<upkeep>(env_, config_.st, *storer_, members_, disk_, registry_);
-    eraser_ = std::make_shared<segment_eraser>(
-        env_, *storer_, *erasures_, disk_, [this] { return !queries_->slots.idle(); }, registry_);
-    erasures_->add_place(*eraser_);
     parts.st = storer_.get();
     parts.repair = &upkeep_->repair();
     parts.factor = config_.st.replication_factor;
@@ -560,77 +499,6 @@ std::string process::impl::page_address() const {
   return (tls_.has_certificate() ? "https://" : "http://") + place;
 }
 
-// What people may decide for the whole cluster, and who carries it out.
-void process::impl::add_kinds() {
-  job_scheduler_ = std::make_unique<job_scheduler>(env_, members_, *documents_, registry_);
-  standing_ = std::make_unique<standing_round>(env_, members_, *documents_, *job_scheduler_);
-  documents_->add_kind("transfer", with_search_check(check_transfer, *formats_));
-  const auto outdated = [this] { return formats_->outdated(cluster::documents_v2_format); };
-  const auto check_any_alert = [outdated](std::string_view text) -> result<> {
-    TRY(check_alert(text));
-    return check_nodes_know(text, outdated());
-  };
-  documents_->add_kind("alert", with_list_check(with_search_check(check_any_alert, *formats_),
-                                                lists_.get(), *formats_));
-  const std::size_t rules = queries_->slots.limits().rules;
-  documents_->limit_kind(
-      "alert", rules,
-      (rules < alert_rules_max ? "this node has memory for " : "a cluster may have ") +
-          std::to_string(rules) +
-          ": remove one first, or let one rule with -by or -list replace several");
-  documents_->add_saved_kinds([outdated] { return outdated().empty(); });
-  fleet_->add_kinds();
-  if (!storer_) return;
-  const auto gone = [this](const api::notes_of& which) {
-    return is_gone(documents_->shelf(), which, env_.clock.now());
-  };
-  notes_ =
-      std::make_unique<journal_service>(env_, members_, config_.st.log.path, comes_before, gone);
-  notes_->use_documents([this](const document::title& of) {
-    const document::edition* const is = documents_->shelf().find(of);
-    return is != nullptr ? is->text : std::string();
-  });
-  job_scrubber_ = std::make_unique<job_scrubber>(env_, *erasures_, *notes_, config_.st.log.path);
-  erasures_->add_place(*job_scrubber_);
-  job_scheduler_->set_journals(
-      [this](const document::title& of, const ulid& born) { return notes_->open(of, born); });
-  const std::string own_api = http::url_of(own_address(api_->local()), "");
-  job_scheduler_->add_kind(
-      "transfer", transfer_maker(in_common_time(), own_api, job_scrubber_->refused(), *erasures_));
-  const alert_setup alerts{own_api, [this] { return page_address(); }, &queries_->rules,
-                           erasures_.get(), lists_.get()};
-  job_scheduler_->add_kind("alert", alert_maker(in_common_time(), alerts, registry_));
-  const auto may_test = [this](const http::request& by) {
-    return documents_->may_reach_machine(by, {"alert", ""}, by.body);
-  };
-  api::add_alert_route(routes_, may_test, alert_tester(env_, alerts));
-}
-
-void process::impl::make_erasing() {
-  const erase_answers::parts parts{members_,    *erasures_,  *formats_,    *queries_,
-                                   *documents_, authorizer_, storer_.get()};
-  erasing_ = std::make_unique<erase_answers>(in_common_time(), parts, registry_);
-  if (!bucket_) return;
-  erasing_->on_other_clusters([this] {
-    const bucket::contents_ptr known = bucket_->parts().index.current();
-    return known ? known->strangers() : std::vector<ulid>();
-  });
-}
-
-void process::impl::add_keeping() {
-  if (!cluster::keeps_up(config_.reads, cluster::classes_format)) return;
-  const auto hosts_with = [this](std::string topic) {
-    return queries_->local.holdings().hosts_with(std::move(topic));
-  };
-  keep_answers::parts parts{members_, *documents_, *standing_, hosts_with};
-  parts.rules = rules_.get();
-  parts.store = storer_.get();
-  parts.disk = &disk_;
-  if (bucket_) parts.bucket = &bucket_->parts().index;
-  keeping_ = std::make_unique<keep_answers>(in_common_time(), std::move(parts));
-  api::add_keep_routes(routes_, *keeping_);
-}
-
 void process::impl::add_routes() {
   api::add_health_routes(routes_, [this] { return not_ready(); });
   api::add_metrics_route(
@@ -640,17 +508,14 @@ void process::impl::add_routes() {
   });
   add_login_routes(routes_, authorizer_);
   api::add_search_route(routes_);
-  api::add_mcp_route(routes_, in_common_time());
   api::add_status_route(routes_, *status_);
   api::add_members_route(
       routes_, [this] { return members_now(); }, env_.clock);
   api::add_top_route(routes_, {.takes_lines = config_.ingest, .has_page = config_.store});
   api::add_document_routes(routes_, *documents_);
   api::add_document_exchange_routes(routes_, *documents_);
-  if (can_erase()) erasing_->add_routes(routes_);
   if (lists_) lists_->add_routes(routes_);
-  api::add_standing_routes(routes_, *standing_);
-  api::add_fleet_routes(routes_, *fleet_, env_.loop);
+  for (const auto& f : *features_) f->add_routes(routes_);
   const auto who = [this] { return members_.all(); };
   if (ingester_) {
     api::add_ingest_routes(routes_, *ingester_);
@@ -665,9 +530,6 @@ void process::impl::add_routes() {
   }
   if (storer_) {
     api::add_store_routes(routes_, queries_->clients, time_, lists_.get());
-    loki_ = std::make_unique<loki_services>(in_common_time(), *queries_);
-    loki_->add_routes(routes_);
-    api::add_notes_routes(routes_, *notes_);
     api::add_records_routes(routes_, queries_->clients, time_, lists_.get());
     api::add_part_routes(routes_, api::half::store, queries_->peers, time_, lists_.get());
     api::add_pin_routes(routes_, queries_->peers, time_);
@@ -678,12 +540,9 @@ void process::impl::add_routes() {
     api::add_catalogue_routes(routes_, storer_->log(), env_.loop);
     verifier_ = std::make_unique<verifier>(env_, storer_->log());
     api::add_verify_route(routes_, *verifier_);
-    api::add_bucket_verify_route(routes_, bucket_ ? &bucket_->verifier() : nullptr);
-    api::add_bucket_routes(routes_, bucket_ ? &bucket_->admin() : nullptr);
     api::add_confirm_route(routes_, upkeep_->confirming());
     api::add_drain_route(routes_, [this](bool on) { return storer_->roster().set_draining(on); });
     api::add_cluster_route(routes_, "/store/_clusterstate", who);
-    if (cases_) cases_->add_routes(routes_);
     api::add_page_routes(routes_);
   }
 }
@@ -706,7 +565,7 @@ cluster::member process::impl::self() const {
   set_abilities(m.data, {config_.reads, formats_->in_force()});
   set_line_ports(m.data, line_ports_of(addresses_));
   set_documents_known(m.data, cluster::documents_known);
-  if (bucket_) bucket_->describe(m.data);
+  for (const auto& f : *features_) f->describe(m.data);
   m.data.starts = storer_ ? storer_->log().starts() : ingester_->log().directory().starts();
   return m;
 }

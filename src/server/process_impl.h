@@ -2,19 +2,11 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "agent/own_agent.h"
-#include "features/bucket/node/bucket_services.h"
-#include "features/erase/node/erase_answers.h"
-#include "features/fleet/node/fleet_manager.h"
-#include "features/keep/node/growth_watch.h"
-#include "features/keep/node/keep_answers.h"
-#include "features/loki/node/loki_services.h"
-#include "features/standing/node/job_scrubber.h"
-#include "features/standing/node/journal_service.h"
-#include "features/standing/node/standing_round.h"
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
 #include "node/cluster/common_clock.h"
@@ -37,16 +29,11 @@
 #include "node/upkeep/verify.h"
 #include "oklog/api/members_api.h"
 #include "oklog/http/server.h"
+#include "server/feature_set.h"
 #include "server/node.h"
 #include "server/status.h"
 
 namespace oklog::node {
-
-class segment_eraser;
-class swept_place;
-
-class case_services;
-class list_shelf;
 
 cluster::role role_of(const config& c);
 
@@ -118,13 +105,8 @@ class process::impl {
   bool start_counted() const;
   env::awaitable<void> hand_over(boot_time until);
   void make_upkeep();
-  void start_sweepers();
   void add_routes();
-  void add_kinds();
-  void add_keeping();
-  void make_erasing();
-  env::awaitable<result<>> open_cases();
-  bool can_erase() const { return cluster::keeps_up(config_.reads, cluster::erasure_format); }
+  node_core core(std::string home);
   std::string page_address() const;
   api::members_view members_now() const;
   env::awaitable<void> take_new_id();
@@ -164,25 +146,12 @@ class process::impl {
   std::unique_ptr<new_formats> formats_;
   std::unique_ptr<column_switch> columns_;     // where there is a store
   std::unique_ptr<column_forecast> forecast_;  // likewise
-  std::unique_ptr<bucket_services> bucket_;    // null without -bucket
   std::unique_ptr<list_shelf> lists_;          // null if it acts as an older version
   std::unique_ptr<document_keeper> documents_;
-  std::unique_ptr<fleet_manager> fleet_;
-  std::unique_ptr<journal_service> notes_;      // where there is a store
-  std::unique_ptr<job_scrubber> job_scrubber_;  // likewise
-  std::unique_ptr<job_scheduler> job_scheduler_;
-  std::unique_ptr<standing_round> standing_;
   std::unique_ptr<query_services> queries_;
-  std::unique_ptr<rule_keeper> rules_;  // where there is a store
-  std::unique_ptr<keep_answers> keeping_;
-  std::unique_ptr<growth_watch> growth_;
-  std::unique_ptr<erase_answers> erasing_;
-  std::unique_ptr<loki_services> loki_;   // where there is a store
-  std::shared_ptr<case_services> cases_;  // where there is a store
+  std::optional<feature_set> features_;
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
-  std::shared_ptr<segment_eraser> eraser_;  // where there is a store
-  std::vector<std::shared_ptr<swept_place>> sweepers_;
   std::unique_ptr<verifier> verifier_;
   std::unique_ptr<status_reporter> status_;
   std::unique_ptr<env::listener> api_;

@@ -14,6 +14,7 @@
 #include "node/query/old_hours.h"
 #include "oklog/env/repeat.h"
 #include "server/attention.h"
+#include "server/feature_set.h"
 
 namespace oklog::node {
 
@@ -30,11 +31,6 @@ constexpr duration status_answer_wait = std::chrono::seconds(4);
 
 void add_notices(std::vector<api::notice>& to, const std::vector<api::notice>& more) {
   to.insert(to.end(), more.begin(), more.end());
-}
-
-void add_notices(std::vector<api::notice>& to, notice_code code,
-                 const std::vector<std::string>& sentences) {
-  for (const std::string& one : sentences) to.push_back(make_notice(code, {{"detail", one}}));
 }
 
 wall_time begin_of(std::uint64_t window) {
@@ -183,10 +179,7 @@ api::node_status status_reporter::now() const {
   add_reports_of_parts(s);
   add_notices(s.attention, missing_member_notices(who));
   add_notices(s.attention, absent_factor_notices(who));
-  if (of_.add_bucket) of_.add_bucket(s);
-  if (of_.add_erasures) of_.add_erasures(s);
-  if (of_.add_keeping) of_.add_keeping(s);
-  if (of_.add_cases) of_.add_cases(s);
+  for (const auto& f : *of_.features) f->add_status(s);
   return s;
 }
 
@@ -234,8 +227,6 @@ void status_reporter::add_differences(api::node_status& s) const {
 }
 
 void status_reporter::add_reports_of_parts(api::node_status& s) const {
-  add_notices(s.attention, "standing_query_stuck", of_.standing());
-  add_notices(s.attention, "fleet_problem", of_.fleet());
   if (of_.local != nullptr) {
     s.agent = of_.local->status_json();
     add_notices(s.attention, "local_input_failing", of_.local->attention());

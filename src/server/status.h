@@ -24,6 +24,7 @@
 
 namespace oklog::node {
 
+class feature_set;
 class old_hours;
 class own_agent;
 
@@ -69,15 +70,9 @@ class status_reporter final : public api::status_service {
     std::string ingest_path;
     unsigned factor = 1;  // as configured
     std::function<std::string()> not_ready;
-    std::function<std::vector<std::string>()> standing;  // standing queries that are stuck
-    std::function<std::vector<std::string>()> fleet;     // agents that are lost
-    std::function<std::vector<api::notice>()> columns;   // null without a store
-    const own_agent* local = nullptr;                    // the built-in agent
-    // Each adds its part to a status that is otherwise complete: `bucket`, `attention`, `notes`.
-    std::function<void(api::node_status&)> add_bucket;  // null without a bucket
-    std::function<void(api::node_status&)> add_erasures;
-    std::function<void(api::node_status&)> add_keeping;  // rules of retention by topic
-    std::function<void(api::node_status&)> add_cases;    // null without a store
+    std::function<std::vector<api::notice>()> columns;  // null without a store
+    const own_agent* local = nullptr;                   // the built-in agent
+    const feature_set* features = nullptr;
   };
   status_reporter(env::environment env, parts of, metrics_registry& registry);
 

@@ -145,7 +145,7 @@ env::awaitable<result<>> handle_erase_end(erase_service& service, const http::re
   co_return co_await out.send_json(200, to_json(done), http::json_headers::utf8_no_store);
 }
 
-env::awaitable<result<>> handle_erase_receipts(erase_service& service, const http::request& r,
+env::awaitable<result<>> handle_erase_receipts(receipt_service& service, const http::request& r,
                                                http::responder& out) {
   if (!r.who->topics.every()) co_return co_await out.send_error(403, needs_all_topics);
   std::optional<ulid> id;
@@ -158,14 +158,14 @@ env::awaitable<result<>> handle_erase_receipts(erase_service& service, const htt
   co_return co_await out.send_json(200, to_json(all), http::json_headers::utf8_no_store);
 }
 
-env::awaitable<result<>> handle_erase_remains(const erase_service& service, const http::request& r,
-                                              http::responder& out) {
+env::awaitable<result<>> handle_erase_remains(ulid node, const remains_finder& find,
+                                              const http::request& r, http::responder& out) {
   std::vector<ulid> ids;
   if (!r.body.empty()) {
     CO_TRY_LET(ids, parse_ids("body", r.body, remains_ids_max));
   }
-  std::string body = json_text(node_remains_json.write(service.remains(ids)));
-  out.set(node_header, format(service.node()));
+  std::string body = json_text(node_remains_json.write(find(ids)));
+  out.set(node_header, format(node));
   co_return co_await out.send_json(200, std::move(body), http::json_headers::utf8_no_store);
 }
 
@@ -219,17 +219,19 @@ env::awaitable<result<>> end_erase_search(http::responder& out, result<erase_pre
   co_return co_await out.end();
 }
 
-void add_erase_routes(http::router& routes, erase_service& service, const env::clock& clock) {
+void add_erase_routes(http::router& routes, erase_service& service, receipt_service& receipts,
+                      const env::clock& clock) {
   using http::method;
   add_route(routes, method::post, "/-/erase/find", handle_erase_find, std::ref(service),
             std::cref(clock));
   add_route(routes, method::post, "/-/erase", handle_erase_confirm, std::ref(service));
   add_route(routes, method::post, "/-/erase/end", handle_erase_end, std::ref(service));
-  add_route(routes, method::get, "/-/erase", handle_erase_receipts, std::ref(service));
+  add_route(routes, method::get, "/-/erase", handle_erase_receipts, std::ref(receipts));
 }
 
-void add_erase_remains_route(http::router& routes, const erase_service& service) {
-  add_route(routes, http::method::post, "/-/erase/_own", handle_erase_remains, std::cref(service));
+void add_erase_remains_route(http::router& routes, ulid node, remains_finder find) {
+  add_route(routes, http::method::post, "/-/erase/_own", handle_erase_remains, node,
+            std::move(find));
 }
 
 env::awaitable<result<node_remains>> ask_remains(env::environment env, std::string api, ulid of,

@@ -121,7 +121,6 @@ std::string to_json(const std::vector<erase_receipt>& receipts);
 class erase_service {
  public:
   virtual ~erase_service() = default;
-  virtual ulid node() const = 0;
   // Answers by itself, with the three functions below, unless it returns an error first.
   virtual env::awaitable<result<>> find(erasure_request what, bool dry_run,
                                         http::responder& out) = 0;
@@ -129,18 +128,25 @@ class erase_service {
                                                              bool allow_partial) = 0;
   // Errors: not_found; conflict; timeout.
   virtual env::awaitable<result<erase_confirmation>> end(const http::request& by, ulid id) = 0;
-  // Error: not_found.
-  virtual env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id) = 0;
-  // Of all erasures if `ids` is empty. Those that this node does not know are left out.
-  virtual node_remains remains(const std::vector<ulid>& ids) const = 0;
 };
 env::awaitable<result<>> begin_erase_search(http::responder& out);
 env::awaitable<result<>> send_erase_progress(http::responder& out, erase_progress now);
 env::awaitable<result<>> end_erase_search(http::responder& out, result<erase_preview> preview);
 
+class receipt_service {
+ public:
+  virtual ~receipt_service() = default;
+  // Without an id, those of all erasures. Error: not_found.
+  virtual env::awaitable<result<std::vector<erase_receipt>>> receipts(std::optional<ulid> id) = 0;
+};
+// Returns what this node still has of these erasures, or of all if `ids` is empty. Those that it
+// does not know are left out.
+using remains_finder = std::function<node_remains(const std::vector<ulid>& ids)>;
+
 // The arguments outlive the router. Only stores have the first four routes.
-void add_erase_routes(http::router& routes, erase_service& service, const env::clock& clock);
-void add_erase_remains_route(http::router& routes, const erase_service& service);
+void add_erase_routes(http::router& routes, erase_service& service, receipt_service& receipts,
+                      const env::clock& clock);
+void add_erase_remains_route(http::router& routes, ulid node, remains_finder find);
 
 // `api`: "host:port". Errors: those of body_by_peer(); corruption.
 env::awaitable<result<node_remains>> ask_remains(env::environment env, std::string api, ulid of,

@@ -19,7 +19,7 @@ class erasure_tally;
 class storer;
 struct query_services;
 
-class erasure_maker {
+class erasure_maker final : public api::erase_service {
  public:
   // All outlive it.
   struct parts {
@@ -34,11 +34,10 @@ class erasure_maker {
   // The clock of `env` is the one that dates lines.
   erasure_maker(env::environment env, const parts& of) : env_(env), of_(of) {}
 
-  // As in api::erase_service.
-  env::awaitable<result<>> find(erasure_request what, bool dry_run, http::responder& out);
+  env::awaitable<result<>> find(erasure_request what, bool dry_run, http::responder& out) override;
   env::awaitable<result<api::erase_confirmation>> confirm(const http::request& by, ulid id,
-                                                          bool allow_partial);
-  env::awaitable<result<api::erase_confirmation>> end(const http::request& by, ulid id);
+                                                          bool allow_partial) override;
+  env::awaitable<result<api::erase_confirmation>> end(const http::request& by, ulid id) override;
   void expire_previews() { previews_.expire(env_.clock.boot()); }
 
  private:

@@ -289,4 +289,25 @@ std::vector<std::string> erasure_receipts::beyond_reach(const erasure_findings& 
   return all;
 }
 
+env::awaitable<result<std::vector<api::erase_receipt>>> erasure_receipts::receipts(
+    std::optional<ulid> id) {
+  std::vector<ulid> ids;
+  for (const auto& [known, e] : keeper_.all()) {
+    if (!id || known == *id) ids.push_back(known);
+  }
+  if (id && ids.empty()) co_return fail(errc::not_found, "this node has no erasure with that id");
+  std::vector<api::erase_receipt> all = co_await gather(std::move(ids));
+  if (id) {
+    // Cases may have been closed or added since.
+    erased_ptr list = keeper_.all().at(*id)->list;
+    all.front().facts.found.cases = co_await cases_with(std::move(list));
+    co_return all;
+  }
+  for (api::erase_receipt& r : all) {
+    r.facts.found.more_days += std::exchange(r.facts.found.days, {}).size();
+    std::erase_if(r.nodes, [](const api::place_receipt& p) { return p.gone(); });
+  }
+  co_return all;
+}
+
 }  // namespace oklog::node

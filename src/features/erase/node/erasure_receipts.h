@@ -22,7 +22,7 @@ using cluster_finder = std::function<std::vector<ulid>()>;
 // What this node's places say. Of all erasures if `ids` is empty.
 api::node_remains remains_here(const erasure_keeper& keeper, const std::vector<ulid>& ids);
 
-class erasure_receipts {
+class erasure_receipts final : public api::receipt_service {
  public:
   // All outlive it.
   erasure_receipts(env::environment env, const membership& members, const roster_keeper& roster,
@@ -32,6 +32,7 @@ class erasure_receipts {
   void on_cases(case_finder find) { find_cases_ = std::move(find); }
   void on_other_clusters(cluster_finder find) { find_clusters_ = std::move(find); }
 
+  env::awaitable<result<std::vector<api::erase_receipt>>> receipts(std::optional<ulid> id) override;
   // One for each of `ids` that this node knows, in their order.
   env::awaitable<std::vector<api::erase_receipt>> gather(std::vector<ulid> ids) const;
   env::awaitable<std::vector<std::string>> cases_with(erased_ptr list) const;

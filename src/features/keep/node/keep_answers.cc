@@ -75,8 +75,7 @@ env::awaitable<result<api::store_keeping>> keep_answers::own(api::keeping_questi
   add_room(s);
   const std::vector<segment_ptr> segments = of_.store->log().live();
   const keep_rules rules = of_.store->log().rules();
-  bucket::contents_ptr contents;
-  if (of_.bucket != nullptr) contents = of_.bucket->current();
+  const bucket::contents_ptr contents = of_.bucket.contents();
   const wall_time now = env_.clock.now();
   if (what.time.disk == duration::zero()) what.time = s.others;
   const bool knows_objects = of_.rules->knows_objects(contents);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/node/bucket_feature.h"
 #include "features/keep/node/cluster_keeping.h"
 #include "features/keep/node/rule_keeper.h"
 #include "features/standing/standing_api.h"
@@ -24,12 +24,12 @@ class keep_answers final : public api::keep_service {
     const membership& members;
     document_keeper& documents;
     api::standing_service& standing;
+    const bucket_feature& bucket;
     // The hosts whose agents send that topic.
     std::function<env::awaitable<std::vector<source_coverage::holder>>(std::string)> hosts_with;
     rule_keeper* rules = nullptr;  // null without a store, like the next two
     storer* store = nullptr;
     const disk_watch* disk = nullptr;
-    const bucket::index* bucket = nullptr;  // null without a bucket
   };
   // Registers the kind of documents.
   keep_answers(env::environment env, parts of);

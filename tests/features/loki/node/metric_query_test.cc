@@ -3,7 +3,7 @@
 #include <deque>
 #include <nlohmann/json.hpp>
 
-#include "features/loki/node/loki_services.h"
+#include "features/loki/node/loki_feature.h"
 #include "node/some_nodes.h"
 
 using namespace oklog;
@@ -55,7 +55,7 @@ class metric_nodes {
   }
 
  private:
-  std::deque<node::loki_services> services_;  // they outlive the servers
+  std::deque<node::loki_feature> services_;  // they outlive the servers
 
  public:
   some_nodes c;

@@ -1,9 +1,10 @@
-#include "features/cases/node/case_services.h"
+#include "features/cases/node/cases_feature.h"
 
 #include <algorithm>
 
 #include "features/cases/node/case_reader.h"
 #include "features/cases/node/case_search.h"
+#include "node/lists/list_shelf.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/utf8.h"
 
@@ -86,35 +87,36 @@ std::string case_touched(const open_case& c, std::size_t held, bool all_read) {
 
 }  // namespace
 
-case_services::case_services(env::environment env, parts of)
-    : env_(env),
-      of_(of),
-      files_(env, of.members, file_options()),
-      book_(env, of.members, of.store.roster(), of.documents),
-      copies_(env, {of.members, of.store, of.documents, book_, files_}),
-      fresh_for_erasures_(env.loop, env.clock, case_peer_wait, [this] { return catch_up(); }) {}
+cases_feature::cases_feature(const node_core& core)
+    : env_(core.common_time),
+      core_(core),
+      files_(env_, core_.members, file_options()),
+      book_(env_, core_.members, core_.store->roster(), core_.documents),
+      copies_(env_, {core_.members, *core_.store, core_.documents, book_, files_}),
+      fresh_for_erasures_(env_.loop, env_.clock, case_peer_wait, [this] { return catch_up(); }) {}
 
-env::awaitable<void> case_services::catch_up() {
+env::awaitable<void> cases_feature::catch_up() {
   (void)co_await book_.catch_up();
 }
 
-hashed_files::options case_services::file_options() {
+hashed_files::options cases_feature::file_options() {
   // Both sides of a network split may have reached the limit.
-  const std::uint64_t limit = of_.store.options().cases_bytes_max;
+  const std::uint64_t limit = core_.store->options().cases_bytes_max;
   return {cases_folder, case_file_suffix, case_file_bytes_max, std::max(limit, 2 * limit),
           [this] { return before_write(); }};
 }
 
-env::awaitable<result<>> case_services::before_write() {
-  if (of_.disk.store_full()) co_return fail(errc::no_space, "the disk of the store is nearly full");
-  co_return co_await of_.formats.follow(cluster::cases_format);
+env::awaitable<result<>> cases_feature::before_write() {
+  if (core_.disk.store_full())
+    co_return fail(errc::no_space, "the disk of the store is nearly full");
+  co_return co_await core_.formats.follow(cluster::cases_format);
 }
 
-std::string case_services::work_dir() const {
-  return of_.store.options().log.path + "/" + cases_folder + "/work";
+std::string cases_feature::work_dir() const {
+  return core_.store->options().log.path + "/" + cases_folder + "/work";
 }
 
-env::awaitable<result<>> case_services::open() {
+env::awaitable<result<>> cases_feature::open() {
   const std::string dir = work_dir() + "/";
   const auto clear = [&]() -> result<> {
     TRY_LET(const auto left_over, env_.fs.list(work_dir()));
@@ -128,29 +130,29 @@ env::awaitable<result<>> case_services::open() {
     env_.log.warn("cannot delete the files of an interrupted addition to a case",
                   {{"path", dir}, {"err", cleared.error().what}});
   }
-  co_return co_await files_.open(of_.store.options().log.path);
+  co_return co_await files_.open(core_.store->options().log.path);
 }
 
-void case_services::add_routes(http::router& routes) {
+void cases_feature::add_routes(http::router& routes) {
   api::add_case_routes(routes, *this, env_.clock);
   files_.add_routes(routes);
 }
 
-std::string case_services::name_of(const http::request& by) const {
-  return by.who->name.empty() ? of_.door.ip_of(by) : by.who->name;
+std::string cases_feature::name_of(const http::request& by) const {
+  return by.who->name.empty() ? core_.auth.ip_of(by) : by.who->name;
 }
 
-void case_services::audit(const http::request& by, const std::string& name,
+void cases_feature::audit(const http::request& by, const std::string& name,
                           const std::string& what) {
-  of_.door.audit().note_each({"case",
-                              "case " + name + ": " + what,
-                              by.who->name,
-                              std::string(access::name(by.who->by)),
-                              of_.door.ip_of(by),
-                              {}});
+  core_.auth.audit().note_each({"case",
+                                "case " + name + ": " + what,
+                                by.who->name,
+                                std::string(access::name(by.who->by)),
+                                core_.auth.ip_of(by),
+                                {}});
 }
 
-env::awaitable<api::case_list> case_services::list() {
+env::awaitable<api::case_list> cases_feature::list() {
   co_await catch_up();  // the survey names the stores that do not answer
   const case_survey found = co_await copies_.survey();
   const auto ledger = book_.ledger();
@@ -161,12 +163,12 @@ env::awaitable<api::case_list> case_services::list() {
     all.cases.back().unheard.clear();
   }
   all.bytes = ledger->bytes;
-  all.bytes_max = of_.store.options().cases_bytes_max;
+  all.bytes_max = core_.store->options().cases_bytes_max;
   all.unheard = found.unheard;
   co_return all;
 }
 
-env::awaitable<result<api::case_view>> case_services::show(std::string name) {
+env::awaitable<result<api::case_view>> cases_feature::show(std::string name) {
   const std::vector<std::string> unheard = co_await book_.catch_up();
   const auto ledger = book_.ledger();
   const open_case* const c = ledger->find(name);
@@ -175,7 +177,7 @@ env::awaitable<result<api::case_view>> case_services::show(std::string name) {
   co_return copies_.view_of(*c, found);
 }
 
-env::awaitable<case_collector::order> case_services::order_for(std::string name) {
+env::awaitable<case_collector::order> cases_feature::order_for(std::string name) {
   co_await catch_up();  // lines of unknown additions are stored twice, and shown once
   const auto ledger = book_.ledger();
   const auto ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
@@ -183,7 +185,7 @@ env::awaitable<case_collector::order> case_services::order_for(std::string name)
   order.id = {ulid::lowest(ms).hi | (env_.random.next() & 0xffff), env_.random.next()};
   order.work_dir = work_dir();
   order.bytes_used = ledger->bytes;
-  order.bytes_max = of_.store.options().cases_bytes_max;
+  order.bytes_max = core_.store->options().cases_bytes_max;
   order.files_used = ledger->needed.size();
   if (const open_case* const c = ledger->find(name)) order.known = c->files;
   pinned_data had = co_await open_case_files(env_, files_, order.known);
@@ -191,19 +193,19 @@ env::awaitable<case_collector::order> case_services::order_for(std::string name)
   co_return order;
 }
 
-env::awaitable<result<api::case_added>> case_services::add(const http::request& by,
+env::awaitable<result<api::case_added>> cases_feature::add(const http::request& by,
                                                            api::case_request what,
                                                            http::responder& out) {
   if (adding_ > 0) {
     co_return fail(errc::busy, "this node is adding to a case already: try again when it is done");
   }
   const scoped_count counted(adding_);
-  CO_TRY(co_await of_.formats.require(cluster::cases_format));
-  const auto pass = co_await of_.queries.slots.admit_query(out);
+  CO_TRY(co_await core_.formats.require(cluster::cases_format));
+  const auto pass = co_await core_.queries.slots.admit_query(out);
   if (!pass) co_return fail(errc::busy, std::string(too_many_queries));
   case_collector::order order = co_await order_for(what.name);
   const ulid id = order.id;
-  case_collector collector(env_, files_, of_.erasures, std::move(order));
+  case_collector collector(env_, files_, core_.erasures, std::move(order));
   auto adding = add_with(collector, id, by, what, pass->bytes());
   auto added = co_await env::with_timeout(env_.loop, case_addition_time_max, "the addition",
                                           std::move(adding));
@@ -215,11 +217,11 @@ env::awaitable<result<api::case_added>> case_services::add(const http::request& 
 }
 
 // The files are on enough stores before any document names them.
-env::awaitable<result<api::case_added>> case_services::add_with(case_collector& collector, ulid id,
+env::awaitable<result<api::case_added>> cases_feature::add_with(case_collector& collector, ulid id,
                                                                 const http::request& by,
                                                                 const api::case_request& what,
                                                                 std::size_t memory) {
-  CO_TRY(co_await collector.collect(of_.queries.matches, what.q, memory));
+  CO_TRY(co_await collector.collect(core_.queries.matches, what.q, memory));
   if (collector.found() == 0) co_return nothing_for_case(collector.covered());
   api::case_added outcome;
   api::case_addition& a = outcome.addition;
@@ -251,7 +253,7 @@ env::awaitable<result<api::case_added>> case_services::add_with(case_collector& 
   co_return outcome;
 }
 
-env::awaitable<result<api::case_view>> case_services::close(const http::request& by,
+env::awaitable<result<api::case_view>> cases_feature::close(const http::request& by,
                                                             std::string name,
                                                             std::uint64_t additions) {
   CO_TRY_LET(api::case_view was, co_await show(name));
@@ -269,7 +271,7 @@ env::awaitable<result<api::case_view>> case_services::close(const http::request&
   co_return was;
 }
 
-env::awaitable<result<>> case_services::search(const http::request& r, std::string name,
+env::awaitable<result<>> cases_feature::search(const http::request& r, std::string name,
                                                std::string route, http::responder& out) {
   const std::vector<std::string> unheard = co_await book_.catch_up();
   const auto ledger = book_.ledger();
@@ -279,7 +281,7 @@ env::awaitable<result<>> case_services::search(const http::request& r, std::stri
     co_return fail(errc::busy, std::string(too_many_queries));
   }
   // With an access file, the request is in the audit topic already.
-  if (!of_.door.guards()) audit(r, name, "searched");
+  if (!core_.auth.guards()) audit(r, name, "searched");
   pinned_data data;
   {
     const scoped_count counted(opening_);
@@ -288,21 +290,21 @@ env::awaitable<result<>> case_services::search(const http::request& r, std::stri
   for (const std::string& gap : c->gaps) data.covered.add_missing(gap);
   data.covered.add(coverage_without(unheard, copies_.wanted()));
   const ulid first = ulid::lowest(c->first().ms());
-  co_return co_await search_case_data(env_, of_.queries, of_.lists, std::move(data), first,
+  co_return co_await search_case_data(env_, core_.queries, core_.lists, std::move(data), first,
                                       std::move(route), r, out);
 }
 
-result<api::export_noted> case_services::note_export(const http::request& by,
+result<api::export_noted> cases_feature::note_export(const http::request& by,
                                                      const std::string& name,
                                                      const api::export_note& what) {
   std::string text = "exported, manifest sha256 " + what.manifest;
   if (!what.signer.empty()) text += ", public key sha256 " + what.signer;
   if (!what.timestamp.empty()) text += ", timestamp " + what.timestamp;
   audit(by, name, text);
-  return api::export_noted{name_of(by), of_.has_ingester};
+  return api::export_noted{name_of(by), core_.settings.ingest};
 }
 
-env::awaitable<std::vector<std::string>> case_services::touched_by(erased_ptr list) {
+env::awaitable<std::vector<std::string>> cases_feature::touched_by(erased_ptr list) {
   co_await fresh_for_erasures_.refresh();
   const auto ledger = book_.ledger();
   std::vector<std::string> sentences;

@@ -1,4 +1,4 @@
-#include "server/session_briefing.h"
+#include "features/keep/node/session_briefing.h"
 
 #include <algorithm>
 

@@ -1,5 +1,6 @@
-#include "features/bucket/node/bucket_services.h"
+#include "features/bucket/node/bucket_feature.h"
 
+#include "features/bucket/node/bucket_holder.h"
 #include "features/bucket/node/bucket_orders.h"
 #include "features/bucket/node/bucket_remains.h"
 #include "features/bucket/node/bucket_report.h"
@@ -8,6 +9,8 @@
 #include "features/bucket/node/list_keeper.h"
 #include "features/bucket/node/turns.h"
 #include "features/bucket/node/week_keeper.h"
+#include "node/cluster/new_formats.h"
+#include "node/query/query_services.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -26,38 +29,38 @@ std::string cache_dir_of(const storer& store) {
 
 }  // namespace
 
-class bucket_services::impl {
+class bucket_feature::impl {
  public:
-  impl(env::environment env, storer& store, const membership& members, erasure_keeper& erasures,
-       new_formats& formats, const disk_watch& disk, metrics_registry& registry)
-      : options_(store.options().bucket),
-        formats_(formats),
-        client_(env, options_.client),
-        cache_(env, cache_dir_of(store), options_.cache_bytes, store_reserve(disk)),
-        index_(env, client_, cache_, options_.timing),
-        ledger_(env.clock, index_, options_.timing),
-        parts_{env,
+  explicit impl(const node_core& core)
+      : options_(core.store->options().bucket),
+        formats_(core.formats),
+        client_(core.env, options_.client),
+        cache_(core.env, cache_dir_of(*core.store), options_.cache_bytes, store_reserve(core.disk)),
+        index_(core.env, client_, cache_, options_.timing),
+        ledger_(core.env.clock, index_, options_.timing),
+        parts_{core.env,
                options_,
                client_,
                cache_,
                index_,
-               store,
-               members,
-               erasures,
-               registry,
+               *core.store,
+               core.members,
+               core.erasures,
+               core.registry,
                [this] { return may_write(); },
                [this](const std::string& job) { return turn_for(job); },
                [this] { return ledger_.lost_records(); }},
         verifier_(parts_, ledger_, archive_),
         watch_(parts_),
         uploader_(parts_, ledger_, watch_),
-        report_(parts_, watch_, uploader_, formats, disk),
-        weeks_(parts_, disk, cache_dir_of(store)),
-        eraser_(parts_, erased_, lists_, disk, {cache_dir_of(store), store.options().log.path}) {
-    erasures.add_place(remains_);
-    erasures.add_place(cleaner_);
-    store.log().set_bucket(&ledger_, options_.keep);
-    formats.want(cluster::bucket_format);
+        report_(parts_, watch_, uploader_, core.formats, core.disk),
+        weeks_(parts_, core.disk, cache_dir_of(*core.store)),
+        eraser_(parts_, erased_, lists_, core.disk,
+                {cache_dir_of(*core.store), core.store->options().log.path}) {
+    core.erasures.add_place(remains_);
+    core.erasures.add_place(cleaner_);
+    core.store->log().set_bucket(&ledger_, options_.keep);
+    core.formats.want(cluster::bucket_format);
   }
   ~impl() { parts_.store.log().set_bucket(nullptr); }
 
@@ -122,35 +125,36 @@ class bucket_services::impl {
   bucket_orders orders_{parts_, watch_, lists_, versions_};
 };
 
-bucket_services::bucket_services(env::environment env, storer& store, const membership& members,
-                                 erasure_keeper& erasures, new_formats& formats,
-                                 const disk_watch& disk, metrics_registry& registry)
-    : impl_(std::make_unique<impl>(env, store, members, erasures, formats, disk, registry)) {}
-
-bucket_services::~bucket_services() = default;
-
-const bucket_parts& bucket_services::parts() const {
-  return impl_->parts();
+bucket_feature::bucket_feature(const node_core& core) : core_(core) {
+  if (core.store == nullptr || !core.settings.st.bucket.on()) return;
+  impl_ = std::make_unique<impl>(core);
+  core.queries.local.use_bucket(std::make_shared<bucket_holder>(impl_->parts()));
 }
 
-api::bucket_admin& bucket_services::admin() {
-  return impl_->admin();
+bucket_feature::~bucket_feature() {
+  core_.queries.local.use_bucket(nullptr);
 }
 
-api::bucket_verify_service& bucket_services::verifier() {
-  return impl_->verifier();
+void bucket_feature::describe(cluster::member_data& self) const {
+  if (impl_) set_bucket_choice(self, choice_of(impl_->parts().options));
 }
 
-void bucket_services::describe(cluster::member_data& self) const {
-  set_bucket_choice(self, choice_of(parts().options));
+void bucket_feature::start(env::task_group& tasks) {
+  if (impl_) impl_->start(tasks);
 }
 
-void bucket_services::start(env::task_group& tasks) {
-  impl_->start(tasks);
+void bucket_feature::add_routes(http::router& routes) {
+  if (core_.store == nullptr) return;
+  api::add_bucket_verify_route(routes, impl_ ? &impl_->verifier() : nullptr);
+  api::add_bucket_routes(routes, impl_ ? &impl_->admin() : nullptr);
 }
 
-void bucket_services::add_status(api::node_status& s) const {
-  impl_->add_status(s);
+void bucket_feature::add_status(api::node_status& s) const {
+  if (impl_) impl_->add_status(s);
+}
+
+bucket::contents_ptr bucket_feature::contents() const {
+  return impl_ ? impl_->parts().index.current() : nullptr;
 }
 
 }  // namespace oklog::node

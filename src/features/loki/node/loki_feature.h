@@ -5,17 +5,17 @@
 #include "features/loki/node/log_answers.h"
 #include "features/loki/node/metric_queries.h"
 #include "features/loki/node/question_runner.h"
+#include "node/feature.h"
 #include "node/query/query_services.h"
 
 namespace oklog::node {
 
-class loki_services {
+class loki_feature final : public feature {
  public:
   // `queries` outlives it.
-  loki_services(env::environment env, query_services& queries);
+  loki_feature(env::environment env, query_services& queries);
 
-  // It outlives `routes`.
-  void add_routes(http::router& routes);
+  void add_routes(http::router& routes) override;
 
  private:
   env::environment env_;

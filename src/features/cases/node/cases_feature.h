@@ -10,32 +10,21 @@
 #include "node/cluster/ask_members.h"
 #include "node/cluster/new_formats.h"
 #include "node/disk/disk_watch.h"
+#include "node/feature.h"
 #include "node/query/query_services.h"
 
 namespace oklog::node {
 
-class case_services final : public api::case_service {
+class cases_feature final : public feature, public api::case_service {
  public:
-  struct parts {
-    const membership& members;
-    storer& store;
-    const disk_watch& disk;
-    new_formats& formats;
-    document_keeper& documents;
-    authorizer& door;
-    query_services& queries;
-    const erasure_source& erasures;
-    api::list_service* lists;  // may be null
-    bool has_ingester;         // which takes the lines of the audit topic
-  };
-  // All outlive it.
-  case_services(env::environment env, parts of);
+  // REQUIRES: the node has a store.
+  explicit cases_feature(const node_core& core);
 
-  env::awaitable<result<>> open();
-  void add_routes(http::router& routes);
-  // Until its task is stopped.
-  env::awaitable<void> run() { return copies_.run(); }
-  void add_status(api::node_status& s) const { copies_.add_status(s); }
+  env::awaitable<result<>> open() override;
+  void start(env::task_group& tasks) override { tasks.spawn(copies_.run()); }
+  void add_routes(http::router& routes) override;
+  void add_status(api::node_status& s) const override { copies_.add_status(s); }
+
   // A sentence for each open case that holds records of the list: how many, and who must decide.
   env::awaitable<std::vector<std::string>> touched_by(erased_ptr list);
 
@@ -65,7 +54,7 @@ class case_services final : public api::case_service {
   void audit(const http::request& by, const std::string& name, const std::string& what);
 
   env::environment env_;
-  parts of_;
+  const node_core& core_;
   hashed_files files_;
   case_book book_;
   case_copies copies_;

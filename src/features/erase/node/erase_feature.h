@@ -1,0 +1,44 @@
+// Erasing in a node. Every node cleans its files, and says what it still has; only stores make
+// erasures and give receipts. Loop thread only.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "features/erase/node/erasure_maker.h"
+#include "features/erase/node/erasure_receipts.h"
+#include "features/erase/node/erasure_watch.h"
+#include "features/erase/node/segment_eraser.h"
+#include "features/erase/node/swept_place.h"
+#include "node/feature.h"
+
+namespace oklog::node {
+
+class bucket_feature;
+class cases_feature;
+class standing_feature;
+
+class erase_feature final : public feature {
+ public:
+  // The other features keep lines too. All outlive it; `cases` may be null.
+  erase_feature(const node_core& core, const bucket_feature& bucket, standing_feature& standing,
+                cases_feature* cases);
+
+  void start(env::task_group& tasks) override;
+  void add_routes(http::router& routes) override;
+  void add_status(api::node_status& s) const override;
+
+ private:
+  void make_receipts(const bucket_feature& bucket, cases_feature* cases);
+  void make_sweepers(standing_feature& standing);
+  env::awaitable<void> look();
+
+  const node_core& core_;
+  std::unique_ptr<erasure_receipts> receipts_;  // null without a store, like the next three
+  std::unique_ptr<erasure_maker> maker_;
+  std::unique_ptr<erasure_watch> watch_;
+  std::unique_ptr<segment_eraser> eraser_;
+  std::vector<std::unique_ptr<swept_place>> sweepers_;
+};
+
+}  // namespace oklog::node

@@ -1,0 +1,92 @@
+#include "features/standing/node/standing_feature.h"
+
+#include "features/standing/node/alert_lists.h"
+#include "features/standing/node/search_check.h"
+#include "features/standing/node/transfer_job.h"
+#include "node/erasures/erasure_keeper.h"
+#include "node/notices.h"
+#include "node/query/query_services.h"
+
+namespace oklog::node {
+
+standing_feature::standing_feature(const node_core& core)
+    : core_(core),
+      scheduler_(core.env, core.members, core.documents, core.registry),
+      round_(core.env, core.members, core.documents, scheduler_) {
+  add_document_kinds();
+  if (core.store != nullptr) make_journals();
+}
+
+void standing_feature::add_document_kinds() {
+  const new_formats& formats = core_.formats;
+  core_.documents.add_kind("transfer", with_search_check(check_transfer, formats));
+  const auto check_any_alert = [&formats](std::string_view text) -> result<> {
+    TRY(check_alert(text));
+    return check_nodes_know(text, formats.outdated(cluster::documents_v2_format));
+  };
+  core_.documents.add_kind(
+      "alert", with_list_check(with_search_check(check_any_alert, formats), core_.lists, formats));
+  const std::size_t rules = core_.queries.slots.limits().rules;
+  core_.documents.limit_kind(
+      "alert", rules,
+      (rules < alert_rules_max ? "this node has memory for " : "a cluster may have ") +
+          std::to_string(rules) +
+          ": remove one first, or let one rule with -by or -list replace several");
+}
+
+void standing_feature::make_journals() {
+  const auto gone = [this](const api::notes_of& which) {
+    return is_gone(core_.documents.shelf(), which, core_.env.clock.now());
+  };
+  journals_ =
+      std::make_unique<journal_service>(core_.env, core_.members, core_.home, comes_before, gone);
+  journals_->use_documents([this](const document::title& of) {
+    const document::edition* const is = core_.documents.shelf().find(of);
+    return is != nullptr ? is->text : std::string();
+  });
+  scrubber_ = std::make_unique<job_scrubber>(core_.env, core_.erasures, *journals_, core_.home);
+  core_.erasures.add_place(*scrubber_);
+  scheduler_.set_journals(
+      [this](const document::title& of, const ulid& born) { return journals_->open(of, born); });
+}
+
+alert_setup standing_feature::setup_of_alerts() const {
+  return {core_.own_url(), core_.page_url, &core_.queries.rules, &core_.erasures, core_.lists};
+}
+
+void standing_feature::start(env::task_group& tasks) {
+  if (core_.lists != nullptr) {
+    tasks.spawn(keep_alert_lists(core_.env.loop, core_.documents, *core_.lists));
+  }
+  if (core_.store == nullptr) return;
+  scheduler_.add_kind(
+      "transfer", transfer_maker(core_.common_time, core_.own_url(), refused(), core_.erasures));
+  scheduler_.add_kind("alert", alert_maker(core_.common_time, setup_of_alerts(), core_.registry));
+}
+
+void standing_feature::add_routes(http::router& routes) {
+  api::add_standing_routes(routes, round_);
+  if (core_.store == nullptr) return;
+  api::add_notes_routes(routes, *journals_);
+  const auto may_test = [this](const http::request& by) {
+    return core_.documents.may_reach_machine(by, {"alert", ""}, by.body);
+  };
+  api::add_alert_route(routes, may_test, alert_tester(core_.env, setup_of_alerts()));
+}
+
+void standing_feature::on_ready(env::task_group& tasks) {
+  tasks.spawn(scheduler_.run());
+  if (core_.store == nullptr) return;
+  tasks.spawn(journals_->run());
+  tasks.spawn(scrubber_->run());
+}
+
+void standing_feature::add_status(api::node_status& s) const {
+  add_notices(s.attention, "standing_query_stuck", scheduler_.attention());
+}
+
+env::awaitable<void> standing_feature::drain() {
+  return scheduler_.drain(std::min(job_stop_timeout, core_.settings.drain_timeout / 2));
+}
+
+}  // namespace oklog::node

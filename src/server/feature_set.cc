@@ -1,0 +1,37 @@
+#include "server/feature_set.h"
+
+#include "features/bucket/node/bucket_feature.h"
+#include "features/cases/node/cases_feature.h"
+#include "features/erase/node/erase_feature.h"
+#include "features/fleet/node/fleet_feature.h"
+#include "features/keep/node/keep_feature.h"
+#include "features/loki/node/loki_feature.h"
+#include "features/mcp/node/mcp_feature.h"
+#include "features/standing/node/standing_feature.h"
+
+namespace oklog::node {
+
+template <class Feature, class... Arguments>
+Feature& feature_set::add(Arguments&... arguments) {
+  return static_cast<Feature&>(*all_.emplace_back(std::make_unique<Feature>(arguments...)));
+}
+
+feature_set::feature_set(node_core core) : core_(std::move(core)) {
+  const bool has_store = core_.store != nullptr;
+  auto& standing = add<standing_feature>(core_);
+  add<fleet_feature>(core_);
+  auto& bucket = add<bucket_feature>(core_);
+  cases_feature* cases = nullptr;
+  if (has_store && core_.knows(cluster::cases_format)) cases = &add<cases_feature>(core_);
+  add<erase_feature>(core_, bucket, standing, cases);
+  add<keep_feature>(core_, bucket, standing.reports());
+  if (has_store) add<loki_feature>(core_.common_time, core_.queries);
+  add<mcp_feature>(core_);
+}
+
+// Each goes before those that it uses.
+feature_set::~feature_set() {
+  while (!all_.empty()) all_.pop_back();
+}
+
+}  // namespace oklog::node

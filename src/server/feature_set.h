@@ -1,0 +1,28 @@
+// All features of a node. No other file of the server knows which there are.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "node/feature.h"
+
+namespace oklog::node {
+
+class feature_set {
+ public:
+  explicit feature_set(node_core core);
+  ~feature_set();
+
+  // Each comes after those that it uses.
+  auto begin() const { return all_.begin(); }
+  auto end() const { return all_.end(); }
+
+ private:
+  template <class Feature, class... Arguments>
+  Feature& add(Arguments&... arguments);
+
+  const node_core core_;
+  std::vector<std::unique_ptr<feature>> all_;
+};
+
+}  // namespace oklog::node
