@@ -10,7 +10,7 @@ namespace oklog::node {
 
 namespace {
 
-constexpr std::uint64_t notes_bytes_max = std::uint64_t{64} * 1024 * 1024;
+constexpr std::uint64_t fleet_memory_bytes_max = std::uint64_t{64} * 1024 * 1024;
 constexpr duration write_again_after = std::chrono::seconds(10);
 constexpr duration look_for_resets_each = std::chrono::seconds(1);
 constexpr unsigned id_letters = 4;
@@ -37,22 +37,22 @@ fleet_inputs::fleet_inputs(env::environment env, const fleet_options& how, std::
     : env_(env), how_(how), directory_(std::move(directory)), over_(env.loop) {}
 
 env::awaitable<void> fleet_inputs::begin() {
-  if (!directory_.empty()) co_await read_notes();
-  if (!how_.id.empty()) notes.id = how_.id;
-  if (notes.id.empty()) notes.id = new_agent_id(how_.host, env_.random);
-  notes.tried.begin();
-  notes.tried.follow(notes.known);
+  if (!directory_.empty()) co_await read_memory();
+  if (!how_.id.empty()) memory.id = how_.id;
+  if (memory.id.empty()) memory.id = new_agent_id(how_.host, env_.random);
+  memory.tried.begin();
+  memory.tried.follow(memory.known);
   co_await settle();
 }
 
-env::awaitable<void> fleet_inputs::read_notes() {
-  const std::string path = directory_ + "/" + std::string(fleet_notes::file_name);
-  const auto read = [&] { return env::read_file(env_.fs, path, notes_bytes_max); };
+env::awaitable<void> fleet_inputs::read_memory() {
+  const std::string path = directory_ + "/" + std::string(fleet_memory::file_name);
+  const auto read = [&] { return env::read_file(env_.fs, path, fleet_memory_bytes_max); };
   const auto text = co_await env::offload(env_.loop, read);
   if (!text && text.error().code == errc::not_found) co_return;
-  auto read_before = text ? fleet_notes::parse(*text) : result<fleet_notes>(text.error());
+  auto read_before = text ? fleet_memory::parse(*text) : result<fleet_memory>(text.error());
   if (read_before) {
-    notes = std::move(*read_before);
+    memory = std::move(*read_before);
     on_disk_ = *text;
     co_return;
   }
@@ -61,24 +61,24 @@ env::awaitable<void> fleet_inputs::read_notes() {
 }
 
 env::awaitable<void> fleet_inputs::end() {
-  notes.tried.end();
+  memory.tried.end();
   write_again_.reset();
-  (void)co_await write_notes();
+  (void)co_await write_memory();
 }
 
 void fleet_inputs::follow(const fleet::orders& said) {
-  notes.known = fleet::merged(notes.known, said);
-  notes.tried.follow(notes.known);
+  memory.known = fleet::merged(memory.known, said);
+  memory.tried.follow(memory.known);
 }
 
 // False if they could not be saved.
-env::awaitable<bool> fleet_inputs::write_notes() {
+env::awaitable<bool> fleet_inputs::write_memory() {
   if (directory_.empty()) co_return true;
-  const std::string text = notes.text();
+  const std::string text = memory.text();
   if (text == on_disk_) co_return true;
   const boot_time now = env_.clock.boot();
   if (write_again_ && now < *write_again_) co_return false;
-  const std::string name(fleet_notes::file_name);
+  const std::string name(fleet_memory::file_name);
   const auto write = [&] { return env::write_file(env_.fs, directory_, name, text); };
   const auto written = co_await env::offload(env_.loop, write);
   if (written) {
@@ -99,7 +99,7 @@ env::awaitable<bool> fleet_inputs::write_notes() {
 // True if it refused one.
 bool fleet_inputs::refuse_forbidden() {
   bool found = false;
-  for (const auto& one : notes.tried.to_run()) {
+  for (const auto& one : memory.tried.to_run()) {
     if (one.is.text.empty() || allowed_.contains(one.is.text)) continue;
     if (allowed_.size() >= texts_kept) allowed_.clear();
     const input::given_input given{one.name, one.is.text};
@@ -113,7 +113,7 @@ bool fleet_inputs::refuse_forbidden() {
     const std::string& sentence = allowed.error().what;
     env_.log.warn("this machine refuses an input from the fleet",
                   {{"input", one.name}, {"why", sentence}});
-    notes.tried.refuse(one.name, why, sentence);
+    memory.tried.refuse(one.name, why, sentence);
     found = true;
   }
   return found;
@@ -122,7 +122,7 @@ bool fleet_inputs::refuse_forbidden() {
 // True if that failed, and so changed the trials.
 env::awaitable<bool> fleet_inputs::give() {
   std::vector<input::given_input> all;
-  for (auto& one : notes.tried.to_run()) all.push_back({one.name, one.is.text});
+  for (auto& one : memory.tried.to_run()) all.push_back({one.name, one.is.text});
   if (all == given_ || (!all.empty() && all == impossible_)) co_return false;
   const auto given = co_await how_.inputs->give(all);
   if (given) {
@@ -141,16 +141,16 @@ env::awaitable<bool> fleet_inputs::give() {
 void fleet_inputs::blame(const std::string& why) {
   env_.log.warn("an input of the fleet does not work here", {{"why", why}});
   std::string worst;
-  for (const auto& one : notes.tried.to_run()) {
+  for (const auto& one : memory.tried.to_run()) {
     if (why.starts_with(one.name + ": ") && one.name.size() > worst.size()) worst = one.name;
   }
-  if (!worst.empty()) notes.tried.refuse(worst, fleet::trials::refusal::does_not_work, why);
+  if (!worst.empty()) memory.tried.refuse(worst, fleet::trials::refusal::does_not_work, why);
 }
 
 // A separate task: a reset waits until it is in the spool, whose disk may be full.
 env::awaitable<void> fleet_inputs::reset_inputs() {
   while (true) {
-    for (const std::string& name : notes.tried.resets_due()) {
+    for (const std::string& name : memory.tried.resets_due()) {
       const auto done = co_await how_.inputs->reset(name);
       const auto stopped = co_await env::is_cancelled();
       if (stopped) co_return;
@@ -164,7 +164,7 @@ env::awaitable<void> fleet_inputs::reset_inputs() {
         env_.log.warn("cannot collect again from the beginning",
                       {{"input", name}, {"why", done.error().what}});
       }
-      notes.tried.reset_done(name);
+      memory.tried.reset_done(name);
       co_await settle();
     }
     (void)co_await over_.wait_for(look_for_resets_each);
@@ -182,11 +182,11 @@ env::awaitable<void> fleet_inputs::settle() {
   busy_ = true;
   for (int step = 0; step < steps_max; ++step) {
     if (refuse_forbidden()) continue;
-    const bool written = co_await write_notes();
-    const bool changed_meanwhile = written && !directory_.empty() && notes.text() != on_disk_;
+    const bool written = co_await write_memory();
+    const bool changed_meanwhile = written && !directory_.empty() && memory.text() != on_disk_;
     if (changed_meanwhile) continue;
-    if (written && notes.tried.wants_note()) {
-      notes.tried.noted();
+    if (written && memory.tried.wants_note()) {
+      memory.tried.noted();
       continue;  // what is tried may be forbidden
     }
     const bool changed = co_await give();
@@ -206,11 +206,11 @@ env::awaitable<void> fleet_inputs::pass(duration d, std::vector<input::source_st
     sight.failing = (fresh || sight.failing) && !s.error.empty();
     if (sight.error.empty()) sight.error = s.error;
   }
-  const bool decided = notes.tried.pass(d, all);
+  const bool decided = memory.tried.pass(d, all);
   if (decided || write_again_) co_await settle();
 }
 
-std::string fleet_notes::text() const {
+std::string fleet_memory::text() const {
   ordered_json j;
   j["id"] = id;
   j["cluster"] = cluster;
@@ -222,12 +222,12 @@ std::string fleet_notes::text() const {
   return json_text(j, 1) + "\n";
 }
 
-result<fleet_notes> fleet_notes::parse(std::string_view text) {
+result<fleet_memory> fleet_memory::parse(std::string_view text) {
   const ordered_json j = parse_ordered_json(text);
   if (!j.is_object() || !j.contains("orders") || !j.contains("tried")) {
     return fail(errc::corruption, "not a JSON object with orders");
   }
-  fleet_notes out;
+  fleet_memory out;
   out.id = text_in(j, "id");
   out.cluster = text_in(j, "cluster");
   out.adopts = flag_in(j, "adopts");

@@ -21,7 +21,7 @@ namespace oklog::node {
 
 // The fleet state that an agent saves beside its spool: its id, the known nodes, and its inputs.
 // With it the agent can continue, even after a restart, while no node answers.
-struct fleet_notes {
+struct fleet_memory {
   static constexpr std::string_view file_name = "fleet";
 
   std::string id;
@@ -35,7 +35,7 @@ struct fleet_notes {
 
   std::string text() const;
   // Error: corruption.
-  static result<fleet_notes> parse(std::string_view text);
+  static result<fleet_memory> parse(std::string_view text);
 };
 
 class fleet_inputs {
@@ -49,7 +49,7 @@ class fleet_inputs {
   env::awaitable<void> end();
 
   // Call settle() after changing them.
-  fleet_notes notes;
+  fleet_memory memory;
   // Saves and applies all changes.
   env::awaitable<void> settle();
   void follow(const fleet::orders& said);
@@ -63,8 +63,8 @@ class fleet_inputs {
   const std::string& error() const { return error_; }
 
  private:
-  env::awaitable<void> read_notes();
-  env::awaitable<bool> write_notes();
+  env::awaitable<void> read_memory();
+  env::awaitable<bool> write_memory();
   bool refuse_forbidden();
   env::awaitable<bool> give();
   void blame(const std::string& why);

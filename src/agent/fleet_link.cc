@@ -39,7 +39,7 @@ fleet_link::fleet_link(env::environment env, const fleet_options& how, surroundi
 
 env::awaitable<void> fleet_link::begin(env::task_group& tasks) {
   co_await inputs_.begin();
-  nodes_.learn(inputs_.notes.nodes);
+  nodes_.learn(inputs_.memory.nodes);
   tasks.spawn(ask());
   tasks.spawn(env::every(
       env_.loop, look_each_second, [this] { return tend(); }, env::first_run::after_pause));
@@ -68,15 +68,15 @@ env::awaitable<void> fleet_link::adopt() {
   logged_other_cluster_ = false;
   known_.clear();
   nodes_.forget_learned();
-  inputs_.notes.adopts = true;
-  inputs_.notes.nodes.clear();
-  inputs_.notes.ingesters.clear();
+  inputs_.memory.adopts = true;
+  inputs_.memory.nodes.clear();
+  inputs_.memory.ingesters.clear();
   co_await inputs_.settle();
 }
 
 std::vector<env::address> fleet_link::ingesters() const {
   std::vector<env::address> all;
-  for (const std::string& text : inputs_.notes.ingesters) {
+  for (const std::string& text : inputs_.memory.ingesters) {
     if (const auto at = env::parse_address(text, usual_durable_port)) all.push_back(*at);
   }
   return all;
@@ -128,23 +128,23 @@ bool fleet_link::is_home(const api::agent_answer& said) {
 env::awaitable<void> fleet_link::take(api::agent_answer said) {
   if (!std::exchange(answered_, true)) {
     env_.log.info("a node of the fleet answers",
-                  {{"node", nodes_.url()}, {"id", inputs_.notes.id}, {"cluster", said.cluster}});
+                  {{"node", nodes_.url()}, {"id", inputs_.memory.id}, {"cluster", said.cluster}});
   }
   error_.clear();
   known_ = said.digest;
-  fleet_notes& notes = inputs_.notes;
+  fleet_memory& memory = inputs_.memory;
   const auto node = parse_ulid(said.node);
   const bool home_changed = node && around_.home.learn(said.cluster, *node, {});
   // Versions of one cluster mean nothing in another.
-  if (notes.adopts) {
-    notes.known = {};
-    notes.tried = {};
-    notes.tried.begin();
+  if (memory.adopts) {
+    memory.known = {};
+    memory.tried = {};
+    memory.tried.begin();
   }
-  notes.adopts = false;
-  notes.cluster = said.cluster;
-  notes.nodes = in_order(said.nodes);
-  notes.ingesters = in_order(said.ingesters);
+  memory.adopts = false;
+  memory.cluster = said.cluster;
+  memory.nodes = in_order(said.nodes);
+  memory.ingesters = in_order(said.ingesters);
   nodes_.answered(said.nodes, env_.clock.boot());
   if (said.orders) inputs_.follow(*said.orders);
   around_.heard(home_changed);
@@ -178,14 +178,14 @@ bool none_can_be_read(const fleet::input_report& input) {
 
 fleet::agent_report fleet_link::report() const {
   fleet::agent_report r = around_.describe();
-  r.id = inputs_.notes.id;
+  r.id = inputs_.memory.id;
   r.host = how_.host;
   r.tags = how_.tags;
   r.cluster = around_.home.id();
   r.up = env_.clock.boot() - began_;
   r.began_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(began_wall_)));
   if (r.error.empty()) r.error = inputs_.error();
-  for (fleet::input_report& by_fleet : inputs_.notes.tried.report()) {
+  for (fleet::input_report& by_fleet : inputs_.memory.tried.report()) {
     const auto same = [&](const fleet::input_report& i) { return i.name == by_fleet.name; };
     const auto at = std::find_if(r.inputs.begin(), r.inputs.end(), same);
     if (at == r.inputs.end()) {
@@ -207,7 +207,7 @@ std::string fleet_link::status_json() const {
   ordered_json j;
   const fleet::agent_report r = report();
   j["id"] = r.id;
-  j["tags"] = answered_ ? inputs_.notes.known.tags : r.tags;
+  j["tags"] = answered_ ? inputs_.memory.known.tags : r.tags;
   j["node"] = nodes_.url();
   j["answers"] = answered_;
   if (!error_.empty()) j["error"] = error_;

@@ -42,7 +42,7 @@ class fleet_link {
   std::vector<env::address> ingesters() const;
   bool is_silent() const { return !error_.empty(); }  // no node answers
 
-  const std::string& id() const { return inputs_.notes.id; }
+  const std::string& id() const { return inputs_.memory.id; }
   fleet::agent_report report() const;
   // For /-/status.
   std::string status_json() const;

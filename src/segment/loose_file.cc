@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "oklog/record/without_listed.h"
+#include "oklog/record/without_erased.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/store_segment.h"
 #include "segment/file_window.h"
@@ -146,7 +146,7 @@ class loose_copier {
 
   // Each block gets the labels of its own streams: the one that had them may be left out.
   result<> copy_block(const loose_part& p, const batch& records) {
-    batch kept = without_listed(records, listed_).value_or(records);
+    batch kept = without_erased(records, listed_).value_or(records);
     if (kept.empty()) return {};
     label_streams(kept, parts_.labels());
     std::string bytes;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
-#include "oklog/record/without_listed.h"
+#include "oklog/record/without_erased.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
 #include "segment/file_window.h"
@@ -96,7 +96,7 @@ class rebuilder {
     }
     topic_ = topic;
     max_ = header.max;
-    const std::optional<batch> rest = without_listed(records, listed_);
+    const std::optional<batch> rest = without_erased(records, listed_);
     if (!rest) return append({std::string(bytes), header}, records, details.ids);
     any_erased_ = true;
     if (rest->empty()) return {};

@@ -170,15 +170,16 @@ result<> settle_missing(env::filesystem& fs, const std::string& dir,
   return {};
 }
 
-list_job::list_job(env::filesystem& fs, std::string dir, std::uint64_t starts,
-                   std::vector<segment_ptr> live, std::vector<listed_segment> missing)
+segment_list_job::segment_list_job(env::filesystem& fs, std::string dir, std::uint64_t starts,
+                                   std::vector<segment_ptr> live,
+                                   std::vector<listed_segment> missing)
     : fs_(&fs),
       dir_(std::move(dir)),
       starts_(starts),
       live_(std::move(live)),
       missing_(std::move(missing)) {}
 
-void list_job::run() {
+void segment_list_job::run() {
   done_ = write();
   if (replaced_.empty()) return;
   const result<> deleted = delete_replaced();
@@ -188,7 +189,7 @@ void list_job::run() {
 
 // A list that still names them would make the next start report a loss (rule E8). If no new one
 // could be written, perhaps because the disk is full, the old one goes too.
-result<> list_job::delete_replaced() {
+result<> segment_list_job::delete_replaced() {
   const auto remove = [this](const std::string& name) {
     const result<> removed = fs_->remove(dir_ + "/" + name);
     return removed || removed.error().code == errc::not_found ? result<>() : removed;
@@ -204,7 +205,7 @@ result<> list_job::delete_replaced() {
   return fs_->sync_dir(dir_);
 }
 
-result<> list_job::write() {
+result<> segment_list_job::write() {
   segment_inventory list{starts_, {}};
   for (const segment_ptr& s : live_) list.segments.push_back(listed(*s));
   live_.clear();

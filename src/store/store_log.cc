@@ -772,19 +772,19 @@ void store_log::find_gone(const std::vector<env::dir_entry>& entries) {
   if (noted) unnoted_.clear();
 }
 
-std::optional<list_job> store_log::begin_list(bool last) {
+std::optional<segment_list_job> store_log::begin_list(bool last) {
   const bool right = change_ == listed_ && unnoted_.empty();
   const bool soon = !last && clock_->boot() < list_again_;
   const bool deleting = !erasures_->leaving().empty() && (last || clock_->boot() >= delete_again_);
   if (listing_ || (!deleting && (right || soon))) return std::nullopt;
   listing_ = true;
-  list_job job(*fs_, config_.path, starts(), live(), unnoted_);
+  segment_list_job job(*fs_, config_.path, starts(), live(), unnoted_);
   job.change_ = change_;
   job.replaced_ = erasures_->leaving();
   return job;
 }
 
-void store_log::end_list(list_job job) {
+void store_log::end_list(segment_list_job job) {
   listing_ = false;
   const auto size = static_cast<std::int64_t>(live_.size() / listed_a_second);
   list_again_ = clock_->boot() + std::max<duration>(list_pause, std::chrono::seconds(size));

@@ -9,7 +9,7 @@ using namespace oklog::http;
 namespace {
 
 // Lets in who says "Bearer right", with a body that is not "wrong". /hello is for everybody.
-struct doorman final : gate {
+struct test_gate final : gate {
   std::optional<refusal> admit(request& r, const route& to) override {
     ++heads;
     if (to.path == "/hello") return std::nullopt;
@@ -51,8 +51,8 @@ std::string by_page_at(const std::string& host) {
 
 TEST_CASE("http gate: who may not come in is told so before the body is sent", "[http]") {
   served web;
-  doorman door;
-  web.keeper = &door;
+  test_gate guard;
+  web.keeper = &guard;
   const reply r = web.ask(
       "POST /echo HTTP/1.1\r\nHost: server\r\nContent-Length: 100\r\nExpect: 100-continue\r\n\r\n");
   CHECK(r.status() == 401);
@@ -60,13 +60,13 @@ TEST_CASE("http gate: who may not come in is told so before the body is sent", "
   CHECK(!r.has("100 Continue"));
   CHECK(r.took < std::chrono::seconds(5));
   CHECK(web.s.calls == 0);
-  CHECK(door.bodies == 0);
+  CHECK(guard.bodies == 0);
 }
 
 TEST_CASE("http gate: a handler knows who asks", "[http]") {
   served web;
-  doorman door;
-  web.keeper = &door;
+  test_gate guard;
+  web.keeper = &guard;
   CHECK(web.ask(get("/hello")).status() == 200);
   CHECK(web.s.last.who == access::anybody());
   CHECK(web.ask(to_send("/echo", right, "text")).body() == "text");
@@ -75,8 +75,8 @@ TEST_CASE("http gate: a handler knows who asks", "[http]") {
 
 TEST_CASE("http gate: a body that was not proven never reaches its handler", "[http]") {
   served web;
-  doorman door;
-  web.keeper = &door;
+  test_gate guard;
+  web.keeper = &guard;
   const reply r = web.ask(to_send("/echo", right, "wrong"));
   CHECK(r.status() == 403);
   CHECK(!r.has("WWW-Authenticate"));
@@ -86,8 +86,8 @@ TEST_CASE("http gate: a body that was not proven never reaches its handler", "[h
 
 TEST_CASE("http gate: a wrong token is answered at once, and is no sign of load", "[http]") {
   served web;
-  doorman door;
-  web.keeper = &door;
+  test_gate guard;
+  web.keeper = &guard;
   const reply r = web.ask(to_send("/echo", "Authorization: Bearer left\r\n", "text"));
   CHECK(r.status() == 429);
   CHECK(r.has("Retry-After"));
@@ -97,8 +97,8 @@ TEST_CASE("http gate: a wrong token is answered at once, and is no sign of load"
 
 TEST_CASE("http gate: who may no longer stay is cut off in the middle of an answer", "[http]") {
   served web;
-  doorman door;
-  web.keeper = &door;
+  test_gate guard;
+  web.keeper = &guard;
   const reply r = web.ask(get("/compute", right));
   CHECK(web.s.calls == 1);
   CHECK(r.took < std::chrono::seconds(20));
@@ -110,8 +110,8 @@ TEST_CASE("http gate: a page changes something only by a token of its own", "[ht
   CHECK(web.ask(to_send("/node", same_page, "x")).status() == 403);
   CHECK(web.ask(to_send("/node", same_page + right, "x")).status() == 403);
   served guarded;
-  doorman door;
-  guarded.keeper = &door;
+  test_gate guard;
+  guarded.keeper = &guard;
   CHECK(guarded.ask(to_send("/node", same_page, "x")).status() == 403);
   CHECK(guarded.ask(by_page_at("localhost:7650")).status() == 403);
   CHECK(guarded.ask(to_send("/node", same_page + right, "x")).status() == 200);

@@ -5,11 +5,11 @@
 #include <set>
 
 #include "node/access/page_login.h"
-#include "node/door.h"
+#include "node/guarded_api.h"
 #include "node/one_node.h"
 #include "node/rights.h"
 
-namespace oklog::door_test {
+namespace oklog::guard_test {
 
 using namespace node_test;
 using namespace std::chrono_literals;
@@ -187,7 +187,7 @@ const std::set<std::pair<std::string, scope>> declared = {
 TEST_CASE("access: every route lets in whom its scope names, by each kind of proof", "[node]") {
   one_node n;
   REQUIRE(n.start());
-  door d(rights);
+  guarded_api d(rights);
   REQUIRE(d.opened);
   std::size_t routes = 0;
   for (const http::route& to : n.routes()) {
@@ -228,7 +228,7 @@ TEST_CASE("access: every route lets in whom its scope names, by each kind of pro
 }
 
 TEST_CASE("access: a node's proof speaks for the body that it was made for", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   const http::route to = needing(scope::internal, http::method::post);
   http::request r = d.request(to, {});
   r.body = "as it was";
@@ -243,7 +243,7 @@ TEST_CASE("access: a node's proof speaks for the body that it was made for", "[n
 }
 
 TEST_CASE("access: a token is taken in each way that clients know", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   const http::route to = needing(scope::read);
   const std::string t = token_of(reader);
   CHECK(d.status(to, {{"Authorization", "Bearer " + t}}) == 0);
@@ -253,7 +253,7 @@ TEST_CASE("access: a token is taken in each way that clients know", "[node]") {
 }
 
 TEST_CASE("access: a wrong token is slowed by address and token, and slows nobody else", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   const http::route to = needing(scope::read);
   for (int i = 0; i < 10; ++i) CHECK(d.status(to, bearer(unknown)) == 401);
   CHECK(d.status(to, bearer(unknown)) == 429);
@@ -264,7 +264,7 @@ TEST_CASE("access: a wrong token is slowed by address and token, and slows nobod
 }
 
 TEST_CASE("access: an address proves something only where nobody else can have said it", "[node]") {
-  door d("office read * from:10.9.0.0/16\n");
+  guarded_api d("office read * from:10.9.0.0/16\n");
   d.config.access.proxies = {"10.5.0.0/16"};
   d.config.api_hosts = {"logs.example"};
   REQUIRE(d.world.run(d.keeper->open()));
@@ -306,7 +306,7 @@ TEST_CASE("access: the client behind proxies is the last hop that is none of our
 }
 
 TEST_CASE("access: a page reads by its session, and changes nothing by it", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   const http::route reading = needing(scope::read);
   http::request r = d.request(reading, bearer(admin));
   REQUIRE(d.status(r, reading) == 0);
@@ -324,7 +324,7 @@ TEST_CASE("access: a page reads by its session, and changes nothing by it", "[no
 }
 
 TEST_CASE("access: a page changes something by a typed token, never by its address", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   const http::route to = needing(scope::admin, http::method::post);
   http::request r = d.request(to, {{"Origin", "http://10.0.0.1:7650"}});
   r.remote.ip = "10.9.1.1";
@@ -335,7 +335,7 @@ TEST_CASE("access: a page changes something by a typed token, never by its addre
 }
 
 TEST_CASE("access: with the open line nobody is refused, and who needs it is known", "[node]") {
-  door d(rights + open_line);
+  guarded_api d(rights + open_line);
   for (const scope s : {scope::watch, scope::read, scope::internal, scope::admin}) {
     CHECK(d.status(needing(s)) == 0);
     CHECK(d.status(needing(s), bearer(unknown)) == 0);
@@ -351,7 +351,7 @@ TEST_CASE("access: with the open line nobody is refused, and who needs it is kno
 
 TEST_CASE("access: who stays connected by the open line is named, however long ago they came",
           "[node]") {
-  door d(rights + open_line);
+  guarded_api d(rights + open_line);
   const auto replace_file = [&](const std::string& text) {
     d.host.disk().plant_file("access", text);
     d.world.run(d.keeper->reload());
@@ -372,7 +372,7 @@ TEST_CASE("access: who stays connected by the open line is named, however long a
 }
 
 TEST_CASE("access: a token that could be read on its way is named", "[node]") {
-  door d(rights);
+  guarded_api d(rights);
   http::request r = d.request(needing(scope::read), bearer(reader));
   r.secure = true;
   CHECK(d.status(r, needing(scope::read)) == 0);
@@ -488,4 +488,4 @@ TEST_CASE("access: who may see some topics gets nothing of others on any route",
   CHECK(status["disks"].empty());
 }
 
-}  // namespace oklog::door_test
+}  // namespace oklog::guard_test

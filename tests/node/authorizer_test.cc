@@ -1,8 +1,8 @@
 // Who comes to the authorizer, beyond what each route asks for (access_test.cc).
 #include "node/access/page_login.h"
-#include "node/door.h"
+#include "node/guarded_api.h"
 
-namespace oklog::door_test {
+namespace oklog::guard_test {
 
 using namespace std::chrono_literals;
 using access::scope;
@@ -14,7 +14,7 @@ const std::string who_has_rights =
     by_token("ann read *", someone) + "office write * from:10.9.0.0/16\n";
 
 // 0: they may bring lines.
-unsigned status_of(door& d, const node::authorizer::sender& who) {
+unsigned status_of(guarded_api& d, const node::authorizer::sender& who) {
   const auto said = d.keeper->admit(who);
   const auto* const no = std::get_if<http::refusal>(&said);
   return no == nullptr ? 0 : no->status;
@@ -23,7 +23,7 @@ unsigned status_of(door& d, const node::authorizer::sender& who) {
 }  // namespace
 
 TEST_CASE("access: a node whose clock is wrong is told so, and status names it", "[node]") {
-  door d(who_has_rights);
+  guarded_api d(who_has_rights);
   const http::route to = needing(scope::internal);
   const auto ask = [&](duration ahead) {
     http::request r = d.request(to, {});
@@ -55,7 +55,7 @@ TEST_CASE("access: a node whose clock is wrong is told so, and status names it",
 TEST_CASE(
     "access: members that come in by the open line alone are named until they prove themselves",
     "[node]") {
-  door d(who_has_rights + open_line);
+  guarded_api d(who_has_rights + open_line);
   cluster::member self = d.members.self();
   cluster::member old;
   old.id = {3, 4};
@@ -73,7 +73,7 @@ TEST_CASE(
 }
 
 TEST_CASE("access: a refusal has a code, and the words that released clients look for", "[node]") {
-  door d(who_has_rights);
+  guarded_api d(who_has_rights);
   const auto refusal_of = [&d](scope needs, const std::string& token) {
     const http::route to = needing(needs);
     http::request r = d.request(to, {});
@@ -91,7 +91,7 @@ TEST_CASE("access: a refusal has a code, and the words that released clients loo
 }
 
 TEST_CASE("access: lines that a proxy passes on do not come from an address of ours", "[node]") {
-  door d(who_has_rights);
+  guarded_api d(who_has_rights);
   CHECK(status_of(d, {"10.9.1.1", "", false, ""}) == 0);
   d.config.access.proxies = {"10.9.1.0/24"};
   REQUIRE(d.world.run(d.keeper->open()));
@@ -102,7 +102,7 @@ TEST_CASE("access: lines that a proxy passes on do not come from an address of o
 TEST_CASE(
     "access: whoever tries a wrong token again and again has to wait, on ports for lines, too",
     "[node]") {
-  door d(who_has_rights);
+  guarded_api d(who_has_rights);
   const std::string wrong = token_of(guessed);
   for (int i = 0; i < 10; ++i) CHECK(status_of(d, {"10.0.0.7", "", true, wrong}) == 401);
   CHECK(status_of(d, {"10.0.0.7", "", true, wrong}) == 429);
@@ -121,4 +121,4 @@ TEST_CASE("access: over TLS the page's cookie is for this host alone, whatever e
   CHECK(node::page_cookie(r) == "value");
 }
 
-}  // namespace oklog::door_test
+}  // namespace oklog::guard_test

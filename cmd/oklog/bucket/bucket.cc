@@ -36,7 +36,7 @@ env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::
   if (order.action == bucket_action::accept_loss) url += "/accept-loss";
   if (order.action == bucket_action::erase_versions) url += "/erase-versions";
   http::client_options limits;
-  limits.head_wait = std::chrono::minutes(10);  // years of day lists may be read or written
+  limits.head_wait = std::chrono::minutes(10);  // years of manifests may be read or written
   http::client client(env, limits);
   http::client_request what = api::get_request(url);
   if (order.action != bucket_action::show) what.method = http::method::post;

@@ -10,7 +10,7 @@
 #include "cmd/oklog/query/request.h"
 #include "features/bucket/erasing/stored_erasures.h"
 #include "features/bucket/id_range.h"
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "oklog/base/size_text.h"
 #include "oklog/query/terminal.h"
 #include "oklog/store/context.h"

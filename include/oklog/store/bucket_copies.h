@@ -9,7 +9,7 @@ namespace oklog {
 class bucket_copies {
  public:
   virtual ~bucket_copies() = default;
-  // Whether a current day list names an object with exactly these records and labels, and the
+  // Whether a current manifest names an object with exactly these records and labels, and the
   // bucket has it. False if this store has not listed the bucket lately.
   virtual bool has(const catalogue_partition& p) const = 0;
   // Rule B3: has(), this store saw the object -bucket.hold ago, and has read its footer since. `p`

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 
 namespace oklog {
 

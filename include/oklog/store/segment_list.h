@@ -66,10 +66,10 @@ result<> settle_missing(env::filesystem& fs, const std::string& dir,
 
 // Writes the list, after a note of any missing segments that could not be written earlier. run() on
 // the pool.
-class list_job {
+class segment_list_job {
  public:
-  list_job(env::filesystem& fs, std::string dir, std::uint64_t starts,
-           std::vector<segment_ptr> live, std::vector<listed_segment> missing);
+  segment_list_job(env::filesystem& fs, std::string dir, std::uint64_t starts,
+                   std::vector<segment_ptr> live, std::vector<listed_segment> missing);
   void run();
 
  private:

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 
 namespace oklog {
 
@@ -21,7 +21,7 @@ struct rewrite_target {
 
 class segment_rewrite {
  public:
-  // REQUIRES: `held` is what find_listed() says of `from`.
+  // REQUIRES: `held` is what find_erased_holding() says of `from`.
   segment_rewrite(env::filesystem& fs, rewrite_target to, segment_ptr from, holding_ptr held);
   ~segment_rewrite();  // removes an unfinished file
   segment_rewrite(segment_rewrite&&) noexcept;
@@ -55,6 +55,6 @@ class rewrite_job {
 
 // All steps at once. Returns made().
 result<segment_ptr> write_without(env::filesystem& fs, rewrite_target to, segment_ptr from,
-                                  listed_holding held);
+                                  erased_holding held);
 
 }  // namespace oklog

@@ -110,7 +110,7 @@ class store_log {
   // Writes a live segment again without its listed records (segment_rewrite.h). One at a time.
   // Errors: not_found (it holds none), busy (another job has its partition), corruption.
   result<rewrite_job> begin_rewrite(const std::string& name);
-  // Success: the new file is live. The old one is deleted by the next list_job (rule E9).
+  // Success: the new file is live. The old one is deleted by the next segment_list_job (rule E9).
   result<> end_rewrite(rewrite_job job);
 
   // Any number at once. REQUIRES: inputs of one shard. Without a placement all is ours alone.
@@ -213,8 +213,8 @@ class store_log {
   // The list by which the next start sees what is gone (segment_list.h). One at once; nothing where
   // the one on disk is right, or, unless it is the `last`, was written a moment ago. The job then
   // deletes the files that were replaced for an erasure.
-  std::optional<list_job> begin_list(bool last = false);
-  void end_list(list_job job);
+  std::optional<segment_list_job> begin_list(bool last = false);
+  void end_list(segment_list_job job);
 
   // What it is letting go of (release.h).
   const std::set<partition>& marked() const { return marked_; }
@@ -289,7 +289,7 @@ class store_log {
   bool put_aside(const std::string& name, const error& why);
   result<std::string> bring_back(const std::string& name);
   void replace(const compacted& done, bool at_rest, const erased_ptr& listed);
-  void end_deleting(const list_job& job);
+  void end_deleting(const segment_list_job& job);
   void insert(segment_ptr segment);
   void erase(const std::string& name);
   void take_count(const result<quarantine_count>& counted);
@@ -331,7 +331,7 @@ class store_log {
   std::uint64_t change_ = 0;             // counts those of live_
   std::uint64_t listed_ = 0;        // the change up to which the list on disk goes; 0: it is old
   std::uint64_t last_trashed_ = 0;  // the change that last moved something to the trash
-  bool listing_ = false;            // a list_job is under way
+  bool listing_ = false;            // a segment_list_job is under way
   boot_time list_again_{};          // not before
   std::set<partition> marked_;
   boot_time delete_again_{};  // what was replaced for an erasure: not before

@@ -33,7 +33,7 @@ struct named_losses {
 
 // What makes answers partial until somebody accepts it.
 struct bucket_losses {
-  named_losses lost;        // objects that a day list names, and the bucket lacks
+  named_losses lost;        // objects that a manifest names, and the bucket lacks
   named_losses damaged;     // objects without a valid footer
   named_losses incomplete;  // objects that lack records which were damaged on every disk
   named_losses days;        // whose list was lost

@@ -79,12 +79,12 @@ std::optional<object_name> parse_object_key(std::string_view key) {
   return parse_object_name(name_in_folder(key, "hours/"));
 }
 
-std::string key_of(const ulid& cluster, const list_name& name) {
+std::string key_of(const ulid& cluster, const manifest_name& name) {
   return folder_of(cluster) + "days/" + format_day(name.day) + "-" + format(name.hash) +
          std::string(packed_suffix);
 }
 
-std::optional<list_name> parse_list_key(std::string_view key) {
+std::optional<manifest_name> parse_manifest_key(std::string_view key) {
   const std::string_view text = name_in_folder(key, "days/");
   if (text.size() != day_text_size + 1 + ulid::text_size + packed_suffix.size() ||
       text[day_text_size] != '-' || !text.ends_with(packed_suffix)) {
@@ -93,7 +93,7 @@ std::optional<list_name> parse_list_key(std::string_view key) {
   const auto day = parse_day(text.substr(0, day_text_size));
   const auto hash = parse_id_in_key(text.substr(day_text_size + 1, ulid::text_size));
   if (!day || !hash) return std::nullopt;
-  return list_name{*day, *hash};
+  return manifest_name{*day, *hash};
 }
 
 std::string folder_of(const ulid& cluster, const week_name& name) {

@@ -47,14 +47,14 @@ std::optional<object_name> parse_object_key(std::string_view key);
 std::string format(const object_name& name);
 std::optional<object_name> parse_object_name(std::string_view text);
 
-// Of a day list: "days/2026-12-22-HASH.zst".
-struct list_name {
+// Of a manifest: "days/2026-12-22-HASH.zst".
+struct manifest_name {
   std::uint64_t day = 0;
   ulid hash;
-  friend auto operator<=>(const list_name&, const list_name&) = default;
+  friend auto operator<=>(const manifest_name&, const manifest_name&) = default;
 };
-std::string key_of(const ulid& cluster, const list_name& name);
-std::optional<list_name> parse_list_key(std::string_view key);
+std::string key_of(const ulid& cluster, const manifest_name& name);
+std::optional<manifest_name> parse_manifest_key(std::string_view key);
 
 // The HASH in a name.
 ulid name_hash(std::string_view content);

@@ -1,4 +1,4 @@
-// One partition in the bucket, as its line in a day list describes it.
+// One partition in the bucket, as its line in a manifest describes it.
 #pragma once
 
 #include <cstdint>

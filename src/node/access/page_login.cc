@@ -23,31 +23,31 @@ env::awaitable<result<>> say(http::responder& out, std::string text) {
   return out.send_json(200, std::move(text), http::json_headers::utf8_no_store);
 }
 
-env::awaitable<result<>> log_in(authorizer& door, const http::request& r, http::responder& out) {
+env::awaitable<result<>> log_in(authorizer& auth, const http::request& r, http::responder& out) {
   // By a token alone: whoever comes in by an address or a line for everybody needs no session.
-  if (door.guards() && r.who->by == access::proof_kind::token) {
-    out.set("Set-Cookie", leave_page_cookie(door.begin_page(*r.who), access::page_session_age,
-                                            door.came_by_tls(r)));
+  if (auth.guards() && r.who->by == access::proof_kind::token) {
+    out.set("Set-Cookie", leave_page_cookie(auth.begin_page(*r.who), access::page_session_age,
+                                            auth.came_by_tls(r)));
   }
-  return say(out, describe(*r.who, door.guards()));
+  return say(out, describe(*r.who, auth.guards()));
 }
 
-env::awaitable<result<>> tell(authorizer& door, const http::request& r, http::responder& out) {
-  return say(out, describe(*r.who, door.guards()));
+env::awaitable<result<>> tell(authorizer& auth, const http::request& r, http::responder& out) {
+  return say(out, describe(*r.who, auth.guards()));
 }
 
-env::awaitable<result<>> log_out(authorizer& door, const http::request& r, http::responder& out) {
-  out.set("Set-Cookie", leave_page_cookie("", {}, door.came_by_tls(r)));
+env::awaitable<result<>> log_out(authorizer& auth, const http::request& r, http::responder& out) {
+  out.set("Set-Cookie", leave_page_cookie("", {}, auth.came_by_tls(r)));
   return out.send_text(200, "OK\n");
 }
 
 }  // namespace
 
-void add_login_routes(http::router& routes, authorizer& door) {
+void add_login_routes(http::router& routes, authorizer& auth) {
   using http::method;
-  api::add_route(routes, method::post, "/-/login", log_in, std::ref(door));
-  api::add_route(routes, method::get, "/-/login", tell, std::ref(door));
-  api::add_route(routes, method::post, "/-/logout", log_out, std::ref(door));
+  api::add_route(routes, method::post, "/-/login", log_in, std::ref(auth));
+  api::add_route(routes, method::get, "/-/login", tell, std::ref(auth));
+  api::add_route(routes, method::post, "/-/logout", log_out, std::ref(auth));
 }
 
 std::optional<std::string_view> page_cookie(const http::request& r) {

@@ -14,7 +14,7 @@
 namespace oklog::node {
 
 // All outlive the router.
-void add_login_routes(http::router& routes, authorizer& door);
+void add_login_routes(http::router& routes, authorizer& auth);
 
 // The session (access/page_session.h) in the request's cookie.
 std::optional<std::string_view> page_cookie(const http::request& r);

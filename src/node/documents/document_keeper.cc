@@ -19,11 +19,11 @@ constexpr std::uint64_t file_bytes_max = std::uint64_t{256} << 20;
 
 }  // namespace
 
-document_keeper::document_keeper(env::environment env, membership& members, authorizer& door,
+document_keeper::document_keeper(env::environment env, membership& members, authorizer& auth,
                                  metrics_registry& registry)
     : env_(env),
       members_(members),
-      authorizer_(door),
+      authorizer_(auth),
       client_(env),
       kept_(std::make_shared<const api::written_documents>(document::shelf())),
       file_(env, documents_name, *this),

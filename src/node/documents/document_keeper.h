@@ -39,7 +39,7 @@ class document_keeper final : public api::document_service,
       const http::request& by, const document::title& of, document::edition& next)>;
 
   // All outlive it.
-  document_keeper(env::environment env, membership& members, authorizer& door,
+  document_keeper(env::environment env, membership& members, authorizer& auth,
                   metrics_registry& registry);
 
   void add_kind(std::string kind, check fit) {

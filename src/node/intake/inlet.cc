@@ -90,9 +90,9 @@ struct inlet::decoded {
   }
 };
 
-inlet::inlet(ingester& in, authorizer& door, std::size_t text_max)
+inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max)
     : in_(in),
-      authorizer_(door),
+      authorizer_(auth),
       salt_(in.environment().random.next()),
       text_bytes_max_(text_max) {}
 

@@ -87,7 +87,7 @@ struct kept_mark {
 class inlet final : public api::intake_service {
  public:
   // Both outlive it. `text_max`: the limit on the bytes of all requests in progress.
-  inlet(ingester& in, authorizer& door, std::size_t text_max);
+  inlet(ingester& in, authorizer& auth, std::size_t text_max);
 
   env::awaitable<api::intake_answer> take(const http::request& r, std::string input,
                                           intake::decoder decode) override;

@@ -122,22 +122,22 @@ env::awaitable<result<api::hour_digests>> hour_digest_cache::get(std::uint64_t f
 env::awaitable<void> hour_digest_cache::run(round& r) {
   const ulid from = ulid::lowest(r.first * window_ms);
   const ulid to = ulid::highest(std::min((r.last + 1) * window_ms - 1, ulid::ms_max));
-  response_tally roll;
-  if (!members_.doubt().empty()) roll.doubt(members_.doubt());
+  response_tally responses;
+  if (!members_.doubt().empty()) responses.doubt(members_.doubt());
   std::vector<const store_catalogue*> held;
   const auto mine = own_.pin(api::half::store, from, to, 0);
   if (mine) {
     const std::string self = format(members_.self().id);
-    roll.expect_store(self, "");
-    roll.store_said(self, mine->covered());
+    responses.expect_store(self, "");
+    responses.store_said(self, mine->covered());
     held.push_back(&mine->held());
   }
-  co_await ask_stores(roll, held);
+  co_await ask_stores(responses, held);
   accounting who = account_now(env_, members_, own_.roster(), from.ms(), to.ms());
   who.stores_alone = true;
   std::vector<copy_digest> objects;
   if (const old_hours* holder = own_.bucket()) objects = holder->beyond(held, who);
-  r.found.covered = verdict(roll, who);
+  r.found.covered = verdict(responses, who);
   topic_floors floors = final_floors(members_, who.roster, held);
   r.found.floor = floors.lowest();
   if (!floors.named().empty()) r.found.by_topic = std::move(floors);
@@ -145,7 +145,7 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   co_await env::offload(env_.loop, digest);
 }
 
-env::awaitable<void> hour_digest_cache::ask_stores(response_tally& roll,
+env::awaitable<void> hour_digest_cache::ask_stores(response_tally& responses,
                                                    std::vector<const store_catalogue*>& held) {
   const member_question<store_catalogue> question = [this](const cluster::member& m) {
     const auto before = known_.find(m.id);
@@ -157,11 +157,11 @@ env::awaitable<void> hour_digest_cache::ask_stores(response_tally& roll,
   std::set<ulid> asked;
   for (auto& [m, catalogue] : answers) {
     asked.insert(m.id);
-    roll.expect_store(format(m.id), "store " + where(m));
+    responses.expect_store(format(m.id), "store " + where(m));
     if (catalogue) {
       held.push_back(&(known_[m.id] = std::move(*catalogue)));
     } else {
-      roll.store_failed(format(m.id), catalogue.error().what);
+      responses.store_failed(format(m.id), catalogue.error().what);
     }
   }
   std::erase_if(known_, [&asked](const auto& k) { return !asked.contains(k.first); });

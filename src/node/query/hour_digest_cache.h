@@ -42,7 +42,8 @@ class hour_digest_cache {
   void widen(std::uint64_t& first, std::uint64_t& last);
   env::awaitable<void> run(round& r);
   // Adds the catalogues of the other stores that answer to `held`.
-  env::awaitable<void> ask_stores(response_tally& roll, std::vector<const store_catalogue*>& held);
+  env::awaitable<void> ask_stores(response_tally& responses,
+                                  std::vector<const store_catalogue*>& held);
 
   env::environment env_;
   const membership& members_;

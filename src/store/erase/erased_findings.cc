@@ -46,7 +46,7 @@ result<erased_findings> look_through_index(env::filesystem& fs, const std::strin
                                            const erasures_in_force& erasures) {
   TRY_LET(store_segment opened, open_store_segment(fs, dir, name));
   const auto segment = std::make_shared<const store_segment>(std::move(opened));
-  TRY_LET(listed_holding held, find_listed(*segment, *erasures.listed));
+  TRY_LET(erased_holding held, find_erased_holding(*segment, *erasures.listed));
   late_records late;
   TRY(ask_questions(segment, erasures.each, *erasures.listed, late));
   return findings_of(std::move(held.which), std::move(late));
@@ -57,7 +57,7 @@ result<std::uint64_t> erase_from_sound(env::filesystem& fs, const std::string& d
   const auto named = parse_store_name(name);
   if (!named) return fail(errc::invalid, name + " is not the name of a segment");
   TRY_LET(store_segment opened, open_store_segment(fs, dir, name));
-  TRY_LET(listed_holding held, find_listed(opened, listed));
+  TRY_LET(erased_holding held, find_erased_holding(opened, listed));
   if (held.empty()) return opened.file_bytes;
   auto segment = std::make_shared<const store_segment>(std::move(opened));
   TRY_LET(const segment_ptr made,

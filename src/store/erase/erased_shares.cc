@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "oklog/segment/erased_blocks.h"
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 
 namespace oklog {
 namespace {

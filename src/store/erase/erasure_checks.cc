@@ -88,7 +88,7 @@ struct erasure_checks::state {
   asked_ptr all_asked;
   ulid asked_up_to = ulid_min;  // the end of the latest question's range
   const asked_ptr none_asked = std::make_shared<const std::vector<ulid>>();
-  const holding_ptr none_held = std::make_shared<const listed_holding>();
+  const holding_ptr none_held = std::make_shared<const erased_holding>();
   std::map<asked_ptr, std::vector<const erasure_in_force*>> unasked_by_set;
   saved_checks loaded;
   std::map<std::string, checked_file> files;
@@ -257,13 +257,13 @@ void check_job::run() {
   for (const record_key& key : listed_->within(f.min, f.max)) {
     if (!known_ || !known_->has(key)) fresh.push_back(key);
   }
-  auto held = find_listed(*segment_, erased_records(std::move(fresh), listed_->closed()));
+  auto held = find_erased_holding(*segment_, erased_records(std::move(fresh), listed_->closed()));
   if (!held) {
     done_ = held.error();
     return;
   }
   if (known_) held->add(*held_);
-  held_ = std::make_shared<const listed_holding>(std::move(*held));
+  held_ = std::make_shared<const erased_holding>(std::move(*held));
   done_ = {};
 }
 

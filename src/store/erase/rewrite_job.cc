@@ -68,7 +68,7 @@ result<> store_log::end_rewrite(rewrite_job job) {
 }
 
 // REQUIRES: list_again_ is set for the next list.
-void store_log::end_deleting(const list_job& job) {
+void store_log::end_deleting(const segment_list_job& job) {
   constexpr int lists_more_often = 10;
   constexpr duration after_failure = std::chrono::minutes(1);
   const boot_time now = clock_->boot();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "oklog/record/without_listed.h"
+#include "oklog/record/without_erased.h"
 #include "oklog/segment/stored_filters.h"
 #include "store/write/column_maker.h"
 
@@ -83,7 +83,7 @@ class segment_rewrite::work {
   result<> encode_again(std::uint32_t number) {
     const store_block& b = from_->footer.blocks[number];
     TRY_LET(const batch records, load_block(from_->block(number)));
-    const std::optional<batch> rest = without_listed(records, held_->which, &erased_);
+    const std::optional<batch> rest = without_erased(records, held_->which, &erased_);
     if (!rest) return fail(errc::corruption, "a block lacks the records that were found in it");
     if (rest->empty()) return {};
     // A maker of its own for each file: it has never seen the erased records.
@@ -159,9 +159,9 @@ const segment_ptr& segment_rewrite::made() const {
 }
 
 result<segment_ptr> write_without(env::filesystem& fs, rewrite_target to, segment_ptr from,
-                                  listed_holding held) {
+                                  erased_holding held) {
   segment_rewrite rewrite(fs, std::move(to), std::move(from),
-                          std::make_shared<const listed_holding>(std::move(held)));
+                          std::make_shared<const erased_holding>(std::move(held)));
   while (true) {
     TRY_LET(const bool finished, rewrite.step());
     if (finished) return rewrite.made();

@@ -6,7 +6,7 @@
 #include "oklog/query/search_filter.h"
 #include "oklog/segment/filter_reader.h"
 #include "oklog/store/filter_question.h"
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 #include "store/scan/list_sieve.h"
 #include "store/scan/shape_sieve.h"
 

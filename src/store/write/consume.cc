@@ -10,8 +10,8 @@
 #include "oklog/base/assert.h"
 #include "oklog/env/fs.h"
 #include "oklog/record/merge.h"
-#include "oklog/store/listed_records.h"
 #include "oklog/store/removal_plan.h"
+#include "oklog/store/segment_erasure.h"
 #include "store/write/piece_writer.h"
 
 namespace oklog {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "oklog/segment/joined_segment.h"
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 #include "store/write/column_maker.h"
 #include "store/write/piece_writer.h"
 #include "store/write/topic_merge.h"
@@ -121,7 +121,7 @@ result<partition_file> file_by_merge(env::filesystem& fs, const std::string& dir
 result<bool> has_erased_records(const partition_segments& of) {
   for (const segment_ptr& s : of.sound) {
     if (!of.erased || s->file->erased.is_clean(of.erased)) continue;
-    TRY_LET(const auto held, find_listed(*s, *of.erased));
+    TRY_LET(const auto held, find_erased_holding(*s, *of.erased));
     if (held.records.count > 0) return true;
   }
   return false;

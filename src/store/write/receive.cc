@@ -63,9 +63,9 @@ result<> receive_job::publish(const hash128& hash) {
   if (class_of(where_) != 0) {
     TRY(home_->allow_classes());
   }
-  listed_holding held;
+  erased_holding held;
   if (listed_) {
-    TRY_LET(held, find_listed(arrived, *listed_));
+    TRY_LET(held, find_erased_holding(arrived, *listed_));
   }
   if (held.empty()) return publish_whole();
   erased_ = held.records.count;

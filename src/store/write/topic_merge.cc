@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "oklog/columns/encoder.h"
-#include "oklog/record/without_listed.h"
+#include "oklog/record/without_erased.h"
 #include "oklog/segment/block_values.h"
 
 namespace oklog {
@@ -71,7 +71,7 @@ result<> topic_merge::take_next(bool may_copy) {
   TRY_LET(decoded_block block, load(at));
   std::optional<batch> rest;
   if (target_->listed != nullptr) {
-    rest = without_listed(block.records, *target_->listed, &counts_->erased);
+    rest = without_erased(block.records, *target_->listed, &counts_->erased);
   }
   if (may_copy && !rest) return copy(at, std::move(block));
   activate(rest ? std::move(*rest) : std::move(block.records));

@@ -204,7 +204,7 @@ void agents::write_some(machine& m, prng& random) {
 // An agent makes no claims about files that it has not been told to read.
 bool agents::is_followed(machine& m) {
   if (!plan_.managed || m.told) return true;
-  m.told = m.host->stored().contents(notes_path).value_or("").find(log_name) != std::string::npos;
+  m.told = m.host->stored().contents(memory_path).value_or("").find(log_name) != std::string::npos;
   return m.told;
 }
 

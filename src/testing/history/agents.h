@@ -19,7 +19,7 @@ namespace oklog::history {
 class agents {
  public:
   static constexpr std::uint16_t port = 7654;
-  static constexpr const char* notes_path = "/var/lib/oklog-agent/fleet";  // its saved orders
+  static constexpr const char* memory_path = "/var/lib/oklog-agent/fleet";  // its saved orders
   static constexpr const char* some_tags[] = {"web", "db", "eu"};
   // The glob for a program's log files, including rotated ones.
   static std::string log_pattern(const std::string& program);

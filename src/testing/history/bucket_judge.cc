@@ -69,16 +69,16 @@ void bucket_judge::refresh() {
     if (!now.contains(key)) deleted.push_back(key);
   }
   for (const std::string& key : deleted) forget(key);
-  std::vector<std::string> new_lists;
+  std::vector<std::string> new_manifests;
   for (const auto& [key, stored] : now) {
     const version is{stored.bytes.size(), stored.modified};
     if (key.starts_with(neighbour_prefix) || std::exchange(seen_[key], is) == is) continue;
     damaged_.erase(key);
     if (bucket::parse_object_key(without_prefix(key))) read_object(key, stored.bytes);
-    if (bucket::parse_list_key(without_prefix(key))) new_lists.push_back(key);
+    if (bucket::parse_manifest_key(without_prefix(key))) new_manifests.push_back(key);
     if (key.ends_with("/head")) ++figures_.weeks;
   }
-  for (const std::string& key : new_lists) read_list(key, now.at(key).bytes);
+  for (const std::string& key : new_manifests) read_manifest(key, now.at(key).bytes);
 }
 
 void bucket_judge::read_object(const std::string& key, const std::string& bytes) {
@@ -119,28 +119,28 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
   }
 }
 
-void bucket_judge::read_list(const std::string& key, const std::string& bytes) {
+void bucket_judge::read_manifest(const std::string& key, const std::string& bytes) {
   const std::string_view own_key = without_prefix(key);
-  auto list =
-      bucket::unpack_list(*bucket::cluster_of(own_key), *bucket::parse_list_key(own_key), bytes);
+  auto list = bucket::unpack_manifest(*bucket::cluster_of(own_key),
+                                      *bucket::parse_manifest_key(own_key), bytes);
   if (!list) {
     if (!plan_.has(fault::bucket_halves)) wrong_("the new list " + key + " is unreadable");
-    has_lost_ |= lists_.erase(key) > 0;
+    has_lost_ |= manifests_.erase(key) > 0;
     return;
   }
-  for (const bucket::list_entry& e : list->entries) {
+  for (const bucket::manifest_entry& e : list->entries) {
     const auto named = objects_.find(key_prefix + e.object.key());
     if (named != objects_.end() && e.state == bucket::object_state::live) {
       figures_.listed += std::exchange(named->second.listed, true) ? 0 : 1;
     }
   }
-  lists_[key] = std::move(*list);
+  manifests_[key] = std::move(*list);
 }
 
 // A node has deleted it.
 void bucket_judge::forget(const std::string& key) {
   seen_.erase(key);
-  lists_.erase(key);
+  manifests_.erase(key);
   damaged_.erase(key);
   const auto at = objects_.find(key);
   if (at == objects_.end()) return;
@@ -179,9 +179,9 @@ bool bucket_judge::vouches_for(const ulid& record) const {
 
 // What the bucket dated while its clock was ahead is deleted only after that date (rule B10).
 bool bucket_judge::is_dated_ahead(const std::string& key, std::uint64_t window) const {
-  const std::string lists = "/days/" + bucket::format_day(bucket::day_of(window));
+  const std::string manifests = "/days/" + bucket::format_day(bucket::day_of(window));
   return std::ranges::any_of(seen_, [&](const auto& one) {
-    const bool concerns_it = one.first == key || one.first.find(lists) != std::string::npos;
+    const bool concerns_it = one.first == key || one.first.find(manifests) != std::string::npos;
     return concerns_it && one.second.modified > nodes_.now();
   });
 }
@@ -200,9 +200,9 @@ std::string bucket_judge::overdue() const {
     const bool expires = std::ranges::all_of(o.content.records, [&](const file_record& r) {
       return times_.past_time(r.topic, r.id.ms());
     });
-    const auto in_a_list = [this](const file_record& r) { return has_listed(r.id); };
+    const auto in_a_manifest = [this](const file_record& r) { return has_listed(r.id); };
     if (own && !expires && nodes_.list_overdue(window) &&
-        !std::ranges::all_of(o.content.records, in_a_list)) {
+        !std::ranges::all_of(o.content.records, in_a_manifest)) {
       return "no day list names " + key;
     }
   }
@@ -242,7 +242,7 @@ void bucket_judge::on_request(const sim::s3_request& request) {
     return;
   }
   check_object_deletion(node, request.key);
-  check_list_deletion(node, request.key);
+  check_manifest_deletion(node, request.key);
 }
 
 // A request may arrive after its sender has lost its disk.
@@ -283,10 +283,10 @@ void bucket_judge::check_object_deletion(std::size_t node, const std::string& ke
   }
 }
 
-void bucket_judge::check_list_deletion(std::size_t node, const std::string& key) {
-  const auto at = lists_.find(key);
-  if (at == lists_.end() || days_with_loss_.contains(at->second.day)) return;
-  for (const bucket::list_entry& e : at->second.entries) {
+void bucket_judge::check_manifest_deletion(std::size_t node, const std::string& key) {
+  const auto at = manifests_.find(key);
+  if (at == manifests_.end() || days_with_loss_.contains(at->second.day)) return;
+  for (const bucket::manifest_entry& e : at->second.entries) {
     const auto named = objects_.find(key_prefix + e.object.key());
     if (named == objects_.end() || e.state != bucket::object_state::live) continue;
     const auto names_it = [&](const auto& other) {
@@ -295,7 +295,7 @@ void bucket_judge::check_list_deletion(std::size_t node, const std::string& key)
     const auto may_go = [&](const file_record& r) {
       return may_expire(r) || book_.may_be_erased(r.id) || has_elsewhere(r.id, &named->second);
     };
-    if (std::ranges::any_of(lists_, names_it)) continue;
+    if (std::ranges::any_of(manifests_, names_it)) continue;
     if (std::ranges::all_of(named->second.content.records, may_go)) continue;
     wrong_("B5: " + text_of(node) + " deletes " + key + ", the last list of " + named->first);
     return;
@@ -329,7 +329,7 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
   if (keys.empty()) return;
   const std::string& key = keys[which % keys.size()];
   const auto hour = bucket::parse_object_key(without_prefix(key));
-  const auto list = bucket::parse_list_key(without_prefix(key));
+  const auto list = bucket::parse_manifest_key(without_prefix(key));
   if (hour || list) {
     const std::uint64_t day = hour ? bucket::day_of(hour->where.window) : list->day;
     if (!days_with_loss_.insert(day).second) return;
@@ -338,7 +338,7 @@ void bucket_judge::lose(std::uint64_t how, std::uint64_t which) {
   const bool flips = how / std::size(kinds) % 3 == 0 && !bytes.empty();
   nodes_.bucket().host().env().log.info(flips ? "a bit flips" : "lost", {{"key", key}});
   note_lost(key);
-  has_lost_ |= lists_.erase(key) > 0;
+  has_lost_ |= manifests_.erase(key) > 0;
   if (flips) {
     bytes[(which >> 16) % bytes.size()] ^= 1;
     if (hour) damaged_.insert(key);
@@ -408,7 +408,7 @@ void bucket_judge::add_neighbour() {
   if (!plan_.bucket || has_neighbour_) return;
   refresh();
   auto& all = nodes_.bucket().objects();
-  has_neighbour_ = !lists_.empty();
+  has_neighbour_ = !manifests_.empty();
   if (!has_neighbour_) return;
   for (const auto& [key, was] : seen_) {
     all[neighbour_prefix + key.substr(neighbour_prefix.size())] = all.at(key);

@@ -2,7 +2,7 @@
 // it.
 //
 //   B1   an object that is written again has the same records
-//   B5   a day list is deleted only when another one names its objects, or these may go
+//   B5   a manifest is deleted only when another one names its objects, or these may go
 //   B9   an object is deleted only when its records are in another one,
 //   B10  or past their time
 //   B11  a node changes only what is below its cluster's id, or that of an adopted cluster
@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/day_list.h"
+#include "features/bucket/manifests/day_manifest.h"
 #include "testing/history/history.h"
 #include "testing/history/keep_times.h"
 #include "testing/history/ledger.h"
@@ -35,7 +35,7 @@ class bucket_judge {
   // Reads what has changed. The questions below are answered by the last call.
   void refresh();
   bool has(const ulid& record) const;
-  // In an object that a day list has named.
+  // In an object that a manifest has named.
   bool has_listed(const ulid& record) const;
   // Rule B3: in a listed object that was in the bucket for -bucket.hold. It may have been lost
   // since: a store cannot always know.
@@ -89,9 +89,9 @@ class bucket_judge {
   void on_request(const sim::s3_request& request);
   void check_owner(std::size_t node, const sim::s3_request& request);
   void check_object_deletion(std::size_t node, const std::string& key);
-  void check_list_deletion(std::size_t node, const std::string& key);
+  void check_manifest_deletion(std::size_t node, const std::string& key);
   void read_object(const std::string& key, const std::string& bytes);
-  void read_list(const std::string& key, const std::string& bytes);
+  void read_manifest(const std::string& key, const std::string& bytes);
   void note_lost(const std::string& key);
   void forget(const std::string& key);
   bool is_dated_ahead(const std::string& key, std::uint64_t window) const;
@@ -110,7 +110,7 @@ class bucket_judge {
   std::map<std::string, version> seen_;  // all by their whole key
   std::map<std::string, wall_time> first_sent_;
   std::map<std::string, object> objects_;
-  std::map<std::string, bucket::day_list> lists_;
+  std::map<std::string, bucket::day_manifest> manifests_;
   std::map<ulid, std::vector<object*>> by_record_;
   std::set<std::string> damaged_;
   std::set<std::uint64_t> days_with_loss_;

@@ -20,7 +20,7 @@ class erased_remains {
   // The files of that disk with a record of the list that the erasure began with. True for those
   // whose records may all have returned later: from a backup, or because they were sent again.
   using files = std::map<std::string, bool>;
-  files files_with_listed(std::size_t node, const ulid& erasure);
+  files files_with_erased(std::size_t node, const ulid& erasure);
   void note_restored(std::size_t node) { restored_.insert(node); }
   // A file or object with a record that is listed, or that an open question takes; empty: none.
   std::string on_disks();

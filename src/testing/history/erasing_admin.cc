@@ -182,7 +182,7 @@ void erasing_admin::check_receipt(const api::erase_receipt& r, std::size_t asked
     return;
   }
   const bool was_asked = named && (!r.end || node == asked);
-  for (const auto& [path, returned] : remains_.files_with_listed(node, r.facts.id)) {
+  for (const auto& [path, returned] : remains_.files_with_erased(node, r.facts.id)) {
     if (!had.contains(path) || (returned && !was_asked)) continue;
     return wrong_("the receipt of " + text_of(asked) + " says gone, and " + path + " of " +
                   text_of(node) + " has erased lines: " + places_in(r));
@@ -191,7 +191,7 @@ void erasing_admin::check_receipt(const api::erase_receipt& r, std::size_t asked
 
 env::awaitable<result<api::erase_receipt>> erasing_admin::read_receipt(std::size_t node, ulid id) {
   std::vector<erased_remains::files> had(nodes_.size());
-  for (std::size_t i = 0; i < had.size(); ++i) had[i] = remains_.files_with_listed(i, id);
+  for (std::size_t i = 0; i < had.size(); ++i) had[i] = remains_.files_with_erased(i, id);
   api::erase_client client = client_of(node);
   auto asking = client.receipts(id);
   CO_TRY_LET(auto receipts, co_await env::with_timeout(world_.loop(), admin_patience, "a receipt",

@@ -164,7 +164,7 @@ env::awaitable<void> managers::change_something() {
   } else if (what < 9) {
     (void)co_await remove(restless_input);
   } else {
-    const auto agent = read_notes(random_.below(agents_.size()));
+    const auto agent = read_memory(random_.below(agents_.size()));
     if (agent) (void)co_await tag(agent->id);
   }
 }
@@ -225,7 +225,7 @@ env::awaitable<void> managers::finish() {
     }
   }
   for (std::size_t i = 0; i < agents_.size(); ++i) {
-    const auto agent = read_notes(i);
+    const auto agent = read_memory(i);
     if (!agent) continue;
     std::map<document::title, document::version> all;
     all[{std::string(agent_kind), agent->id}] = agent->known.tagged_by;
@@ -248,8 +248,8 @@ void managers::heal(bool disks_lost) {
   disks_lost_ = disks_lost;
 }
 
-std::optional<managers::known_agent> managers::read_notes(std::size_t i) const {
-  const auto text = agents_.host(i).stored().contents(agents::notes_path);
+std::optional<managers::known_agent> managers::read_memory(std::size_t i) const {
+  const auto text = agents_.host(i).stored().contents(agents::memory_path);
   const auto j = parse_ordered_json(text.value_or(""));
   if (!j.is_object() || !j.contains("orders")) return std::nullopt;
   auto known = oklog::fleet::parse_orders(j["orders"].dump());
@@ -280,8 +280,8 @@ void managers::judge_texts(const known_agent& a) {
 
 env::awaitable<std::string> managers::look_at(std::size_t i, const document::shelf& all) {
   sim::host& host = agents_.host(i);
-  const auto notes = read_notes(i);
-  if (!notes) co_return host.name() + " has heard nothing";
+  const auto memory = read_memory(i);
+  if (!memory) co_return host.name() + " has heard nothing";
   std::string url = http::url_of(host.ip() + ":" + std::to_string(agents::port), "/-/status");
   const reply r = co_await nodes_.ask(http::method::get, std::move(url), status_patience);
   const auto status = parse_json(r.body);
@@ -294,7 +294,7 @@ env::awaitable<std::string> managers::look_at(std::size_t i, const document::she
   std::vector<std::string> has;
   has.reserve(does.size());
   for (const auto& [name, how] : does) has.push_back(name);
-  const orders told = oklog::fleet::orders_for(all, notes->id, host.name(), agents_.tags(i), has);
+  const orders told = oklog::fleet::orders_for(all, memory->id, host.name(), agents_.tags(i), has);
   for (const order& o : told.inputs) {
     if (o.state == input_state::gone) continue;
     should[o.name] = std::string(word_of(o.state)) + " " + format(o.version);
@@ -331,7 +331,7 @@ env::awaitable<void> managers::watch_for_ever(duration every) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
     for (std::size_t i = 0; i < agents_.size(); ++i) {
-      const auto agent = read_notes(i);
+      const auto agent = read_memory(i);
       if (agent) judge_texts(*agent);
     }
     if (finished_ && !settled()) why_not_ = co_await look();

@@ -65,7 +65,7 @@ class managers {
   void change_text(const std::string& name, oklog::fleet::input_document& d);
   void change_for_some(oklog::fleet::input_document& d);
 
-  std::optional<known_agent> read_notes(std::size_t i) const;
+  std::optional<known_agent> read_memory(std::size_t i) const;
   std::optional<document::shelf> read_documents(std::size_t node) const;
   void judge_texts(const known_agent& a);
   env::awaitable<std::string> look();

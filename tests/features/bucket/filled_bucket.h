@@ -1,16 +1,16 @@
-// Puts real store segments, and their day lists, into a simulated bucket, without any request.
+// Puts real store segments, and their manifests, into a simulated bucket, without any request.
 //
 //   filled_bucket filled(server);
 //   filled.put(lines(first_ms, 1, 1000));   // one object for each hour
-//   filled.write_lists();
+//   filled.write_manifests();
 #pragma once
 
 #include <map>
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/day_list.h"
-#include "features/bucket/lists/stored_cluster.h"
+#include "features/bucket/manifests/day_manifest.h"
+#include "features/bucket/manifests/stored_cluster.h"
 #include "store/store_world.h"
 #include "testing/sim/s3_server.h"
 
@@ -74,14 +74,14 @@ class filled_bucket {
 
   // A list for every day from that of the first object to that of the last, or to `last_day`. Each
   // replaces the one that this wrote before.
-  void write_lists(std::uint64_t last_day = 0) {
+  void write_manifests(std::uint64_t last_day = 0) {
     REQUIRE(!objects_.empty());
     last_day = std::max(last_day, bucket::day_of(objects_.rbegin()->first.where.window));
-    for (std::uint64_t day = first_day(); day <= last_day; ++day) write_list(list_of(day));
+    for (std::uint64_t day = first_day(); day <= last_day; ++day) write_manifest(list_of(day));
   }
-  // What write_lists() would write, for a test that changes it.
-  bucket::day_list list_of(std::uint64_t day) {
-    bucket::day_list list;
+  // What write_manifests() would write, for a test that changes it.
+  bucket::day_manifest list_of(std::uint64_t day) {
+    bucket::day_manifest list;
     list.day = day;
     list.origin.first_day = first_day();
     list.replaces = written_[day];
@@ -93,8 +93,8 @@ class filled_bucket {
     return list;
   }
   // Returns its whole key.
-  std::string write_list(const bucket::day_list& list) {
-    auto packed = bucket::pack_list(list);
+  std::string write_manifest(const bucket::day_manifest& list) {
+    auto packed = bucket::pack_manifest(list);
     REQUIRE(packed);
     written_[list.day].push_back(packed->name.hash);
     return store(bucket::key_of(cluster_, packed->name), std::move(packed->bytes));

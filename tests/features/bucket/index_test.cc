@@ -1,5 +1,5 @@
-// What a node, and a reader without one, learn from listings and day lists.
-#include "features/bucket/lists/index.h"
+// What a node, and a reader without one, learn from listings and manifests.
+#include "features/bucket/manifests/index.h"
 
 #include <catch2/catch.hpp>
 
@@ -24,7 +24,7 @@ struct indexed_bucket {
   // One object on each of so many days, and their lists.
   void fill(std::uint64_t days) {
     for (std::uint64_t day = 0; day < days; ++day) objects.push_back(put(day));
-    filled.write_lists();
+    filled.write_manifests();
   }
   bucket::object_ptr put(std::uint64_t day, std::size_t count = 3,
                          const std::string& topic = "web") {
@@ -133,7 +133,7 @@ TEST_CASE_METHOD(indexed_bucket,
   put(10);
   refresh();
   CHECK(find(10).objects.size() == 11);
-  filled.write_list(filled.list_of(day0 + 2));
+  filled.write_manifest(filled.list_of(day0 + 2));
   refresh();
   CHECK(gets() == 1);
   CHECK(index->current()->objects_of(late->name.where).size() == 2);
@@ -184,14 +184,14 @@ TEST_CASE_METHOD(indexed_bucket, "B8: an older list does not pass for one that w
   fill(1);
   const bucket::object_ptr late = put(0, 5);
   world.run_for(1h);
-  const std::string newer = filled.write_list(filled.list_of(day0));
+  const std::string newer = filled.write_manifest(filled.list_of(day0));
   refresh();
   CHECK(gets() == 1);
   erase(newer);
   erase(late->key());
   for (int i = 0; i < 2; ++i) {
     refresh();
-    CHECK_FALSE(index->current()->has_list(day0));
+    CHECK_FALSE(index->current()->has_manifest(day0));
     CHECK(find(1).covered.missing.size() == 2);
   }
 }
@@ -199,9 +199,9 @@ TEST_CASE_METHOD(indexed_bucket, "B8: an older list does not pass for one that w
 TEST_CASE_METHOD(indexed_bucket, "B8: `since` counts only the topics that are asked for") {
   put(0, 3, "audit");
   put(0, 3, "web");
-  bucket::day_list list = filled.list_of(day0);
+  bucket::day_manifest list = filled.list_of(day0);
   list.origin.since = topic_floors(day0 * 24 + 9, {{"audit", day0 * 24 + 2}});
-  filled.write_list(list);
+  filled.write_manifest(list);
   refresh();
   const auto since = [&](std::function<bool(std::string_view)> topic) {
     return find(1, {.to = ~0ULL, .topic = std::move(topic)}).covered.since.value() - start_of(0);
@@ -221,7 +221,7 @@ TEST_CASE_METHOD(indexed_bucket,
   for (const ulid& id : {grandfather, father, neighbour}) {
     filled_bucket theirs(server, id);
     theirs.put(lines(ms_of(day++), 1, 3));
-    theirs.write_lists();
+    theirs.write_manifests();
     if (id == father) theirs.adopt(grandfather);
     if (id == grandfather) theirs.adopt(father);  // a circle does no harm
   }

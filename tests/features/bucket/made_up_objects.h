@@ -1,7 +1,7 @@
 // Objects and days that exist only as descriptions, for the pure parts of the bucket.
 #pragma once
 
-#include "features/bucket/lists/stored_cluster.h"
+#include "features/bucket/manifests/stored_cluster.h"
 
 namespace oklog::test {
 
@@ -23,31 +23,31 @@ inline bucket::stored_object made_up_object(std::uint64_t hour, std::uint64_t re
   return object;
 }
 
-inline bucket::day_list made_up_list(const std::vector<bucket::stored_object>& objects) {
-  bucket::day_list list;
+inline bucket::day_manifest made_up_manifest(const std::vector<bucket::stored_object>& objects) {
+  bucket::day_manifest list;
   list.day = list.origin.first_day = made_up_day;
-  bucket::day_list all = list;
+  bucket::day_manifest all = list;
   for (const bucket::stored_object& object : objects) all.entries.push_back({object});
   list.add(all);
   return list;
 }
 
 // As the index would know it: the objects were written an hour before the list, at `written`.
-inline bucket::stored_day made_up_stored_day(bucket::day_list list,
+inline bucket::stored_day made_up_stored_day(bucket::day_manifest list,
                                              const std::vector<bucket::stored_object>& present,
                                              wall_time written = made_up_noon) {
   bucket::stored_day day;
   day.day = list.day;
-  for (const bucket::list_entry& entry : made_up_list(present).entries) {
+  for (const bucket::manifest_entry& entry : made_up_manifest(present).entries) {
     day.objects.push_back(
         {entry.object.name, entry.object.bytes, made_up_noon - std::chrono::hours(1)});
   }
-  const ulid hash = bucket::name_hash(bucket::list_text(list));
-  for (bucket::list_entry& entry : list.entries) {
+  const ulid hash = bucket::name_hash(bucket::manifest_text(list));
+  for (bucket::manifest_entry& entry : list.entries) {
     if (entry.state != bucket::object_state::live && !entry.marked) entry.marked = written;
   }
-  day.named = std::make_shared<const bucket::day_list>(std::move(list));
-  day.lists.push_back({hash, 100, written, day.named});
+  day.named = std::make_shared<const bucket::day_manifest>(std::move(list));
+  day.manifests.push_back({hash, 100, written, day.named});
   return day;
 }
 

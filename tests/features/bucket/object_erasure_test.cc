@@ -27,7 +27,7 @@ TEST_CASE("E15: an object is checked by reading a small part of it") {
   bucket::cache none(b.host.env(), "", 0);
   bucket::fetcher from(b.host.env().loop, b.client, none, ~0ULL);
   const auto holds = [&](const plain_record& r) {
-    return b.world.run(has_listed_records(b.host.env(), from, object, list_of_plain({r}))).value();
+    return b.world.run(has_erased_records(b.host.env(), from, object, list_of_plain({r}))).value();
   };
   plain_record same_id = records[12'345];
   CHECK(holds(same_id));

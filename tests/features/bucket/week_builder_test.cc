@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "features/bucket/week_world.h"
 #include "oklog/segment/filter_layout.h"
 
@@ -165,9 +165,9 @@ TEST_CASE("weeks: one is due a day after its end, once its days have lists, for 
   w.filled.put(lines((some_week_window + 40) * window_ms, 1, 5), {.shard = 9U << 24});
   const std::uint64_t end = some_week_window + bucket::windows_in_week;
   CHECK(finished_weeks_at(w, end + 24).empty());
-  w.filled.write_lists(bucket::day_of(end) - 2);
+  w.filled.write_manifests(bucket::day_of(end) - 2);
   CHECK(finished_weeks_at(w, end + 24).empty());
-  w.filled.write_lists(bucket::day_of(end) - 1);
+  w.filled.write_manifests(bucket::day_of(end) - 1);
   CHECK(finished_weeks_at(w, end + 23).empty());
   w.build();
   const std::vector<bucket::week_job> jobs = finished_weeks_at(w, end + 24);
@@ -183,10 +183,10 @@ TEST_CASE("B11 a week takes in the objects of a continued cluster, unless that h
   const ulid old = ulid::make(1'600'000'000'000, 1, 1);
   filled_bucket before(w.server, old);
   const auto theirs = before.put(lines(some_week_window * window_ms, 1, 500));
-  before.write_lists();
+  before.write_manifests();
   add_hours(w, 100, 101);
   const std::uint64_t end = some_week_window + bucket::windows_in_week;
-  w.filled.write_lists(bucket::day_of(end));
+  w.filled.write_manifests(bucket::day_of(end));
   w.filled.adopt(old);
   CHECK(finished_weeks_at(w, end + 24).at(0).objects.size() == 2);
 

@@ -69,11 +69,11 @@ class told_people {
     tell();
     note();
   }
-  // Another node goes on with the notes.
+  // Another node goes on with the journal.
   void restart(prng* order = nullptr) {
     judge_ = std::make_unique<alert_evaluator>(rule_, now_);
-    if (order != nullptr) order->shuffle(notes_);
-    for (const std::string& piece : notes_) {
+    if (order != nullptr) order->shuffle(journal_);
+    for (const std::string& piece : journal_) {
       const auto m = alert_state::decode(piece);
       REQUIRE(m);
       judge_->load_state(*m);
@@ -108,13 +108,13 @@ class told_people {
   }
   void note() {
     const alert_state m = judge_->take_changes();
-    if (!(m == alert_state())) notes_.push_back(m.encode());
+    if (!(m == alert_state())) journal_.push_back(m.encode());
   }
 
   alert_rule rule_;
   std::unique_ptr<alert_evaluator> judge_;
   std::vector<line> all_;
-  std::vector<std::string> notes_;
+  std::vector<std::string> journal_;
   std::vector<std::string> missing_;
   std::int64_t complete_ = start;
   bool lost_ = false;

@@ -72,7 +72,7 @@ env::awaitable<result<>> visit_object(env::environment env, fetcher& from, objec
 
 }  // namespace
 
-env::awaitable<result<bool>> has_listed_records(env::environment env, fetcher& from,
+env::awaitable<result<bool>> has_erased_records(env::environment env, fetcher& from,
                                                 object_ptr object, erased_ptr listed) {
   const query everything;
   search_gaps gaps(everything);

@@ -11,7 +11,7 @@
 namespace oklog::bucket {
 
 // Reads only blocks among whose ids some are listed, up to the first such record.
-env::awaitable<result<bool>> has_listed_records(env::environment env, fetcher& from,
+env::awaitable<result<bool>> has_erased_records(env::environment env, fetcher& from,
                                                 object_ptr object, erased_ptr listed);
 
 // Rule E2: the records that the question matches, and that its list lacks. Reads the blocks that

@@ -24,7 +24,7 @@ bool erasure_marks::covers(const erasure_marks& wanted) const {
          (wanted.asked == ulid() || wanted.asked == asked);
 }
 
-erasure_marks marks_of(const list_entry& entry) {
+erasure_marks marks_of(const manifest_entry& entry) {
   return {entry.object.free_of, entry.asked};
 }
 

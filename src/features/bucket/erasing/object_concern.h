@@ -3,13 +3,13 @@
 
 #include <vector>
 
-#include "features/bucket/lists/stored_day.h"
+#include "features/bucket/manifests/stored_day.h"
 #include "oklog/erasure/erasures_in_force.h"
 #include "oklog/store/bucket_options.h"
 
 namespace oklog::bucket {
 
-// Hashes by which a day list remembers what an object was checked against. Zero: nothing.
+// Hashes by which a manifest remembers what an object was checked against. Zero: nothing.
 struct erasure_marks {
   ulid free_of;  // of the listed records of its hour
   ulid asked;    // of the ids of erasures
@@ -18,7 +18,7 @@ struct erasure_marks {
   bool covers(const erasure_marks& wanted) const;
   friend bool operator==(const erasure_marks&, const erasure_marks&) = default;
 };
-erasure_marks marks_of(const list_entry& entry);
+erasure_marks marks_of(const manifest_entry& entry);
 // The `free_of` for these records in that hour.
 ulid mark_of_hour(const erased_records& listed, std::uint64_t window);
 

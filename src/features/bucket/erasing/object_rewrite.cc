@@ -4,8 +4,8 @@
 
 #include "features/bucket/nameless_file.h"
 #include "features/bucket/search/footer.h"
-#include "oklog/store/listed_records.h"
 #include "oklog/store/partition_file.h"
+#include "oklog/store/segment_erasure.h"
 
 namespace oklog::bucket {
 namespace {

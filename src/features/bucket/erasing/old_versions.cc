@@ -18,7 +18,7 @@ bool meets_days(const erased_records& listed, std::uint64_t first, std::uint64_t
 }
 
 // It stops once there are too many.
-void find_listed_days(const erased_records& listed, std::uint64_t first, std::uint64_t last,
+void find_erased_days(const erased_records& listed, std::uint64_t first, std::uint64_t last,
                       std::vector<std::uint64_t>& days) {
   if (days.size() > version_days_max || !meets_days(listed, first, last)) return;
   if (first == last) {
@@ -26,8 +26,8 @@ void find_listed_days(const erased_records& listed, std::uint64_t first, std::ui
     return;
   }
   const std::uint64_t middle = first + (last - first) / 2;
-  find_listed_days(listed, first, middle, days);
-  find_listed_days(listed, middle + 1, last, days);
+  find_erased_days(listed, first, middle, days);
+  find_erased_days(listed, middle + 1, last, days);
 }
 
 bool key_meets(const erased_records& listed, std::string_view key) {
@@ -42,7 +42,7 @@ bool key_meets(const erased_records& listed, std::string_view key) {
 
 std::vector<std::string> prefixes_with(const erased_records& listed, const ulid& cluster) {
   std::vector<std::uint64_t> days;
-  find_listed_days(listed, 0, day_of(ulid::ms_max / window_ms) - 1, days);
+  find_erased_days(listed, 0, day_of(ulid::ms_max / window_ms) - 1, days);
   const std::string folder = folder_of(cluster);
   if (days.size() > version_days_max) return {folder + "hours/", folder + "weeks/"};
   std::set<std::string> prefixes;
@@ -76,10 +76,10 @@ bool is_lost(const stored_cluster& cluster, const deleted_object& object) {
   if (!name) return false;  // weeks can be built again
   const std::uint64_t number = day_of(name->where.window);
   const day_ptr day = cluster.day(number);
-  if (const list_entry* entry = day ? day->entry(*name) : nullptr) {
+  if (const manifest_entry* entry = day ? day->entry(*name) : nullptr) {
     return entry->state == object_state::live;
   }
-  if (day && day->has_list()) return day->named && day->named->gap == list_gap::open;
+  if (day && day->has_manifest()) return day->named && day->named->gap == manifest_gap::open;
   return number >= cluster.origin().begin() && number <= cluster.last_listed_day();
 }
 

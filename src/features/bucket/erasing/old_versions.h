@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/stored_cluster.h"
+#include "features/bucket/manifests/stored_cluster.h"
 #include "features/bucket/s3/client.h"
 #include "oklog/record/erased_records.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "features/bucket/lists/cluster_lister.h"
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/cluster_lister.h"
+#include "features/bucket/manifests/index.h"
 #include "oklog/base/text.h"
 
 namespace oklog::bucket {

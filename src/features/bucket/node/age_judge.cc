@@ -2,14 +2,14 @@
 
 namespace oklog::node {
 
-age_judge::age_judge(const bucket_parts& parts, const times_ledger& times)
-    : parts_(parts),
+age_judge::age_judge(const bucket_context& context, const times_ledger& times)
+    : context_(context),
       times_(times),
-      now_(std::min(parts.store.log().old_by(), parts.client.clock().value_or(wall_time()))) {}
+      now_(std::min(context.store.log().old_by(), context.client.clock().value_or(wall_time()))) {}
 
-wall_time age_judge::time_for_lists() const {
-  if (now_ > wall_time() || parts_.store.log().retention_held()) return now_;
-  return std::min(parts_.env.clock.now(), parts_.client.clock().value_or(wall_time()));
+wall_time age_judge::time_for_manifests() const {
+  if (now_ > wall_time() || context_.store.log().retention_held()) return now_;
+  return std::min(context_.env.clock.now(), context_.client.clock().value_or(wall_time()));
 }
 
 bool age_judge::can_judge(const ulid& cluster) const {
@@ -21,7 +21,7 @@ bucket::object_age age_judge::age_of(const bucket::stored_object& object) const 
   const bucket::expiry& times = *times_.in_force();
   if (times.is_past(object, now_)) return bucket::object_age::past;
   // A store whose clock is a little behind does not undo the mark of another one.
-  const bool close = times.is_past(object, now_ + parts_.options.timing.hold);
+  const bool close = times.is_past(object, now_ + context_.options.timing.hold);
   return close ? bucket::object_age::unknown : bucket::object_age::young;
 }
 
@@ -29,11 +29,11 @@ std::uint64_t age_judge::first_kept_day(const ulid& cluster) const {
   return can_judge(cluster) ? times_.in_force()->first_kept_day(cluster, now_) : 0;
 }
 
-std::uint64_t age_judge::first_day_worth_a_list(const ulid& cluster) const {
+std::uint64_t age_judge::first_day_worth_a_manifest(const ulid& cluster) const {
   const auto& times = times_.in_force();
-  if (times) return times->first_kept_day(cluster, time_for_lists());
-  const bucket::expiry own({bucket::times_of(parts_.store.log().rules())}, {});
-  return own.first_kept_day(cluster, time_for_lists());
+  if (times) return times->first_kept_day(cluster, time_for_manifests());
+  const bucket::expiry own({bucket::times_of(context_.store.log().rules())}, {});
+  return own.first_kept_day(cluster, time_for_manifests());
 }
 
 }  // namespace oklog::node

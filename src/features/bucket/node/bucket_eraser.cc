@@ -11,25 +11,25 @@
 
 namespace oklog::node {
 
-bucket_eraser::bucket_eraser(const bucket_parts& parts, erasure_ledger& ledger,
-                             const list_keeper& lists, const disk_watch& disk,
+bucket_eraser::bucket_eraser(const bucket_context& context, erasure_ledger& ledger,
+                             const manifest_keeper& manifests, const disk_watch& disk,
                              bucket::rewrite_dirs dirs)
-    : parts_(parts),
+    : context_(context),
       ledger_(ledger),
-      lists_(lists),
+      manifests_(manifests),
       disk_(disk),
       dirs_(std::move(dirs)),
-      due_(parts.env.clock),
-      checked_(parts.registry.make_counter(
+      due_(context.env.clock),
+      checked_(context.registry.make_counter(
           "oklog_bucket_erasure_checks_total",
           "Objects in the bucket that this store has checked for erased records.")),
-      rewritten_(parts.registry.make_counter(
+      rewritten_(context.registry.make_counter(
           "oklog_bucket_erasure_rewrites_total",
           "Objects in the bucket that this store has written again without erased records.")) {}
 
 // The pause gathers erasures, so that an object is written once for all of them.
 env::awaitable<void> bucket_eraser::run() {
-  return env::every(parts_.env.loop, parts_.options.timing.listing_every() / 2,
+  return env::every(context_.env.loop, context_.options.timing.listing_every() / 2,
                     [this] { return round(); });
 }
 
@@ -39,7 +39,7 @@ const std::string* bucket_eraser::failure_of(const std::string& key) const {
 }
 
 env::awaitable<void> bucket_eraser::round() {
-  if (!parts_.index.fresh()) co_return;
+  if (!context_.index.fresh()) co_return;
   ledger_.forget_gone();
   const survey_ptr survey = ledger_.survey();
   const std::vector<job> due = due_now(*survey);
@@ -49,18 +49,19 @@ env::awaitable<void> bucket_eraser::round() {
     if (!note_outcome(suspect.folder(), read)) co_return;
   }
   // Other stores may do some of the work meanwhile, so a survey is good only for a while.
-  const boot_time until = parts_.env.clock.boot() + parts_.options.timing.turn();
+  const boot_time until = context_.env.clock.boot() + context_.options.timing.turn();
   for (const job& one : due) {
     const result<> done = co_await look_after(one);
-    if (!note_outcome(one.suspect->object->key(), done) || parts_.env.clock.boot() >= until) break;
+    if (!note_outcome(one.suspect->object->key(), done) || context_.env.clock.boot() >= until)
+      break;
   }
 }
 
 std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_survey& survey) {
-  // Two turns: the first store's work shows only in its day list, or by its deletion.
-  const duration patience = 2 * parts_.turn_for("deletions");
+  // Two turns: the first store's work shows only in its manifest, or by its deletion.
+  const duration patience = 2 * context_.turn_for("deletions");
   std::vector<ulid> changeable;
-  if (parts_.may_write()) changeable = lists_.changeable(*survey.contents);
+  if (context_.may_write()) changeable = manifests_.changeable(*survey.contents);
   std::set<std::string> open;
   std::vector<job> due;
   for (const suspect_object& suspect : survey.objects) {
@@ -71,9 +72,9 @@ std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_survey& sur
     const bool our_turn = due_.waited(key) >= patience;
     const bool may_rewrite =
         our_turn && std::ranges::find(changeable, suspect.object->cluster) != changeable.end();
-    // Without a day list, no store learns what another one has found.
+    // Without a manifest, no store learns what another one has found.
     const bool to_check =
-        suspect.stage == object_stage::unchecked && (our_turn || !suspect.day_has_list);
+        suspect.stage == object_stage::unchecked && (our_turn || !suspect.day_has_manifest);
     if ((may_rewrite || to_check) && !is_paused(key)) due.push_back({&suspect, may_rewrite});
   }
   due_.end_round();
@@ -86,7 +87,7 @@ std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_survey& sur
 
 bool bucket_eraser::is_paused(const std::string& key) const {
   const auto at = failures_.find(key);
-  return at != failures_.end() && parts_.env.clock.boot() < at->second.not_before;
+  return at != failures_.end() && context_.env.clock.boot() < at->second.not_before;
 }
 
 bool bucket_eraser::note_outcome(const std::string& key, const result<>& outcome) {
@@ -98,14 +99,14 @@ bool bucket_eraser::note_outcome(const std::string& key, const result<>& outcome
   if (why.code == errc::cancelled) return false;
   failure& f = failures_[key];
   if (f.count == 0 && why.code != errc::not_found) {
-    parts_.env.log.error("cannot remove erased records from the bucket; trying again",
-                         {{"key", key}, {"err", why.what}});
+    context_.env.log.error("cannot remove erased records from the bucket; trying again",
+                           {{"key", key}, {"err", why.what}});
   }
   f.why = why.what;
-  const bucket::timing& times = parts_.options.timing;
+  const bucket::timing& times = context_.options.timing;
   // An attempt at a damaged object may read all of it.
   const duration longest = why.code == errc::corruption ? times.day() : times.turn();
-  f.not_before = parts_.env.clock.boot() + backoff(times.hold / 60, longest).after(f.count++);
+  f.not_before = context_.env.clock.boot() + backoff(times.hold / 60, longest).after(f.count++);
   return why.code != errc::unavailable;
 }
 
@@ -118,25 +119,25 @@ env::awaitable<result<>> bucket_eraser::look_after(job what) {
   if (holding && *holding && what.may_rewrite) done = co_await replace(suspect);
   if (!done && done.error().code == errc::not_found) {
     const std::uint64_t day = bucket::day_of(suspect.object->name.where.window);
-    CO_TRY(co_await parts_.index.refresh_day(suspect.object->cluster, day));
+    CO_TRY(co_await context_.index.refresh_day(suspect.object->cluster, day));
   }
   co_return done;
 }
 
 // Rule E2.
 env::awaitable<result<>> bucket_eraser::ask_questions(const suspect_object& suspect) {
-  const erasures_ptr erasures = parts_.erasures.in_force();
+  const erasures_ptr erasures = context_.erasures.in_force();
   const std::vector<ulid>& wanted = suspect.concern.questions;
-  bucket::fetcher reader(parts_.env.loop, parts_.client, parts_.cache, ~0ULL);
+  bucket::fetcher reader(context_.env.loop, context_.client, context_.cache, ~0ULL);
   late_records late;
   for (const erasure_in_force& e : erasures->each) {
     if (!e.question || !std::binary_search(wanted.begin(), wanted.end(), e.id)) continue;
     CO_TRY_LET(std::vector<record_key> found,
-               co_await bucket::find_late_records(parts_.env, reader, suspect.object, e));
+               co_await bucket::find_late_records(context_.env, reader, suspect.object, e));
     if (!found.empty()) late[e.id] = std::move(found);
   }
   if (late.empty()) co_return result<>();
-  co_return co_await parts_.erasures.add(std::move(late));
+  co_return co_await context_.erasures.add(std::move(late));
 }
 
 // Whether it holds listed records.
@@ -146,14 +147,14 @@ env::awaitable<result<bool>> bucket_eraser::check(const suspect_object& suspect)
   if (marks.asked != suspect.passed.asked) {
     CO_TRY(co_await ask_questions(suspect));
   }
-  const erased_ptr listed = parts_.erasures.in_force()->listed;  // it may have grown just now
+  const erased_ptr listed = context_.erasures.in_force()->listed;  // it may have grown just now
   marks.free_of = bucket::mark_of_hour(*listed, suspect.object->name.where.window);
   bool holding = false;
   if (marks.free_of != ulid() && marks.free_of != suspect.passed.free_of) {
-    bucket::cache nothing_kept(parts_.env, "", 0);
-    bucket::fetcher reader(parts_.env.loop, parts_.client, nothing_kept, ~0ULL);
+    bucket::cache nothing_kept(context_.env, "", 0);
+    bucket::fetcher reader(context_.env.loop, context_.client, nothing_kept, ~0ULL);
     CO_TRY_LET(holding,
-               co_await bucket::has_listed_records(parts_.env, reader, suspect.object, listed));
+               co_await bucket::has_erased_records(context_.env, reader, suspect.object, listed));
   }
   checked_.add();
   if (holding) {
@@ -170,30 +171,30 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
     ledger_.note_replaced(old.key(), *suspect.merged_into);
     co_return result<>();
   }
-  if (!parts_.may_write()) {
+  if (!context_.may_write()) {
     co_return fail(errc::unavailable, "this store may not change the bucket at the moment");
   }
   if (disk_.merge_room() < 2 * old.bytes) {
     co_return fail(errc::no_space, "the store's disk needs room for temporary files of " +
                                        bytes_text(2 * old.bytes));
   }
-  const erased_ptr listed = parts_.erasures.in_force()->listed;
+  const erased_ptr listed = context_.erasures.in_force()->listed;
   CO_TRY_LET(const std::optional<bucket::object_name> heir,
-             co_await bucket::rewrite_object(parts_.env, parts_.client, old, listed, dirs_));
+             co_await bucket::rewrite_object(context_.env, context_.client, old, listed, dirs_));
   rewritten_.add();
   const std::string heir_key = heir ? bucket::key_of(old.cluster, *heir) : "";
-  parts_.env.log.info("wrote an object again without its erased records",
-                      {{"old", old.key()}, {"new", heir_key}});
+  context_.env.log.info("wrote an object again without its erased records",
+                        {{"old", old.key()}, {"new", heir_key}});
   ledger_.note_replaced(old.key(), heir ? heir->hash : ulid());
   if (!heir) co_return result<>();
   ledger_.note_passed(heir_key, {bucket::mark_of_hour(*listed, old.name.where.window), {}});
-  co_await parts_.cache.forget(heir_key);
-  co_return co_await parts_.index.refresh_day(old.cluster, bucket::day_of(old.name.where.window));
+  co_await context_.cache.forget(heir_key);
+  co_return co_await context_.index.refresh_day(old.cluster, bucket::day_of(old.name.where.window));
 }
 
 env::awaitable<result<>> bucket_eraser::read_week(const suspect_week& suspect) {
-  bucket::fetcher reader(parts_.env.loop, parts_.client, parts_.cache, ~0ULL);
-  auto names = co_await bucket::objects_of_week(parts_.env, reader, suspect.week);
+  bucket::fetcher reader(context_.env.loop, context_.client, context_.cache, ~0ULL);
+  auto names = co_await bucket::objects_of_week(context_.env, reader, suspect.week);
   if (names) {
     ledger_.note_week(suspect.folder(), std::move(*names));
   } else if (names.error().code == errc::corruption || names.error().code == errc::not_found) {

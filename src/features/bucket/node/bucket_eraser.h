@@ -1,5 +1,5 @@
 // Rule E15: checks the objects that erasures concern, and uploads those with listed records again
-// without them. Day lists and deletions follow from what it notes in the ledger. Loop thread only.
+// without them. Manifests and deletions follow from what it notes in the ledger. Loop thread only.
 #pragma once
 
 #include <map>
@@ -9,7 +9,7 @@
 #include "features/bucket/erasing/object_rewrite.h"
 #include "features/bucket/node/due_jobs.h"
 #include "features/bucket/node/erasure_ledger.h"
-#include "features/bucket/node/list_keeper.h"
+#include "features/bucket/node/manifest_keeper.h"
 #include "node/disk/disk_watch.h"
 
 namespace oklog::node {
@@ -17,8 +17,9 @@ namespace oklog::node {
 class bucket_eraser {
  public:
   // All outlive it.
-  bucket_eraser(const bucket_parts& parts, erasure_ledger& ledger, const list_keeper& lists,
-                const disk_watch& disk, bucket::rewrite_dirs dirs);
+  bucket_eraser(const bucket_context& context, erasure_ledger& ledger,
+                const manifest_keeper& manifests, const disk_watch& disk,
+                bucket::rewrite_dirs dirs);
 
   // Until its task is stopped.
   env::awaitable<void> run();
@@ -47,9 +48,9 @@ class bucket_eraser {
   env::awaitable<result<>> replace(const suspect_object& suspect);
   env::awaitable<result<>> read_week(const suspect_week& suspect);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   erasure_ledger& ledger_;
-  const list_keeper& lists_;
+  const manifest_keeper& manifests_;
   const disk_watch& disk_;
   const bucket::rewrite_dirs dirs_;
   due_jobs due_;

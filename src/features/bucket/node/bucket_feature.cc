@@ -6,7 +6,7 @@
 #include "features/bucket/node/bucket_report.h"
 #include "features/bucket/node/bucket_verifier.h"
 #include "features/bucket/node/cache_cleaner.h"
-#include "features/bucket/node/list_keeper.h"
+#include "features/bucket/node/manifest_keeper.h"
 #include "features/bucket/node/turns.h"
 #include "features/bucket/node/week_keeper.h"
 #include "node/cluster/new_formats.h"
@@ -38,63 +38,63 @@ class bucket_feature::impl {
         cache_(core.env, cache_dir_of(*core.store), options_.cache_bytes, store_reserve(core.disk)),
         index_(core.env, client_, cache_, options_.timing),
         ledger_(core.env.clock, index_, options_.timing),
-        parts_{core.env,
-               options_,
-               client_,
-               cache_,
-               index_,
-               *core.store,
-               core.members,
-               core.erasures,
-               core.registry,
-               [this] { return may_write(); },
-               [this](const std::string& job) { return turn_for(job); },
-               [this] { return ledger_.lost_records(); }},
-        verifier_(parts_, ledger_, archive_),
-        watch_(parts_),
-        uploader_(parts_, ledger_, watch_),
-        report_(parts_, watch_, uploader_, core.formats, core.disk),
-        weeks_(parts_, core.disk, cache_dir_of(*core.store)),
-        eraser_(parts_, erased_, lists_, core.disk,
+        context_{core.env,
+                 options_,
+                 client_,
+                 cache_,
+                 index_,
+                 *core.store,
+                 core.members,
+                 core.erasures,
+                 core.registry,
+                 [this] { return may_write(); },
+                 [this](const std::string& job) { return turn_for(job); },
+                 [this] { return ledger_.lost_records(); }},
+        verifier_(context_, ledger_, archive_),
+        watch_(context_),
+        uploader_(context_, ledger_, watch_),
+        report_(context_, watch_, uploader_, core.formats, core.disk),
+        weeks_(context_, core.disk, cache_dir_of(*core.store)),
+        eraser_(context_, erased_, manifests_, core.disk,
                 {cache_dir_of(*core.store), core.store->options().log.path}) {
     core.erasures.add_place(remains_);
     core.erasures.add_place(cleaner_);
     core.store->log().set_bucket(&ledger_, options_.keep);
     core.formats.want(cluster::bucket_format);
   }
-  ~impl() { parts_.store.log().set_bucket(nullptr); }
+  ~impl() { context_.store.log().set_bucket(nullptr); }
 
-  const bucket_parts& parts() const { return parts_; }
+  const bucket_context& context() const { return context_; }
   api::bucket_admin& admin() { return orders_; }
   bucket_verifier& verifier() { return verifier_; }
 
   void start(env::task_group& tasks) {
     tasks.spawn(watch_.run());
     tasks.spawn(uploader_.run());
-    tasks.spawn(lists_.run());
+    tasks.spawn(manifests_.run());
     tasks.spawn(weeks_.run());
     tasks.spawn(archive_.run());
     tasks.spawn(eraser_.run());
     tasks.spawn(versions_.run());
-    tasks.spawn(env::every(parts_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
+    tasks.spawn(env::every(context_.env.loop, bucket_metrics_every, [this] { return tidy(); }));
   }
 
   void add_status(api::node_status& s) const {
     report_.add_status(s);
-    lists_.add_status(s);
+    manifests_.add_status(s);
     versions_.add_status(s);
     if (auto notice = weeks_.attention()) s.attention.push_back(std::move(*notice));
   }
 
  private:
   bool may_write() const {
-    const ulid cluster = identity_of(parts_.members.self().data).cluster;
+    const ulid cluster = identity_of(context_.members.self().data).cluster;
     return cluster != ulid{} && cluster == index_.cluster() &&
-           parts_.store.roster().self().admitted && formats_.enabled(cluster::bucket_format);
+           context_.store.roster().self().admitted && formats_.enabled(cluster::bucket_format);
   }
 
   duration turn_for(const std::string& job) const {
-    return options_.timing.turn() * rank_for_job(parts_.members, job);
+    return options_.timing.turn() * rank_for_job(context_.members, job);
   }
 
   env::awaitable<void> tidy() {
@@ -109,26 +109,26 @@ class bucket_feature::impl {
   bucket::cache cache_;
   bucket::index index_;
   copy_ledger ledger_;
-  bucket_parts parts_;
-  erasure_archive archive_{parts_};
+  bucket_context context_;
+  erasure_archive archive_{context_};
   bucket_verifier verifier_;
   bucket_watch watch_;
   uploader uploader_;
   bucket_report report_;
   week_keeper weeks_;
-  erasure_ledger erased_{parts_};
-  list_keeper lists_{parts_, erased_};
+  erasure_ledger erased_{context_};
+  manifest_keeper manifests_{context_, erased_};
   bucket_eraser eraser_;
-  cache_cleaner cleaner_{parts_, erased_};
-  version_eraser versions_{parts_, erased_, lists_, watch_};
-  bucket_remains remains_{parts_, erased_, eraser_, archive_, lists_, versions_};
-  bucket_orders orders_{parts_, watch_, lists_, versions_};
+  cache_cleaner cleaner_{context_, erased_};
+  version_eraser versions_{context_, erased_, manifests_, watch_};
+  bucket_remains remains_{context_, erased_, eraser_, archive_, manifests_, versions_};
+  bucket_orders orders_{context_, watch_, manifests_, versions_};
 };
 
 bucket_feature::bucket_feature(const node_core& core) : core_(core) {
   if (core.store == nullptr || !core.settings.st.bucket.on()) return;
   impl_ = std::make_unique<impl>(core);
-  core.queries.local.use_bucket(std::make_shared<bucket_holder>(impl_->parts()));
+  core.queries.local.use_bucket(std::make_shared<bucket_holder>(impl_->context()));
 }
 
 bucket_feature::~bucket_feature() {
@@ -136,7 +136,7 @@ bucket_feature::~bucket_feature() {
 }
 
 void bucket_feature::describe(cluster::member_data& self) const {
-  if (impl_) set_bucket_choice(self, choice_of(impl_->parts().options));
+  if (impl_) set_bucket_choice(self, choice_of(impl_->context().options));
 }
 
 void bucket_feature::start(env::task_group& tasks) {
@@ -154,7 +154,7 @@ void bucket_feature::add_status(api::node_status& s) const {
 }
 
 bucket::contents_ptr bucket_feature::contents() const {
-  return impl_ ? impl_->parts().index.current() : nullptr;
+  return impl_ ? impl_->context().index.current() : nullptr;
 }
 
 }  // namespace oklog::node

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "node/feature.h"
 
 namespace oklog::node {

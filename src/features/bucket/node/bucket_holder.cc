@@ -45,10 +45,10 @@ bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& 
 }
 
 bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& who) const {
-  const ulid id = identity_of(parts_.members.self().data).cluster;
+  const ulid id = identity_of(context_.members.self().data).cluster;
   if (id == ulid()) return {};  // a cluster has no objects before it has an id
-  const bucket::contents_ptr known = parts_.index.current();
-  bucket_reach reach = bucket_reach::of(asked, who, parts_.store.log().rules(),
+  const bucket::contents_ptr known = context_.index.current();
+  bucket_reach reach = bucket_reach::of(asked, who, context_.store.log().rules(),
                                         known ? known->adopted_before() : 0, present_window());
   // Only a listing can tell whether this cluster continues another one. Until then, nothing is
   // promised for the time before it began.
@@ -57,16 +57,16 @@ bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& 
 }
 
 std::uint64_t bucket_holder::present_window() const {
-  const std::int64_t now_ms = std::max<std::int64_t>(unix_ms(parts_.env.clock.now()), 0);
+  const std::int64_t now_ms = std::max<std::int64_t>(unix_ms(context_.env.clock.now()), 0);
   return static_cast<std::uint64_t>(now_ms) / window_ms;
 }
 
 std::string bucket_holder::why_unlisted() const {
   std::string why = "old lines may be missing: this node ";
-  why += parts_.index.current() ? "has not been able to list the bucket for over " +
-                                      format_duration(parts_.options.timing.listing_age_max())
-                                : "has not listed the bucket since it started";
-  const std::string& trouble = parts_.client.trouble();
+  why += context_.index.current() ? "has not been able to list the bucket for over " +
+                                        format_duration(context_.options.timing.listing_age_max())
+                                  : "has not listed the bucket since it started";
+  const std::string& trouble = context_.client.trouble();
   return trouble.empty() ? why + "; try again shortly" : why + ": " + trouble;
 }
 
@@ -76,7 +76,7 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
   if (what.from < reach.disks_from) {
     found.span.on_disks_since = bucket::start_of_window(reach.disks_from);
   }
-  const bool fresh = parts_.index.fresh() != nullptr;
+  const bool fresh = context_.index.fresh() != nullptr;
   found.gaps_before = fresh ? reach.disks_from : reach.moved_before;
   if (found.gaps_before > 0 && !all_stores_pinned(what)) found.gaps_before = reach.read_before;
   // Without a recent listing the bucket is probably away, and is left alone if possible.
@@ -88,14 +88,15 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
     return found;
   }
   if (!fresh) found.gaps.add_missing(why_unlisted());
-  found.contents = parts_.index.current();
+  found.contents = context_.index.current();
   if (!found.contents) return found;
 
   bucket::wanted_hours wanted{what.from, std::min(what.to, read_before - 1)};
   if (what.asked != nullptr) {
     wanted.topic = [&what](std::string_view topic) { return what.asked->wants_topic(topic); };
   }
-  wanted.listed_before = moved_below(what.roster, what.asked);  // adopted days need no list of ours
+  wanted.listed_before =
+      moved_below(what.roster, what.asked);  // adopted days need no manifest of ours
   bucket::found_objects all = found.contents->find(wanted);
   found.objects = std::move(all.objects);
   if (all.covered.since && found.span.on_disks_since) {
@@ -111,54 +112,54 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
 
 env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uint64_t window,
                                                         const cluster::roster& who) const {
-  if (parts_.index.current() || q.disks_only) co_return;
+  if (context_.index.current() || q.disks_only) co_return;
   const bucket_reach reach = reach_of(&q, who);
   const bool in_last_day = window + bucket::windows_in_day >= present_window();
   if (window >= (in_last_day ? reach.moved_before : reach.disks_from)) co_return;
   // A bucket that has never answered holds up only the first question.
-  if (waited_in_vain_ && !parts_.client.clock()) co_return;
-  const boot_time until = parts_.env.clock.boot() + first_listing_wait;
+  if (waited_in_vain_ && !context_.client.clock()) co_return;
+  const boot_time until = context_.env.clock.boot() + first_listing_wait;
   bool stopped = false;
-  while (!stopped && !parts_.index.current() && parts_.client.trouble().empty() &&
-         parts_.env.clock.boot() < until) {
-    co_await parts_.env.loop.sleep(look_for_listing_every);
+  while (!stopped && !context_.index.current() && context_.client.trouble().empty() &&
+         context_.env.clock.boot() < until) {
+    co_await context_.env.loop.sleep(look_for_listing_every);
     stopped = co_await env::is_cancelled();
   }
-  if (parts_.env.clock.boot() >= until) waited_in_vain_ = true;
+  if (context_.env.clock.boot() >= until) waited_in_vain_ = true;
 }
 
 bool bucket_holder::has_expired(const bucket::stored_object& object) const {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
   if (cluster == nullptr) return false;
   const std::uint64_t number = bucket::day_of(object.name.where.window);
   if (number < cluster->origin().expired_before) return true;
   const bucket::day_ptr day = cluster->day(number);
-  const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr;
+  const bucket::manifest_entry* const entry = day ? day->entry(object.name) : nullptr;
   return entry != nullptr && entry->state == bucket::object_state::expired;
 }
 
 bool bucket_holder::was_erased_whole(const bucket::stored_object& object) const {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   const bucket::stored_cluster* const cluster = known ? known->cluster(object.cluster) : nullptr;
   if (cluster == nullptr) return false;
   const partition& where = object.name.where;
   const bucket::day_ptr day = cluster->day(bucket::day_of(where.window));
-  if (const bucket::list_entry* const entry = day ? day->entry(object.name) : nullptr) {
+  if (const bucket::manifest_entry* const entry = day ? day->entry(object.name) : nullptr) {
     return entry->state == bucket::object_state::erased && entry->merged_into == ulid();
   }
-  // No list has named it, and nothing has taken its place.
+  // No manifest has named it, and nothing has taken its place.
   return !object.listed && known->objects_of(where).empty() &&
-         bucket::meets_hours(*parts_.erasures.in_force()->listed, where.window, where.window);
+         bucket::meets_hours(*context_.erasures.in_force()->listed, where.window, where.window);
 }
 
 bool bucket_holder::is_needed_for(const query& q) const {
   return !q.disks_only && window_of(context_range(q).first) <
-                              reach_of(&q, parts_.store.roster().roster()).disks_from;
+                              reach_of(&q, context_.store.roster().roster()).disks_from;
 }
 
 coverage bucket_holder::note_for_disks(const query& q) const {
-  const std::uint64_t floor = reach_of(&q, parts_.store.roster().roster()).disks_from;
+  const std::uint64_t floor = reach_of(&q, context_.store.roster().roster()).disks_from;
   coverage c;
   if (window_of(q.from) < floor) c.since = c.on_disks_since = bucket::start_of_window(floor);
   return c;

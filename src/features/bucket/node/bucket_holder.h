@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 #include "node/coverage/bucket_reach.h"
 #include "node/query/old_hours.h"
 
@@ -34,14 +34,14 @@ struct bucket_findings {
 
 class bucket_holder final : public old_hours {
  public:
-  // `parts` outlives it.
-  explicit bucket_holder(const bucket_parts& parts) : parts_(parts) {}
+  // `context` outlives it.
+  explicit bucket_holder(const bucket_context& context) : context_(context) {}
 
   bucket_findings find(const bucket_question& what) const;
   // Returns at once unless that window needs a listing, and the first one is still to come.
   env::awaitable<void> await_first_listing(const query& q, std::uint64_t window,
                                            const cluster::roster& who) const;
-  // Whether the day lists say that it is past its time.
+  // Whether the manifests say that it is past its time.
   bool has_expired(const bucket::stored_object& object) const;
   // Whether it was deleted because all its records are erased (rule E15).
   bool was_erased_whole(const bucket::stored_object& object) const;
@@ -54,18 +54,19 @@ class bucket_holder final : public old_hours {
   std::vector<copy_digest> beyond(const std::vector<const store_catalogue*>& disks,
                                   accounting& who) const override;
 
-  const bucket_parts& parts() const { return parts_; }
+  const bucket_context& context() const { return context_; }
 
  private:
   bucket_reach reach_of(const query* asked, const cluster::roster& who) const;
   std::uint64_t present_window() const;
   std::string why_unlisted() const;
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   mutable bool waited_in_vain_ = false;  // for the first listing
 };
 
-// Whether both have the same records and labels. It also works for an object that no list names.
+// Whether both have the same records and labels. It also works for an object that no manifest
+// names.
 bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& p);
 // An object holds many topics, so a guest is not told its name, its size or its number of records.
 coverage shown_gaps(const query* asked, coverage gaps);

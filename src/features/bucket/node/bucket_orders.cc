@@ -16,13 +16,13 @@ env::awaitable<result<bool>> have_store_list(env::environment env, std::string a
 }  // namespace
 
 env::awaitable<std::vector<std::string>> bucket_orders::tell_stores() {
-  std::vector<cluster::member> stores = parts_.members.others(in_service);
+  std::vector<cluster::member> stores = context_.members.others(in_service);
   std::erase_if(stores, [](const cluster::member& m) { return !bucket_choice_of(m.data); });
   const member_question<bool> ask = [this](const cluster::member& m) {
-    return have_store_list(parts_.env, format(m.data.api()));
+    return have_store_list(context_.env, format(m.data.api()));
   };
   const auto answers =
-      co_await ask_members(parts_.env.loop, std::move(stores), others_list_within, ask);
+      co_await ask_members(context_.env.loop, std::move(stores), others_list_within, ask);
   std::vector<std::string> untold;
   for (const member_answer<bool>& one : answers) {
     if (!one.answer) untold.push_back(format(one.member.data.api()));
@@ -31,21 +31,21 @@ env::awaitable<std::vector<std::string>> bucket_orders::tell_stores() {
 }
 
 env::awaitable<result<api::bucket_report>> bucket_orders::adopt(ulid old) {
-  CO_TRY(co_await lists_.adopt(old));
+  CO_TRY(co_await manifests_.adopt(old));
   std::vector<std::string> untold = co_await tell_stores();
-  api::bucket_report now = co_await lists_.report();
+  api::bucket_report now = co_await manifests_.report();
   now.untold = std::move(untold);
   co_return now;
 }
 
 env::awaitable<result<api::bucket_losses>> bucket_orders::accept_losses() {
-  CO_TRY_LET(api::bucket_losses accepted, co_await lists_.accept_losses());
+  CO_TRY_LET(api::bucket_losses accepted, co_await manifests_.accept_losses());
   (void)co_await tell_stores();  // the others notice at their next listing
   co_return accepted;
 }
 
 env::awaitable<result<api::erased_versions>> bucket_orders::erase_versions() {
-  CO_TRY(lists_.check_may_write());
+  CO_TRY(manifests_.check_may_write());
   auto done = co_await versions_.erase_all();
   if (!done) co_return fail(errc::unavailable, done.error().what);
   (void)co_await tell_stores();  // the others notice within a hold
@@ -55,7 +55,7 @@ env::awaitable<result<api::erased_versions>> bucket_orders::erase_versions() {
 env::awaitable<result<>> bucket_orders::list_now() {
   watch_.list_soon();  // in case the asking store hangs up
   versions_.look_again();
-  const result<> listed = co_await parts_.index.refresh_all();
+  const result<> listed = co_await context_.index.refresh_all();
   if (!listed) co_return fail(errc::unavailable, listed.error().what);
   co_return listed;
 }

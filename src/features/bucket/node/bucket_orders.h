@@ -3,7 +3,7 @@
 #pragma once
 
 #include "features/bucket/node/bucket_watch.h"
-#include "features/bucket/node/list_keeper.h"
+#include "features/bucket/node/manifest_keeper.h"
 #include "features/bucket/node/version_eraser.h"
 
 namespace oklog::node {
@@ -11,11 +11,11 @@ namespace oklog::node {
 class bucket_orders final : public api::bucket_admin {
  public:
   // All outlive it.
-  bucket_orders(const bucket_parts& parts, bucket_watch& watch, list_keeper& lists,
+  bucket_orders(const bucket_context& context, bucket_watch& watch, manifest_keeper& manifests,
                 version_eraser& versions)
-      : parts_(parts), watch_(watch), lists_(lists), versions_(versions) {}
+      : context_(context), watch_(watch), manifests_(manifests), versions_(versions) {}
 
-  env::awaitable<api::bucket_report> report() override { return lists_.report(); }
+  env::awaitable<api::bucket_report> report() override { return manifests_.report(); }
   env::awaitable<result<api::bucket_report>> adopt(ulid old) override;
   env::awaitable<result<api::bucket_losses>> accept_losses() override;
   env::awaitable<result<api::erased_versions>> erase_versions() override;
@@ -25,9 +25,9 @@ class bucket_orders final : public api::bucket_admin {
   // Returns the addresses of the stores that have not listed the bucket in time.
   env::awaitable<std::vector<std::string>> tell_stores();
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   bucket_watch& watch_;
-  list_keeper& lists_;
+  manifest_keeper& manifests_;
   version_eraser& versions_;
 };
 

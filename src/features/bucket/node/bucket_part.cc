@@ -8,7 +8,7 @@
 namespace oklog::node {
 namespace {
 
-// Only a day list knows the digests of an object, but its name tells whether a disk has the same.
+// Only a manifest knows the digests of an object, but its name tells whether a disk has the same.
 catalogue_partition as_partition(const bucket::stored_object& object,
                                  const std::vector<const store_catalogue*>& disks) {
   catalogue_partition p;
@@ -82,18 +82,18 @@ std::vector<bucket::object_ptr> bucket_part::objects_of(const std::vector<partit
 
 std::unique_ptr<bucket::object_search> bucket_part::search(
     const query& q, std::vector<bucket::object_ptr> objects) const {
-  return std::make_unique<bucket::object_search>(visit_.parts().env, visit_.fetcher(), q,
+  return std::make_unique<bucket::object_search>(visit_.context().env, visit_.fetcher(), q,
                                                  std::move(objects), contents_->weeks(),
                                                  std::min(memory_, bucket::search_memory_default));
 }
 
-// The query may be older than the listing from which this node has learned a list (rule E12).
+// The query may be older than the listing from which this node has learned a manifest (rule E12).
 void bucket_part::hide_erased(query& q) const {
-  const erased_ptr listed = visit_.parts().erasures.in_force()->listed;
+  const erased_ptr listed = visit_.context().erasures.in_force()->listed;
   if (!listed->empty()) q.erased = listed;
 }
 
-// From the day lists: an estimate costs no request.
+// From the manifests: an estimate costs no request.
 env::awaitable<query_stats> bucket_part::estimate(api::part_ask what) const {
   query_stats stats;
   for (const bucket::object_ptr& object : objects_of(what.partitions)) {
@@ -107,7 +107,7 @@ env::awaitable<query_stats> bucket_part::estimate(api::part_ask what) const {
 env::awaitable<result<answer_summary>> bucket_part::give(api::part_ask what, batch_sink& to) {
   if (what.partitions.empty()) co_return answer_summary();
   hide_erased(what.q);
-  const env::environment env = visit_.parts().env;
+  const env::environment env = visit_.context().env;
   std::vector<std::unique_ptr<bucket::object_search>> searches;
   const supply_maker supply = [&](const query& q) {
     searches.push_back(search(q, objects_of(what.partitions)));
@@ -155,7 +155,7 @@ env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::stri
   const auto counted = search(what.q, std::move(objects));
   said_costs said;
   auto finding = costs_of_objects(*counted, what.streams, std::move(name), said);
-  const result<> found = co_await env::with_timeout(visit_.parts().env.loop, bucket_costs_wait,
+  const result<> found = co_await env::with_timeout(visit_.context().env.loop, bucket_costs_wait,
                                                     "the bucket", std::move(finding));
   if (!found) visit_.note_missing("the labels of old lines may be missing: " + found.error().what);
   co_await visit_.excuse_expired(*counted);

@@ -19,10 +19,10 @@ void add_bucket_obstacle(erasure_remains& left, std::string sentence) {
 erasure_remains bucket_remains::remains_of(const erasure_in_force& e) const {
   erasure_remains left;
   const survey_ptr survey = ledger_.survey();
-  const bool fresh = parts_.index.fresh() != nullptr;
+  const bool fresh = context_.index.fresh() != nullptr;
   if (!fresh || !archive_.has(e)) left.unchecked = 1;
-  if (!fresh && !parts_.client.trouble().empty()) {
-    add_bucket_obstacle(left, "the bucket cannot be listed: " + parts_.client.trouble());
+  if (!fresh && !context_.client.trouble().empty()) {
+    add_bucket_obstacle(left, "the bucket cannot be listed: " + context_.client.trouble());
   }
   if (!archive_.has(e) && !archive_.failure().empty()) {
     add_bucket_obstacle(left, "its list cannot be written to the bucket: " + archive_.failure());
@@ -35,8 +35,8 @@ erasure_remains bucket_remains::remains_of(const erasure_in_force& e) const {
     ++(suspect.outdated ? left.holding : left.unchecked);
     add_failures(suspect.folder(), left);
   }
-  if (left.holding > 0 && !lists_.failure().empty()) {
-    add_bucket_obstacle(left, "the bucket's day lists cannot be written: " + lists_.failure());
+  if (left.holding > 0 && !manifests_.failure().empty()) {
+    add_bucket_obstacle(left, "the bucket's day lists cannot be written: " + manifests_.failure());
   }
   return left.gone() ? versions_.remains_of(e) : left;
 }
@@ -51,8 +51,8 @@ void bucket_remains::add_object(const suspect_object& suspect, erasure_remains& 
     add_bucket_obstacle(left, key + " was given up as damaged and cannot be checked: delete it");
   }
   const ulid& cluster = suspect.object->cluster;
-  if (cluster == parts_.index.cluster()) return;
-  const std::vector<ulid> running = lists_.still_running();
+  if (cluster == context_.index.cluster()) return;
+  const std::vector<ulid> running = manifests_.still_running();
   if (std::ranges::find(running, cluster) != running.end()) {
     add_bucket_obstacle(left, "the adopted cluster " + format(cluster) +
                                   " is still running, so its objects are left alone: stop it");
@@ -63,8 +63,8 @@ void bucket_remains::add_failures(const std::string& key, erasure_remains& left)
   if (const std::string* why = eraser_.failure_of(key)) {
     add_bucket_obstacle(left, key + " cannot be checked or written again: " + *why);
   }
-  const auto refusal = lists_.refused_deletions().find(key);
-  if (refusal != lists_.refused_deletions().end()) {
+  const auto refusal = manifests_.refused_deletions().find(key);
+  if (refusal != manifests_.refused_deletions().end()) {
     add_bucket_obstacle(left, key + " cannot be deleted: " + refusal->second.why);
   }
 }

@@ -13,14 +13,14 @@ namespace oklog::node {
 class bucket_remains final : public erasure_place {
  public:
   // All outlive it.
-  bucket_remains(const bucket_parts& parts, const erasure_ledger& ledger,
+  bucket_remains(const bucket_context& context, const erasure_ledger& ledger,
                  const bucket_eraser& eraser, const erasure_archive& archive,
-                 const list_keeper& lists, const version_eraser& versions)
-      : parts_(parts),
+                 const manifest_keeper& manifests, const version_eraser& versions)
+      : context_(context),
         ledger_(ledger),
         eraser_(eraser),
         archive_(archive),
-        lists_(lists),
+        manifests_(manifests),
         versions_(versions) {}
 
   std::string name() const override { return "bucket"; }
@@ -30,11 +30,11 @@ class bucket_remains final : public erasure_place {
   void add_object(const suspect_object& suspect, erasure_remains& left) const;
   void add_failures(const std::string& key, erasure_remains& left) const;
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const erasure_ledger& ledger_;
   const bucket_eraser& eraser_;
   const erasure_archive& archive_;
-  const list_keeper& lists_;
+  const manifest_keeper& manifests_;
   const version_eraser& versions_;
 };
 

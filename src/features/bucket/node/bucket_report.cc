@@ -14,16 +14,16 @@ void raise_counter(counter& c, std::uint64_t total) {
 
 }  // namespace
 
-bucket_report::bucket_report(const bucket_parts& parts, const bucket_watch& watch,
+bucket_report::bucket_report(const bucket_context& context, const bucket_watch& watch,
                              const uploader& uploads, const new_formats& formats,
                              const disk_watch& disk)
-    : parts_(parts),
+    : context_(context),
       watch_(watch),
       uploads_(uploads),
       formats_(formats),
       disk_(disk),
-      started_(parts.env.clock.boot()) {
-  metrics_registry& r = parts.registry;
+      started_(context.env.clock.boot()) {
+  metrics_registry& r = context.registry;
   requests_ = r.make_counter("oklog_bucket_requests_total",
                              "Requests to the bucket, including repeated ones.");
   failures_ =
@@ -48,21 +48,21 @@ bucket_report::bucket_report(const bucket_parts& parts, const bucket_watch& watc
 }
 
 void bucket_report::update_metrics() {
-  const bucket::traffic& total = parts_.client.total();
+  const bucket::traffic& total = context_.client.total();
   raise_counter(requests_, total.requests);
   raise_counter(failures_, total.failures);
   raise_counter(read_bytes_, total.bytes_read);
   raise_counter(written_bytes_, total.bytes_written);
-  raise_counter(cache_failures_, parts_.cache.failures());
+  raise_counter(cache_failures_, context_.cache.failures());
   const api::bucket_status now = figures();
-  usable_.set(now.problem.empty() && !parts_.client.unreadable() ? 1 : 0);
-  const duration age = now.listed_ago.value_or(parts_.env.clock.boot() - started_);
+  usable_.set(now.problem.empty() && !context_.client.unreadable() ? 1 : 0);
+  const duration age = now.listed_ago.value_or(context_.env.clock.boot() - started_);
   listing_age_.set(std::chrono::duration<double>(age).count());
   objects_.set(static_cast<double>(now.objects));
   bytes_.set(static_cast<double>(now.bytes));
   waiting_.set(static_cast<double>(now.waiting_partitions));
   waiting_bytes_.set(static_cast<double>(now.waiting_bytes));
-  cache_bytes_.set(static_cast<double>(parts_.cache.bytes()));
+  cache_bytes_.set(static_cast<double>(context_.cache.bytes()));
 }
 
 api::bucket_status bucket_report::figures() const {
@@ -74,9 +74,9 @@ api::bucket_status bucket_report::figures() const {
   s.waiting_partitions = backlog.partitions;
   s.waiting_bytes = backlog.bytes;
   if (backlog.partitions > 0) s.waiting_since = bucket::start_of_window(backlog.oldest_window);
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (!known || !watch_.listed_at()) return s;
-  s.listed_ago = parts_.env.clock.boot() - *watch_.listed_at();
+  s.listed_ago = context_.env.clock.boot() - *watch_.listed_at();
   const bucket::content_totals totals = known->totals();
   s.objects = totals.objects;
   s.bytes = totals.bytes;
@@ -103,14 +103,14 @@ void bucket_report::add_status(api::node_status& s) const {
   s.bucket = figures();
   if (auto problem = access_problem()) {
     s.attention.push_back(std::move(*problem));
-    const std::string& path = parts_.store.options().log.path;
+    const std::string& path = context_.store.options().log.path;
     if (const auto room = disk_.full_in(path)) {
       s.attention.push_back(
           make_notice("bucket_room_left", {{"path", path}, {"time", in_words(*room)}}));
     }
   }
-  const wall_time now = parts_.env.clock.now();
-  const duration apart = std::chrono::abs(parts_.client.clock().value_or(now) - now);
+  const wall_time now = context_.env.clock.now();
+  const duration apart = std::chrono::abs(context_.client.clock().value_or(now) - now);
   if (apart > bucket_clock_alarm) {
     s.attention.push_back(make_notice("bucket_clock_differs", {{"time", in_words(apart)}}));
   }
@@ -121,8 +121,8 @@ void bucket_report::add_status(api::node_status& s) const {
 }
 
 void bucket_report::add_objects(api::node_status& s) const {
-  const bucket::contents_ptr known = parts_.index.current();
-  const std::optional<bucket::failed_read>& failed = parts_.client.unreadable();
+  const bucket::contents_ptr known = context_.index.current();
+  const std::optional<bucket::failed_read>& failed = context_.client.unreadable();
   if (failed && !watch_.listing_error() && !(known && known->is_archived(failed->key))) {
     s.attention.push_back(
         make_notice("bucket_reads_failing",
@@ -132,13 +132,13 @@ void bucket_report::add_objects(api::node_status& s) const {
     s.attention.push_back(
         make_notice("bucket_objects_archived", {{"n", std::to_string(archived)}}));
   }
-  if (parts_.client.keeps_versions()) {
+  if (context_.client.keeps_versions()) {
     s.notes.push_back(make_notice("bucket_keeps_versions", {{"url", url()}}));
   }
 }
 
 void bucket_report::add_waiting(api::node_status& s) const {
-  if (parts_.may_write()) return;
+  if (context_.may_write()) return;
   std::string nodes;
   for (const ulid& id : formats_.outdated(cluster::bucket_format)) {
     nodes += nodes.empty() ? "" : ", ";
@@ -172,8 +172,8 @@ void bucket_report::add_uploads(api::node_status& s) const {
 }
 
 void bucket_report::add_other_stores(api::node_status& s) const {
-  const cluster::bucket_choice ours = choice_of(parts_.options);
-  for (const cluster::member& m : parts_.members.others()) {
+  const cluster::bucket_choice ours = choice_of(context_.options);
+  for (const cluster::member& m : context_.members.others()) {
     const bool counts = in_service(m) && has_store(m.data.role);
     if (!counts || !keeps_up(m, cluster::bucket_format)) continue;
     const auto theirs = bucket_choice_of(m.data);

@@ -11,7 +11,7 @@ namespace oklog::node {
 class bucket_report {
  public:
   // All outlive it.
-  bucket_report(const bucket_parts& parts, const bucket_watch& watch, const uploader& uploads,
+  bucket_report(const bucket_context& context, const bucket_watch& watch, const uploader& uploads,
                 const new_formats& formats, const disk_watch& disk);
 
   void add_status(api::node_status& s) const;
@@ -24,9 +24,9 @@ class bucket_report {
   void add_waiting(api::node_status& s) const;
   void add_uploads(api::node_status& s) const;
   void add_other_stores(api::node_status& s) const;
-  std::string url() const { return format(parts_.client.where()); }
+  std::string url() const { return format(context_.client.where()); }
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const bucket_watch& watch_;
   const uploader& uploads_;
   const new_formats& formats_;

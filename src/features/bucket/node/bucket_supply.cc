@@ -11,7 +11,7 @@ env::awaitable<std::optional<span_supply::span>> bucket_supply::next() {
 }
 
 std::unique_ptr<scan_driver> bucket_supply::drive(scan& s) {
-  return std::make_unique<scan_driver>(visit_.parts().env.loop, s, env::lane::search, &search_);
+  return std::make_unique<scan_driver>(visit_.context().env.loop, s, env::lane::search, &search_);
 }
 
 }  // namespace oklog::node

@@ -8,84 +8,84 @@
 namespace oklog::node {
 namespace {
 
-// Day lists are written between two rounds, and must not wait for a year to be deleted.
+// Manifests are written between two rounds, and must not wait for a year to be deleted.
 constexpr std::size_t sweeps_a_round = 50;
 
 }  // namespace
 
-bucket_sweeper::bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased)
-    : parts_(parts),
+bucket_sweeper::bucket_sweeper(const bucket_context& context, const erasure_ledger& erased)
+    : context_(context),
       erased_(erased),
-      due_(parts.env.clock),
-      deleted_(parts.registry.make_counter(
+      due_(context.env.clock),
+      deleted_(context.registry.make_counter(
           "oklog_bucket_deleted_total",
           "Objects that this store has deleted from the bucket, as expired or replaced.")) {}
 
 std::vector<bucket::garbage> bucket_sweeper::garbage_now(const ulid& cluster, std::uint64_t day,
                                                          const age_judge& ages) const {
-  const bucket::contents_ptr known = parts_.index.fresh();
+  const bucket::contents_ptr known = context_.index.fresh();
   const bucket::stored_cluster* stored = known ? known->cluster(cluster) : nullptr;
   const bucket::day_ptr of_day = stored != nullptr ? stored->day(day) : nullptr;
   if (!of_day) return {};
   if (!of_day->named) return erased_.unlisted_garbage(*stored, *of_day);
   const bucket::garbage_rules rules{
-      parts_.client.clock().value_or(wall_time()), parts_.options.timing,
+      context_.client.clock().value_or(wall_time()), context_.options.timing,
       [&](const bucket::stored_object& o) { return ages.age_of(o) == bucket::object_age::past; }};
   return bucket::garbage_of(*stored, *of_day, rules);
 }
 
 bool bucket_sweeper::has_its_turn(const std::string& job) {
-  return due_.waited(job) >= parts_.turn_for("deletions");
+  return due_.waited(job) >= context_.turn_for("deletions");
 }
 
 bool bucket_sweeper::was_refused_lately(const std::string& key) const {
   const auto at = refused_.find(key);
   return at != refused_.end() &&
-         parts_.env.clock.boot() - at->second.at < parts_.options.timing.day();
+         context_.env.clock.boot() - at->second.at < context_.options.timing.day();
 }
 
 env::awaitable<result<bool>> bucket_sweeper::remove(std::string key, std::string under) {
-  if (!parts_.may_write()) co_return false;
-  const result<> removed = co_await parts_.client.remove(key);
+  if (!context_.may_write()) co_return false;
+  const result<> removed = co_await context_.client.remove(key);
   if (removed) {
     deleted_.add();
     refused_.erase(under);
-    co_await parts_.cache.forget(key);
+    co_await context_.cache.forget(key);
     co_return true;
   }
   if (removed.error().code != errc::invalid) co_return with_context(key, removed.error());
-  refused_[under] = {parts_.env.clock.boot(), removed.error().what};
+  refused_[under] = {context_.env.clock.boot(), removed.error().what};
   co_return false;
 }
 
 env::awaitable<result<>> bucket_sweeper::sweep_day(ulid cluster, std::uint64_t day,
                                                    const age_judge& ages) {
-  // A new list may need the objects again, or another store may have deleted them.
-  CO_TRY(co_await parts_.index.refresh_day(cluster, day));
+  // A new manifest may need the objects again, or another store may have deleted them.
+  CO_TRY(co_await context_.index.refresh_day(cluster, day));
   const std::vector<bucket::garbage> found = garbage_now(cluster, day, ages);
   for (const bucket::garbage& one : found) {
     if (was_refused_lately(one.key)) continue;
     if (one.heir) {
-      const auto footer = co_await bucket::read_footer(parts_.env, parts_.client, cluster,
+      const auto footer = co_await bucket::read_footer(context_.env, context_.client, cluster,
                                                        one.heir->name, one.heir->bytes);
       if (!footer && footer.error().code == errc::unavailable) co_return footer.error();
       if (!footer) {
         const error why = with_context(one.heir->key() + ", which replaces it", footer.error());
-        refused_[one.key] = {parts_.env.clock.boot(), why.what};
+        refused_[one.key] = {context_.env.clock.boot(), why.what};
         continue;
       }
     }
     CO_TRY(co_await remove(one.key, one.key));
   }
   if (found.empty()) co_return result<>();
-  co_return co_await parts_.index.refresh_day(cluster, day);
+  co_return co_await context_.index.refresh_day(cluster, day);
 }
 
 // The head goes last, so that the week is found again after an interruption.
 env::awaitable<result<>> bucket_sweeper::sweep_week(bucket::stored_week week) {
   const std::string folder = bucket::folder_of(week.cluster, week.name);
   bucket::list_request request{folder};
-  CO_TRY_LET(bucket::listing listed, co_await parts_.client.list(std::move(request)));
+  CO_TRY_LET(bucket::listing listed, co_await context_.client.list(std::move(request)));
   std::stable_partition(listed.objects.begin(), listed.objects.end(),
                         [](const bucket::entry& e) { return !e.key.ends_with("/head"); });
   for (const bucket::entry& e : listed.objects) {
@@ -96,7 +96,7 @@ env::awaitable<result<>> bucket_sweeper::sweep_week(bucket::stored_week week) {
 }
 
 env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const age_judge& ages) {
-  const bucket::contents_ptr known = parts_.index.fresh();
+  const bucket::contents_ptr known = context_.index.fresh();
   if (!known) co_return result<>();
   std::vector<std::pair<ulid, std::uint64_t>> days;
   std::vector<bucket::stored_week> weeks;
@@ -131,7 +131,7 @@ env::awaitable<result<>> bucket_sweeper::round(std::vector<ulid> clusters, const
     CO_TRY(co_await sweep_week(week));
   }
   for (const auto& week : ending_weeks) {
-    CO_TRY(co_await parts_.index.refresh_week(week.first, week.second));
+    CO_TRY(co_await context_.index.refresh_week(week.first, week.second));
   }
   co_return result<>();
 }

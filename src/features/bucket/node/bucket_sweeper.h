@@ -1,12 +1,12 @@
-// Deletes what day lists say that nobody needs: expired, merged and erased objects, replaced lists,
-// and the weeks of expired and erased objects (rules B9, B10, E15). Loop thread only.
+// Deletes what manifests say that nobody needs: expired, merged and erased objects, replaced
+// manifests, and the weeks of expired and erased objects (rules B9, B10, E15). Loop thread only.
 #pragma once
 
 #include <map>
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/garbage.h"
+#include "features/bucket/manifests/garbage.h"
 #include "features/bucket/node/age_judge.h"
 #include "features/bucket/node/due_jobs.h"
 #include "features/bucket/node/erasure_ledger.h"
@@ -16,7 +16,7 @@ namespace oklog::node {
 class bucket_sweeper {
  public:
   // Both outlive it.
-  bucket_sweeper(const bucket_parts& parts, const erasure_ledger& erased);
+  bucket_sweeper(const bucket_context& context, const erasure_ledger& erased);
 
   // Only below the ids of these clusters (rule B11). Errors: those of the client.
   env::awaitable<result<>> round(std::vector<ulid> clusters, const age_judge& ages);
@@ -38,7 +38,7 @@ class bucket_sweeper {
   // False if the bucket refuses. `under`: by which name that is remembered.
   env::awaitable<result<bool>> remove(std::string key, std::string under);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const erasure_ledger& erased_;
   due_jobs due_;
   std::map<std::string, refusal> refused_;

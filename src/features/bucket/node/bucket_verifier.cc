@@ -8,8 +8,8 @@ namespace {
 
 constexpr duration bucket_progress_every = std::chrono::seconds(1);
 
-const bucket::list_entry* entry_in(const bucket::contents& known,
-                                   const bucket::stored_object& object) {
+const bucket::manifest_entry* entry_in(const bucket::contents& known,
+                                       const bucket::stored_object& object) {
   const bucket::stored_cluster* cluster = known.cluster(object.cluster);
   if (cluster == nullptr) return nullptr;
   const bucket::day_ptr day = cluster->day(bucket::day_of(object.name.where.window));
@@ -28,9 +28,9 @@ env::awaitable<void> bucket_verifier::answer_verify(api::bucket_check what, http
     co_return;
   }
   running_ = true;
-  run r{what, pace(parts_.env, what.rate), env::event(parts_.env.loop)};
+  run r{what, pace(context_.env, what.rate), env::event(context_.env.loop)};
   // The client hears from us each second, however long the bucket takes.
-  env::task_group working(parts_.env.loop);
+  env::task_group working(context_.env.loop);
   working.spawn(work(r));
   co_await report(r, out);
   working.stop();
@@ -53,7 +53,7 @@ env::awaitable<void> bucket_verifier::report(run& r, http::responder& out) {
 
 env::awaitable<void> bucket_verifier::work(run& r) {
   result<> done = fail(errc::unavailable, "the cluster has no id yet");
-  if (parts_.index.cluster() != ulid{}) {
+  if (context_.index.cluster() != ulid{}) {
     if (r.what.object.empty()) {
       done = co_await check_all(r);
     } else {
@@ -66,22 +66,22 @@ env::awaitable<void> bucket_verifier::work(run& r) {
 }
 
 env::awaitable<result<>> bucket_verifier::check_all(run& r) {
-  CO_TRY(co_await parts_.index.refresh_all());
-  const bucket::contents_ptr known = parts_.index.current();
+  CO_TRY(co_await context_.index.refresh_all());
+  const bucket::contents_ptr known = context_.index.current();
   if (!known) co_return fail(errc::unavailable, "the cluster's id has just changed");
   bucket::wanted_hours all;
   all.to = ulid::ms_max / window_ms;
   const std::vector<bucket::object_ptr> objects = known->find(all).objects;
-  api::verify_begun begun{parts_.store.log().store_id(), objects.size()};
+  api::verify_begun begun{context_.store.log().store_id(), objects.size()};
   for (const bucket::object_ptr& object : objects) begun.bytes += object->bytes;
   r.unsent += to_line(begun);
-  compare_lists(r, *known);
+  compare_manifests(r, *known);
   if (r.what.read) {
     CO_TRY(co_await check_erasures(r));
   }
   for (const bucket::object_ptr& object : objects) {
-    // Another size than in its list may be the same lines, cut differently (rule B13).
-    const bucket::list_entry* entry = entry_in(*known, *object);
+    // Another size than in its manifest may be the same lines, cut differently (rule B13).
+    const bucket::manifest_entry* entry = entry_in(*known, *object);
     const bool resized = entry != nullptr && entry->object.bytes != object->bytes;
     if (r.what.read || resized) {
       CO_TRY(co_await check(r, *object, r.what.read));
@@ -102,7 +102,7 @@ env::awaitable<result<>> bucket_verifier::check_one(run& r) {
   object.cluster = bucket::cluster_of(r.what.object).value_or(ulid{});
   object.name = bucket::parse_object_key(r.what.object).value();
   const bool held = has_lines_of(object);
-  const api::verify_begun begun{parts_.store.log().store_id(), held ? 1U : 0U};
+  const api::verify_begun begun{context_.store.log().store_id(), held ? 1U : 0U};
   r.unsent += to_line(begun);
   if (!held) co_return result<>{};
   CO_TRY(co_await check(r, object, true));
@@ -125,11 +125,11 @@ env::awaitable<result<>> bucket_verifier::check_erasures(run& r) {
 }
 
 // Rule B8.
-void bucket_verifier::compare_lists(run& r, const bucket::contents& known) {
+void bucket_verifier::compare_manifests(run& r, const bucket::contents& known) {
   for (const bucket::stored_cluster& cluster : known.clusters()) {
     for (const auto& [number, day] : cluster.days) {
       if (!day->named) continue;
-      for (const bucket::list_entry& entry : day->named->entries) {
+      for (const bucket::manifest_entry& entry : day->named->entries) {
         if (entry.state != bucket::object_state::live || day->seen(entry.object.name)) continue;
         add_fault(r, entry.object, fail(errc::not_found, "a day list names it, but it is gone"));
       }
@@ -138,12 +138,13 @@ void bucket_verifier::compare_lists(run& r, const bucket::contents& known) {
   bucket::wanted_hours all;
   all.to = ulid::ms_max / window_ms;
   all.on_disk = [](const bucket::stored_object&) { return true; };  // lost ones are named above
-  all.listed_before = parts_.store.roster().roster().floors().off_disk.others();
-  const bucket::stored_cluster* own = known.cluster(parts_.index.cluster());
+  all.listed_before = context_.store.roster().roster().floors().off_disk.others();
+  const bucket::stored_cluster* own = known.cluster(context_.index.cluster());
   if (const auto last = own != nullptr ? own->last_listed_day() : std::nullopt) {
     all.listed_before = std::max(all.listed_before, (*last + 1) * bucket::windows_in_day);
   }
-  const api::verify_damage gaps{format(parts_.client.where()), "", known.find(all).covered.missing};
+  const api::verify_damage gaps{format(context_.client.where()), "",
+                                known.find(all).covered.missing};
   if (gaps.what.empty()) return;
   ++r.so_far.damaged;
   r.unsent += to_line(gaps);
@@ -161,16 +162,16 @@ env::awaitable<result<>> bucket_verifier::check(run& r, const bucket::stored_obj
   if (read) co_return read;
   const errc why = read.error().code;
   if (why != errc::corruption && why != errc::not_found && why != errc::invalid) co_return read;
-  const bucket::contents_ptr listed = parts_.index.current();
+  const bucket::contents_ptr listed = context_.index.current();
   if (why == errc::invalid && listed && listed->is_archived(object.key())) {
     ++r.archived;
     co_return result<>{};
   }
   if (why == errc::not_found) {
-    CO_TRY(co_await parts_.index.refresh_day(object.cluster,
-                                             bucket::day_of(object.name.where.window)));
-    const bucket::contents_ptr known = parts_.index.current();
-    const bucket::list_entry* entry = known ? entry_in(*known, object) : nullptr;
+    CO_TRY(co_await context_.index.refresh_day(object.cluster,
+                                               bucket::day_of(object.name.where.window)));
+    const bucket::contents_ptr known = context_.index.current();
+    const bucket::manifest_entry* entry = known ? entry_in(*known, object) : nullptr;
     const bool needed = entry != nullptr && entry->state == bucket::object_state::live;
     if (!needed) co_return result<>{};  // it has expired meanwhile
   }
@@ -180,18 +181,19 @@ env::awaitable<result<>> bucket_verifier::check(run& r, const bucket::stored_obj
 
 env::awaitable<result<>> bucket_verifier::read_object(run& r, const bucket::stored_object& object,
                                                       bool whole) {
-  bucket::cache nothing(parts_.env, "", 0);
-  bucket::fetcher uncached(parts_.env.loop, parts_.client, nothing, ~0ULL);
-  CO_TRY_LET(const segment_ptr segment, co_await bucket::open_object(parts_.env, uncached, object));
+  bucket::cache nothing(context_.env, "", 0);
+  bucket::fetcher uncached(context_.env.loop, context_.client, nothing, ~0ULL);
+  CO_TRY_LET(const segment_ptr segment,
+             co_await bucket::open_object(context_.env, uncached, object));
   if (!whole) co_return result<>{};
   const store_footer& footer = segment->footer;
   const std::uint64_t end = blocks_end(footer) + footer.filters.frame_bytes;
   hash128_stream hash;
   for (std::uint64_t at = 0; at < end; at += api::verify_piece_bytes) {
     const bucket::byte_range range{at, std::min(api::verify_piece_bytes, end - at)};
-    CO_TRY_LET(const auto piece, co_await parts_.client.get(object.key(), range));
+    CO_TRY_LET(const auto piece, co_await context_.client.get(object.key(), range));
     co_await env::offload(
-        parts_.env.loop, [&] { hash.update(piece.bytes); }, env::lane::search);
+        context_.env.loop, [&] { hash.update(piece.bytes); }, env::lane::search);
     r.so_far.done.bytes += range.size;
     co_await r.tempo.spend(range.size);
   }
@@ -201,18 +203,19 @@ env::awaitable<result<>> bucket_verifier::read_object(run& r, const bucket::stor
 }
 
 bool bucket_verifier::has_lines_of(const bucket::stored_object& object) const {
-  const auto held = parts_.store.log().describe(object.name.where);
-  return held && object.cluster == parts_.index.cluster() && ledger_.name_of(*held) == object.name;
+  const auto held = context_.store.log().describe(object.name.where);
+  return held && object.cluster == context_.index.cluster() &&
+         ledger_.name_of(*held) == object.name;
 }
 
 void bucket_verifier::add_fault(run& r, const bucket::stored_object& object, const error& why) {
   api::verify_damage found{object.key(), format(object.name.where), {why.what}};
-  parts_.env.log.error("verify: an object in the bucket is lost or damaged",
-                       {{"key", object.key()}, {"err", why.what}});
+  context_.env.log.error("verify: an object in the bucket is lost or damaged",
+                         {{"key", object.key()}, {"err", why.what}});
   if (why.code != errc::invalid && has_lines_of(object)) {
     const bool gone = why.code == errc::not_found;
     ledger_.note_fault(object.name, gone ? object_fault::gone : object_fault::damaged);
-    found.what.push_back("the store " + parts_.store.log().store_id() +
+    found.what.push_back("the store " + context_.store.log().store_id() +
                          " has its lines, and will upload them again");
   }
   ++r.so_far.damaged;

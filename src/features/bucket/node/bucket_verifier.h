@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 #include "features/bucket/node/copy_ledger.h"
 #include "features/bucket/node/erasure_archive.h"
 #include "node/disk/pace.h"
@@ -16,8 +16,8 @@ namespace oklog::node {
 class bucket_verifier final : public api::bucket_verify_service {
  public:
   // Both outlive it.
-  bucket_verifier(const bucket_parts& parts, copy_ledger& ledger, erasure_archive& erasures)
-      : parts_(parts), ledger_(ledger), erasures_(erasures) {}
+  bucket_verifier(const bucket_context& context, copy_ledger& ledger, erasure_archive& erasures)
+      : context_(context), ledger_(ledger), erasures_(erasures) {}
 
   // One at a time.
   env::awaitable<void> answer_verify(api::bucket_check what, http::responder& out) override;
@@ -37,13 +37,13 @@ class bucket_verifier final : public api::bucket_verify_service {
   env::awaitable<result<>> check_all(run& r);
   env::awaitable<result<>> check_one(run& r);
   env::awaitable<result<>> check_erasures(run& r);
-  void compare_lists(run& r, const bucket::contents& known);
+  void compare_manifests(run& r, const bucket::contents& known);
   env::awaitable<result<>> check(run& r, const bucket::stored_object& object, bool whole);
   env::awaitable<result<>> read_object(run& r, const bucket::stored_object& object, bool whole);
   bool has_lines_of(const bucket::stored_object& object) const;
   void add_fault(run& r, const bucket::stored_object& object, const error& why);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   copy_ledger& ledger_;
   erasure_archive& erasures_;
   bool running_ = false;

@@ -18,7 +18,8 @@ bucket_visit::bucket_visit(const bucket_holder& holder, const query& q, bool may
     : holder_(holder),
       q_(q),
       may_end_early_(may_end_early),
-      fetcher_(parts().env.loop, parts().client, parts().cache, parts().options.query_bytes_max) {
+      fetcher_(context().env.loop, context().client, context().cache,
+               context().options.query_bytes_max) {
   fetcher_.hurry();
 }
 
@@ -57,7 +58,7 @@ void bucket_visit::arrive_at(const ulid& id) {
 }
 
 env::awaitable<void> bucket_visit::excuse_expired(bucket::object_search& search) {
-  bucket::index& index = parts().index;
+  bucket::index& index = context().index;
   const std::vector<bucket::object_ptr> gone = search.gone();
   for (const bucket::object_ptr& object : gone) {
     const std::uint64_t window = object->name.where.window;
@@ -66,7 +67,7 @@ env::awaitable<void> bucket_visit::excuse_expired(bucket::object_search& search)
         days_listed_.emplace(object->cluster, day).second) {
       // If this fails, the object counts as lost.
       auto listing = index.refresh_day(object->cluster, day);
-      const result<> listed = co_await env::with_timeout(parts().env.loop, day_listing_wait,
+      const result<> listed = co_await env::with_timeout(context().env.loop, day_listing_wait,
                                                          "the bucket", std::move(listing));
       if (!listed && listed.error().code == errc::timeout) break;
     }

@@ -31,7 +31,7 @@ class bucket_visit final : public old_hours_visit {
   void add_to(query_stats& stats) const override;
 
   bucket::fetcher& fetcher() { return fetcher_; }
-  const bucket_parts& parts() const { return holder_.parts(); }
+  const bucket_context& context() const { return holder_.context(); }
   // What could not be read.
   void note(const coverage& c) { covered_.add(c); }
   // An object that was deleted for its age since the query began is no loss: `since` moves instead

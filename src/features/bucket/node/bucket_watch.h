@@ -4,15 +4,15 @@
 
 #include <optional>
 
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 #include "oklog/base/backoff.h"
 
 namespace oklog::node {
 
 class bucket_watch {
  public:
-  // `parts` outlives it.
-  explicit bucket_watch(const bucket_parts& parts);
+  // `context` outlives it.
+  explicit bucket_watch(const bucket_context& context);
 
   // Until its task is stopped.
   env::awaitable<void> run();
@@ -43,7 +43,7 @@ class bucket_watch {
   env::awaitable<void> try_writing();
   void note(check& of, const result<>& outcome, std::string_view doing);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   check listing_;
   check writing_;
   check reading_;

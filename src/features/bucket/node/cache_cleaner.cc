@@ -16,8 +16,9 @@ std::set<hash128> harmless_keys(const erasure_survey& survey) {
       for (const bucket::seen_object& object : day->objects) {
         keys.insert(xxh3_128(bucket::key_of(cluster.id, object.name)));
       }
-      for (const bucket::seen_list& list : day->lists) {
-        keys.insert(xxh3_128(bucket::key_of(cluster.id, bucket::list_name{number, list.hash})));
+      for (const bucket::seen_manifest& manifest : day->manifests) {
+        keys.insert(
+            xxh3_128(bucket::key_of(cluster.id, bucket::manifest_name{number, manifest.hash})));
       }
     }
   }
@@ -34,21 +35,21 @@ std::set<hash128> harmless_keys(const erasure_survey& survey) {
 
 }  // namespace
 
-cache_cleaner::cache_cleaner(const bucket_parts& parts, const erasure_ledger& ledger)
-    : parts_(parts), ledger_(ledger), started_(parts.env.clock.boot()) {}
+cache_cleaner::cache_cleaner(const bucket_context& context, const erasure_ledger& ledger)
+    : context_(context), ledger_(ledger), started_(context.env.clock.boot()) {}
 
 env::awaitable<void> cache_cleaner::clean() {
   const survey_ptr survey = ledger_.survey();
   if (survey->erasures->each.empty()) co_return;
   // Without a listing everything goes, so the first one gets some time.
-  const duration running = parts_.env.clock.boot() - started_;
-  if (!survey->contents && running < parts_.options.timing.listing_every()) co_return;
+  const duration running = context_.env.clock.boot() - started_;
+  if (!survey->contents && running < context_.options.timing.listing_every()) co_return;
   if (survey != survey_) {
     const auto collect = [&] { return harmless_keys(*survey); };
-    harmless_ = co_await env::offload(parts_.env.loop, collect, env::lane::search);
+    harmless_ = co_await env::offload(context_.env.loop, collect, env::lane::search);
     survey_ = survey;
   }
-  const result<> cleaned = co_await parts_.cache.keep_only(harmless_);
+  const result<> cleaned = co_await context_.cache.keep_only(harmless_);
   failure_ = cleaned ? "" : cleaned.error().what;
   cleaned_for_ = survey->erasures;
 }
@@ -60,7 +61,7 @@ erasure_remains cache_cleaner::remains_of(const erasure_in_force& e) const {
   if (cleaned == nullptr || cleaned->list->size() < e.list->size()) left.unchecked = 1;
   const survey_ptr survey = ledger_.survey();
   for (const suspect_object& suspect : survey->objects) {
-    if (suspect.concerns(e) && parts_.cache.has(suspect.object->key())) ++left.holding;
+    if (suspect.concerns(e) && context_.cache.has(suspect.object->key())) ++left.holding;
   }
   return left;
 }

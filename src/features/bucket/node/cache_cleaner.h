@@ -14,7 +14,7 @@ namespace oklog::node {
 class cache_cleaner final : public erasure_place {
  public:
   // Both outlive it.
-  cache_cleaner(const bucket_parts& parts, const erasure_ledger& ledger);
+  cache_cleaner(const bucket_context& context, const erasure_ledger& ledger);
 
   // Call it every few seconds.
   env::awaitable<void> clean();
@@ -23,7 +23,7 @@ class cache_cleaner final : public erasure_place {
   erasure_remains remains_of(const erasure_in_force& e) const override;
 
  private:
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const erasure_ledger& ledger_;
   const boot_time started_;
   survey_ptr survey_;           // from which harmless_ was made

@@ -20,7 +20,7 @@ std::string whole_seconds(wall_time time) {
 }  // namespace
 
 void cluster_lives::watch_id() {
-  const ulid now = parts_.index.cluster();
+  const ulid now = context_.index.cluster();
   if (now == id_ || now == ulid()) return;
   if (id_ != ulid()) former_ids_.insert(id_);
   former_ids_.erase(now);
@@ -29,9 +29,9 @@ void cluster_lives::watch_id() {
 }
 
 env::awaitable<result<>> cluster_lives::round(bucket::contents_ptr known) {
-  const boot_time now = parts_.env.clock.boot();
-  if (!said_alive_ || now - *said_alive_ >= parts_.options.timing.hold) {
-    CO_TRY(co_await parts_.client.put(alive_key(id_), "this cluster is running\n"));
+  const boot_time now = context_.env.clock.boot();
+  if (!said_alive_ || now - *said_alive_ >= context_.options.timing.hold) {
+    CO_TRY(co_await context_.client.put(alive_key(id_), "this cluster is running\n"));
     said_alive_ = now;
   }
   CO_TRY(co_await continue_former_ids());
@@ -40,39 +40,40 @@ env::awaitable<result<>> cluster_lives::round(bucket::contents_ptr known) {
 
 env::awaitable<result<>> cluster_lives::continue_former_ids() {
   if (former_ids_.empty()) co_return result<>();
-  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(parts_.client));
+  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(context_.client));
   while (!former_ids_.empty()) {
     const bucket::earlier_life life{*former_ids_.begin(), wall_time(), false};
     if (std::find(present.begin(), present.end(), life.cluster) != present.end()) {
-      CO_TRY(co_await parts_.client.put(bucket::key_of(id_, life), bucket::life_text(life)));
-      parts_.env.log.info("this cluster continues the objects of the id that this node had before",
-                          {{"former", format(life.cluster)}});
+      CO_TRY(co_await context_.client.put(bucket::key_of(id_, life), bucket::life_text(life)));
+      context_.env.log.info(
+          "this cluster continues the objects of the id that this node had before",
+          {{"former", format(life.cluster)}});
     }
     former_ids_.erase(life.cluster);
   }
-  co_return co_await parts_.index.refresh();
+  co_return co_await context_.index.refresh();
 }
 
 env::awaitable<result<std::optional<wall_time>>> cluster_lives::last_alive(ulid cluster) {
   bucket::list_request request{alive_key(cluster)};
-  CO_TRY_LET(const bucket::listing found, co_await parts_.client.list(std::move(request)));
+  CO_TRY_LET(const bucket::listing found, co_await context_.client.list(std::move(request)));
   std::optional<wall_time> last;
   if (!found.objects.empty()) last = found.objects.front().modified;
   co_return last;
 }
 
 env::awaitable<result<>> cluster_lives::look_at_adopted(bucket::contents_ptr known) {
-  const bucket::timing& times = parts_.options.timing;
+  const bucket::timing& times = context_.options.timing;
   std::erase_if(adopted_, [&](const auto& old) { return known->cluster(old.first) == nullptr; });
   for (const bucket::stored_cluster& cluster : known->clusters()) {
     for (const bucket::earlier_life& life : cluster.lives) {
-      const boot_time now = parts_.env.clock.boot();
+      const boot_time now = context_.env.clock.boot();
       const auto seen = adopted_.find(life.cluster);
       if (life.cluster == id_ || (seen != adopted_.end() && now - seen->second.at < times.turn())) {
         continue;
       }
       CO_TRY_LET(const std::optional<wall_time> last, co_await last_alive(life.cluster));
-      const wall_time lately = parts_.client.clock().value_or(wall_time()) - times.day();
+      const wall_time lately = context_.client.clock().value_or(wall_time()) - times.day();
       // After a merge, the other nodes of this cluster use the former id a moment longer.
       const wall_time ended = life.adopted + (life.restored ? duration() : times.hold);
       adopted_[life.cluster] = {now, last && *last > std::max(ended, lately)};
@@ -105,9 +106,9 @@ std::vector<ulid> cluster_lives::still_running() const {
 env::awaitable<result<std::map<ulid, ulid>>> cluster_lives::heirs(std::vector<ulid> clusters) {
   std::map<ulid, ulid> found;
   for (std::size_t i = 0; i < std::min(clusters.size(), neighbours_max); ++i) {
-    if (clusters[i] == parts_.index.cluster()) continue;
+    if (clusters[i] == context_.index.cluster()) continue;
     bucket::list_request request{bucket::folder_of(clusters[i]) + "lives/"};
-    CO_TRY_LET(const bucket::listing lives, co_await parts_.client.list(std::move(request)));
+    CO_TRY_LET(const bucket::listing lives, co_await context_.client.list(std::move(request)));
     for (const bucket::entry& e : lives.objects) {
       if (const auto old = bucket::parse_life_key(e.key)) found[*old] = clusters[i];
     }
@@ -116,10 +117,10 @@ env::awaitable<result<std::map<ulid, ulid>>> cluster_lives::heirs(std::vector<ul
 }
 
 env::awaitable<result<>> cluster_lives::refuse_if_taken(ulid old) {
-  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(parts_.client));
+  CO_TRY_LET(const std::vector<ulid> present, co_await bucket::list_clusters(context_.client));
   if (std::find(present.begin(), present.end(), old) == present.end()) {
     co_return fail(errc::not_found, "cluster " + format(old) + " has nothing in " +
-                                        format(parts_.client.where()) +
+                                        format(context_.client.where()) +
                                         "; `oklog bucket` shows the clusters that have");
   }
   CO_TRY_LET(const auto continued, co_await heirs(present));
@@ -128,25 +129,25 @@ env::awaitable<result<>> cluster_lives::refuse_if_taken(ulid old) {
                                        " continues it already; if that one is lost too, adopt it "
                                        "instead, and both are read");
   }
-  if (continued.contains(parts_.index.cluster())) {
+  if (continued.contains(context_.index.cluster())) {
     co_return fail(errc::conflict, "this cluster was itself adopted, by " +
-                                       format(continued.at(parts_.index.cluster())));
+                                       format(continued.at(context_.index.cluster())));
   }
   co_return result<>();
 }
 
 // Its last sign of life proves nothing if it is older than this cluster: a restore need not wait.
 env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
-  for (const stranger& node : parts_.members.strangers(parts_.env.clock.boot())) {
+  for (const stranger& node : context_.members.strangers(context_.env.clock.boot())) {
     if (cluster::identity_of(node.data).cluster != old) continue;
     co_return fail(errc::conflict, "it is still running: its node at " + format(node.data.api()) +
                                        " was heard a moment ago");
   }
   CO_TRY_LET(const std::optional<wall_time> last, co_await last_alive(old));
-  const wall_time now = parts_.client.clock().value_or(wall_time());
-  const duration own_age =
-      parts_.env.clock.now() - from_unix_ms(static_cast<std::int64_t>(parts_.index.cluster().ms()));
-  const duration patience = holds_until_dead * parts_.options.timing.hold;
+  const wall_time now = context_.client.clock().value_or(wall_time());
+  const duration own_age = context_.env.clock.now() -
+                           from_unix_ms(static_cast<std::int64_t>(context_.index.cluster().ms()));
+  const duration patience = holds_until_dead * context_.options.timing.hold;
   if (!last || now - *last >= std::min(own_age, patience)) co_return result<>();
   co_return fail(errc::conflict, "it seems to be running: it wrote to the bucket at " +
                                      whole_seconds(*last) +
@@ -155,30 +156,30 @@ env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
 }
 
 env::awaitable<result<>> cluster_lives::adopt(ulid old) {
-  CO_TRY(co_await parts_.index.refresh());
-  const ulid own = parts_.index.cluster();
+  CO_TRY(co_await context_.index.refresh());
+  const ulid own = context_.index.cluster();
   if (old == own) co_return fail(errc::conflict, "that is the id of this cluster");
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (known && known->cluster(old) != nullptr) co_return result<>();
   CO_TRY(co_await refuse_if_taken(old));
   CO_TRY(co_await refuse_if_alive(old));
   const bucket::earlier_life life{old};
-  CO_TRY(co_await parts_.client.put(bucket::key_of(own, life), bucket::life_text(life)));
+  CO_TRY(co_await context_.client.put(bucket::key_of(own, life), bucket::life_text(life)));
   // Rule B12: of two clusters that do this at once, at least one sees the other, and withdraws.
   const result<> alone = co_await refuse_if_taken(old);
   if (!alone) {
-    CO_TRY(co_await parts_.client.remove(bucket::key_of(own, life)));
+    CO_TRY(co_await context_.client.remove(bucket::key_of(own, life)));
     co_return alone;
   }
-  parts_.env.log.info("this cluster now continues another one", {{"adopted", format(old)}});
-  co_return co_await parts_.index.refresh_all();
+  context_.env.log.info("this cluster now continues another one", {{"adopted", format(old)}});
+  co_return co_await context_.index.refresh_all();
 }
 
 env::awaitable<result<std::vector<api::bucket_neighbour>>> cluster_lives::neighbours() {
-  CO_TRY_LET(std::vector<ulid> ids, co_await bucket::list_clusters(parts_.client));
-  const bucket::contents_ptr known = parts_.index.current();
+  CO_TRY_LET(std::vector<ulid> ids, co_await bucket::list_clusters(context_.client));
+  const bucket::contents_ptr known = context_.index.current();
   std::erase_if(ids, [&](const ulid& id) {
-    return id == parts_.index.cluster() || (known && known->cluster(id) != nullptr);
+    return id == context_.index.cluster() || (known && known->cluster(id) != nullptr);
   });
   ids.resize(std::min(ids.size(), neighbours_max));
   CO_TRY_LET(const auto continued, co_await heirs(ids));

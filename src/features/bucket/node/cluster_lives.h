@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "features/bucket/bucket_api.h"
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 
 namespace oklog::node {
 
 class cluster_lives {
  public:
-  explicit cluster_lives(const bucket_parts& parts) : parts_(parts) {}
+  explicit cluster_lives(const bucket_context& context) : context_(context) {}
 
   // Notices if the cluster's id has changed. Call it often, also while nothing may be written.
   void watch_id();
@@ -39,7 +39,7 @@ class cluster_lives {
   env::awaitable<result<>> refuse_if_taken(ulid old);
   env::awaitable<result<>> refuse_if_alive(ulid old);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   ulid id_;
   std::set<ulid> former_ids_;  // that are not continued yet
   std::optional<boot_time> said_alive_;

@@ -51,8 +51,8 @@ bool copy_ledger::read_after_hold(const sighting& seen) const {
          *seen.footer_read >= *seen.listed_since + times_.hold;
 }
 
-// Rule B3. The hold counts from the list, not from the upload: other nodes learn of an object of an
-// old day only from there.
+// Rule B3. The hold counts from the manifest, not from the upload: other nodes learn of an object
+// of an old day only from there.
 bool copy_ledger::may_delete(const catalogue_partition& p) const {
   asked_for_[p.where] = clock_.boot();
   if (!has(p)) return false;
@@ -65,7 +65,7 @@ bool copy_ledger::day_is_listed(std::uint64_t window) const {
   const bucket::contents_ptr known = fresh();
   const std::uint64_t day = bucket::day_of(window);
   const auto since = days_listed_since_.find(day);
-  return known && known->has_list(day) && since != days_listed_since_.end() &&
+  return known && known->has_manifest(day) && since != days_listed_since_.end() &&
          clock_.boot() - since->second >= times_.hold;
 }
 
@@ -104,7 +104,7 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
 }
 
 // A store that can read nothing of a partition uploads its damaged file, which has the same name
-// and footer as a sound copy. The day list still counts the lost records after the object has been
+// and footer as a sound copy. The manifest still counts the lost records after the object has been
 // replaced, so `distrusted_` keeps this store from uploading it again and again.
 void copy_ledger::distrust_if_unreadable(const bucket::contents& known,
                                          const catalogue_partition& p) {
@@ -115,11 +115,12 @@ void copy_ledger::distrust_if_unreadable(const bucket::contents& known,
 }
 
 void copy_ledger::observe_days(const bucket::contents& known) {
-  std::erase_if(days_listed_since_, [&known](const auto& d) { return !known.has_list(d.first); });
+  std::erase_if(days_listed_since_,
+                [&known](const auto& d) { return !known.has_manifest(d.first); });
   const bucket::stored_cluster* own = known.cluster(cluster_);
   if (own == nullptr) return;
   for (const auto& [number, day] : own->days) {
-    if (day->has_list()) days_listed_since_.try_emplace(number, clock_.boot());
+    if (day->has_manifest()) days_listed_since_.try_emplace(number, clock_.boot());
   }
 }
 
@@ -165,7 +166,7 @@ bool copy_ledger::needs_reading(const bucket::object_name& name, bool about_to_g
   const auto at = sightings_.find(name);
   if (at == sightings_.end() || !at->second.footer_read) return true;
   const sighting& seen = at->second;
-  // A day list leaves out an object whose footer was damaged after it was read here.
+  // A manifest leaves out an object whose footer was damaged after it was read here.
   if (!seen.listed_since && day_is_listed(name.where.window)) {
     return clock_.boot() - *seen.footer_read >= times_.hold;
   }

@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "oklog/store/bucket_copies.h"
 
 namespace oklog::node {

@@ -10,7 +10,7 @@ namespace {
 constexpr duration archive_look_every_max = std::chrono::seconds(10);
 
 // An erasure finishes only after its list was read back, so a start need not read that again.
-bool is_finished_list(const erasure_keeper& erasures, const bucket::erasure_name& name) {
+bool is_finished_manifest(const erasure_keeper& erasures, const bucket::erasure_name& name) {
   const auto at = erasures.all().find(name.id);
   if (at == erasures.all().end()) return false;
   const erasure& e = *at->second;
@@ -31,35 +31,35 @@ bool has_size_without_hosts(erasure e, std::uint64_t bytes) {
 
 }  // namespace
 
-erasure_archive::erasure_archive(const bucket_parts& parts) : parts_(parts) {
-  parts_.index.before_use([this](ulid cluster) { return learn(cluster); });
+erasure_archive::erasure_archive(const bucket_context& context) : context_(context) {
+  context_.index.before_use([this](ulid cluster) { return learn(cluster); });
 }
 
 erasure_archive::~erasure_archive() {
-  parts_.index.before_use({});
+  context_.index.before_use({});
 }
 
 env::awaitable<void> erasure_archive::run() {
   const duration pause =
-      std::min(archive_look_every_max, parts_.options.timing.listing_every() / 2);
-  return env::every(parts_.env.loop, pause, [this] { return round(); });
+      std::min(archive_look_every_max, context_.options.timing.listing_every() / 2);
+  return env::every(context_.env.loop, pause, [this] { return round(); });
 }
 
 bool erasure_archive::has(const erasure_in_force& e) const {
-  return e.list->empty() || (cluster_ == parts_.index.cluster() &&
+  return e.list->empty() || (cluster_ == context_.index.cluster() &&
                              stored_.contains(bucket::name_erasure(e.id, *e.list)));
 }
 
 // Every store does it at once: the lists are small, and the nodes may burn at any time.
 env::awaitable<void> erasure_archive::round() {
-  const erasures_ptr all = parts_.erasures.in_force();
+  const erasures_ptr all = context_.erasures.in_force();
   const bool complete =
       std::ranges::all_of(all->each, [this](const erasure_in_force& e) { return has(e); });
   if (complete && (stored_.empty() || without_hosts_ == cluster_)) {
     failure_.clear();
     co_return;
   }
-  if (!parts_.index.fresh() || !parts_.may_write()) co_return;
+  if (!context_.index.fresh() || !context_.may_write()) co_return;
   result<> written;
   if (complete) {
     written = co_await remove_hosts(cluster_);
@@ -68,20 +68,20 @@ env::awaitable<void> erasure_archive::round() {
   }
   if (written || written.error().code == errc::cancelled) co_return;
   if (failure_.empty()) {
-    parts_.env.log.error("cannot write the list of an erasure to the bucket; trying again",
-                         {{"err", written.error().what}});
+    context_.env.log.error("cannot write the list of an erasure to the bucket; trying again",
+                           {{"err", written.error().what}});
   }
   failure_ = written.error().what;
-  co_await parts_.env.loop.sleep(parts_.options.timing.listing_every() / 2);
+  co_await context_.env.loop.sleep(context_.options.timing.listing_every() / 2);
 }
 
 env::awaitable<result<>> erasure_archive::write_missing() {
-  const ulid cluster = parts_.index.cluster();
+  const ulid cluster = context_.index.cluster();
   CO_TRY(co_await learn(cluster));
-  const erasures_ptr all = parts_.erasures.in_force();
+  const erasures_ptr all = context_.erasures.in_force();
   for (const erasure_in_force& e : all->each) {
-    const auto whole = parts_.erasures.all().find(e.id);
-    if (has(e) || whole == parts_.erasures.all().end()) continue;
+    const auto whole = context_.erasures.all().find(e.id);
+    if (has(e) || whole == context_.erasures.all().end()) continue;
     CO_TRY(co_await write(cluster, whole->second));
   }
   co_return result<>();
@@ -91,16 +91,16 @@ env::awaitable<result<>> erasure_archive::write_missing() {
 // doubt are read.
 env::awaitable<result<>> erasure_archive::remove_hosts(ulid cluster) {
   bucket::list_request request{bucket::erasures_folder_of(cluster)};
-  CO_TRY_LET(const bucket::listing found, co_await parts_.client.list(std::move(request)));
+  CO_TRY_LET(const bucket::listing found, co_await context_.client.list(std::move(request)));
   for (const bucket::entry& object : found.objects) {
     const auto name = bucket::parse_erasure_key(object.key);
     if (!name) continue;
-    const erasure_ptr known = parts_.erasures.written()->find(name->id);
+    const erasure_ptr known = context_.erasures.written()->find(name->id);
     if (known && has_size_without_hosts(*known, object.bytes)) continue;
     CO_TRY_LET(std::optional<erasure> stored, co_await read(cluster, *name));
     if (!stored || stored->facts.found.hosts.empty()) continue;
     const erasure_ptr again = std::make_shared<const erasure>(std::move(*stored));
-    CO_TRY(co_await bucket::write_erasure(parts_.env, parts_.client, cluster, again));
+    CO_TRY(co_await bucket::write_erasure(context_.env, context_.client, cluster, again));
   }
   without_hosts_ = cluster;
   co_return result<>();
@@ -114,34 +114,35 @@ env::awaitable<result<>> erasure_archive::write(ulid cluster, erasure_ptr what) 
        at != stored_.end() && at->id == what->facts.id; ++at) {
     if (*at != name) shorter.push_back(*at);
   }
-  CO_TRY(co_await bucket::write_erasure(parts_.env, parts_.client, cluster, what));
+  CO_TRY(co_await bucket::write_erasure(context_.env, context_.client, cluster, what));
   if (cluster != cluster_) co_return result<>();
   stored_.insert(name);
   for (const bucket::erasure_name& old : shorter) {
     const std::string key = bucket::key_of(cluster, old);
-    const result<> removed = co_await parts_.client.remove(key);
+    const result<> removed = co_await context_.client.remove(key);
     if (removed) {
       stored_.erase(old);
     } else if (removed.error().code != errc::cancelled) {
-      parts_.env.log.warn("cannot delete an older list of an erasure, which does no harm",
-                          {{"key", key}, {"err", removed.error().what}});
+      context_.env.log.warn("cannot delete an older list of an erasure, which does no harm",
+                            {{"key", key}, {"err", removed.error().what}});
     }
   }
   co_return result<>();
 }
 
 env::awaitable<result<std::vector<std::string>>> erasure_archive::mend() {
-  const ulid cluster = parts_.index.cluster();
-  CO_TRY_LET(const auto names, co_await bucket::list_erasures(parts_.client, cluster));
+  const ulid cluster = context_.index.cluster();
+  CO_TRY_LET(const auto names, co_await bucket::list_erasures(context_.client, cluster));
   std::vector<std::string> damaged;
   for (const bucket::erasure_name& name : names) {
     const result<erasure> got =
-        co_await bucket::read_erasure(parts_.env, parts_.client, cluster, name);
+        co_await bucket::read_erasure(context_.env, context_.client, cluster, name);
     if (got || got.error().code == errc::not_found) continue;
     if (got.error().code != errc::corruption) co_return got.error();
     damaged.push_back(bucket::key_of(cluster, name));
-    const auto whole = parts_.erasures.all().find(name.id);
-    if (whole == parts_.erasures.all().end() || whole->second->list->empty() || !parts_.may_write())
+    const auto whole = context_.erasures.all().find(name.id);
+    if (whole == context_.erasures.all().end() || whole->second->list->empty() ||
+        !context_.may_write())
       continue;
     CO_TRY(co_await write(cluster, whole->second));
   }
@@ -150,22 +151,22 @@ env::awaitable<result<std::vector<std::string>>> erasure_archive::mend() {
 
 env::awaitable<result<std::optional<erasure>>> erasure_archive::read(ulid cluster,
                                                                      bucket::erasure_name name) {
-  result<erasure> got = co_await bucket::read_erasure(parts_.env, parts_.client, cluster, name);
+  result<erasure> got = co_await bucket::read_erasure(context_.env, context_.client, cluster, name);
   if (got) co_return std::optional<erasure>(std::move(*got));
   if (got.error().code != errc::corruption) co_return got.error();
-  parts_.env.log.error(
+  context_.env.log.error(
       "the list of an erasure in the bucket is damaged: unless a node has it, repeat the erasure",
       {{"err", got.error().what}});
   co_return std::optional<erasure>();
 }
 
 env::awaitable<result<>> erasure_archive::learn(ulid cluster) {
-  CO_TRY_LET(const auto names, co_await bucket::list_erasures(parts_.client, cluster));
+  CO_TRY_LET(const auto names, co_await bucket::list_erasures(context_.client, cluster));
   std::set<bucket::erasure_name> included;
   std::vector<erasure> news;
   for (const bucket::erasure_name& name : names) {
-    const bool known =
-        (cluster == cluster_ && stored_.contains(name)) || is_finished_list(parts_.erasures, name);
+    const bool known = (cluster == cluster_ && stored_.contains(name)) ||
+                       is_finished_manifest(context_.erasures, name);
     if (!known) {
       CO_TRY_LET(std::optional<erasure> got, co_await read(cluster, name));
       if (!got) continue;
@@ -174,10 +175,10 @@ env::awaitable<result<>> erasure_archive::learn(ulid cluster) {
     included.insert(name);
   }
   if (!news.empty()) {
-    const result<> merged = co_await parts_.erasures.merge(std::move(news));
+    const result<> merged = co_await context_.erasures.merge(std::move(news));
     if (!merged) co_return with_context("learning the erasures in the bucket", merged.error());
   }
-  if (cluster != parts_.index.cluster()) co_return result<>();
+  if (cluster != context_.index.cluster()) co_return result<>();
   cluster_ = cluster;
   stored_ = std::move(included);
   co_return result<>();

@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "features/bucket/erasing/stored_erasures.h"
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 
 namespace oklog::node {
 
 class erasure_archive {
  public:
-  // `parts` outlives it. From here on its index waits for the lists of each cluster.
-  explicit erasure_archive(const bucket_parts& parts);
+  // `context` outlives it. From here on its index waits for the lists of each cluster.
+  explicit erasure_archive(const bucket_context& context);
   ~erasure_archive();
   erasure_archive(const erasure_archive&) = delete;
   erasure_archive& operator=(const erasure_archive&) = delete;
@@ -38,7 +38,7 @@ class erasure_archive {
   env::awaitable<result<std::optional<erasure>>> read(ulid cluster, bucket::erasure_name name);
   env::awaitable<result<>> write(ulid cluster, erasure_ptr what);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   // Below this cluster's id. All their records are on this node's lists.
   ulid cluster_;
   std::set<bucket::erasure_name> stored_;

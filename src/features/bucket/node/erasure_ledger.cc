@@ -55,8 +55,8 @@ bool suspect_week::concerns(const erasure_in_force& e) const {
 }
 
 survey_ptr erasure_ledger::survey() const {
-  const bucket::contents_ptr known = parts_.index.current();
-  const erasures_ptr erasures = parts_.erasures.in_force();
+  const bucket::contents_ptr known = context_.index.current();
+  const erasures_ptr erasures = context_.erasures.in_force();
   if (survey_ && survey_->contents == known && survey_->erasures == erasures) return survey_;
   auto made = std::make_shared<erasure_survey>();
   made->contents = known;
@@ -74,8 +74,8 @@ survey_ptr erasure_ledger::survey() const {
 void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
                              const bucket::stored_day& day) const {
   const wall_time adopted =
-      cluster == parts_.index.cluster() ? wall_time() : last_adoption(*to.contents);
-  const bucket::day_concerns concerns(*to.erasures, day, adopted, parts_.options.timing);
+      cluster == context_.index.cluster() ? wall_time() : last_adoption(*to.contents);
+  const bucket::day_concerns concerns(*to.erasures, day, adopted, context_.options.timing);
   for (const bucket::seen_object& seen : day.objects) {
     bucket::object_concern concern = concerns.of(seen);
     if (!concern.any()) continue;
@@ -85,18 +85,18 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
     suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named,
                            passed};
     if (state_in_force(day, seen.name) == bucket::object_state::merged) {
-      const bucket::list_entry* heir = day.heir_of(*day.entry(seen.name));
+      const bucket::manifest_entry* heir = day.heir_of(*day.entry(seen.name));
       suspect.merged_into = heir != nullptr ? heir->object.name.hash : ulid();
     }
     to.objects.push_back(std::move(suspect));
   }
 }
 
-// By its day list, or by this store's findings where those are the wanted ones.
+// By its manifest, or by this store's findings where those are the wanted ones.
 bucket::erasure_marks erasure_ledger::passed_by(const ulid& cluster, const bucket::stored_day& day,
                                                 const bucket::object_name& name,
                                                 const bucket::erasure_marks& wanted) const {
-  const bucket::list_entry* entry = day.entry(name);
+  const bucket::manifest_entry* entry = day.entry(name);
   bucket::erasure_marks passed = entry != nullptr ? marks_of(*entry) : bucket::erasure_marks();
   const finding* found = finding_of(bucket::key_of(cluster, name));
   if (found != nullptr && found->passed.free_of == wanted.free_of) passed.free_of = wanted.free_of;
@@ -178,7 +178,7 @@ void erasure_ledger::note_unknown_week(const std::string& folder) {
 }
 
 void erasure_ledger::forget_gone() {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (!known) return;
   std::erase_if(findings_, [&](const auto& one) { return !is_in_listing(*known, one.first); });
   std::erase_if(weeks_, [&](const auto& one) {
@@ -188,12 +188,12 @@ void erasure_ledger::forget_gone() {
   });
 }
 
-bool erasure_ledger::add_news(const bucket::stored_day& day, bucket::list_news& news) const {
+bool erasure_ledger::add_news(const bucket::stored_day& day, bucket::manifest_news& news) const {
   if (findings_.empty()) return false;
   for (const bucket::seen_object& seen : day.objects) {
     const finding* found = finding_of(bucket::key_of(news.cluster, seen.name));
     if (found == nullptr || state_in_force(day, seen.name) > bucket::object_state::live) continue;
-    const bucket::list_entry* entry = day.entry(seen.name);
+    const bucket::manifest_entry* entry = day.entry(seen.name);
     if (const auto heir = heir_of(news.cluster, day, seen.name)) {
       news.erased[seen.name] = *heir;
     } else if (!found->holding && !found->written &&
@@ -204,7 +204,7 @@ bool erasure_ledger::add_news(const bucket::stored_day& day, bucket::list_news& 
   return !news.erased.empty() || !news.checked.empty();
 }
 
-void erasure_ledger::note_written(const bucket::list_news& news) {
+void erasure_ledger::note_written(const bucket::manifest_news& news) {
   for (const auto& [name, marks] : news.checked) {
     const auto at = findings_.find(bucket::key_of(news.cluster, name));
     if (at != findings_.end() && at->second.passed == marks) at->second.written = true;
@@ -214,13 +214,14 @@ void erasure_ledger::note_written(const bucket::list_news& news) {
 std::vector<bucket::garbage> erasure_ledger::unlisted_garbage(const bucket::stored_cluster& cluster,
                                                               const bucket::stored_day& day) const {
   std::vector<bucket::garbage> found;
-  if (findings_.empty() || cluster.id != parts_.index.cluster()) return found;
+  if (findings_.empty() || cluster.id != context_.index.cluster()) return found;
   // A list that is being written would name the object, and then miss it.
-  const bucket::timing& times = parts_.options.timing;
-  const std::optional<wall_time> now = parts_.client.clock();
-  const wall_time list_due =
+  const bucket::timing& times = context_.options.timing;
+  const std::optional<wall_time> now = context_.client.clock();
+  const wall_time manifest_due =
       bucket::start_of_window((day.day + 1) * bucket::windows_in_day) + times.list_after;
-  if (!now || *now + times.hold >= list_due || cluster.last_listed_day() >= day.day) return found;
+  if (!now || *now + times.hold >= manifest_due || cluster.last_listed_day() >= day.day)
+    return found;
   for (const bucket::seen_object& seen : day.objects) {
     const auto hash = heir_of(cluster.id, day, seen.name);
     if (!hash) continue;

@@ -1,5 +1,5 @@
 // What the erasures in force have left to do in the bucket, by its last listing and by what this
-// store has found out. Day lists remember the findings, so nothing of this is on disk. Loop thread
+// store has found out. Manifests remember the findings, so nothing of this is on disk. Loop thread
 // only; nothing here waits.
 #pragma once
 
@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "features/bucket/erasing/object_concern.h"
-#include "features/bucket/lists/garbage.h"
-#include "features/bucket/lists/next_list.h"
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/manifests/garbage.h"
+#include "features/bucket/manifests/next_manifest.h"
+#include "features/bucket/node/bucket_context.h"
 
 namespace oklog::node {
 
@@ -29,7 +29,7 @@ struct suspect_object {
   bucket::object_ptr object;
   bucket::object_concern concern;
   object_stage stage = object_stage::unchecked;
-  bool day_has_list = false;
+  bool day_has_manifest = false;
   bucket::erasure_marks passed = {};     // the checks that need not be repeated
   std::optional<ulid> merged_into = {};  // the hash of the live object that has all its records
 
@@ -55,8 +55,8 @@ using survey_ptr = std::shared_ptr<const erasure_survey>;
 
 class erasure_ledger {
  public:
-  // `parts` outlives it.
-  explicit erasure_ledger(const bucket_parts& parts) : parts_(parts) {}
+  // `context` outlives it.
+  explicit erasure_ledger(const bucket_context& context) : context_(context) {}
 
   // The same value as long as nothing changes.
   survey_ptr survey() const;
@@ -73,9 +73,9 @@ class erasure_ledger {
   void forget_gone();
 
   // Adds what the next list of that day should say. False if there is nothing.
-  bool add_news(const bucket::stored_day& day, bucket::list_news& news) const;
+  bool add_news(const bucket::stored_day& day, bucket::manifest_news& news) const;
   // Stores that know different erasures must not overwrite each other's marks for ever.
-  void note_written(const bucket::list_news& news);
+  void note_written(const bucket::manifest_news& news);
   // Replaced objects of a day that has no list to name them, and will not get one soon.
   std::vector<bucket::garbage> unlisted_garbage(const bucket::stored_cluster& cluster,
                                                 const bucket::stored_day& day) const;
@@ -84,7 +84,7 @@ class erasure_ledger {
  private:
   struct finding {
     bucket::erasure_marks passed;
-    bool written = false;  // to a day list
+    bool written = false;  // to a manifest
     bool holding = false;
     std::optional<ulid> heir;
   };
@@ -100,7 +100,7 @@ class erasure_ledger {
   void add_day(erasure_survey& to, const ulid& cluster, const bucket::stored_day& day) const;
   void add_weeks(erasure_survey& to) const;
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   std::map<std::string, finding> findings_;  // by key
   // By folder. Nothing: its head is damaged.
   std::map<std::string, std::optional<std::vector<bucket::object_name>>> weeks_;

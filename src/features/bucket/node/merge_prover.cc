@@ -5,11 +5,11 @@
 namespace oklog::node {
 namespace {
 
-// Each reads a whole object, and the day lists wait meanwhile.
+// Each reads a whole object, and the manifests wait meanwhile.
 constexpr std::size_t comparisons_a_round = 8;
 
 bool is_live_and_there(const bucket::stored_day& day, const bucket::object_name& name) {
-  const bucket::list_entry* entry = day.entry(name);
+  const bucket::manifest_entry* entry = day.entry(name);
   return entry != nullptr && entry->state == bucket::object_state::live &&
          day.seen(name) != nullptr;
 }
@@ -17,7 +17,7 @@ bool is_live_and_there(const bucket::stored_day& day, const bucket::object_name&
 }  // namespace
 
 std::optional<bucket::object_name> merge_prover::name_on_disk(const partition& where) const {
-  const auto held = parts_.store.log().describe(where);
+  const auto held = context_.store.log().describe(where);
   if (!held || held->damaged || held->unchecked) return std::nullopt;
   return bucket::name_object(where, held->digest, held->labels.value_or(set_digest()));
 }
@@ -48,7 +48,7 @@ std::vector<merge_prover::comparison> merge_prover::due_comparisons(
       const bucket::stored_object& object = day->entry(part)->object;
       if (object.digest.count > day->entry(*whole)->object.digest.count) continue;
       const std::string job = "merge " + format(part);
-      if (due_.waited(job) >= parts_.turn_for(job)) due.push_back({object, *whole});
+      if (due_.waited(job) >= context_.turn_for(job)) due.push_back({object, *whole});
     }
   }
   due_.end_round();
@@ -58,14 +58,15 @@ std::vector<merge_prover::comparison> merge_prover::due_comparisons(
 env::awaitable<result<>> merge_prover::compare(comparison what) {
   const partition where = what.whole.where;
   if (name_on_disk(where) != what.whole) co_return result<>();
-  const erased_ptr listed = parts_.erasures.in_force()->listed;
+  const erased_ptr listed = context_.erasures.in_force()->listed;
   const result<bool> held = co_await bucket::is_contained(
-      parts_.env, parts_.client, what.part, parts_.store.log().sound_members(where), listed);
+      context_.env, context_.client, what.part, context_.store.log().sound_members(where), listed);
   if (!held) {
     const errc code = held.error().code;
     if (code == errc::unavailable || code == errc::cancelled) co_return held.error();
-    parts_.env.log.warn("an object could not be compared with a later one of its hour, and is kept",
-                        {{"object", what.part.key()}, {"err", held.error().what}});
+    context_.env.log.warn(
+        "an object could not be compared with a later one of its hour, and is kept",
+        {{"object", what.part.key()}, {"err", held.error().what}});
   }
   (held && *held ? contained_ : not_contained_)[what.part.name] = what.whole.hash;
   co_return result<>();
@@ -80,12 +81,12 @@ env::awaitable<result<>> merge_prover::round(bucket::contents_ptr known) {
 }
 
 std::map<bucket::object_name, ulid> merge_prover::contained(const bucket::stored_day& day) const {
-  const wall_time now = parts_.client.clock().value_or(wall_time());
+  const wall_time now = context_.client.clock().value_or(wall_time());
   std::map<bucket::object_name, ulid> old_enough;
   for (auto at = contained_.lower_bound({{day.day * bucket::windows_in_day, 0}, {}});
        at != contained_.end() && bucket::day_of(at->first.where.window) == day.day; ++at) {
     const bucket::seen_object* seen = day.seen(at->first);
-    if (seen != nullptr && now - seen->modified >= parts_.options.timing.day())
+    if (seen != nullptr && now - seen->modified >= context_.options.timing.day())
       old_enough.insert(*at);
   }
   return old_enough;

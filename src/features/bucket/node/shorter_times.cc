@@ -28,7 +28,7 @@ std::string topic_to_restore(const bucket::stored_object& object, const bucket::
                              const keep_rules& rules) {
   const duration kept = before.time_of(object);
   const bool by_default = time_of_topic(before, object.cluster, "") == kept;
-  // An object that no day list names yet counts as one of every topic.
+  // An object that no manifest names yet counts as one of every topic.
   std::vector<std::string> topics = object.topics;
   if (topics.empty()) {
     for (const auto& [topic, rule] : rules.topics()) topics.push_back(topic);

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "features/bucket/lists/expiry.h"
+#include "features/bucket/manifests/expiry.h"
 #include "oklog/api/status_api.h"
 
 namespace oklog::node {

@@ -12,7 +12,7 @@ constexpr std::uint64_t times_bytes_max = std::uint64_t{4} * 1024 * 1024;
 
 env::awaitable<result<times_ledger::records>> times_ledger::read(ulid cluster, records before) {
   bucket::list_request request{bucket::folder_of(cluster) + "keep/"};
-  CO_TRY_LET(const bucket::listing listed, co_await parts_.client.list(std::move(request)));
+  CO_TRY_LET(const bucket::listing listed, co_await context_.client.list(std::move(request)));
   records found;
   for (const bucket::entry& e : listed.objects) {
     if (e.key.ends_with(ends_suffix)) {
@@ -26,7 +26,7 @@ env::awaitable<result<times_ledger::records>> times_ledger::read(ulid cluster, r
       one.times = old->second.times;
       continue;
     }
-    const auto text = co_await parts_.client.get(e.key, times_bytes_max);
+    const auto text = co_await context_.client.get(e.key, times_bytes_max);
     if (!text && text.error().code == errc::not_found) {
       one.written.reset();  // another store has just retired it
     } else if (text || text.error().code == errc::corruption) {
@@ -65,49 +65,50 @@ env::awaitable<result<>> times_ledger::read_restored(bucket::contents_ptr known)
 
 // Then the bucket's clock has been corrected since.
 bool times_ledger::is_in_future(wall_time written) const {
-  return written > parts_.client.clock().value_or(written) + parts_.options.timing.day();
+  return written > context_.client.clock().value_or(written) + context_.options.timing.day();
 }
 
 env::awaitable<result<>> times_ledger::keep_own(std::string key, std::string text) {
   record& own = ours_[key];
   if (own.ends_since) {
-    CO_TRY(co_await parts_.client.remove(key + std::string(ends_suffix)));
+    CO_TRY(co_await context_.client.remove(key + std::string(ends_suffix)));
     own.ends_since.reset();
   }
   const bucket::object_times times = bucket::parse_times(text);
   if (own.written && !is_in_future(*own.written) && own.times == times) co_return result<>();
-  CO_TRY(co_await parts_.client.put(key, std::move(text)));
+  CO_TRY(co_await context_.client.put(key, std::move(text)));
   own.times = times;
-  own.written = parts_.client.clock();
+  own.written = context_.client.clock();
   co_return result<>();
 }
 
 env::awaitable<result<>> times_ledger::retire(std::string key) {
   record& old = ours_[key];
   const std::string mark = key + std::string(ends_suffix);
-  const wall_time now = parts_.client.clock().value_or(wall_time());
+  const wall_time now = context_.client.clock().value_or(wall_time());
   if (old.written && (!old.ends_since || is_in_future(*old.ends_since))) {
-    CO_TRY(co_await parts_.client.put(mark, "a store has other times\n"));
+    CO_TRY(co_await context_.client.put(mark, "a store has other times\n"));
     old.ends_since = now;
     co_return result<>();
   }
-  if (!old.ends_since || now - *old.ends_since < parts_.options.timing.day()) co_return result<>();
+  if (!old.ends_since || now - *old.ends_since < context_.options.timing.day())
+    co_return result<>();
   // The time is over even if the bucket refuses deletions.
   old.written.reset();
-  result<> removed = co_await parts_.client.remove(key);
-  if (removed) removed = co_await parts_.client.remove(mark);
+  result<> removed = co_await context_.client.remove(key);
+  if (removed) removed = co_await context_.client.remove(mark);
   co_return !removed && removed.error().code == errc::invalid ? result<>() : removed;
 }
 
 env::awaitable<result<>> times_ledger::update(bucket::contents_ptr known) {
   const ulid cluster = known->clusters().front().id;
-  const bucket::object_times own = bucket::times_of(parts_.store.log().rules());
+  const bucket::object_times own = bucket::times_of(context_.store.log().rules());
   const std::string text = bucket::times_text(own);
   const std::string own_key =
       bucket::folder_of(cluster) + "keep/" + format(bucket::name_hash(text));
   in_force_.reset();
   // The rules may not be known yet.
-  if (parts_.store.log().retention_held()) co_return result<>();
+  if (context_.store.log().retention_held()) co_return result<>();
   CO_TRY_LET(ours_, co_await read(cluster, ours_));
   CO_TRY(co_await keep_own(own_key, text));
   CO_TRY(co_await read_restored(known));
@@ -127,18 +128,18 @@ env::awaitable<result<>> times_ledger::update(bucket::contents_ptr known) {
   on_record_since_[cluster] = oldest;
   in_force_.emplace(std::move(all), restored_);
   coming_.reset();
-  if (last_mark) coming_ = change{{{own}, restored_}, *last_mark + parts_.options.timing.day()};
+  if (last_mark) coming_ = change{{{own}, restored_}, *last_mark + context_.options.timing.day()};
   co_return result<>();
 }
 
 bool times_ledger::settled(const ulid& cluster) const {
   const wall_time before =
-      parts_.client.clock().value_or(wall_time()) - parts_.options.timing.day();
+      context_.client.clock().value_or(wall_time()) - context_.options.timing.day();
   const auto old_enough = [&](const ulid& id) {
     const auto at = on_record_since_.find(id);
     return at != on_record_since_.end() && at->second <= before;
   };
-  return in_force_ && old_enough(cluster) && old_enough(parts_.index.cluster());
+  return in_force_ && old_enough(cluster) && old_enough(context_.index.cluster());
 }
 
 }  // namespace oklog::node

@@ -7,14 +7,14 @@
 #include <map>
 #include <optional>
 
-#include "features/bucket/lists/expiry.h"
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/manifests/expiry.h"
+#include "features/bucket/node/bucket_context.h"
 
 namespace oklog::node {
 
 class times_ledger {
  public:
-  explicit times_ledger(const bucket_parts& parts) : parts_(parts) {}
+  explicit times_ledger(const bucket_context& context) : context_(context) {}
 
   // Records this store's times, and reads those of the others, and of adopted clusters.
   env::awaitable<result<>> update(bucket::contents_ptr known);
@@ -45,7 +45,7 @@ class times_ledger {
   env::awaitable<result<>> keep_own(std::string key, std::string text);
   env::awaitable<result<>> retire(std::string key);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   records ours_;
   bucket::expiry::times_by_cluster restored_;
   std::map<ulid, wall_time> on_record_since_;

@@ -6,7 +6,7 @@
 namespace oklog::node {
 namespace {
 
-// A turn, a new list and the hold of rule B3 fit into this time, so that a partition with late
+// A turn, a new manifest and the hold of rule B3 fit into this time, so that a partition with late
 // lines can still go at its age.
 constexpr int holds_before_age = 4;
 
@@ -19,13 +19,13 @@ void add_to_backlog(upload_backlog& backlog, const catalogue_partition& p, bool 
 }  // namespace
 
 upload_work upload_plan::next_work() {
-  const store_catalogue held = parts_.store.log().catalogue();
+  const store_catalogue held = context_.store.log().catalogue();
   ledger_.observe(held.partitions);
   std::erase_if(failures_, [&held](const auto& f) { return held.find(f.first) == nullptr; });
-  const boot_time a_turn_ago = parts_.env.clock.boot() - parts_.options.timing.turn();
+  const boot_time a_turn_ago = context_.env.clock.boot() - context_.options.timing.turn();
   std::erase_if(uploaded_, [a_turn_ago](const auto& u) { return u.second <= a_turn_ago; });
   upload_work work;
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (!known) return work;
   std::map<partition, wish> wishes;
   for (const catalogue_partition& p : held.partitions) look_at(*known, p, work, wishes);
@@ -55,7 +55,7 @@ void upload_plan::look_at(const bucket::contents& known, const catalogue_partiti
   if (!going && (!p.settled || p.unchecked)) return;
   const auto before = wishes_.find(p.where);
   const bool same = before != wishes_.end() && before->second.name == name;
-  const wish w = same ? before->second : wish{name, parts_.env.clock.boot()};
+  const wish w = same ? before->second : wish{name, context_.env.clock.boot()};
   wishes.emplace(p.where, w);
   // Lines that trickle into an hour which is about to go are not uploaded one by one.
   if (uploaded_.contains(p.where) || is_paused(p.where)) return;
@@ -63,16 +63,16 @@ void upload_plan::look_at(const bucket::contents& known, const catalogue_partiti
 }
 
 upload_plan::urgency upload_plan::urgency_of(const catalogue_partition& p) const {
-  const bucket::timing& times = parts_.options.timing;
+  const bucket::timing& times = context_.options.timing;
   const wall_time end = bucket::start_of_window(p.where.window + 1);
-  const duration age = parts_.env.clock.now() - end;
+  const duration age = context_.env.clock.now() - end;
   // A partition of only erased records waits to be removed from the disk.
   if (age < times.upload_after || p.digest.count == 0) return urgency::none;
-  const store_log& log = parts_.store.log();
+  const store_log& log = context_.store.log();
   const keep_time keep = keep_time_of(p.topics, log.rules());
   if (keep.bucket == duration::zero()) return urgency::none;
   // It would be deleted from the bucket at once (rule B10).
-  const wall_time old_by = std::min(log.old_by(), parts_.client.clock().value_or(wall_time{}));
+  const wall_time old_by = std::min(log.old_by(), context_.client.clock().value_or(wall_time{}));
   if (old_by - end >= keep.longest()) return urgency::none;
   const bool old = age >= keep.disk - times.hold * holds_before_age;
   return old || ledger_.is_asked_for(p.where) ? urgency::about_to_go : urgency::normal;
@@ -80,13 +80,13 @@ upload_plan::urgency upload_plan::urgency_of(const catalogue_partition& p) const
 
 bool upload_plan::is_missing(const bucket::contents& known, const bucket::object_name& name,
                              urgency u) {
-  const bucket::stored_cluster* own = known.cluster(parts_.index.cluster());
+  const bucket::stored_cluster* own = known.cluster(context_.index.cluster());
   const bucket::day_ptr day = own ? own->day(bucket::day_of(name.where.window)) : nullptr;
-  const bucket::list_entry* entry = day ? day->entry(name) : nullptr;
+  const bucket::manifest_entry* entry = day ? day->entry(name) : nullptr;
   if (entry != nullptr && day->is_marked(*entry)) {
     // Another object has its records (rule B9), but rule B3 wants this very one in the end.
     if (u != urgency::about_to_go && day->heir_of(*entry) != nullptr) return false;
-    // A list names it again only after another upload.
+    // A manifest names it again only after another upload.
     ledger_.note_fault(name, object_fault::damaged);
   }
   if (ledger_.fault_of(name) != object_fault::none) return true;
@@ -96,34 +96,34 @@ bool upload_plan::is_missing(const bucket::contents& known, const bucket::object
 bool upload_plan::uploaded_today(const bucket::contents& known,
                                  const bucket::object_name& name) const {
   if (ledger_.fault_of(name) != object_fault::none) return false;
-  const wall_time now = parts_.client.clock().value_or(parts_.env.clock.now());
+  const wall_time now = context_.client.clock().value_or(context_.env.clock.now());
   return std::ranges::any_of(known.objects_of(name.where), [&](const bucket::object_ptr& o) {
-    return std::chrono::abs(now - o->modified) < parts_.options.timing.day();
+    return std::chrono::abs(now - o->modified) < context_.options.timing.day();
   });
 }
 
 bool upload_plan::is_our_turn(const catalogue_partition& p, const wish& w) const {
-  const bucket::timing& times = parts_.options.timing;
-  const unsigned holders = parts_.store.stores().factor();
-  duration wait = times.turn() * std::min(rank_for_partition(parts_.members, p.where), holders);
+  const bucket::timing& times = context_.options.timing;
+  const unsigned holders = context_.store.stores().factor();
+  duration wait = times.turn() * std::min(rank_for_partition(context_.members, p.where), holders);
   // Compaction and repair get a last chance.
   if (!p.settled) wait += times.hold;
-  return parts_.env.clock.boot() - w.since >= wait;
+  return context_.env.clock.boot() - w.since >= wait;
 }
 
 bool upload_plan::is_paused(const partition& where) const {
   const auto at = failures_.find(where);
-  return at != failures_.end() && parts_.env.clock.boot() < at->second.not_before;
+  return at != failures_.end() && context_.env.clock.boot() < at->second.not_before;
 }
 
 void upload_plan::note_failure(const partition& where) {
-  const duration hold = parts_.options.timing.hold;
+  const duration hold = context_.options.timing.hold;
   failed_attempts& a = failures_[where];
-  a.not_before = parts_.env.clock.boot() + backoff(hold / 60, hold).after(a.count++);
+  a.not_before = context_.env.clock.boot() + backoff(hold / 60, hold).after(a.count++);
 }
 
 void upload_plan::note_upload(const partition& where) {
-  uploaded_[where] = parts_.env.clock.boot();
+  uploaded_[where] = context_.env.clock.boot();
 }
 
 }  // namespace oklog::node

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 #include "features/bucket/node/copy_ledger.h"
 
 namespace oklog::node {
@@ -19,7 +19,7 @@ struct upload_backlog {
   std::uint64_t overdue = 0;  // of these, those that retention would have deleted
 };
 
-// Both lists begin with the oldest.
+// Both manifests begin with the oldest.
 struct upload_work {
   std::vector<bucket::object_name> footers;  // to be read
   std::vector<catalogue_partition> uploads;
@@ -29,7 +29,8 @@ struct upload_work {
 class upload_plan {
  public:
   // Both outlive it.
-  upload_plan(const bucket_parts& parts, copy_ledger& ledger) : parts_(parts), ledger_(ledger) {}
+  upload_plan(const bucket_context& context, copy_ledger& ledger)
+      : context_(context), ledger_(ledger) {}
 
   upload_work next_work();
   // The partition is left alone for a time that doubles with each failure.
@@ -57,7 +58,7 @@ class upload_plan {
   void look_at(const bucket::contents& known, const catalogue_partition& p, upload_work& work,
                std::map<partition, wish>& wishes);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   copy_ledger& ledger_;
   std::map<partition, wish> wishes_;
   std::map<partition, failed_attempts> failures_;

@@ -16,36 +16,36 @@ partition_segments segments_of(const store_log& log, const partition& where) {
 
 }  // namespace
 
-uploader::uploader(const bucket_parts& parts, copy_ledger& ledger, bucket_watch& watch)
-    : parts_(parts),
+uploader::uploader(const bucket_context& context, copy_ledger& ledger, bucket_watch& watch)
+    : context_(context),
       ledger_(ledger),
       watch_(watch),
-      plan_(parts, ledger),
-      uploads_(parts.registry.make_counter(
+      plan_(context, ledger),
+      uploads_(context.registry.make_counter(
           "oklog_bucket_uploads_total",
           "Partitions that this store has uploaded, and whose footer it has read back.")),
-      failures_(parts.registry.make_counter(
+      failures_(context.registry.make_counter(
           "oklog_bucket_upload_failures_total",
           "Failed attempts to upload a partition, or to read the footer of its object.")) {}
 
 duration uploader::look_every() const {
-  return std::min(upload_look_every_max, parts_.options.timing.listing_every() / 2);
+  return std::min(upload_look_every_max, context_.options.timing.listing_every() / 2);
 }
 
 env::awaitable<void> uploader::run() {
-  return env::repeat(parts_.env.loop, [this] { return step(); });
+  return env::repeat(context_.env.loop, [this] { return step(); });
 }
 
 env::awaitable<duration> uploader::step() {
   const upload_work work = plan_.next_work();
   backlog_ = work.backlog;
   if (failing_ && !plan_.is_failing(failing_->where)) failing_.reset();
-  if (!parts_.index.fresh()) co_return look_every();
-  const bool all_read = co_await read_footers(work, parts_.env.clock.boot() + look_every());
-  const bool all_sent = co_await upload_all(work, parts_.env.clock.boot() + look_every());
+  if (!context_.index.fresh()) co_return look_every();
+  const bool all_read = co_await read_footers(work, context_.env.clock.boot() + look_every());
+  const bool all_sent = co_await upload_all(work, context_.env.clock.boot() + look_every());
   while (!changed_days_.empty()) {
     const std::uint64_t day = *changed_days_.begin();
-    const auto listed = co_await parts_.index.refresh_day(day);
+    const auto listed = co_await context_.index.refresh_day(day);
     if (!listed) co_return look_every();  // the next step tries again
     changed_days_.erase(day);
   }
@@ -55,8 +55,8 @@ env::awaitable<duration> uploader::step() {
 
 env::awaitable<bool> uploader::read_footers(const upload_work& work, boot_time until) {
   for (const bucket::object_name& name : work.footers) {
-    if (parts_.env.clock.boot() >= until) co_return false;
-    const bucket::contents_ptr known = parts_.index.current();
+    if (context_.env.clock.boot() >= until) co_return false;
+    const bucket::contents_ptr known = context_.index.current();
     const bucket::object_ptr object = known ? known->object(name) : nullptr;
     if (!object) continue;
     const auto there = co_await is_there(name, object->bytes);
@@ -66,8 +66,9 @@ env::awaitable<bool> uploader::read_footers(const upload_work& work, boot_time u
     } else if (*there) {
       note_outcome(name.where, {});
     } else {
-      parts_.env.log.warn("an object is missing or has no valid footer: it will be uploaded again",
-                          {{"key", object->key()}});
+      context_.env.log.warn(
+          "an object is missing or has no valid footer: it will be uploaded again",
+          {{"key", object->key()}});
       ledger_.note_fault(name, object_fault::gone);
     }
   }
@@ -77,9 +78,9 @@ env::awaitable<bool> uploader::read_footers(const upload_work& work, boot_time u
 env::awaitable<bool> uploader::upload_all(const upload_work& work, boot_time until) {
   for (const catalogue_partition& p : work.uploads) {
     const bool stopped = co_await env::is_cancelled();
-    if (stopped || !parts_.may_write() || !watch_.writable()) break;
-    if (parts_.env.clock.boot() >= until) co_return false;
-    const auto now_held = parts_.store.log().describe(p.where);
+    if (stopped || !context_.may_write() || !watch_.writable()) break;
+    if (context_.env.clock.boot() >= until) co_return false;
+    const auto now_held = context_.store.log().describe(p.where);
     if (!now_held || !now_held->same_as(p) || now_held->damaged != p.damaged) continue;
     const auto done = co_await upload(p);
     note_outcome(p.where, done);
@@ -92,14 +93,14 @@ env::awaitable<bool> uploader::upload_all(const upload_work& work, boot_time unt
 }
 
 env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
-  partition_segments segments = segments_of(parts_.store.log(), p.where);
-  segments.erased = parts_.erasures.in_force()->listed;  // rule E6
+  partition_segments segments = segments_of(context_.store.log(), p.where);
+  segments.erased = context_.erasures.in_force()->listed;  // rule E6
   // Another store may have done it: listings show old days only once a day.
   const bucket::object_name expected = ledger_.name_of(p);
   CO_TRY_LET(const bool done_before, co_await is_there(expected, p.bytes));
   if (done_before) co_return result<>{};
-  const env::environment& env = parts_.env;
-  const std::string& dir = parts_.store.options().log.path;
+  const env::environment& env = context_.env;
+  const std::string& dir = context_.store.options().log.path;
   const ulid unique{env.random.next() >> 3, env.random.next()};
   const auto make = [&] { return make_partition_file(env.fs, dir, unique, segments); };
   CO_TRY_LET(partition_file file, co_await env::offload(env.loop, make, env::lane::search));
@@ -122,7 +123,7 @@ env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
 // It may have been uploaded before the damage happened.
 std::optional<bucket::object_name> uploader::undamaged_object(const partition& where,
                                                               const partition_file& file) const {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (file.lost_records == 0 || !known) return std::nullopt;
   for (const bucket::object_ptr& o : known->objects_of(where)) {
     const bool sound = o->listed && ledger_.fault_of(o->name) == object_fault::none;
@@ -133,17 +134,17 @@ std::optional<bucket::object_name> uploader::undamaged_object(const partition& w
 }
 
 env::awaitable<result<>> uploader::send(bucket::object_name name, partition_file file) {
-  const ulid cluster = parts_.index.cluster();
+  const ulid cluster = context_.index.cluster();
   const std::string key = key_of(cluster, name);
-  const auto written = co_await parts_.client.put(key, *file.file, file.bytes);
+  const auto written = co_await context_.client.put(key, *file.file, file.bytes);
   if (!written) {
     const errc why = written.error().code;
     if (why == errc::unavailable || why == errc::invalid) watch_.doubt();
     co_return written;
   }
-  co_await parts_.cache.forget(key);
+  co_await context_.cache.forget(key);
   const auto back =
-      co_await bucket::read_footer(parts_.env, parts_.client, cluster, name, file.bytes);
+      co_await bucket::read_footer(context_.env, context_.client, cluster, name, file.bytes);
   if (!back) {
     ledger_.note_fault(name, object_fault::gone);
     co_return with_context("reading its footer back", back.error());
@@ -152,18 +153,18 @@ env::awaitable<result<>> uploader::send(bucket::object_name name, partition_file
   plan_.note_upload(name.where);
   uploads_.add();
   if (file.lost_records == 0) {
-    parts_.env.log.info("uploaded", {{"key", key}, {"bytes", file.bytes}});
+    context_.env.log.info("uploaded", {{"key", key}, {"bytes", file.bytes}});
   } else {
-    parts_.env.log.error("uploaded what can be read of a damaged partition",
-                         {{"key", key}, {"lost_records", file.lost_records}});
+    context_.env.log.error("uploaded what can be read of a damaged partition",
+                           {{"key", key}, {"lost_records", file.lost_records}});
   }
   co_return result<>{};
 }
 
 env::awaitable<result<bool>> uploader::is_there(bucket::object_name name, std::uint64_t bytes) {
   if (ledger_.fault_of(name) == object_fault::damaged) co_return false;
-  const auto footer =
-      co_await bucket::read_footer(parts_.env, parts_.client, parts_.index.cluster(), name, bytes);
+  const auto footer = co_await bucket::read_footer(context_.env, context_.client,
+                                                   context_.index.cluster(), name, bytes);
   if (footer) {
     ledger_.note_footer(name);
     co_return true;
@@ -182,8 +183,8 @@ void uploader::note_outcome(const partition& where, const result<>& outcome) {
   if (outcome.error().code == errc::cancelled) return;
   failures_.add();
   if (!plan_.is_failing(where)) {
-    parts_.env.log.error("cannot upload a partition, or check its object; trying again",
-                         {{"partition", format(where)}, {"err", outcome.error().what}});
+    context_.env.log.error("cannot upload a partition, or check its object; trying again",
+                           {{"partition", format(where)}, {"err", outcome.error().what}});
   }
   plan_.note_failure(where);
   failing_ = failure{where, outcome.error().what};

@@ -14,7 +14,7 @@ namespace oklog::node {
 class uploader {
  public:
   // All outlive it.
-  uploader(const bucket_parts& parts, copy_ledger& ledger, bucket_watch& watch);
+  uploader(const bucket_context& context, copy_ledger& ledger, bucket_watch& watch);
 
   // Until its task is stopped.
   env::awaitable<void> run();
@@ -41,7 +41,7 @@ class uploader {
                                                       const partition_file& file) const;
   void note_outcome(const partition& where, const result<>& outcome);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   copy_ledger& ledger_;
   bucket_watch& watch_;
   upload_plan plan_;

@@ -52,39 +52,39 @@ bool is_passing_failure(const error& why) {
 
 }  // namespace
 
-version_eraser::version_eraser(const bucket_parts& parts, const erasure_ledger& ledger,
-                               const list_keeper& lists, const bucket_watch& watch)
-    : parts_(parts),
+version_eraser::version_eraser(const bucket_context& context, const erasure_ledger& ledger,
+                               const manifest_keeper& manifests, const bucket_watch& watch)
+    : context_(context),
       ledger_(ledger),
-      lists_(lists),
+      manifests_(manifests),
       watch_(watch),
-      idle_(parts.env.loop),
-      deleted_(parts.registry.make_counter(
+      idle_(context.env.loop),
+      deleted_(context.registry.make_counter(
           "oklog_bucket_erased_versions_total",
           "Old versions of objects that this store has deleted from the bucket for erasures.")) {}
 
 env::awaitable<void> version_eraser::run() {
   const duration pause =
-      std::min<duration>(parts_.options.timing.listing_every() / 2, std::chrono::seconds(10));
-  return env::every(parts_.env.loop, pause, [this] { return round(); });
+      std::min<duration>(context_.options.timing.listing_every() / 2, std::chrono::seconds(10));
+  return env::every(context_.env.loop, pause, [this] { return round(); });
 }
 
 env::awaitable<void> version_eraser::round() {
-  if (!parts_.client.keeps_versions() || !parts_.index.fresh()) co_return;
+  if (!context_.client.keeps_versions() || !context_.index.fresh()) co_return;
   pass p;
   (void)co_await go_through(p);  // look_after() has noted the failure
 }
 
 env::awaitable<result<api::erased_versions>> version_eraser::erase_all() {
   api::erased_versions done;
-  CO_TRY(co_await parts_.index.refresh());
+  CO_TRY(co_await context_.index.refresh());
   if (!watch_.probed()) co_return fail(errc::unavailable, "this store has just started; try again");
-  if (!parts_.client.keeps_versions()) co_return done;
+  if (!context_.client.keeps_versions()) co_return done;
   pass p;
   p.ordered = true;
   CO_TRY(co_await go_through(p));
   done.deleted = p.deleted;
-  const erasures_ptr all = parts_.erasures.in_force();
+  const erasures_ptr all = context_.erasures.in_force();
   for (const erasure_in_force& e : all->each) {
     erasure_remains left = remains_of(e);
     if (left.unchecked > 0) left.obstacles.emplace_back("its objects are still being checked");
@@ -113,8 +113,8 @@ env::awaitable<result<>> version_eraser::go_through(pass& p) {
   busy_ = false;
   idle_.notify();
   if (p.deleted > 0) {
-    parts_.env.log.info("deleted old versions of objects with erased records",
-                        {{"versions", p.deleted}});
+    context_.env.log.info("deleted old versions of objects with erased records",
+                          {{"versions", p.deleted}});
   }
   co_return outcome;
 }
@@ -132,7 +132,7 @@ std::vector<erasure_in_force> version_eraser::due_now(const erasure_survey& surv
       continue;
     }
     const finding& found = still_true[e.id] = std::move(known->second);
-    const bool again = !found.obstacles.empty() && parts_.env.clock.boot() >= found.next_attempt;
+    const bool again = !found.obstacles.empty() && context_.env.clock.boot() >= found.next_attempt;
     if (again || ordered) due.push_back(e);
   }
   findings_ = std::move(still_true);
@@ -142,7 +142,7 @@ std::vector<erasure_in_force> version_eraser::due_now(const erasure_survey& surv
 }
 
 env::awaitable<result<>> version_eraser::look_after(pass& p, const erasure_in_force& e) {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   if (!known) co_return fail(errc::unavailable, "the cluster's id has just changed");
   std::vector<std::string> prefixes;
   for (const bucket::stored_cluster& cluster : known->clusters()) {
@@ -165,8 +165,8 @@ env::awaitable<result<>> version_eraser::look_after(pass& p, const erasure_in_fo
   found.list = e.list;
   found.obstacles = remaining.sentences();
   if (failure) found.obstacles.push_back("old versions cannot be checked: " + failure->what);
-  const duration hold = parts_.options.timing.hold;
-  found.next_attempt = parts_.env.clock.boot() + backoff(hold / 60, hold).after(found.attempts++);
+  const duration hold = context_.options.timing.hold;
+  found.next_attempt = context_.env.clock.boot() + backoff(hold / 60, hold).after(found.attempts++);
   if (failure && is_passing_failure(*failure)) co_return *failure;
   co_return result<>();
 }
@@ -186,7 +186,7 @@ env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::clea
 env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::find(
     pass& p, const erasure_in_force& e, const std::string& prefix) {
   if (!p.listed.contains(prefix)) {
-    auto listed = co_await parts_.client.list_versions(prefix);
+    auto listed = co_await context_.client.list_versions(prefix);
     p.listed.emplace(prefix, std::move(listed));
   }
   const auto& all = p.listed.at(prefix);
@@ -195,7 +195,7 @@ env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::find
   // An object that was still there when the erasure finished has none of its records. The hold
   // allows for the clocks of the stores.
   if (const std::optional<wall_time> end = end_of(e)) {
-    const wall_time last = *end + parts_.options.timing.hold;
+    const wall_time last = *end + context_.options.timing.hold;
     std::erase_if(found, [last](const bucket::deleted_object& o) { return o.deleted > last; });
   }
   co_return found;
@@ -204,7 +204,7 @@ env::awaitable<result<std::vector<bucket::deleted_object>>> version_eraser::find
 // The markers go last: without them, the newest remaining version would be the object again.
 env::awaitable<result<>> version_eraser::remove(pass& p, const bucket::deleted_object& object) {
   for (const std::string& id : object.versions) {
-    const result<> removed = co_await parts_.client.remove_version(object.key, id);
+    const result<> removed = co_await context_.client.remove_version(object.key, id);
     if (!removed && is_passing_failure(removed.error())) co_return removed;
     if (!removed) {
       p.refused[object.key] = removed.error().what;
@@ -214,7 +214,7 @@ env::awaitable<result<>> version_eraser::remove(pass& p, const bucket::deleted_o
     deleted_.add();
   }
   for (const std::string& id : object.markers) {
-    const result<> removed = co_await parts_.client.remove_version(object.key, id);
+    const result<> removed = co_await context_.client.remove_version(object.key, id);
     if (!removed) break;  // a marker holds no lines
   }
   co_return result<>();
@@ -222,13 +222,13 @@ env::awaitable<result<>> version_eraser::remove(pass& p, const bucket::deleted_o
 
 std::string version_eraser::why_spared(const pass& p, const erasure_in_force& e,
                                        const bucket::deleted_object& object) const {
-  const bucket::contents_ptr known = parts_.index.current();
+  const bucket::contents_ptr known = context_.index.current();
   const ulid id = bucket::cluster_of(object.key).value_or(ulid());
   const bucket::stored_cluster* cluster = known ? known->cluster(id) : nullptr;
-  if (cluster == nullptr || !parts_.may_write()) {
+  if (cluster == nullptr || !context_.may_write()) {
     return "this store may not change the bucket at the moment";
   }
-  const std::vector<ulid> changeable = lists_.changeable(*known);
+  const std::vector<ulid> changeable = manifests_.changeable(*known);
   if (std::ranges::find(changeable, id) == changeable.end()) {
     return "the adopted cluster may still be running, so its objects are left alone";
   }
@@ -250,15 +250,15 @@ std::string version_eraser::why_left(const pass& p, const erasure_in_force& e,
 }
 
 std::optional<wall_time> version_eraser::end_of(const erasure_in_force& e) const {
-  const auto at = parts_.erasures.all().find(e.id);
-  if (at == parts_.erasures.all().end() || !at->second->finished()) return std::nullopt;
-  const wall_time now = parts_.env.clock.now();
-  return at->second->end->at + (parts_.client.clock().value_or(now) - now);
+  const auto at = context_.erasures.all().find(e.id);
+  if (at == context_.erasures.all().end() || !at->second->finished()) return std::nullopt;
+  const wall_time now = context_.env.clock.now();
+  return at->second->end->at + (context_.client.clock().value_or(now) - now);
 }
 
 erasure_remains version_eraser::remains_of(const erasure_in_force& e) const {
   erasure_remains left;
-  if (watch_.probed() && !parts_.client.keeps_versions()) return left;
+  if (watch_.probed() && !context_.client.keeps_versions()) return left;
   const auto known = findings_.find(e.id);
   if (known == findings_.end() || known->second.list != e.list) {
     left.unchecked = 1;

@@ -10,7 +10,7 @@
 #include "features/bucket/erasing/old_versions.h"
 #include "features/bucket/node/bucket_watch.h"
 #include "features/bucket/node/erasure_ledger.h"
-#include "features/bucket/node/list_keeper.h"
+#include "features/bucket/node/manifest_keeper.h"
 #include "node/erasures/erasure_place.h"
 #include "oklog/env/event.h"
 
@@ -19,8 +19,8 @@ namespace oklog::node {
 class version_eraser {
  public:
   // All outlive it.
-  version_eraser(const bucket_parts& parts, const erasure_ledger& ledger, const list_keeper& lists,
-                 const bucket_watch& watch);
+  version_eraser(const bucket_context& context, const erasure_ledger& ledger,
+                 const manifest_keeper& manifests, const bucket_watch& watch);
 
   // Until its task is stopped. It deletes only for erasures that are not finished.
   env::awaitable<void> run();
@@ -68,9 +68,9 @@ class version_eraser {
   // By the bucket's clock. Nothing if it is not finished.
   std::optional<wall_time> end_of(const erasure_in_force& e) const;
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const erasure_ledger& ledger_;
-  const list_keeper& lists_;
+  const manifest_keeper& manifests_;
   const bucket_watch& watch_;
   std::map<ulid, finding> findings_;  // by erasure
   bool busy_ = false;                 // with a pass

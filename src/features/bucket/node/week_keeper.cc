@@ -16,27 +16,28 @@ std::string first_hour_of_week(std::uint64_t week) {
 
 }  // namespace
 
-week_keeper::week_keeper(const bucket_parts& parts, const disk_watch& disk, std::string work_dir)
-    : parts_(parts),
-      times_(parts.options.timing),
+week_keeper::week_keeper(const bucket_context& context, const disk_watch& disk,
+                         std::string work_dir)
+    : context_(context),
+      times_(context.options.timing),
       disk_(disk),
       work_dir_(std::move(work_dir)),
-      built_(parts.registry.make_counter("oklog_bucket_weeks_built_total",
-                                         "Weeks whose filters this store has put side by side.")),
-      failures_(parts.registry.make_counter(
+      built_(context.registry.make_counter("oklog_bucket_weeks_built_total",
+                                           "Weeks whose filters this store has put side by side.")),
+      failures_(context.registry.make_counter(
           "oklog_bucket_week_failures_total",
           "Attempts to build, check or delete weeks in the bucket that failed.")) {}
 
 env::awaitable<void> week_keeper::run() {
-  return env::repeat(parts_.env.loop, [this] { return step(); });
+  return env::repeat(context_.env.loop, [this] { return step(); });
 }
 
 // One week at a time: what is known of the bucket may be out of date after it.
 env::awaitable<duration> week_keeper::step() {
-  const bucket::contents_ptr all = parts_.index.fresh();
-  const std::optional<wall_time> bucket_clock = parts_.client.clock();
-  if (!all || !bucket_clock || !parts_.may_write()) co_return times_.listing_every();
-  const wall_time now = std::min(parts_.env.clock.now(), *bucket_clock);
+  const bucket::contents_ptr all = context_.index.fresh();
+  const std::optional<wall_time> bucket_clock = context_.client.clock();
+  if (!all || !bucket_clock || !context_.may_write()) co_return times_.listing_every();
+  const wall_time now = std::min(context_.env.clock.now(), *bucket_clock);
   const std::vector<bucket::week_job> jobs = find_jobs(*all, now, *bucket_clock);
   if (!jobs.empty()) {
     const result<> outcome = co_await look_after(jobs.front());
@@ -46,8 +47,8 @@ env::awaitable<duration> week_keeper::step() {
     const result<> swept = co_await sweep(now);
     if (!swept && swept.error().code != errc::cancelled) {
       failures_.add();
-      parts_.env.log.warn("unneeded weeks could not be deleted from the bucket",
-                          {{"err", swept.error().what}});
+      context_.env.log.warn("unneeded weeks could not be deleted from the bucket",
+                            {{"err", swept.error().what}});
     }
   }
   co_return times_.listing_every();
@@ -58,16 +59,16 @@ std::vector<bucket::week_job> week_keeper::find_jobs(const bucket::contents& all
                                                      wall_time bucket_clock) {
   std::map<week_id, week_state> current;
   std::vector<bucket::week_job> due;
-  for (bucket::week_job& job : bucket::finished_weeks(all, parts_.index.cluster(), now, times_)) {
+  for (bucket::week_job& job : bucket::finished_weeks(all, context_.index.cluster(), now, times_)) {
     const week_id id{job.week, job.of_class};
     week_state& state = current[id] = weeks_[id];
     const bool recent = job.stored && bucket_clock < job.stored->modified + times_.day();
     if (recent) state = {};
     if (recent || state.settled == job.fingerprint()) continue;
-    const boot_time boot = parts_.env.clock.boot();
+    const boot_time boot = context_.env.clock.boot();
     if (!state.next_try) {
       state.next_try =
-          boot + parts_.turn_for("week " + std::to_string(job.week * 256 + job.of_class));
+          boot + context_.turn_for("week " + std::to_string(job.week * 256 + job.of_class));
     }
     if (boot >= *state.next_try) due.push_back(std::move(job));
   }
@@ -78,20 +79,20 @@ std::vector<bucket::week_job> week_keeper::find_jobs(const bucket::contents& all
 env::awaitable<result<>> week_keeper::look_after(const bucket::week_job& job) {
   bucket::week_build_options options;
   if (job.stored) {
-    bucket::fetcher heads(parts_.env.loop, parts_.client, parts_.cache,
+    bucket::fetcher heads(context_.env.loop, context_.client, context_.cache,
                           std::numeric_limits<std::uint64_t>::max());
-    CO_TRY_LET(bucket::checked_week checked, co_await bucket::check_week(parts_.env, heads, job));
+    CO_TRY_LET(bucket::checked_week checked, co_await bucket::check_week(context_.env, heads, job));
     if (!checked.build_again) co_return result<>();
     options.covered = std::move(checked.covered);
   }
   options.dir = work_dir_;
   options.room_bytes = disk_.merge_room() / 2;
   options.on_disk = [this](const partition& where) {
-    return parts_.store.log().sound_members(where);
+    return context_.store.log().sound_members(where);
   };
-  const ulid cluster = parts_.index.cluster();
+  const ulid cluster = context_.index.cluster();
   CO_TRY_LET(const bucket::built_week built,
-             co_await bucket::build_week(parts_.env, parts_.client, cluster, job, options));
+             co_await bucket::build_week(context_.env, context_.client, cluster, job, options));
   note_built(job, built);
   co_return result<>();
 }
@@ -99,14 +100,14 @@ env::awaitable<result<>> week_keeper::look_after(const bucket::week_job& job) {
 void week_keeper::note_built(const bucket::week_job& job, const bucket::built_week& built) {
   const std::string from = first_hour_of_week(job.week);
   if (!built.flaws.empty()) {
-    parts_.env.log.warn(
+    context_.env.log.warn(
         "searches of a week in the bucket will read more than usual",
         {{"from", from}, {"reasons", built.flaws.size()}, {"first", built.flaws[0]}});
   }
   if (built.bytes == 0) return;
   built_.add();
-  parts_.env.log.info("built the filters of a week in the bucket",
-                      {{"from", from}, {"objects", built.objects}, {"bytes", built.bytes}});
+  context_.env.log.info("built the filters of a week in the bucket",
+                        {{"from", from}, {"objects", built.objects}, {"bytes", built.bytes}});
 }
 
 void week_keeper::note_outcome(const bucket::week_job& job, const result<>& outcome) {
@@ -116,19 +117,19 @@ void week_keeper::note_outcome(const bucket::week_job& job, const result<>& outc
     return;
   }
   if (outcome.error().code == errc::cancelled) return;
-  const boot_time boot = parts_.env.clock.boot();
+  const boot_time boot = context_.env.clock.boot();
   if (!state.failing_since) state.failing_since = boot;
   // An attempt may read gigabytes before it fails.
   state.next_try = boot + std::clamp(boot - *state.failing_since, times_.hold, times_.day());
   state.failure = outcome.error().what;
   failures_.add();
-  parts_.env.log.warn("the filters of a week could not be built in the bucket",
-                      {{"from", first_hour_of_week(job.week)}, {"err", state.failure}});
+  context_.env.log.warn("the filters of a week could not be built in the bucket",
+                        {{"from", first_hour_of_week(job.week)}, {"err", state.failure}});
 }
 
 bool week_keeper::is_sweep_due() {
-  const boot_time boot = parts_.env.clock.boot();
-  if (!next_sweep_) next_sweep_ = boot + times_.hold + parts_.turn_for("unneeded weeks");
+  const boot_time boot = context_.env.clock.boot();
+  if (!next_sweep_) next_sweep_ = boot + times_.hold + context_.turn_for("unneeded weeks");
   if (boot < *next_sweep_) return false;
   next_sweep_ = boot + times_.day();
   return true;
@@ -137,18 +138,18 @@ bool week_keeper::is_sweep_due() {
 // Rule B11: only below this cluster's id.
 env::awaitable<result<>> week_keeper::sweep(wall_time now) {
   bucket::list_request request;
-  request.prefix = bucket::folder_of(parts_.index.cluster()) + "weeks/";
-  CO_TRY_LET(const bucket::listing found, co_await parts_.client.list(std::move(request)));
+  request.prefix = bucket::folder_of(context_.index.cluster()) + "weeks/";
+  CO_TRY_LET(const bucket::listing found, co_await context_.client.list(std::move(request)));
   std::vector<std::string> keys = bucket::unneeded_week_keys(found, now, times_);
   for (std::string& key : keys) {
-    CO_TRY(co_await parts_.client.remove(std::move(key)));
+    CO_TRY(co_await context_.client.remove(std::move(key)));
   }
   co_return result<>();
 }
 
 std::optional<api::notice> week_keeper::attention() const {
   for (const auto& [id, state] : weeks_) {
-    if (!state.failing_since || parts_.env.clock.boot() - *state.failing_since < times_.day()) {
+    if (!state.failing_since || context_.env.clock.boot() - *state.failing_since < times_.day()) {
       continue;
     }
     return make_notice("bucket_week_failing",

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/node/bucket_parts.h"
+#include "features/bucket/node/bucket_context.h"
 #include "features/bucket/weeks/week_builder.h"
 #include "node/disk/disk_watch.h"
 #include "oklog/api/status_api.h"
@@ -17,7 +17,7 @@ namespace oklog::node {
 class week_keeper {
  public:
   // Both outlive it. `work_dir`: for temporary files.
-  week_keeper(const bucket_parts& parts, const disk_watch& disk, std::string work_dir);
+  week_keeper(const bucket_context& context, const disk_watch& disk, std::string work_dir);
 
   // Until its task is stopped.
   env::awaitable<void> run();
@@ -42,7 +42,7 @@ class week_keeper {
   bool is_sweep_due();
   env::awaitable<result<>> sweep(wall_time now);
 
-  const bucket_parts& parts_;
+  const bucket_context& context_;
   const bucket::timing& times_;
   const disk_watch& disk_;
   std::string work_dir_;

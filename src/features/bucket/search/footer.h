@@ -7,7 +7,7 @@
 
 namespace oklog::bucket {
 
-// The object as a day list would describe it, from the bucket itself and never from a cache (B3).
+// The object as a manifest would describe it, from the bucket itself and never from a cache (B3).
 // `bytes`: its size, as far as is known. Errors: those of the client; corruption, if it has no
 // valid footer, or one that does not belong to its name.
 env::awaitable<result<stored_object>> read_footer(env::environment env, client& from, ulid cluster,

@@ -5,7 +5,7 @@
 
 #include "features/bucket/search/fetched_file.h"
 #include "oklog/segment/erased_blocks.h"
-#include "oklog/store/listed_records.h"
+#include "oklog/store/segment_erasure.h"
 
 namespace oklog::bucket {
 namespace {

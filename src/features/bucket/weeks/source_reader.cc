@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "features/bucket/lists/cluster_lister.h"
+#include "features/bucket/manifests/cluster_lister.h"
 #include "features/bucket/search/footer.h"
 
 namespace oklog::bucket {

@@ -21,12 +21,12 @@ std::optional<stored_week> newest_week_of(const contents& all, const ulid& clust
 }
 
 // Days before the cluster's first list need none.
-bool has_lists_of_week(const contents& all, std::uint64_t week) {
+bool has_manifests_of_week(const contents& all, std::uint64_t week) {
   const std::optional<std::uint64_t> first = all.first_day();
   if (!first) return false;
   const std::uint64_t end = (week + 1) * days_in_week;
   for (std::uint64_t day = std::max(*first, week * days_in_week); day < end; ++day) {
-    if (!all.has_list(day)) return false;
+    if (!all.has_manifest(day)) return false;
   }
   return true;
 }
@@ -41,7 +41,7 @@ void add_jobs_of_week(const contents& all, const ulid& cluster, std::uint64_t we
   for (const object_ptr& object : found.objects) {
     const retention_class of_class = class_of(object->name.where);
     const bool own = object->cluster == cluster;
-    if (own && !all.has_list(day_of(object->name.where.window))) return;
+    if (own && !all.has_manifest(day_of(object->name.where.window))) return;
     if (!own && newest_week_of(all, object->cluster, week, of_class)) continue;
     std::vector<object_ptr>& objects = by_class[of_class];
     if (objects.empty() || objects.back()->name != object->name) objects.push_back(object);
@@ -93,7 +93,7 @@ std::vector<week_job> finished_weeks(const contents& all, const ulid& cluster, w
   if (!totals.oldest_window || finished_ms < 0) return jobs;
   const std::uint64_t end = static_cast<std::uint64_t>(finished_ms) / window_ms / windows_in_week;
   for (std::uint64_t week = end; week-- > *totals.oldest_window / windows_in_week;) {
-    if (has_lists_of_week(all, week)) add_jobs_of_week(all, cluster, week, jobs);
+    if (has_manifests_of_week(all, week)) add_jobs_of_week(all, cluster, week, jobs);
   }
   return jobs;
 }

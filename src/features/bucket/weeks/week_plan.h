@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/contents.h"
+#include "features/bucket/manifests/contents.h"
 #include "features/bucket/s3/client.h"
 
 namespace oklog::bucket {

@@ -1,6 +1,6 @@
 #include "features/bucket/weeks/week_sieve.h"
 
-#include "features/bucket/lists/cluster_lister.h"
+#include "features/bucket/manifests/cluster_lister.h"
 #include "features/bucket/weeks/read_week_head.h"
 #include "features/bucket/weeks/week_filters.h"
 #include "features/bucket/weeks/week_question.h"

@@ -43,12 +43,12 @@ std::vector<std::string> inputs_had(const fleet::agent_report& how) {
 }  // namespace
 
 fleet_manager::fleet_manager(env::environment env, const membership& members,
-                             document_keeper& documents, const authorizer& door,
+                             document_keeper& documents, const authorizer& auth,
                              metrics_registry& registry)
     : env_(env),
       members_(members),
       documents_(documents),
-      authorizer_(door),
+      authorizer_(auth),
       agents_(static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(env.clock.now())))),
       round_(env, members, agents_),
       moved_(env.loop) {

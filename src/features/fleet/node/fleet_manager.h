@@ -23,7 +23,7 @@ class fleet_manager final : public api::fleet_service {
  public:
   // All outlive it.
   fleet_manager(env::environment env, const membership& members, document_keeper& documents,
-                const authorizer& door, metrics_registry& registry);
+                const authorizer& auth, metrics_registry& registry);
 
   // Registers the document kinds "input" and "agent".
   void add_kinds();

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "features/keep/node/rule_ledger.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"

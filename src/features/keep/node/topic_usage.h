@@ -1,4 +1,4 @@
-// How many bytes each topic takes on a store's disk and in its bucket, from footers and day lists.
+// How many bytes each topic takes on a store's disk and in its bucket, from footers and manifests.
 // Pure, but it looks at every block: call it on the pool.
 #pragma once
 
@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "features/bucket/stored_object.h"
 #include "features/keep/keep_api.h"
 #include "oklog/store/compact.h"
@@ -34,7 +34,7 @@ api::outlasting_lines find_outlasting(const std::vector<segment_ptr>& segments,
                                       wall_time now);
 
 // For each topic, how many of its objects go earlier than `before` promises it if `after` applies.
-// The segments tell the topics of objects that no day list names yet.
+// The segments tell the topics of objects that no manifest names yet.
 std::map<std::string, std::uint64_t> count_shortened(const std::vector<segment_ptr>& segments,
                                                      const std::vector<bucket::object_ptr>& objects,
                                                      const keep_rules& before,

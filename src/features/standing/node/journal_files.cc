@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "features/standing/notes_api.h"
+#include "features/standing/journal_api.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/text.h"
@@ -59,7 +59,7 @@ result<> journal_files::open() {
 }
 
 result<std::string> journal_files::read_file(const old_file& f) {
-  TRY_LET(std::string bytes, env::read_file(fs_, path(f.number), 2 * api::notes_bytes_max));
+  TRY_LET(std::string bytes, env::read_file(fs_, path(f.number), 2 * api::journal_bytes_max));
   // If a crash tore a file's first write, nothing in it was confirmed.
   if (bytes.size() < file_head.size()) return std::string();
   const std::string_view head = std::string_view(bytes).substr(0, file_head.size());
@@ -116,7 +116,7 @@ result<> journal_files::append(std::vector<journal_piece> pieces) {
     if (!p.holds.empty()) return replace_all(pieces);
     put_piece(all, p);
   }
-  if (bytes_ + all.size() > api::notes_bytes_max) return too_many();
+  if (bytes_ + all.size() > api::journal_bytes_max) return too_many();
   if (!appendable_) {
     TRY(begin_file());
   }
@@ -170,7 +170,7 @@ result<> journal_files::replace_all(const std::vector<journal_piece>& pieces) {
       if (!held.has(p.id)) put_piece(all, p);
     }
   }
-  if (all.size() > api::notes_bytes_max) return too_many();
+  if (all.size() > api::journal_bytes_max) return too_many();
   const std::size_t old = files_.size();
   TRY(begin_file());
   TRY(write(all));

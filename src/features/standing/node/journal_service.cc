@@ -26,12 +26,12 @@ constexpr std::size_t journal_writes_max = 4;
 // One for each document, and as many again for deleted ones.
 constexpr std::size_t journals_max = 2 * document::documents_max;
 
-std::string file_name(const api::notes_of& which) {
+std::string file_name(const api::journal_id& which) {
   return which.title.kind + "." + which.title.name + "." + format(which.born);
 }
 
 // KIND.NAME.BORN.NUMBER; a name may have dots.
-std::optional<api::notes_of> parse_file_name(std::string_view name) {
+std::optional<api::journal_id> parse_file_name(std::string_view name) {
   const auto take_last = [&name]() -> std::string_view {
     const std::size_t dot = name.rfind('.');
     if (dot == name.npos) return {};
@@ -44,7 +44,7 @@ std::optional<api::notes_of> parse_file_name(std::string_view name) {
   const std::size_t dot = name.find('.');
   if (!born || dot == name.npos) return std::nullopt;
   const document::title title{std::string(name.substr(0, dot)), std::string(name.substr(dot + 1))};
-  return api::notes_of{title, *born};
+  return api::journal_id{title, *born};
 }
 
 class journal_handle final : public state_journal {
@@ -77,7 +77,7 @@ class journal_handle final : public state_journal {
 
 }  // namespace
 
-bool is_gone(const document::shelf& all, const api::notes_of& which, wall_time now) {
+bool is_gone(const document::shelf& all, const api::journal_id& which, wall_time now) {
   const document::edition* const e = all.newest(which.title);
   if (e == nullptr || (!e->deleted && e->born == which.born)) return false;
   const auto written = wall_time(std::chrono::milliseconds(e->written_ms));
@@ -95,7 +95,7 @@ journal_service::journal_service(env::environment env, const membership& members
       reads_(env.loop, journal_reads_max),
       writes_(env.loop, journal_writes_max) {}
 
-result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::notes_of& which) {
+result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::journal_id& which) {
   const auto known = disks_.find(which);
   if (known != disks_.end()) return known->second;
   if (disks_.size() >= journals_max) return fail(errc::no_space, "too many standing queries");
@@ -120,7 +120,7 @@ piece_filter journal_service::filter_for_alert(const document::title& of) const 
   };
 }
 
-std::shared_ptr<journal_disk> journal_service::make_disk(const api::notes_of& which) {
+std::shared_ptr<journal_disk> journal_service::make_disk(const api::journal_id& which) {
   auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
   if (which.title.kind == "alert")
     disk->set_filter([this, of = which.title] { return filter_for_alert(of); });
@@ -130,9 +130,9 @@ std::shared_ptr<journal_disk> journal_service::make_disk(const api::notes_of& wh
 std::vector<journal_peer> journal_service::others(const document::title& of) const {
   std::vector<journal_peer> out;
   for (const cluster::member& m : members_.others()) {
-    const bool keeps_notes =
+    const bool keeps_journals =
         in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0;
-    if (keeps_notes) out.push_back({m.id, format(m.data.api())});
+    if (keeps_journals) out.push_back({m.id, format(m.data.api())});
   }
   std::sort(out.begin(), out.end(),
             [&](const journal_peer& a, const journal_peer& b) { return rank_(of, a.id, b.id); });
@@ -140,7 +140,7 @@ std::vector<journal_peer> journal_service::others(const document::title& of) con
 }
 
 std::unique_ptr<state_journal> journal_service::open(const document::title& of, const ulid& born) {
-  const api::notes_of which{of, born};
+  const api::journal_id which{of, born};
   std::shared_ptr<journal_disk>& disk = disks_[which];
   if (!disk) disk = make_disk(which);
   auto all = std::make_shared<replicated_journal>(env_, client_, which, store(), disk,
@@ -149,14 +149,14 @@ std::unique_ptr<state_journal> journal_service::open(const document::title& of, 
   return std::make_unique<journal_handle>(std::move(all), reads_, writes_);
 }
 
-env::awaitable<result<>> journal_service::take_notes(api::notes_of which, std::string pieces) {
+env::awaitable<result<>> journal_service::take_pieces(api::journal_id which, std::string pieces) {
   CO_TRY_LET(const auto disk, disk_of(which));
   std::vector<journal_piece> all = read_pieces(pieces);
   if (all.empty()) co_return fail(errc::invalid, "the body has no valid state");
   co_return co_await disk->add(std::move(all));
 }
 
-env::awaitable<result<>> journal_service::fetch_notes(api::notes_of which, ulid from) {
+env::awaitable<result<>> journal_service::fetch_pieces(api::journal_id which, ulid from) {
   CO_TRY_LET(const auto disk, disk_of(which));
   const auto api = members_.api_of_store(format(from));
   if (!api) co_return fail(errc::unavailable, "that store is not in service");
@@ -168,8 +168,8 @@ env::awaitable<result<>> journal_service::fetch_notes(api::notes_of which, ulid 
   co_return co_await disk->add(read_pieces(pieces));
 }
 
-env::awaitable<result<std::string>> journal_service::read_notes(api::notes_of which,
-                                                                std::string known) {
+env::awaitable<result<std::string>> journal_service::pieces_except(api::journal_id which,
+                                                                   std::string known) {
   CO_TRY_LET(const piece_set theirs, piece_set::decode(known));
   CO_TRY_LET(const auto disk, disk_of(which));
   CO_TRY_LET(const std::vector<journal_piece> pieces, co_await disk->read());
@@ -198,10 +198,10 @@ env::awaitable<void> journal_service::maintain() {
   if (round_ % rounds_to_remove == 0) co_await remove_gone();
 }
 
-env::awaitable<result<std::set<api::notes_of>>> journal_service::list_journals() {
+env::awaitable<result<std::set<api::journal_id>>> journal_service::list_journals() {
   const auto look = [this] { return env_.fs.list(directory_); };
   const auto files = co_await env::offload(env_.loop, look);
-  std::set<api::notes_of> all;
+  std::set<api::journal_id> all;
   if (!files && files.error().code == errc::not_found) co_return all;
   if (!files) co_return files.error();
   for (const env::dir_entry& f : *files) {
@@ -211,9 +211,9 @@ env::awaitable<result<std::set<api::notes_of>>> journal_service::list_journals()
 }
 
 env::awaitable<result<>> journal_service::scrub() {
-  CO_TRY_LET(const std::set<api::notes_of> all, co_await list_journals());
+  CO_TRY_LET(const std::set<api::journal_id> all, co_await list_journals());
   result<> outcome;
-  for (const api::notes_of& which : all) {
+  for (const api::journal_id& which : all) {
     if (which.title.kind != "alert") continue;
     CO_TRY_LET(const auto disk, disk_of(which));
     const result<> rewritten = co_await disk->rewrite();
@@ -225,7 +225,7 @@ env::awaitable<result<>> journal_service::scrub() {
 env::awaitable<void> journal_service::remove_gone() {
   const auto all = co_await list_journals();
   if (!all) co_return;  // until the next time
-  for (const api::notes_of& which : *all) {
+  for (const api::journal_id& which : *all) {
     if (!is_gone_(which)) continue;
     const auto disk = disk_of(which);
     if (!disk) continue;

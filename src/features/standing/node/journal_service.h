@@ -1,6 +1,6 @@
 // The state journals on this store's disk: those of jobs that run here, and replicas for other
-// stores (features/standing/notes_api.h). They are in the directory "standing" of the store's data.
-// Loop thread only.
+// stores (features/standing/journal_api.h). They are in the directory "standing" of the store's
+// data. Loop thread only.
 #pragma once
 
 #include <functional>
@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "features/standing/journal_api.h"
 #include "features/standing/node/replicated_journal.h"
 #include "features/standing/node/state_journal.h"
-#include "features/standing/notes_api.h"
 #include "node/cluster/membership.h"
 #include "node/erasures/erasure_source.h"
 #include "node/turns.h"
@@ -22,15 +22,15 @@ namespace oklog::node {
 // For this long a document that was deleted or recreated may still turn out to be in force.
 inline constexpr duration journal_retention = std::chrono::hours(24);
 // Whether the document of this journal is gone for good.
-bool is_gone(const document::shelf& all, const api::notes_of& which, wall_time now);
+bool is_gone(const document::shelf& all, const api::journal_id& which, wall_time now);
 
-class journal_service final : public api::notes_service {
+class journal_service final : public api::journal_host {
  public:
   // Whether node `a` ranks before node `b` for this job (job_scheduler.h).
   using before = std::function<bool(const document::title& of, const ulid& a, const ulid& b)>;
   // The text of a document; empty if there is none.
   using reader = std::function<std::string(const document::title& of)>;
-  using gone = std::function<bool(const api::notes_of& which)>;
+  using gone = std::function<bool(const api::journal_id& which)>;
 
   // `members` outlives it.
   journal_service(env::environment env, const membership& members,
@@ -48,17 +48,18 @@ class journal_service final : public api::notes_service {
   // Removes those that are there, whichever store runs the alert. Errors: io, no_space, cancelled.
   env::awaitable<result<>> scrub();
 
-  // --- api::notes_service
+  // --- api::journal_host
   ulid store() const override { return members_.self().id; }
-  env::awaitable<result<>> take_notes(api::notes_of which, std::string pieces) override;
-  env::awaitable<result<>> fetch_notes(api::notes_of which, ulid from) override;
-  env::awaitable<result<std::string>> read_notes(api::notes_of which, std::string known) override;
+  env::awaitable<result<>> take_pieces(api::journal_id which, std::string pieces) override;
+  env::awaitable<result<>> fetch_pieces(api::journal_id which, ulid from) override;
+  env::awaitable<result<std::string>> pieces_except(api::journal_id which,
+                                                    std::string known) override;
 
  private:
-  result<std::shared_ptr<journal_disk>> disk_of(const api::notes_of& which);
+  result<std::shared_ptr<journal_disk>> disk_of(const api::journal_id& which);
   piece_filter filter_for_alert(const document::title& of) const;
-  std::shared_ptr<journal_disk> make_disk(const api::notes_of& which);
-  env::awaitable<result<std::set<api::notes_of>>> list_journals();
+  std::shared_ptr<journal_disk> make_disk(const api::journal_id& which);
+  env::awaitable<result<std::set<api::journal_id>>> list_journals();
   std::vector<journal_peer> others(const document::title& of) const;
   env::awaitable<void> maintain();
   env::awaitable<void> remove_gone();
@@ -70,8 +71,8 @@ class journal_service final : public api::notes_service {
   gone is_gone_;
   reader text_of_;
   const erasure_source* erasures_ = nullptr;
-  api::notes_client client_;
-  std::map<api::notes_of, std::shared_ptr<journal_disk>> disks_;
+  api::journal_client client_;
+  std::map<api::journal_id, std::shared_ptr<journal_disk>> disks_;
   std::vector<std::weak_ptr<replicated_journal>> running_;
   turns reads_;
   turns writes_;

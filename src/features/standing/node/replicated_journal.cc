@@ -21,8 +21,8 @@ env::awaitable<void> keep_outcome(env::awaitable<result<>> op, result<>* out) {
 
 }  // namespace
 
-replicated_journal::replicated_journal(env::environment env, api::notes_client client,
-                                       api::notes_of which, ulid self,
+replicated_journal::replicated_journal(env::environment env, api::journal_client client,
+                                       api::journal_id which, ulid self,
                                        std::shared_ptr<journal_disk> disk, peers others)
     : env_(env),
       client_(std::move(client)),
@@ -87,7 +87,7 @@ env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   result<> written;
   result<> given = fail(errc::unavailable, "no other store has the rest");
   auto here = keep_outcome(disk_->add(std::move(one)), &written);
-  if (to && wire.size() <= api::note_body_max) {
+  if (to && wire.size() <= api::journal_body_max) {
     auto there = keep_outcome(give(*to, std::move(wire)), &given);
     co_await env::both(env_.loop, std::move(here), std::move(there));
   } else {

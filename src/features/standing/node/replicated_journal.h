@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "features/standing/journal_api.h"
 #include "features/standing/node/journal_files.h"
-#include "features/standing/notes_api.h"
 
 namespace oklog::node {
 
@@ -23,8 +23,8 @@ class replicated_journal {
   // The other stores in service that keep journals, in the order in which they would take over.
   using peers = std::function<std::vector<journal_peer>()>;
 
-  replicated_journal(env::environment env, api::notes_client client, api::notes_of which, ulid self,
-                     std::shared_ptr<journal_disk> disk, peers others);
+  replicated_journal(env::environment env, api::journal_client client, api::journal_id which,
+                     ulid self, std::shared_ptr<journal_disk> disk, peers others);
 
   env::awaitable<result<std::vector<std::string>>> read();
   env::awaitable<result<>> add(std::string bytes);
@@ -44,8 +44,8 @@ class replicated_journal {
   std::optional<journal_peer> replica() const;
 
   env::environment env_;
-  api::notes_client client_;
-  api::notes_of which_;
+  api::journal_client client_;
+  api::journal_id which_;
   ulid self_;
   std::shared_ptr<journal_disk> disk_;
   peers others_;

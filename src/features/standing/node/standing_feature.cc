@@ -35,7 +35,7 @@ void standing_feature::add_document_kinds() {
 }
 
 void standing_feature::make_journals() {
-  const auto gone = [this](const api::notes_of& which) {
+  const auto gone = [this](const api::journal_id& which) {
     return is_gone(core_.documents.shelf(), which, core_.env.clock.now());
   };
   journals_ =
@@ -67,7 +67,7 @@ void standing_feature::start(env::task_group& tasks) {
 void standing_feature::add_routes(http::router& routes) {
   api::add_standing_routes(routes, round_);
   if (core_.store == nullptr) return;
-  api::add_notes_routes(routes, *journals_);
+  api::add_journal_routes(routes, *journals_);
   const auto may_test = [this](const http::request& by) {
     return core_.documents.may_reach_machine(by, {"alert", ""}, by.body);
   };

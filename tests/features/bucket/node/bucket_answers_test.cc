@@ -383,7 +383,7 @@ TEST_CASE("B7: adopted hours are read although no floor has passed them", "[node
   aging_cluster c(1);
   test::filled_bucket burned(c.s3);
   burned.put({{ulid::make(c.first * window_ms, 1, 0), "web", "before the fire"}});
-  burned.write_lists();
+  burned.write_manifests();
   c.start_cluster();
   CHECK(c.ask_all(0).lines.empty());
   REQUIRE(c.soon([&] { return c.keys("/alive").size() == 1; }));
@@ -455,13 +455,13 @@ TEST_CASE("B8 history 22: an object that expires while it is read is no loss", "
   c.start_with_old_hours();
   const std::string object = c.keys("hours/").front();
   const std::string key = c.keys("days/" + bucket::format_day(c.first / 24)).back();
-  const auto name = bucket::parse_list_key(key.substr(5)).value();
-  auto list = bucket::unpack_list(c.cluster_id(), name, c.s3.objects().at(key).bytes).value();
+  const auto name = bucket::parse_manifest_key(key.substr(5)).value();
+  auto list = bucket::unpack_manifest(c.cluster_id(), name, c.s3.objects().at(key).bytes).value();
   list.entries.front().state = bucket::object_state::expired;
   list.replaces = {name.hash};
   test::filled_bucket others(c.s3, c.cluster_id());
   c.s3.on_request([&](const sim::s3_request& r) {
-    if (r.key == object && c.s3.objects().erase(object) > 0) others.write_list(list);
+    if (r.key == object && c.s3.objects().erase(object) > 0) others.write_manifest(list);
   });
   const old_answer a = c.ask_all(0);
   c.s3.on_request([](const sim::s3_request&) {});

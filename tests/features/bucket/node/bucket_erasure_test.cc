@@ -1,6 +1,6 @@
-// Erasure in the bucket: objects, day lists, weeks, the cache, and the lists themselves.
+// Erasure in the bucket: objects, manifests, weeks, the cache, and the lists themselves.
 #include "features/bucket/erasing/stored_erasures.h"
-#include "features/bucket/lists/index.h"
+#include "features/bucket/manifests/index.h"
 #include "features/erase/node/erasure_cluster.h"
 #include "oklog/api/verify_api.h"
 

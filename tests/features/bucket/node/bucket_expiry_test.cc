@@ -1,5 +1,5 @@
 // Rule B10: objects leave the bucket at their age, and not because of one wrong clock or flag.
-#include "node/listed_cluster.h"
+#include "features/bucket/node/manifest_cluster.h"
 
 namespace oklog::node_test {
 namespace {
@@ -7,8 +7,8 @@ namespace {
 using namespace std::chrono_literals;
 
 // Ten days in the bucket; one object will expire in four hours, and one in four days.
-struct expiring_cluster : listed_cluster {
-  explicit expiring_cluster(std::size_t count = 1) : listed_cluster(count) {
+struct expiring_cluster : manifest_cluster {
+  explicit expiring_cluster(std::size_t count = 1) : manifest_cluster(count) {
     keep_in_bucket(240h);
     start_cluster();
     old = hour() - 237;
@@ -67,7 +67,7 @@ TEST_CASE("B10: lists and weeks go after their objects; a longer time reports no
 TEST_CASE("B10 history 27: one clock that is a year ahead deletes nothing", "[node]") {
   expiring_cluster c;
   c.idle(c.day_of_waiting);
-  const std::size_t lists = c.keys("days/").size();
+  const std::size_t manifests = c.keys("days/").size();
   REQUIRE(c.stop(0) == 0);
   sim::host& wrong = GENERATE(true, false) ? c.host(0) : c.s3.host();
   wrong.step_wall_clock(8760h);
@@ -75,15 +75,15 @@ TEST_CASE("B10 history 27: one clock that is a year ahead deletes nothing", "[no
   c.idle(c.day_of_waiting, 3);
   c.idle(c.day_of_waiting, 3);
   CHECK(c.keys("hours/").size() == 2);
-  CHECK(c.keys("days/").size() == lists);
+  CHECK(c.keys("days/").size() == manifests);
   // Once the jump is a day old, the store trusts its clock again.
   c.idle(25h, 3);
   CHECK(c.has(c.young));
-  CHECK(c.keys("days/").size() < lists + 5);
+  CHECK(c.keys("days/").size() < manifests + 5);
 }
 
 TEST_CASE("B10: what a wrong clock of the bucket has dated holds nothing up afterwards", "[node]") {
-  listed_cluster c(1);
+  manifest_cluster c(1);
   c.keep_in_bucket(240h);
   c.s3.host().step_wall_clock(8760h);
   c.start_cluster();

@@ -1,5 +1,5 @@
 // Rule B11: clusters that share a prefix, and one that continues another.
-#include "node/listed_cluster.h"
+#include "features/bucket/node/manifest_cluster.h"
 
 namespace oklog::node_test {
 namespace {
@@ -7,8 +7,8 @@ namespace {
 using namespace std::chrono_literals;
 
 // Each node is a cluster of its own.
-struct separate_clusters : listed_cluster {
-  explicit separate_clusters(std::size_t count) : listed_cluster(count) {
+struct separate_clusters : manifest_cluster {
+  explicit separate_clusters(std::size_t count) : manifest_cluster(count) {
     for (node::config& c : config) {
       c.gossip.peers.clear();
       c.gossip.alone_after = 1s;
@@ -21,7 +21,7 @@ struct separate_clusters : listed_cluster {
   }
 };
 
-unsigned adopt_at(listed_cluster& c, std::size_t i, const std::string& id) {
+unsigned adopt_at(manifest_cluster& c, std::size_t i, const std::string& id) {
   return c.post(i, "/-/bucket/adopt?id=" + id);
 }
 
@@ -54,7 +54,7 @@ TEST_CASE("B11 history 29: staging names production, and changes nothing of it",
 }
 
 TEST_CASE("B11: after all nodes burned, new ones search all that was uploaded", "[node]") {
-  listed_cluster c(2);
+  manifest_cluster c(2);
   c.start_cluster();
   const std::string first = c.cluster_id();
   const std::uint64_t midnight = c.hour();
@@ -85,7 +85,7 @@ TEST_CASE("B11: after all nodes burned, new ones search all that was uploaded", 
 }
 
 TEST_CASE("B10: adopted objects expire at their own age, not by the new flags", "[node]") {
-  listed_cluster c(1);
+  manifest_cluster c(1);
   c.keep_in_bucket(240h);
   c.start_cluster();
   const std::string old = c.cluster_id();
@@ -126,7 +126,7 @@ TEST_CASE("B11: a cluster that was adopted and still runs is only read", "[node]
 }
 
 TEST_CASE("B11: when two parts of a cluster merge, it continues the id that one had", "[node]") {
-  listed_cluster c(4);
+  manifest_cluster c(4);
   c.start_cluster();
   for (std::size_t i = 0; i < 4; ++i) {
     REQUIRE(c.stop(i) == 0);

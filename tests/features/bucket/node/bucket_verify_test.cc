@@ -11,7 +11,7 @@ struct verified_bucket : upload_cluster {
     send_hour(0, old, 100);
     send_hour(0, old + 1, 50);
     REQUIRE(uploaded(2));
-    world.run_for(hold * 3);  // for the day list
+    world.run_for(hold * 3);  // for the manifest
     whole_key = keys("/hours/").front();
     key = whole_key.substr(whole_key.find('/') + 1);
   }

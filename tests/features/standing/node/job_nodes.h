@@ -1,5 +1,5 @@
 // Nodes that keep documents and carry them out, in one simulated world; the test tells them who is
-// there. What a duty gives out is a row of numbers, which begins where its notes end.
+// there. What a duty gives out is a row of numbers, which begins where its journal ends.
 //
 //   job_nodes c(3);
 //   c.write(0, "errors", "{}");
@@ -47,7 +47,7 @@ class job_nodes {
     node::cluster_keys keys{own_key};
     metrics_registry registry;
     node::membership members;
-    node::authorizer door;
+    node::authorizer auth;
     node::document_keeper documents;
     node::job_scheduler scheduler;
     node::standing_round standing;

@@ -84,8 +84,8 @@ bool numbers_given::has_gap(const std::string& name) const {
 job_nodes::part::part(sim::host& at, std::size_t number, numbers_given& numbers, std::uint8_t knows)
     : env(at.env()),
       members(env.loop),
-      door(env, config, keys, members, registry),
-      documents(env, members, door, registry),
+      auth(env, config, keys, members, registry),
+      documents(env, members, auth, registry),
       scheduler(env, members, documents, registry),
       standing(env, members, documents, scheduler),
       http_metrics(registry),
@@ -136,7 +136,7 @@ std::size_t job_nodes::join(std::uint8_t knows) {
   parts_.push_back(std::make_unique<part>(*hosts_.back(), number, numbers, knows));
   part& p = *parts_.back();
   REQUIRE(p.env.fs.make_dirs("data"));
-  REQUIRE(world.run(p.door.open()));
+  REQUIRE(world.run(p.auth.open()));
   REQUIRE(world.run(p.documents.open("data", p.member.id)));
   p.tasks.spawn(p.server->run());
   if (knows > 0) {

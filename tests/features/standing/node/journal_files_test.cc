@@ -1,4 +1,4 @@
-// The notes of standing queries on disk: what was confirmed is there after any crash.
+// The journals of standing queries on disk: what was confirmed is there after any crash.
 #include "features/standing/node/journal_files.h"
 
 #include <catch2/catch.hpp>
@@ -12,7 +12,7 @@ using namespace oklog::node;
 
 namespace {
 
-constexpr const char* notes_path = "/data/notes";
+constexpr const char* journal_path = "/data/notes";
 
 journal_piece some_note(std::uint64_t writer, std::uint64_t number, std::string bytes) {
   journal_piece p;
@@ -21,7 +21,7 @@ journal_piece some_note(std::uint64_t writer, std::uint64_t number, std::string 
   return p;
 }
 
-std::set<std::string> texts_of_notes(journal_files& j) {
+std::set<std::string> texts_of_journal(journal_files& j) {
   const auto read = j.read();
   REQUIRE(read);
   std::set<std::string> out;
@@ -32,7 +32,7 @@ std::set<std::string> texts_of_notes(journal_files& j) {
 // A workload in which each piece is a letter, and one that holds others has all of theirs.
 struct journal_run {
   sim::disk disk;
-  journal_files journal{disk, notes_path};
+  journal_files journal{disk, journal_path};
   std::set<char> sent;
   std::set<char> confirmed;
   std::uint64_t number = 0;
@@ -58,18 +58,19 @@ struct journal_run {
   void check(sim::disk& image, std::string_view what) {
     ++states;
     INFO("state " << what);
-    journal_files after(image, notes_path);
+    journal_files after(image, journal_path);
     for (int start = 0; start < 2; ++start) {
       REQUIRE(after.open());
       CHECK(after.damaged() == 0);
       std::set<char> found;
-      for (const std::string& text : texts_of_notes(after)) found.insert(text.begin(), text.end());
+      for (const std::string& text : texts_of_journal(after))
+        found.insert(text.begin(), text.end());
       for (const char c : confirmed) CHECK(found.contains(c));
       for (const char c : found) CHECK(sent.contains(c));
     }
     REQUIRE(after.append({some_note(2, 1, "new")}));
     REQUIRE(after.open());
-    CHECK(texts_of_notes(after).contains("new"));
+    CHECK(texts_of_journal(after).contains("new"));
   }
 };
 
@@ -98,7 +99,7 @@ TEST_CASE("C1, C5, C14: notes that were confirmed are there after a crash at any
 
 TEST_CASE("C5: notes go to a new file once writing has failed", "[node]") {
   sim::disk disk;
-  journal_files j(disk, notes_path);
+  journal_files j(disk, journal_path);
   REQUIRE(j.open());
   REQUIRE(j.append({some_note(1, 1, "a")}));
   disk.fail_syncs(true);
@@ -113,15 +114,15 @@ TEST_CASE("C5: notes go to a new file once writing has failed", "[node]") {
     if (!added) REQUIRE(j.append({some_note(1, 3 + later, "x")}));
   }
   disk.for_each_crash_state([&](sim::disk& image, std::string_view) {
-    journal_files after(image, notes_path);
+    journal_files after(image, journal_path);
     REQUIRE(after.open());
-    CHECK(texts_of_notes(after) == std::set<std::string>{"a", "b", "c", "x"});
+    CHECK(texts_of_journal(after) == std::set<std::string>{"a", "b", "c", "x"});
   });
 }
 
 TEST_CASE("Notes that are held by others are gone, and do not come back", "[node]") {
   sim::disk disk;
-  journal_files j(disk, notes_path);
+  journal_files j(disk, journal_path);
   REQUIRE(j.open());
   REQUIRE(j.append({some_note(1, 1, "a"), some_note(2, 1, "b")}));
   REQUIRE(j.append({some_note(1, 1, "a")}));  // there already
@@ -131,18 +132,18 @@ TEST_CASE("Notes that are held by others are gone, and do not come back", "[node
   others.add(piece_id(1, 2));
   whole.holds = others.encode();
   REQUIRE(j.append({whole}));
-  CHECK(texts_of_notes(j) == std::set<std::string>{"b", "whole"});
+  CHECK(texts_of_journal(j) == std::set<std::string>{"b", "whole"});
   REQUIRE(j.append({some_note(1, 2, "late"), some_note(1, 3, "c")}));
-  CHECK(texts_of_notes(j) == std::set<std::string>{"b", "c", "whole"});
+  CHECK(texts_of_journal(j) == std::set<std::string>{"b", "c", "whole"});
   REQUIRE(j.open());
-  CHECK(texts_of_notes(j) == std::set<std::string>{"b", "c", "whole"});
+  CHECK(texts_of_journal(j) == std::set<std::string>{"b", "c", "whole"});
   REQUIRE(j.append({some_note(1, 1, "a")}));
-  CHECK(texts_of_notes(j) == std::set<std::string>{"b", "c", "whole"});
+  CHECK(texts_of_journal(j) == std::set<std::string>{"b", "c", "whole"});
 }
 
 TEST_CASE("C4: damaged notes cost what is damaged", "[node]") {
   sim::disk disk;
-  journal_files j(disk, notes_path);
+  journal_files j(disk, journal_path);
   REQUIRE(j.open());
   for (std::uint64_t n = 1; n <= 3; ++n)
     REQUIRE(j.append({some_note(1, n, std::string(20, static_cast<char>('a' + n)))}));
@@ -151,14 +152,14 @@ TEST_CASE("C4: damaged notes cost what is damaged", "[node]") {
   REQUIRE(j.open());
   CHECK(j.damaged() == 1);
   REQUIRE(j.append({some_note(1, 4, "more")}));
-  CHECK(texts_of_notes(j) ==
+  CHECK(texts_of_journal(j) ==
         std::set<std::string>{std::string(20, 'b'), std::string(20, 'd'), "more"});
 }
 
 TEST_CASE("Notes of a later version are left alone", "[node]") {
   sim::disk disk;
-  disk.plant_file(std::string(notes_path) + "/notes.3", "oklnote2something");
-  journal_files j(disk, notes_path);
+  disk.plant_file(std::string(journal_path) + "/notes.3", "oklnote2something");
+  journal_files j(disk, journal_path);
   const auto opened = j.open();
   REQUIRE_FALSE(opened);
   CHECK(opened.error().code == errc::invalid);

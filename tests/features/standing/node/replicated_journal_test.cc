@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 const document::title noted_title{"transfer", "to-es"};
-const ulid notes_born = ulid::make(1'700'000'000'000, 1, 1);
+const ulid journal_born = ulid::make(1'700'000'000'000, 1, 1);
 
 struct note_store {
   note_store(sim::host& at, std::uint64_t number, const std::set<ulid>& gone)
@@ -27,8 +27,8 @@ struct note_store {
     keeper = std::make_unique<journal_service>(
         at.env(), members, "/data",
         [](const document::title&, const ulid& a, const ulid& b) { return a < b; },
-        [&gone](const api::notes_of& n) { return gone.contains(n.born); });
-    api::add_notes_routes(routes, *keeper);
+        [&gone](const api::journal_id& n) { return gone.contains(n.born); });
+    api::add_journal_routes(routes, *keeper);
     auto listening = at.env().net.listen({at.ip(), 7650});
     REQUIRE(listening);
     listener = std::move(*listening);
@@ -94,7 +94,7 @@ struct note_world {
     }
   }
 
-  std::unique_ptr<state_journal> open(std::uint64_t i, ulid of = notes_born) {
+  std::unique_ptr<state_journal> open(std::uint64_t i, ulid of = journal_born) {
     return stores[i]->keeper->open(noted_title, of);
   }
   std::multiset<std::string> read(state_journal& n) {
@@ -106,7 +106,7 @@ struct note_world {
     return world.run(n.add(std::move(piece))).has_value();
   }
 
-  std::set<ulid> gone;  // by `notes_born`
+  std::set<ulid> gone;  // by `journal_born`
   sim::world world;
   std::vector<sim::host*> hosts;
   std::vector<std::unique_ptr<note_store>> stores;
@@ -218,7 +218,7 @@ TEST_CASE("journal: what is written anew under the same name begins with nothing
   auto anew = w.open(1, again);
   CHECK(w.read(*anew).empty());
   REQUIRE(w.add(*anew, "b"));
-  w.gone.insert(notes_born);
+  w.gone.insert(journal_born);
   w.world.run_for(11min);
   for (sim::host* h : w.hosts) {
     const std::vector<std::string> files = h->disk().files();

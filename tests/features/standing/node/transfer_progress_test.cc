@@ -1,4 +1,4 @@
-// The notes of a transfer: what was taken is in them soon, and in time they become one piece.
+// The journal of a transfer: what was taken is in it soon, and in time it becomes one piece.
 #include "features/standing/node/transfer_progress.h"
 
 #include <catch2/catch.hpp>

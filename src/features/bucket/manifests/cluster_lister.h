@@ -1,0 +1,63 @@
+// The requests by which a stored_cluster is brought up to date, a part at a time. Manifests come
+// before hours: an object is older than the manifest that names it, so it cannot look lost by
+// accident. Loop thread only.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "features/bucket/manifests/stored_cluster.h"
+#include "features/bucket/s3/client.h"
+#include "features/bucket/search/cache.h"
+
+namespace oklog::bucket {
+
+// One cluster, and those that it continues.
+inline constexpr std::size_t clusters_max = 256;
+
+// Both are included.
+struct day_span {
+  std::uint64_t from = 0;
+  std::uint64_t to = ~0ULL;
+};
+
+// Runs step(0) to step(count - 1), up to 64 at once. None begins after the first error.
+env::awaitable<result<>> for_each_at_once(
+    env::scheduler& loop, std::size_t count,
+    std::function<env::awaitable<result<>>(std::size_t)> step);
+
+class cluster_lister {
+ public:
+  // All outlive it; `kept` and `by` may be null. After an error `known` is good for nothing.
+  cluster_lister(env::environment env, client& from, cache* kept, caller* by, stored_cluster& known)
+      : env_(env), client_(from), cache_(kept), by_(by), known_(known) {}
+
+  // Lists days/, or only that day. Returns the days whose manifests are not the known ones.
+  env::awaitable<result<std::vector<std::uint64_t>>> list_days(std::optional<std::uint64_t> only);
+  // Reads the current manifests of these days, unless they are known.
+  env::awaitable<result<>> read_manifests(std::vector<std::uint64_t> days);
+  // Lists hours/. REQUIRES: the span is one day, lies within one month, or has no end.
+  env::awaitable<result<>> list_hours(day_span span);
+  // The same for several spans at once.
+  env::awaitable<result<>> list_hours(std::vector<day_span> spans);
+  // Lists all objects of the weeks whose numbers begin with these digits.
+  env::awaitable<result<>> list_weeks(std::string digits);
+  // Lists the folders of weeks, and looks only into new ones.
+  env::awaitable<result<>> list_new_weeks();
+  env::awaitable<result<>> list_lives();
+
+ private:
+  env::awaitable<result<listing>> list(std::string prefix, std::string after, bool folders);
+  env::awaitable<result<>> read_manifests_of(std::uint64_t number);
+  env::awaitable<result<day_manifest>> read_manifest(manifest_name name, std::uint64_t bytes);
+  void change_day(std::uint64_t number, const std::function<void(stored_day&)>& change);
+
+  env::environment env_;
+  client& client_;
+  cache* cache_;
+  caller* by_;
+  stored_cluster& known_;
+};
+
+}  // namespace oklog::bucket

@@ -1,0 +1,193 @@
+#include "features/bucket/manifests/next_manifest.h"
+
+#include <algorithm>
+
+namespace oklog::bucket {
+namespace {
+
+using entries_by_name = std::map<object_name, manifest_entry>;
+
+void set_state(manifest_entry& entry, object_state state) {
+  entry.state = state;
+  entry.merged_into = {};
+  entry.marked.reset();
+}
+
+// Rule B5: what the manifests had stays, even if it is lost. Only a merged object that was deleted
+// goes.
+entries_by_name carry_over(const stored_day& day) {
+  entries_by_name entries;
+  if (!day.named) return entries;
+  for (manifest_entry entry : day.named->entries) {
+    const bool there = day.seen(entry.object.name) != nullptr;
+    if (entry.state == object_state::merged && !there) continue;
+    if (there && day.is_orphan(entry)) {
+      set_state(entry, object_state::live);
+    } else if (entry.state == object_state::merged || entry.state == object_state::erased) {
+      if (const manifest_entry* heir = day.heir_of(entry))
+        entry.merged_into = heir->object.name.hash;
+    }
+    entries.emplace(entry.object.name, std::move(entry));
+  }
+  return entries;
+}
+
+void add_footers(entries_by_name& entries, const stored_day& day, const manifest_news& news) {
+  for (const seen_object& seen : unread_objects(day)) {
+    const auto footer = news.footers.find(seen.name);
+    if (footer == news.footers.end()) continue;
+    manifest_entry& entry = entries[seen.name];
+    const std::uint64_t lost_records = entry.object.lost_records;
+    const ulid free_of = entry.object.free_of;
+    entry.object = footer->second;
+    entry.object.free_of = free_of;
+    entry.object.lost_records = lost_records;
+    entry.object.listed = true;
+    entry.object.modified = {};
+    set_state(entry, object_state::live);
+  }
+  for (const auto& [name, count] : news.lost_records) {
+    const auto at = entries.find(name);
+    if (at == entries.end() || count <= at->second.object.lost_records) continue;
+    at->second.object.lost_records = count;
+    at->second.lost_records_accepted = false;
+  }
+}
+
+// Rule B9.
+void mark_contained(entries_by_name& entries, const stored_day& day, const manifest_news& news) {
+  for (const auto& [name, hash] : news.contained) {
+    const auto part = entries.find(name);
+    const auto whole = entries.find({name.where, hash});
+    if (part == entries.end() || whole == entries.end() || part == whole) continue;
+    if (part->second.state != object_state::live || whole->second.state != object_state::live ||
+        day.seen(whole->first) == nullptr || news.damaged.contains(whole->first)) {
+      continue;
+    }
+    // The count of lost records must not vanish with the object that carries it.
+    if (part->second.object.lost_records > whole->second.object.lost_records) continue;
+    set_state(part->second, object_state::merged);
+    part->second.merged_into = hash;
+  }
+}
+
+// Rule E15. The heir may be erased by the same manifest, in favour of a third object.
+void mark_erased(entries_by_name& entries, const stored_day& day, const manifest_news& news) {
+  std::vector<std::pair<manifest_entry*, manifest_entry*>> marks;
+  for (const auto& [name, hash] : news.erased) {
+    const auto old = entries.find(name);
+    if (old == entries.end() || old->second.state > object_state::live) continue;
+    const auto heir = entries.find({name.where, hash});
+    const bool sound = heir != entries.end() && heir != old &&
+                       heir->second.state == object_state::live &&
+                       day.seen(heir->first) != nullptr && !news.damaged.contains(heir->first);
+    if (sound || hash == ulid()) marks.emplace_back(&old->second, sound ? &heir->second : nullptr);
+  }
+  for (const auto& [old, heir] : marks) {
+    set_state(*old, object_state::erased);
+    if (heir == nullptr) continue;
+    old->merged_into = heir->object.name.hash;
+    if (old->object.lost_records <= heir->object.lost_records) continue;
+    heir->object.lost_records = old->object.lost_records;
+    heir->lost_records_accepted = old->lost_records_accepted;
+  }
+}
+
+// An object without a valid footer gets an entry only to be given up, or to expire.
+void mark_damaged(entries_by_name& entries, const stored_day& day, const manifest_news& news) {
+  for (const seen_object& seen : unread_objects(day)) {
+    if (!news.damaged.contains(seen.name)) continue;
+    const auto known = entries.find(seen.name);
+    manifest_entry entry = known != entries.end() ? known->second : manifest_entry();
+    entry.object.cluster = news.cluster;
+    entry.object.name = seen.name;
+    if (!entry.object.listed) entry.object.bytes = seen.bytes;
+    const bool past = news.age && news.age(entry.object) == object_age::past;
+    if (!past && !news.accept_loss) continue;
+    set_state(entry, past ? object_state::expired : object_state::given_up);
+    entries[seen.name] = std::move(entry);
+  }
+}
+
+// Rule B10. An object that has not been deleted yet returns if its time was made longer.
+void mark_age(manifest_entry& entry, const stored_day& day, const manifest_news& news) {
+  if (entry.state == object_state::erased && day.seen(entry.object.name) != nullptr) return;
+  const object_age age = news.age ? news.age(entry.object) : object_age::unknown;
+  if (entry.state != object_state::expired) {
+    if (age == object_age::past) set_state(entry, object_state::expired);
+  } else if (age == object_age::young && entry.object.listed &&
+             day.seen(entry.object.name) != nullptr) {
+    set_state(entry, object_state::live);
+  }
+}
+
+void accept_losses(manifest_entry& entry, const stored_day& day) {
+  if (entry.state != object_state::live) return;
+  if (entry.object.lost_records > 0) entry.lost_records_accepted = true;
+  if (day.seen(entry.object.name) == nullptr) set_state(entry, object_state::given_up);
+}
+
+}  // namespace
+
+std::vector<seen_object> unread_objects(const stored_day& day) {
+  std::vector<seen_object> unread;
+  for (const seen_object& seen : day.objects) {
+    const manifest_entry* entry = day.entry(seen.name);
+    const bool described =
+        entry != nullptr && (entry->state == object_state::live ? entry->object.bytes == seen.bytes
+                                                                : day.is_marked(*entry));
+    if (!described) unread.push_back(seen);
+  }
+  return unread;
+}
+
+day_manifest next_manifest(const stored_day& day, const manifest_news& news) {
+  day_manifest next;
+  next.day = day.day;
+  next.origin = news.origin;
+  next.gap = news.gap ? manifest_gap::open : manifest_gap::none;
+  if (day.named) {
+    next.origin.add(day.named->origin);
+    next.gap = std::max(next.gap, day.named->gap);
+  }
+  if (news.accept_loss && next.gap == manifest_gap::open) next.gap = manifest_gap::accepted;
+  for (const seen_manifest& manifest : day.manifests) next.replaces.push_back(manifest.hash);
+  std::sort(next.replaces.begin(), next.replaces.end());
+
+  entries_by_name entries = carry_over(day);
+  add_footers(entries, day, news);
+  mark_erased(entries, day, news);
+  mark_contained(entries, day, news);
+  mark_damaged(entries, day, news);
+  for (auto& [name, entry] : entries) {
+    if (const auto at = news.checked.find(name); at != news.checked.end()) {
+      entry.object.free_of = at->second.free_of;
+      entry.asked = at->second.asked;
+    }
+    mark_age(entry, day, news);
+    if (news.accept_loss) accept_losses(entry, day);
+    next.entries.push_back(std::move(entry));
+  }
+  return next;
+}
+
+bool is_worth_writing(const stored_day& day, const day_manifest& next) {
+  const auto current =
+      std::count_if(day.manifests.begin(), day.manifests.end(),
+                    [](const seen_manifest& manifest) { return !manifest.replaced(); });
+  if (current != 1 || !day.has_manifest() || !day.named) return true;
+  if (next.gap != day.named->gap) return true;
+  // The first day that is left says so at once. Other manifests learn it when they are written
+  // anyway.
+  if (next.origin.expired_before == day.day && day.named->origin.expired_before < day.day) {
+    return true;
+  }
+  // A merged object that was deleted is not worth a manifest of its own.
+  std::vector<manifest_entry> before = day.named->entries;
+  std::erase_if(before, [&](const manifest_entry& entry) {
+    return entry.state == object_state::merged && day.seen(entry.object.name) == nullptr;
+  });
+  return next.entries != before;
+}
+
+}  // namespace oklog::bucket

@@ -1,0 +1,57 @@
+// Looks after all in the bucket but uploads and weeks: manifests, expiry, losses and restores.
+// Loop thread only.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "features/bucket/node/bucket_sweeper.h"
+#include "features/bucket/node/cluster_lives.h"
+#include "features/bucket/node/manifest_writer.h"
+#include "oklog/api/status_api.h"
+
+namespace oklog::node {
+
+class manifest_keeper {
+ public:
+  // Both outlive it. Somebody else keeps the index fresh.
+  manifest_keeper(const bucket_context& context, erasure_ledger& erased);
+
+  // Until its task is stopped.
+  env::awaitable<void> run();
+  // Adds warnings and notes.
+  void add_status(api::node_status& s) const;
+
+  // As cluster_lives and bucket_sweeper say.
+  std::vector<ulid> changeable(const bucket::contents& known) const {
+    return lives_.changeable(known);
+  }
+  std::vector<ulid> still_running() const { return lives_.still_running(); }
+  const auto& refused_deletions() const { return sweeper_.refused(); }
+  // Of the last round; empty if there was none.
+  const std::string& failure() const { return failure_; }
+
+  env::awaitable<api::bucket_report> report();
+  env::awaitable<result<>> adopt(ulid old);
+  env::awaitable<result<api::bucket_losses>> accept_losses();
+  result<> check_may_write() const;
+
+ private:
+  env::awaitable<void> round();
+  env::awaitable<result<>> work(bucket::contents_ptr known);
+  env::awaitable<result<>> look_again(api::bucket_report& report);
+  api::bucket_losses losses(const bucket::contents& known) const;
+  void add_losses(const bucket::contents& known, api::node_status& s) const;
+  void look_at_coming_times(const bucket::contents& known);
+
+  const bucket_context& context_;
+  cluster_lives lives_;
+  times_ledger times_;
+  merge_prover prover_;
+  manifest_writer writer_;
+  bucket_sweeper sweeper_;
+  std::string failure_;
+  std::vector<api::notice> shorter_times_;
+};
+
+}  // namespace oklog::node
