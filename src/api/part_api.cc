@@ -6,11 +6,11 @@
 
 #include "api/guest_query.h"
 #include "api/params.h"
-#include "features/loki/logql/engine/engine_question.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/series_question.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/stream_costs.h"
 #include "oklog/record/topic.h"
@@ -36,6 +36,12 @@ constexpr std::uint64_t costs_bytes_max = 256 * 1024 * 1024;  // cost_values_max
 
 // A list of partitions_max, and patterns.
 constexpr std::uint64_t request_bytes_max = 4 * 1024 * 1024;
+
+struct part_setting {
+  const env::clock& clock;
+  list_service* lists;  // may be null
+  series_parser parse_series;
+};
 
 struct part_request {
   part_ask what;
@@ -133,10 +139,11 @@ void add_shapes(const query& q, std::vector<http::parameter>& form) {
 }
 
 // A node with other rules of series ignores it, and says so (rule K32).
-result<> read_series(const std::vector<http::parameter>& form, part_ask& what) {
+result<> read_series(const std::vector<http::parameter>& form, const series_parser& parse,
+                     part_ask& what) {
   const auto given = std::ranges::find(form, "series", &http::parameter::name);
   if (given == form.end()) return {};
-  auto series = logql::parse_series_question(given->value);
+  auto series = parse(given->value);
   if (!series) return with_context("parsing 'series'", series.error());
   const bool other_counts = what.by || (what.sums && what.sums->calc);
   if (other_counts) return fail(errc::invalid, "'series' does not go with other kinds of counts");
@@ -144,7 +151,7 @@ result<> read_series(const std::vector<http::parameter>& form, part_ask& what) {
   return {};
 }
 
-result<part_request> read_form(const std::vector<http::parameter>& form, wall_time now,
+result<part_request> read_form(const std::vector<http::parameter>& form, const part_setting& with,
                                list_ptr list) {
   part_request read;
   parameters params;
@@ -183,7 +190,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, wall_ti
     }
   }
   if (read.asks.size() > near_asks_max) return fail(errc::invalid, "too many 'near'");
-  TRY_LET(read.what.q, parse_query(params, now, std::move(list)));
+  TRY_LET(read.what.q, parse_query(params, with.clock.now(), std::move(list)));
   if (!by.empty() || !measured.empty()) {
     TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
     read.what.by = std::make_shared<const grouping>(std::move(names));
@@ -195,11 +202,11 @@ result<part_request> read_form(const std::vector<http::parameter>& form, wall_ti
   if (sums) {
     TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
-  TRY(read_series(form, read.what));
+  TRY(read_series(form, with.parse_series, read.what));
   return read;
 }
 
-env::awaitable<result<part_request>> read_request(const request& r, question_setting with) {
+env::awaitable<result<part_request>> read_request(const request& r, const part_setting& with) {
   CO_TRY_LET(auto form, http::parse_query(r.body));
   // Like an older version, it then does not count the list among the conditions that it has
   // understood, and the node that asks filters the records (rule K32).
@@ -209,17 +216,17 @@ env::awaitable<result<part_request>> read_request(const request& r, question_set
     if (p.name == "list") named.emplace_back(p.name, p.value);
   }
   CO_TRY_LET(list_ptr list, co_await list_named_in(named, with.lists));
-  co_return read_form(form, with.clock.now(), std::move(list));
+  co_return read_form(form, with, std::move(list));
 }
 
-env::awaitable<result<>> handle_part(part_service& service, question_setting with, half h,
+env::awaitable<result<>> handle_part(part_service& service, part_setting with, half h,
                                      const request& r, responder& out) {
   CO_TRY_LET(auto read, co_await read_request(r, with));
   co_await service.answer_part(std::move(read.what), h, out);
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_near(part_service& service, question_setting with, half h,
+env::awaitable<result<>> handle_near(part_service& service, part_setting with, half h,
                                      const request& r, responder& out) {
   CO_TRY_LET(auto read, co_await read_request(r, with));
   if (read.asks.empty()) co_return bad_request("'near' was expected");
@@ -230,7 +237,7 @@ env::awaitable<result<>> handle_near(part_service& service, question_setting wit
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_costs(part_service& service, question_setting with, half h,
+env::awaitable<result<>> handle_costs(part_service& service, part_setting with, half h,
                                       const request& r, responder& out) {
   CO_TRY_LET(auto read, co_await read_request(r, with));
   if (read.streams) {
@@ -243,7 +250,7 @@ env::awaitable<result<>> handle_costs(part_service& service, question_setting wi
   co_return result<>{};
 }
 
-env::awaitable<result<>> handle_live(part_service& service, question_setting with, const request& r,
+env::awaitable<result<>> handle_live(part_service& service, part_setting with, const request& r,
                                      responder& out) {
   CO_TRY_LET(auto read, co_await read_request(r, with));
   read.what.q.from_given = read.history;
@@ -322,8 +329,8 @@ std::string format_near(const neighbour_ask& ask) {
 }
 
 void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
-                     list_service* lists) {
-  const question_setting with{clock, lists};
+                     series_parser parse_series, list_service* lists) {
+  const part_setting with{clock, lists, std::move(parse_series)};
   const auto add = [&](const char* route, auto handle) {
     add_route(routes, method::post, path_of(h, route), handle, std::ref(service), with, h)
         .body_bytes_max = request_bytes_max;

@@ -5,6 +5,7 @@
 #include "features/erase/node/erase_feature.h"
 #include "features/fleet/node/fleet_feature.h"
 #include "features/keep/node/keep_feature.h"
+#include "features/loki/logql/engine/engine_question.h"
 #include "features/loki/node/loki_feature.h"
 #include "features/mcp/node/mcp_feature.h"
 #include "features/standing/node/standing_feature.h"
@@ -32,6 +33,10 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
 // Each goes before those that it uses.
 feature_set::~feature_set() {
   while (!all_.empty()) all_.pop_back();
+}
+
+api::series_parser feature_set::series_parser() {
+  return logql::parse_series_question;
 }
 
 }  // namespace oklog::node

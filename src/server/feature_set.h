@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/feature.h"
+#include "oklog/api/part_api.h"
 
 namespace oklog::node {
 
@@ -16,6 +17,9 @@ class feature_set {
   // Each comes after those that it uses.
   auto begin() const { return all_.begin(); }
   auto end() const { return all_.end(); }
+
+  // Reads the metric queries for which other nodes ask this one to find samples.
+  static api::series_parser series_parser();
 
  private:
   template <class Feature, class... Arguments>

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "oklog/base/text.h"
-#include "oklog/query/calc_json.h"
+#include "oklog/query/histogram.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;
@@ -19,7 +19,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!asked) return 0;
   time_histogram whole({}, *asked);
   time_histogram foreign = whole.fresh();
-  if (foreign.add_packed(input)) (void)calc_json(foreign, {}, {}, 3, false);
+  if (foreign.add_packed(input)) (void)to_json(foreign, {}, {}, {3, false});
   time_histogram even = whole.fresh();
   time_histogram odd = whole.fresh();
   for (std::size_t n = 0; !input.empty(); ++n) {
@@ -28,6 +28,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (n % 2 == 0 ? even : odd).add(line);
   }
   if (!odd.add_packed(even.pack())) std::abort();
-  if (calc_json(whole, {}, {}, 3, false) != calc_json(odd, {}, {}, 3, false)) std::abort();
+  if (to_json(whole, {}, {}, {3, false}) != to_json(odd, {}, {}, {3, false})) std::abort();
   return 0;
 }

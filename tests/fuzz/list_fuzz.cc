@@ -5,8 +5,9 @@
 #include <cstdlib>
 
 #include "oklog/base/bytes.h"
-#include "oklog/query/sightings.h"
+#include "oklog/query/entry_list.h"
 #include "query/list_promises.h"
+#include "query/lists/sightings.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
+#include "features/loki/logql/engine/engine_question.h"
 #include "node/some_nodes.h"
 
 using namespace oklog;
@@ -55,7 +56,8 @@ class older_node final : public api::part_service {
         part_(c[i]),
         listener_(*part_.env.net.listen({"0.0.0.0", port})),
         serving_(part_.env.loop) {
-    api::add_part_routes(routes_, api::half::ingest, *this, part_.env.clock);
+    api::add_part_routes(routes_, api::half::ingest, *this, part_.env.clock,
+                         logql::parse_series_question);
     server_ = std::make_unique<http::server>(part_.env, *listener_, routes_, part_.limits,
                                              part_.http_metrics);
     serving_.spawn(server_->run());

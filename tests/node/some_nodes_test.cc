@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "features/loki/logql/engine/engine_question.h"
+
 using namespace oklog;
 using namespace oklog::node_test;
 using namespace std::chrono_literals;
@@ -86,14 +88,16 @@ void some_nodes::add(cluster::role role, std::size_t number) {
   if (p.ingester) {
     REQUIRE(p.ingester->listen());
     api::add_ingest_routes(p.routes, *p.ingester);
-    api::add_part_routes(p.routes, api::half::ingest, p.queries->peers, p.env.clock);
+    api::add_part_routes(p.routes, api::half::ingest, p.queries->peers, p.env.clock,
+                         logql::parse_series_question);
     p.ingester->start(p.tasks);
     REQUIRE(p.ingester->open_ports());
   }
   if (p.storer) {
     api::add_store_routes(p.routes, p.queries->clients, p.env.clock);
     api::add_records_routes(p.routes, p.queries->clients, p.env.clock);
-    api::add_part_routes(p.routes, api::half::store, p.queries->peers, p.env.clock);
+    api::add_part_routes(p.routes, api::half::store, p.queries->peers, p.env.clock,
+                         logql::parse_series_question);
     api::add_pin_routes(p.routes, p.queries->peers, p.env.clock);
     p.replicas = std::make_unique<node::replicas>(p.env, p.storer->log(), p.members,
                                                   p.storer->roster(), p.disk, p.registry);

@@ -6,8 +6,8 @@
 #include "oklog/base/hash.h"
 #include "oklog/base/json.h"
 #include "oklog/base/prng.h"
-#include "oklog/query/calc_json.h"
 #include "oklog/query/calc_table.h"
+#include "oklog/query/histogram.h"
 #include "oklog/query/query.h"
 
 using namespace oklog;
@@ -26,7 +26,7 @@ void add_line(time_histogram& to, std::string_view text, std::uint64_t ms = 0) {
 }
 
 json calculated(const time_histogram& h, std::size_t groups_max = 20) {
-  return parse_json(calc_json(h, {}, {}, groups_max, h.axis().buckets > 1));
+  return parse_json(to_json(h, {}, {}, {groups_max, h.axis().buckets > 1}));
 }
 
 json calculated(std::string_view calc, const std::vector<std::string>& lines) {
@@ -82,7 +82,7 @@ TEST_CASE("sums: counts that travel packed give the same answer, and no changed 
     add_line(parts[i % 100 == 0 ? 0 : 1], line, ms);
   }
   const auto shown = [&calc](const time_histogram& h) {
-    return calc ? calculated(h).dump() : values_json(h, {}, {}, 20) + to_json(h, {}, {});
+    return calc ? calculated(h).dump() : to_json(h, {}, {}, {20, false}) + to_json(h, {}, {});
   };
   time_histogram received = whole.fresh();
   for (const time_histogram& part : parts) REQUIRE(received.add_packed(part.pack()));

@@ -3,10 +3,11 @@
 
 #include "oklog/base/json.h"
 #include "oklog/base/prng.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/match_marker.h"
 #include "oklog/query/query.h"
-#include "oklog/query/sightings.h"
 #include "query/list_promises.h"
+#include "query/lists/sightings.h"
 
 using namespace oklog;
 
@@ -270,8 +271,8 @@ TEST_CASE("list: sightings are the same as lines, as stand-ins and as sums", "[q
     one.add_stand_in(line);
     REQUIRE(summed.add_packed(one.pack()));
   }
-  const std::string said = sightings_json(direct, {}, {});
-  CHECK(sightings_json(summed, {}, {}) == said);
+  const std::string said = to_json(direct, {}, {});
+  CHECK(to_json(summed, {}, {}) == said);
   CHECK_THAT(said,
              Catch::StartsWith(
                  R"({"entries":3,"seen":2,"total":3,"rows":[{"entry":"bob","lines":3,)"
@@ -300,6 +301,5 @@ TEST_CASE("list: too many different entries are refused, not cut off", "[query]"
   time_histogram counts = counts_by_list(entry_list::parse(text, "").value());
   counts.add({ulid::lowest(1), "t", text});
   CHECK(counts.full());
-  CHECK_THAT(text_in(parse_json(sightings_json(counts, {}, {})), "error"),
-             Catch::Contains("split"));
+  CHECK_THAT(text_in(parse_json(to_json(counts, {}, {})), "error"), Catch::Contains("split"));
 }

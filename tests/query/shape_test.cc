@@ -157,7 +157,7 @@ TEST_CASE("shapes: a full table merges families, and counts what still has no ro
   std::vector<std::string> shapes = logins_of(0, 500);
   shapes.emplace_back("disk is full");
   shape_table table = table_of_shapes(shapes, 64);
-  table.add(table_of_shapes(logins_of(600, 3)));
+  table.merge(table_of_shapes(logins_of(600, 3)));
   table.merge_families();
   using lines = std::map<std::string, std::uint64_t>;
   CHECK(lines_by_pattern(table.rows()) ==

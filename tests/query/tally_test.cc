@@ -119,12 +119,12 @@ TEST_CASE("histogram by a field: values, others and none, as JSON", "[query]") {
     h.add({ulid::make(1000 + 4 * seq, 1, seq), "t", text});
     ++seq;
   }
-  const std::string json = to_json(h, {}, {}, 1, false);
+  const std::string json = to_json(h, {}, {}, {.shown_max = 1, .done = false});
   CHECK(json.starts_with(R"({"done":false,"from":"1970-01-01T00:00:01.000Z")"));
   CHECK(json.find(
             R"("by":{"name":"s","values":{"a":[2,0]},"others":[1,1],"none":[0,1],"exact":true})") !=
         std::string::npos);
-  CHECK(values_json(h, {}, {}, 5).find("\"total\":5") != std::string::npos);
+  CHECK(to_json(h, {}, {}, {5, false}).find("\"total\":5") != std::string::npos);
 }
 
 TEST_CASE("grouping: names that cannot be asked for are refused", "[query]") {

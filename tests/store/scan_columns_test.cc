@@ -4,8 +4,8 @@
 #include "columns/lines.h"
 #include "oklog/base/text.h"
 #include "oklog/columns/encoder.h"
-#include "oklog/query/calc_json.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/histogram.h"
 #include "oklog/query/search.h"
 #include "oklog/store/context.h"
 #include "store/scan_files.h"
@@ -115,9 +115,7 @@ answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref
     s.absorb(std::move(work));
   }
   constexpr std::size_t all = 1'000'000;
-  const std::string text = asked.calc            ? calc_json(s.counts(), {}, {}, all, true)
-                           : asked.by.size() < 2 ? to_json(s.counts(), {}, {}, all)
-                                                 : values_json(s.counts(), {}, {}, all);
+  const std::string text = to_json(s.counts(), {}, {}, {all, asked.by.size() < 2});
   return {text, s.stats(), s.covered()};
 }
 

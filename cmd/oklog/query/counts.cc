@@ -11,8 +11,6 @@
 #include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/table.h"
 #include "oklog/base/json.h"
-#include "oklog/query/calc_json.h"
-#include "oklog/query/sightings.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -178,14 +176,10 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
 }
 
 std::string answer_of(const query_options& o, const time_histogram& counts, const coverage& c) {
-  if (counts.listed() != nullptr) return sightings_json(counts, c, {}) + "\n";
-  if (counts.calc() != nullptr) {
-    const std::uint64_t groups = o.first.value_or(values_shown_usually);
-    return calc_json(counts, c, {}, groups, !o.table.every.empty()) + "\n";
-  }
-  const bool over_time = o.table.top.empty();
-  const std::uint64_t most = o.first.value_or(over_time ? columns_shown : values_shown_usually);
-  return (over_time ? to_json(counts, c, {}, most) : values_json(counts, c, {}, most)) + "\n";
+  const bool over_time = !o.table.every.empty();
+  const bool in_columns = over_time && o.table.calc.empty();
+  const std::uint64_t most = o.first.value_or(in_columns ? columns_shown : values_shown_usually);
+  return to_json(counts, c, {}, {most, over_time}) + "\n";
 }
 
 std::variant<printed_counts, int> print_counted(const query_options& o, const std::string& body) {

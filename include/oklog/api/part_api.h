@@ -14,7 +14,8 @@
 // `series=QUESTION`, in place of `by`, asks for the samples of a metric query
 // (query/series_question.h).
 //
-// `sightings=1`, in place of `by`, asks for the entries of the query's list (query/sightings.h).
+// `sightings=1`, in place of `by`, asks for the entries of the query's list
+// (query/lists/sightings.h).
 //
 // POST /ingest/_stream: the same parameters, and `history=1` where `from` counts; in frames,
 // without an end, the matches that the ingester takes in.
@@ -34,6 +35,7 @@
 // Each half apart: a node that has both is asked twice, first its ingester, then its store.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -99,9 +101,15 @@ class part_service {
                                             http::responder& out) = 0;
 };
 
-// All outlive the router. Without `lists`, list= is refused. half::ingest has /ingest/_stream, too.
+// Reads what series_question::text() has written. The question is null if only the node that asks
+// can find its samples.
+using series_parser =
+    std::function<result<std::shared_ptr<const series_question>>(std::string_view)>;
+
+// The service, the clock and the lists outlive the router. Without `lists`, list= is refused.
+// half::ingest has /ingest/_stream, too.
 void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
-                     list_service* lists = nullptr);
+                     series_parser parse_series, list_service* lists = nullptr);
 
 // The answer of one half of one node. Dropping it ends the work there.
 class part_answer {

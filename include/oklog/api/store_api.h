@@ -17,16 +17,17 @@
 //   name=NAME, limit=20    how many of all matches each value of that one has
 //   by=NAME                and of another one under each
 //
-// /store/calc computes numbers from the fields of the matches (query/calc_json.h).
+// /store/calc computes numbers from the fields of the matches (query/calc_table.h).
 //   calc=avg(bytes),count  query/calculation.h
 //   by=NAME, limit=20      for each value of that field, the highest results first
 //   every, zone, buckets   over time, as above
 //
-// /store/patterns groups the matches by their shapes (query/pattern_report.h).
+// /store/patterns groups the matches by their shapes (query/shape_table.h).
 //   sort=rare, limit=100   or frequent, or growth
 //   new_since=1d           only new ones; also a time, a condition, or a value of `version`
 //
-// /store/sightings says which entries of `list` (list_api.h) the matches have (query/sightings.h).
+// /store/sightings says which entries of `list` (list_api.h) the matches have
+// (query/lists/sightings.h).
 //
 // GET answers 200 at once with X-Oklog-* headers, then records as they are found; what the answer
 // covers stands in X-Oklog-Coverage and, once known for sure, in a trailer of the same name. HEAD

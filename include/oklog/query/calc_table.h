@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/aggregate.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/field_measure.h"
 #include "oklog/query/value_dictionary.h"
@@ -24,33 +25,39 @@ namespace oklog {
 inline constexpr std::size_t calc_cells_max = 250'000;
 inline constexpr std::size_t calc_bytes_max = std::size_t{64} * 1024 * 1024;
 
-class calc_table {
+class calc_table final : public aggregate {
  public:
   // Nothing stands for the lines without the field, and for all lines if they are not grouped.
   using group = std::optional<std::string_view>;
 
-  explicit calc_table(std::shared_ptr<const calculation> calc);
+  calc_table(std::shared_ptr<const calculation> calc, std::uint32_t spans);
   const std::shared_ptr<const calculation>& calc() const { return calc_; }
 
-  // Adds lines that are alike: to the cell of each of `groups`, or to that of the lines without
-  // one. `values` has those of each field of the calculation.
-  void add(std::span<const std::string_view> groups, std::uint32_t bucket,
-           std::span<const std::vector<std::string_view>> values, std::uint64_t lines);
-  // REQUIRES: the same question.
-  void add(const calc_table& other);
-  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
-  void pack(std::string& out) const;
-  bool unpack(bytes_reader& in, std::uint32_t buckets);
+  void add_line(const counted_line& line) override;
+  void add_stand_in(const counted_line& line) override;
+  // `found` has the groups of the lines, if they are grouped, and then the values of each field of
+  // the calculation. The lines count in the cell of each group, or in that of the lines without
+  // one.
+  void add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
+                 std::uint64_t lines) override;
+  void merge(const aggregate& table) override;
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
+  // The answer of /store/calc: {"functions":[{"name":"p95(took)","unit":"seconds","exact":true}],
+  // "by":"path","rows":[{"value":"/tea","lines":N,"results":[0.25]}, ...],"fields":[...],"total":N,
+  // "coverage":{...}}. Over time, each row has "from_ms". A full table gives {"error":"..."}.
+  std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                      const count_report& report) const override;
 
-  // The same in steps, for many lines at once. REQUIRES: not full(); call check_limits() after
+  // These add many lines at once, in steps. REQUIRES: not full(); call check_limits() after
   // some thousand lines.
   std::uint32_t cell_of(group value, std::uint32_t bucket);
   void add_lines(std::uint32_t cell, std::uint64_t lines) { lines_[cell] += lines; }
   field_measure& field(std::size_t number) { return fields_[number]; }
   void check_limits();
 
-  bool full() const { return full_; }
-  std::size_t bytes() const;  // of memory, roughly
+  bool full() const override { return full_; }
+  std::size_t bytes() const override;
 
   std::uint32_t cells() const { return keys_.size(); }
   group group_of(std::uint32_t cell) const;
@@ -67,6 +74,7 @@ class calc_table {
   void give_up();
 
   std::shared_ptr<const calculation> calc_;
+  std::uint32_t spans_;
   value_dictionary keys_;  // of each cell: its bucket, whether it has a value, the value
   std::vector<std::uint64_t> lines_;
   std::vector<field_measure> fields_;

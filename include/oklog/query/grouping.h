@@ -75,7 +75,8 @@ class grouping {
 class group_reader {
  public:
   // `by` outlives it.
-  explicit group_reader(const grouping& by) : by_(by) {}
+  explicit group_reader(const grouping& by)
+      : by_(by), found_(by.asked().size() + (by.is_by_shapes() ? 1 : 0)) {}
 
   std::string_view read(const record_origin& origin, std::string_view text);
   // The groups of all records of a stream; nothing if they depend on the text.
@@ -83,6 +84,14 @@ class group_reader {
   std::string_view stand_in(std::string_view text, const record_origin& origin = {});
   // The groups of a record whose text was replaced by a stand-in.
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
+  // The values of each name in `groups`, in order. For shapes, the example follows them.
+  std::span<const std::vector<std::string_view>> split(std::string_view groups);
+  std::span<const std::vector<std::string_view>> values_of(const record_view& r) {
+    return split(read(origin_of(r), r.text));
+  }
+  std::span<const std::vector<std::string_view>> values_of_stand_in(const record_view& r) {
+    return split(read_stand_in(origin_of(r), r.text));
+  }
   // The shape of a record, and its level, which labels may decide. REQUIRES: is_by_shapes().
   line_shape read_shape(const record_origin& origin, std::string_view text);
   // The level that a stream's labels give all its lines, if they do. REQUIRES: is_by_shapes().
@@ -96,6 +105,7 @@ class group_reader {
   std::string groups_;
   std::vector<std::string_view> of_text_;
   std::vector<std::uint32_t> entries_;
+  std::vector<std::vector<std::string_view>> found_;
 };
 
 // The values of each name, in order; empty if the line has none. False if `groups` is malformed.

@@ -1,24 +1,25 @@
-// Matches counted over time: spans of equal width, per topic, and by the values of fields where
-// that is asked. A plain count has one span. With a calculation, numbers take the place of the
-// counts by value; for patterns, a table of shapes does; for a metric query, a table of series.
+// Matches counted over time: spans of equal width, per topic. A plain count has one span. Whatever
+// else is asked about the matches is kept in one table (aggregate.h).
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "oklog/base/ulid.h"
+#include "oklog/query/aggregate.h"
 #include "oklog/query/coverage.h"
 #include "oklog/query/grouping.h"
 #include "oklog/record/record.h"
 
 namespace oklog {
 
-class bytes_reader;
 class calc_table;
 class calculation;
 class series_counts;
@@ -61,6 +62,9 @@ struct count_question {
   // In place of both: lines become samples of series, whose tables are charged to `memory`.
   std::shared_ptr<const series_question> series = {};
   std::shared_ptr<table_memory> memory = {};  // null: only the limits of one table hold
+  // In place of fields, calc and series: this makes an empty table of a kind that is defined
+  // elsewhere. That table is given every match, with its text.
+  std::function<std::unique_ptr<aggregate>(const histogram_axis&)> make_table = {};
 
   // `by` may be empty, and `calc` is as calculation.h has it. Error: invalid.
   static result<count_question> make(const std::vector<std::string>& by,
@@ -81,8 +85,11 @@ class time_histogram {
   const count_question& question() const { return asked_; }
   const std::shared_ptr<const grouping>& fields() const { return asked_.fields; }
   bool by_fields() const { return asked_.fields != nullptr; }
+  // The table reads lines in its own way, so neither their number nor their fields can replace
+  // them.
+  bool reads_whole_lines() const { return kind_ == kind::series || kind_ == kind::other; }
   // Then each record has to be counted by itself, with its labels and its text.
-  bool reads_lines() const { return by_fields() || asked_.series != nullptr; }
+  bool reads_lines() const { return by_fields() || reads_whole_lines(); }
 
   // So many at once. Their fields, where those are read, have to be added separately.
   void add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
@@ -111,31 +118,36 @@ class time_histogram {
   const std::map<std::string, std::vector<std::uint64_t>, std::less<>>& by_topic() const {
     return topics_;
   }
-  // Null unless lines are counted by value.
-  const tally* by() const { return by_.get(); }
-  tally* by() { return by_.get(); }
-  // Null without a calculation.
-  const calc_table* calc() const { return calc_.get(); }
-  calc_table* calc() { return calc_.get(); }
-  // Null unless lines are counted by their shapes.
-  const shape_table* shapes() const { return shapes_.get(); }
-  shape_table* shapes() { return shapes_.get(); }
-  // Null unless lines are counted by the entries of a list.
-  const sightings* listed() const { return listed_.get(); }
-  // Null unless lines become samples of series.
-  const series_counts* series() const { return series_.get(); }
-  series_counts* series() { return series_.get(); }
+  // A plain count has no table.
+  const aggregate* table() const { return table_.get(); }
+  // These give the table to code that knows its class, such as the counters of columns. Each is
+  // null for the other kinds.
+  const tally* by() const;
+  tally* by();
+  const calc_table* calc() const;
+  calc_table* calc();
+  const shape_table* shapes() const;
+  shape_table* shapes();
+  const sightings* listed() const;
+  const series_counts* series() const;
+  series_counts* series();
   // The level that a stream's labels give all its lines, if they do. REQUIRES: shapes().
   std::optional<line_level> level_of_stream(const record_origin& origin) {
     return reader_->level_of_stream(origin);
   }
-  // The calculation, the series or the sightings have passed their limits, so the remaining lines
-  // need not be read.
-  bool full() const;
-  // The memory of by(), calc(), shapes(), listed() or series(), roughly.
-  std::size_t bytes() const;
+  // These ask the table, if there is one.
+  bool full() const { return table_ && table_->full(); }
+  std::size_t bytes() const { return table_ ? table_->bytes() : 0; }
+  bool charges_itself() const { return table_ && table_->charges_itself(); }
 
  private:
+  enum class kind : std::uint8_t { plain, values, calc, shapes, listed, series, other };
+
+  std::pair<kind, std::unique_ptr<aggregate>> choose_table() const;
+  template <class Table>
+  Table* table_if(kind wanted) const {
+    return kind_ == wanted ? static_cast<Table*>(table_.get()) : nullptr;
+  }
   bool unpack(bytes_reader& in);
   void count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
 
@@ -144,24 +156,15 @@ class time_histogram {
   std::map<std::string, std::vector<std::uint64_t>, std::less<>> topics_;
   std::uint64_t total_ = 0;
   std::unique_ptr<group_reader> reader_;
-  std::vector<std::vector<std::string_view>> found_;  // of the line that is added
-  std::unique_ptr<tally> by_;
-  std::unique_ptr<calc_table> calc_;
-  std::unique_ptr<shape_table> shapes_;
-  std::unique_ptr<series_counts> series_;
-  std::unique_ptr<sightings> listed_;
+  kind kind_ = kind::plain;
+  std::unique_ptr<aggregate> table_;
 };
 
-// One object, one line: {"from":..., "width_ms":..., "total":..., "counts":[...],
-// "topics":{"web":[...], ...}, "answer":{...}}; counted by a field, "by":{"name":"level",
-// "values":{"info":[...], ...}, "none":[...], ...}, the `values_max` most frequent first. `done`:
-// whether this is the last of several such objects.
+// The answer, as one object on one line. The table decides its form; a plain count gives
+// {"from":..., "width_ms":..., "total":..., "counts":[...], "topics":{"web":[...], ...},
+// "answer":{...}}.
 std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                    std::size_t values_max = 10, std::optional<bool> done = std::nullopt);
+                    const count_report& report = {});
 inline constexpr std::size_t values_shown_usually = 20;
-// {"name":"status", "values":[{"value":"502", "lines":N}, ...], "none":N, "others":N, "exact":true,
-// "total":N, "coverage":{...}}. REQUIRES: by().
-std::string values_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                        std::size_t values_max, std::optional<bool> done = std::nullopt);
 
 }  // namespace oklog

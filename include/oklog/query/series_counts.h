@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "oklog/query/aggregate.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/span_cursor.h"
 #include "oklog/query/table_memory.h"
@@ -24,12 +25,12 @@ inline constexpr std::size_t series_key_bytes_max = std::size_t{256} * 1024;
 // Why the samples were dropped, if not for a limit of the table itself.
 enum class series_refusal : std::uint8_t { none, no_memory, long_key };
 
-class series_counts {
+class series_counts final : public aggregate {
  public:
   // `memory` may be null.
   series_counts(std::shared_ptr<const series_question> question,
                 std::shared_ptr<table_memory> memory);
-  ~series_counts();
+  ~series_counts() override;
   series_counts(const series_counts&) = delete;
   series_counts& operator=(const series_counts&) = delete;
 
@@ -38,12 +39,10 @@ class series_counts {
 
   // `level`: that of its text, if it is known.
   void add(const record_view& r, std::optional<line_level> level = {});
-  // Valid until the next call.
-  std::string_view stand_in(const record_view& r);
+  void add_line(const counted_line& line) override { add(line.record); }
+  std::string_view stand_in(const record_view& r) override;
   // REQUIRES: in the order of records (rule K1).
-  void add_stand_in(const record_view& r);
-  // REQUIRES: the same question.
-  void add(const series_counts& other);
+  void add_stand_in(const counted_line& line) override;
 
   // For callers that find the samples of many lines at once. They add them to the table, and then
   // call charge().
@@ -52,12 +51,13 @@ class series_counts {
   void note_unlabelled() { unlabelled_ = true; }
   void charge();
 
-  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
-  void pack(std::string& out) const;
-  bool unpack(bytes_reader& in);
+  void merge(const aggregate& table) override;
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
 
-  // The query fails whatever the remaining lines are, so they need not be read.
-  bool hopeless() const;
+  bool full() const override;
+  std::size_t bytes() const override { return table_.bytes(); }
+  bool charges_itself() const override { return true; }
   series_refusal refusal() const { return refusal_; }
   // Some samples are of lines whose labels are unknown (rule K28).
   bool unlabelled() const { return unlabelled_; }

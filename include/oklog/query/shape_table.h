@@ -13,6 +13,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/ulid.h"
+#include "oklog/query/aggregate.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/shape.h"
 
@@ -41,26 +42,30 @@ struct shape_row {
   }
 };
 
-class shape_table {
+class shape_table final : public aggregate {
  public:
   explicit shape_table(std::uint32_t buckets, std::size_t rows_max = shapes_counted_max);
 
+  void add_line(const counted_line& line) override;
+  void add_stand_in(const counted_line& line) override;
   void add(const line_shape& shape, const ulid& id, std::uint32_t bucket, std::string_view line);
   // For many lines at once. Valid until the next call. Null if there is no room: add_ungrouped().
   shape_row* row_for(std::string_view shape);
   void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
-  // REQUIRES: the same number of spans.
-  void add(const shape_table& other);
   // Turns the rows into patterns.
   void merge_families();
 
-  // For another node, or a footer. unpack() adds, and returns false if the bytes are invalid.
-  void pack(std::string& out) const;
-  bool unpack(bytes_reader& in);
+  void merge(const aggregate& table) override;
+  // Footers hold these bytes too. unpack() may also add to a table that is not empty.
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
+  // The answer of /store/patterns (docs/protocol.md, "Patterns").
+  std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                      const count_report& report) const override;
 
   const std::vector<shape_row>& rows() const { return rows_; }
   std::uint64_t ungrouped() const { return ungrouped_; }
-  std::size_t bytes() const;  // of memory, roughly
+  std::size_t bytes() const override;
 
  private:
   shape_row* find_or_add(const pattern_id& id, std::string_view text);

@@ -7,30 +7,35 @@
 #include <vector>
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/aggregate.h"
 #include "oklog/query/value_counts.h"
 
 namespace oklog {
 
-class tally {
+class tally final : public aggregate {
  public:
   explicit tally(std::uint32_t buckets) : values_(buckets), pairs_(1), none_(buckets) {}
 
-  // Counts lines that are alike, given their values for one name or two.
-  void add(std::span<const std::vector<std::string_view>> found, std::uint32_t bucket,
-           std::uint64_t lines);
+  void add_line(const counted_line& line) override;
+  void add_stand_in(const counted_line& line) override;
+  void add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
+                 std::uint64_t lines) override;
   // For lines whose values have already been counted. REQUIRES: one name, and none of their streams
   // is decided by its labels.
   void add_known(std::string_view value, std::uint32_t bucket, std::uint64_t lines) {
     values_.add(value, bucket, lines);
   }
   void add_none(std::uint32_t bucket, std::uint64_t lines) { none_[bucket] += lines; }
-  // REQUIRES: the same names and spans.
-  void add(const tally& other);
-  // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.
-  void pack(std::string& out) const;
-  bool unpack(bytes_reader& in);
+  void merge(const aggregate& table) override;
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
+  // Over time, the answer of a plain count gains "by":{"name":"level","values":{"info":[...], ...},
+  // "none":[...], ...}. Otherwise it is {"name":"status","values":[{"value":"502","lines":N}, ...],
+  // "none":N,"others":N,"exact":true,"total":N,"coverage":{...}}. Frequent values come first.
+  std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                      const count_report& report) const override;
 
-  std::size_t bytes() const { return values_.bytes() + pairs_.bytes(); }
+  std::size_t bytes() const override { return values_.bytes() + pairs_.bytes(); }
   // The counts for the first name.
   const value_counts& values() const { return values_; }
   const std::vector<std::uint64_t>& none() const { return none_; }  // lines without it

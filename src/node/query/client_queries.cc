@@ -8,11 +8,8 @@
 #include "node/query/look_back.h"
 #include "node/query/send_matches.h"
 #include "oklog/base/json.h"
-#include "oklog/query/calc_json.h"
 #include "oklog/query/field_sample.h"
-#include "oklog/query/pattern_report.h"
 #include "oklog/query/record_writer.h"
-#include "oklog/query/sightings.h"
 
 namespace oklog::node {
 
@@ -85,18 +82,9 @@ env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
   const query_stats stats = shown_stats(q, matches.stats());
   const time_histogram* const pending = matches.pending_counts();
   const std::optional<bool> state = how.progress ? std::optional(done) : std::nullopt;
+  const count_report report{how.values_max, how.over_time, state, how.patterns.order, only_new};
   const auto line_of = [&](const time_histogram& all) {
-    if (all.shapes() != nullptr) {
-      const pattern_report report{how.patterns.order, how.values_max, only_new, state};
-      return to_json(report, all, covered, stats) + "\n";
-    }
-    if (all.listed() != nullptr) return sightings_json(all, covered, stats, state) + "\n";
-    if (all.calc() != nullptr) {
-      return calc_json(all, covered, stats, how.values_max, how.over_time, state) + "\n";
-    }
-    return (how.over_time ? to_json(all, covered, stats, how.values_max, state)
-                          : values_json(all, covered, stats, how.values_max, state)) +
-           "\n";
+    return to_json(all, covered, stats, report) + "\n";
   };
   const auto render = [&] {
     if (pending == nullptr) return line_of(counts);

@@ -7,10 +7,9 @@ namespace {
 
 constexpr duration table_start_wait = std::chrono::seconds(5);
 
-// Twice their size, for the spare room of vectors and the copy that an answer is made from. Series
-// are charged by their own tables.
+// Twice their size, for the spare room of vectors and the copy that an answer is made from.
 std::size_t bytes_to_charge(const time_histogram& counts) {
-  if (counts.series() != nullptr) return 0;
+  if (counts.charges_itself()) return 0;
   const std::size_t spans = counts.by_topic().size() * counts.axis().buckets;
   return 2 * (counts.bytes() + spans * sizeof(std::uint64_t));
 }

@@ -1,9 +1,9 @@
-#include "oklog/query/calc_json.h"
-
+// The answer to a calculation, as /store/calc sends it (docs/protocol.md).
 #include <cmath>
 
 #include "oklog/base/json.h"
 #include "oklog/query/calc_table.h"
+#include "oklog/query/histogram.h"
 #include "oklog/query/record_writer.h"
 #include "query/counts/calc_rows.h"
 
@@ -63,12 +63,11 @@ ordered_json calc_row_json(const time_histogram& h, const calc_row& row, bool ov
 
 }  // namespace
 
-std::string calc_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                      std::size_t groups_max, bool over_time, std::optional<bool> done) {
-  const calc_table& table = *h.calc();
+std::string calc_table::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                                const count_report& report) const {
   ordered_json j;
-  if (done) j["done"] = *done;
-  if (table.full()) {
+  if (report.done) j["done"] = *report.done;
+  if (full_) {
     j["error"] = "too many groups and spans: a calculation may have " +
                  std::to_string(calc_cells_max) + " of them together, in " +
                  std::to_string(calc_bytes_max >> 20) +
@@ -76,23 +75,23 @@ std::string calc_json(const time_histogram& h, const coverage& c, const query_st
     return json_text(j);
   }
   const bool grouped = h.by_fields() && !h.fields()->names().empty();
-  ordered_json functions = functions_json(table);
+  ordered_json functions = functions_json(*this);
   ordered_json rows = ordered_json::array();
   for (const calc_row& row :
-       grouped ? rows_of_groups(table, groups_max) : rows_of_spans(table, h.axis().buckets)) {
-    rows.push_back(calc_row_json(h, row, over_time, functions));
+       grouped ? rows_of_groups(*this, report.shown_max) : rows_of_spans(*this, spans_)) {
+    rows.push_back(calc_row_json(h, row, report.over_time, functions));
   }
   j["functions"] = std::move(functions);
   if (grouped) j["by"] = h.fields()->names().front();
-  if (over_time) {
+  if (report.over_time) {
     j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
     j["from_ms"] = h.axis().begin_ms;
     j["width_ms"] = h.axis().width_ms;
   }
   j["rows"] = std::move(rows);
-  j["fields"] = measured_fields_json(table);
+  j["fields"] = measured_fields_json(*this);
   j["total"] = h.total();
-  j["coverage"] = parse_ordered_json(to_json(c, s));
+  j["coverage"] = parse_ordered_json(oklog::to_json(c, s));
   return json_text(j);
 }
 

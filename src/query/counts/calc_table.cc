@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/grouping.h"
 #include "query/counts/packed_counts.h"
 
 namespace oklog {
 
-calc_table::calc_table(std::shared_ptr<const calculation> calc) : calc_(std::move(calc)) {
+calc_table::calc_table(std::shared_ptr<const calculation> calc, std::uint32_t spans)
+    : calc_(std::move(calc)), spans_(spans) {
   fields_.reserve(calc_->fields().size());
   for (const calc_field& f : calc_->fields()) fields_.emplace_back(f);
 }
@@ -37,11 +39,22 @@ std::uint32_t calc_table::bucket_of(std::uint32_t cell) const {
   return get_int<std::uint32_t>(keys_[cell].data());
 }
 
-void calc_table::add(std::span<const std::string_view> groups, std::uint32_t bucket,
-                     std::span<const std::vector<std::string_view>> values, std::uint64_t lines) {
+void calc_table::add_line(const counted_line& line) {
+  add_alike(line.fields->values_of(line.record), line.span, 1);
+}
+
+void calc_table::add_stand_in(const counted_line& line) {
+  add_alike(line.fields->values_of_stand_in(line.record), line.span, 1);
+}
+
+void calc_table::add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
+                           std::uint64_t lines) {
   if (full_) return;
+  const auto values = found.last(fields_.size());
+  std::span<const std::string_view> groups;
+  if (found.size() > values.size()) groups = found.front();
   for (std::size_t g = 0; g < std::max<std::size_t>(groups.size(), 1); ++g) {
-    const std::uint32_t cell = cell_of(groups.empty() ? group() : groups[g], bucket);
+    const std::uint32_t cell = cell_of(groups.empty() ? group() : groups[g], span);
     lines_[cell] += lines;
     for (std::size_t f = 0; f < values.size(); ++f) {
       for (const std::string_view value : values[f]) {
@@ -53,7 +66,8 @@ void calc_table::add(std::span<const std::string_view> groups, std::uint32_t buc
   check_limits();
 }
 
-void calc_table::add(const calc_table& other) {
+void calc_table::merge(const aggregate& table) {
+  const auto& other = static_cast<const calc_table&>(table);
   if (other.full_) give_up();
   if (full_) return;
   std::vector<std::uint32_t> ours(other.cells());
@@ -83,7 +97,7 @@ void calc_table::check_limits() {
 }
 
 void calc_table::give_up() {
-  *this = calc_table(calc_);
+  *this = calc_table(calc_, spans_);
   full_ = true;
 }
 
@@ -108,14 +122,14 @@ void calc_table::pack(std::string& out) const {
   for (const field_measure& f : fields_) f.pack(out);
 }
 
-bool calc_table::unpack(bytes_reader& in, std::uint32_t buckets) {
+bool calc_table::unpack(bytes_reader& in) {
   full_ = in.take_varint() != 0;
   const std::uint64_t count = in.take_varint();
   if (count > calc_cells_max) return false;
   for (std::uint32_t cell = 0; cell < count; ++cell) {
     const std::string_view key = take_text(in);
     if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
-    if (bucket_of(cell) >= buckets || limited_bytes() > calc_bytes_max) return false;
+    if (bucket_of(cell) >= spans_ || limited_bytes() > calc_bytes_max) return false;
   }
   if (!unpack_counts(in, lines_)) return false;
   return std::ranges::all_of(fields_, [&](field_measure& f) {

@@ -156,6 +156,11 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
   return groups_;
 }
 
+std::span<const std::vector<std::string_view>> group_reader::split(std::string_view groups) {
+  (void)split_groups(groups, found_);
+  return found_;
+}
+
 line_shape group_reader::read_shape(const record_origin& origin, std::string_view text) {
   std::optional<line_level> level = level_of_stream(origin);
   if (!level && origin.labels != nullptr && has_column(*origin.labels, "level")) {

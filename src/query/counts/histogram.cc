@@ -3,16 +3,17 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <tuple>
 
 #include "oklog/base/json.h"
 #include "oklog/query/calc_table.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/shape_table.h"
-#include "oklog/query/sightings.h"
 #include "oklog/query/tally.h"
 #include "oklog/record/topic.h"
 #include "query/counts/packed_counts.h"
+#include "query/lists/sightings.h"
 
 namespace oklog {
 
@@ -73,53 +74,67 @@ result<count_question> count_question::make(const std::vector<std::string>& by,
 
 time_histogram::time_histogram(histogram_axis axis, count_question asked)
     : axis_(axis), asked_(std::move(asked)) {
-  if (asked_.series) series_ = std::make_unique<series_counts>(asked_.series, asked_.memory);
-  if (asked_.calc) calc_ = std::make_unique<calc_table>(asked_.calc);
-  if (!by_fields()) return;
-  reader_ = std::make_unique<group_reader>(*asked_.fields);
-  found_.resize(asked_.fields->asked().size());
-  if (asked_.fields->is_by_shapes()) {
-    shapes_ = std::make_unique<shape_table>(axis.buckets);
-    found_.emplace_back();  // the example
-  } else if (asked_.fields->list()) {
-    listed_ = std::make_unique<sightings>(asked_.fields->list());
-  } else if (!calc_) {
-    by_ = std::make_unique<tally>(axis.buckets);
-  }
+  if (by_fields()) reader_ = std::make_unique<group_reader>(*asked_.fields);
+  std::tie(kind_, table_) = choose_table();
 }
 time_histogram::~time_histogram() = default;
 time_histogram::time_histogram(time_histogram&&) noexcept = default;
 time_histogram& time_histogram::operator=(time_histogram&&) noexcept = default;
 
+std::pair<time_histogram::kind, std::unique_ptr<aggregate>> time_histogram::choose_table() const {
+  const auto& [fields, calc, series, memory, make_table] = asked_;
+  const std::uint32_t spans = axis_.buckets;
+  if (make_table) return {kind::other, make_table(axis_)};
+  if (series) return {kind::series, std::make_unique<series_counts>(series, memory)};
+  if (fields && fields->is_by_shapes()) return {kind::shapes, std::make_unique<shape_table>(spans)};
+  if (fields && fields->list()) return {kind::listed, std::make_unique<sightings>(fields->list())};
+  if (calc) return {kind::calc, std::make_unique<calc_table>(calc, spans)};
+  if (fields) return {kind::values, std::make_unique<tally>(spans)};
+  return {kind::plain, nullptr};
+}
+
+const tally* time_histogram::by() const {
+  return table_if<tally>(kind::values);
+}
+tally* time_histogram::by() {
+  return table_if<tally>(kind::values);
+}
+const calc_table* time_histogram::calc() const {
+  return table_if<calc_table>(kind::calc);
+}
+calc_table* time_histogram::calc() {
+  return table_if<calc_table>(kind::calc);
+}
+const shape_table* time_histogram::shapes() const {
+  return table_if<shape_table>(kind::shapes);
+}
+shape_table* time_histogram::shapes() {
+  return table_if<shape_table>(kind::shapes);
+}
+const sightings* time_histogram::listed() const {
+  return table_if<sightings>(kind::listed);
+}
+const series_counts* time_histogram::series() const {
+  return table_if<series_counts>(kind::series);
+}
+series_counts* time_histogram::series() {
+  return table_if<series_counts>(kind::series);
+}
+
 void time_histogram::add(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  if (series_) {
-    series_->add(r);
-  } else if (shapes_) {
-    shapes_->add(reader_->read_shape(origin_of(r), r.text), r.id, bucket, r.text);
-  } else if (listed_) {
-    listed_->add(reader_->read(origin_of(r), r.text), r.id.ms());
-  } else if (by_fields()) {
-    add_groups(reader_->read(origin_of(r), r.text), bucket, 1);
-  }
+  if (reads_lines()) table_->add_line({r, bucket, reader_.get()});
 }
 
 std::string_view time_histogram::stand_in(const record_view& r) {
-  return series_ ? series_->stand_in(r) : reader_->stand_in(r.text, origin_of(r));
+  return reader_ ? reader_->stand_in(r.text, origin_of(r)) : table_->stand_in(r);
 }
 
 void time_histogram::add_stand_in(const record_view& r) {
   const std::uint32_t bucket = axis_.bucket_of(r.id.ms());
   add(r.topic, bucket, 1);
-  if (series_) return series_->add_stand_in(r);
-  const std::string_view groups = reader_->read_stand_in(origin_of(r), r.text);
-  if (listed_) return listed_->add(groups, r.id.ms());
-  if (!shapes_) return add_groups(groups, bucket, 1);
-  (void)split_groups(groups, found_);
-  const auto first = [this](std::size_t i) { return found_[i].empty() ? "" : found_[i].front(); };
-  const line_shape shape{cut_value(first(0), shape_bytes_max), level_of_word(first(1))};
-  shapes_->add(shape, r.id, bucket, first(2));
+  table_->add_stand_in({r, bucket, reader_.get()});
 }
 
 void time_histogram::add_stream(const record_origin& origin, std::uint32_t bucket,
@@ -129,19 +144,12 @@ void time_histogram::add_stream(const record_origin& origin, std::uint32_t bucke
 
 void time_histogram::add_groups(std::string_view groups, std::uint32_t bucket,
                                 std::uint64_t lines) {
-  (void)split_groups(groups, found_);
-  if (by_) {
-    by_->add(found_, bucket, lines);
-  } else if (asked_.fields->names().empty()) {
-    calc_->add({}, bucket, found_, lines);
-  } else {
-    calc_->add(found_.front(), bucket, std::span(found_).subspan(1), lines);
-  }
+  table_->add_alike(reader_->split(groups), bucket, lines);
 }
 
 void time_histogram::add(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
   count(topic, bucket, matches);
-  if (calc_ && !by_fields() && matches > 0) calc_->add({}, bucket, {}, matches);
+  if (table_ && !reads_lines() && matches > 0) table_->add_alike({}, bucket, matches);
 }
 
 void time_histogram::count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches) {
@@ -162,11 +170,7 @@ void time_histogram::add(const time_histogram& other) {
   for (const auto& [topic, counts] : other.topics_) {
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
-  if (by_) by_->add(*other.by_);
-  if (calc_) calc_->add(*other.calc_);
-  if (shapes_) shapes_->add(*other.shapes_);
-  if (series_) series_->add(*other.series_);
-  if (listed_) listed_->add(*other.listed_);
+  if (table_) table_->merge(*other.table_);
 }
 
 void time_histogram::add(time_histogram&& other) {
@@ -184,11 +188,7 @@ std::string time_histogram::pack() const {
     put_text(out, topic);
     pack_counts(out, counts);
   }
-  if (by_) by_->pack(out);
-  if (calc_) calc_->pack(out);
-  if (shapes_) shapes_->pack(out);
-  if (series_) series_->pack(out);
-  if (listed_) listed_->pack(out);
+  if (table_) table_->pack(out);
   return out;
 }
 
@@ -208,24 +208,14 @@ bool time_histogram::unpack(bytes_reader& in) {
     if (!unpack_counts(in, counts) || (topic != other_topics && !valid_topic(topic))) return false;
     for (std::uint32_t i = 0; i < counts.size(); ++i) count(topic, i, counts[i]);
   }
-  return (!by_ || by_->unpack(in)) && (!calc_ || calc_->unpack(in, axis_.buckets)) &&
-         (!shapes_ || shapes_->unpack(in)) && (!series_ || series_->unpack(in)) &&
-         (!listed_ || listed_->unpack(in));
+  return !table_ || table_->unpack(in);
 }
 
-bool time_histogram::full() const {
-  return (calc_ && calc_->full()) || (series_ && series_->hopeless()) ||
-         (listed_ && listed_->full());
-}
+namespace {
 
-std::size_t time_histogram::bytes() const {
-  return (by_ ? by_->bytes() : 0) + (calc_ ? calc_->bytes() : 0) +
-         (shapes_ ? shapes_->bytes() : 0) + (series_ ? series_->table().bytes() : 0) +
-         (listed_ ? listed_->bytes() : 0);
-}
-
-std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                    std::size_t values_max, std::optional<bool> done) {
+// `by` is left out if it is null.
+std::string histogram_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                           std::optional<bool> done, ordered_json by = nullptr) {
   ordered_json j;
   if (done) j["done"] = *done;
   j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
@@ -238,17 +228,33 @@ std::string to_json(const time_histogram& h, const coverage& c, const query_stat
   }
   j["counts"] = all;
   j["topics"] = h.by_topic();
-  if (h.by() != nullptr) j["by"] = over_time_json(h, values_max);
+  if (!by.is_null()) j["by"] = std::move(by);
   j["answer"] = parse_ordered_json(to_json(c, s));
   return json_text(j);
 }
 
-std::string values_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                        std::size_t values_max, std::optional<bool> done) {
-  ordered_json j = in_all_json(h, values_max);
-  if (done) j["done"] = *done;
+}  // namespace
+
+std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                    const count_report& report) {
+  const aggregate* const table = h.table();
+  return table != nullptr ? table->to_json(h, c, s, report) : histogram_json(h, c, s, report.done);
+}
+
+std::string aggregate::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                               const count_report& report) const {
+  return histogram_json(h, c, s, report.done);
+}
+
+std::string tally::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                           const count_report& report) const {
+  if (report.over_time) {
+    return histogram_json(h, c, s, report.done, over_time_json(h, report.shown_max));
+  }
+  ordered_json j = in_all_json(h, report.shown_max);
+  if (report.done) j["done"] = *report.done;
   j["total"] = h.total();
-  j["coverage"] = parse_ordered_json(to_json(c, s));
+  j["coverage"] = parse_ordered_json(oklog::to_json(c, s));
   return json_text(j);
 }
 

@@ -75,7 +75,8 @@ std::string_view series_counts::stand_in(const record_view& r) {
   return stand_in_;
 }
 
-void series_counts::add_stand_in(const record_view& r) {
+void series_counts::add_stand_in(const counted_line& line) {
+  const record_view& r = line.record;
   const std::uint32_t span = spans_.span_of(r.id.ms());
   if (span == span_cursor::no_span || !is_new(r)) return;
   bytes_reader in(r.text);
@@ -98,7 +99,8 @@ bool series_counts::is_new(const record_view& r) {
   return true;
 }
 
-void series_counts::add(const series_counts& other) {
+void series_counts::merge(const aggregate& table) {
+  const auto& other = static_cast<const series_counts&>(table);
   if (other.refusal_ != series_refusal::none) refuse(other.refusal_);
   if (refusal_ != series_refusal::none) return;
   unlabelled_ = unlabelled_ || other.unlabelled_;
@@ -121,7 +123,7 @@ void series_counts::refuse(series_refusal why) {
   if (memory_) memory_->recharge(std::exchange(charged_, 0), 0);
 }
 
-bool series_counts::hopeless() const {
+bool series_counts::full() const {
   return refusal_ != series_refusal::none || table_.full() || table_.first_failure() ||
          (table_.dropped_series() && !question_->may_cut());
 }

@@ -1,6 +1,7 @@
 #include "oklog/query/tally.h"
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/grouping.h"
 #include "query/counts/packed_counts.h"
 
 namespace oklog {
@@ -11,11 +12,19 @@ constexpr char without_second = '-';
 
 }  // namespace
 
-void tally::add(std::span<const std::vector<std::string_view>> found, std::uint32_t bucket,
-                std::uint64_t lines) {
-  if (found[0].empty()) none_[bucket] += lines;
+void tally::add_line(const counted_line& line) {
+  add_alike(line.fields->values_of(line.record), line.span, 1);
+}
+
+void tally::add_stand_in(const counted_line& line) {
+  add_alike(line.fields->values_of_stand_in(line.record), line.span, 1);
+}
+
+void tally::add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
+                      std::uint64_t lines) {
+  if (found[0].empty()) none_[span] += lines;
   for (const std::string_view value : found[0]) {
-    values_.add(value, bucket, lines);
+    values_.add(value, span, lines);
     if (found.size() > 1) count_pairs(value, found[1], lines);
   }
 }
@@ -34,7 +43,8 @@ void tally::count_pairs(std::string_view first, std::span<const std::string_view
   }
 }
 
-void tally::add(const tally& other) {
+void tally::merge(const aggregate& table) {
+  const auto& other = static_cast<const tally&>(table);
   values_.add(other.values_);
   pairs_.add(other.pairs_);
   for (std::size_t i = 0; i < none_.size(); ++i) none_[i] += other.none_[i];

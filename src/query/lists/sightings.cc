@@ -1,9 +1,10 @@
-#include "oklog/query/sightings.h"
+#include "query/lists/sightings.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "oklog/base/size_text.h"
+#include "oklog/query/entry_list.h"
 #include "oklog/query/histogram.h"
 #include "oklog/query/json_line.h"
 #include "oklog/query/record_writer.h"
@@ -88,7 +89,18 @@ void sightings::add(std::string_view groups, std::uint64_t ms) {
   }
 }
 
-void sightings::add(const sightings& other) {
+void sightings::add_line(const counted_line& line) {
+  const record_view& r = line.record;
+  add(line.fields->read(origin_of(r), r.text), r.id.ms());
+}
+
+void sightings::add_stand_in(const counted_line& line) {
+  const record_view& r = line.record;
+  add(line.fields->read_stand_in(origin_of(r), r.text), r.id.ms());
+}
+
+void sightings::merge(const aggregate& table) {
+  const auto& other = static_cast<const sightings&>(table);
   full_ = full_ || other.full_;
   for (const auto& [entry, some] : other.seen_) {
     seen* const all = count(entry, some);
@@ -164,26 +176,25 @@ std::vector<sightings::row> sightings::rows() const {
 }
 
 // Written by hand: as a tree, 200,000 rows would take several hundred megabytes.
-std::string sightings_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                           std::optional<bool> done) {
-  const sightings& table = *h.listed();
+std::string sightings::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                               const count_report& report) const {
   std::string out = "{";
-  if (done) out += *done ? "\"done\":true," : "\"done\":false,";
-  if (table.full()) {
+  if (report.done) out += *report.done ? "\"done\":true," : "\"done\":false,";
+  if (full()) {
     return out + "\"error\":\"more than " + with_commas(sightings_max) +
            " different entries have occurred: split the list, or ask for a shorter time\"}";
   }
-  out += "\"entries\":" + std::to_string(table.list().size()) +
-         ",\"seen\":" + std::to_string(table.size()) + ",\"total\":" + std::to_string(h.total());
-  if (done.value_or(true)) {
+  out += "\"entries\":" + std::to_string(list().size()) + ",\"seen\":" + std::to_string(size()) +
+         ",\"total\":" + std::to_string(h.total());
+  if (report.done.value_or(true)) {
     out += ",\"rows\":[";
-    for (const sightings::row& r : table.rows()) {
+    for (const row& r : rows()) {
       if (out.back() != '[') out += ',';
       append_sighting(out, r);
     }
     out += ']';
   }
-  out.append(",\"coverage\":").append(to_json(c, s)) += '}';
+  out.append(",\"coverage\":").append(oklog::to_json(c, s)) += '}';
   return out;
 }
 

@@ -1,13 +1,14 @@
-#include "oklog/query/pattern_report.h"
-
+// The answer of /store/patterns: one JSON object on one line (docs/protocol.md, "Patterns").
 #include <algorithm>
 #include <numeric>
 #include <span>
 #include <tuple>
 
 #include "oklog/base/json.h"
+#include "oklog/query/histogram.h"
 #include "oklog/query/new_patterns.h"
 #include "oklog/query/record_writer.h"
+#include "oklog/query/shape_table.h"
 
 namespace oklog {
 namespace {
@@ -90,20 +91,19 @@ result<pattern_order> parse_pattern_order(std::string_view text) {
   return fail(errc::invalid, "must be rare, frequent or growth");
 }
 
-std::string to_json(const pattern_report& report, const time_histogram& counts, const coverage& c,
-                    const query_stats& s) {
+std::string shape_table::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                                 const count_report& report) const {
   const new_patterns* const found = report.only_new;
-  const std::vector<shape_row> rows =
-      found != nullptr ? found->rows() : patterns_in(*counts.shapes());
+  const std::vector<shape_row> rows = found != nullptr ? found->rows() : patterns_in(*this);
   ordered_json j;
   if (report.done) j["done"] = *report.done;
   j["rules"] = shape_rules;
-  j["from"] = format_ulid_time(ulid::lowest(counts.axis().begin_ms));
-  j["from_ms"] = counts.axis().begin_ms;
-  j["width_ms"] = counts.axis().width_ms;
-  j["total"] = counts.total();
+  j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
+  j["from_ms"] = h.axis().begin_ms;
+  j["width_ms"] = h.axis().width_ms;
+  j["total"] = h.total();
   j["distinct"] = rows.size();
-  j["ungrouped"] = counts.shapes()->ungrouped();
+  j["ungrouped"] = ungrouped_;
   ordered_json shown = ordered_json::array();
   for (const ranked_pattern& ranked : ranked_patterns(rows, report.order)) {
     if (shown.size() == report.shown_max) break;
@@ -113,7 +113,7 @@ std::string to_json(const pattern_report& report, const time_histogram& counts, 
   }
   j["patterns"] = std::move(shown);
   if (found != nullptr) j["new"] = novelty_json(*found);
-  j["answer"] = parse_ordered_json(to_json(c, s));
+  j["answer"] = parse_ordered_json(oklog::to_json(c, s));
   return json_text(j);
 }
 

@@ -51,6 +51,18 @@ void shape_row::note(const ulid& first_id, const ulid& last_id, line_level of,
 shape_table::shape_table(std::uint32_t buckets, std::size_t rows_max)
     : buckets_(buckets), rows_max_(std::min(rows_max, histogram_counts_max / buckets)) {}
 
+void shape_table::add_line(const counted_line& line) {
+  const record_view& r = line.record;
+  add(line.fields->read_shape(origin_of(r), r.text), r.id, line.span, r.text);
+}
+
+void shape_table::add_stand_in(const counted_line& line) {
+  const auto found = line.fields->values_of_stand_in(line.record);
+  const auto first = [found](std::size_t i) { return found[i].empty() ? "" : found[i].front(); };
+  const line_shape shape{cut_value(first(0), shape_bytes_max), level_of_word(first(1))};
+  add(shape, line.record.id, line.span, first(2));
+}
+
 void shape_table::add(const line_shape& shape, const ulid& id, std::uint32_t bucket,
                       std::string_view line) {
   shape_row* const row = row_for(shape.text);
@@ -102,7 +114,8 @@ void shape_table::add_row(const shape_row& row) {
   add_lines_of(row, *ours);
 }
 
-void shape_table::add(const shape_table& other) {
+void shape_table::merge(const aggregate& table) {
+  const auto& other = static_cast<const shape_table&>(table);
   for (const shape_row& row : other.rows_) add_row(row);
   ungrouped_ += other.ungrouped_;
 }

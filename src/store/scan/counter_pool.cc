@@ -10,10 +10,9 @@ counter_pool::~counter_pool() {
   if (charged_ > 0) total_.question().memory->recharge(charged_, 0);
 }
 
-// Series are charged by their own tables.
 bool counter_pool::recharge(lease& one, std::size_t bytes) {
   table_memory* const memory = total_.question().memory.get();
-  if (memory == nullptr || total_.series() != nullptr) return true;
+  if (memory == nullptr || total_.charges_itself()) return true;
   const std::size_t before = charged_;
   charged_ += bytes - std::exchange(one.charged, bytes);
   return memory->recharge(before, charged_);

@@ -371,7 +371,7 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   work->erased = erased;
   std::size_t bytes = 0;
   std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
-  if (counts.by_fields() && counts.question().memory)
+  if (counts.reads_lines() && !counts.charges_itself() && counts.question().memory)
     blocks_max = std::min(blocks_max, table_blocks);
   for (skip_blocks(); has_blocks(); skip_blocks()) {
     const std::size_t more = task->work_bytes(blocks[next]);

@@ -238,7 +238,7 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
                                                                      column_search& search) {
   const block_ref& ref = block.ref;
   const histogram_axis& axis = counts_.axis();
-  const bool counts = task_.counting && counts_.series() == nullptr && q_.match->everything() &&
+  const bool counts = task_.counting && !counts_.reads_whole_lines() && q_.match->everything() &&
                       block.alone_in_topic && ref.sorted &&
                       axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
@@ -474,7 +474,7 @@ bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted
 
 bool scan_task::may_use_shapes(const scan_block& block, const key_range& wanted) const {
   const block_ref& ref = block.ref;
-  const bool asked = counts.by_fields() ? counts.shapes() != nullptr : q.where.asks_patterns();
+  const bool asked = counts.reads_lines() ? counts.shapes() != nullptr : q.where.asks_patterns();
   return counting && asked && q.match->everything() && block.alone_in_topic && ref.sorted &&
          !ref.topic.empty() && ref.file->texts && wanted.holds(block.first) &&
          wanted.holds(block.last);

@@ -42,7 +42,7 @@ class metric_queries::job {
       CO_TRY(co_await count(one, memory));
       const series_counts& found = *one.counts.series();
       if (found.refusal() != series_refusal::none) co_return refusal_of_series(found.refusal());
-      if (found.hopeless()) break;  // the plan says why
+      if (found.full()) break;  // the plan says why
     }
     co_await env::both(env_.loop, pass_on_cancellation(), evaluate_on_pool());
     co_return std::move(answer_);

@@ -23,7 +23,7 @@ column_counter::~column_counter() = default;
 
 result<bool> column_counter::count(columnar_block& block, const block_columns& ids,
                                    const stream_labels* labels, const line_selection& selected) {
-  if (series_) return false;
+  if (counts_.reads_whole_lines()) return false;
   divide(ids, labels);
   for (std::size_t name = 0; name < fields_.size(); ++name) {
     TRY_LET(const bool read, read_field(name, block, selected));

@@ -3,6 +3,7 @@
 #include <deque>
 #include <nlohmann/json.hpp>
 
+#include "features/loki/logql/engine/engine_question.h"
 #include "features/loki/node/loki_feature.h"
 #include "node/some_nodes.h"
 
@@ -92,7 +93,8 @@ class ingester_without_series final : public api::part_service {
         part_(c[i]),
         listener_(*part_.env.net.listen({"0.0.0.0", port})),
         serving_(part_.env.loop) {
-    api::add_part_routes(routes_, api::half::ingest, *this, part_.env.clock);
+    api::add_part_routes(routes_, api::half::ingest, *this, part_.env.clock,
+                         logql::parse_series_question);
     server_.emplace(part_.env, *listener_, routes_, part_.limits, part_.http_metrics);
     serving_.spawn(server_->run());
     part_.member.data.api_port = port;

@@ -3,19 +3,17 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
-#include "oklog/query/coverage.h"
-#include "oklog/query/entry_list.h"
+#include "oklog/query/aggregate.h"
 
 namespace oklog {
 
-class bytes_reader;
-class time_histogram;
+class entry_list;
 
 // With more different entries the table is full, and the question is refused.
 inline constexpr std::size_t sightings_max = 200'000;
@@ -24,7 +22,7 @@ inline constexpr std::size_t sighting_hosts_max = 100;        // for one entry
 inline constexpr std::size_t sighting_pairs_max = 1'000'000;  // of all entries together
 inline constexpr std::size_t sighting_host_names_max = 20'000;
 
-class sightings {
+class sightings final : public aggregate {
  public:
   struct row {
     std::string_view entry;
@@ -35,19 +33,25 @@ class sightings {
     bool more_hosts = false;
   };
 
-  explicit sightings(list_ptr list) : list_(std::move(list)) {}
+  explicit sightings(std::shared_ptr<const entry_list> list) : list_(std::move(list)) {}
 
   // One line, encoded as by grouping::by_list(). `ms` is 0 if it has no time.
   void add(std::string_view groups, std::uint64_t ms);
-  void add(const sightings& other);
-  void pack(std::string& out) const;
-  // False if the bytes are not valid.
-  bool unpack(bytes_reader& in);
+  void add_line(const counted_line& line) override;
+  void add_stand_in(const counted_line& line) override;
+  void merge(const aggregate& table) override;
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
+  // {"entries":N,"seen":N,"total":LINES,"rows":[{"entry":"1.2.3.4","lines":N,"first":TIME,
+  // "last":TIME,"hosts":["web1"],"more_hosts":false},...],"coverage":{...}}, or {"error":"..."} if
+  // the table is full. While `report.done` is false there are no rows.
+  std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
+                      const count_report& report) const override;
 
   const entry_list& list() const { return *list_; }
   std::size_t size() const { return seen_.size(); }
-  bool full() const { return full_; }
-  std::size_t bytes() const;
+  bool full() const override { return full_; }
+  std::size_t bytes() const override;
   // In the order in which they first occurred. Valid until the table changes.
   std::vector<row> rows() const;
 
@@ -63,18 +67,12 @@ class sightings {
   seen* count(std::uint32_t entry, const seen& some);
   void add_host(seen& of, std::string_view host);
 
-  list_ptr list_;
+  std::shared_ptr<const entry_list> list_;
   std::unordered_map<std::uint32_t, seen> seen_;
   std::map<std::string, std::uint32_t, std::less<>> numbers_;
   std::vector<std::string> names_;
   std::size_t pairs_ = 0;
   bool full_ = false;
 };
-
-// {"entries":N,"seen":N,"total":LINES,"rows":[{"entry":"1.2.3.4","lines":N,"first":TIME,
-// "last":TIME,"hosts":["web1"],"more_hosts":false},...],"coverage":{...}}, or {"error":"..."} if
-// the table is full. While `done` is false there are no rows. REQUIRES: h.listed().
-std::string sightings_json(const time_histogram& h, const coverage& c, const query_stats& s,
-                           std::optional<bool> done = std::nullopt);
 
 }  // namespace oklog
