@@ -77,7 +77,7 @@ struct question_for_twins {
   parameters params;
   std::vector<std::string> by = {};
   std::optional<std::string> calc = {};
-  std::uint32_t buckets = 0;  // 0: lines are wanted
+  std::uint32_t spans = 0;  // 0: lines are wanted
   std::size_t memory = scan_pending_bytes_max;
   erased_ptr erased = {};
 };
@@ -103,11 +103,11 @@ answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref
   query q = make_query(asked.params);
   q.erased = asked.erased;
   if (q.context.wanted()) return answer_with_context(q, blocks);
-  if (asked.buckets == 0) return answer(scan(q, blocks, memory_of(asked.memory)));
+  if (asked.spans == 0) return answer(scan(q, blocks, memory_of(asked.memory)));
   q.labels = true;
   const auto question = count_question::make(asked.by, q.extracted, asked.calc);
   REQUIRE(question);
-  const auto axis = histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.buckets);
+  const auto axis = histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.spans);
   scan s(q, blocks, time_histogram(axis, *question), memory_of(asked.memory));
   while (!s.done()) {
     auto work = s.next_work(2);
@@ -185,7 +185,7 @@ class question_maker {
       ask_for_lines(p);
       return asked;
     }
-    asked.buckets = random_.chance(1, 2) ? 1 : 20;
+    asked.spans = random_.chance(1, 2) ? 1 : 20;
     if (random_.chance(1, 2)) asked.calc = function() + "," + function() + ",count";
     for (std::uint64_t n = random_.below(asked.calc ? 2 : 3); n > 0; --n) {
       asked.by.push_back(field().first);
@@ -260,7 +260,7 @@ class question_maker {
 };
 
 std::string describe(const question_for_twins& asked) {
-  std::string text = asked.calc.value_or("") + " buckets=" + std::to_string(asked.buckets);
+  std::string text = asked.calc.value_or("") + " buckets=" + std::to_string(asked.spans);
   for (const auto& [name, value] : asked.params) text.append(" ").append(name + "=").append(value);
   for (const std::string& name : asked.by) text.append(" by=").append(name);
   return text;

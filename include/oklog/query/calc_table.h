@@ -51,7 +51,7 @@ class calc_table final : public aggregate {
 
   // These add many lines at once, in steps. REQUIRES: not full(); call check_limits() after
   // some thousand lines.
-  std::uint32_t cell_of(group value, std::uint32_t bucket);
+  std::uint32_t cell_of(group value, std::uint32_t span);
   void add_lines(std::uint32_t cell, std::uint64_t lines) { lines_[cell] += lines; }
   field_measure& field(std::size_t number) { return fields_[number]; }
   void check_limits();
@@ -61,7 +61,7 @@ class calc_table final : public aggregate {
 
   std::uint32_t cells() const { return keys_.size(); }
   group group_of(std::uint32_t cell) const;
-  std::uint32_t bucket_of(std::uint32_t cell) const;
+  std::uint32_t span_of(std::uint32_t cell) const;
   std::uint64_t lines_in(std::span<const std::uint32_t> cells) const;
   const field_measure& field(std::size_t number) const { return fields_[number]; }
   // Over these cells together, which cover `seconds`.
@@ -75,7 +75,7 @@ class calc_table final : public aggregate {
 
   std::shared_ptr<const calculation> calc_;
   std::uint32_t spans_;
-  value_dictionary keys_;  // of each cell: its bucket, whether it has a value, the value
+  value_dictionary keys_;  // of each cell: its span, whether it has a value, the value
   std::vector<std::uint64_t> lines_;
   std::vector<field_measure> fields_;
   std::string key_;

@@ -36,19 +36,19 @@ struct shape_row {
 
   // Lines with these ids, of which `last_line` is the last. The caller adds them to the counts.
   void note(const ulid& first_id, const ulid& last_id, line_level of, std::string_view last_line);
-  void count(std::uint32_t bucket, std::uint64_t more) {
-    counts[bucket] += more;
+  void count(std::uint32_t span, std::uint64_t more) {
+    counts[span] += more;
     lines += more;
   }
 };
 
 class shape_table final : public aggregate {
  public:
-  explicit shape_table(std::uint32_t buckets, std::size_t rows_max = shapes_counted_max);
+  explicit shape_table(std::uint32_t spans, std::size_t rows_max = shapes_counted_max);
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
-  void add(const line_shape& shape, const ulid& id, std::uint32_t bucket, std::string_view line);
+  void add(const line_shape& shape, const ulid& id, std::uint32_t span, std::string_view line);
   // For many lines at once. Valid until the next call. Null if there is no room: add_ungrouped().
   shape_row* row_for(std::string_view shape);
   void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
@@ -75,7 +75,7 @@ class shape_table final : public aggregate {
   void add_row(const shape_row& row);
   void reindex();
 
-  std::uint32_t buckets_;
+  std::uint32_t spans_;
   std::size_t rows_max_;
   std::vector<shape_row> rows_;
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> index_;

@@ -14,7 +14,7 @@ namespace oklog {
 
 class tally final : public aggregate {
  public:
-  explicit tally(std::uint32_t buckets) : values_(buckets), pairs_(1), none_(buckets) {}
+  explicit tally(std::uint32_t spans) : values_(spans), pairs_(1), none_(spans) {}
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
@@ -22,10 +22,10 @@ class tally final : public aggregate {
                  std::uint64_t lines) override;
   // For lines whose values have already been counted. REQUIRES: one name, and none of their streams
   // is decided by its labels.
-  void add_known(std::string_view value, std::uint32_t bucket, std::uint64_t lines) {
-    values_.add(value, bucket, lines);
+  void add_known(std::string_view value, std::uint32_t span, std::uint64_t lines) {
+    values_.add(value, span, lines);
   }
-  void add_none(std::uint32_t bucket, std::uint64_t lines) { none_[bucket] += lines; }
+  void add_none(std::uint32_t span, std::uint64_t lines) { none_[span] += lines; }
   void merge(const aggregate& table) override;
   void pack(std::string& out) const override;
   bool unpack(bytes_reader& in) override;

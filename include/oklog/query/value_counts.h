@@ -28,9 +28,9 @@ class value_counts {
   };
 
   // `values_max` is for tests.
-  explicit value_counts(std::uint32_t buckets, std::size_t values_max = values_counted_max);
+  explicit value_counts(std::uint32_t spans, std::size_t values_max = values_counted_max);
 
-  void add(std::string_view value, std::uint32_t bucket, std::uint64_t lines);
+  void add(std::string_view value, std::uint32_t span, std::uint64_t lines);
   // REQUIRES: the same number of spans.
   void add(const value_counts& other);
   // For another node. unpack() REQUIRES an empty one, and returns false if the bytes are invalid.

@@ -17,16 +17,16 @@
 
 namespace oklog::node {
 
-// The rate over the last minute, counted in buckets of ten seconds.
+// The rate over the last minute, counted in spans of ten seconds.
 class recent_rate {
  public:
   void add(std::uint64_t n, boot_time now);
   double per_second(boot_time now) const;
 
  private:
-  static constexpr std::size_t parts = 7;  // six full buckets and the current one
+  static constexpr std::size_t parts = 7;  // six full spans and the current one
   std::array<std::uint64_t, parts> counts_{};
-  std::int64_t part_ = 0;  // the current bucket, counted since boot
+  std::int64_t part_ = 0;  // the current span, counted since boot
   boot_time since_{};      // the first addition
 };
 

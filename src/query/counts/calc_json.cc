@@ -46,7 +46,7 @@ ordered_json calc_row_json(const time_histogram& h, const calc_row& row, bool ov
                            ordered_json& functions) {
   const calc_table& table = *h.calc();
   ordered_json j;
-  if (over_time) j["from_ms"] = h.axis().begin_ms + row.bucket * h.axis().width_ms;
+  if (over_time) j["from_ms"] = h.axis().begin_ms + row.span * h.axis().width_ms;
   if (row.is == calc_row::kind::value) j["value"] = row.value;
   if (row.is == calc_row::kind::others) j["others"] = true;
   if (row.is == calc_row::kind::none) j["none"] = true;

@@ -38,11 +38,11 @@ std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranke
 
 }  // namespace
 
-std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t buckets) {
-  std::vector<calc_row> rows(buckets);
-  for (std::uint32_t bucket = 0; bucket < buckets; ++bucket) rows[bucket].bucket = bucket;
+std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t spans) {
+  std::vector<calc_row> rows(spans);
+  for (std::uint32_t span = 0; span < spans; ++span) rows[span].span = span;
   for (std::uint32_t cell = 0; cell < table.cells(); ++cell) {
-    rows[table.bucket_of(cell)].cells.push_back(cell);
+    rows[table.span_of(cell)].cells.push_back(cell);
   }
   return rows;
 }
@@ -50,9 +50,9 @@ std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t bucke
 std::vector<calc_row> rows_of_groups(const calc_table& table, std::size_t groups_max) {
   std::map<std::tuple<std::uint32_t, calc_row::kind, std::size_t>, calc_row> ordered;
   const auto place = [&](std::uint32_t cell, calc_row::kind is, std::size_t rank) -> calc_row& {
-    calc_row& row = ordered[{table.bucket_of(cell), is, rank}];
+    calc_row& row = ordered[{table.span_of(cell), is, rank}];
     row.is = is;
-    row.bucket = table.bucket_of(cell);
+    row.span = table.span_of(cell);
     row.cells.push_back(cell);
     return row;
   };

@@ -14,9 +14,9 @@ calc_table::calc_table(std::shared_ptr<const calculation> calc, std::uint32_t sp
   for (const calc_field& f : calc_->fields()) fields_.emplace_back(f);
 }
 
-std::uint32_t calc_table::cell_of(group value, std::uint32_t bucket) {
+std::uint32_t calc_table::cell_of(group value, std::uint32_t span) {
   key_.clear();
-  put_int(key_, bucket);
+  put_int(key_, span);
   if (value) key_.append(1, '=').append(*value);
   return cell_with_key(key_);
 }
@@ -35,7 +35,7 @@ calc_table::group calc_table::group_of(std::uint32_t cell) const {
   return rest.empty() ? group() : rest.substr(1);
 }
 
-std::uint32_t calc_table::bucket_of(std::uint32_t cell) const {
+std::uint32_t calc_table::span_of(std::uint32_t cell) const {
   return get_int<std::uint32_t>(keys_[cell].data());
 }
 
@@ -129,7 +129,7 @@ bool calc_table::unpack(bytes_reader& in) {
   for (std::uint32_t cell = 0; cell < count; ++cell) {
     const std::string_view key = take_text(in);
     if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
-    if (bucket_of(cell) >= spans_ || limited_bytes() > calc_bytes_max) return false;
+    if (span_of(cell) >= spans_ || limited_bytes() > calc_bytes_max) return false;
   }
   if (!unpack_counts(in, lines_)) return false;
   return std::ranges::all_of(fields_, [&](field_measure& f) {

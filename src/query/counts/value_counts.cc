@@ -18,9 +18,9 @@ void add_each(std::uint64_t* to, std::span<const std::uint64_t> from) {
 
 }  // namespace
 
-value_counts::value_counts(std::uint32_t buckets, std::size_t values_max)
-    : values_max_(std::min(values_max, std::max(values_least, histogram_counts_max / buckets))),
-      all_(buckets) {}
+value_counts::value_counts(std::uint32_t spans, std::size_t values_max)
+    : values_max_(std::min(values_max, std::max(values_least, histogram_counts_max / spans))),
+      all_(spans) {}
 
 std::uint32_t value_counts::find(std::string_view value) {
   while (size() >= values_max_ || values_.text_bytes() > value_counts_bytes_max) {
@@ -44,12 +44,12 @@ std::size_t value_counts::bytes() const {
   return values_.text_bytes() + size() * bytes_per_value + lines_.size() * sizeof(std::uint64_t);
 }
 
-void value_counts::add(std::string_view value, std::uint32_t bucket, std::uint64_t lines) {
+void value_counts::add(std::string_view value, std::uint32_t span, std::uint64_t lines) {
   const std::uint32_t number = find(value);
-  lines_[number * all_.size() + bucket] += lines;
+  lines_[number * all_.size() + span] += lines;
   counted_[number].total += lines;
   counted_[number].weight += lines;
-  all_[bucket] += lines;
+  all_[span] += lines;
 }
 
 void value_counts::add(const value_counts& other) {

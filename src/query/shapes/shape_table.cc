@@ -17,7 +17,7 @@ void add_lines_of(const shape_row& from, shape_row& to) {
   to.note(from.first, from.last, from.level, from.example);
 }
 
-std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t buckets) {
+std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t spans) {
   shape_row row;
   row.text = take_text(in);
   const std::uint64_t word = in.take_varint();
@@ -25,7 +25,7 @@ std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t bucket
   row.first = unpack_id(in);
   row.last = unpack_id(in);
   row.example = take_text(in);
-  row.counts.resize(buckets);
+  row.counts.resize(spans);
   if (!unpack_counts(in, {&row.shapes, 1}) || !unpack_counts(in, row.counts)) return std::nullopt;
   // A family's text is longer than its members if their words are shorter than the mark.
   const bool fits = row.text.size() <= shape_bytes_max + variable_mark.size() &&
@@ -48,8 +48,8 @@ void shape_row::note(const ulid& first_id, const ulid& last_id, line_level of,
   example = cut_value(last_line, example_bytes_max);
 }
 
-shape_table::shape_table(std::uint32_t buckets, std::size_t rows_max)
-    : buckets_(buckets), rows_max_(std::min(rows_max, histogram_counts_max / buckets)) {}
+shape_table::shape_table(std::uint32_t spans, std::size_t rows_max)
+    : spans_(spans), rows_max_(std::min(rows_max, histogram_counts_max / spans)) {}
 
 void shape_table::add_line(const counted_line& line) {
   const record_view& r = line.record;
@@ -63,11 +63,11 @@ void shape_table::add_stand_in(const counted_line& line) {
   add(shape, line.record.id, line.span, first(2));
 }
 
-void shape_table::add(const line_shape& shape, const ulid& id, std::uint32_t bucket,
+void shape_table::add(const line_shape& shape, const ulid& id, std::uint32_t span,
                       std::string_view line) {
   shape_row* const row = row_for(shape.text);
   if (row == nullptr) return add_ungrouped(1);
-  row->count(bucket, 1);
+  row->count(span, 1);
   row->note(id, id, shape.level, line);
 }
 
@@ -103,7 +103,7 @@ shape_row& shape_table::append(const pattern_id& id, std::string_view text) {
   index_.emplace(id, rows_.size());
   families_ += id.word > 0 ? 1 : 0;
   shape_row& row = rows_.emplace_back(shape_row{id, std::string(text)});
-  row.counts.resize(buckets_);
+  row.counts.resize(spans_);
   return row;
 }
 
@@ -179,7 +179,7 @@ bool shape_table::unpack(bytes_reader& in) {
   const std::uint64_t rows = in.take_varint();
   if (rows > rows_max_) return false;
   for (std::uint64_t i = 0; i < rows; ++i) {
-    const auto row = unpack_shape_row(in, buckets_);
+    const auto row = unpack_shape_row(in, spans_);
     if (!row) return false;
     add_row(*row);
   }
@@ -188,7 +188,7 @@ bool shape_table::unpack(bytes_reader& in) {
 
 std::size_t shape_table::bytes() const {
   constexpr std::size_t bytes_per_row = 512;  // with a typical text and example
-  return rows_.size() * (bytes_per_row + buckets_ * sizeof(std::uint64_t));
+  return rows_.size() * (bytes_per_row + spans_ * sizeof(std::uint64_t));
 }
 
 }  // namespace oklog

@@ -111,14 +111,14 @@ std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_r
     return at->second;
   };
   std::uint64_t lines = 0;
-  std::uint32_t bucket = 0;
+  std::uint32_t span = 0;
   for (const id_run& run : runs) {
-    if (const std::uint32_t next = axis.bucket_of(run.ms); next != bucket) {
-      lines += flush(topic, std::exchange(bucket, next), counts);
+    if (const std::uint32_t next = axis.bucket_of(run.ms); next != span) {
+      lines += flush(topic, std::exchange(span, next), counts);
     }
     note_run(run, labelled ? level_of(run.stream) : std::nullopt);
   }
-  return lines + flush(topic, bucket, counts);
+  return lines + flush(topic, span, counts);
 }
 
 void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stream) {
@@ -134,7 +134,7 @@ void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stre
   }
 }
 
-std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t bucket,
+std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t span,
                                   time_histogram& counts) {
   shape_table* const table = counts.shapes();
   std::uint64_t all = 0;
@@ -143,13 +143,13 @@ std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t bucket,
     all += lines;
     if (lines == 0 || table == nullptr) continue;
     if (shape_row* const row = table->row_for(k.shape.text)) {
-      row->count(bucket, lines);
+      row->count(span, lines);
       row->note(k.first, k.last, k.level, k.last_line);
     } else {
       table->add_ungrouped(lines);
     }
   }
-  counts.add(topic, bucket, all);
+  counts.add(topic, span, all);
   return all;
 }
 

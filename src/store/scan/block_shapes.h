@@ -52,7 +52,7 @@ class block_shapes {
   };
 
   void note_run(const id_run& run, std::optional<line_level> of_stream);
-  std::uint64_t flush(std::string_view topic, std::uint32_t bucket, time_histogram& counts);
+  std::uint64_t flush(std::string_view topic, std::uint32_t span, time_histogram& counts);
 
   std::vector<kind> kinds_;
   bytes_reader lines_;                   // the number of each one's kind

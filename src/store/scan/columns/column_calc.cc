@@ -8,16 +8,16 @@ std::span<const std::string_view> column_calc::decode(std::string_view encoded) 
 }
 
 void column_calc::add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
-                      std::uint32_t bucket, calc_table& to) {
+                      std::uint32_t span, calc_table& to) {
   if (to.full()) return;
   parsed_.resize(to.calc()->fields().size());
   lines_.assign(lines.begin(), lines.end());
   if (fields.size() > parsed_.size()) {
-    find_cells(fields.front(), lines, bucket, to);
+    find_cells(fields.front(), lines, span, to);
     fields = fields.subspan(1);
     for (const std::uint32_t cell : cells_) to.add_lines(cell, 1);
   } else {
-    const std::uint32_t cell = to.cell_of(std::nullopt, bucket);
+    const std::uint32_t cell = to.cell_of(std::nullopt, span);
     cells_.assign(lines.size(), cell);
     to.add_lines(cell, lines.size());
   }
@@ -34,22 +34,22 @@ void column_calc::add(std::span<const column_values> fields, std::span<const std
 }
 
 void column_calc::find_cells(const column_values& groups, std::span<const std::uint32_t> lines,
-                             std::uint32_t bucket, calc_table& to) {
+                             std::uint32_t span, calc_table& to) {
   known_.resize(groups.encoded().size());
   cells_.resize(lines.size());
   const std::span<const std::uint32_t> numbers = groups.numbers();
   for (std::size_t i = 0; i < lines.size(); ++i) {
     known_cell& known = known_[numbers[lines[i]]];
-    if (known.bucket == bucket) [[likely]] {
+    if (known.span == span) [[likely]] {
       cells_[i] = known.cell;
       continue;
     }
     const std::span<const std::string_view> values = decode(groups.encoded()[numbers[lines[i]]]);
-    cells_[i] = to.cell_of(values.empty() ? calc_table::group() : values.front(), bucket);
-    if (values.size() <= 1) known = {bucket, cells_[i]};
+    cells_[i] = to.cell_of(values.empty() ? calc_table::group() : values.front(), span);
+    if (values.size() <= 1) known = {span, cells_[i]};
     for (std::size_t k = 1; k < values.size(); ++k) {
       lines_.push_back(lines[i]);
-      cells_.push_back(to.cell_of(values[k], bucket));
+      cells_.push_back(to.cell_of(values[k], span));
     }
   }
 }

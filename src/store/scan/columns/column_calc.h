@@ -17,11 +17,11 @@ class column_calc {
   // `fields`: the one that lines are grouped by, if any, then those of the calculation. All calls
   // have the same `fields` and `to`. REQUIRES: some lines, ascending.
   void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
-           std::uint32_t bucket, calc_table& to);
+           std::uint32_t span, calc_table& to);
 
  private:
   struct known_cell {
-    std::uint32_t bucket = ~0U;
+    std::uint32_t span = ~0U;
     std::uint32_t cell = 0;
   };
   // The values for number n are those from ends[n - 1] to ends[n].
@@ -31,7 +31,7 @@ class column_calc {
   };
 
   void find_cells(const column_values& groups, std::span<const std::uint32_t> lines,
-                  std::uint32_t bucket, calc_table& to);
+                  std::uint32_t span, calc_table& to);
   void add_field(const column_values& field, parsed_values& parsed, field_measure& to);
   std::span<const std::string_view> decode(std::string_view encoded);
 

@@ -30,16 +30,16 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
     if (!read) return false;
   }
   std::span<const std::uint32_t> rest = selected.lines;
-  for (const span_lines& span : spans_) {
+  for (const span_lines& some : spans_) {
     const std::span<const std::uint32_t> lines(rest.begin(),
-                                               std::ranges::lower_bound(rest, span.end));
+                                               std::ranges::lower_bound(rest, some.end));
     rest = rest.subspan(lines.size());
-    counts_.add(ids.topics[span.topic], span.bucket, lines.size());
+    counts_.add(ids.topics[some.topic], some.span, lines.size());
     if (lines.empty() || fields_.empty()) continue;
     if (counts_.calc() != nullptr) {
-      calc_.add(fields_, lines, span.bucket, *counts_.calc());
+      calc_.add(fields_, lines, some.span, *counts_.calc());
     } else {
-      tally_.add(fields_, lines, span.bucket, counts_);
+      tally_.add(fields_, lines, some.span, counts_);
     }
   }
   return true;
@@ -49,18 +49,18 @@ void column_counter::divide(const block_columns& ids, const stream_labels* label
   streams_.clear();
   spans_.clear();
   const histogram_axis& axis = counts_.axis();
-  std::uint32_t bucket = 0;
-  std::uint64_t bucket_begin = axis.begin_ms;
+  std::uint32_t span = 0;
+  std::uint64_t span_begin = axis.begin_ms;
   const id_run* before = nullptr;
   std::uint32_t end = 0;
   for (const id_run& run : ids.runs) {
     const std::uint32_t begin = std::exchange(end, end + run.count);
     const bool new_topic = before == nullptr || before->topic != run.topic;
-    if (run.ms - bucket_begin >= axis.width_ms) {  // spares a division for each run
-      bucket = axis.bucket_of(run.ms);
-      bucket_begin = axis.begin_ms + bucket * axis.width_ms;
+    if (run.ms - span_begin >= axis.width_ms) {  // spares a division for each run
+      span = axis.bucket_of(run.ms);
+      span_begin = axis.begin_ms + span * axis.width_ms;
     }
-    if (new_topic || spans_.back().bucket != bucket) spans_.push_back({end, run.topic, bucket});
+    if (new_topic || spans_.back().span != span) spans_.push_back({end, run.topic, span});
     spans_.back().end = end;
     if (new_topic || (!fields_.empty() && before->stream != run.stream)) {
       const labels_ptr* const known = labels != nullptr ? labels->find(run.stream) : nullptr;

@@ -46,7 +46,7 @@ class column_counter {
   struct span_lines {
     std::uint32_t end;
     std::uint32_t topic;
-    std::uint32_t bucket;
+    std::uint32_t span;
   };
 
   void divide(const block_columns& ids, const stream_labels* labels);

@@ -5,9 +5,9 @@
 namespace oklog {
 
 void column_tally::add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
-                       std::uint32_t bucket, time_histogram& to) {
-  if (bucket != bucket_) flush(fields, to);
-  bucket_ = bucket;
+                       std::uint32_t span, time_histogram& to) {
+  if (span != span_) flush(fields, to);
+  span_ = span;
   if (fields.size() > 1) return add_pairs(fields[0], fields[1], lines);
   lines_.resize(fields[0].encoded().size());
   const std::span<const std::uint32_t> numbers = fields[0].numbers();
@@ -32,7 +32,7 @@ void column_tally::add_pairs(const column_values& first, const column_values& se
 void column_tally::flush(std::span<const column_values> fields, time_histogram& to) {
   for (const std::uint32_t group : counted_) {
     const value_dictionary& groups = fields.size() > 1 ? pairs_ : fields[0].encoded();
-    to.add_groups(groups[group], bucket_, std::exchange(lines_[group], 0));
+    to.add_groups(groups[group], span_, std::exchange(lines_[group], 0));
   }
   counted_.clear();
 }

@@ -16,7 +16,7 @@ class column_tally {
  public:
   // `fields` has one name or two. All calls have the same `fields`.
   void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
-           std::uint32_t bucket, time_histogram& to);
+           std::uint32_t span, time_histogram& to);
   // Hands over what is still held back.
   void flush(std::span<const column_values> fields, time_histogram& to);
 
@@ -29,8 +29,8 @@ class column_tally {
   void add_pairs(const column_values& first, const column_values& second,
                  std::span<const std::uint32_t> lines);
 
-  std::uint32_t bucket_ = 0;
-  std::vector<std::uint64_t> lines_;    // of each value or pair, in that bucket
+  std::uint32_t span_ = 0;
+  std::vector<std::uint64_t> lines_;    // of each value or pair, in that span
   std::vector<std::uint32_t> counted_;  // those that have any
   value_dictionary pairs_;              // the encoded values of both names
   integer_cache known_pairs_;
