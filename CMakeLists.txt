@@ -9,8 +9,9 @@ include(cmake/compiler.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/precompiled.cmake)
 include(cmake/modules.cmake)
+include(cmake/cold.cmake)
 
-# The layers, lowest first. scripts/lint_layers.py holds the same table and is a test.
+# The core, lowest first. scripts/lint_layers.py holds the same table and is a test.
 oklog_module(base    LIBS PkgConfig::xxhash prometheus-cpp::core nlohmann_json::nlohmann_json)
 oklog_module(record  USES base)
 oklog_module(access  USES record LIBS OpenSSL::Crypto)
@@ -34,7 +35,7 @@ oklog_module(output  USES http query input LIBS PkgConfig::zstd ZLIB::ZLIB)
 oklog_module(api     USES http ingest store cluster intake document LIBS oklog_ui)
 oklog_module(node    USES api session)
 
-# The features. One with unit tests or fuzz targets has two libraries, so that those need no node.
+# The features. Some have two libraries, so that their unit tests and fuzz targets need no node.
 oklog_module(features/bucket        WITHOUT node USES api LIBS OpenSSL::Crypto PkgConfig::zstd EXPAT::EXPAT)
 oklog_module(features/bucket/node   USES bucket node)
 oklog_module(features/fleet         WITHOUT node USES api)
@@ -53,6 +54,8 @@ oklog_module(agent  USES node fleet sender output)
 oklog_module(server USES agent bucket_node fleet_node standing_node loki mcp erase keep_node cases)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
+
+oklog_cold(oklog_cases oklog_keep oklog_keep_node oklog_mcp oklog_server)
 
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)

@@ -16,6 +16,7 @@ function(oklog_module folder)
     list(FILTER sources EXCLUDE REGEX "/src/${folder}/${M_WITHOUT}/")
   endif()
   add_library(oklog_${name} STATIC ${sources})
+  set_property(GLOBAL APPEND PROPERTY OKLOG_MODULES oklog_${name})
   # Asio and Beast are long enough by themselves, and tls_random.cc must be first to include OpenSSL.
   set_source_files_properties(src/env/asio.cc src/http/beast.cc src/testing/sim/tls_random.cc
                               PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

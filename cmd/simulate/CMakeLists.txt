@@ -2,7 +2,8 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_executable(simulate ${sources})
 target_include_directories(simulate PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/src)
-target_link_libraries(simulate PRIVATE oklog_history CLI11::CLI11)
+oklog_hot_libraries(hot oklog_history)
+target_link_libraries(simulate PRIVATE ${hot} oklog_history CLI11::CLI11)
 oklog_precompiled(simulate)
 # A sixth of its time goes to malloc, and nothing of it is secret or lives long: a faster one, where
 # there is one. The sanitizers bring their own.
