@@ -54,7 +54,7 @@ std::string agents_json(const std::vector<seen_agent>& all, bool brief) {
   return text + "]";
 }
 
-std::optional<seen_agent> read_agent(json j) {
+std::optional<seen_agent> read_known_agent(json j) {
   if (!j.is_object()) return std::nullopt;
   seen_agent a;
   (void)sighting_json.read(j, a);
@@ -144,14 +144,14 @@ result<fleet_view> parse_fleet_view(std::string_view text) {
   fleet_view v;
   for (json& one : j["agents"]) {
     // An agent that only a newer version can read does not hide the others.
-    if (auto a = read_agent(std::move(one))) v.agents.push_back(std::move(*a));
+    if (auto a = read_known_agent(std::move(one))) v.agents.push_back(std::move(*a));
   }
   v.missing = texts_in(j, "missing");
   return v;
 }
 
 result<seen_agent> parse_seen_agent(std::string_view text) {
-  auto a = read_agent(parse_json(text));
+  auto a = read_known_agent(parse_json(text));
   if (!a) return fail(errc::corruption, "the node answered with something else");
   return std::move(*a);
 }

@@ -7,13 +7,13 @@ using namespace oklog::fleet;
 
 namespace {
 
-const agent_facts web7{"web7-3f2a", "web7.example.com", {"eu", "web"}};
+const agent_facts agent_web7{"web7-3f2a", "web7.example.com", {"eu", "web"}};
 
 bool by_tag(std::string tag) {
-  return selects({{std::move(tag)}, {}}, web7);
+  return selects({{std::move(tag)}, {}}, agent_web7);
 }
 bool by_host(std::string pattern) {
-  return selects({{}, {std::move(pattern)}}, web7);
+  return selects({{}, {std::move(pattern)}}, agent_web7);
 }
 std::string why_not(const selection& s) {
   const auto checked = check_selection(s);
@@ -28,8 +28,8 @@ TEST_CASE("selection: an agent is meant by one of the tags") {
   CHECK(by_tag("web+eu"));
   CHECK_FALSE(by_tag("web+us"));
   CHECK_FALSE(by_tag("we"));
-  CHECK(selects({{"db", "eu"}, {}}, web7));
-  CHECK_FALSE(selects({}, web7));
+  CHECK(selects({{"db", "eu"}, {}}, agent_web7));
+  CHECK_FALSE(selects({}, agent_web7));
 }
 
 TEST_CASE("selection: or by a pattern that fits its host or its id") {

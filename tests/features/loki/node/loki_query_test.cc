@@ -57,14 +57,14 @@ struct query_server {
 
 const std::string range_path = "/loki/api/v1/query_range";
 const std::string tail_path = "/loki/api/v1/tail";
-const http::parameter some_lines{"query", R"({app="web"})"};
+const http::parameter fixed_loki_lines{"query", R"({app="web"})"};
 const http::parameter some_metric{"query", R"(rate({app="web"}[1m]))"};
-const wall_time noon = from_unix_ms(1'700'000'000'000);
+const wall_time loki_noon = from_unix_ms(1'700'000'000'000);
 
 result<time_range> range_given(url_parameters params) {
   http::request r;
   r.query = std::move(params);
-  return request::read(r, noon).value().range();
+  return request::read(r, loki_noon).value().range();
 }
 
 logql::log_query log_query_of(std::string_view text) {
@@ -81,28 +81,29 @@ TEST_CASE("Loki requests: a time is in seconds, in nanoseconds, or a date", "[ap
   CHECK(start("16000000000") == wall_time(16s));
   CHECK(start("2020-09-13T14:26:40.5+02:00") == from_unix_ms(1'600'000'000'500));
   CHECK(start("-5") == wall_time());
-  CHECK(range_given({{"end", "9999999999"}}).value().end > noon);
+  CHECK(range_given({{"end", "9999999999"}}).value().end > loki_noon);
   for (const char* invalid : {"soon", "1h", "1.2.3", "99999999999999999999"}) {
     CHECK(!range_given({{"start", invalid}}));
   }
 }
 
 TEST_CASE("Loki requests: a range begins `since` before its end, or before now", "[api]") {
-  CHECK(range_given({}).value().start == noon - 1h);
-  CHECK(range_given({{"start", ""}, {"end", ""}}).value().end == noon);
+  CHECK(range_given({}).value().start == loki_noon - 1h);
+  CHECK(range_given({{"start", ""}, {"end", ""}}).value().end == loki_noon);
   CHECK(range_given({{"end", "1699990000"}, {"since", "1d"}}).value().start ==
-        noon - 10'000s - 24h);
-  CHECK(range_given({{"end", "1800000000"}, {"since", "5m"}}).value().start == noon - 5min);
+        loki_noon - 10'000s - 24h);
+  CHECK(range_given({{"end", "1800000000"}, {"since", "5m"}}).value().start == loki_noon - 5min);
 }
 
 TEST_CASE("Loki queries: parameters and headers reach the node", "[api]") {
   query_server s;
-  REQUIRE(s.get(range_path, {some_lines, {"cachebust", "1"}}).status() == 204);
+  REQUIRE(s.get(range_path, {fixed_loki_lines, {"cachebust", "1"}}).status() == 204);
   CHECK(s.asked.logs.limit == 100);
   CHECK(!s.asked.logs.forward);
   CHECK(s.asked.logs.encoding == logql::line_encoding::flat);
   CHECK(!s.asked.logs.by.accepts_cut);
-  s.get(range_path, {some_lines, {"limit", "5000"}, {"direction", "FORWARD"}, {"interval", "1.5"}},
+  s.get(range_path,
+        {fixed_loki_lines, {"limit", "5000"}, {"direction", "FORWARD"}, {"interval", "1.5"}},
         "X-Loki-Response-Encoding-Flags: other, categorize-labels\r\nX-Scope-OrgID: a|b\r\n"
         "X-Query-Tags: Feature=x,Source=grafana-lokiexplore-app\r\n");
   CHECK(s.asked.logs.limit == 5000);
@@ -111,7 +112,7 @@ TEST_CASE("Loki queries: parameters and headers reach the node", "[api]") {
   CHECK(s.asked.logs.encoding == logql::line_encoding::categorized);
   CHECK(s.asked.logs.by.tenants == std::vector<std::string>{"a", "b"});
   CHECK(s.asked.logs.by.accepts_cut);
-  s.get("/api/prom/query", {some_lines, {"regexp", "a+"}});
+  s.get("/api/prom/query", {fixed_loki_lines, {"regexp", "a+"}});
   CHECK(s.asked.logs.encoding == logql::line_encoding::legacy);
   CHECK(s.asked.logs.lines.stages.size() == 1);
 }
@@ -162,22 +163,24 @@ TEST_CASE("Loki queries: refusals have the words that clients look for", "[api]"
   using Catch::StartsWith;
   CHECK_THAT(refused(range_path, {}), StartsWith("parse error"));
   CHECK(
-      refused(range_path, {some_lines, {"limit", "5001"}}) ==
+      refused(range_path, {fixed_loki_lines, {"limit", "5001"}}) ==
       "max entries limit per query exceeded, limit > max_entries_limit_per_query (5001 > 5000)\n");
-  CHECK_THAT(refused(range_path, {some_lines, {"limit", "0"}}), StartsWith("limit must be"));
-  CHECK_THAT(refused(range_path, {some_lines, {"direction", "left"}}), StartsWith("invalid dir"));
-  CHECK_THAT(refused(range_path, {some_lines, {"start", "9"}, {"end", "8"}}), StartsWith("end "));
-  CHECK_THAT(refused(range_path, {some_lines, {"interval", "-1"}}), StartsWith("interval"));
+  CHECK_THAT(refused(range_path, {fixed_loki_lines, {"limit", "0"}}), StartsWith("limit must be"));
+  CHECK_THAT(refused(range_path, {fixed_loki_lines, {"direction", "left"}}),
+             StartsWith("invalid dir"));
+  CHECK_THAT(refused(range_path, {fixed_loki_lines, {"start", "9"}, {"end", "8"}}),
+             StartsWith("end "));
+  CHECK_THAT(refused(range_path, {fixed_loki_lines, {"interval", "-1"}}), StartsWith("interval"));
   CHECK_THAT(refused(range_path, {some_metric, {"step", "0"}}), StartsWith("zero or negative"));
   CHECK_THAT(refused(range_path, {some_metric, {"step", "NaN"}}), StartsWith("could not parse"));
   CHECK_THAT(refused(range_path, {some_metric, {"step", "100ms"}}),
              StartsWith("exceeded maximum resolution of 11,000 points"));
-  CHECK_THAT(refused("/loki/api/v1/query", {some_lines}), StartsWith("log queries are not"));
+  CHECK_THAT(refused("/loki/api/v1/query", {fixed_loki_lines}), StartsWith("log queries are not"));
   CHECK_THAT(refused("/api/prom/query", {some_metric}), StartsWith("only log queries"));
   CHECK_THAT(refused(tail_path, {some_metric}), StartsWith("only log queries"));
-  CHECK_THAT(refused(tail_path, {some_lines, {"delay_for", "6"}}), StartsWith("delay_for"));
-  CHECK_THAT(refused(tail_path, {some_lines}), StartsWith("this path needs a WebSocket"));
-  CHECK(refused(range_path, {some_lines, {"direction", "timeout"}}) ==
+  CHECK_THAT(refused(tail_path, {fixed_loki_lines, {"delay_for", "6"}}), StartsWith("delay_for"));
+  CHECK_THAT(refused(tail_path, {fixed_loki_lines}), StartsWith("this path needs a WebSocket"));
+  CHECK(refused(range_path, {fixed_loki_lines, {"direction", "timeout"}}) ==
         "invalid direction 'time-out'\n");
 }
 
@@ -208,7 +211,7 @@ TEST_CASE("Loki answers: what is missing becomes warnings beside the data", "[ap
 }
 
 TEST_CASE("Loki queries: the engine is asked only for what the client may see", "[api]") {
-  const time_range range{noon, noon + 2ms};
+  const time_range range{loki_noon, loki_noon + 2ms};
   const auto engine = [&](const asker& by, std::string_view text) {
     return to_engine_query(by, log_query_of(text), range).value().asked;
   };
