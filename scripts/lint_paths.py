@@ -13,16 +13,17 @@ FOLDER = re.compile(r"(?:src|include|cmd|ui|tests|scripts|bench|cmake|docs)(?:/[
 FUNCTION = re.compile(r"(?:\w+::)*(\w+)\(\)")
 
 
-def places(path: str) -> list[pathlib.Path]:
-    return [found for home in HOMES for found in (TOP / home).glob(path)]
+def places(page: str, path: str) -> list[pathlib.Path]:
+    return [found for home in (*HOMES, pathlib.PurePath(page).parent) for found in (TOP / home).glob(path)]
 
 
 def complaints(page: str, text: str) -> Iterator[str]:
     for number, line in enumerate(text.split("\n"), 1):
         files: list[pathlib.Path] = []
         for code in CODE.findall(line):
-            if FILE.fullmatch(code) or FOLDER.fullmatch(code):
-                files = places(code)
+            beside = page.startswith("src/") and code.endswith((".h", ".cc"))
+            if beside or FILE.fullmatch(code) or FOLDER.fullmatch(code):
+                files = places(page, code)
                 if not files:
                     yield f"{page}:{number}: there is no {code}"
             elif (function := FUNCTION.fullmatch(code)) and files:
@@ -32,7 +33,7 @@ def complaints(page: str, text: str) -> Iterator[str]:
 
 
 def main() -> int:
-    pages = [TOP / "README.md", *sorted((TOP / "docs").rglob("*.md"))]
+    pages = [TOP / "README.md", *sorted((TOP / "docs").rglob("*.md")), *sorted((TOP / "src").rglob("*.md"))]
     found = [said for page in pages for said in complaints(str(page.relative_to(TOP)), page.read_text())]
     # The check checks itself.
     assert list(complaints("x.md", "`src/base/nowhere.cc`"))
