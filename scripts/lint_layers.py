@@ -1,8 +1,12 @@
 #!/usr/bin/env python3
 """The layers, enforced: no file includes upwards. docs/architecture.md draws the table."""
+import collections
+import graphlib
 import pathlib
 import re
 import sys
+
+from lib.modules import module_of
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 
@@ -11,7 +15,6 @@ MAY = {
     "base": set(),
     "record": {"base"},
     "query": {"base", "record"},
-    "logql": {"base", "record", "query"},
     "erasure": {"base", "record", "query"},
     "env": {"base"},
     "columns": {"base"},
@@ -27,47 +30,35 @@ MAY = {
     "cluster": {"base"},
     "access": {"base", "record"},
     "document": {"base"},
-    "fleet": {"base", "record", "document", "query/terminal.h"},
-    "standing": {"base", "record", "query", "document"},
     "http": {"base", "env", "access"},
-    "bucket": {"base", "record", "query", "env", "columns", "segment", "store", "erasure", "grep", "http",
-               "access/digest.h"},
     "output": {"base", "record", "query", "env", "http", "input/kafka_library.h", "input/kafka_settings.h"},
-    "mcp": {"base", "query", "env", "http"},
+    "sender": {"base", "env", "forward", "session"},
     "api": {"base", "record", "query", "env", "segment", "ingest", "store", "cluster", "access", "http", "intake",
-            "document", "fleet", "standing", "logql", "mcp", "bucket", "erasure", "ui"},
-    "node": {"base", "record", "query", "env", "segment", "ingest", "store", "forward", "session",
-             "input", "intake", "cluster", "access", "document", "fleet", "standing", "http", "output", "api", "logql",
-             "bucket", "erasure"},
-    "sim": {"base", "env", "cluster", "http"},
-    "history": {"base", "record", "query", "env", "segment", "store", "cluster", "access", "http", "api", "session",
-                "input", "document", "fleet", "standing", "bucket", "erasure", "node", "sim"},
+            "document", "erasure", "ui"},
+    "node": {"base", "record", "query", "env", "segment", "ingest", "store", "session", "intake", "cluster", "access",
+             "document", "http", "api", "erasure"},
+    "testing/sim": {"base", "env", "cluster", "http"},
 }
+# Above the core, lowest first. Each may include the core and those before it; features also each other, but in no circle.
+FLOORS = ["features", "agent", "server", "testing"]
+FILES_MAX = 70  # in one directory
+# What the core may grow to. Beyond that, something in it is a feature, or has a second job.
+LINES_BELOW = {"src/node/": 27_000, "src/node/query/cluster_answer.cc": 850}
 # The same within a module that has rooms; what stands beside the rooms may include them all.
 ROOMS = {
     "node": {
         "cluster": set(),
         "disk": set(),
         "access": {"cluster"},
-        "erased": {"cluster"},
-        "ingest": {"access", "cluster", "disk", "erased"},
+        "erasures": {"cluster"},
+        "ingest": {"access", "cluster", "disk", "erasures"},
         "intake": {"access", "cluster", "disk", "ingest"},
-        "store": {"cluster", "disk", "erased"},
-        "upkeep": {"cluster", "disk", "store", "erased"},
-        "bucket": {"cluster", "disk", "store", "erased"},
+        "store": {"cluster", "disk", "erasures"},
+        "upkeep": {"cluster", "disk", "store", "erasures"},
         "coverage": {"cluster", "ingest", "store"},
-        "query": {"cluster", "ingest", "store", "coverage", "bucket", "erased"},
-        "loki": {"cluster", "ingest", "store", "coverage", "query"},
-        "forward": {"access", "cluster"},
+        "query": {"cluster", "ingest", "store", "coverage", "erasures"},
         "documents": {"access", "cluster"},
-        "keep": {"access", "cluster", "disk", "documents", "ingest", "store"},
-        "fleet": {"access", "cluster", "documents"},
-        "standing": {"access", "cluster", "documents", "forward", "erased"},
-        "erasing": {"access", "cluster", "disk", "documents", "erased", "ingest", "store", "coverage", "query"},
-        "files": {"cluster"},
-        "lists": {"cluster", "documents", "files"},
-        "cases": {"access", "cluster", "coverage", "disk", "documents", "erased", "files", "query", "store"},
-        "input": set(),
+        "lists": {"cluster", "documents"},
     },
 }
 # Who may include a third party's heavy headers.
@@ -76,28 +67,35 @@ ONLY = {
     r"<prometheus/": lambda f: f == "src/base/metrics.cc",
     r"<CLI/": lambda f: f.startswith("cmd/"),
     r"<boost/beast": lambda f: f.startswith("src/http/"),
-    r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/testing/sim/", "src/testing/sim/")),
+    r"<boost/asio": lambda f: f.startswith(("include/oklog/env/", "src/env/", "src/testing/sim/")),
     r"<re2/": lambda f: f.startswith(("src/query/", "src/features/loki/logql/")),
     r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/features/bucket/")),
     r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/features/bucket/",
                                           "src/http/websocket.cc")),
-    r"<librdkafka/": lambda f: f.startswith(("src/input/kafka_", "include/oklog/input/kafka_", "src/output/kafka")),
+    r"<librdkafka/": lambda f: f.startswith(("src/input/kafka/", "include/oklog/input/kafka_", "src/output/kafka")),
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
     r"<systemd/": lambda f: f.startswith("src/input/journal"),
     r"<(protozero/|snappy|lz4frame)": lambda f: f.startswith("src/intake/"),
     r"<expat": lambda f: f.startswith("src/features/bucket/"),
     r"<zlib": lambda f: f.startswith(("src/grep/", "src/output/")),
 }
-OURS = re.compile(r'^\s*#include "(?:oklog/)?([a-z]+)/([a-z0-9_]+\.h)"', re.M)
+OURS = re.compile(r'^\s*#include "(?:oklog/)?((?:features/|testing/)?[^/"]+)/([^"]+)"', re.M)
 ROOM = re.compile(r'^\s*#include "([a-z]+)/([a-z]+)/[a-z_]+\.h"', re.M)
 THEIRS = re.compile(r"^\s*#include (<[^>]+>)", re.M)
 
 
-def module_of(path: str):
-    for prefix in ("include/oklog/", "src/"):
-        if path.startswith(prefix):
-            return path[len(prefix):].split("/")[0]
-    return None
+def floor_of(module: str) -> int:
+    """0 for the core."""
+    top = module.split("/")[0]
+    return FLOORS.index(top) + 1 if top in FLOORS else 0
+
+
+def may_include(module: str, target: str, header: str) -> bool:
+    if target == module:
+        return True
+    if module in MAY or floor_of(module) == 0:
+        return not MAY.get(module, set()).isdisjoint({target, f"{target}/{header}"})
+    return floor_of(target) <= floor_of(module) and (target in MAY or floor_of(target) > 0)
 
 
 def between_rooms(path: str, text: str):
@@ -107,16 +105,17 @@ def between_rooms(path: str, text: str):
         if target not in ROOMS:
             continue
         if target != parts[1]:
-            yield f"{path}: {target}/{room} is private to {target}"
+            if not re.match(r"src/(agent|server|features/\w+/node)/", path):
+                yield f"{path}: {target}/{room} is only for what runs in a node"
         elif here not in (None, room) and room not in ROOMS[target][here]:
             yield f"{path}: {target}/{here} may not include {target}/{room}"
 
 
 def complaints(path: str, text: str):
     module = module_of(path)
-    if module in MAY:
+    if module:
         for target, header in OURS.findall(text):
-            if target == module or target in MAY[module] or f"{target}/{header}" in MAY[module]:
+            if may_include(module, target, header):
                 continue
             yield f"{path}: {module} may not include {target}/{header}"
     for header in THEIRS.findall(text):
@@ -135,6 +134,53 @@ def needlessly_public(texts: dict[str, str]):
             yield f"{path}: only {module_of(path)} uses it: move it to src/{module_of(path)}"
 
 
+def circles(texts: dict[str, str]):
+    uses = collections.defaultdict(set)
+    for path, text in texts.items():
+        if path.startswith("src/features/"):
+            uses[module_of(path)] |= {target for target, _ in OURS.findall(text)} - {module_of(path)}
+    try:
+        graphlib.TopologicalSorter(uses).prepare()
+    except graphlib.CycleError as circle:
+        yield "features include each other in a circle: " + " <- ".join(circle.args[1])
+
+
+def entrances(texts: dict[str, str]):
+    """Each feature has its class and its README, and only one file of the server includes features."""
+    for feature in sorted({module_of(path) for path in texts if path.startswith("src/features/")}):
+        for name in (f"node/{feature.split('/')[1]}_feature.h", "README.md"):
+            if not (TOP / "src" / feature / name).exists():
+                yield f"src/{feature} lacks {name}"
+    for path, text in texts.items():
+        if module_of(path) == "server" and path != "src/server/feature_set.cc" and '#include "features/' in text:
+            yield f"{path}: in the server only feature_set.cc includes features"
+
+
+def outgrown(texts: dict[str, str]):
+    for directory, files in collections.Counter(path.rsplit("/", 1)[0] for path in texts).items():
+        if files > FILES_MAX:
+            yield f"{directory} has {files} files, at most {FILES_MAX}: sort them into subfolders"
+    for place, limit in LINES_BELOW.items():
+        lines = sum(text.count("\n") for path, text in texts.items() if path.startswith(place))
+        if lines >= limit:
+            yield f"{place} has {lines} lines, and must stay below {limit}: move a job out"
+
+
+def check_rules_of_features():
+    keep, bucket = '#include "features/keep/node/x.h"\n', '#include "features/bucket/x.h"\n'
+    for below in ("src/node/query", "src/api", "include/oklog/node", "src/unknown", "src/testing/sim"):
+        assert list(complaints(below + "/x.h", keep))
+    for above in ("src/server", "src/agent", "src/testing/history", "src/features/erase", "cmd/oklog"):
+        assert not list(complaints(above + "/x.h", keep))
+    assert list(complaints("src/features/keep/x.cc", '#include "agent/agent.h"\n'))
+    assert list(complaints("src/node/x.cc", '#include "../features/keep/x.h"\n'))
+    assert list(circles({"src/features/keep/x.cc": bucket, "src/features/bucket/node/x.cc": keep}))
+    assert not list(circles({"src/features/keep/x.cc": bucket + keep}))
+    assert len(list(entrances({"src/features/unknown/x.cc": "", "src/server/node.cc": keep}))) == 3
+    assert list(outgrown({f"src/a/{n}.h": "" for n in range(FILES_MAX + 1)}))
+    assert list(outgrown({"src/node/a/x.h": "\n" * LINES_BELOW["src/node/"]}))
+
+
 def main():
     found = []
     files = [p for d in ("include", "src", "cmd") for p in (TOP / d).rglob("*") if p.suffix in (".h", ".cc")]
@@ -143,7 +189,9 @@ def main():
         found += complaints(path, file.read_text())
         if path.startswith("src/"):
             found += between_rooms(path, file.read_text())
-    found += needlessly_public({str(file.relative_to(TOP)): file.read_text() for file in files})
+    texts = {str(file.relative_to(TOP)): file.read_text() for file in files}
+    found += [*needlessly_public(texts), *circles(texts), *entrances(texts), *outgrown(texts)]
+    check_rules_of_features()
     assert list(needlessly_public({"include/oklog/a/x.h": "", "src/a/x.cc": '#include "oklog/a/x.h"'}))
     assert not list(needlessly_public({"include/oklog/a/x.h": "", "src/b/x.cc": '#include "oklog/a/x.h"'}))
     # The check checks itself: an upward include must be seen.

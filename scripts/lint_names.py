@@ -5,6 +5,8 @@ import pathlib
 import re
 import sys
 
+from lib.modules import module_of, test_program_of
+
 TOP = pathlib.Path(__file__).resolve().parent.parent
 ALONE = ("tests/fuzz", "tests/process")  # a program a file
 TYPE = re.compile(r"(?:struct|class|enum class|enum|using)\s+(?:[\w:]*::)?(\w+)")
@@ -82,7 +84,9 @@ def main():
     for path in sorted(p for d in ("src", "cmd", "tests") for p in (TOP / d).rglob("*.cc")):
         name = str(path.relative_to(TOP))
         if not name.startswith(ALONE):
-            modules[path.relative_to(TOP).parts[:2]].append((name, path.read_text(errors="replace")))
+            top, folder = name.split("/")[:2]
+            # A feature's folder "node" has a namespace of its own.
+            modules[top, "" if top == "tests" else module_of(name) or folder, test_program_of(name)].append((name, path.read_text(errors="replace")))
     found = [c for files in modules.values() for c in complaints(files)]
     print("\n".join(found) or f"names are unique in {len(modules)} modules")
     return 1 if found else 0

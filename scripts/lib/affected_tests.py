@@ -4,22 +4,25 @@
 It prints a line for each:
 
     module NAME     all unit tests of a module below the node
-    node FILE       a file of tests/node, without its ending
-    cmd FILE        the same of tests/cmd; history FILE likewise
+    node FILE       a file of node_test, without its ending
+    cmd FILE        the same of cmd_test; history FILE likewise
     ctest NAME      a test of whole processes, or of the page
 """
+import functools
 import pathlib
 import re
 import sys
 from collections.abc import Iterable, Iterator
+
+from modules import module_of, test_program_of
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 OF_WHOLE_NODES = ("node", "cmd", "history")  # they have too many tests, or too slow ones, to run them all
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 IMPORT = re.compile(r"^(?:import|from) (\w+)", re.M)
 # Folders whose tests have another word in their names.
-OTHER_NAMES = {"erasing": "erasure", "erased": "erasure", "standing": "job", "upkeep": "repair", "coverage": "verdict",
-               "forward": "agent", "intake": "pushed"}
+OTHER_NAMES = {"upkeep": "repair", "coverage": "verdict", "intake": "pushed", "standing": "alerts", "fleet": "agents",
+               "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case"}
 
 Test = tuple[str, str]
 
@@ -57,27 +60,39 @@ def process_files() -> list[pathlib.Path]:
     return sorted((TOP / "tests/process").glob("*.py"))
 
 
-def for_source(path: pathlib.PurePath, module: str, inner: tuple[str, ...], header: str) -> Iterator[Test]:
+@functools.cache
+def files_of(program: str) -> list[pathlib.Path]:
+    """The tests of that program, and their headers."""
+    sources = [file for ending in ("*.h", "*_test.cc") for file in (TOP / "tests").rglob(ending)]
+    return sorted(file for file in sources if test_program_of(str(file.relative_to(TOP))) == program)
+
+
+def for_source(path: pathlib.PurePath, inner: list[str], header: str) -> Iterator[Test]:
     """`inner`: the folders between the module and the file. `header`: how tests include its header."""
-    subjects = {path.stem, *inner[:1]} | {OTHER_NAMES[folder] for folder in inner[:1] if folder in OTHER_NAMES}
-    tests = sorted((TOP / "tests" / module).glob("*_test.cc"))
-    if module in OF_WHOLE_NODES:
-        chosen = [test for test in tests if is_named_for(test, subjects) or header in INCLUDE.findall(text_of(test))]
-        yield from unit_tests(module, chosen or (tests if module != "node" else [TOP / "tests/node/one_node_test.cc"]))
-    elif tests:
-        yield "module", module
-    yield from process_tests(test for test in process_files() if test.stem.removesuffix("_test") in subjects | {module})
+    module, program = module_of(str(path)), test_program_of(str(path))
+    name = module.split("/")[-1]
+    subjects = {path.stem, *inner[:1]} | {OTHER_NAMES[folder] for folder in [name, *inner[:1]] if folder in OTHER_NAMES}
+    if not files_of(program):  # it is only tested in whole nodes
+        program = "node"
+    if program in OF_WHOLE_NODES:
+        tests = [file for file in files_of(program) if file.suffix == ".cc"]
+        own = [test for test in tests if test.is_relative_to(TOP / "tests" / module)]
+        chosen = [test for test in own or tests if is_named_for(test, subjects)]
+        chosen += [test for test in tests if header in INCLUDE.findall(text_of(test))]
+        yield from unit_tests(program, chosen or (own if own and module != "node" else [TOP / "tests/node/one_node_test.cc"]))
+    else:
+        yield "module", program
+    yield from process_tests(test for test in process_files() if test.stem.removesuffix("_test") in subjects | {name})
 
 
 def for_test(path: pathlib.PurePath) -> Iterator[Test]:
-    folder, file = path.parts[1], TOP / path
-    if folder == "process" and path.suffix == ".py":
+    program, file = test_program_of(str(path)), TOP / path
+    if program == "process" and path.suffix == ".py":
         yield from process_tests({file} | users_of(path.stem, process_files(), IMPORT, None))
-    elif folder in OF_WHOLE_NODES:
-        beside = sorted(f for f in (TOP / "tests" / folder).iterdir() if f.suffix in (".h", ".cc"))
-        yield from unit_tests(folder, {file} | users_of(str(path.relative_to("tests")), beside, INCLUDE, TOP / "tests"))
-    elif any((TOP / "tests" / folder).glob("*_test.cc")):
-        yield "module", folder
+    elif program in OF_WHOLE_NODES:
+        yield from unit_tests(program, {file} | users_of(str(path.relative_to("tests")), files_of(program), INCLUDE, TOP / "tests"))
+    elif any(file.suffix == ".cc" for file in files_of(program)):
+        yield "module", program
 
 
 def for_page(path: pathlib.PurePath) -> Iterator[Test]:
@@ -90,13 +105,15 @@ def tests_of(changed: str) -> Iterator[Test]:
     path = pathlib.PurePath(changed)
     header = str(path.with_suffix(".h")) if path.suffix else ""
     match path.parts:
-        case ("src", module, *inner, _):
-            yield from for_source(path, module, tuple(inner), header.removeprefix("src/"))
-        case ("include", "oklog", module, *inner, _):
-            yield from for_source(path, module, tuple(inner), header.removeprefix("include/"))
+        case ("src", *_, "README.md"):
+            pass
+        case ("src", "features" | "testing", *_):
+            yield from for_source(path, [], header.removeprefix("src/"))
+        case ("src", _, *inner, _) | ("include", "oklog", _, *inner, _):
+            yield from for_source(path, inner, header.split("/", 1)[-1])
         case ("cmd", "oklog", *inner, _):
-            yield from for_source(path, "cmd", tuple(inner), header)
-        case ("tests", _, _):
+            yield from for_source(path, inner, header)
+        case ("tests", _, _, *_):
             yield from for_test(path)
         case ("ui", *_):
             yield "ctest", "page.unit"

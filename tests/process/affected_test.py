@@ -18,8 +18,8 @@ class Choice(unittest.TestCase):
         for file in ("src/store/write/compact.cc", "include/oklog/store/catalogue.h", "tests/store/gone_test.cc"):
             self.assertEqual(chosen(file), ["module store"], file)
 
-    def test_a_folder_of_the_node_has_those_that_are_named_for_it(self):
-        tests = chosen("src/features/keep/node/change_plan.cc")
+    def test_a_feature_has_the_tests_of_its_folder(self):
+        tests = chosen("src/features/keep/node/keep_feature.cc")
         self.assertLessEqual({"node keep_test", "node keep_plan_test", "ctest process.release.keep"}, set(tests))
         self.assertNotIn("node gossip_test", tests)
 
@@ -28,6 +28,22 @@ class Choice(unittest.TestCase):
             if folder.is_dir():
                 tests = chosen(*(str(file.relative_to(TOP)) for file in folder.iterdir()))
                 self.assertTrue([test for test in tests if test.startswith("node ")], folder.name)
+
+    def test_every_feature_has_one_of_whole_processes(self):
+        for folder in (TOP / "src/features").iterdir():
+            tests = chosen(f"src/features/{folder.name}/node/{folder.name}_feature.h")
+            self.assertTrue([test for test in tests if test.startswith("ctest process.")], folder.name)
+
+    def test_the_logic_of_a_feature_has_its_unit_tests_run(self):
+        self.assertIn("module bucket", chosen("src/features/bucket/s3/signer.cc"))
+        self.assertEqual(chosen("tests/features/loki/logql/parser_test.cc"), ["module logql"])
+
+    def test_a_moved_file_is_as_old_for_the_linters_as_it_was(self):
+        new = subprocess.check_output([TOP / "scripts/lint-new-files", "--list"], text=True).splitlines()
+        self.assertIn("src/features/bucket/node/uploader.cc", new)
+        for old in ("src/server/node.cc", "src/testing/sim/disk.cc", "cmd/oklog/serve/serve.cc"):
+            self.assertTrue((TOP / old).exists(), old)
+            self.assertNotIn(old, new)
 
     def test_a_helper_has_the_tests_that_use_it(self):
         self.assertIn("node case_test", chosen("tests/features/bucket/node/bucket_cluster.h"))  # through erasure_cluster.h
