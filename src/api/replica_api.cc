@@ -62,7 +62,7 @@ env::awaitable<result<>> handle_replicate(replica_service& service, const reques
   CO_TRY_LET(piece_offer offer, offer_of(r));
   const auto had_it = co_await service.take_piece(std::move(offer));
   if (!had_it) co_return replica_refusal(had_it.error().code);
-  out.set("X-Oklog-Store", service.store_id());
+  out.set(store_header, service.store_id());
   const char* const text = *had_it ? "there already\n" : "stored\n";
   co_return co_await out.send_text(200, text);
 }

@@ -156,7 +156,7 @@ env::awaitable<result<>> send_roster(const roster_service& service,
                                      responder& out) {
   if (!ours) co_return fail(errc::unavailable, ours.error().what);
   out.set("X-Oklog-Time", std::to_string(unix_ms(clock.now())));
-  out.set("X-Oklog-Store", format(service.store()));
+  out.set(store_header, format(service.store()));
   if (known == ours->hash) co_return co_await out.send(unchanged, "");
   co_return co_await out.send_json(200, *ours->json, http::json_headers::plain);
 }
@@ -236,7 +236,7 @@ env::awaitable<result<roster_client::answer>> roster_client::ask(http::client_re
   CO_TRY_LET(auto got, co_await client_.send(std::move(what)));
   CO_TRY_LET(const std::string body, co_await got.read_all(roster_bytes_max));
   const error another = fail(errc::conflict, "another store answers at that address");
-  const auto said_by = got.header("X-Oklog-Store");
+  const auto said_by = got.header(store_header);
   if (said_by && *said_by != format(store)) co_return another;
   answer a;
   a.hash = ours;
