@@ -259,6 +259,23 @@ TEST_CASE("cluster labels: what each host costs is counted once, however many co
   check();
 }
 
+TEST_CASE("K18: costs come from the other copy, at whatever moment a store fails",
+          "[node][cluster]") {
+  const std::string failing = GENERATE("node1", "node2");
+  const int after_ms = GENERATE(range(0, 60, 4));
+  CAPTURE(failing, after_ms);
+  some_nodes c({role::store, role::store, role::store});
+  for (const std::size_t i : {1U, 2U}) c.put_into_store(i, test::lines(test::first_ms, 1, 50));
+  c.world.net().set_latency(5ms, 5ms);
+  std::optional<answer> got;
+  c.ask_later(0, "/store/labels" + always, got);
+  c.world.run_for(after_ms * 1ms);
+  c.world.net().refuse(failing);
+  c.world.net().reset("node0", failing);
+  REQUIRE(c.world.run_until([&] { return got.has_value(); }, 1min));
+  CHECK(nlohmann::json::parse(got->body)["unknown"]["lines"] == 50);
+}
+
 TEST_CASE("K28: while copies differ in labels alone, it is decided by what both know together",
           "[node][cluster]") {
   some_nodes c({role::store, role::store});

@@ -8,38 +8,11 @@
 #include "oklog/query/histogram.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/series_question.h"
+#include "query/text_volume.h"
 
 using namespace oklog;
 
 namespace {
-
-// Adds up the bytes of the texts in each span.
-class text_volume final : public aggregate {
- public:
-  explicit text_volume(const histogram_axis& axis) : sums_(axis.buckets) {}
-
-  void add_line(const counted_line& line) override { sums_[line.span] += line.record.text.size(); }
-  void merge(const aggregate& table) override {
-    const auto& other = static_cast<const text_volume&>(table);
-    for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += other.sums_[i];
-  }
-  void pack(std::string& out) const override {
-    for (const std::uint64_t sum : sums_) put_varint(out, sum);
-  }
-  bool unpack(bytes_reader& in) override {
-    for (std::uint64_t& sum : sums_) sum = in.take_varint();
-    return in.ok();
-  }
-  bool full() const override { return sums_.front() > 20; }
-  std::size_t bytes() const override { return sums_.size() * sizeof(std::uint64_t); }
-  std::string to_json(const time_histogram&, const coverage&, const query_stats&,
-                      const count_report&) const override {
-    return "[" + std::to_string(sums_.front()) + "," + std::to_string(sums_.back()) + "]";
-  }
-
- private:
-  std::vector<std::uint64_t> sums_;
-};
 
 // Each text is a series of its own.
 class series_by_text final : public series_question, public series_sampler {
@@ -98,7 +71,9 @@ time_histogram counted_every_way(const count_question& asked) {
 
 TEST_CASE("aggregate: a new kind of count is one class", "[query]") {
   count_question asked;
-  asked.make_table = [](const histogram_axis& axis) { return std::make_unique<text_volume>(axis); };
+  asked.make_table = [](const histogram_axis& axis) {
+    return std::make_unique<test::text_volume>(axis);
+  };
   time_histogram counts = counted_every_way(asked);
   CHECK(counts.reads_whole_lines());
   CHECK(counts.by() == nullptr);

@@ -8,6 +8,7 @@
 #include "oklog/query/histogram.h"
 #include "oklog/query/search.h"
 #include "oklog/store/context.h"
+#include "query/text_volume.h"
 #include "store/scan_files.h"
 #include "store/write/column_rules.h"
 
@@ -399,5 +400,30 @@ TEST_CASE("K20: a damaged column is reported, and never changes an answer", "[st
       noticed += partial ? 1 : 0;
     }
     CHECK(noticed > 10);
+  }
+}
+
+TEST_CASE("aggregate: a scan gives a new kind of count every match, from text and from columns",
+          "[scan]") {
+  const twin_files twins = json_blocks(3, 70'000);
+  const std::string word = GENERATE("", "77");
+  std::size_t bytes = 0;
+  for (const row& r : twins.rows) {
+    if (r.text.find(word) != std::string::npos) bytes += r.text.size();
+  }
+  REQUIRE(bytes > 0);
+  count_question asked;
+  asked.make_table = [](const histogram_axis& axis) {
+    return std::make_unique<test::text_volume>(axis);
+  };
+  for (const filed* file : {&twins.text, &twins.columns}) {
+    // All lines lie in the second span, which has no limit.
+    scan s(make_query({{"q", word}}), file->blocks, time_histogram({0, 1000, 2}, asked));
+    while (!s.done()) {
+      auto work = s.next_work(2);
+      for (scan_work& piece : work) piece.run();
+      s.absorb(std::move(work));
+    }
+    CHECK(to_json(s.counts(), {}, {}) == "[0," + std::to_string(bytes) + "]");
   }
 }
