@@ -19,8 +19,8 @@ if(NOT OKLOG_RELEASE)
   set(histories --seed 100001 --count 15 --minutes 1)
   set(more --seed 100016 --count 35 --minutes 3)
 else()
-  set(histories --seed 1 --count 200 --seconds 60 --minutes 1)
-  set(more --seed 201 --count 800 --seconds 60 --minutes 4)
+  set(histories --seed 1 --count 60 --seconds 60 --minutes 1)
+  set(more --seed 61 --count 940 --seconds 60 --minutes 5)
   # From this seed on half of the clusters are closed, and half of those speak TLS.
   add_test(NAME cluster.closed
            COMMAND simulate cluster --no-progress --jobs 2 --seed 3000001 --count 40 --seconds 60 --minutes 1)
@@ -40,16 +40,16 @@ else()
                        FAIL_REGULAR_EXPRESSION "columnar blocks on the disks: 0")
   # From this one on topics have rules, and most clusters have a bucket.
   add_test(NAME cluster.bucket
-           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 100 --minutes 3)
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 40 --minutes 3)
   add_test(NAME cluster.bucket.more
-           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000101 --count 900 --minutes 20)
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 7000041 --count 960 --minutes 20)
   # From this one on lines are erased.
   add_test(NAME cluster.erasure
-           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000001 --count 100 --minutes 3)
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000001 --count 40 --minutes 3)
   add_test(NAME cluster.erasure.more
-           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000101 --count 900 --minutes 20)
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8000041 --count 960 --minutes 20)
   set_tests_properties(cluster.bucket cluster.bucket.more cluster.erasure cluster.erasure.more
-                       PROPERTIES PROCESSORS 4 COST 100 TIMEOUT 1500 FAIL_REGULAR_EXPRESSION "never happened")
+                       PROPERTIES PROCESSORS 4 COST 50 TIMEOUT 1500 FAIL_REGULAR_EXPRESSION "never happened")
   set_tests_properties(cluster.bucket.more cluster.erasure.more PROPERTIES COST 600 LABELS long)
   # From this one on whole topics are erased, too.
   add_test(NAME cluster.topics
