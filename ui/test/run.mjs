@@ -9,7 +9,7 @@
 // one the tests by their titles:
 // `npm --prefix ui run test:browser page "hidden|seen"`.
 //
-// CHROMIUM names the browser (default /usr/bin/chromium, Debian's package "chromium"). With
+// CHROMIUM names the browser (default: Debian's "chromium-headless-shell", or else "chromium"). With
 // SCREENSHOTS=DIR the browser tests leave pictures of the page there. TypeScript is bundled by
 // esbuild and run by node's own test runner; the last lines count the tests.
 
@@ -22,6 +22,13 @@ import { build } from "esbuild";
 const here = dirname(fileURLToPath(import.meta.url));
 const kind = process.argv[2];
 const out = join(here, "..", "node_modules", `.${kind}-tests`);
+
+// The whole browser builds a window for each test, which costs more than the page in it.
+const shell = "/usr/bin/chromium-headless-shell";
+if (kind === "browser" && !process.env.CHROMIUM) {
+  if (existsSync(shell)) process.env.CHROMIUM = shell;
+  else console.log("These tests are faster after: apt-get install chromium-headless-shell");
+}
 
 if (kind !== "unit") {
   const chromium = process.env.CHROMIUM ?? "/usr/bin/chromium";
