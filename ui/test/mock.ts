@@ -9,6 +9,7 @@ import type { AddressInfo } from "node:net";
 import { extname, join, normalize } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Agents } from "./agents.ts";
+import { holdBack, type Delays } from "./delays.ts";
 import { Documents } from "./documents.ts";
 import { Tokens } from "./tokens.ts";
 
@@ -117,10 +118,13 @@ export class Mock {
   readonly documents = new Documents();
   readonly agents = new Agents(this.documents);
   private readonly server = createServer((req, res) => {
+    holdBack(req.socket, this.delays.next(req.method!, req.url!));
     this.serve(req, res).catch((e: unknown) => {
       if (e !== req.errored) throw e; // a page may close while it is sending a request
     });
   });
+
+  constructor(private readonly delays: Delays) {}
 
   holds(...lines: Line[]): void {
     this.lines.push(...lines.map(stored));

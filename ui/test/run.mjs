@@ -12,12 +12,15 @@
 // CHROMIUM names the browser (default: Debian's "chromium-headless-shell", or else "chromium"). With
 // SCREENSHOTS=DIR the browser tests leave pictures of the page there. TypeScript is bundled by
 // esbuild and run by node's own test runner; the last lines count the tests.
+//
+// The mock delays its answers by a seed, which is printed. OKLOG_MOCK_SEED=N repeats one.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { seedOf } from "./seed.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const kind = process.argv[2];
@@ -37,6 +40,12 @@ if (kind !== "unit") {
   if (!existsSync(join(here, "..", "dist", "index.html")))
     stop("The page is not built: npm --prefix ui run build");
 }
+
+const given = process.env.OKLOG_MOCK_SEED;
+const seed = seedOf(join(here, ".."), given);
+if (!seed) stop(`OKLOG_MOCK_SEED must be a whole number of at most 10 digits, not "${given}"`);
+process.env.OKLOG_MOCK_SEED = seed;
+if (kind !== "speed") console.log(`The mock delays its answers by OKLOG_MOCK_SEED=${seed}`);
 
 const words = (process.argv[3] ?? "").split(",");
 const sources = readdirSync(join(here, kind)).filter(
@@ -66,6 +75,7 @@ const ran = spawnSync(
   ],
   { stdio: "inherit", timeout: 900_000, env: { ...process.env, OKLOG_UI: join(here, "..") } },
 );
+if (ran.status !== 0 && kind === "browser") console.log(`For the same delays: OKLOG_MOCK_SEED=${seed}`);
 process.exit(ran.status ?? 1);
 
 function stop(sentence) {

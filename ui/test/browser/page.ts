@@ -2,6 +2,7 @@
 
 import { after, afterEach, before, beforeEach } from "node:test";
 import type { Browser } from "playwright-core";
+import { Delays } from "../delays.ts";
 import { Mock } from "../mock.ts";
 import { launch } from "./chromium.ts";
 
@@ -13,8 +14,8 @@ before(async () => {
   browser = await launch();
 });
 after(() => browser.close());
-beforeEach(async () => {
-  mock = new Mock();
+beforeEach(async (t) => {
+  mock = new Mock(new Delays(t.name));
   home = await mock.start();
 });
 afterEach(() => mock.stop());

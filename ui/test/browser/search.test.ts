@@ -79,11 +79,7 @@ test("search: degraded coverage and retention are said, full says nothing", asyn
 });
 
 test("search: an answer whose connection breaks is never called complete", async () => {
-  mock.query = async (_p, res) => {
-    await write(ok(res), ndjson({ line: "one" }));
-    await new Promise((done) => setImmediate(done));
-    res.destroy();
-  };
+  mock.query = (_p, res) => void ok(res).write(ndjson({ line: "one" }), () => res.destroy());
   const w = await Watched.open(browser, home);
   await w.ask("");
   await w.text(".notice.error", /connection to the node was lost.*may be missing/);

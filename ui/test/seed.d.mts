@@ -1,0 +1,1 @@
+export function seedOf(ui: string, given?: string): string | undefined;
