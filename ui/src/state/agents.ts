@@ -53,8 +53,13 @@ export function watchAgents(opened: () => string): () => void {
   });
 }
 
+// Looks are numbered: a poll from before a change may be answered after the look that follows the change.
+let looks = 0;
+let shownLook = 0;
+
 // Uses plain requests: a user who may read only some topics is not asked for a token.
 export async function lookAtAgents(id = "", stopped?: AbortSignal): Promise<void> {
+  const mine = ++looks;
   const [all, single, inputsNow, tagsNow, reachNow] = await Promise.all([
     getJson("../agents?brief=1", { stopped }),
     id ? getJson(`../agents/${encodeURIComponent(id)}`, { stopped }) : undefined,
@@ -62,7 +67,8 @@ export async function lookAtAgents(id = "", stopped?: AbortSignal): Promise<void
     readDocuments("agent"),
     askReach(undefined, stopped),
   ]);
-  if (stopped?.aborted) return;
+  if (stopped?.aborted || mine < shownLook) return;
+  shownLook = mine;
   trouble.value = all.json ? "" : whyNot(all.response);
   if (all.json) known.value = readFleet(all.json);
   one.value = readAgent(single?.json);

@@ -1,0 +1,30 @@
+// What the page knows of the agents when answers overtake each other.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { inputNamed, lookAtAgents } from "../../src/state/agents.ts";
+
+test("agents: a late answer from before a change does not bring the old input back", async (t) => {
+  let [version, arrived] = ["", Promise.resolve()];
+  t.mock.method(globalThis, "fetch", async () => {
+    const answer = new Response(JSON.stringify({ documents: [{ name: "nginx", version, document: {} }] }));
+    await arrived;
+    return answer;
+  });
+  t.mock.method(globalThis, "setTimeout", () => 0); // the time limits of requests would keep the test running
+  // The result lets the answers arrive, and returns the version that is shown then.
+  const ask = (now: string) => {
+    let arrive = () => {};
+    [version, arrived] = [now, new Promise((done) => (arrive = done))];
+    const looked = lookAtAgents();
+    return async () => {
+      arrive();
+      await looked;
+      return inputNamed("nginx")?.version;
+    };
+  };
+  const [first, second, third] = [ask("1"), ask("2"), ask("3")];
+  assert.equal(await first(), "1", "it does not wait for the newer ones");
+  assert.equal(await third(), "3");
+  assert.equal(await second(), "3");
+});
