@@ -59,6 +59,7 @@ test("agents: a change of many machines names each that did not follow", async (
   mock.agents.all[4]!.error = "/var/log/nginx/access.log: permission denied";
   mock.documents.put("input", "nginx", nginx);
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.locator("#agents").click();
   await w.text(".agents-table .all", /^web4.*db1/);
   for (const host of ["db1", "db2", "web4"]) await w.page.getByLabel(`Select ${host}`, { exact: true }).check();

@@ -11,6 +11,7 @@ const custom = "?q=&where=level%3Derror&from=2026-11-21T03:00:00.123Z&to=2026-11
 test("bar: a custom time leaves the box its width, and the name leads home", async () => {
   const w = await Watched.open(browser, `${home}${custom}&column=path`, { viewport: { width: 1440, height: 800 } });
   const width = async () => (await w.page.locator("#q").boundingBox())!.width;
+  await w.fullBar();
   const withCustom = await width();
   for (const id of ["#from", "#to"]) assert.ok(await w.page.locator(id).evaluate((e) => e.scrollWidth <= e.clientWidth), `${id} is cut off`);
   await w.screenshot("custom-time");

@@ -60,6 +60,7 @@ test("boards: pinning adds to what a colleague has just pinned, and old versions
   mock.holds(...sample);
   mock.documents.put("board", "shop", shop);
   const w = await Watched.open(browser, home + "?q=card");
+  await w.fullBar();
   await button(w, "Pin").click();
   await w.page.locator(".pin select").selectOption("shop");
   await w.page.getByRole("checkbox", { name: "Newest lines" }).uncheck();
@@ -88,6 +89,7 @@ test("saved searches: those of this browser are shared only on request, and stay
   const kept = [{ name: "Cards", address: "?q=card&window=1h" }, { name: "Links", address: "?q=link&window=1h" }];
   await w.page.evaluate((all) => localStorage.setItem("oklog.saved", all), JSON.stringify(kept));
   await w.page.reload();
+  await w.fullBar();
   const star = w.page.getByLabel("Saved and recent searches");
   await star.click();
   await w.text(".saved-searches", /SavedCards.*Only in this browserCards×Links×/);

@@ -99,6 +99,11 @@ export class Watched {
     return (await this.page.locator(selector).first().textContent()) ?? "";
   }
 
+  // Until the bar has the cluster's status and the bell. Each moves the buttons beside it when it arrives.
+  async fullBar(): Promise<void> {
+    await this.page.waitForFunction(() => document.querySelectorAll("#members .nodes, #standing").length === 2);
+  }
+
   async ask(q: string): Promise<void> {
     await this.page.locator("#q").fill(q);
     await this.page.locator("#q").press("Enter");

@@ -55,6 +55,7 @@ test("cluster: where lines come from, and why some were refused, is one row each
   ];
   mock.status = { ...node("01KAHX4Z5S"), nodes: [member("01KAHX4Z5S", node("01KAHX4Z5S", { inputs }))] };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.locator("#members").click();
   await w.text("dialog .inputs tr", /^fluent :2422410.0.0.70 lines\/sno line yet4 refused10.0.0.7, 12 s ago: a token is needed$/);
   await w.text("dialog .inputs tr + tr", /^lokiweb1, web2and 10 more1.23k lines\/s1 s ago$/);
@@ -155,6 +156,7 @@ test("words: on the page in Chinese no English is left", async () => {
     });
     return [...new Set(texts)].filter((s) => /[a-z]{3}/i.test(s.replace(kept, "")));
   };
+  await w.fullBar(); // the key "a" does nothing before
   await w.text("#members", /正常/);
   await w.text("#count", /行/);
   await w.text("#bars .told", /^每柱 1 分钟/);
@@ -163,7 +165,7 @@ test("words: on the page in Chinese no English is left", async () => {
   for (const key of ["?", "s", "h", "a"]) {
     await w.page.locator("#list").focus();
     await w.page.keyboard.press(key);
-    await w.page.getByRole("dialog").waitFor();
+    await w.page.getByRole("dialog").filter({ hasNotText: "正在加载" }).waitFor();
     assert.deepEqual(await left(), [], key);
     await w.page.keyboard.press("Escape");
   }
@@ -179,6 +181,7 @@ test("cluster: it says what lies on the disks and in the bucket, by the newest l
   ];
   mock.status = { ...node("01KAHX4Z5S"), nodes };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.locator("#members").click();
   await w.text("#storage", /^On disks 40 GB since 2026-11-1.In the bucket s3:..acme.prod · 1.1 TB since 2026-01-0. · .25.30 a month · 130 MB to upload$/);
   await w.close();

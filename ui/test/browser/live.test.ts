@@ -13,6 +13,7 @@ test("live: live shows records as they come and stays at the end", async () => {
     (out = ok(res)).flushHeaders();
   };
   const w = await Watched.open(browser, home + "?q=&where=topic=web");
+  await w.fullBar();
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.text("#state", /live/);
   for (let i = 0; i < 200; i++) await write(out!, ndjson({ line: `line ${i}` }));
@@ -67,6 +68,7 @@ test("live: it is live when the node has answered, and not before", async () => 
     out = res;
   };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.text("#state", /^connecting/);
   while (!out) await new Promise((done) => setImmediate(done));
@@ -82,6 +84,7 @@ test("live: a row that is read in a live view stays where it is", async () => {
     (out = ok(res)).flushHeaders();
   };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.text("#state", /live/);
   for (let i = 0; i < 100; i++) await write(out!, ndjson({ line: `line ${i}` }));
@@ -109,6 +112,7 @@ test("live: a live stream keeps the newest lines", async () => {
     }
   };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.page.getByText("n 59999", { exact: true }).waitFor();
   await w.text("#count", /^(1\d,\d{3}|20,000)\+ lines$/);
@@ -127,6 +131,7 @@ test("live: a live view that broke off goes on where it was, with nothing twice"
     ok(res).write(two! + three!);
   };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.getByRole("button", { name: "Live" }).click();
   await w.text("#notices", /Lost the connection/);
   missed();

@@ -50,8 +50,8 @@ test("login: where a session ends, lines and typed words stay, and more lines co
   const w = await Watched.open(browser, home + "?q=line");
   await signIn(w);
   await w.text("#count", /^400 lines$/);
-  mock.tokens.remove(token);
   await w.page.locator("#q").fill("what I was about to ask");
+  mock.tokens.remove(token);
   await w.page.locator("#list").hover();
   await w.page.mouse.wheel(0, -2500);
   await w.text("#login .reason", /^Your session has expired/);
@@ -139,6 +139,7 @@ test("login: who sees some topics finds no empty columns on the cluster's page",
   const nothing = { ingest: null, store: null, access: null, disks: [], attention: [], notes: [] };
   mock.status = { ...status, ...nothing };
   const w = await Watched.open(browser, home);
+  await w.fullBar();
   await w.page.locator("#members").click();
   await w.text("dialog .facts", /1 node · answers are complete/);
   assert.deepEqual(await w.page.getByRole("columnheader").allTextContents(), ["Node"]);

@@ -64,7 +64,7 @@ test("standing: the list has what fires on top, and how far each standing query 
   await w.text("dialog", /did not answer.*oom · web0<i>-long.*and 71 more.*to-es/);
   await w.text("dialog table:last-of-type", /90 minretrying231 lines\/s5M lines12/);
   await w.text("dialog table:last-of-type .error", /^3 s ago: refused <img src=x><i>/);
-  const { scrollWidth, clientWidth } = await w.page.locator("dialog").evaluate((e) => e);
+  const [scrollWidth, clientWidth] = await w.page.locator("dialog").evaluate((e) => [e.scrollWidth, e.clientWidth]);
   assert.equal(scrollWidth, clientWidth, "nothing is wider than the window");
   await w.screenshot("standing-phone");
   await w.close();
@@ -136,7 +136,9 @@ test("standing: who may see some topics only, or asks an older node, is told not
   fill(1);
   const w = await Watched.open(browser, home + "?q=");
   await w.page.getByLabel("Token").fill("oklog_ann");
+  const refused = w.page.waitForResponse((r) => r.url().endsWith("/standing") && r.status() === 403);
   await w.page.keyboard.press("Enter");
+  await refused;
   await w.text("#count", /^3 lines$/);
   assert.equal(await w.page.locator("#login, #standing, #firing:visible").count(), 0);
   assert.equal(await w.page.getByRole("button", { name: "Alert me" }).count(), 0);
