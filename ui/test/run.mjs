@@ -16,7 +16,7 @@
 // The mock delays its answers by a seed, which is printed. OKLOG_MOCK_SEED=N repeats one.
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -51,7 +51,7 @@ const words = (process.argv[3] ?? "").split(",");
 const sources = readdirSync(join(here, kind)).filter(
   (f) => f.endsWith(".test.ts") && words.some((w) => (w.endsWith(".ts") ? f === w : f.includes(w))),
 );
-rmSync(out, { recursive: true, force: true });
+if (sources.length === 0) stop(`No file in ui/test/${kind} matches "${process.argv[3]}"`);
 await build({
   entryPoints: sources.map((f) => join(here, kind, f)),
   outdir: out,
