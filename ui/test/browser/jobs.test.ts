@@ -1,6 +1,6 @@
 // What people do at the page each day, on three real nodes that hold a shop's logs and get more: by mouse, by
-// keyboard alone and on a phone, with three clicks at most, and once more by mouse in Chinese and dark. With
-// OKLOG_ALL_JOBS=1 (scripts/test --all) also by keyboard and on a phone in Chinese and dark. LINES says how many lines
+// keyboard alone and on a phone, with three clicks at most, in English and in Chinese and dark. Each job runs in
+// some of these six modes, and in all with OKLOG_ALL_JOBS=1 (scripts/test --all). LINES says how many lines
 // the last hour has. docs/tour.md shows the same jobs; PICTURES=DIR makes its pictures.
 
 import assert from "node:assert/strict";
@@ -26,10 +26,16 @@ const jobs: readonly Job[] = [
   ...typingJobs,
   ...[newSinceYesterday, findUnusual, compareWithHourBefore, percentileByPath, boardOfThree],
 ];
-const runs = [
-  ...ways.map((way) => ({ way, language: "en" as const })),
-  ...ways.filter((way) => way === "mouse" || process.env.OKLOG_ALL_JOBS).map((way) => ({ way, language: "zh" as const })),
-];
+const modes = (["en", "zh"] as const).flatMap((language) => ways.map((way) => ({ way, language })));
+
+// By mouse in English, as in the pictures, and in one of the other modes, which the jobs take in turn.
+function modesOf(job: Job): typeof modes {
+  if (process.env.OKLOG_ALL_JOBS) return modes;
+  if (job.checksEachWay) return modes.filter(({ language }) => language === "en");
+  const turn = jobs.filter((other) => !other.checksEachWay).indexOf(job);
+  return [modes[0]!, modes[1 + (turn % (modes.length - 1))]!];
+}
+
 const program = process.env.OKLOG_BIN;
 const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";
 
@@ -47,7 +53,7 @@ after(async () => {
 });
 
 for (const job of jobs) {
-  for (const { way, language } of runs) {
+  for (const { way, language } of modesOf(job)) {
     test(`jobs: ${job.name} (${way}${language === "zh" ? ", Chinese, dark" : ""})`, { skip, timeout: 60_000 }, async () => {
       const p = await Person.at(browser, cluster.nodes[0]!.page + (job.from ?? ""), way, language);
       await (job[way] ?? job.mouse)(p, cluster);

@@ -10,6 +10,7 @@ export interface Job {
   mouse: Steps;
   keyboard?: Steps; // the same as by mouse, if that only uses and types
   phone?: Steps; // the same as by mouse, if not given
+  checksEachWay?: true; // `sees` depends on the way, so every way always runs
   sees: (p: Person, of: Cluster) => Promise<void>; // what the person wanted
 }
 

@@ -60,6 +60,7 @@ const found = "bank does not answer";
 export const exportLines: Job = {
   name: "export",
   picture: "export",
+  checksEachWay: true,
   from: `?q=${encodeURIComponent(found)}&where=topic%3Dpayments`,
   mouse: (p) => download(p, "CSV: for a spreadsheet"),
   keyboard: (p) => download(p, "JSON lines: with time, topic and labels"),

@@ -33,6 +33,7 @@ async function chooseSpike(p: Person, of: Cluster): Promise<void> {
 export const countByMinute: Job = {
   name: "count by minute",
   picture: "count",
+  checksEachWay: true,
   mouse: async (p, of) => p.page.mouse.move(...(await spikeOf(p, of))),
   keyboard: chooseSpike,
   phone: async (p, of) => p.clickAt(...(await spikeOf(p, of))),
@@ -46,6 +47,7 @@ export const countByMinute: Job = {
 export const zoom: Job = {
   name: "zoom into a spike",
   picture: "spike",
+  checksEachWay: true,
   from: "?q=&where=level%3Derror",
   mouse: async (p, of) => p.clickAt(...(await spikeOf(p, of))),
   async keyboard(p, of) {
