@@ -52,7 +52,7 @@ struct digest_sum_codec {
 struct topics_codec {
   static ordered_json write(const shared_topics& topics) { return topics.all(); }
   static bool read(const json& from, shared_topics& to) {
-    shared_topics::manifest topics;
+    shared_topics::list topics;
     const bool valid = json_elements<plain_value>{{}}.read(from, topics);
     to = std::move(topics);
     return valid && std::is_sorted(to.begin(), to.end());
@@ -225,7 +225,7 @@ result<day_manifest> parse_manifest(const ulid& cluster, std::string_view text) 
       !std::is_sorted(manifest.replaces.begin(), manifest.replaces.end())) {
     return fail(errc::corruption, "its first line is invalid");
   }
-  std::map<shared_topics::manifest, shared_topics> topic_sets;
+  std::map<shared_topics::list, shared_topics> topic_sets;
   while (!text.empty() && manifest.entries.size() < count) {
     auto entry = parse_manifest_entry(take_manifest_line(text), manifest.day);
     if (!entry)

@@ -4,6 +4,7 @@
 
 #include "features/cases/node/case_reader.h"
 #include "features/cases/node/case_search.h"
+#include "node/erasures/erasure_keeper.h"
 #include "node/lists/list_shelf.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/utf8.h"
