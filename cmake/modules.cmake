@@ -62,3 +62,12 @@ function(oklog_test folder)
     set_tests_properties(${cases} PROPERTIES COST ${T_COST})
   endif()
 endfunction()
+
+# oklog_fast_malloc(TARGET): a sixth of a simulation's time goes to malloc, and nothing in it is secret
+# or lives long. The sanitizers bring their own.
+function(oklog_fast_malloc target)
+  find_library(TCMALLOC tcmalloc_minimal)
+  if(TCMALLOC AND NOT OKLOG_SANITIZE)
+    target_link_libraries(${target} PRIVATE ${TCMALLOC})
+  endif()
+endfunction()

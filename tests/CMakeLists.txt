@@ -30,6 +30,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(testing/sim oklog_sim)
   # All tests of whole nodes are one program, since most of its code is the fixtures that they share.
   oklog_test(node PARTS 18 COST 60 oklog_server oklog_sim ALSO server agent features/*/node)
+  oklog_fast_malloc(node_test)
   oklog_test(testing/history oklog_history)
   oklog_test(cmd oklog_cmd oklog_sim)
   add_subdirectory(fuzz)

@@ -5,12 +5,7 @@ target_include_directories(simulate PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_D
 oklog_hot_libraries(hot oklog_history)
 target_link_libraries(simulate PRIVATE ${hot} oklog_history CLI11::CLI11)
 oklog_precompiled(simulate)
-# A sixth of its time goes to malloc, and nothing of it is secret or lives long: a faster one, where
-# there is one. The sanitizers bring their own.
-find_library(TCMALLOC tcmalloc_minimal)
-if(TCMALLOC AND NOT OKLOG_SANITIZE)
-  target_link_libraries(simulate PRIVATE ${TCMALLOC})
-endif()
+oklog_fast_malloc(simulate)
 
 # In the release tree: the goals for membership, and whole clusters, over fixed seeds and those that
 # failed once. In the debug tree the sanitizers watch some more. As many as fit into the minutes: a
