@@ -33,7 +33,7 @@ const erased_remains::content& erased_remains::read(const std::string& bytes) {
 
 erased_remains::files erased_remains::files_with_erased(std::size_t node, const ulid& erasure) {
   files found;
-  const std::set<ulid>& listed = erasures_.all().at(erasure).first_manifest;
+  const std::set<ulid>& listed = erasures_.all().at(erasure).first_list;
   const sim::disk& d = nodes_.host(node).stored();
   for (const std::string& path : d.files()) {
     for (const ulid& id : read(*d.contents(path)).records) {
