@@ -50,7 +50,8 @@ def too_long(texts: list[str], limit: int, names: list[str]) -> list[str]:
 
 
 def main() -> int:
-    pages = {page: page.read_text(encoding="utf-8") for page in [*TOP.glob("*.md"), *TOP.glob("docs/**/*.md"), *TOP.glob("src/**/*.md")]}
+    files = [*TOP.glob("*.md"), *TOP.glob("docs/**/*.md"), *TOP.glob("src/**/*.md")]
+    pages = {page: page.read_text(encoding="utf-8") for page in files}
     assert broken({TOP / "a.md": "# A b\n[x](#a-b) [y](#c)"}) == ["a.md: #c leads nowhere"]
     assert too_long(["a b", "c"], 2, []) and not too_long(["a b", "c"], 3, [])
     manuals, _, details = zip(*(pages[TOP / page].partition(DETAIL) for page in USERS))

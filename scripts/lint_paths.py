@@ -14,7 +14,7 @@ FUNCTION = re.compile(r"(?:\w+::)*(\w+)\(\)")
 
 
 def places(page: str, path: str) -> list[pathlib.Path]:
-    return [found for home in (*HOMES, pathlib.PurePath(page).parent) for found in (TOP / home).glob(path)]
+    return [found for home in (*HOMES, str(pathlib.PurePath(page).parent)) for found in (TOP / home).glob(path)]
 
 
 def complaints(page: str, text: str) -> Iterator[str]:

@@ -90,7 +90,8 @@ def for_test(path: pathlib.PurePath) -> Iterator[Test]:
     if program == "process" and path.suffix == ".py":
         yield from process_tests({file} | users_of(path.stem, process_files(), IMPORT, None))
     elif program in OF_WHOLE_NODES:
-        yield from unit_tests(program, {file} | users_of(str(path.relative_to("tests")), files_of(program), INCLUDE, TOP / "tests"))
+        users = users_of(str(path.relative_to("tests")), files_of(program), INCLUDE, TOP / "tests")
+        yield from unit_tests(program, {file} | users)
     elif any(file.suffix == ".cc" for file in files_of(program)):
         yield "module", program
 
