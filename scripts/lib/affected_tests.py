@@ -23,6 +23,7 @@ IMPORT = re.compile(r"^(?:import|from) (\w+)", re.M)
 # Folders whose tests have another word in their names.
 OTHER_NAMES = {"upkeep": "repair", "coverage": "verdict", "intake": "pushed", "standing": "alerts", "fleet": "agents",
                "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case"}
+KINDS_OF_QUERY = {"cluster_context", "cluster_labels", "cluster_stream", "count_by"}
 
 Test = tuple[str, str]
 
@@ -72,6 +73,8 @@ def for_source(path: pathlib.PurePath, inner: list[str], header: str) -> Iterato
     module, program = module_of(str(path)), test_program_of(str(path))
     name = module.split("/")[-1]
     subjects = {path.stem, *inner[:1]} | {OTHER_NAMES[folder] for folder in [name, *inner[:1]] if folder in OTHER_NAMES}
+    if path.is_relative_to("src/node/query"):
+        subjects |= KINDS_OF_QUERY
     if not files_of(program):  # it is only tested in whole nodes
         program = "node"
     if program in OF_WHOLE_NODES:

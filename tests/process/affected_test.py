@@ -29,6 +29,10 @@ class Choice(unittest.TestCase):
                 tests = chosen(*(str(file.relative_to(TOP)) for file in folder.iterdir()))
                 self.assertTrue([test for test in tests if test.startswith("node ")], folder.name)
 
+    def test_the_queries_of_a_node_have_those_of_context_and_costs(self):
+        tests = chosen("src/node/query/part_round.cc")
+        self.assertLessEqual({"node cluster_context_test", "node cluster_labels_test"}, set(tests))
+
     def test_every_feature_has_one_of_whole_processes(self):
         for folder in (TOP / "src/features").iterdir():
             tests = chosen(f"src/features/{folder.name}/node/{folder.name}_feature.h")
