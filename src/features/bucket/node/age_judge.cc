@@ -19,14 +19,15 @@ bool age_judge::can_judge(const ulid& cluster) const {
 bucket::object_age age_judge::age_of(const bucket::stored_object& object) const {
   if (!can_judge(object.cluster)) return bucket::object_age::unknown;
   const bucket::expiry& times = *times_.in_force();
-  if (times.is_past(object, now_)) return bucket::object_age::past;
+  if (times.is_past(object, now_) && times_.is_current()) return bucket::object_age::past;
   // A store whose clock is a little behind does not undo the mark of another one.
   const bool close = times.is_past(object, now_ + context_.options.timing.hold);
   return close ? bucket::object_age::unknown : bucket::object_age::young;
 }
 
 std::uint64_t age_judge::first_kept_day(const ulid& cluster) const {
-  return can_judge(cluster) ? times_.in_force()->first_kept_day(cluster, now_) : 0;
+  if (!can_judge(cluster) || !times_.is_current()) return 0;
+  return times_.in_force()->first_kept_day(cluster, now_);
 }
 
 std::uint64_t age_judge::first_day_worth_a_manifest(const ulid& cluster) const {

@@ -102,7 +102,8 @@ env::awaitable<result<>> times_ledger::retire(std::string key) {
 
 env::awaitable<result<>> times_ledger::update(bucket::contents_ptr known) {
   const ulid cluster = known->clusters().front().id;
-  const bucket::object_times own = bucket::times_of(context_.store.log().rules());
+  rules_ = context_.store.log().rules();
+  const bucket::object_times own = bucket::times_of(rules_);
   const std::string text = bucket::times_text(own);
   const std::string own_key =
       bucket::folder_of(cluster) + "keep/" + format(bucket::name_hash(text));

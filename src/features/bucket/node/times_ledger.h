@@ -29,6 +29,8 @@ class times_ledger {
   const std::optional<change>& coming() const { return coming_; }
   // Whether that cluster's objects may expire: its times have been on record for a day of waiting.
   bool settled(const ulid& cluster) const;
+  // False if the store's rules have changed since update() began, so that a time may be longer now.
+  bool is_current() const { return rules_ == context_.store.log().rules(); }
 
  private:
   struct record {
@@ -46,6 +48,7 @@ class times_ledger {
   env::awaitable<result<>> retire(std::string key);
 
   const bucket_context& context_;
+  keep_rules rules_;
   records ours_;
   bucket::expiry::times_by_cluster restored_;
   std::map<ulid, wall_time> on_record_since_;
