@@ -108,8 +108,8 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 // labels alone, and would find nothing; this they leave out, and so does the echo (rule K32). For
 // the same reason a condition on an extracted field is `extracted`, and one on patterns has a
 // name that only nodes with the same rules of shapes know.
-static_assert(shape_rules == 1, "rename the parameter");
-constexpr const char* pattern_parameter = "pattern1";
+static_assert(shape_rules == 2, "rename the parameter");
+constexpr const char* pattern_parameter = "pattern2";
 // The same for derived labels, which an older node would take for fields that no line has.
 constexpr const char* derived_parameter = "derived";
 constexpr const char* derived_search_parameter = "derived_search";

@@ -16,7 +16,7 @@
 namespace oklog {
 
 // The version of the rules. Raise it whenever a line may get another shape than before.
-inline constexpr std::uint32_t shape_rules = 1;
+inline constexpr std::uint32_t shape_rules = 2;
 inline constexpr std::size_t shape_bytes_max = 400;
 inline constexpr std::size_t merged_shapes_min = 20;
 inline constexpr std::string_view variable_mark = "<*>";
