@@ -1,5 +1,6 @@
 #include "oklog/base/percent.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/other_reading.h"
 #include "oklog/query/query.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/shape.h"
@@ -43,6 +44,7 @@ answer_summary first_word(const query& q, coverage covered) {
   answer_summary said{
       std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
   said.search = needs_search_support(q) ? 1 : 0;
+  said.field_rules = depends_on_reading(q) ? field_rules : 0;
   said.bare = q.bare ? 1 : 0;
   return said;
 }

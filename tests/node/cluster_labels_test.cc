@@ -86,14 +86,20 @@ class older_node final : public api::part_service {
     (void)co_await out.send_error(404, "no such route");
   }
 
+  // Instead, it knows labels and searches, but finds no field in any line.
+  void miss_all_fields() { misses_fields_ = true; }
+
  private:
   static constexpr std::uint16_t port = 7660;
-  static query as_it_knows(query q) {
+  query as_it_knows(query q) const {
+    if (misses_fields_ && q.where.texts().empty()) return q;
+    if (misses_fields_) q.topics = {"nothing"};
     q.where = {};
     q.extracted = {};
     q.labels = false;
     return q;
   }
+  bool misses_fields_ = false;
   some_nodes& c_;
   some_nodes::part& part_;
   std::unique_ptr<env::listener> listener_;
@@ -170,6 +176,25 @@ TEST_CASE("K32: lines of a node that cannot count by fields are counted by the o
   };
   CHECK(result("&calc=sum(status)") == 1204);
   CHECK(result("&calc=sum(class)&extract=%3D(%3FP%3Cclass%3E.)&where=class%3E2") == 10);
+}
+
+TEST_CASE("K32: lines that a node reads by other rules are chosen by the one that was asked",
+          "[node][cluster]") {
+  some_nodes c({role::ingeststore, role::ingest});
+  senders web(c, 1);
+  older_node old(c, 1);
+  old.miss_all_fields();
+  const auto seen = c.watch(0, "where=status%3D502");
+  c.world.run_for(1s);
+  web.send(0, 1, "status=200 took=502\nstatus=502\nstatus=503\n");
+  c.world.run_for(10s);
+  REQUIRE(seen->size() == 2);  // the first is the head of the answer
+  CHECK(has(seen->back().line, "status=502"));
+  const answer first = c.query(0, "limit=1&where=status%3D502");
+  CHECK(first.body.ends_with(" status=502\n"));
+  CHECK(first.trailer("X-Oklog-Coverage") == "full");
+  CHECK(c.query(0, "count&where=status%3E500").body == "2\n");
+  CHECK(c.query(0, "count&" + web.where(0)).body == "3\n");
 }
 
 TEST_CASE("K32: lines of a node that knows no shapes are grouped by the one that was asked",

@@ -92,7 +92,7 @@ struct answer_summary {
   std::uint64_t conditions = 0;  // query::conditions()
   std::uint64_t extracts = 0;    // patterns that define fields
   std::uint64_t measured = 0;    // grouping::measured()
-  // By which rules (fields.h) it has read the fields that lines are counted by; 0: it has not.
+  // By which rules (fields.h) it has read lines, to choose or to count them; 0: it does not say.
   std::uint64_t field_rules = 0;
   // By the clock that dates its lines, unix; 0: it does not say.
   std::uint64_t now_ms = 0;

@@ -6,6 +6,7 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
 #include "node/query/old_hours.h"
+#include "oklog/query/other_reading.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 
@@ -777,12 +778,17 @@ env::awaitable<result<>> cluster_answer::connect(answer_source& s,
   const bool other_erasures =
       s.summary.erased != erased_mark(s.ask.q.erased, s.ask.q.from, s.ask.q.to);
   s.outdated = !understands(s.summary, s.ask.q) || other_rules;
-  if (!s.outdated && !other_erasures) co_return result<>{};
+  const bool other_reading = reads_differently(s.summary, s.ask.q);
+  if (!s.outdated && !other_erasures && !other_reading) co_return result<>{};
   s.recheck = true;
   const bool limited = other_erasures && s.ask.q.limit != no_limit;
-  if (!s.ask.hashes && !limited) co_return result<>{};
+  if (!s.ask.hashes && !limited && !other_reading) co_return result<>{};
+  if (other_reading) {
+    CO_TRY_LET(s.ask.q, for_any_reading(s.ask.q));
+  }
   s.ask.hashes = false;
   if (limited) s.ask.q.limit = no_limit;
+  answer.reset();
   co_return co_await read_first_frame(s, answer);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "oklog/base/backoff.h"
+#include "oklog/query/other_reading.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/segment/block.h"
 
@@ -155,18 +156,17 @@ std::string live_followers::unfollowed() const {
 }
 
 // An ingester that predates labels ignores conditions on them (rule K32).
-void live_followers::note_version(const std::string& address, const std::string& begun) {
-  const auto said = parse_summary(begun);
+void live_followers::note_version(const std::string& address, const answer_summary& said) {
   std::size_t shown = 0;
   for (std::size_t i = 0; i < q_.where.size(); ++i) {
     if (!hidden_from_older_nodes(q_, q_.where[i])) ++shown;
   }
-  if (said && said->where >= shown) {
+  if (said.where >= shown) {
     outdated_.erase(address);
   } else if (q_.where.asks_labels()) {
     outdated_.insert(address);
   }
-  if (q_.bare && (!said || said->bare == 0)) {
+  if (q_.bare && said.bare == 0) {
     lack_added_.insert(address);
   } else {
     lack_added_.erase(address);
@@ -192,22 +192,33 @@ env::awaitable<void> live_followers::follow(std::string address, follower& f) {
   }
 }
 
+// Returns the answer after its first frame. An ingester that reads lines by other rules is asked
+// again, for more (rule K32).
+env::awaitable<result<api::part_answer>> live_followers::connect(std::string address, query asked) {
+  for (bool widened = false;; widened = true) {
+    CO_TRY_LET(auto answer, co_await api::ask_live(http::client(env_), address, asked));
+    CO_TRY_LET(const auto first, co_await answer.next());
+    if (!first) co_return fail(errc::corruption, "the beginning of its answer is missing");
+    CO_TRY_LET(const answer_summary said, parse_summary(first->bytes));
+    if (!widened) note_version(address, said);
+    if (widened || !reads_differently(said, asked)) co_return std::move(answer);
+    CO_TRY_LET(asked, for_any_reading(asked));
+  }
+}
+
 env::awaitable<result<>> live_followers::read(std::string address, follower& f) {
   query asked = q_;
   asked.labels = q_.needs_labels();
   asked.from = f.history ? f.since : begun_;
   asked.from_given = f.history;
   f.history = true;  // the next time
-  CO_TRY_LET(auto answer, co_await api::ask_live(http::client(env_), address, std::move(asked)));
+  CO_TRY_LET(auto answer, co_await connect(address, std::move(asked)));
+  f.tried = true;
+  tried_.notify();
+  if (std::exchange(f.lost, false)) note_gap(address, f.since);
   while (true) {
     CO_TRY_LET(auto frame, co_await answer.next());
     if (!frame) co_return result<>{};
-    f.tried = true;
-    if (frame->kind == api::part_kind::begun) {
-      tried_.notify();
-      note_version(address, frame->bytes);
-      if (std::exchange(f.lost, false)) note_gap(address, f.since);
-    }
     if (frame->kind == api::part_kind::alive) {
       if (const auto ms = api::parse_given(frame->bytes)) f.since = shortly_before(*ms);
     }

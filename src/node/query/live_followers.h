@@ -56,10 +56,11 @@ class live_followers {
   };
   env::awaitable<void> update();
   env::awaitable<void> follow(std::string address, follower& f);
+  env::awaitable<result<api::part_answer>> connect(std::string address, query asked);
   env::awaitable<result<>> read(std::string address, follower& f);
   void remember(const std::string& address, const ulid& since);
   void remember_absent();
-  void note_version(const std::string& address, const std::string& begun);
+  void note_version(const std::string& address, const answer_summary& said);
   void note_gap(const std::string& address, const ulid& since);
 
   env::environment env_;

@@ -1,0 +1,47 @@
+#include "oklog/query/other_reading.h"
+
+#include <catch2/catch.hpp>
+
+using namespace oklog;
+
+namespace {
+
+// What a node with other rules is sent, without the range.
+std::string sent_to_other_reader(const parameters& asked) {
+  const query wide = for_any_reading(parse_query(asked, wall_time()).value()).value();
+  std::string text;
+  for (const auto& [name, value] : to_peer_parameters(wide)) {
+    if (name == "from" || name == "to") continue;
+    text.append(text.empty() ? "" : " & ").append(name).append(": ").append(value);
+  }
+  return text;
+}
+
+}  // namespace
+
+TEST_CASE("K32: only questions about fields and meanings depend on a node's reading", "[query]") {
+  const auto differs = [](const parameters& asked) {
+    const query q = parse_query(asked, wall_time()).value();
+    CHECK_FALSE(reads_differently(parse_summary(to_json(first_word(q, {}))).value(), q));
+    return reads_differently({}, q);
+  };
+  CHECK_FALSE(differs({{"q", "/api/orders"}}));
+  CHECK_FALSE(differs({{"search", "timeout -retry"}}));
+  CHECK_FALSE(differs({{"where", "label.host=web1"}, {"where", "topic=db"}}));
+  CHECK(differs({{"where", "status=502"}}));
+  CHECK(differs({{"where", "label.size>1MB"}}));
+  CHECK(differs({{"search", "level>=error"}}));
+  CHECK(differs({{"search", "can't"}}));
+}
+
+TEST_CASE("K32: a node with other rules is asked for the words that every match has", "[query]") {
+  CHECK(sent_to_other_reader({{"where", "trace=4bf92f35"}, {"limit", "5"}}) ==
+        "labels: 1 & search: (label.trace=4bf92f35 OR 4bf92f35)");
+  CHECK(sent_to_other_reader({{"where", "level=error"}, {"q", "disk"}, {"limit", "5"}}) ==
+        "labels: 1 & q: disk");
+  CHECK(sent_to_other_reader({{"where", "status!=200"}, {"where", "label.host=a"}}) ==
+        "where: label.host=a & labels: 1");
+  CHECK(sent_to_other_reader({{"search", "status>=500 OR timeout"}}) == "labels: 1");
+  CHECK(sent_to_other_reader({{"where", "service_name=cart"}}) == "labels: 1");
+  CHECK(sent_to_other_reader({{"search", R"("/api/orders" -"a/b")"}}) == "search: orders");
+}
