@@ -30,6 +30,7 @@ struct encoder::state {
   outcome cut_lines(std::string_view text);
   outcome refusal() const { return cutter.is_full() ? outcome::irregular : outcome::plain_text; }
   void add_columns();
+  void add_optional(std::span<const optional_stream> given);
   bool decodes_to(std::string_view frames, std::string_view text);
 
   line_rules& rules;
@@ -42,6 +43,7 @@ struct encoder::state {
   column_encoder types;
   frame_writer writer{streams};
   std::vector<std::string_view> values;
+  std::string wrappers;  // the bytes of wrappers_stream
   reader checker;
   std::string decoded;
   std::vector<text_span> ids;
@@ -68,7 +70,9 @@ outcome encoder::state::cut_lines(std::string_view text) {
 }
 
 void encoder::state::add_columns() {
-  for (const planned_column& c : plan.columns()) {
+  wrappers.clear();
+  for (std::size_t number = 0; number < plan.columns().size(); ++number) {
+    const planned_column& c = plan.columns()[number];
     if (c.kind == value_kind::container) {
       writer.add_column(c.name, c.kind, c.count, nullptr);
       continue;
@@ -76,12 +80,25 @@ void encoder::state::add_columns() {
     values.resize(c.count);
     std::ranges::transform(plan.values(c), values.begin(),
                            [this](text_span span) { return cut.view(span); });
+    if (c.kind == value_kind::quoted && rules.wraps_fields(c.name, values)) {
+      put_varint(wrappers, number);
+    }
     writer.add_column(c.name, c.kind, c.count, &types.encode(c.name, c.kind, values));
   }
   const std::string name = "level";
   levels.find_levels(cut, pieces, values);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (values[i].empty()) values[i] = rules.implied_level(cut.view(cut.lines[i].text));
+  }
   writer.add_column(name, value_kind::level, values.size(),
                     &types.encode(name, value_kind::level, values));
+}
+
+void encoder::state::add_optional(std::span<const optional_stream> given) {
+  std::vector<optional_stream> all(given.begin(), given.end());
+  if (!wrappers.empty()) all.push_back({wrappers_stream, wrappers});
+  std::ranges::sort(all, {}, &optional_stream::number);
+  for (const optional_stream& stream : all) writer.add_optional(stream);
 }
 
 bool encoder::state::decodes_to(std::string_view frames, std::string_view text) {
@@ -105,7 +122,7 @@ outcome encoder::encode(std::string_view text, std::string& frames,
   s.writer.add_stream(s.plan.first_steps(), stream_content::text);
   s.writer.add_stream(s.plan.other_steps(), stream_content::text);
   s.add_columns();
-  for (const optional_stream& stream : optional) s.writer.add_optional(stream);
+  s.add_optional(optional);
   const block_sizes sizes{s.rules.version(), text.size(), s.cut.lines.size(), s.plan.pieces()};
   if (!s.writer.finish(sizes, frames)) return outcome::too_large;
   if (s.decodes_to(frames, text)) return outcome::encoded;

@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ASSERT(outcome != columns::outcome::mismatch, "the columns decode to the text");
   if (outcome != columns::outcome::encoded) return 0;
 
-  std::vector<std::string> names{"level", "a", "a.b", "status", "host"};
+  std::vector<std::string> names{"level", "a", "a.b", "status", "host", "message.status"};
   field_reader fields;
   for (const std::string_view line : split(input, '\n')) {
     for (const text_field& f : fields.all(line)) {

@@ -25,7 +25,8 @@ field_values find(field_reader& reader, std::string_view name, std::string_view 
 
 // Names are found as they are written: not where plain letters are escaped, or coloured.
 bool plainly_written(std::string_view text) {
-  return text.find("\\u") == text.npos && text.find('\x1b') == text.npos;
+  return text.find("\\u") == text.npos && text.find("\\x") == text.npos &&
+         text.find('\x1b') == text.npos;
 }
 
 void check_members(field_reader& reader, std::string_view text) {

@@ -1,4 +1,4 @@
-"""`where` beside jq and python's json, over the same random lines: broken ones, repeated names, escapes, numbers as text."""
+"""`where` beside jq and python's json, over the same random lines: truncated ones, repeated names, escapes, numbers as text."""
 import json
 import os
 import random
@@ -33,8 +33,7 @@ def some_line(draw):
 
     line = "{" + ("," + gap).join(dumped(name) + ":" + gap + dumped(value) for name, value in members) + "}"
     if draw.random() < 0.2:
-        at = draw.randrange(len(line))
-        line = line[:at] + draw.choice(["", '"', "}", ",", "\\"]) + line[at + 1:]
+        line = line[:draw.randrange(1, len(line))]
     return line
 
 
@@ -104,14 +103,63 @@ class Csv(oklog.Case):
             f.write("at,took,route\n" + "".join(f"{i},{i}ms,/r{i % 3}\n" for i in range(300)))
         self.popen("forward", "-file", file + "*", "-spool", os.path.join(self.where, "spool"), "tcp://" + node.durable)
         oklog.until(lambda: node.query("-c", "").stdout == b"301\n", "all lines")
-        counts = {b"/r0\t100", b"/r1\t100", b"/r2\t100", b"route\t1"}
+        counts = {b"/r0\t100", b"/r1\t100", b"/r2\t100", b"(none)\t1"}
         for _ in ("received", "stored"):
             self.assertEqual(node.query("-c", "-where", "took>=250ms").stdout, b"50\n")
+            self.assertEqual(node.query("-c", "-where", "route!=/r0").stdout, b"200\n")
             self.assertEqual(node.query("-fields", "route,at", "-where", "took=7ms").stdout, b"/r1\t7\n")
             self.assertEqual(set(node.query("-top", "route").stdout.splitlines()), counts)
             oklog.until(node.queue_is_empty, "the store to take it")
         self.assertEqual(oklog.run("query", "-c", "-where", "took>=250ms", "-files", file).stdout, b"50\n")
         self.assertEqual(set(oklog.run("query", "-top", "route", "-files", file).stdout.splitlines()), counts)
+
+
+class NamedColumns(oklog.Case):
+    TOP = "#Software: IIS\r\n"
+    ROWS = "#Fields: cs-method sc-status time-taken\r\nGET 500 930\r\nGET 200 12\r\n"
+    OTHER = "#Fields: cs-method time-taken sc-status\r\nGET 500 200\r\nGET 7 503\r\n"
+
+    def append(self, name, text):
+        path = os.path.join(self.where, name)
+        with open(path, "ab") as f:
+            f.write(text.encode())
+        return path
+
+    def test_each_header_of_a_file_or_pipe_holds_up_to_the_next(self):
+        text = self.TOP + self.ROWS + self.TOP + self.OTHER
+        for source in (self.append("a.log", text), "-"):
+            done = oklog.run("query", "-where", "sc-status>=500", "-fields", "time-taken", "-files", source, stdin=text.encode())
+            self.assertEqual(done.stdout, b"930\n7\n")
+
+    def test_an_agent_finds_a_header_that_is_written_later(self):
+        node = self.node(*oklog.QUICK).start()
+        file = self.append("a.log", self.TOP)
+        self.popen("forward", "-file", file, "-spool", os.path.join(self.where, "spool"), "tcp://" + node.durable)
+        oklog.until(lambda: node.query("-c", "").stdout == b"1\n", "the comment")
+        self.append("a.log", self.ROWS)
+        oklog.until(lambda: node.query("-c", "").stdout == b"4\n", "all lines")
+        for _ in ("received", "stored"):
+            for condition in ("status=500", "time-taken>100", "level=error"):
+                self.assertEqual(node.query("-c", "-where", condition).stdout, b"1\n", condition)
+            oklog.until(node.queue_is_empty, "the store to take it")
+
+    def test_an_agent_follows_changes_of_the_header_across_a_restart(self):
+        node = self.node(*oklog.QUICK).start()
+        for text, lines in ((self.TOP + self.ROWS + self.OTHER, b"7\n"), ("GET 8 504\r\n" + self.ROWS, b"11\n")):
+            file = self.append("a.log", text)
+            agent = self.popen("forward", "-file", file, "-spool", os.path.join(self.where, "spool"), "tcp://" + node.durable)
+            oklog.until(lambda lines=lines: node.query("-c", "").stdout == lines, "all lines")
+            agent.terminate()
+            agent.wait()
+        found = node.query("-where", "status>=500", "-fields", "time-taken").stdout
+        self.assertEqual(sorted(found.split()), [b"7", b"8", b"930", b"930"])
+
+    def test_files_that_are_sent_together_need_the_same_header(self):
+        node = self.node(*oklog.QUICK).start()
+        a, b, c = self.append("a.log", self.ROWS), self.append("b.log", self.ROWS), self.append("c.log", self.OTHER)
+        self.assertNotIn(b"headers", oklog.run("forward", a, b, "tcp://" + node.durable).stderr)
+        self.assertIn(b"different headers", oklog.run("forward", a, c, "tcp://" + node.durable).stderr)
+        self.assertEqual(node.query("-c", "-where", "status=500").stdout, b"2\n")
 
 
 if __name__ == "__main__":

@@ -135,16 +135,14 @@ TEST_CASE("The first line of a CSV file names its columns, others do not") {
   CHECK(many.substr(kept.size(), 1) == ",");
 }
 
-TEST_CASE("JSON may follow a head, and is whole or text") {
+TEST_CASE("JSON may follow a head, and is text if it is beyond repair") {
   CHECK(value_in("a", R"(10:00 INFO done {"a":1})") == "1");
   CHECK(value_in("a", R"(10:00 [x] {worker} done {"a":1})") == "1");
   CHECK(value_in("a", "\xef\xbb\xbf{\"a\":1}  \r") == "1");
   CHECK(value_in("b", R"(b=2 {"a":"b=1"})") == "2");
   CHECK(value_in("a", R"(a=2 {"a":1})") == "1");
-  for (const char* broken :
-       {R"({"a":1)", R"({"a":1}})", R"({"a":1,})", R"({"a":01})", R"({"a":"\q"})", R"({"a" 1})",
-        R"({a:1})", R"([{"a":1} x])", R"({"a":1} x)", R"({"b":[1,{"c":2]},"a":1})", R"({"a":tru})",
-        R"({"a":"1})"}) {
+  for (const char* broken : {R"({"a":1)", R"({"a":1}})", R"({"a" 1})", R"({a:1})", R"([{"a":1} x])",
+                             R"({"b":[1,{"c":2]},"a":1})", R"({"a":"1})"}) {
     INFO(broken);
     CHECK(value_in("a", broken) == "-");
   }

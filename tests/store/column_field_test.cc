@@ -1,10 +1,14 @@
 // Columns say of each field exactly what the field reader says of the text.
 #include "store/scan/columns/column_field.h"
 
+#include <set>
+
 #include "columns/encoded.h"
 #include "columns/field_comparison.h"
 #include "columns/frames.h"
 #include "columns/lines.h"
+#include "query/format_lines.h"
+#include "store/scan/columns/column_condition.h"
 
 using namespace oklog;
 using namespace oklog::test;
@@ -49,6 +53,83 @@ TEST_CASE("Columns and the field reader agree on hostile lines") {
     REQUIRE(block.open(frames));
     REQUIRE_THAT(comparison.difference(block, text, hostile_names()), Catch::Equals(""));
   }
+}
+
+TEST_CASE("Columns and the field reader agree on all formats, also in a shipper's document") {
+  std::string text;
+  std::set<std::string> names{"message.status", "log.a"};
+  for_each_format_line([&](const format_line& line) {
+    text += numbered_lines(4, [&](int) { return std::string(line.text); });
+    text.append(shipped("message", line.text)) += '\n';
+    for (const std::string_view field : split(line.fields, '&')) {
+      names.emplace(name_in_condition(field));
+    }
+  });
+  text = with_ballast(text);
+  encoded e(text);
+  CHECK_THAT(field_comparison().difference(e.block, text, std::vector(names.begin(), names.end())),
+             Catch::Equals(""));
+  for (const format_line& line : access_lines) {
+    INFO(line.text);
+    if (line.fields.starts_with("!status")) continue;
+    CHECK(whole_after_comparing({line.text, shipped("log", line.text)}) == 0);
+  }
+}
+
+TEST_CASE("Columns and the field reader agree on damaged lines of all formats") {
+  prng random(1);
+  field_reader reader;
+  for_each_format_line([&](const format_line& line) {
+    constexpr std::string_view junk = "\"'\\|= \t,:-{}[]5";
+    std::string text;
+    std::set<std::string> names{"level", "status"};
+    for (int i = 0; i < 12; ++i) {
+      std::string damaged(line.text);
+      const std::size_t at = random.below(damaged.size());
+      const std::size_t lost = i < 2 ? damaged.npos : random.below(3);
+      damaged.replace(at, lost, 1, junk[random.below(junk.size())]);
+      for (const text_field& f : reader.all(damaged)) names.emplace(f.name);
+      text += numbered_lines(4, [&](int) { return damaged; });
+      text.append(shipped("log", damaged)) += '\n';
+    }
+    text = with_ballast(text + std::string(4000, ' ') + '\n');
+    encoded e(text);
+    CHECK_THAT(
+        field_comparison().difference(e.block, text, std::vector(names.begin(), names.end())),
+        Catch::Equals(""));
+  });
+}
+
+TEST_CASE("Messages are read only if they may have a field that their line lacks") {
+  for (const bool with_pairs : {false, true}) {
+    line_maker maker(1);
+    encoded e(numbered_lines(2000, [&](int) {
+      return maker.fill(with_pairs ? R"({"status":%c,"message":"%m for id=%h"})"
+                                   : R"({"status":%c,"message":"%m for id %h"})");
+    }));
+    counting_source source(e.frames);
+    REQUIRE(e.block.open(source));
+    source.broken = true;
+    column_field field;
+    CHECK(field.read(e.block, field_name("status")));
+    CHECK(field.read(e.block, field_name("id")).has_value() != with_pairs);
+  }
+}
+
+TEST_CASE("A list of wrappers that names other columns is damage") {
+  for (const char* const bytes : {"\x01", "\x7f", "\x80"}) {
+    const columns::optional_stream stream{columns::wrappers_stream, bytes};
+    encoded e(numbered_lines(9, [](int) { return "a=1"; }), {&stream, 1});
+    CHECK(column_field().read(e.block, field_name("b")).error().code == errc::corruption);
+  }
+}
+
+TEST_CASE("A number is found in a column of numbers with a unit") {
+  encoded e(numbered_lines(600, [](int i) { return "took=" + std::to_string(i) + " ms"; }));
+  REQUIRE(e.column("took").type == columns::column_type::number);
+  column_condition tester;
+  const auto fits = tester.test(e.block, field_condition::make("took=500", false).value(), false);
+  CHECK(std::ranges::count(fits.value(), field_fit::fits) == 1);
 }
 
 TEST_CASE("Lines are cut where columns can say what their fields are") {

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "agent/forward.h"
@@ -29,6 +30,7 @@
 #include "oklog/env/real.h"
 #include "oklog/grep/text_pieces.h"
 #include "oklog/output/output.h"
+#include "oklog/query/csv_columns.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -228,6 +230,27 @@ int run_agent(node::forward_config config, const input_options& options, const f
       [&forwarder] { forwarder.reload(); });
 }
 
+// Files that are sent once are one stream, so they need the same header.
+void add_columns_label(env::filesystem& fs, std::vector<std::string> files,
+                       std::vector<label>& labels) {
+  if (std::ranges::count(labels, columns_label, &label::name) > 0) return;
+  if (files.empty()) files.emplace_back("-");
+  std::set<std::string> headers;
+  for (const std::string& file : files) {
+    const std::string path = file == "-" ? "/dev/stdin" : file;
+    std::error_code none;
+    headers.insert(std::filesystem::is_regular_file(path, none) ? columns_of_file(fs, path) : "");
+  }
+  if (headers.size() > 1) {
+    (void)say("forward",
+              "the files have different headers, so their columns will not be fields; "
+              "send them one at a time",
+              exit_done);
+  } else if (!headers.begin()->empty()) {
+    labels.push_back({std::string(columns_label), *headers.begin()});
+  }
+}
+
 // Standard input, or files that are sent once.
 int run_pipe(node::forward_config config, const std::vector<std::string>& files,
              const std::vector<std::unique_ptr<input_option>>& options, bool named, const flags& f,
@@ -246,9 +269,8 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
   const auto path = std::filesystem::absolute(files.empty() ? "" : files.front(), unknown);
   if (files.size() == 1 && files.front() != "-" && !unknown) {
     config.labels.push_back({std::string(source_label), path.lexically_normal().string()});
-    const labels_ptr own = labels_of_file(world.env().fs, path.string());
-    config.labels.insert(config.labels.end(), own->all().begin(), own->all().end());
   }
+  add_columns_label(world.env().fs, files, config.labels);
   node::forwarder forwarder(self.env(), std::move(config), std::move(*input));
   int signals = 0;
   return world.run(forward_all(world.env(), forwarder, named), [&forwarder, &signals](int) {

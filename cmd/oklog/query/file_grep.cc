@@ -8,6 +8,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/grep/text_source.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/search_filter.h"
 
 namespace oklog::cmd {
 namespace {
@@ -23,6 +24,15 @@ result<grep::text_pieces> open_pieces(const env::environment& env, const named_f
   }
   TRY_LET(auto file, env.fs.open_read(f.path));
   return grep::text_pieces::open(std::move(file));
+}
+
+// Where no word is searched for, those are that the conditions need.
+std::optional<matcher> words_of_conditions(const grep_task& task) {
+  if (!task.match->everything()) return std::nullopt;
+  if (auto words = task.where.finder(~where_clause::condition_bits{0})) return words;
+  const search_filter* const search = task.where.search();
+  const label_set none;
+  return search != nullptr ? search->finder(search->by_labels(&none)) : std::nullopt;
 }
 
 // What all files of one run share. Loop thread, except where it is said.
@@ -43,6 +53,7 @@ struct run_state {
   env::environment env;
   const grep_task& task;
   grep_sink& sink;
+  const std::optional<matcher> words = words_of_conditions(task);
   std::size_t next = 0;  // file that nobody has begun
   std::size_t turn = 0;  // file whose finds are handed out
   bool stopped = false;
@@ -67,7 +78,9 @@ void search(const run_state& run, std::size_t file, searched_piece& p) {
     p.matches = run.task.match->count_in_lines(p.text);
     return;
   }
-  run.task.match->find_in_lines(p.text, p.hits);
+  // Rows do not hold the names of their fields.
+  const bool by_words = run.words && p.labels->find(columns_label) == nullptr;
+  (by_words ? *run.words : *run.task.match).find_in_lines(p.text, p.hits);
   if (!where.empty()) {
     const where_clause::choice of_file = where.decide(p.labels.get());
     std::erase_if(p.hits, [&](const line_hit& hit) {
@@ -90,7 +103,8 @@ class file_search {
   env::awaitable<void> go() {
     co_await env::offload(run_.env.loop, [&] {
       const named_file& f = run_.task.files[file_];
-      labels_ = labels_of_file(run_.env.fs, f.is == named_file::kind::pipe ? "" : f.path);
+      awaits_header_ = f.is == named_file::kind::pipe;
+      set_columns(awaits_header_ ? "" : columns_of_file(run_.env.fs, f.path));
       auto opened = open_pieces(run_.env, run_.task.files[file_], run_.end);
       if (opened) {
         pieces_.emplace(std::move(*opened));
@@ -135,14 +149,43 @@ class file_search {
       if (!piece) trouble_ = piece.error().what;
       ended_ = !piece || !*piece;
       if (ended_) return;
-      if (used_ == found_.size()) found_.emplace_back();
       // A piece is cut at a line's end: one that is much shorter is all that an idle pipe had.
       const std::size_t size = (*piece)->text.size();
       const bool idle = (*piece)->file == nullptr && size < grep::piece_bytes / 2;
-      found_[used_].labels = labels_;
-      found_[used_++].piece = std::move(**piece);
+      add_by_columns(std::move(**piece));
       if (idle) return;
     }
+  }
+
+  void set_columns(std::string columns) {
+    columns_ = std::move(columns);
+    std::vector<label> all{{std::string(columns_label), columns_}};
+    labels_ = std::make_shared<const label_set>(std::move(all));
+  }
+
+  // Each line `#Fields` holds up to the next one, so the piece is divided there.
+  void add_by_columns(grep::text_piece piece) {
+    if (awaits_header_) {
+      set_columns(csv_columns({}, piece.text));
+      awaits_header_ = columns_.empty() && may_precede_header(piece.text);
+    }
+    if (!is_fields_line(columns_)) return add(std::move(piece));
+    std::string buffer;
+    const auto text = piece.load(buffer);
+    if (!text) return add(std::move(piece));  // the search reports it
+    for (std::string_view rest = *text; !rest.empty();) {
+      if (is_fields_line(rest)) set_columns(csv_columns({}, rest));
+      grep::text_piece part;
+      part.text = rest.substr(0, next_fields_line(rest));
+      rest.remove_prefix(part.text.size());
+      add(std::move(part));
+    }
+  }
+
+  void add(grep::text_piece piece) {
+    if (used_ == found_.size()) found_.emplace_back();
+    found_[used_].labels = labels_;
+    found_[used_++].piece = std::move(piece);
   }
 
   void hand_out() {
@@ -174,7 +217,9 @@ class file_search {
   run_state& run_;
   std::size_t file_;
   std::optional<grep::text_pieces> pieces_;
+  std::string columns_;
   labels_ptr labels_;
+  bool awaits_header_ = false;        // a pipe cannot be read ahead
   std::deque<searched_piece> found_;  // used again, for their buffers
   std::size_t used_ = 0;              // of them
   bool ended_ = false;
@@ -192,21 +237,24 @@ env::awaitable<void> search_files(run_state& run) {
 
 }  // namespace
 
-labels_ptr labels_of_file(env::filesystem& fs, const std::string& path) {
-  const auto first_line = [&]() -> result<std::string> {
+std::string columns_of_file(env::filesystem& fs, const std::string& path) {
+  const auto read_top = [&]() -> result<std::string> {
     TRY_LET(auto file, fs.open_read(path));
+    TRY_LET(const std::uint64_t bytes, file->size());
+    if (bytes == 0) return std::string();  // some files in /proc can be read only once
     TRY_LET(const auto text, grep::unpack(grep::make_file_input(std::move(file))));
-    std::string first(4 * label_value_bytes_max, '\0');
-    TRY_LET(const std::size_t size, text->read(first.data(), first.size()));
-    return first.substr(0, std::min(size, first.find('\n')));
+    std::string top(header_search_bytes, '\0');
+    std::size_t size = 0;
+    while (size < top.size()) {
+      const auto more = text->read(top.data() + size, top.size() - size);
+      if (!more || *more == 0) break;
+      size += *more;
+    }
+    return top.substr(0, size);
   };
-  std::vector<label> labels;
-  if (is_csv_name(path)) {
-    // What cannot be read is told of when its lines are.
-    const auto line = first_line();
-    if (line) labels.push_back({std::string(columns_label), csv_columns(path, *line)});
-  }
-  return std::make_shared<const label_set>(std::move(labels));
+  // What cannot be read is reported when its lines are read.
+  const auto top = read_top();
+  return top ? csv_columns(path, *top) : std::string();
 }
 
 env::awaitable<void> grep_files(env::environment e, const grep_task& task, grep_sink& sink) {

@@ -51,8 +51,8 @@ struct grep_task {
   where_clause where = {};  // REQUIRES: only the text is asked; a file has no labels
 };
 
-// What holds for all lines of a file: of CSV, the names in its first line. Blocks.
-labels_ptr labels_of_file(env::filesystem& fs, const std::string& path);
+// The label `columns` of a regular file; empty if it has no header, or cannot be read. Blocks.
+std::string columns_of_file(env::filesystem& fs, const std::string& path);
 
 // Ends when all was handed out or the sink wants no more.
 env::awaitable<void> grep_files(env::environment e, const grep_task& task, grep_sink& sink);

@@ -15,9 +15,7 @@
 #include "cmd/oklog/query/request.h"
 #include "oklog/base/bytes.h"
 #include "oklog/query/calc_table.h"
-#include "oklog/query/csv_columns.h"
 #include "oklog/query/histogram.h"
-#include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -165,16 +163,6 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
   if (where->asks_topics() || where->asks_labels_alone()) {
     return f.wrong(f.typed("where") ? "where" : "search",
                    "text files have no topic and no labels: only fields of the lines");
-  }
-  // Lines of CSV do not hold the names of their fields.
-  const bool any_csv = std::any_of(files->begin(), files->end(),
-                                   [](const named_file& n) { return is_csv_name(n.path); });
-  if (m->everything() && !any_csv) {
-    if (auto words = where->finder(~where_clause::condition_bits{0})) m = std::move(*words);
-  }
-  if (const search_filter* const search = where->search(); search && m->everything() && !any_csv) {
-    const label_set none;
-    if (auto words = search->finder(search->by_labels(&none))) m = std::move(*words);
   }
   grep_task task;
   task.where = std::move(*where);

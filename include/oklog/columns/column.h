@@ -64,4 +64,7 @@ struct optional_stream {
   std::string_view bytes;
 };
 
+// Lists, as varints, the columns whose values may be lines with fields. Absent if there are none.
+inline constexpr std::uint32_t wrappers_stream = 2;
+
 }  // namespace oklog::columns

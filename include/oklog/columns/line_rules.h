@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -49,6 +50,12 @@ class line_rules {
   // Empty if the line has none. The text is valid for ever.
   virtual std::string_view level(std::string_view line) = 0;
   virtual level_role role(std::string_view name) const = 0;
+  // For a line to which level() gives none. Any of its values may decide, whatever their roles.
+  virtual std::string_view implied_level(std::string_view line) = 0;
+
+  // Whether some of the quoted values of this column may be lines with fields of their own.
+  virtual bool wraps_fields(std::string_view column,
+                            std::span<const std::string_view> values) const = 0;
 };
 
 }  // namespace oklog::columns

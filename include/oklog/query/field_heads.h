@@ -1,4 +1,4 @@
-// Fields at fixed positions of a line: syslog headers and access logs.
+// Fields at fixed positions of a line: access logs, and the heads of syslog, CEF and LEEF.
 #pragma once
 
 #include <optional>
@@ -21,13 +21,14 @@ struct syslog_head {
 std::optional<syslog_head> syslog_head_of(std::string_view text);
 
 // CLIENT - USER [TIME] "METHOD PATH PROTOCOL" STATUS BYTES "REFERER" "AGENT": the common and the
-// combined format of web servers, possibly with more before and after it. Empty: missing.
+// combined format of web servers, possibly with more before and after it; or the line of a
+// proxy or load balancer. Empty: missing.
 struct access_line {
   std::string_view client, user, method, path, protocol, status, bytes, referer, agent;
 };
 std::optional<access_line> access_line_of(std::string_view text);
 
-// A field of either format: client, status, host, app and so on, or ID.PARAM of RFC 5424's data.
+// A field of these formats: client, status, host, app and so on, or ID.PARAM of RFC 5424's data.
 struct head_field {
   std::string_view name;
   std::string_view value;

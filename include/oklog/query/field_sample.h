@@ -16,7 +16,7 @@ namespace oklog {
 
 inline constexpr std::uint64_t sample_lines = 1000;
 inline constexpr std::uint64_t sample_lines_max = 10'000;
-// Memory limits: further names are left out, and only so many values of a name are told apart.
+// Memory limits: rarer names are left out, and only so many values of a name are told apart.
 inline constexpr std::size_t sampled_names_max = 1000;
 inline constexpr std::size_t sampled_values_max = 1000;
 

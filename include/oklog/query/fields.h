@@ -1,6 +1,6 @@
 // The fields of a record: the labels and topic of its stream, then what its text holds as CSV,
-// JSON, key=value, access log or syslog. The text is parsed on demand. The first of these sources
-// that has a name decides.
+// JSON, key=value, access log or syslog, then the fields of a line that it wraps. The text is
+// parsed on demand. The first of these sources that has a name decides.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@
 #include "oklog/base/find_bytes.h"
 #include "oklog/query/extraction.h"
 #include "oklog/query/level.h"
+#include "oklog/query/wrapped_line.h"
 #include "oklog/record/labels.h"
 #include "oklog/record/record.h"
 
@@ -114,6 +115,10 @@ class field_reader {
   // labels only and those are not known. A derived label is unknown only if it needs the topic.
   field_values find(const field_name& name, const record_origin& origin);
   field_values find(const field_name& name, const record_origin& origin, std::string_view text);
+  // What a line that lacks the name gets from a line that it wraps. REQUIRES: it is not the level.
+  field_values find_wrapped(const field_name& name, const wrapped_line& wrapped);
+  // Whether the name is a column of the stream, and the text its header or a comment.
+  bool is_heading_of(const field_name& name, const record_origin& origin, std::string_view text);
 
   // All fields of the text, without labels. Each name comes once, except for elements of arrays.
   // `level` is included if the text has one. `labels` are those of the stream, which may name CSV
@@ -123,6 +128,9 @@ class field_reader {
   // Of the text alone.
   line_level level(std::string_view text);
   line_shape shape(std::string_view text);
+  // The two steps of level(): what the line says, and else `error` for a request that failed.
+  line_level stated_level(std::string_view text);
+  line_level implied_level(std::string_view text);
 
  private:
   struct buffers;

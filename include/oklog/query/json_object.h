@@ -26,6 +26,9 @@ struct json_node {
 // text or follows a space, and is followed by a name or is empty. npos if there is none.
 std::size_t find_object(std::string_view text);
 
+// Where an object may begin that is not valid, or that more text follows. npos if nowhere.
+std::size_t find_loose_object(std::string_view text);
+
 class json_object {
  public:
   // Whether the text is exactly one valid object. The text must outlive the use of the nodes.

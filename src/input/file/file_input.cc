@@ -718,7 +718,8 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   order.stamp = sink_->by_ingesters_clock(order.now) - (f.rotated() ? 1 : 0);
   order.booted = booted();
   if (f.state->offset == 0) add_taken_starts(f, order);
-  order.columns = !f.columns && is_csv_name(f.state->source);
+  order.columns = !f.columns;
+  order.fields_lines = f.columns && is_fields_line(*f.columns);
   return order;
 }
 
@@ -810,7 +811,10 @@ void file_input::impl::look_again_at(const followed_file& f) {
 
 // False once we are stopped.
 env::awaitable<bool> file_input::impl::take(followed_file& f, file_reading& reading) {
-  if (reading.columns) f.columns = reading.columns;
+  if (reading.columns) {
+    if (*reading.columns != f.columns.value_or("")) close_streams(f);  // its labels change
+    f.columns = reading.columns;
+  }
   for (read_part& part : reading.parts) {
     position after{f.id, to_text(*part.after)};
     if (f.anew) co_return true;

@@ -43,7 +43,7 @@ env::awaitable<std::uint64_t> first_kept_after(const env::environment& env, read
   order.state = std::move(from);
   order.bytes_max = sink::add_bytes_max;
   order.next = nullptr;
-  order.anew = order.columns = false;
+  order.anew = order.columns = order.fields_lines = false;
   order.quiet = order.last = true;
   file_reading reading;
   const auto read = [&] { reading = read_more(env.fs, order, std::move(reading.buffer)); };

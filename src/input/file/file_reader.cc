@@ -136,13 +136,29 @@ class reader {
 
   // Uses its own buffer, since the pieces point into the main one.
   result<> find_columns() {
-    constexpr std::size_t first_bytes = 4 * label_value_bytes_max;
     TRY_LET(const auto text, open_text(out_.opened->file));
     std::string buffer;
-    TRY_LET(const std::string_view first, text->load(0, first_bytes, buffer));
-    const std::string line =
+    TRY_LET(const std::string_view first, text->load(0, header_search_bytes, buffer));
+    std::string top =
         is_wide(state_.format) ? decode_utf16(first, state_.format) : std::string(first);
-    out_.columns = csv_columns(state_.source, std::string_view(line).substr(0, line.find('\n')));
+    const bool may_grow = first.size() < header_search_bytes;
+    if (may_grow) top.resize(top.rfind('\n') + 1);
+    std::string columns = csv_columns(state_.source, top);
+    if (columns.empty() && may_grow && may_precede_header(top)) return {};
+    out_.columns = columns;
+    return is_fields_line(columns) ? find_last_fields_line(*text) : result<>();
+  }
+
+  // Reading may go on in the middle of a file, whose columns have changed since its top.
+  result<> find_last_fields_line(file_text& text) {
+    std::string buffer;
+    for (std::uint64_t from = 0; from < state_.offset; from += line_bytes_max) {
+      const std::size_t size = std::min<std::uint64_t>(state_.offset - from - 1, line_bytes_max);
+      TRY_LET(const std::string_view part, text.load(from, size + header_search_bytes, buffer));
+      for (std::size_t at = next_fields_line(part); at <= size; at = next_fields_line(part, at)) {
+        out_.columns = csv_columns({}, part.substr(at));
+      }
+    }
     return {};
   }
 
@@ -232,7 +248,7 @@ class reader {
       return cut(size);
     }
     full_ = window.size() == wanted;
-    const std::string_view news = window.substr(std::min(known, window.size()));
+    std::string_view news = window.substr(std::min(known, window.size()));
     const bool hole =
         full_ && state_.offset == 0 && !text.packed() && news.find_first_not_of('\0') == news.npos;
     if (hole) {
@@ -247,15 +263,27 @@ class reader {
     }
     cut_rules rules = rules_for(size);
     if (news.size() < rules.skip[0]) rules.skip = {};  // it was truncated meanwhile
+    if (order_.columns || order_.fields_lines) stop_before_fields_line(news, rules);
     const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
     if (ends && order_.next) next_ = beginning_of(*order_.next);
     rules.next = next_;
     TRY_LET(cut_text lines, cut_dated(news, rules));
+    if (order_.fields_lines && !lines.parts.empty() && is_fields_line(news)) {
+      out_.columns = csv_columns({}, news);
+    }
     state_.at_end = !full_;
     take(std::move(lines), window, from);
     out_.ended = text.packed() && !full_ && state_.offset == from + window.size();
     if (out_.ended) out_.why = text.damage();
     return {};
+  }
+
+  // All lines of one read have the same columns.
+  void stop_before_fields_line(std::string_view& news, cut_rules& rules) {
+    const std::size_t next = dates_itself() ? next_fields_line(news) : news.npos;
+    if (next == news.npos || is_wide(state_.format)) return;
+    news = news.substr(0, next);
+    full_ = rules.quiet = true;
   }
 
   // For the text that was just loaded. Only the end of the file completes an open record, or the

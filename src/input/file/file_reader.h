@@ -46,7 +46,8 @@ struct read_order {
   // What other files of the log have read of some file's start, which may be this one.
   std::vector<taken_start> taken = {};
   state_ptr before = {};  // of the previous file, if an older version read part of this one with it
-  bool columns = false;   // read the CSV header
+  bool columns = false;   // look for a header (csv_columns.h)
+  bool fields_lines = false;  // it has a line `#Fields`, and so may have further ones
 };
 
 struct read_part {
@@ -71,7 +72,7 @@ struct file_reading {
   bool named = true;  // false: it was renamed, or removed
   std::shared_ptr<open_file> opened;
   std::vector<read_part> parts;
-  std::optional<std::string> columns;  // where they were wanted, and could be read
+  std::optional<std::string> columns;  // of these parts, where they were wanted or are new
   state_ptr after;                     // of all parts, and of what was passed over
   std::vector<taken_start> skipped;    // those of the order that fit this file
   bool ended = false;                  // packed, and read to its end

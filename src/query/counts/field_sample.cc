@@ -10,6 +10,11 @@
 namespace oklog {
 namespace {
 
+// A wide line, such as a dump of settings, adds names only while there are fewer than are listed.
+// As much room again is kept for those of other lines.
+constexpr std::size_t usual_line_fields_max = 200;
+constexpr std::size_t tracked_names_max = 2 * sampled_names_max;
+
 const char* type_text(field_type type) {
   switch (type) {
     case field_type::text:
@@ -30,7 +35,7 @@ void field_sample::add(std::string_view name, std::string_view value, field_type
   if (type == field_type::text && is_plain_number(value)) type = field_type::number;
   auto at = names_.find(name);
   if (at == names_.end()) {
-    if (names_.size() >= sampled_names_max || name.size() > group_name_bytes_max) return;
+    if (names_.size() >= tracked_names_max || name.size() > group_name_bytes_max) return;
     at = names_.emplace(name, type).first;
   }
   seen& s = at->second;
@@ -50,6 +55,9 @@ void field_sample::add(std::string_view name, std::string_view value, field_type
 // Labels and topic take precedence over the text, as everywhere.
 void field_sample::add(const record_view& r) {
   ++lines_;
+  if (names_.size() >= tracked_names_max) {
+    std::erase_if(names_, [](const auto& name) { return name.second.lines == 1; });
+  }
   const label_set* const labels = r.labels != nullptr ? r.labels->get() : nullptr;
   const record_origin origin{r.topic, labels};
   add(topic_label, r.topic, field_type::text);
@@ -61,7 +69,10 @@ void field_sample::add(const record_view& r) {
       if (l.name != level_.name()) add(l.name, l.value, field_type::text);
     }
   }
-  for (const text_field& f : reader_.all(r.text, labels)) {
+  const std::span<const text_field> fields = reader_.all(r.text, labels);
+  const bool wide = fields.size() > usual_line_fields_max;
+  for (const text_field& f : fields) {
+    if (wide && names_.size() >= sampled_names_max && !names_.contains(f.name)) continue;
     const bool of_stream = f.name == topic_label || f.name == level_.name() ||
                            (labels != nullptr && labels->find(f.name) != nullptr);
     if (!of_stream) add(f.name, f.value, f.type);
@@ -74,6 +85,7 @@ std::string field_sample::to_json(const coverage& c, std::uint64_t of,
   for (const auto& name : names_) order.push_back(&name);
   std::stable_sort(order.begin(), order.end(),
                    [](const auto* a, const auto* b) { return a->second.lines > b->second.lines; });
+  order.resize(std::min(order.size(), sampled_names_max));
   ordered_json fields = ordered_json::array();
   for (const auto* name : order) {
     ordered_json values = ordered_json::array();

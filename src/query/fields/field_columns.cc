@@ -1,74 +1,56 @@
 #include "query/fields/field_columns.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
+#include <utility>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/csv_columns.h"
+#include "query/fields/failed_request.h"
 #include "query/fields/field_number.h"
 
 namespace oklog {
 namespace {
 
-constexpr std::string_view separators = ",;\t|";
+constexpr std::string_view fields_directive = "#Fields:";
+// A longer label may have lost columns at its end.
+constexpr std::size_t whole_header_bytes_max = label_value_bytes_max - 128;
 
-struct csv_cell {
-  std::string_view text;  // without its quotes
-  bool quoted = false;
-};
-
-// Removes a cell and the separator after it from `row`.
-csv_cell take_cell(std::string_view& row, char separator) {
-  csv_cell cell;
-  std::size_t end = 0;
-  cell.quoted = row.starts_with('"');
-  if (cell.quoted) {
-    end = 1;
-    while (end < row.size() && (row[end] != '"' || row.substr(end + 1).starts_with('"'))) {
-      end += row[end] == '"' ? 2 : 1;
-    }
-    end = std::min(end, row.size());
-    cell.text = row.substr(1, end - 1);
-  }
-  const std::size_t next = std::min(row.find(separator, end), row.size());
-  if (!cell.quoted) cell.text = row.substr(0, next);
-  row.remove_prefix(std::min(next + 1, row.size()));
-  return cell;
-}
-
-// Inside a quoted cell, quotes are doubled.
-std::string_view value_of(const csv_cell& cell, field_texts& texts) {
-  std::string_view rest = cell.text;
-  std::size_t quote = cell.quoted ? rest.find("\"\"") : rest.npos;
-  if (quote == rest.npos) return rest;
-  std::string_view out;
-  for (; quote != rest.npos; quote = rest.find("\"\"")) {
-    out = texts.joined(out, rest.substr(0, quote + 1));
-    rest.remove_prefix(quote + 2);
-  }
-  return texts.joined(out, rest);
-}
+// The columns of the W3C's format also go by the names that other access logs have.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 9> w3c_columns{{
+    {"client", "c-ip"},
+    {"user", "cs-username"},
+    {"method", "cs-method"},
+    {"path", "cs-uri-stem"},
+    {"protocol", "cs-version"},
+    {"status", "sc-status"},
+    {"bytes", "sc-bytes"},
+    {"referer", "cs(Referer)"},
+    {"agent", "cs(User-Agent)"},
+}};
 
 std::string_view without_end(std::string_view line) {
-  line = without_mark(line);
-  return line.substr(0, line.find_last_not_of("\r\n") + 1);
+  return trim_right(without_mark(line), " \r\n");
 }
 
 char separator_in(std::string_view header) {
-  return *std::max_element(separators.begin(), separators.end(), [header](char a, char b) {
-    return std::count(header.begin(), header.end(), a) <
-           std::count(header.begin(), header.end(), b);
-  });
+  const char separator = csv_separator_of(header);
+  return is_fields_line(header) && header.find(separator) == header.npos ? ' ' : separator;
 }
 
-std::vector<std::string> names_in(std::string_view header, char separator) {
-  field_texts texts;
+std::string_view text_of_cell(const csv_cell& cell) {
+  return cell.has_quotes ? cell.quoted : trim(cell.plain, " ");
+}
+
+std::vector<std::string> names_in(std::string_view header) {
+  const char separator = separator_in(header);
+  if (is_fields_line(header)) header = trim(header.substr(fields_directive.size()));
   std::vector<std::string> names;
   while (!header.empty()) {
-    std::string_view name = value_of(take_cell(header, separator), texts);
-    name.remove_prefix(std::min(name.find_first_not_of(' '), name.size()));
-    names.emplace_back(name.substr(0, name.find_last_not_of(' ') + 1));
+    const csv_cell cell = take_csv_cell(header, {&separator, 1});
+    names.emplace_back(trim(cell.unquoted().append(cell.plain), " "));
   }
   return names;
 }
@@ -83,8 +65,6 @@ bool is_header(const std::vector<std::string>& names) {
   return names.size() > 1;
 }
 
-}  // namespace
-
 bool is_csv_name(std::string_view path) {
   const std::string name = fold_ascii(path.substr(path.rfind('/') + 1));
   for (const std::string_view ending : {".csv", ".tsv"}) {
@@ -96,23 +76,75 @@ bool is_csv_name(std::string_view path) {
   return false;
 }
 
-std::string csv_columns(std::string_view path, std::string_view first_line) {
-  std::string_view header = without_end(first_line);
-  if (!is_csv_name(path) || !valid_utf8(header)) return {};
-  const char separator = separator_in(header);
-  if (!is_header(names_in(header, separator))) return {};
+// `#17,open` is a row.
+bool is_csv_comment(std::string_view line) {
+  if (!line.starts_with('#')) return names_csv_separator(line);
+  return line.starts_with("# ") || line.find(csv_separator_of(line)) == line.npos;
+}
+
+// Empty unless it is among the comments at the top.
+std::string_view fields_line_in(std::string_view text) {
+  while (!text.empty()) {
+    const std::string_view line = without_end(take_until(text, '\n'));
+    if (is_fields_line(line)) return line;
+    if (!line.empty() && !line.starts_with('#')) break;
+  }
+  return {};
+}
+
+// The first row, or else the comment above it. Empty if neither consists of names.
+std::string_view csv_header_in(std::string_view text) {
+  std::string_view comment;
+  while (!text.empty()) {
+    const std::string_view line = without_end(take_until(text, '\n'));
+    if (line.empty() || names_csv_separator(line)) continue;
+    const std::vector<std::string> cells = names_in(line);
+    if (!is_csv_comment(line) && is_header(cells)) return line;
+    if (!line.starts_with('#')) {
+      const std::vector<std::string> names = names_in(comment);
+      return is_header(names) && names.size() == cells.size() ? comment : std::string_view();
+    }
+    comment = trim_left(line, "# ");
+  }
+  return {};
+}
+
+}  // namespace
+
+bool is_fields_line(std::string_view text) {
+  return text.starts_with(fields_directive) || text.starts_with("#fields\t");
+}
+
+std::size_t next_fields_line(std::string_view text, std::size_t from) {
+  for (std::size_t at = text.find('#', from + 1); at != text.npos; at = text.find('#', at + 1)) {
+    if (text[at - 1] == '\n' && is_fields_line(text.substr(at))) return at;
+  }
+  return text.npos;
+}
+
+bool may_precede_header(std::string_view text) {
+  while (!text.empty()) {
+    const std::string_view line = without_end(take_until(text, '\n'));
+    if (!line.empty() && !line.starts_with('#') && !names_csv_separator(line)) return false;
+  }
+  return true;
+}
+
+std::string csv_columns(std::string_view path, std::string_view text) {
+  text = text.substr(0, header_search_bytes);
+  std::string_view header = fields_line_in(text);
+  if (header.empty() && is_csv_name(path)) header = csv_header_in(text);
   // A label has a maximum size; the columns beyond it get no names.
   if (header.size() > label_value_bytes_max) {
-    header = header.substr(0, header.rfind(separator, label_value_bytes_max));
+    header = header.substr(0, header.rfind(separator_in(header), label_value_bytes_max));
   }
-  return header.size() > label_value_bytes_max ? std::string() : std::string(header);
+  const bool fits = header.size() <= label_value_bytes_max && valid_utf8(header);
+  return fits ? std::string(header) : std::string();
 }
 
 bool has_column(const label_set& labels, std::string_view name) {
-  const std::string* const header = labels.find(columns_label);
-  if (header == nullptr) return false;
-  const std::vector<std::string> names = names_in(*header, separator_in(*header));
-  return std::find(names.begin(), names.end(), name) != names.end();
+  thread_local field_columns columns;
+  return columns.read(&labels) && (columns.has(name) || (name == "level" && columns.has_status()));
 }
 
 bool field_columns::read(const label_set* labels) {
@@ -121,30 +153,81 @@ bool field_columns::read(const label_set* labels) {
   if (*header == header_) return true;
   header_ = *header;
   separator_ = separator_in(header_);
-  names_ = names_in(header_, separator_);
+  from_fields_line_ = is_fields_line(header_);
+  names_ = names_in(header_);
+  has_status_ = std::ranges::any_of(names_, names_http_status);
   return true;
+}
+
+// The number of columns if none has the name.
+std::size_t field_columns::number_of(std::string_view name) const {
+  auto column = std::find(names_.begin(), names_.end(), name);
+  for (const auto& [usual, own] : w3c_columns) {
+    if (column == names_.end() && name == usual) column = std::find(names_.begin(), column, own);
+  }
+  return static_cast<std::size_t>(column - names_.begin());
+}
+
+bool field_columns::is_heading(std::string_view line) const {
+  line = without_end(line);
+  if (from_fields_line_ ? line.starts_with('#') : is_csv_comment(line)) return true;
+  return std::ranges::all_of(names_, [&](const std::string& name) {
+    return trim(text_of_cell(take_csv_cell(line, {&separator_, 1})), " ") == name;
+  });
+}
+
+// Nothing if the line is no row of these columns.
+std::optional<char> field_columns::separator_of_row(std::string_view line) const {
+  if (is_heading(line)) return std::nullopt;
+  if (!from_fields_line_) return separator_;
+  // CloudFront has spaces between its names, and tabs between its values.
+  const char separator = separator_ == ' ' && line.find('\t') != line.npos ? '\t' : separator_;
+  // A row of another width belongs to another line `#Fields`, and would get wrong names.
+  std::size_t cells = 1;
+  while (!take_cell(line, separator).last) ++cells;
+  const bool fits = cells == names_.size() || header_.size() > whole_header_bytes_max;
+  return fits ? std::optional(separator) : std::nullopt;
+}
+
+// Zeek and CloudFront quote nothing, so a quote is a part of their values.
+csv_cell field_columns::take_cell(std::string_view& row, char separator) const {
+  if (!from_fields_line_ || separator != '\t') return take_csv_cell(row, {&separator, 1});
+  const std::size_t size = row.size();
+  csv_cell cell;
+  cell.plain = take_until(row, separator);
+  cell.last = cell.plain.size() == size;
+  return cell;
+}
+
+std::optional<std::string_view> field_columns::value_of(const csv_cell& cell,
+                                                        field_texts& texts) const {
+  if (cell.quoted.find('"') != cell.quoted.npos) return texts.copied(cell.unquoted());
+  const std::string_view value = text_of_cell(cell);
+  const bool missing = (value.empty() && !cell.has_quotes) || (from_fields_line_ && value == "-");
+  return missing ? std::nullopt : std::optional(value);
 }
 
 std::optional<std::string_view> field_columns::find(std::string_view name, std::string_view line,
                                                     field_texts& texts) const {
-  const auto column = std::find(names_.begin(), names_.end(), name);
-  if (column == names_.end()) return std::nullopt;
+  const std::size_t column = number_of(name);
+  if (column == names_.size()) return std::nullopt;
   line = without_end(line);
-  for (auto at = names_.begin(); at != column; ++at) take_cell(line, separator_);
-  const csv_cell cell = take_cell(line, separator_);
-  if (cell.text.empty() && !cell.quoted) return std::nullopt;
-  return value_of(cell, texts);
+  const std::optional<char> separator = separator_of_row(line);
+  if (!separator) return std::nullopt;
+  for (std::size_t i = 0; i < column; ++i) take_cell(line, *separator);
+  return value_of(take_cell(line, *separator), texts);
 }
 
 void field_columns::list(std::string_view line, field_texts& texts, field_list& out) const {
   line = without_end(line);
+  const std::optional<char> separator = separator_of_row(line);
+  if (!separator) return;
   for (const std::string& name : names_) {
-    const csv_cell cell = take_cell(line, separator_);
-    if (cell.text.empty() && !cell.quoted) continue;
-    const std::string_view value = value_of(cell, texts);
-    const char* const end = value.data() + value.size();
-    const bool number = !cell.quoted && number_end(value.data(), end) == end;
-    out.set(name, value, number ? field_type::number : field_type::text);
+    const csv_cell cell = take_cell(line, *separator);
+    const auto value = value_of(cell, texts);
+    if (!value) continue;
+    const bool number = !cell.has_quotes && is_json_number(*value);
+    out.set(name, *value, number ? field_type::number : field_type::text);
   }
 }
 

@@ -1,4 +1,4 @@
-// The fields of a CSV line, by the names of its stream's columns (csv_columns.h).
+// The fields of a row, by the names of its stream's columns (csv_columns.h).
 #pragma once
 
 #include <optional>
@@ -8,6 +8,7 @@
 
 #include "oklog/query/field_texts.h"
 #include "oklog/record/labels.h"
+#include "query/fields/csv_cells.h"
 #include "query/fields/field_list.h"
 
 namespace oklog {
@@ -16,6 +17,13 @@ class field_columns {
  public:
   // False if the stream has no columns. `labels` is null if they are unknown.
   bool read(const label_set* labels);
+
+  bool has(std::string_view name) const { return number_of(name) < names_.size(); }
+  // Whether a column may hold the status of a request.
+  bool has_status() const { return has_status_; }
+  // Whether the line is the header or a comment, and so no row.
+  bool is_heading(std::string_view line) const;
+
   // Nothing if there is no such column, or it is empty. Decoded values are stored in `texts`.
   std::optional<std::string_view> find(std::string_view name, std::string_view line,
                                        field_texts& texts) const;
@@ -23,8 +31,15 @@ class field_columns {
   void list(std::string_view line, field_texts& texts, field_list& out) const;
 
  private:
-  std::string header_;  // what names_ was parsed from
+  std::size_t number_of(std::string_view name) const;
+  std::optional<char> separator_of_row(std::string_view line) const;
+  csv_cell take_cell(std::string_view& row, char separator) const;
+  std::optional<std::string_view> value_of(const csv_cell& cell, field_texts& texts) const;
+
+  std::string header_;  // what the rest was parsed from
   char separator_ = ',';
+  bool from_fields_line_ = false;
+  bool has_status_ = false;
   std::vector<std::string> names_;
 };
 

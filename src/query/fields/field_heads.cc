@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <array>
+#include <unordered_set>
 #include <utility>
 
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/fields.h"
 #include "query/fields/field_time.h"
+#include "query/fields/proxy_lines.h"
+#include "query/fields/security_event.h"
 
 namespace oklog {
 namespace {
@@ -196,6 +199,31 @@ std::string_view take_next_quoted(std::string_view& text) {
   return {};
 }
 
+std::optional<access_line> web_server_line_of(std::string_view text) {
+  const std::size_t time = access_time(text);
+  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
+  access_line line;
+  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
+  text.remove_prefix(end + 1);
+  if (!take_answer(text, line)) return std::nullopt;
+  line.referer = unless_dash(take_next_quoted(text));
+  line.agent = unless_dash(take_next_quoted(text));
+  return line;
+}
+
+constexpr std::array<std::pair<std::string_view, std::string_view access_line::*>, 9>
+    access_members{{
+        {"client", &access_line::client},
+        {"user", &access_line::user},
+        {"method", &access_line::method},
+        {"path", &access_line::path},
+        {"protocol", &access_line::protocol},
+        {"status", &access_line::status},
+        {"bytes", &access_line::bytes},
+        {"referer", &access_line::referer},
+        {"agent", &access_line::agent},
+    }};
+
 }  // namespace
 
 std::optional<syslog_head> syslog_head_of(std::string_view text) {
@@ -216,14 +244,13 @@ std::optional<syslog_head> syslog_head_of(std::string_view text) {
 }
 
 std::optional<access_line> access_line_of(std::string_view text) {
-  const std::size_t time = access_time(text);
-  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
+  std::vector<head_field> fields;
+  if (!list_proxy_fields(text, fields)) return web_server_line_of(text);
   access_line line;
-  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
-  text.remove_prefix(end + 1);
-  if (!take_answer(text, line)) return std::nullopt;
-  line.referer = unless_dash(take_next_quoted(text));
-  line.agent = unless_dash(take_next_quoted(text));
+  for (const auto& [name, member] : access_members) {
+    const auto found = std::ranges::find(fields, name, &head_field::name);
+    if (found != fields.end()) line.*member = found->value;
+  }
   return line;
 }
 
@@ -237,24 +264,25 @@ void list_head_fields(std::string_view text, field_texts& texts, std::vector<hea
     add("pid", head->pid);
     list_params(head->data, texts, out);
   }
-  const auto a = access_line_of(text);
-  if (!a) return;
-  add("client", a->client);
-  add("user", a->user);
-  add("method", a->method);
-  add("path", a->path);
-  add("protocol", a->protocol);
-  add("status", a->status);
-  add("bytes", a->bytes);
-  add("referer", a->referer);
-  add("agent", a->agent);
+  if (list_proxy_fields(text, out)) return;
+  if (const auto line = web_server_line_of(text)) {
+    for (const auto& [name, member] : access_members) add(name, *line.*member);
+  } else if (const auto event = security_event_of(text)) {
+    for (std::size_t i = 0; i < event->head.size(); ++i) {
+      add(security_head_names[i], unless_dash(event->head[i]));
+    }
+  }
 }
 
 bool is_head_field(std::string_view name) {
-  constexpr std::array<std::string_view, 12> names{"host",   "app",    "pid",     "client",
-                                                   "user",   "method", "path",    "protocol",
-                                                   "status", "bytes",  "referer", "agent"};
-  return std::find(names.begin(), names.end(), name) != names.end();
+  static const std::unordered_set<std::string_view> names = [] {
+    std::unordered_set<std::string_view> all{"host", "app", "pid"};
+    for (const auto& member : access_members) all.insert(member.first);
+    for (const std::string_view one : proxy_field_names()) all.insert(one);
+    all.insert(security_head_names.begin(), security_head_names.end());
+    return all;
+  }();
+  return names.contains(name);
 }
 
 }  // namespace oklog

@@ -1,5 +1,5 @@
-// A line, split into the JSON object (or array of objects) that it may end with, and the text
-// before.
+// A line, split into the JSON object (or array of objects) that it may end or begin with, and the
+// text beside it.
 #pragma once
 
 #include <string_view>
@@ -15,16 +15,21 @@ class field_line {
   // results.
   void read(std::string_view text, field_texts& texts);
 
-  // The text before the JSON; the whole line if it has none.
+  // The text before the JSON, or else after it. The whole line unless has_json().
   std::string_view front() const { return front_; }
   bool has_json() const { return has_json_; }
+  // Whether json() is an object with text on both sides. It counts after all else in the line.
+  bool has_json_within() const { return has_json_within_; }
   const json_object& json() const { return json_; }
 
  private:
+  void read_valid(std::string_view text);
+  void read_loose(std::string_view text, field_texts& texts);
   void take_json(std::string_view front);
 
   std::string_view front_;
   bool has_json_ = false;
+  bool has_json_within_ = false;
   json_object json_;
 };
 

@@ -25,4 +25,9 @@ inline const char* number_end(const char* at, const char* end) {
   return digits() ? at : nullptr;
 }
 
+inline bool is_json_number(std::string_view text) {
+  const char* const end = text.data() + text.size();
+  return !text.empty() && number_end(text.data(), end) == end;
+}
+
 }  // namespace oklog

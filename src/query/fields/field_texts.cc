@@ -54,8 +54,8 @@ std::optional<std::uint32_t> take_code(std::string_view& text) {
 
 // Decodes the escape after a backslash, and removes it from `text`.
 char* write_escape(char* out, std::string_view& text) {
-  constexpr std::string_view letters = "\"\\/bfnrtav]";
-  constexpr std::string_view meant = "\"\\/\b\f\n\r\t\a\v]";
+  constexpr std::string_view letters = "\"\\/bfnrtav]'";
+  constexpr std::string_view meant = "\"\\/\b\f\n\r\t\a\v]'";
   const char c = text.front();
   if (c == 'u') {
     if (const auto code = take_code(text)) return write_utf8(out, *code);

@@ -15,14 +15,15 @@
 #include "oklog/query/json_object.h"
 #include "oklog/query/level.h"
 #include "oklog/query/level_members.h"
+#include "query/fields/failed_request.h"
 #include "query/fields/field_columns.h"
 #include "query/fields/field_escapes.h"
 #include "query/fields/field_line.h"
 #include "query/fields/field_list.h"
-#include "query/fields/field_members.h"
-#include "query/fields/field_number.h"
 #include "query/fields/field_time.h"
 #include "query/fields/level_head.h"
+#include "query/fields/line_fields.h"
+#include "query/fields/loose_json.h"
 #include "query/match/line_text.h"
 #include "query/shapes/line_shaper.h"
 
@@ -32,7 +33,25 @@ void field_line::read(std::string_view text, field_texts& texts) {
   if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
   text = texts.uncoloured(text);
   front_ = text;
-  has_json_ = false;
+  has_json_ = has_json_within_ = false;
+  read_valid(text);
+  if (!has_json_) read_loose(text, texts);
+}
+
+void field_line::read_loose(std::string_view text, field_texts& texts) {
+  const std::size_t begin = find_loose_object(text);
+  if (begin == text.npos) return;
+  const std::string_view before = text.substr(0, begin);
+  std::string_view after = text.substr(begin);
+  if (begin > 0 && json_.read(after)) return take_json(before);  // after a tab, as zap writes it
+  const std::optional<std::string> mended = take_loose_objects(after);
+  if (!mended || !json_.read(texts.copied(*mended))) return;
+  if (after.empty()) return take_json(before);
+  if (trim(before).empty()) return take_json(after);
+  has_json_within_ = true;
+}
+
+void field_line::read_valid(std::string_view text) {
   std::string_view whole = trim_right(text);
   // An array with a line for each element, or all in one line.
   if (whole.ends_with(',')) whole = trim_right(whole.substr(0, whole.size() - 1));
@@ -68,12 +87,6 @@ constexpr std::string_view of_the_text = "text.";
 constexpr std::string_view of_the_labels = "label.";
 constexpr std::string_view level_field = "level";
 
-field_type type_of(std::string_view value) {
-  if (value.empty()) return field_type::text;
-  const char* const end = value.data() + value.size();
-  return number_end(value.data(), end) == end ? field_type::number : field_type::text;
-}
-
 std::string_view without_scope(std::string_view name) {
   for (const std::string_view scope : {of_the_text, of_the_labels, derived_scope}) {
     if (name.starts_with(scope)) return name.substr(scope.size());
@@ -102,7 +115,7 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       pattern_(!extracted_ && name == pattern_field),
       labels_(!extracted_ && !topic_ && !pattern_ && !name.starts_with(of_the_text)),
       text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
-      written_(!is_computed() && !level_ && !is_head_field(name_) &&
+      written_(!is_computed() && !level_ && !is_head_field(without_wrappers(name_)) &&
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
 
@@ -110,12 +123,11 @@ field_name::field_name(std::string_view name, const extraction& extracted)
 struct field_reader::buffers {
   field_texts texts;
   field_line line;
-  field_members members{line.json(), texts};
+  line_fields of_line{line, texts};
   field_columns columns;
   level_finder levels;
   std::vector<std::string_view> values;
   field_list fields;
-  std::vector<head_field> heads;
   std::string extracted;
   line_shaper shaper;
   std::string shaped_text;  // several conditions may ask for the shape of one line
@@ -135,77 +147,35 @@ struct field_reader::buffers {
     line.read(text, texts);
   }
 
-  std::string_view value_of(const field_pair& pair) {
-    return pair.quoted ? texts.decoded(pair.value) : pair.value;
-  }
-
-  bool find_level() {
+  // These REQUIRE that `text` was read. They overwrite `fields`.
+  line_level level(std::string_view text) {
     const line_level l = levels.of(line);
-    if (l != line_level::none) values.push_back(name(l));
-    return l != line_level::none;
+    return l == line_level::none && mentions_failed_status(text) ? level_by_status() : l;
   }
 
-  // The first of the text's sources that has the name decides.
-  bool find(const field_name& wanted) {
-    const std::string& name = wanted.name();
-    if (wanted.is_level() && find_level()) return true;
-    if (line.has_json() && members.find(name, values)) return true;
-    if (find_pair(name)) return true;
-    const bool in_data = name.find('.') != name.npos;
-    return (in_data || is_head_field(name)) && find_in_head(name);
+  line_level level_by_status() {
+    std::vector<std::string_view> unused;
+    const std::optional<access_line> request = access_line_of(line.front());
+    if (!request) of_line.list(fields);
+    const bool failed =
+        request ? is_failed_status(request->status) : is_failed_request(fields.all());
+    return failed && !of_line.find_own(level_field, unused) ? line_level::error : line_level::none;
   }
 
-  bool find_pair(std::string_view name) {
-    std::optional<field_pair> last;
-    field_pairs pairs(line.front());
-    while (const auto pair = pairs.next()) {
-      if (pair->name == name) last = pair;
-    }
-    if (last) values.push_back(value_of(*last));
-    return last.has_value();
-  }
-
-  bool find_in_head(std::string_view name) {
-    heads.clear();
-    list_head_fields(line.front(), texts, heads);
-    const auto found = std::find_if(heads.rbegin(), heads.rend(),
-                                    [name](const head_field& f) { return f.name == name; });
-    if (found != heads.rend()) values.push_back(found->value);
-    return found != heads.rend();
-  }
-
-  void list() {
+  // `is_row`: `columns` are those of the line's stream.
+  line_level level(std::string_view text, bool is_row) {
+    const line_level l = level(text);
+    if (l != line_level::none || !is_row || !columns.has_status()) return l;
     fields.clear();
-    if (!line.front().empty()) list_front();
-    const std::size_t front = fields.size();
-    if (line.has_json()) members.list(fields);
-    if (front > 0) hide_repeated(front);
-    const line_level l = levels.of(line);
-    if (l != line_level::none) fields.set(level_field, name(l), field_type::text);
+    columns.list(text, texts, fields);
+    return is_failed_request(fields.all()) ? line_level::error : l;
   }
 
-  void list_front() {
-    heads.clear();
-    list_head_fields(line.front(), texts, heads);
-    for (const head_field& f : heads) fields.add(f.name, f.value, type_of(f.value));
-    field_pairs pairs(line.front());
-    for (auto pair = pairs.next(); pair && !fields.full(); pair = pairs.next()) {
-      if (pair->name.size() > field_name_bytes_max) continue;
-      const std::string_view value = value_of(*pair);
-      fields.add(pair->name, value, pair->quoted ? field_type::text : type_of(value));
-    }
-  }
-
-  // Removes those of the first `front` fields whose name comes again later.
-  void hide_repeated(std::size_t front) {
-    name_sieve sieve;
-    bool any = false;
-    for (const text_field& f : fields.all()) any |= sieve.seen(f.name);
-    if (!any) return;
-    std::vector<std::string_view> names;
-    for (const text_field& f : fields.all()) names.push_back(f.name);
-    const std::vector<bool> hidden = repeated_names(names);
-    fields.drop([&](const text_field&, std::size_t i) { return i < front && hidden[i]; });
+  bool find(const field_name& wanted, std::string_view text, bool is_row) {
+    if (!wanted.is_level()) return of_line.find(wanted, values);
+    const line_level l = level(text, is_row);
+    if (l != line_level::none) values.push_back(name(l));
+    return l != line_level::none || of_line.find_own(level_field, values);
   }
 };
 
@@ -250,7 +220,8 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
     if (value) b_->values.push_back(*value);
     return {value ? truth::yes : truth::no, b_->values};
   }
-  if (name.asks_labels() && b_->columns.read(origin.labels)) {
+  const bool is_row = name.asks_labels() && b_->columns.read(origin.labels);
+  if (is_row) {
     b_->texts.clear();
     if (const auto value = b_->columns.find(name.name(), text, b_->texts)) {
       b_->values.push_back(name.is_level() ? as_level(*value) : *value);
@@ -259,28 +230,55 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
   }
   if (name.may_be_in(text)) {
     b_->read(text);
-    if (b_->find(name)) return {truth::yes, b_->values};
+    if (b_->find(name, text, is_row)) return {truth::yes, b_->values};
   }
   // The level is never unknown: without labels the text decides.
   const bool unknown = name.asks_labels() && !name.is_level() && origin.labels == nullptr;
   return {unknown ? truth::unknown : truth::no, {}};
 }
 
+field_values field_reader::find_wrapped(const field_name& name, const wrapped_line& wrapped) {
+  b_->values.clear();
+  b_->texts.clear();
+  const bool there = b_->of_line.find_in(wrapped, name, name.name(), b_->values);
+  return {there ? truth::yes : truth::no, b_->values};
+}
+
+bool field_reader::is_heading_of(const field_name& name, const record_origin& origin,
+                                 std::string_view text) {
+  return name.asks_labels() && b_->columns.read(origin.labels) && b_->columns.has(name.name()) &&
+         b_->columns.is_heading(text) && find(name, origin).there == truth::unknown;
+}
+
 std::span<const text_field> field_reader::all(std::string_view text, const label_set* labels) {
   b_->read(text);
-  b_->list();
-  if (b_->columns.read(labels)) b_->columns.list(text, b_->texts, b_->fields);
+  const bool is_row = b_->columns.read(labels);
+  const line_level l = b_->level(text, is_row);
+  b_->of_line.list(b_->fields);
+  if (l != line_level::none) b_->fields.set(level_field, name(l), field_type::text);
+  if (is_row) b_->columns.list(text, b_->texts, b_->fields);
   return b_->fields.all();
 }
 
 line_shape field_reader::shape(std::string_view text) {
   b_->read(text);
-  return {b_->shaper.shape(text, b_->line), b_->levels.of(b_->line)};
+  return {b_->shaper.shape(text, b_->line), b_->level(text)};
 }
 
 line_level field_reader::level(std::string_view text) {
   b_->read(text);
+  return b_->level(text);
+}
+
+line_level field_reader::stated_level(std::string_view text) {
+  b_->read(text);
   return b_->levels.of(b_->line);
+}
+
+line_level field_reader::implied_level(std::string_view text) {
+  if (!mentions_failed_status(text)) return line_level::none;
+  b_->read(text);
+  return b_->level_by_status();
 }
 
 namespace {
@@ -338,7 +336,10 @@ judged_line judge(const field_line& line) {
   level_members members;
   if (line.has_json()) members = level_members_of(line.json());
   if (members.level != line_level::none) return {members.level, {}};
-  return {level_of_plain(line.front()), members.message};
+  const line_level l = level_of_plain(line.front());
+  if (l == line_level::none && line.has_json_within())
+    return {level_members_of(line.json()).level, {}};
+  return {l, members.message};
 }
 
 }  // namespace

@@ -7,14 +7,12 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
+#include "query/fields/csv_cells.h"
 
 namespace oklog {
 namespace {
 
-constexpr std::string_view list_separators = ",;\t|";
-
-// Unlike the CSV of log lines (field_columns.h), a row may have several lines, and a quote that is
-// never closed is an error: it would swallow the rest of the list.
+// A quote that is never closed is an error here: it would swallow the rest of the list.
 class csv_rows {
  public:
   csv_rows(std::string_view text, char separator, std::size_t line)
@@ -36,43 +34,22 @@ class csv_rows {
   template <class Fn>
   result<> read(Fn&& fn) {
     for (std::size_t number = 0;; ++number) {
-      cell_.clear();
-      const std::string_view unspaced = trim_left(rest_, " ");
-      if (unspaced.starts_with('"')) {
-        rest_ = unspaced;
-        TRY(take_quoted());
+      const csv_cell cell = take_csv_cell(rest_, ends_);
+      if (cell.unclosed) {
+        return fail(errc::invalid, "line " + std::to_string(line_) + ": a quote is never closed");
       }
-      const std::size_t end = std::min(rest_.find_first_of(ends_), rest_.size());
-      const bool last = end == rest_.size() || rest_[end] == '\n';
-      const std::string_view plain = rest_.substr(0, end);
-      cell_ += last ? trim_right(plain, "\r") : plain;
-      rest_.remove_prefix(std::min(end + 1, rest_.size()));
-      fn(number, cell_);
-      if (last) break;
+      line_ += static_cast<std::size_t>(std::ranges::count(cell.quoted, '\n'));
+      fn(number, cell.unquoted().append(cell.plain));
+      if (cell.last) break;
     }
     ++line_;
     return {};
   }
 
  private:
-  result<> take_quoted() {
-    for (bool first = true; rest_.starts_with('"'); first = false) {
-      const std::size_t close = rest_.find('"', 1);
-      if (close == rest_.npos) {
-        return fail(errc::invalid, "line " + std::to_string(line_) + ": a quote is never closed");
-      }
-      if (!first) cell_ += '"';
-      cell_ += rest_.substr(1, close - 1);
-      rest_.remove_prefix(close + 1);
-    }
-    line_ += static_cast<std::size_t>(std::ranges::count(cell_, '\n'));
-    return {};
-  }
-
   std::string_view rest_;
   std::string ends_;
   std::size_t line_;
-  std::string cell_;
 };
 
 struct column_place {
@@ -80,21 +57,8 @@ struct column_place {
   std::size_t number = 0;
 };
 
-// The separator that gives the row most cells.
-char separator_of_row(std::string_view row) {
-  char best = list_separators.front();
-  std::size_t most = 0;
-  for (const char separator : list_separators) {
-    std::size_t cells = 0;
-    (void)csv_rows(row, separator, 1).read([&](std::size_t, const std::string&) { ++cells; });
-    if (cells > most) best = separator;
-    most = std::max(most, cells);
-  }
-  return best;
-}
-
 std::optional<column_place> find_in_header(std::string_view header, const std::string& name) {
-  const char separator = separator_of_row(header);
+  const char separator = csv_separator_of(header);
   std::optional<column_place> place;
   (void)csv_rows(header, separator, 1).read([&](std::size_t number, const std::string& cell) {
     if (!place && fold_ascii(trim(cell)) == name) place = column_place{separator, number};
@@ -111,8 +75,7 @@ result<column_place> take_header(std::string_view& text, const std::string& colu
   for (; !text.empty(); ++line) {
     const std::string_view from_here = text;
     const std::string_view row = trim(take_until(text, '\n'), " \r");
-    const bool names_separator = row.size() == 5 && row.starts_with("sep=");  // Excel's
-    if (trim(row).empty() || names_separator) continue;
+    if (trim(row).empty() || names_csv_separator(row)) continue;
     if (row.front() == '#') {
       if (const auto place = find_in_header(row.substr(1), name)) in_comment = place;
       continue;
@@ -123,7 +86,7 @@ result<column_place> take_header(std::string_view& text, const std::string& colu
       return *place;
     }
     text = from_here;
-    if (number > 0) return column_place{separator_of_row(row), number - 1};
+    if (number > 0) return column_place{csv_separator_of(row), number - 1};
     if (in_comment) return *in_comment;
     return fail(errc::invalid, "there is no column \"" + excerpt(column, 60) +
                                    "\"; the first row is: " + excerpt(row));

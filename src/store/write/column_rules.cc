@@ -23,7 +23,7 @@ bool is_read_as_written(std::string_view line) {
 }
 
 // Where the field reader would look for an object; npos if nowhere. Nothing for the lines of a JSON
-// array, which have rules of their own.
+// array, and for JSON that needs repair or is followed by more: they have rules of their own.
 std::optional<std::size_t> place_of_object(std::string_view line) {
   if (line.starts_with("{\"") && line.ends_with('}')) return 0;
   line = trim_right(line);
@@ -36,7 +36,9 @@ std::optional<std::size_t> place_of_object(std::string_view line) {
   if (line.ends_with(']') && line.starts_with('[') && line.find('{') != line.npos) {
     return std::nullopt;
   }
-  return line.ends_with('}') ? find_object(line) : line.npos;
+  const std::size_t object = line.ends_with('}') ? find_object(line) : line.npos;
+  if (object == line.npos && find_loose_object(line) != line.npos) return std::nullopt;
+  return object;
 }
 
 line_value value_in(std::string_view line, std::string_view name, std::string_view value,
@@ -58,7 +60,7 @@ void add_dashes(std::string_view text, std::vector<line_value>& heads) {
     const auto before = std::ranges::find(heads, d.after, &line_value::name);
     if (before == heads.end()) continue;
     const auto next = before + 1;
-    if (next != heads.end() && next->name == d.name) continue;
+    if (std::ranges::find(next, heads.end(), d.name, &line_value::name) != heads.end()) continue;
     const std::size_t end = std::size_t{before->begin} + before->size;
     if (!text.substr(end).starts_with(d.written)) continue;
     const auto at = static_cast<std::uint32_t>(end + d.written.size() - 1);
@@ -95,7 +97,7 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
   const std::size_t heads = out.size();
   field_pairs pairs(text);
   while (const auto pair = pairs.next()) {
-    if (pair->name.size() > column_name_bytes_max) return std::nullopt;
+    if (pair->name.size() > column_name_bytes_max || pair->cef_escapes) return std::nullopt;
     const value_kind kind = pair->quoted ? value_kind::quoted : value_kind::word;
     out.push_back(value_in(line, pair->name, pair->value, kind));
   }
@@ -110,6 +112,19 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
     if (std::ranges::adjacent_find(out, overlap) != out.end()) return std::nullopt;
   }
   return std::min(*object, line.size());
+}
+
+std::string_view column_rules::level(std::string_view line) {
+  return name(reader_.stated_level(line));
+}
+
+std::string_view column_rules::implied_level(std::string_view line) {
+  return name(reader_.implied_level(line));
+}
+
+bool column_rules::wraps_fields(std::string_view column,
+                                std::span<const std::string_view> values) const {
+  return is_wrapper(column) && std::ranges::any_of(values, may_wrap_fields);
 }
 
 bool column_rules::add_heads(std::string_view text, std::vector<line_value>& out) {

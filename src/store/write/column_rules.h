@@ -22,8 +22,11 @@ class column_rules : public columns::line_rules {
                                    std::vector<columns::line_value>& out) override;
   bool members(std::string_view line, std::size_t object,
                std::vector<columns::line_value>& out) override;
-  std::string_view level(std::string_view line) override { return name(reader_.level(line)); }
+  std::string_view level(std::string_view line) override;
   columns::level_role role(std::string_view name) const override;
+  std::string_view implied_level(std::string_view line) override;
+  bool wraps_fields(std::string_view column,
+                    std::span<const std::string_view> values) const override;
 
  private:
   bool add_heads(std::string_view text, std::vector<columns::line_value>& out);

@@ -55,6 +55,8 @@ std::optional<integer_range> fitting_integers(const field_condition& condition,
                                               const columns::integer_form& form) {
   if (form.is_time) return std::nullopt;
   if (const std::string* const value = condition.only_value()) {
+    const auto has_space = [](std::string_view text) { return text.find(' ') != text.npos; };
+    if (has_space(form.prefix) || has_space(form.suffix)) return std::nullopt;
     return integers_equal_to(*value, form);
   }
   if (condition.compares() && form.prefix.empty()) return integers_compared(condition, form);

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "oklog/base/assert.h"
+#include "oklog/base/bytes.h"
 
 namespace oklog {
 namespace {
@@ -31,6 +32,24 @@ bool has_escapes(const columns::integer_form& form) {
   return form.prefix.find('\\') != form.prefix.npos || form.suffix.find('\\') != form.suffix.npos;
 }
 
+// The columns that may hold lines with fields, in the order in which they decide.
+result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
+  TRY_LET(const auto stream, block.optional_bytes(columns::wrappers_stream));
+  const std::span<const column_info> all = block.columns();
+  std::vector<std::uint32_t> found;
+  for (bytes_reader numbers(stream.value_or("")); !numbers.at_end();) {
+    const std::uint64_t column = numbers.take_varint();
+    const bool exists =
+        numbers.ok() && column < all.size() && (found.empty() || column > found.back());
+    if (!exists || all[column].kind != value_kind::quoted || !is_wrapper(all[column].name)) {
+      return fail(errc::corruption, "columns: the list of wrappers does not fit the columns");
+    }
+    found.push_back(static_cast<std::uint32_t>(column));
+  }
+  std::ranges::sort(found, wrapper_precedes, [all](std::uint32_t c) { return all[c].name; });
+  return found;
+}
+
 }  // namespace
 
 result<> column_field::read(columns::reader& block, const field_name& name) {
@@ -50,6 +69,9 @@ result<> column_field::read(columns::reader& block, const field_name& name) {
     }
   } else {
     TRY(add_line_by_line());
+  }
+  if (!name.is_level()) {
+    TRY(add_wrapped_lines(name));
   }
   return whole_ == no_column ? result<>() : add_whole_lines(name);
 }
@@ -181,15 +203,87 @@ result<> column_field::add_whole_lines(const field_name& name) {
   valueless_.clear();
   for (std::uint32_t i = 0; i < whole.size(); ++i) {
     if (!levels_.empty() && levels_[places_[i].line] != no_level_) continue;
-    const field_values found = reader_.find(of_text, {}, whole[i]);
-    if (found.there == truth::yes && found.values.empty()) valueless_.push_back(i);
-    for (const std::string_view value : found.values) {
-      s.texts.push_back(value.empty() ? "" : memory_.joined(value, {}));  // a copy
-      s.picked.push_back(i);
-    }
+    add_found(reader_.find(of_text, {}, whole[i]), i, s, s.picked);
   }
   add_texts_and_valueless(s.picked, whole_, &source::picked);
   return {};
+}
+
+result<> column_field::add_wrapped_lines(const field_name& name) {
+  TRY_LET(const std::vector<std::uint32_t> wrappers, wrapper_columns(*block_));
+  for (const std::uint32_t column : wrappers) {
+    TRY_LET(const bool settled, is_in_every_line());
+    if (settled) break;
+    TRY_LET(const bool worth_reading, may_wrap(column, name));
+    if (worth_reading) {
+      TRY(add_wrapper(column, name));
+    }
+  }
+  return {};
+}
+
+// Whether the parts so far certainly have all lines that were cut.
+result<bool> column_field::is_in_every_line() {
+  std::size_t count = whole_ == no_column ? 0 : block_->columns()[whole_].values;
+  for (const field_part& part : parts_) {
+    if (part.repeats) return false;
+    count += part.size;
+    if (part.shape != field_shape::coded) continue;
+    TRY_LET(const auto all, entries(part));
+    for (const field_entry& entry : all) count -= entry.missing ? entry.count : 0;
+  }
+  return count == block_->lines();
+}
+
+// Messages that repeat are ruled out by their dictionary.
+result<bool> column_field::may_wrap(std::uint32_t column, const field_name& name) {
+  const column_info& info = block_->columns()[column];
+  if (!has_dictionary(info.type)) return true;
+  TRY_LET(const auto dictionary, block_->dictionary(column));
+  return std::ranges::any_of(dictionary, [&](const columns::dictionary_entry& entry) {
+    return reader_.find_wrapped(name, {info.name, entry.text}).there == truth::yes;
+  });
+}
+
+result<std::vector<bool>> column_field::lines_with_field() {
+  std::vector<bool> has(block_->lines());
+  for (const field_part& part : parts_) {
+    TRY_LET(const auto owners, lines(part));
+    std::span<const field_entry> all;
+    std::span<const std::uint16_t> chosen;
+    if (part.shape == field_shape::coded) {
+      TRY_LET(all, entries(part));
+      TRY_LET(chosen, codes(part));
+    }
+    for (std::size_t i = 0; i < owners.size(); ++i) {
+      if (chosen.empty() || !all[chosen[i]].missing) has[owners[i]] = true;
+    }
+  }
+  return has;
+}
+
+result<> column_field::add_wrapper(std::uint32_t column, const field_name& name) {
+  TRY_LET(const std::vector<bool> has, lines_with_field());
+  TRY_LET(const auto written, block_->texts(column));
+  TRY(block_->occurrences({&column, 1}, places_));
+  const std::string_view wrapper = block_->columns()[column].name;
+  source& s = next_source(no_column);
+  valueless_.clear();
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const std::uint32_t line = places_[i].line;
+    if (!has[line]) add_found(reader_.find_wrapped(name, {wrapper, written[i]}), line, s, s.lines);
+  }
+  add_texts_and_valueless(s.lines, no_column, &source::lines);
+  return {};
+}
+
+void column_field::add_found(const field_values& found, std::uint32_t owner, source& out,
+                             std::vector<std::uint32_t>& owners) {
+  if (found.there == truth::yes && found.values.empty()) valueless_.push_back(owner);
+  for (const std::string_view value : found.values) {
+    out.texts.push_back(value.empty() ? "" : memory_.copied(value));
+    owners.push_back(owner);
+  }
 }
 
 // `owners` and `valueless_` are lines or picked values, as `which` says.

@@ -86,6 +86,13 @@ class column_field {
   result<> add_line_by_line();
   void take_line(std::span<const columns::occurrence> places, source& out);
   result<> add_whole_lines(const field_name& name);
+  result<> add_wrapped_lines(const field_name& name);
+  result<bool> is_in_every_line();
+  result<bool> may_wrap(std::uint32_t column, const field_name& name);
+  result<std::vector<bool>> lines_with_field();
+  result<> add_wrapper(std::uint32_t column, const field_name& name);
+  void add_found(const field_values& found, std::uint32_t owner, source& out,
+                 std::vector<std::uint32_t>& owners);
   void add_texts_and_valueless(const std::vector<std::uint32_t>& owners, std::uint32_t column,
                                std::vector<std::uint32_t> source::*which);
   source& next_source(std::uint32_t column);

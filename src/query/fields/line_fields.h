@@ -1,0 +1,59 @@
+// The fields of one line's text: its own, then those of the lines that it wraps (wrapped_line.h).
+// Labels, CSV columns and the level are left to field_reader.
+#pragma once
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "oklog/query/field_heads.h"
+#include "oklog/query/field_pairs.h"
+#include "oklog/query/wrapped_line.h"
+#include "query/fields/field_line.h"
+#include "query/fields/field_list.h"
+#include "query/fields/field_members.h"
+
+namespace oklog {
+
+class line_fields {
+ public:
+  using value_list = std::vector<std::string_view>;
+
+  // Answers for what `line` has read last. Decoded texts are put into `texts`.
+  line_fields(const field_line& line, field_texts& texts, int depth = 0);
+  ~line_fields();
+
+  // Each says whether the name exists, and appends its values.
+  bool find(const field_name& wanted, value_list& out) { return find(wanted, wanted.name(), out); }
+  bool find_own(std::string_view name, value_list& out);
+  // `name` is that of `wanted`, or its end.
+  bool find_in(const wrapped_line& wrapped, const field_name& wanted, std::string_view name,
+               value_list& out);
+
+  // Replaces `out`. A field of a wrapped line is called WRAPPER.NAME only if its name is taken.
+  void list(field_list& out);
+
+ private:
+  struct inner_line;
+
+  bool find(const field_name& wanted, std::string_view name, value_list& out);
+  bool find_pair(std::string_view name, value_list& out);
+  bool find_in_head(std::string_view name, value_list& out);
+  void list_own(field_list& out);
+  void list_front(field_list& out);
+  void list_wrapped(field_list& out);
+  std::string_view value_of(const field_pair& pair);
+  void note_wrapper(std::string_view name, std::string_view written);
+  void complete_wrapped();
+  inner_line& read_inner(std::string_view written);
+
+  const field_line& line_;
+  field_texts& texts_;
+  int depth_;
+  field_members members_;
+  std::vector<head_field> heads_;
+  std::vector<wrapped_line> wrapped_;  // those in pairs are noted while the pairs are read
+  std::unique_ptr<inner_line> inner_;
+};
+
+}  // namespace oklog
