@@ -42,7 +42,8 @@ class field_condition {
   truth holds(const field_values& found) const;
   // Whether, of numbers in ascending order, those that fit come either first or last: < <= > >=.
   bool compares() const;
-  // The only value that fits; null if there may be others.
+  // The only value without a space that can fit (`took=5` also finds `5 ms`); null if there may be
+  // others.
   const std::string* only_value() const;
 
   // Literals that a block must all contain for the condition to hold by the text of any of its

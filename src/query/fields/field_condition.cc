@@ -17,6 +17,7 @@
 #include "oklog/query/terminal.h"
 #include "query/fields/field_escapes.h"
 #include "query/fields/quantity.h"
+#include "query/fields/spaced_number.h"
 #include "query/match/atoms.h"
 #include "query/match/regexes.h"
 #include "query/shapes/pattern_set.h"
@@ -104,6 +105,7 @@ struct field_condition::parts {
     if (op == sign::none) return true;
     if (patterns) return patterns->has(v);
     if (verbatim_match) return re2::RE2::PartialMatch({v.data(), v.size()}, *verbatim_match);
+    if (op == sign::equal && name.asks_text() && is_spaced_number_of(v, value)) return true;
     if (match) return match->matches(v);
     if (!bound) return v == value;
     const std::optional<quantity> q = quantity_of(v);
@@ -248,7 +250,11 @@ truth field_condition::holds(field_reader& reader, const record_origin& origin) 
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin,
                              std::string_view text) const {
-  return p_->judge(reader.find(p_->name, origin, text), origin);
+  const field_values found = reader.find(p_->name, origin, text);
+  if (found.there == truth::no && p_->negated && p_->op != sign::none) {
+    if (reader.is_heading_of(p_->name, origin, text)) return truth::no;  // a header is no row
+  }
+  return p_->judge(found, origin);
 }
 
 namespace {
