@@ -123,7 +123,12 @@ std::string record_table::shown(std::uint64_t ms) const {
 
 void record_table::add_line(std::string_view text, const std::string& file,
                             const labels_ptr& labels, std::string& out) {
-  if (!of_file_ || file_ != file) {
+  const auto is_known = [this](const label& l) {
+    const std::string* const value = of_file_->find(l.name);
+    return value != nullptr && *value == l.value;
+  };
+  // A file's columns may change on the way.
+  if (!of_file_ || file_ != file || (labels && !std::ranges::all_of(labels->all(), is_known))) {
     file_ = file;
     std::vector<label> all = labels ? labels->all() : std::vector<label>();
     all.push_back({std::string(source_label), file});
