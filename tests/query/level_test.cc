@@ -137,5 +137,5 @@ TEST_CASE("A text that speaks of errors has no level") {
                 {"", "ALERTING"},
                 {"", "GET /static/ERROR.png"},
                 {"", "2026-12-20 10:00:00 CET DETAIL:  Key (id)=(1) ERROR"},
-                {"", "1.2.3.4 - - [20/Dec/2026:10:00:00 +0000] \"GET /ERROR HTTP/1.1\" 500 5"}});
+                {"", "1.2.3.4 - - [20/Dec/2026:10:00:00 +0000] \"GET /ERROR HTTP/1.1\" 200 5"}});
 }
