@@ -9,6 +9,7 @@ import unittest
 import oklog
 import released
 import released_archive
+import released_reading
 import s3_servers
 
 
@@ -58,6 +59,9 @@ class Stored(Case):
                 oklog.until(node.queue_is_empty, "the store to take what lay in the queue")
                 self.assertEqual(node.stop(), 0)
                 self.check(node.start(), answer)
+
+    def test_blocks_with_older_rules_give_the_new_answers(self):
+        released_reading.check(self, self.opened(released.RELEASED / "11d3a88d" / released_reading.READING))
 
 
 class GoesOn(Case):
