@@ -1,5 +1,5 @@
 // A small table of words, looked up ignoring case. Most lookups miss, and are rejected by their
-// length alone.
+// length and first letter.
 #pragma once
 
 #include <algorithm>
@@ -26,11 +26,13 @@ class word_table {
     for (std::size_t size = 0; size < first_.size(); ++size) {
       while (first_[size] < N && words_[first_[size]].word.size() < size) ++first_[size];
     }
+    for (const auto& known : words_) initials_[known.word.size()] |= initial_bit(known.word);
   }
 
   // Null if the word is not in the table.
   constexpr const Value* find(std::string_view word) const {
     if (word.empty() || word.size() > bytes_max) return nullptr;
+    if ((initials_[word.size()] & initial_bit(word)) == 0) return nullptr;
     for (std::size_t i = first_[word.size()]; i < first_[word.size() + 1]; ++i) {
       if (equals(words_[i].word, word)) return &words_[i].is;
     }
@@ -38,7 +40,11 @@ class word_table {
   }
 
  private:
-  static constexpr std::size_t bytes_max = 14;
+  static constexpr std::size_t bytes_max = 20;
+
+  static constexpr std::uint32_t initial_bit(std::string_view word) {
+    return std::uint32_t{1} << (word[0] & 31);
+  }
 
   static constexpr bool equals(std::string_view small, std::string_view word) {
     for (std::size_t i = 0; i < small.size(); ++i) {
@@ -47,8 +53,9 @@ class word_table {
     return true;
   }
 
-  std::array<known_word<Value>, N> words_;           // by size
-  std::array<std::uint8_t, bytes_max + 2> first_{};  // index of the first word of each size
+  std::array<known_word<Value>, N> words_;               // by size
+  std::array<std::uint8_t, bytes_max + 2> first_{};      // index of the first word of each size
+  std::array<std::uint32_t, bytes_max + 1> initials_{};  // by size
 };
 
 template <class Value, std::size_t N>
