@@ -45,7 +45,7 @@ std::string_view level_cache::level_of_object(const cut_text& cut, const piece_t
   for (std::size_t i = 0; i < path.size(); ++i) {
     const piece& p = pieces[path[i]];
     has_message |= p.role == level_role::message;
-    if (p.role != level_role::key && !p.has_level_container) continue;
+    if (p.role == level_role::none && !p.has_level_container) continue;
     put_varint(key_, path[i]);
     if (p.role == level_role::key) put_text(key_, cut.view(values[i]));
   }

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "oklog/query/fields.h"
+#include "query/logger_lines.h"
 
 using namespace oklog;
 
@@ -38,6 +39,15 @@ TEST_CASE("The words of all libraries are one of six levels") {
   }
 }
 
+TEST_CASE("Common loggers have their levels, and lines that only look like theirs have none") {
+  field_reader reader;
+  for (const test::logger_line& line : test::logger_lines()) {
+    INFO(line.text);
+    CHECK(name(reader.level(line.text)) == line.level);
+  }
+  CHECK(reader.level("May 23, 2026 10:15:17 AM shop.Cart pay\nSEVERE: gone") == line_level::error);
+}
+
 TEST_CASE("A syslog priority is a level") {
   check_levels({{"fatal", "<10>Dec 20 10:00:00 fw1 kernel: drop"},
                 {"info", "<165>1 2026-12-20T10:00:00Z web1 app - - - ERROR is only text"},
@@ -52,7 +62,7 @@ TEST_CASE("JSON names its level under many names") {
                 {"error", R"({"log":{"level":"error"}})"},
                 {"error", R"({"log.level":"error"})"},
                 {"info", R"({"level":30,"msg":"failed"})"},
-                {"error", R"({"level":3})"},
+                {"", R"({"level":3})"},
                 {"warn", R"({"levelno":30})"},
                 {"info", R"({"severityNumber":9})"},
                 {"info", R"({"PRIORITY":"6","MESSAGE":"ERROR"})"},

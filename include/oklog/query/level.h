@@ -15,6 +15,9 @@ std::string_view name(line_level level);
 
 // For a word that some library uses, in any case: `WARNING`, `wrn`, `ERROR+2`. None for others.
 line_level level_of_word(std::string_view word);
+// The same without rare words and those that often mean something else, such as `log` and `config`.
+// The stored text of pushed lines depends on it, so it must not learn new words (rule K30).
+line_level level_of_usual_word(std::string_view word);
 
 // For a syslog severity: 0 is the most severe, 7 is debug.
 line_level level_of_syslog(unsigned severity);

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "oklog/query/level.h"
 #include "oklog/query/json_object.h"
+#include "oklog/query/level.h"
 
 namespace oklog {
 
@@ -15,12 +15,14 @@ struct level_members {
 };
 level_members level_members_of(const json_object& json);
 
-// What the member of an object with this name can mean for the level.
+// What a member can mean for the level.
 enum class level_use : std::uint8_t {
   none,
-  key,      // its value, or that it is there, may decide
-  message,  // its text is read if no key decides; a `level` inside it may count as a key
+  key,      // its value may decide
+  message,  // a mark, whose text is read if no key decides
+  mark,     // that it is there may decide
 };
-level_use level_use_of(std::string_view name);
+// `path` has the names of the objects around the member, then its own.
+level_use level_use_of(std::string_view path, char separator);
 
 }  // namespace oklog

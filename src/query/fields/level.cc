@@ -30,6 +30,20 @@ constexpr word_table level_words(std::array{
     level_word{"panic", line_level::fatal},      level_word{"dpanic", line_level::fatal},
 });
 
+constexpr word_table rare_level_words(std::array{
+    level_word{"trac", line_level::trace},
+    level_word{"silly", line_level::trace},
+    level_word{"debg", line_level::debug},
+    level_word{"config", line_level::debug},
+    level_word{"log", line_level::info},
+    level_word{"success", line_level::info},
+    level_word{"erro", line_level::error},
+    level_word{"exception", line_level::error},
+    level_word{"fata", line_level::fatal},
+    level_word{"pani", line_level::fatal},
+    level_word{"pnc", line_level::fatal},
+});
+
 // Go's slog writes what lies between two levels as ERROR+2.
 std::string_view without_offset(std::string_view word) {
   if (word.empty() || !is_digit(word.back())) return word;
@@ -48,6 +62,12 @@ std::string_view name(line_level level) {
 }
 
 line_level level_of_word(std::string_view word) {
+  if (const line_level l = level_of_usual_word(word); l != line_level::none) return l;
+  const line_level* const rare = rare_level_words.find(word);
+  return rare != nullptr ? *rare : line_level::none;
+}
+
+line_level level_of_usual_word(std::string_view word) {
   const line_level* const found = level_words.find(without_offset(word));
   return found == nullptr ? line_level::none : *found;
 }

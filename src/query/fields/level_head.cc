@@ -5,6 +5,7 @@
 
 #include "oklog/base/text.h"
 #include "query/fields/field_time.h"
+#include "query/fields/level_marks.h"
 
 namespace oklog {
 namespace {
@@ -33,7 +34,7 @@ constexpr std::array<std::uint8_t, 256> byte_kinds = [] {
   }
   kinds[':'] = colon_byte;
   for (const char c : {',', '.', ';'}) kinds[static_cast<unsigned char>(c)] = stop_byte;
-  for (const char c : {' ', '\t', '|', '['}) kinds[static_cast<unsigned char>(c)] = ends_word;
+  for (const char c : {' ', '\t', '\n', '|', '['}) kinds[static_cast<unsigned char>(c)] = ends_word;
   return kinds;
 }();
 
@@ -46,7 +47,7 @@ bool is_capital(char c) {
 }
 
 bool is_space(char c) {
-  return c == ' ' || c == '\t' || c == '|';
+  return c == ' ' || c == '\t' || c == '\n' || c == '|';
 }
 
 std::string_view without_stops(std::string_view word) {
@@ -65,9 +66,20 @@ bool is_plain_word(std::string_view word, unsigned kinds) {
                      [](char c) { return kind_of(c) == small_letter; });
 }
 
+// has_clock(), with a short way for `10:00:00` and `2026-12-20T10:00:00`.
+bool is_time(std::string_view word) {
+  const std::size_t at = word.size() >= 19 && word[10] == 'T' && word[4] == '-' ? 11 : 0;
+  const bool usual = word.size() >= at + 8 && word[at + 2] == ':' && word[at + 5] == ':' &&
+                     is_digit(word[at]) && is_digit(word[at + 1]) && word[at + 3] >= '0' &&
+                     word[at + 3] <= '5' && is_digit(word[at + 4]);
+  return usual || has_clock(word);
+}
+
 bool is_zone(std::string_view word) {
   if (word == "UTC" || word == "GMT") return true;
-  if (word.size() > 4 && (word[0] == '+' || word[0] == '-') && is_digit(word[1])) return true;
+  if (word.size() > 4 && (word[0] == '+' || word[0] == '-') && is_digit(word[1])) {
+    return without_stops(word).find(',') == word.npos;
+  }
   return word.size() <= 4 && word.ends_with('T') &&
          std::all_of(word.begin(), word.end(), is_capital);
 }
@@ -80,10 +92,38 @@ bool begins_text(std::string_view word) {
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-line_level letter_level(char c) {
-  constexpr std::string_view letters = "VDIWEF";
-  const std::size_t at = letters.find(c);
-  return at == letters.npos ? line_level::none : static_cast<line_level>(at + 1);
+bool all_capitals(std::string_view word) {
+  return std::all_of(word.begin(), word.end(), is_capital);
+}
+
+// A level in capitals that is joined to other things: `Server thread/WARN`, `10:00:00:INFO:shop`.
+line_level level_among_parts(std::string_view word, char separator) {
+  while (!word.empty()) {
+    const std::string_view part = take_until(word, separator);
+    const line_level l = all_capitals(part) ? level_of_usual_word(part) : line_level::none;
+    if (l != line_level::none) return l;
+  }
+  return line_level::none;
+}
+
+// `ERROR:` of Monolog's `production.ERROR:`, or of PostgreSQL's `user@db:[7]:ERROR:`. Else the
+// word.
+std::string_view without_channel(std::string_view word) {
+  if (!word.ends_with(':')) return word;
+  std::size_t begin = word.size() - 1;
+  while (begin > 0 && is_capital(word[begin - 1])) --begin;
+  if (begin == 0 || begin + 3 >= word.size()) return word;
+  const char joint = word[begin - 1];
+  const std::string_view last = word.substr(begin);
+  return joint == ':' || (joint == '.' && last != "LOG:") ? last : word;
+}
+
+// Words such as `failure` and `alert` are also what a column of outcomes or actions has.
+line_level level_of_column(std::string_view word) {
+  const line_level l = level_of_usual_word(word);
+  const bool clear =
+      word == name(l) || word == "warning" || word == "critical" || word.ends_with("panic");
+  return clear ? l : line_level::none;
 }
 
 // Looks for a level among the first words of a line, and gives up where the message seems to begin.
@@ -93,15 +133,21 @@ class head_reader {
   explicit head_reader(std::string_view text) : text_(text) {}
 
   line_level run() {
-    while (skip_to_word()) {
+    while (!ended_ && skip_to_word()) {
       const char c = text_[at_];
       // A quote ends the head: `1.2.3.4 - - [...] "GET /ERROR HTTP/1.1"` has no level.
-      if (c == '"') return line_level::none;
+      if (c == '"') break;
       const bool bracket = c == '[' || c == '<';
       const line_level found = bracket ? bracketed(c == '[' ? ']' : '>') : word();
-      if (found != line_level::none || ended_) return found;
+      if (found == line_level::none) continue;
+      // PHP-FPM passes on all that a script logs as a notice.
+      constexpr std::string_view passed_on = " PHP message:";
+      if (text_[at_ - 1] != ':' || !rest().starts_with(passed_on)) return found;
+      guess(found);
+      at_ += passed_on.size();
+      first_ = true;
     }
-    return line_level::none;
+    return guessed_;
   }
 
  private:
@@ -132,25 +178,40 @@ class head_reader {
     int count = 0;
     line_level capitals = line_level::none;
     std::string_view last;
-    for (std::size_t i = 0; i < inside.size();) {
-      const std::size_t space = std::min(inside.find(' ', i), inside.size());
-      if (space > i) {
-        last = inside.substr(i, space - i);
-        ++count;
-        time |= has_clock(last);
-        if (std::all_of(last.begin(), last.end(), is_capital)) capitals = level_of_word(last);
-      }
-      i = space + 1;
+    for (std::string_view left = inside; !left.empty();) {
+      const std::string_view one = take_until(left, ' ');
+      if (one.empty()) continue;
+      last = one;
+      ++count;
+      time = time || (one.size() >= 4 && is_time(one));
+      if (capitals == line_level::none && is_capital(one[0]))
+        capitals = level_among_parts(one, '/');
     }
-    // A level beside the time: `[10:00:00 INF]`, `[2026-12-20T10:00:00Z INFO  shop]`.
-    if (time) {
-      begin_behind_time();
-      return capitals != line_level::none ? capitals : level_of_word(last);
+    if (!time) {
+      if (count > 0 && words_ == 1) guess_by_brackets(inside);
+      return count == 1 ? alone_in_brackets(last) : line_level::none;
     }
-    // MySQL's `[System]`.
-    if (inside == "System") return line_level::info;
-    // A single word: `[error]`, `<info>`, `[proxy:error]`.
-    return count == 1 ? level_of_word(last.substr(last.rfind(':') + 1)) : line_level::none;
+    begin_behind_time();
+    // A level beside the time: `[10:00:00 INF]`, `[2026-12-20 10:00:00,120: ERROR/Worker-2]`.
+    if (capitals != line_level::none) return capitals;
+    // Tornado's `[E 261220 10:00:00 web:7]`.
+    return inside[1] == ' ' ? level_of_letter(inside[0]) : level_of_usual_word(last);
+  }
+
+  // `[error]`, `<info>`, `[proxy:error]`, MySQL's `[System]`
+  line_level alone_in_brackets(std::string_view word) {
+    if (word == "System") return line_level::info;
+    if (word.size() == 1 && timed_ && text_[at_ - 1] == ']') guess(level_of_letter(word[0]));
+    return level_of_usual_word(word.substr(word.rfind(':') + 1));
+  }
+
+  // `[ERROR shop::cart]`, `[Server thread/WARN]`
+  void guess_by_brackets(std::string_view inside) {
+    if (is_capital(inside[0])) {
+      const std::string_view word = inside.substr(0, inside.find(' '));
+      if (all_capitals(word)) guess(level_of_rare_capitals(word));
+    }
+    if (is_capital(inside.back()) && timed_) guess(level_among_parts(inside, '/'));
   }
 
   line_level word() {
@@ -162,45 +223,64 @@ class head_reader {
       kinds |= kind;
     }
     const std::string_view word = text_.substr(from, at_ - from);
-    // A time restarts the head: `2026-12-20 10:00:00 worker ERROR full`.
-    if ((kinds & digit_byte) != 0 && (kinds & colon_byte) != 0 && has_clock(word)) {
-      begin_behind_time();
-      return line_level::none;
+    if ((kinds & digit_byte) != 0 && (kinds & colon_byte) != 0 && is_time(word)) {
+      return time_word(word, kinds);
     }
     // Dashes and time zones do not count as words: `10:02:11 - shop - WARNING`, `10:00:00 CET
     // LOG:`.
-    if (word == "-" || (timed_ && words_ == 0 && is_zone(word))) return line_level::none;
+    if (word == "-" || (timed_ && words_ == 0 && is_zone(word))) {
+      return line_level::none;
+    }
+    // Nor does what a container runtime puts before a line.
+    if (first_ && word[0] == 's' && (word == "stdout" || word == "stderr") &&
+        rest().starts_with(" F ")) {
+      at_ += 2;
+      timed_ = false;
+      return line_level::none;
+    }
     const bool first = first_;
     first_ = false;
     ++words_;
-    return judged(word, kinds, first);
+    line_level found = judged(word, kinds, first);
+    if (found == line_level::none && first && (kinds & (digit_byte | stop_byte)) != 0) {
+      found = by_layout(text_.substr(from), kinds);
+    }
+    return found;
+  }
+
+  // A time restarts the head: `2026-12-20 10:00:00 worker ERROR full`.
+  line_level time_word(std::string_view word, unsigned kinds) {
+    begin_behind_time();
+    // Jetty's `10:00:00.120:WARN:oejs.Server:main:`.
+    const bool more = (kinds & capital_letter) != 0 && word[2] == ':';
+    return more ? level_among_parts(word, ':') : line_level::none;
+  }
+
+  line_level by_layout(std::string_view text, unsigned kinds) const {
+    if (kinds == (digit_byte | colon_byte | capital_letter)) return level_of_redis(text);
+    if (kinds == (digit_byte | capital_letter)) return level_of_klog(text);
+    return timed_ && (kinds & stop_byte) != 0 ? level_of_csvlog(text) : line_level::none;
   }
 
   line_level judged(std::string_view word, unsigned kinds, bool first) {
     // The first word may be a level in any case if a colon follows: `fail: Shop`,
     // `WARNING:root:low`.
     if (first && (kinds & colon_byte) != 0) {
-      const line_level l = level_of_word(word.substr(0, word.find(':')));
+      const line_level l = level_of_usual_word(word.substr(0, word.find(':')));
       if (l != line_level::none) return l;
       // A compiler's `main.c:17:3: error: ...`: the next word still counts as the first.
       first_ = word.size() > 2 && word.ends_with(':') && is_digit(word[word.size() - 2]);
       in_file_ = first_;
     }
-    if (is_capital(word[0])) {
-      const bool capitals = (kinds & small_letter) == 0;
-      // PostgreSQL's `LOG:  checkpoint`.
-      if (capitals && word == "LOG:") return line_level::info;
-      // Capitals count anywhere in the head. A capitalised word only counts right after the time:
-      // `10:00:00, Info CBS loaded`, but not `Info desk opens at nine`.
-      if (capitals || (first && timed_ && !in_file_)) {
-        const line_level l = level_of_word(without_stops(word));
-        if (l != line_level::none) return l;
-      }
-      // The message begins here: `GET /static/ERROR.png`, `DETAIL:  Key (id)=(1) ERROR`.
-      if (capitals && begins_text(word)) ended_ = true;
-    }
-    // Android's letter after the process and thread ids: `16:13:38.811  1702  2395 D Window`.
-    if (word.size() == 1 && numbers_ == 2 && timed_) return letter_level(word[0]);
+    const line_level l = (kinds & capital_letter) != 0 ? with_capitals(word, kinds, first)
+                                                       : in_lower_case(word, first);
+    if (l != line_level::none || ended_) return l;
+    const line_level opening =
+        first && may_be_opening(word, rest()) ? level_of_opening(word, rest()) : line_level::none;
+    if (opening != line_level::none) return opening;
+    // zap's time may be a number: the next word still counts as the first.
+    if (first && is_digit(word[0]) && word.size() >= 10 && rest().starts_with('\t'))
+      first_ = !timed_;
     numbers_ = kinds == digit_byte ? numbers_ + 1 : 0;
     // A plain word begins the message: `the user typed ERROR`. After a time, one is allowed as a
     // name: `10:00:00 worker ERROR full`.
@@ -208,6 +288,63 @@ class head_reader {
       ended_ = true;
     }
     return line_level::none;
+  }
+
+  // A column of its own, as zap writes it: not `10:00:00 error reading the file`.
+  line_level in_lower_case(std::string_view word, bool first) const {
+    if (!first) return line_level::none;
+    if (word.back() == ':' && word == "silly:") return line_level::trace;
+    if (rest().size() < 2 || (rest()[0] == ' ' && is_alphanumeric(rest()[1]))) {
+      return line_level::none;
+    }
+    const bool column = rest().starts_with('\t') ||
+                        (timed_ && (rest().starts_with('|') || rest().starts_with(" |") ||
+                                    rest().starts_with("  ") || rest().starts_with(" - ")));
+    return column ? level_of_column(word) : line_level::none;
+  }
+
+  line_level with_capitals(std::string_view whole, unsigned kinds, bool first) {
+    const std::string_view word = without_channel(whole);
+    if (!is_capital(word[0])) return line_level::none;
+    if (word.size() == 1 || word[1] == '!') return lone_letter(word, first);
+    const bool capitals = (kinds & small_letter) == 0 || word.size() < whole.size();
+    // Capitals count anywhere in the head. A capitalised word only counts right after the time:
+    // `10:00:00, Info CBS loaded`, but not `Info desk opens at nine`.
+    if (capitals || (first && timed_ && !in_file_)) {
+      const line_level l = level_of_usual_word(without_stops(word));
+      if (l != line_level::none) return l;
+    }
+    if (!capitals) return line_level::none;
+    // PostgreSQL's `LOG:  checkpoint`.
+    if (word == "LOG:") return line_level::info;
+    // The message begins here: `GET /static/ERROR.png`, `DETAIL:  Key (id)=(1) ERROR`.
+    ended_ = begins_text(word);
+    return words_ <= 2 ? level_of_rare_capitals(word) : line_level::none;
+  }
+
+  // `ERRO[0003]`. A word of English must be set off: `LOG [Nest]`, `SUCCESS |`, `CONFIG:`.
+  line_level level_of_rare_capitals(std::string_view word) const {
+    if (word == "CONFIG:") return line_level::debug;
+    if (word == "LOG" || word == "CONFIG" || word == "SUCCESS" || word == "EXCEPTION") {
+      const std::string_view next = trim_left(rest(), " ");
+      if (!timed_ || !(next.starts_with('[') || next.starts_with("| "))) return line_level::none;
+    }
+    return level_of_word(word);
+  }
+
+  line_level lone_letter(std::string_view word, bool first) const {
+    if (!timed_ || word.size() > 2) return line_level::none;
+    // Android's, after the process and thread ids: `16:13:38.811  1702  2395 D Window`.
+    const bool android = numbers_ == 2 && word.find_first_not_of("VDIWEF") == word.npos;
+    // Telegraf's `E!`, Semantic Logger's `E [7:main]`, etcd's `E | raft`.
+    const bool set_off = word.size() == 2 || rest().starts_with(" [") || rest().starts_with(" | ");
+    return android || (first && set_off) ? level_of_letter(word[0]) : line_level::none;
+  }
+
+  std::string_view rest() const { return {text_.data() + at_, text_.size() - at_}; }
+
+  void guess(line_level level) {
+    if (guessed_ == line_level::none) guessed_ = level;
   }
 
   std::string_view text_;
@@ -220,31 +357,41 @@ class head_reader {
   bool first_ = true;     // the next word is the first of the line, or the first after the time
   bool in_file_ = false;  // after a compiler's file:line:
   bool ended_ = false;
+  line_level guessed_ = line_level::none;  // counts if the head names no other
 };
 
 }  // namespace
 
 line_level level_of_klog(std::string_view text) {
-  if (text.size() < 8 || std::string_view("IWEF").find(text[0]) == text.npos)
-    return line_level::none;
+  if (text.size() < 8 || !is_capital(text[0]) || !is_digit(text[1])) return line_level::none;
+  if (std::string_view("IWEF").find(text[0]) == text.npos) return line_level::none;
   const std::size_t digits = std::min(text.find_first_not_of("0123456789", 1), text.size()) - 1;
   if (digits != 4 && digits != 8) return line_level::none;
   const std::string_view rest = text.substr(digits + 1);
   const bool clock = rest.starts_with(' ') && has_clock(rest.substr(1, rest.find(' ', 1) - 1));
-  return clock ? letter_level(text[0]) : line_level::none;
+  return clock ? level_of_letter(text[0]) : line_level::none;
 }
 
 line_level level_of_crash(std::string_view text) {
   if (text.starts_with("Traceback (most recent call last)") ||
-      text.starts_with("Exception in thread") || text.starts_with("Unhandled exception")) {
+      text.starts_with("Exception in thread") || text.starts_with("Unhandled exception") ||
+      text.starts_with("Unhandled Exception:")) {
     return line_level::error;
   }
-  const bool panic = text.starts_with("thread '") && text.find("' panicked at", 8) != text.npos;
+  const bool panic = text.starts_with("thread '") && text.find(" panicked at", 8) != text.npos;
   return panic ? line_level::fatal : line_level::none;
 }
 
-line_level level_of_head(std::string_view text) {
+// Flattened, since the calls of so many small rules would cost more than the rules.
+[[gnu::flatten]] line_level level_of_head(std::string_view text) {
   return head_reader(text).run();
+}
+
+line_level level_of_false_syslog_head(std::string_view host, std::string_view app) {
+  if (host.size() == 2 && host[1] == '!') return level_of_letter(host[0]);
+  if (host == "ERRO" || host == "DEBG" || host == "FATA") return level_of_word(host);
+  if (host == "PHP" || all_capitals(app)) return level_of_usual_word(app);
+  return line_level::none;
 }
 
 }  // namespace oklog

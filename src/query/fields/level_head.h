@@ -13,5 +13,7 @@ line_level level_of_klog(std::string_view text);
 line_level level_of_crash(std::string_view text);
 // A known word before the message: in brackets, in capitals, or with a colon.
 line_level level_of_head(std::string_view text);
+// A time, a word and a word with a colon may only look like syslog: `TIME shop ERROR: gone`.
+line_level level_of_false_syslog_head(std::string_view host, std::string_view app);
 
 }  // namespace oklog

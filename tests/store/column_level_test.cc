@@ -1,0 +1,68 @@
+// The levels in columns are remembered by the members that may decide. None may be overlooked.
+#include "columns/encoded.h"
+#include "columns/field_comparison.h"
+#include "columns/frames.h"
+#include "columns/lines.h"
+#include "query/logger_lines.h"
+
+using namespace oklog;
+using namespace oklog::test;
+
+namespace {
+
+void compare_column_levels(const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines) {
+    for (int i = 0; i < 4; ++i) text.append(line) += '\n';  // so that none is rare
+  }
+  text = with_ballast(text);
+  encoded e(text);
+  CHECK(e.whole_lines() < lines.size() * 3);
+  CHECK_THAT(field_comparison().difference(e.block, text, {"level"}), Catch::Equals(""));
+}
+
+// With a % for each value.
+std::string random_level_form(prng& random, int depth) {
+  static const std::vector<std::string_view> names = split(
+      "level level severity PRIORITY priority prio err_code name level_name facility __CURSOR "
+      "ProviderName L M @t error_severity message short_message body x",
+      ' ');
+  static const std::vector<std::string_view> objects =
+      split("level log record syslog json event body x", ' ');
+  std::string form = "{";
+  for (std::uint64_t n = 1 + random.below(3); n > 0; --n) {
+    const bool object = depth < 5 && random.chance(1, 4);
+    const auto& from = object ? objects : names;
+    form.append("\"").append(from[random.below(from.size())]).append("\":");
+    form.append(object ? random_level_form(random, depth + 1) : "%") += n > 1 ? ',' : '}';
+  }
+  return form;
+}
+
+}  // namespace
+
+TEST_CASE("Columns have the levels of common loggers") {
+  std::vector<std::string> lines;
+  for (const logger_line& line : logger_lines()) {
+    if (line.text.starts_with('{')) lines.push_back(line.text);
+  }
+  compare_column_levels(lines);
+}
+
+TEST_CASE("Columns have the level of the text, whichever members decide") {
+  const auto values = split(R"(1 3 50 "2" "WARN" "ERROR:" "" null)", ' ');
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    INFO("seed " << seed);
+    prng random(seed);
+    std::vector<std::string> lines(120);
+    std::string form;
+    for (std::string& line : lines) {
+      if (form.empty() || random.chance(1, 4)) form = random_level_form(random, 0);
+      line = form;
+      while (line.find('%') != line.npos) {
+        line.replace(line.find('%'), 1, values[random.below(values.size())]);
+      }
+    }
+    compare_column_levels(lines);
+  }
+}
