@@ -29,6 +29,7 @@ enum class level_role : std::uint8_t {
   none,
   key,      // it may decide
   message,  // it counts only if the line would have no level with all messages empty
+  mark,     // only that it is there may decide
 };
 
 // Lines come without their line feed. Names are valid until the next call of front().

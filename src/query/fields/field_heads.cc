@@ -237,7 +237,8 @@ std::optional<syslog_head> syslog_head_of(std::string_view text) {
   syslog_head head;
   head.host = take_until(text, ' ');
   const bool no_host = head.host.empty() || head.host.find_first_of("[]:=\"") == 0 ||
-                       head.host.ends_with(':') || level_of_word(head.host) != line_level::none;
+                       head.host.ends_with(':') ||
+                       level_of_usual_word(head.host) != line_level::none;
   if (no_host || !take_app(take_until(text, ' '), head)) return std::nullopt;
   head.rest = text;
   return head;

@@ -321,7 +321,11 @@ line_level level_of_plain(std::string_view text) {
   if (text.empty()) return line_level::none;
   if (const line_level l = level_of_klog(text); l != line_level::none) return l;
   if (const line_level l = level_of_pairs(text); l != line_level::none) return l;
-  if (const auto head = syslog_head_of(text)) text = head->rest;
+  if (const auto head = syslog_head_of(text)) {
+    const line_level l = level_of_false_syslog_head(head->host, head->app);
+    if (l != line_level::none) return l;
+    text = head->rest;
+  }
   if (const line_level l = level_of_crash(text); l != line_level::none) return l;
   return level_of_head(text);
 }

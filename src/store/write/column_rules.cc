@@ -177,13 +177,10 @@ bool column_rules::add_node(std::size_t node, std::string_view name, std::vector
 }
 
 columns::level_role column_rules::role(std::string_view name) const {
-  const level_use outer = level_use_of(take_until(name, columns::member_mark));
-  if (outer == level_use::none) return columns::level_role::none;
-  if (!name.empty()) {
-    const bool counts = outer == level_use::message && level_use_of(name) == level_use::key;
-    return counts ? columns::level_role::key : columns::level_role::none;
-  }
-  return outer == level_use::key ? columns::level_role::key : columns::level_role::message;
+  const level_use use = level_use_of(name, columns::member_mark);
+  if (use == level_use::none) return columns::level_role::none;
+  if (use == level_use::mark) return columns::level_role::mark;
+  return use == level_use::key ? columns::level_role::key : columns::level_role::message;
 }
 
 }  // namespace oklog
