@@ -137,7 +137,7 @@ void otlp_lines::begin(std::string_view body, const otlp_facts& facts) {
     return;
   }
   text_.add("level", name(level));
-  if (!said.empty() && level_of_word(said) != level) text_.add("severity_text", said);
+  if (!said.empty() && level_of_usual_word(said) != level) text_.add("severity_text", said);
 }
 
 void otlp_lines::add(std::string_view name, std::string_view value) {

@@ -140,7 +140,7 @@ bool take_tag(std::string_view& text, syslog_message& m) {
   const bool apart = behind.size() == 1 || behind.substr(1, 1) == " ";
   if (!behind.starts_with(':') || (!apart && pid.empty())) return false;
   const std::string_view app = text.substr(0, end);
-  if (level_of_word(app) != line_level::none) return false;
+  if (level_of_usual_word(app) != line_level::none) return false;
   m.app = app;
   m.pid = pid;
   text = behind.substr(1);
@@ -153,7 +153,8 @@ bool may_be_host(std::string_view word) {
     return is_alphanumeric(c) || c == '.' || c == '-' || c == '_' || c == ':';
   };
   return !word.empty() && word.size() <= host_bytes_max && word.back() != ':' &&
-         std::all_of(word.begin(), word.end(), fits) && level_of_word(word) == line_level::none;
+         std::all_of(word.begin(), word.end(), fits) &&
+         level_of_usual_word(word) == line_level::none;
 }
 
 // In front of a device's date: ": ", "123: ", "123: router1: ", "123: 000120: ".
