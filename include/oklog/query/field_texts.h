@@ -9,6 +9,17 @@
 
 namespace oklog {
 
+// One step of field_texts::decoded().
+struct text_escape {
+  std::size_t size = 1;  // as it is written; 1 for a backslash that begins no escape
+  std::array<char, 4> bytes{'\\'};
+  std::size_t bytes_used = 1;
+
+  std::string_view meant() const { return {bytes.data(), bytes_used}; }
+};
+// REQUIRES: the text begins with a backslash.
+text_escape first_escape(std::string_view text);
+
 class field_texts {
  public:
   // Resolves the escapes of JSON, and Go's \xNN; any other backslash stays. A lone surrogate

@@ -76,6 +76,15 @@ char* write_escape(char* out, std::string_view& text) {
 
 }  // namespace
 
+text_escape first_escape(std::string_view text) {
+  text_escape e;
+  std::string_view rest = text.substr(1);
+  if (rest.empty()) return e;
+  e.bytes_used = static_cast<std::size_t>(write_escape(e.bytes.data(), rest) - e.bytes.data());
+  e.size = text.size() - rest.size();
+  return e;
+}
+
 std::string_view field_texts::decoded(std::string_view text) {
   std::size_t plain = text.find('\\');
   if (plain == text.npos) return text;
