@@ -2,13 +2,17 @@
 // target.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/query/field_texts.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/terminal.h"
+#include "query/fields/field_escapes.h"
+#include "query/lists/escaped_search.h"
 #include "query/lists/word_edges.h"
 
 namespace oklog::test {
@@ -34,22 +38,67 @@ inline bool ends_in_escape(std::string_view before) {
   return false;
 }
 
-// One entry at a time, one position at a time.
+// One position at a time. `counts` has a 1 for each byte of which a place must have some.
+inline bool has_entry_slowly(const entry_list& list, std::uint32_t entry, std::string_view line,
+                             std::string_view counts) {
+  const std::string text = fold_ascii(line);
+  const auto address = parsed_address(list, entry);
+  std::vector<std::string> spellings = other_spellings(list, entry);
+  spellings.emplace_back(list[entry]);
+  const auto may_be_at = [&](std::size_t at, std::size_t size) {
+    return counts.substr(at, size).find('1') != counts.npos &&
+           (at == 0 || !is_alphanumeric(line[at]) || !is_alphanumeric(line[at - 1]) ||
+            ends_in_escape(line.substr(0, at)));
+  };
+  for (std::size_t at = 0; address && at < line.size(); ++at) {
+    const auto found = ipv6_at(line, at);
+    if (found && found->address == *address && may_be_at(at, found->size)) return true;
+  }
+  for (const std::string& s : spellings) {
+    for (std::size_t at = text.find(s); at != text.npos; at = text.find(s, at + 1)) {
+      const bool meant = s == list[entry] || keeps_its_meaning(s, line, at);
+      if (meant && may_be_at(at, s.size()) && stands_by_itself(line, at, s)) return true;
+    }
+  }
+  return false;
+}
+
+// `escaped` gets a 1 for each byte that was escaped, and a 0 for each other.
+inline std::string decoded_slowly(std::string_view line, std::string& escaped) {
+  std::string out;
+  escaped.clear();
+  while (!line.empty()) {
+    const text_escape e = line.front() == '\\' ? first_escape(line) : text_escape();
+    const bool decodes = e.size > 1 && may_be_escaped(e.meant());
+    out += decodes ? e.meant() : line.substr(0, e.size);
+    escaped.resize(out.size(), decodes ? '1' : '0');
+    line.remove_prefix(e.size);
+  }
+  return out;
+}
+
 inline std::vector<std::uint32_t> entries_found_slowly(const entry_list& list,
                                                        std::string_view line) {
   const bool exact = list.mode() == list_mode::exact;
-  const std::string text = exact ? std::string(line) : fold_ascii(line);
-  std::vector<std::uint32_t> found;
-  for (std::uint32_t i = 0; i < list.size(); ++i) {
-    for (std::size_t at = text.find(list[i]); at != text.npos; at = text.find(list[i], at + 1)) {
-      const bool begins = at == 0 || !is_alphanumeric(line[at]) || !is_alphanumeric(line[at - 1]) ||
-                          ends_in_escape(line.substr(0, at));
-      if (!exact && !(begins && stands_by_itself(line, at, list[i]))) continue;
-      found.push_back(i);
-      break;
+  std::set<std::uint32_t> found;
+  std::string text(line);
+  std::string counts(line.size(), '1');
+  for (int n = 0; n <= (exact ? 0 : list_decodings_max) && counts.find('1') != counts.npos; ++n) {
+    for (std::uint32_t i = 0; i < list.size(); ++i) {
+      if (exact ? text.find(list[i]) != text.npos : has_entry_slowly(list, i, text, counts)) {
+        found.insert(i);
+      }
     }
+    text = decoded_slowly(text, counts);
   }
-  return found;
+  return {found.begin(), found.end()};
+}
+
+inline bool has_pieces_of(const entry_list& list, std::uint32_t entry, std::string_view line) {
+  const std::string text = fold_ascii(line);
+  const auto has = [&text](const std::string& piece) { return text.find(piece) != text.npos; };
+  return std::ranges::any_of(list.pieces_of(entry),
+                             [&](const auto& set) { return std::ranges::all_of(set, has); });
 }
 
 // Empty if all is well.
@@ -68,6 +117,9 @@ inline std::string broken_list_promise(const std::string& file, const list_forma
   for (const std::string_view line : split(lines, '\n')) {
     (*list)->find_all(line, found);
     if (found != entries_found_slowly(**list, line)) return "all entries in " + excerpt(line);
+    for (const std::uint32_t entry : found) {
+      if (!has_pieces_of(**list, entry, line)) return "filters pass " + excerpt(line);
+    }
     if ((*list)->occurs_in(line) == found.empty()) return "any entry in " + excerpt(line);
     if (!found.empty() && first == lines.npos) {
       first = static_cast<std::size_t>(line.data() - lines.data());

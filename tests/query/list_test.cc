@@ -46,10 +46,12 @@ std::string in_utf16(std::string_view ascii, bool little) {
 
 std::string random_pieces(prng& random, std::size_t most) {
   static const entry_texts pieces{
-      "a",   "B",     "ab",   "1",       "12",       ".",   ".",       "-",
-      ":",   "::",    " ",    "%2F",     "%4",       "%41", "\\n",     "\\",
-      "_",   "[.]",   "\xc3", "\\u003e", "\x1b[31m", "\"",  ",",       "#",
-      "com", "abcde", "1.2",  "\t",      "@",        "`",   "hxxp://", "0123456789abcdef"};
+      "a",    "B",     "ab",   "1",       "12",       ".",       ".",       "-",
+      ":",    "::",    " ",    "%2F",     "%4",       "%41",     "\\n",     "\\",
+      "_",    "[.]",   "\xc3", "\\u003e", "\x1b[31m", "\"",      ",",       "#",
+      "com",  "abcde", "1.2",  "\t",      "@",        "`",       "hxxp://", "0123456789abcdef",
+      "/",    "\\/",   "\\\\", ">",       "ü",        "\\u00fc", "xn--tda", "0:",
+      "2001:"};
   std::string text;
   for (std::uint64_t n = random.below(most + 1); n > 0; --n) {
     text += pieces[random.below(pieces.size())];
@@ -96,6 +98,175 @@ TEST_CASE("list: defanged entries are searched in their plain form", "[query]") 
   }
 }
 
+TEST_CASE("list: indicators are cut out of pasted lines", "[query]") {
+  const std::string hash = "d41d8cd98f00b204e9800998ecf8427e";
+  const auto check = [](const char* form, const std::string& indicator) {
+    std::string line = form;
+    line.replace(line.find('%'), 1, indicator);
+    INFO(line);
+    CHECK(entries_in_file(line) == entry_texts{indicator});
+    CHECK_THAT(said_about_list(line), Catch::Contains("plain form: 1 (line 1"));
+  };
+  for (const std::string& indicator :
+       entry_texts{"192.0.2.9", "2001:db8::9", "bad.example", "bücher.example", "bob@bad.example",
+                   "https://bad.example/a?b=1", hash}) {
+    for (const char* form : {"- %",
+                             "-%",
+                             "* %",
+                             "+ %",
+                             "> %",
+                             "•%",
+                             "\uf0b7\t%",
+                             "– %",
+                             "- [ ] %",
+                             "⚠️ %",
+                             "12. %",
+                             "3) %",
+                             "(4) %",
+                             "[5] %",
+                             "b) %",
+                             "7\t%",
+                             "1、%",
+                             "IP: %",
+                             "ip:%",
+                             "Domain %",
+                             "C2 server: %",
+                             "C2 - %",
+                             "- **Sender:** `%`",
+                             "地址：%（扫描）",
+                             "value = %",
+                             "% (scanner)",
+                             "% - dropper",
+                             "% — dropper",
+                             "%: seen twice",
+                             "%, seen twice",
+                             "%\tscanner",
+                             "% // old",
+                             "% 2026-12-01 scanner",
+                             "2026-12-01 10:00 % scanner",
+                             "'%'",
+                             "\"%\",",
+                             "`%`",
+                             "“%”",
+                             "„%“",
+                             "« % »",
+                             "<%>",
+                             "(%)",
+                             "[%]",
+                             "**%**",
+                             "%,",
+                             "%;",
+                             "\u200e%",
+                             "| ip | % | scanner |",
+                             "[%](http://x.example)"}) {
+      check(form, indicator);
+    }
+  }
+  for (const char* form :
+       {"%  drop.exe", "% *command.com", "%  -", "\\%  a\\\\b", "SHA256 (a: b.exe) = %",
+        "SHA2-256(a.exe)= %", "sha256:%", "SHA256    %    C:\\a.exe"}) {
+    check(form, hash);
+  }
+  for (const char* form : {"||%^", "||%^$third-party", "0.0.0.0 %", "127.0.0.1\t%", "%."}) {
+    check(form, "bad.example");
+  }
+  for (const char* line :
+       {"192.0.2.9 bad.example", "192.0.2.9,bad.example", "192.0.2.9，bad。example",
+        "IOCs: 192.0.2[.]9 and bad[.]example.", "'192.0.2.9', 'bad.example'"}) {
+    CHECK(entries_in_file(line) == entry_texts{"192.0.2.9", "bad.example"});
+  }
+  CHECK(entries_in_file("URL: hxxp://bad[.]example/a") == entry_texts{"http://bad.example/a"});
+  CHECK(entries_in_file("- 'Bob Smith'") == entry_texts{"bob smith"});
+  CHECK(entries_in_file("\"192.0.2.9 port 22\"") == entry_texts{"192.0.2.9 port 22"});
+}
+
+TEST_CASE("list: other lines stay whole, with a note if they may miss what was meant", "[query]") {
+  for (const auto& [note, lines] : std::vector<std::pair<std::string, entry_texts>>{
+           {"",
+            {"bob", "-enc", "o'brien", "drop.exe", "c:\\users\\bob\\.ssh", "\\\\.\\pipe\\x",
+             "/tmp/.x", "_dmarc.bad.example", "2001:db8::", "::1", "0.0.0.0", "cve-2026-1"}},
+           {"several words",
+            {"j. smith", "user: bob", "powershell.exe -enc", "refused root from 192.0.2.9",
+             "src=192.0.2.9", "127.0.0.1 localhost", "curl/8.0 (x11)", "192.0.2.9(scanner)",
+             "来自192.0.2.9的", "bad.example是域名"}},
+           {"networks",
+            {"192.0.2.1-192.0.2.9", "192.0.2.*", "192.0.2.x", "192.0.2.256", "2001:db8::/32"}},
+           {"host alone",
+            {"192.0.2.9:443", "[2001:db8::9]:443", "http://bad.example/", "bad.example/a"}},
+           {"wildcard", {"bad*.example"}}}) {
+    for (const std::string& line : lines) {
+      INFO(line);
+      CHECK(entries_in_file(line) == entry_texts{line});
+      CHECK(said_about_list(line).empty() == note.empty());
+      CHECK_THAT(said_about_list(line), Catch::Contains(note));
+    }
+  }
+  const std::string remarked = "192.0.2.9 (attacked 10.0.0.4)";
+  CHECK(entries_in_file(remarked) == entry_texts{"192.0.2.9"});
+  CHECK_THAT(said_about_list(remarked), Catch::Contains("NOT searched: 1 (line 1"));
+  CHECK((*list_from_file(remarked, {list_mode::exact, ""}))[0] == remarked);
+}
+
+TEST_CASE("list: each spelling of an address or domain finds all others", "[query]") {
+  for (const auto& [same, others] : std::vector<std::pair<entry_texts, entry_texts>>{
+           {{"2001:db8:5::19", "2001:0DB8:0005:0000:0000:0000:0000:0019", "2001:db8:5:0:0:0:0:19",
+             "2001:0db8:5:0::0019", "2001:db8:5::0.0.0.25"},
+            {"2001:db8:5::190", "2001:db8:5::19:1", "2001:db8::5:19", "12001:db8:5::19",
+             "2001:db8:5::19x"}},
+           {{"::1", "0:0:0:0:0:0:0:1", "0000::0001"}, {"2001:db8:0::1", "fe80::1"}},
+           {{"fe80::a%eth0", "fe80:0:0:0:0:0:0:a"}, {"fe80::b%eth0"}},
+           {{"192.0.2.9", "192.000.002.009", "::ffff:192.0.2.9", "::FFFF:C000:209",
+             "0:0:0:0:0:ffff:c000:0209"},
+            {"192.000.002.090", "2001:db8::ffff:c000:209", "::ffff:c000:209:1"}},
+           {{"00:00:5e:00:53:af", "00-00-5E-00-53-AF", "0000.5e00.53af"}, {"00:00:5e:00:53:ae"}},
+           {{"bücher.example", "XN--bcher-kva.example"}, {"bucher.example"}},
+           {{"bob@пример.рф", "bob@xn--e1afmkfd.xn--p1ai"}, {"пример.рф"}},
+           {{"http://例え.テスト/ü", "http://xn--r8jz45g.xn--zckzah/ü"}, {}}}) {
+    for (const std::string& entry : same) {
+      const list_ptr list = list_from_file(entry);
+      for (const std::string& text : same) {
+        INFO(entry << " in " << text);
+        for (const std::string& line :
+             {text, "[" + text + "]:22", "/" + text + ":50022: reset", "ip=" + text + "."}) {
+          CHECK(list->occurs_in(line));
+          CHECK_THAT(test::broken_list_promise(entry, {}, line), Catch::Equals(""));
+        }
+      }
+      for (const std::string& text : others) CHECK_FALSE(list->occurs_in(text));
+    }
+    std::vector<std::uint32_t> found;
+    list_from_file(same[0] + "\n" + same[1])->find_all(same[0], found);
+    CHECK(found.size() == 2);
+    CHECK_FALSE(list_from_file(same[0], {list_mode::exact, ""})->occurs_in(same[1]));
+  }
+  CHECK(list_from_file("*.BÜCHER.example")->occurs_in("www.xn--bcher-kva.example"));
+}
+
+TEST_CASE("list: an entry is found by what a JSON string says, unless it is exact", "[query]") {
+  for (const auto& [entry, written] : std::vector<std::pair<std::string, std::string>>{
+           {R"(C:\Temp\new.exe)", R"(c:\\temp\\new.exe)"},
+           {"http://bad.example/?a=1&b=2", R"(http:\/\/bad.example\/?a=1\u0026b=2)"},
+           {"bob+x@bad.example", R"(bob\u002Bx@bad.example)"},
+           {"xn--bcher-kva.example", R"(first\nb\u00fccher.example)"},
+           {"王小明", R"(\u738b\u5C0F\u660e)"},
+           {R"(C:\Temp\😀)", R"(c:\\\\temp\\\\\\ud83d\\ude00)"},
+           {"pwned😀", R"(pwned\ud83d\ude00)"},
+           {R"(say "hello" now)", R"(say \"hello\" now)"}}) {
+    INFO(entry);
+    const std::string before = R"({"a":"\"\u00e4\/ )";
+    const std::string line = std::string(before).append(written) + "\"}";
+    std::vector<text_span> spans;
+    match_marker::make({}, {.list = list_from_file(entry)})->find(line, spans);
+    REQUIRE(spans.size() == 1);
+    CHECK(spans[0].begin == before.size() + (written.starts_with("first") ? 7 : 0));
+    CHECK(spans[0].end == line.size() - 2);
+    const std::string lines =
+        std::string("a\\\\b\nplain\n").append(line).append("\n").append(entry);
+    CHECK_THAT(test::broken_list_promise(entry, {}, lines), Catch::Equals(""));
+    CHECK_FALSE(list_from_file(entry, {list_mode::exact, ""})->occurs_in(line));
+  }
+}
+
 TEST_CASE("list: a column of CSV is found by its name or number", "[query]") {
   const entry_texts both{"1.2.3.4", "evil.com"};
   CHECK(entries_in_file("kind,IOC\r\nip,1.2.3.4\r\nname,evil[.]com\r\n", "ioc") == both);
@@ -123,7 +294,6 @@ TEST_CASE("list: nothing is left out or changed without a note", "[query]") {
   CHECK_THAT(said_about_list("a[.]com\n"), Catch::Contains("plain form: 1 (line 1: a[.]com)"));
   CHECK_THAT(said_about_list("10.0.0.0/8\n"), Catch::Contains("addresses in them are NOT found"));
   CHECK_THAT(said_about_list("1.2.3.4,bad\n"), Catch::Contains("-list-column"));
-  CHECK_THAT(said_about_list("0.0.0.0 evil.com\n"), Catch::Contains("hosts file"));
   CHECK_THAT(said_about_list("m\xfcller\n"), Catch::Contains("Windows-1252"));
   CHECK(entries_in_file("m\xfcller\n") == entry_texts{"m\xc3\xbcller"});
   CHECK(said_about_list("abc\n\n", {list_mode::exact, ""}) ==
@@ -203,6 +373,8 @@ TEST_CASE("list: random lists find what a search for each entry finds", "[query]
       lines.append(random_pieces(random, 30)).append(entry).append(random_pieces(random, 3)) +=
           '\n';
     }
+    const auto replace = json::error_handler_t::replace;
+    if (random.chance(1, 2)) lines += json(file).dump(-1, ' ', true, replace) + '\n';
     const list_format format{random.chance(1, 3) ? list_mode::exact : list_mode::words,
                              random.chance(1, 6) ? "1" : ""};
     INFO("seed " << seed);

@@ -38,9 +38,10 @@ struct sieved_store : sieved_disk, store_world {
     REQUIRE(consume({ingest_bytes(all, 0, 1000)}));
   }
 
-  // Searches for the entries and 500 absent hashes, and returns how many lines have one.
+  // Searches for the entries and absent hashes, and returns how many lines have one.
   std::uint64_t search(std::string entries, list_mode mode = list_mode::words) {
-    for (std::uint64_t n = 0; n < 500; ++n) entries.append("\n").append(sieved_hash(100'000 + n));
+    for (std::uint64_t n = 0; n < absent; ++n)
+      entries.append("\n").append(sieved_hash(100'000 + n));
     const list_ptr list = entry_list::parse(read_list_file(entries, {mode, ""})->text, "").value();
     const query q =
         parse_query({{"from", format(ulid_min)}, {"to", format(ulid_max)}}, clock.now(), list)
@@ -58,6 +59,7 @@ struct sieved_store : sieved_disk, store_world {
     return static_cast<std::size_t>(std::ranges::count_if(chosen.blocks, whole));
   }
 
+  std::uint64_t absent = 500;
   selection chosen;
 };
 
@@ -84,6 +86,25 @@ TEST_CASE("list: absent hashes exclude blocks of text, and present ones do not",
   CHECK(store.search("D41D8CD98F00B204E980\nevil.example", list_mode::exact) == 2);
   CHECK(store.chosen.blocks.size() == 2);
   CHECK(store.search("dog") == 12'000);
+}
+
+TEST_CASE("list: filters exclude no block that has an entry in another spelling", "[store]") {
+  sieved_store store([](std::uint64_t n) {
+    return sieved_json(
+        n != 7000 ? R"("seen":"nothing")"
+                  : R"("seen":"2a03:0db8:0:0:0:0:0:0019 192.000.002.009 xn--bcher-kva.example )"
+                    R"(C:\\Users\\Public\\drop.exe m\u00fcnchen.example \u738b\u5c0f\u660e")");
+  });
+  for (const std::uint64_t absent : {0U, 500U}) {
+    store.absent = absent;
+    for (const char* entry : {"2a03:db8::19", "192.0.2.9", "bücher.example",
+                              "xn--mnchen-3ya.example", R"(C:\Users\Public\drop.exe)"}) {
+      INFO(entry << " among " << absent);
+      CHECK(store.search(entry) == 1);
+      CHECK(store.chosen.blocks.size() < store.all_blocks().size());
+    }
+    CHECK(store.search("王小明") == 1);
+  }
 }
 
 TEST_CASE("list: among random ids only the possible hashes are looked for, without the text",

@@ -23,8 +23,8 @@ inline constexpr std::size_t list_entry_bytes_max = 4096;
 inline constexpr std::size_t short_list_max = 128;
 
 enum class list_mode {
-  // In any ASCII case, and not as a part of a longer word, number, address or domain label
-  // (docs/decisions.md, "Lists"). Entries are in lower case.
+  // In any ASCII case and spelling, and not as a part of a longer word, number, address or domain
+  // label (docs/decisions.md, "Lists"). Entries are in lower case.
   words,
   exact,  // the same bytes anywhere in a line, like grep -F -f
 };
@@ -35,6 +35,7 @@ std::string list_text(list_mode mode, const std::vector<std::string_view>& entri
 // Whether it is at least 16 hex digits, or a UUID. Filters know such values as a whole.
 bool is_whole_id(std::string_view entry);
 
+class escaped_search;
 class list_index;
 
 class entry_list {
@@ -59,9 +60,12 @@ class entry_list {
   bool occurs_in(std::string_view record) const { return find(record, 0) != record.npos; }
   // The numbers of all entries that occur, ascending and each once.
   void find_all(std::string_view record, std::vector<std::uint32_t>& out) const;
-  // Every place of every entry, from left to right, until `hit` returns true.
-  using hit_taker = std::function<bool(std::size_t at, std::uint32_t entry)>;
+  // Every place of every entry, until `hit` returns true. A place may come twice.
+  using hit_taker = std::function<bool(std::size_t at, std::size_t size, std::uint32_t entry)>;
   void for_each_hit(std::string_view record, const hit_taker& hit) const;
+
+  // For filters. A text that has the entry has all pieces of one of these sets, in any ASCII case.
+  std::vector<std::vector<std::string>> pieces_of(std::size_t entry) const;
 
  private:
   entry_list();
@@ -74,6 +78,7 @@ class entry_list {
   std::size_t shortest_ = list_entry_bytes_max;
   std::size_t whole_ids_ = 0;
   std::unique_ptr<const list_index> index_;
+  std::unique_ptr<const escaped_search> escaped_;  // null if no entry can be escaped
 };
 
 using list_ptr = std::shared_ptr<const entry_list>;

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "oklog/base/ascii.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/text.h"
+#include "query/fields/field_escapes.h"
+#include "query/lists/escaped_search.h"
 #include "query/lists/list_index.h"
 #include "query/lists/word_edges.h"
 
@@ -35,10 +38,7 @@ bool is_whole_id(std::string_view entry) {
   constexpr std::size_t hash_bytes_min = 16;
   constexpr std::string_view uuid = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
   if (entry.size() < hash_bytes_min) return false;
-  if (std::ranges::all_of(entry, is_hex_letter_or_digit)) return true;
-  return std::ranges::equal(entry, uuid, [](char c, char form) {
-    return form == '-' ? c == '-' : is_hex_letter_or_digit(c);
-  });
+  return std::ranges::all_of(entry, is_hex_letter_or_digit) || has_hex_form(entry, uuid);
 }
 
 entry_list::entry_list() = default;
@@ -51,6 +51,10 @@ result<list_ptr> entry_list::parse(std::string text, std::string name) {
   list->text_ = std::move(text);
   TRY(list->read_entries());
   list->index_ = std::make_unique<const list_index>(*list);
+  if (list->mode_ == list_mode::words) {
+    auto escaped = std::make_unique<const escaped_search>(*list->index_);
+    if (escaped->is_needed()) list->escaped_ = std::move(escaped);
+  }
   return list_ptr(list);
 }
 
@@ -86,15 +90,24 @@ result<> entry_list::read_entries() {
   return {};
 }
 
+// In growing stretches, so that neither search runs far beyond what the other one finds.
 std::size_t entry_list::find(std::string_view text, std::size_t from) const {
-  const std::size_t at =
-      index_->search(text.substr(from), [](std::size_t, std::uint32_t) { return true; });
-  return at == text.npos ? at : from + at;
+  constexpr std::size_t first_stretch_bytes = 256;
+  const auto any = [](std::size_t, std::size_t, std::uint32_t) { return true; };
+  for (std::size_t size = escaped_ ? first_stretch_bytes : text.size(); from < text.size();
+       size *= 2) {
+    const std::string_view lines = text.substr(from, text.find('\n', from + size) - from);
+    std::size_t at = index_->search(lines, any);
+    if (escaped_) at = std::min(at, escaped_->find(lines.substr(0, at)));
+    if (at != text.npos) return from + at;
+    from += lines.size() + 1;
+  }
+  return text.npos;
 }
 
 void entry_list::find_all(std::string_view record, std::vector<std::uint32_t>& out) const {
   out.clear();
-  for_each_hit(record, [this, &out](std::size_t, std::uint32_t entry) {
+  for_each_hit(record, [this, &out](std::size_t, std::size_t, std::uint32_t entry) {
     if (out.size() >= 2 * size()) drop_repeated_entries(out);  // a long line may have millions
     out.push_back(entry);
     return false;
@@ -103,7 +116,21 @@ void entry_list::find_all(std::string_view record, std::vector<std::uint32_t>& o
 }
 
 void entry_list::for_each_hit(std::string_view record, const hit_taker& hit) const {
-  (void)index_->search(record, hit);
+  if (index_->search(record, hit) == record.npos && escaped_) (void)escaped_->search(record, hit);
+}
+
+std::vector<std::vector<std::string>> entry_list::pieces_of(std::size_t entry) const {
+  if (mode_ == list_mode::exact) return {{fold_ascii((*this)[entry])}};
+  if (const auto address = parsed_address(*this, entry)) return {ipv6_constant_pieces(*address)};
+  std::vector<std::string> spellings = other_spellings(*this, entry);
+  spellings.emplace_back((*this)[entry]);
+  std::vector<std::vector<std::string>> sets;
+  sets.reserve(spellings.size());
+  for (const std::string& spelling : spellings) {
+    const std::vector<std::string_view> runs = unescaped_runs(spelling);
+    sets.emplace_back(runs.begin(), runs.end());
+  }
+  return sets;
 }
 
 }  // namespace oklog

@@ -7,56 +7,20 @@
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/terminal.h"
+#include "query/lists/indicator.h"
 #include "query/lists/list_column.h"
-#include "query/lists/refang.h"
-#include "query/lists/word_edges.h"
+#include "query/lists/list_spellings.h"
+#include "query/lists/pasted_line.h"
 
 namespace oklog {
 namespace {
 
 constexpr std::size_t telling_bytes_min = 3;
-// What web pages and PDF files leave around a copied text: no-break and zero-width spaces, and the
-// byte order marks of files that were joined.
-constexpr std::string_view invisible_marks[] = {" ",        "\t",           "\r",
-                                                "\xc2\xa0", "\xe2\x80\x8b", "\xef\xbb\xbf"};
-
-std::string_view without_invisible_ends(std::string_view text) {
-  for (std::size_t before = text.npos; before != text.size();) {
-    before = text.size();
-    for (const std::string_view mark : invisible_marks) {
-      if (text.starts_with(mark)) text.remove_prefix(mark.size());
-      if (text.ends_with(mark)) text.remove_suffix(mark.size());
-    }
-  }
-  return text;
-}
 
 // A # in the middle of a word, as in a URL, begins no comment. Feeds for firewalls use ";".
 std::string_view without_list_comment(std::string_view line) {
   if (line.starts_with('#') || line.starts_with(';') || line.starts_with("// ")) return {};
   return line.substr(0, std::min({line.find(" #"), line.find("\t#"), line.find(" ; ")}));
-}
-
-// "10.0.0.0/8", "2001:db8::/32"
-bool looks_like_network(std::string_view entry) {
-  const std::string_view address = take_until(entry, '/');
-  const bool v4 = address.find_first_not_of("0123456789.") == address.npos;
-  const bool v6 = address.find_first_not_of("0123456789abcdef:") == address.npos;
-  return all_digits(entry) && entry.size() <= 3 &&
-         (v4 ? std::ranges::count(address, '.') == 3 : v6 && std::ranges::count(address, ':') >= 2);
-}
-
-// "*.evil.com" is ".evil.com", "evil.com." is "evil.com", and "1.2.3.4/32" is "1.2.3.4".
-std::string_view as_logs_write_it(std::string_view entry) {
-  if (entry.size() > 2 && entry.front() == '"' && entry.find('"', 1) == entry.size() - 1) {
-    entry = without_invisible_ends(entry.substr(1, entry.size() - 2));
-  }
-  if (entry.starts_with("*.")) entry.remove_prefix(1);
-  if (entry.ends_with('.') && looks_like_domain(entry.substr(0, entry.size() - 1))) {
-    entry.remove_suffix(1);
-  }
-  const bool one_address = entry.ends_with(entry.find(':') == entry.npos ? "/32" : "/128");
-  return one_address && looks_like_network(entry) ? entry.substr(0, entry.find('/')) : entry;
 }
 
 // How often something was met, and where first.
@@ -94,18 +58,19 @@ class list_gatherer {
       return {};
     }
     const std::string folded = fold_ascii(written);
-    const std::string plain = refanged(folded);
-    const std::string_view entry = as_logs_write_it(plain);
+    const pasted_line pasted = read_pasted_line(folded);
     const auto tells = [](char c) { return is_alphanumeric(c) || (c & 0x80) != 0; };
-    if (std::ranges::none_of(entry, tells)) {
+    if (std::ranges::none_of(pasted.entries.front(), tells)) {
       wordless_.add(line, written);
       return {};
     }
-    if (entry != folded) rewritten_.add(line, written);
-    if (looks_like_network(entry)) networks_.add(line, written);
-    if (!cell && entry.find_first_of(",;\t") != entry.npos) rows_.add(line, written);
-    if (entry.starts_with("0.0.0.0 ") || entry.starts_with("127.0.0.1 ")) hosts_.add(line, written);
-    return keep(entry, line);
+    if (pasted.entries.front() != folded) rewritten_.add(line, written);
+    if (mentions_indicator(pasted.remark)) remarks_.add(line, written);
+    for (const std::string& entry : pasted.entries) {
+      TRY(keep(entry, line));
+      if (list_remark* const doubt = doubt_about(entry)) doubt->add(line, written);
+    }
+    return {};
   }
 
   result<list_file> finish() const {
@@ -130,13 +95,41 @@ class list_gatherer {
                file.notes);
     wordless_.say("entries without a letter or digit, left out", file.notes);
     short_.say("entries of one or two characters, which may match many lines", file.notes);
-    networks_.say("networks, searched as text: addresses in them are NOT found", file.notes);
-    rows_.say("lines that look like CSV, searched whole; -list-column picks a column", file.notes);
-    hosts_.say("lines of a hosts file, searched whole; cut out the names first", file.notes);
+    say_doubts(file);
     return file;
   }
 
  private:
+  // Why the entry may miss lines that were meant; or null.
+  list_remark* doubt_about(std::string_view entry) {
+    const indicator_kind kind = indicator_kind_of(entry);
+    if (kind == indicator_kind::network) return &networks_;
+    if (kind == indicator_kind::address) return ipv4_of_entry(entry) ? &ipv4_ : nullptr;
+    if (format_.column.empty() && entry.find_first_of(",;\t") != entry.npos) return &rows_;
+    if (kind == indicator_kind::place) return &places_;
+    if (kind != indicator_kind::none) return nullptr;
+    if (entry.find('*') != entry.npos) return &wildcards_;
+    const bool words =
+        entry.find_first_of(" \t,;") != entry.npos || entry.find("\u00a0") != entry.npos;
+    return words || mentions_indicator(entry) ? &phrases_ : nullptr;
+  }
+
+  void say_doubts(list_file& file) const {
+    std::vector<std::string>& notes = file.notes;
+    networks_.say(
+        "networks, ranges or faulty addresses, searched as text: addresses in them are NOT found",
+        notes);
+    rows_.say("lines that look like CSV, searched whole; -list-column picks a column", notes);
+    places_.say("URLs or hosts with a port, searched whole: the host alone is NOT found", notes);
+    wildcards_.say("entries with a *, which is searched as text and is NOT a wildcard", notes);
+    phrases_.say("entries of several words, searched whole: a part alone is NOT found", notes);
+    remarks_.say("remarks with a further address, domain or hash, which is NOT searched", notes);
+    if (file.entries > rare_spellings_entries_max) {
+      ipv4_.say("IPv4 addresses, NOT found padded with zeros or in hex, as the list is so long",
+                notes);
+    }
+  }
+
   result<> keep(std::string_view entry, std::size_t line) {
     if (entry.size() > list_entry_bytes_max) {
       return fail(errc::invalid, "line " + std::to_string(line) + " has " +
@@ -155,7 +148,8 @@ class list_gatherer {
   const list_format& format_;
   std::string kept_;  // the entries, each with a line feed
   std::size_t lines_ = 0;
-  list_remark rewritten_, empty_, wordless_, short_, networks_, rows_, hosts_;
+  list_remark rewritten_, empty_, wordless_, short_;
+  list_remark networks_, rows_, places_, wildcards_, phrases_, remarks_, ipv4_;
 };
 
 // Some programs write UTF-16 without its mark. Then every second byte of ASCII is zero.

@@ -58,22 +58,25 @@ unsigned log2_within(std::size_t wanted, unsigned least, unsigned most) {
 
 list_index::list_index(const entry_list& list)
     : list_(list),
+      spellings_(list),
       words_(list.mode() == list_mode::words),
-      slot_shift_(64 - log2_within(list.size() * 16, 12, 20)),
-      filter_shift_(64 - log2_within(list.size() / 4, 8, 18)),
+      slot_shift_(64 - log2_within(spellings_.size() * 16, 12, 20)),
+      filter_shift_(64 - log2_within(spellings_.size() / 4, 8, 18)),
       lengths_(std::size_t{1} << (64 - slot_shift_)),
       filter_(std::size_t{1} << (64 - filter_shift_)),
-      shorter_(list.size(), no_entry) {
+      shorter_(spellings_.size(), no_entry) {
   std::size_t key_bytes = slot_bytes_max;
-  for (std::size_t i = 0; i < list.size(); ++i) {
-    if (list[i].size() >= slot_bytes_min) key_bytes = std::min(key_bytes, list[i].size());
+  for (std::size_t i = 0; i < spellings_.size(); ++i) {
+    if (spellings_[i].size() >= slot_bytes_min)
+      key_bytes = std::min(key_bytes, spellings_[i].size());
   }
   std::memset(&slot_mask_, 0xff, key_bytes);
-  for (std::uint32_t i = 0; i < list.size(); ++i) {
-    add(list[i]);
+  for (std::uint32_t i = 0; i < spellings_.size(); ++i) {
+    add(spellings_[i]);
     // Sorted: whatever begins this entry is the one before, or begins that one.
     std::uint32_t other = i == 0 ? no_entry : i - 1;
-    while (other != no_entry && !list[i].starts_with(list[other])) other = shorter_[other];
+    while (other != no_entry && !spellings_[i].starts_with(spellings_[other]))
+      other = shorter_[other];
     shorter_[i] = other;
   }
 }
@@ -81,6 +84,7 @@ list_index::list_index(const entry_list& list)
 void list_index::add(std::string_view entry) {
   with_punctuation_ = with_punctuation_ || !is_alphanumeric(entry.front());
   if (entry.size() < slot_bytes_min) {
+    any_short_ = true;
     short_[load_caseless<std::uint8_t>(entry.data())] |=
         static_cast<std::uint8_t>(1U << entry.size());
   } else {
@@ -102,7 +106,7 @@ inline std::size_t list_index::slot_of(const char* eight_bytes) const {
 
 // Has no branch that depends on the table, so that the loads overlap.
 inline std::uint64_t list_index::pass_table(const char* chunk, std::uint64_t starts) const {
-  const bool any_short = list_.shortest() < slot_bytes_min;
+  const bool any_short = any_short_;
   std::uint64_t passed = 0;
   for (; starts != 0; starts &= starts - 1) {
     const int at = std::countr_zero(starts);
@@ -146,9 +150,9 @@ bool list_index::look_up(std::string_view text, std::size_t at,
   const auto byte = [](char c) { return static_cast<unsigned char>(c); };
   std::uint32_t last = no_entry;
   std::size_t common = 0;  // of that one and the rest
-  for (std::size_t low = 0, high = list_.size(); low < high;) {
+  for (std::size_t low = 0, high = spellings_.size(); low < high;) {
     const std::size_t middle = (low + high) / 2;
-    const std::string_view entry = list_[middle];
+    const std::string_view entry = spellings_[middle];
     const std::size_t n = common_size(entry, rest);
     if (n == entry.size() ||
         (n < rest.size() && byte(entry[n]) < byte(words_ ? fold_ascii(rest[n]) : rest[n]))) {
@@ -160,10 +164,24 @@ bool list_index::look_up(std::string_view text, std::size_t at,
     }
   }
   for (std::uint32_t i = last; i != no_entry; i = shorter_[i]) {
-    if (list_[i].size() > common || (words_ && !stands_by_itself(text, at, list_[i]))) continue;
-    if (hit(at, i)) return true;
+    if (spellings_[i].size() <= common && report(text, at, i, hit)) return true;
   }
   return false;
+}
+
+bool list_index::report(std::string_view text, std::size_t at, std::uint32_t spelling,
+                        const entry_list::hit_taker& hit) const {
+  const std::uint32_t entry = spellings_.entry(spelling);
+  if (entry == list_spellings::begins_address) {
+    const auto found = ipv6_at(text, at);
+    return found &&
+           std::ranges::any_of(spellings_.entries_of(found->address),
+                               [&](const auto& one) { return hit(at, found->size, one.entry); });
+  }
+  const std::string_view written = spellings_[spelling];
+  if (words_ && !stands_by_itself(text, at, written)) return false;
+  return (written == list_[entry] || keeps_its_meaning(written, text, at)) &&
+         hit(at, written.size(), entry);
 }
 
 std::size_t list_index::search(std::string_view text, const entry_list::hit_taker& hit) const {

@@ -30,18 +30,27 @@ std::string_view take_bracketed(std::string_view& rest) {
   return {};
 }
 
+// Not in a path such as C:\Users\bob\.ssh or \\.\pipe\x.
+bool escapes_only_dots(std::string_view entry) {
+  for (take_until(entry, '\\'); !entry.empty(); take_until(entry, '\\')) {
+    if (entry.front() != '.') return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::string refanged(std::string_view entry) {
   std::string out;
   out.reserve(entry.size());
+  const bool escaped_dots = escapes_only_dots(entry);
   while (!entry.empty()) {
     if (const std::string_view meant = take_bracketed(entry); !meant.empty()) {
       out.resize(trim_right(out, " ").size());
       out += meant;
       continue;
     }
-    if (entry.starts_with("\\.")) entry.remove_prefix(1);
+    if (escaped_dots && entry.starts_with("\\.")) entry.remove_prefix(1);
     out += entry.front();
     entry.remove_prefix(1);
   }

@@ -81,6 +81,16 @@ bool looks_like_ipv6(std::string_view entry) {
 
 }  // namespace
 
+bool has_hex_form(std::string_view entry, std::string_view form) {
+  return std::ranges::equal(entry, form, [](char c, char wanted) {
+    return wanted == 'x' ? is_hex_letter_or_digit(c) : c == wanted;
+  });
+}
+
+bool is_mac_address(std::string_view entry) {
+  return std::ranges::any_of(mac_address_forms, [entry](auto f) { return has_hex_form(entry, f); });
+}
+
 bool looks_like_domain(std::string_view entry) {
   const auto fits = [](char c) { return is_alphanumeric(c) || c == '-' || c == '.'; };
   const std::size_t dot = entry.rfind('.');

@@ -4,6 +4,7 @@
 // not count as one: %2F, \n, \x22, \u003e, or a terminal's color code.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -17,6 +18,13 @@ inline constexpr std::size_t edge_chunk_bytes = 64;
 constexpr bool is_hex_letter_or_digit(char c) {
   return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
 }
+
+// An x in `form` stands for a hex digit.
+bool has_hex_form(std::string_view entry, std::string_view form);
+
+inline constexpr std::array<std::string_view, 3> mac_address_forms{
+    "xx:xx:xx:xx:xx:xx", "xx-xx-xx-xx-xx-xx", "xxxx.xxxx.xxxx"};
+bool is_mac_address(std::string_view entry);
 
 // Letters, digits, dashes and at least one dot, with a letter at the beginning of the last label.
 bool looks_like_domain(std::string_view entry);
