@@ -153,8 +153,8 @@ void match_marker::find(std::string_view line, std::vector<text_span>& out) cons
   if (!list_) return find_patterns(line, out);
   std::vector<text_span> all;
   find_patterns(line, all);
-  list_->for_each_hit(line, [&](std::size_t at, std::uint32_t entry) {
-    all.push_back({at, at + (*list_)[entry].size()});
+  list_->for_each_hit(line, [&](std::size_t at, std::size_t size, std::uint32_t) {
+    all.push_back({at, at + size});
     return false;
   });
   std::ranges::sort(all, {}, &text_span::begin);

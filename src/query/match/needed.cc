@@ -60,10 +60,15 @@ needed needed::of(const matcher& m) {
 
 // A longer list is left to store/scan/list_sieve.h.
 void needed::add_list(const entry_list& list) {
-  if (list.size() > short_list_max || list.shortest() < needed_bytes_min) return;
+  if (list.size() > short_list_max) return;
   std::vector<needed_literal> all;
-  all.reserve(list.size());
-  for (std::size_t i = 0; i < list.size(); ++i) all.push_back(as_it_is(list[i]));
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    for (std::vector<std::string>& pieces : list.pieces_of(i)) {
+      std::erase_if(pieces, [](const std::string& p) { return p.size() < needed_bytes_min; });
+      if (pieces.empty()) return;
+      all.push_back({pieces, pieces});
+    }
+  }
   add_group(std::move(all), nullptr);
 }
 

@@ -47,9 +47,9 @@ class list_sieve {
         ask_for_id(i, entry);
         continue;
       }
-      block_set holders = unneeded_;
-      TRY(filters_.keep_blocks_that_may_hold(entry, holders));
-      unneeded_ -= holders;
+      for (const std::vector<std::string>& pieces : list_.pieces_of(i)) {
+        TRY(ask_for_pieces(pieces));
+      }
     }
     ask_for_longer_ids();
     return {};
@@ -67,6 +67,15 @@ class list_sieve {
   }
 
  private:
+  result<> ask_for_pieces(const std::vector<std::string>& pieces) {
+    block_set holders = unneeded_;
+    for (const std::string& piece : pieces) {
+      TRY(filters_.keep_blocks_that_may_hold(piece, holders));
+    }
+    unneeded_ -= holders;
+    return {};
+  }
+
   void ask_for_id(std::uint32_t number, std::string_view id) {
     for (const std::uint32_t block : filters_.blocks_with_grams(id)) unneeded_.remove(block);
     if (!any_ids_) return;
