@@ -100,6 +100,16 @@ TEST_CASE("list: defanged entries are searched in their plain form", "[query]") 
 
 TEST_CASE("list: indicators are cut out of pasted lines", "[query]") {
   const std::string hash = "d41d8cd98f00b204e9800998ecf8427e";
+  // clang-format off
+  const std::vector<const char*> forms{
+      "- %", "-%", "* %", "+ %", "> %", "•%", "\uf0b7\t%", "– %", "- [ ] %", "⚠️ %",
+      "12. %", "3) %", "(4) %", "[5] %", "b) %", "7\t%", "1、%", "IP: %", "ip:%", "Domain %",
+      "C2 server: %", "C2 - %", "- **Sender:** `%`", "地址：%（扫描）", "value = %",
+      "% (scanner)", "% - dropper", "% — dropper", "%: seen twice", "%, seen twice",
+      "%\tscanner", "% // old", "% 2026-12-01 scanner", "2026-12-01 10:00 % scanner", "'%'",
+      "\"%\",", "`%`", "“%”", "„%“", "« % »", "<%>", "(%)", "[%]", "**%**", "%,", "%;",
+      "\u200e%", "| ip | % | scanner |", "[%](http://x.example)"};
+  // clang-format on
   const auto check = [](const char* form, const std::string& indicator) {
     std::string line = form;
     line.replace(line.find('%'), 1, indicator);
@@ -110,55 +120,7 @@ TEST_CASE("list: indicators are cut out of pasted lines", "[query]") {
   for (const std::string& indicator :
        entry_texts{"192.0.2.9", "2001:db8::9", "bad.example", "bücher.example", "bob@bad.example",
                    "https://bad.example/a?b=1", hash}) {
-    for (const char* form : {"- %",
-                             "-%",
-                             "* %",
-                             "+ %",
-                             "> %",
-                             "•%",
-                             "\uf0b7\t%",
-                             "– %",
-                             "- [ ] %",
-                             "⚠️ %",
-                             "12. %",
-                             "3) %",
-                             "(4) %",
-                             "[5] %",
-                             "b) %",
-                             "7\t%",
-                             "1、%",
-                             "IP: %",
-                             "ip:%",
-                             "Domain %",
-                             "C2 server: %",
-                             "C2 - %",
-                             "- **Sender:** `%`",
-                             "地址：%（扫描）",
-                             "value = %",
-                             "% (scanner)",
-                             "% - dropper",
-                             "% — dropper",
-                             "%: seen twice",
-                             "%, seen twice",
-                             "%\tscanner",
-                             "% // old",
-                             "% 2026-12-01 scanner",
-                             "2026-12-01 10:00 % scanner",
-                             "'%'",
-                             "\"%\",",
-                             "`%`",
-                             "“%”",
-                             "„%“",
-                             "« % »",
-                             "<%>",
-                             "(%)",
-                             "[%]",
-                             "**%**",
-                             "%,",
-                             "%;",
-                             "\u200e%",
-                             "| ip | % | scanner |",
-                             "[%](http://x.example)"}) {
+    for (const char* form : forms) {
       check(form, indicator);
     }
   }

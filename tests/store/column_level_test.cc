@@ -17,8 +17,9 @@ void compare_column_levels(const std::vector<std::string>& lines) {
   }
   text = with_ballast(text);
   encoded e(text);
+  const std::vector<std::string> names{"level"};
   CHECK(e.whole_lines() < lines.size() * 3);
-  CHECK_THAT(field_comparison().difference(e.block, text, {"level"}), Catch::Equals(""));
+  CHECK_THAT(field_comparison().difference(e.block, text, names), Catch::Equals(""));
 }
 
 // With a % for each value.
