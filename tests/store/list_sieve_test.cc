@@ -92,12 +92,12 @@ TEST_CASE("list: filters exclude no block that has an entry in another spelling"
   sieved_store store([](std::uint64_t n) {
     return sieved_json(
         n != 7000 ? R"("seen":"nothing")"
-                  : R"("seen":"2a03:0db8:0:0:0:0:0:0019 192.000.002.009 xn--bcher-kva.example )"
+                  : R"("seen":"3fff:0db8:85a3:7c1e::019 192.000.002.009 xn--bcher-kva.example )"
                     R"(C:\\Users\\Public\\drop.exe m\u00fcnchen.example \u738b\u5c0f\u660e")");
   });
   for (const std::uint64_t absent : {0U, 500U}) {
     store.absent = absent;
-    for (const char* entry : {"2a03:db8::19", "192.0.2.9", "bücher.example",
+    for (const char* entry : {"3fff:db8:85a3:7c1e::19", "192.0.2.9", "bücher.example",
                               "xn--mnchen-3ya.example", R"(C:\Users\Public\drop.exe)"}) {
       INFO(entry << " among " << absent);
       CHECK(store.search(entry) == 1);
