@@ -52,6 +52,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const bool plain = plainly_written(text);
   for (const text_field& f : reader.all(text)) {
     quantity_of(f.value);
+    listed_quantities(f.value);
     if (plain) check(find(other, f.name, text).there == truth::yes);
   }
   reader.level(text);

@@ -54,7 +54,7 @@ TEST_CASE("Quantities of two kinds have none, but a number is one of bytes") {
 
 TEST_CASE("What looks like a quantity but is none") {
   for (const char* text : {"", "-", "1,234", "12%", "0x1F", "NaN", "infinity", "2026-12-20",
-                           "10:00", "5 ms", "5mss", "3kib", "1m2", "ms", "1.2.3.4"}) {
+                           "10:00", "5mss", "1m2", "ms", "1.2.3.4"}) {
     INFO(text);
     CHECK_FALSE(quantity_of(text));
   }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace oklog {
 
@@ -21,7 +22,11 @@ struct quantity {
   friend bool operator==(const quantity& a, const quantity& b) { return (a <=> b) == 0; }
 };
 
-// Nothing if the text is not a quantity, such as 1,234 or 12% or a date.
+// The spellings are in docs/format.md. Nothing for other texts, such as 1,234 or 12% or a date.
 std::optional<quantity> quantity_of(std::string_view text);
+
+// The items of a list of numbers, sizes or durations: "0.004, 9.000 : -", "[1 2]". A "-" is
+// skipped. Empty unless the whole text is such a list.
+std::vector<quantity> listed_quantities(std::string_view text);
 
 }  // namespace oklog
