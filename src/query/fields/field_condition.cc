@@ -108,8 +108,9 @@ struct field_condition::parts {
     if (op == sign::equal && name.asks_text() && is_spaced_number_of(v, value)) return true;
     if (match) return match->matches(v);
     if (!bound) return v == value;
+    const auto within = [this](const quantity& q) { return in_order(op, q <=> *bound); };
     const std::optional<quantity> q = quantity_of(v);
-    return q && in_order(op, *q <=> *bound);
+    return q ? within(*q) : std::ranges::any_of(listed_quantities(v), within);
   }
 
   truth judge(const field_values& found) const {

@@ -59,7 +59,9 @@ std::optional<integer_range> fitting_integers(const field_condition& condition,
     if (has_space(form.prefix) || has_space(form.suffix)) return std::nullopt;
     return integers_equal_to(*value, form);
   }
-  if (condition.compares() && form.prefix.empty()) return integers_compared(condition, form);
+  // 1.99:00:00 is longer than 2.00:00:00.
+  const bool ordered = form.prefix.empty() && !form.suffix.starts_with(':');
+  if (condition.compares() && ordered) return integers_compared(condition, form);
   return std::nullopt;
 }
 
