@@ -38,7 +38,7 @@ std::string named_config(const std::vector<std::string>& args, const flags& know
     return variable != nullptr ? variable : "";
   }
   // The paths are not printed, since an address of etcd may contain a password.
-  if (typed.front() != typed.back()) {
+  if (typed.size() > 1) {
     say(known.verb().c_str(),
         "only the last -config is read; to combine files, put them in a directory and name that",
         exit_done);
@@ -59,7 +59,7 @@ result<std::string> text_of_config(const std::string& path) {
 
 }  // namespace
 
-result<configured_words> with_config(const std::vector<std::string>& args, const flags& known,
+result<configured_words> with_config(const std::vector<std::string>& args, flags& known,
                                      bool reads_inputs) {
   configured_words out;
   std::string in_etcd;  // the file has the flags, and etcd the inputs
@@ -99,6 +99,7 @@ result<configured_words> with_config(const std::vector<std::string>& args, const
     }
     out.has_inputs = out.has_inputs || !in_etcd.empty();
   }
+  known.begin_with_presets(out.args.size());
   out.args.insert(out.args.end(), args.begin(), args.end());
   if (!in_etcd.empty()) {  // the last one counts
     const auto end_of_flags = std::find(out.args.begin(), out.args.end(), "--");

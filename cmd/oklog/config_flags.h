@@ -15,9 +15,9 @@ struct configured_words {
 };
 
 // Reads the file or directory that -config or its variable names. All flags must already be
-// declared in `known`. `reads_inputs`: the file may name inputs, too. Error: invalid, with file
-// name and line, if the file is unreadable or wrong.
-result<configured_words> with_config(const std::vector<std::string>& args, const flags& known,
+// declared in `known`, which learns how many arguments are presets. `reads_inputs`: the file may
+// name inputs, too. Error: invalid, with file name and line, if the file is unreadable or wrong.
+result<configured_words> with_config(const std::vector<std::string>& args, flags& known,
                                      bool reads_inputs);
 
 }  // namespace oklog::cmd

@@ -16,6 +16,8 @@ namespace oklog::cmd {
 
 namespace {
 
+constexpr const char* repeatable_preset = "...";
+
 // Flags that mean another thing in another command. What is exported for a node must not reach the
 // forwarder or the query beside it, so their variables have the command's name in front.
 constexpr std::pair<std::string_view, std::string_view> ambiguous[] = {
@@ -196,6 +198,15 @@ void flags::add_names(const std::string& name, std::vector<std::string>& values,
   });
 }
 
+void flags::add_joined(const std::string& name, std::string& value, const std::string& help) {
+  add_values(name, help, [&value](const std::vector<std::string>& all) {
+    value.clear();
+    for (const std::string& one : all) {
+      if (!one.empty()) value.append(value.empty() ? "" : ",").append(one);
+    }
+  });
+}
+
 // As they were written: CLI11's own vectors take "{}" for an empty one.
 void flags::add_values(const std::string& name, const std::string& help,
                        std::function<void(const std::vector<std::string>&)> take) {
@@ -206,7 +217,7 @@ void flags::add_values(const std::string& name, const std::string& help,
         return true;
       },
       help);
-  declare(name, "...", help, option)
+  declare(name, repeatable_preset, help, option)
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->allow_extra_args(false);
@@ -298,11 +309,22 @@ std::optional<flags::bundle> flags::read_argument(const std::string& arg) const 
   return one;
 }
 
+// The values are not printed, since an address may contain a password. with_config() has a warning
+// of its own.
+void flags::warn_of_repeat(const std::string& name) const {
+  const line* const known = find(name);
+  if (!known->takes_value || known->preset == repeatable_preset || name == "config") return;
+  say(verb_.c_str(),
+      "-" + name + " is given more than once, but takes one value: only the last one counts",
+      exit_done);
+}
+
 // Everything becomes "--name value", which CLI11 reads without guessing. Bare words are kept from
 // it: it would take "[a,b]" for a list.
 result<std::vector<std::string>> flags::normalise(const std::vector<std::string>& args) {
   std::vector<std::string> out;
   bool ended = false;  // by "--"
+  std::map<std::string, std::size_t> times_typed;
   for (std::size_t i = 0; i < args.size(); ++i) {
     if (!ended && args[i] == "--") {
       ended = true;
@@ -324,6 +346,7 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
       return fail(errc::invalid, "flag provided but not defined: -" + name + hint(name));
     }
     for (const auto& [name, value] : *read) {
+      if (i >= presets_ && ++times_typed[name] == 2) warn_of_repeat(name);
       words_before_.emplace(name, words_.size());
       out.push_back("--" + name);
       if (value) {

@@ -70,6 +70,8 @@ class flags {
   // Also with commas between them: an environment variable stands there once.
   void add_names(const std::string& name, std::vector<std::string>& values,
                  const std::string& help);
+  // The same as one text, with commas between all that were given.
+  void add_joined(const std::string& name, std::string& value, const std::string& help);
   // Given by its environment variable alone: who types it is told why not.
   void add_secret(const std::string& name, std::string& value);
   // Takes the bare arguments, as they were typed.
@@ -77,6 +79,8 @@ class flags {
 
   // Nothing where the flags are read; else the exit code, everything having been said.
   std::optional<int> parse(const std::vector<std::string>& args);
+  // The first `count` arguments were not typed: later ones replace them without a warning.
+  void begin_with_presets(std::size_t count) { presets_ = static_cast<std::uint32_t>(count); }
   // The variables of flags that are added from now on, but for secrets, have the command's name in
   // front: what is exported for another command must not reach this one.
   void own_variables() { own_variables_ = true; }
@@ -125,6 +129,7 @@ class flags {
   std::optional<bundle> read_argument(const std::string& arg) const;
   std::optional<bundle> read_letters(std::string_view letters) const;
   std::string hint(std::string_view name) const;
+  void warn_of_repeat(const std::string& name) const;
   result<std::vector<std::string>> normalise(const std::vector<std::string>& args);
 
   CLI::App app_;
@@ -138,6 +143,7 @@ class flags {
   std::vector<std::string> words_;                  // for it
   bool help_wanted_ = false;
   bool own_variables_ = false;
+  std::uint32_t presets_ = 0;
   std::set<std::string, std::less<>> with_own_variable_;
   std::map<std::string, std::size_t> words_before_;
 };

@@ -8,6 +8,7 @@
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
+#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/env/real.h"
 #include "oklog/input/go_data.h"
@@ -75,6 +76,9 @@ int import_from(const import_words& words, input::go_data_options what, const fl
   config.fail_fast = true;
   config.targets = words.ingesters;
   if (config.targets.empty()) config.targets.push_back({"localhost", import_port});
+  const std::string warning =
+      about_other_store(std::getenv("OKLOG_STORE"), config.targets, !words.ingesters.empty());
+  if (!warning.empty()) say("import", warning, exit_done);
   command_caller self(world.env(), who);
   if (const auto code = self.begin(f, config.targets)) return *code;
   auto data = input::make_go_data_input(world.env(), std::move(what));

@@ -1,5 +1,8 @@
 #include "cmd/oklog/store_url.h"
 
+#include <algorithm>
+
+#include "oklog/base/ascii.h"
 #include "oklog/env/address.h"
 
 namespace oklog::cmd {
@@ -19,6 +22,24 @@ result<std::string> store_url(const std::string& text) {
             format(place) + ")");
   }
   return (at.tls ? "https://" : "http://") + format(place);
+}
+
+std::string about_other_store(const char* store, const std::vector<env::address>& ingesters,
+                              bool named) {
+  if (store == nullptr || *store == 0 || ingesters.empty()) return "";
+  const auto machine = [](const std::string& host) {
+    return host == "127.0.0.1" || host == "::1" ? "localhost" : fold_ascii(host);
+  };
+  const auto asked = env::parse_api_address(store, 7650);
+  // The default ingester belongs to the node with the default ports.
+  const auto is_asked = [&](const env::address& to) {
+    return machine(to.host) == machine(asked->host) && (named || asked->port == 7650);
+  };
+  if (asked && std::ranges::any_of(ingesters, is_asked)) return "";
+  const env::endpoint first{ingesters.front().host, ingesters.front().port};
+  return "the lines go to " + format(first) +
+         ", not to OKLOG_STORE, which only names the node to ask" +
+         (named ? "" : "; to send them elsewhere, name an ingester as an argument");
 }
 
 }  // namespace oklog::cmd

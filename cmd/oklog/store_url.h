@@ -3,11 +3,18 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/env/address.h"
 
 namespace oklog::cmd {
 
 result<std::string> store_url(const std::string& text);
+
+// A warning for a command that sends lines to `ingesters`, if `store` names another node; else
+// empty. `store` is the value of OKLOG_STORE, or null. `named`: the ingesters are not the default.
+std::string about_other_store(const char* store, const std::vector<env::address>& ingesters,
+                              bool named);
 
 }  // namespace oklog::cmd

@@ -102,15 +102,14 @@ class Node:
         self.address_file = os.path.join(where, "addresses.json")
 
     def command(self):
-        args = [self.binary, self.verb, "-api", "127.0.0.1:0", "-addr.file", self.address_file]
-        if "-cluster" not in self.flags:
-            args += ["-cluster", "127.0.0.1:0"]
+        usual = {"-api": "127.0.0.1:0", "-addr.file": self.address_file, "-cluster": "127.0.0.1:0"}
         if self.verb != "store":
-            args += ["-ingest.fast", "127.0.0.1:0", "-ingest.durable", "127.0.0.1:0"]
-            args += ["-ingest.path", os.path.join(self.where, "ingest")]
+            usual |= {"-ingest.fast": "127.0.0.1:0", "-ingest.durable": "127.0.0.1:0"}
+            usual["-ingest.path"] = os.path.join(self.where, "ingest")
         if self.verb != "ingest":
-            args += ["-store.path", os.path.join(self.where, "store")]
-        return args + self.flags
+            usual["-store.path"] = os.path.join(self.where, "store")
+        args = [word for flag in usual.items() if flag[0] not in self.flags for word in flag]
+        return [self.binary, self.verb, *args, *self.flags]
 
     def spawn(self):
         if os.path.exists(self.address_file):

@@ -24,6 +24,7 @@
 #include "cmd/oklog/query/file_grep.h"
 #include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/standing/standing_flags.h"
+#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/utf8.h"
 #include "oklog/env/env.h"
@@ -179,6 +180,12 @@ result<std::string> make_prefix(const std::vector<std::string>& prefixes, std::s
   for (const std::string& p : prefixes) all += (all.empty() ? "" : " ") + p;
   format.replace(at, std::strlen(prefix_alone), all);
   return prefixes.empty() ? "" : format + " ";
+}
+
+void settle_ingesters(std::vector<env::address>& ingesters, bool named) {
+  if (!named) ingesters.push_back(*env::parse_address(default_ingester, lines_port));
+  const std::string warning = about_other_store(std::getenv("OKLOG_STORE"), ingesters, named);
+  if (!warning.empty()) say("forward", warning, exit_done);
 }
 
 // An ingester that somebody has named may come later. Where nobody has, there may be none at all.
@@ -364,10 +371,7 @@ int run_forward(const std::vector<std::string>& args) {
   if (const auto code = apply_output(f, sorted->output, set, config)) return *code;
   const bool named = !sorted->ingesters.empty() || !config.output.empty();
   config.targets = std::move(sorted->ingesters);
-  // A fleet knows its ingesters.
-  if (!named && !fleet.wanted()) {
-    config.targets.push_back(*env::parse_address(default_ingester, lines_port));
-  }
+  settle_ingesters(config.targets, named || fleet.wanted());  // a fleet knows its ingesters
   const auto prefix = make_prefix(prefixes, prefix_format);
   if (!prefix) return f.wrong("prefix-format", prefix.error().what);
   config.prefix = *prefix;

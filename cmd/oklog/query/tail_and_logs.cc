@@ -96,6 +96,7 @@ int run_tail(const std::vector<std::string>& args) {
   const bool every = take_all_lines(all);
   all = with_number(all);
   all.insert(all.begin(), {every ? "-from" : "-n", every ? since_ever : tail_lines});
+  f.begin_with_presets(2);
   return run_search(f, o, all);
 }
 
@@ -115,6 +116,7 @@ int run_logs(const std::vector<std::string>& typed) {
           "also takes the long flags of kubectl logs and journalctl, such as --since and --tail.",
           "[flags] [WORD]");
   take_familiar(f);
+  f.begin_with_presets(every ? 2 : 0);
   f.also("prefix", "H");
   declare(f, choice);
   f.add("boot", this_boot, "only journal entries of this machine's current boot");
