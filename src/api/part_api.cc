@@ -55,25 +55,11 @@ error bad_near() {
   return fail(errc::invalid, "parsing 'near': TOPIC,STREAM,ULID,BEFORE,AFTER was expected");
 }
 
-// BEGIN_MS,WIDTH_MS,SPANS
 std::optional<histogram_axis> parse_axis(std::string_view text, const query& q,
                                          std::uint32_t spans_max) {
-  const auto next = [&text] {
-    return parse_number<std::uint64_t>(take_until(text, ',')).value_or(~0ULL);
-  };
-  const std::uint64_t begin_ms = next();
-  const std::uint64_t width_ms = next();
-  const std::uint64_t spans = next();
-  if (!text.empty() || begin_ms > q.from.ms() || width_ms - 1 > ulid::ms_max ||
-      spans - 1 >= spans_max) {
-    return std::nullopt;
-  }
-  return histogram_axis{begin_ms, width_ms, static_cast<std::uint32_t>(spans)};
-}
-
-std::string format_axis(const histogram_axis& axis) {
-  return std::to_string(axis.begin_ms) + "," + std::to_string(axis.width_ms) + "," +
-         std::to_string(axis.buckets);
+  auto axis = histogram_axis::parse(text, spans_max);
+  if (axis && axis->begin_ms > q.from.ms()) axis.reset();
+  return axis;
 }
 
 result<sums_ask> parse_sums(std::string_view text, const std::optional<std::string>& calc,
@@ -98,7 +84,9 @@ result<sums_ask> parse_sums(std::string_view text, const std::optional<std::stri
 }
 
 void add_sums(const sums_ask& sums, std::vector<http::parameter>& form) {
-  form.push_back({"sums", std::to_string(sums.before_ms) + "," + format_axis(sums.axis)});
+  // A node that knows only spans of equal width ignores this name, and sends hashes (rule K32).
+  const char* const name = sums.axis.edges_ms ? "uneven_sums" : "sums";
+  form.push_back({name, std::to_string(sums.before_ms) + "," + sums.axis.text()});
   if (!sums.calc) return;
   std::string functions;
   for (const calc_function& f : sums.calc->functions())
@@ -175,7 +163,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
       by.push_back(p.value);
     } else if (p.name == "measured") {
       measured.push_back(p.value);
-    } else if (p.name == "sums") {
+    } else if (p.name == "sums" || p.name == "uneven_sums") {
       sums = p.value;
     } else if (p.name == "sums_calc") {
       calc = p.value;
@@ -242,7 +230,7 @@ env::awaitable<result<>> handle_costs(part_service& service, part_setting with, 
   CO_TRY_LET(auto read, co_await read_request(r, with));
   if (read.streams) {
     read.what.streams = parse_axis(*read.streams, read.what.q, stream_spans_max);
-    if (!read.what.streams) {
+    if (!read.what.streams || read.what.streams->edges_ms) {
       co_return bad_request("parsing 'streams': BEGIN_MS,WIDTH_MS,SPANS was expected");
     }
   }
@@ -380,7 +368,7 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
                                              part_ask what, std::string name) {
   auto form = form_of(what);
   if (!name.empty()) form.push_back({"label", name});
-  if (what.streams) form.push_back({"streams", format_axis(*what.streams)});
+  if (what.streams) form.push_back({"streams", what.streams->text()});
   const std::string path = path_of(h, "_labels");
   http::client client = by.with(peer_timeouts(part_gap));
   const call_terms terms{.feature = "labels"};

@@ -16,8 +16,6 @@ using http::request;
 using http::responder;
 
 constexpr std::size_t values_shown_max = 1000;
-constexpr std::int64_t zone_max = std::int64_t{24} * 3600;
-constexpr duration every_max = std::chrono::hours(24 * 366);
 
 parameters no_end() {
   return {{"to", format(ulid_max)}};
@@ -58,19 +56,35 @@ result<std::uint64_t> read_sample(const request& r) {
                      std::to_string(sample_lines_max) + " was expected");
 }
 
-result<histogram_axis> read_axis(const request& r, const query& q) {
+// The values of a parameter that may be repeated, with commas between them.
+std::string all_values_of(const request& r, std::string_view name) {
+  std::string all;
+  for (const http::parameter& p : r.query) {
+    if (p.name == name) all.append(all.empty() ? "" : ",").append(p.value);
+  }
+  return all;
+}
+
+env::awaitable<result<time_zone>> read_count_zone(query_service& service, const request& r) {
+  const auto changes = r.param("zone_changes");
+  if (const auto offset = number_param<std::int64_t>(r, "zone", 0)) {
+    co_return time_zone::of_changes(*offset, changes.value_or(""));
+  }
+  if (changes) co_return bad_request("with 'zone_changes', seconds ahead of UTC were expected");
+  std::string name(r.param("zone").value_or(""));
+  CO_TRY_LET(const env::zone_ptr named, co_await service.find_zone(std::move(name)));
+  co_return *named;
+}
+
+env::awaitable<result<histogram_axis>> read_axis(query_service& service, const request& r,
+                                                 const query& q) {
   const auto every = r.param("every");
-  if (!every) return histogram_axis::over(q.from, q.asked_to(), q.buckets);
-  const auto width = parse_duration(*every);
-  if (!width || *width < std::chrono::milliseconds(1) || *width > every_max) {
-    return fail(errc::invalid, "parsing 'every': a duration was expected, such as 1m or 1h");
-  }
-  const auto zone = number_param<std::int64_t>(r, "zone", 0);
-  if (!zone || *zone < -zone_max || *zone > zone_max) {
-    return fail(errc::invalid, "parsing 'zone': seconds ahead of UTC were expected");
-  }
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(*width).count();
-  return histogram_axis::every(static_cast<std::uint64_t>(ms), *zone, q.from, q.asked_to());
+  if (!every) co_return histogram_axis::over(q.from, q.asked_to(), q.buckets);
+  const auto step = count_step::parse(*every);
+  if (!step) co_return bad_request("parsing 'every': a duration was expected, such as 1m or 1h");
+  const auto zone = co_await read_count_zone(service, r);
+  if (!zone) co_return bad_request("parsing 'zone': " + zone.error().what);
+  co_return histogram_axis::by_calendar(*step, *zone, q.from, q.asked_to());
 }
 
 env::awaitable<result<>> handle_histogram(query_service& service, question_setting with, breadth,
@@ -81,10 +95,9 @@ env::awaitable<result<>> handle_histogram(query_service& service, question_setti
     co_return co_await out.begin(200);
   }
   std::vector<std::string> names;
-  if (const auto by = r.param("by")) names.emplace_back(*by);
+  if (r.param("by")) names.push_back(all_values_of(r, "by"));
   CO_TRY_LET(auto how, read_count(r, q, names));
-  CO_TRY_LET(const auto axis, read_axis(r, q));
-  how.axis = axis;
+  CO_TRY_LET(how.axis, co_await read_axis(service, r, q));
   how.values_max = values_shown(q, how.values_max);
   co_await service.answer_histogram(std::move(q), std::move(how), out);
   co_return result<>{};
@@ -106,7 +119,7 @@ env::awaitable<result<>> handle_fields(query_service& service, question_setting 
     co_return result<>{};
   }
   std::vector<std::string> names{std::string(name.value_or(""))};
-  if (by) names.emplace_back(*by);
+  if (by) names.push_back(all_values_of(r, "by"));
   CO_TRY_LET(auto how, read_count(r, q, names));
   how.over_time = false;
   how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
@@ -117,17 +130,11 @@ env::awaitable<result<>> handle_fields(query_service& service, question_setting 
 
 result<count_ask> read_calc(const request& r, const query& q) {
   std::vector<std::string> names;
-  std::string calc;
-  for (const http::parameter& p : r.query) {
-    if (p.name == "by") names.push_back(p.value);
-    if (p.name == "calc") calc.append(calc.empty() ? "" : ",").append(p.value);
-  }
+  if (r.param("by")) names.push_back(all_values_of(r, "by"));
+  const std::string calc = all_values_of(r, "calc");
   TRY_LET(count_ask how, read_count(r, q, names, calc));
   how.over_time = r.param("every") || r.param("buckets");
   how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
-  if (how.over_time) {
-    TRY_LET(how.axis, read_axis(r, q));
-  }
   how.values_max = values_shown(q, values_shown_usually);
   return how;
 }
@@ -136,6 +143,9 @@ env::awaitable<result<>> handle_calc(query_service& service, question_setting wi
                                      const request& r, responder& out) {
   CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   CO_TRY_LET(auto how, read_calc(r, q));
+  if (how.over_time) {
+    CO_TRY_LET(how.axis, co_await read_axis(service, r, q));
+  }
   if (r.method == method::head) {
     out.set("Content-Type", "application/json");
     co_return co_await out.begin(200);

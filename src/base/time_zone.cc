@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <string>
 
 #include "oklog/base/date_text.h"
@@ -13,6 +14,7 @@ namespace {
 constexpr std::int64_t hour_s = 3600;
 constexpr std::int64_t day_s = 24 * hour_s;
 constexpr std::int64_t offset_max = 26 * hour_s;
+constexpr std::size_t listed_changes_max = 400;
 
 error no_rule(std::string_view text) {
   return fail(errc::invalid, "\"" + std::string(text) + "\" is not a time zone");
@@ -218,6 +220,43 @@ result<time_zone> time_zone::of_file(std::string_view bytes) {
   if (footer.empty()) return out;
   TRY_LET(out.after_, read_rule(footer));
   out.goes_on_ = true;
+  return out;
+}
+
+result<time_zone> time_zone::of_changes(std::int64_t offset, std::string_view changes) {
+  const auto possible = [](std::int64_t seconds) { return seconds >= -day_s && seconds <= day_s; };
+  if (!possible(offset)) return fail(errc::invalid, "seconds ahead of UTC were expected");
+  time_zone out;
+  out.first_ = offset;
+  while (!changes.empty()) {
+    const auto at = parse_number<std::int64_t>(take_until(changes, ':'));
+    const auto next = parse_number<std::int64_t>(take_until(changes, ','));
+    if (!at || !next || !possible(*next) || out.changes_.size() == listed_changes_max ||
+        (!out.changes_.empty() && *at <= out.changes_.back().at)) {
+      return fail(errc::invalid, "its changes must be UNIX_TIME:OFFSET, in order, and at most " +
+                                     std::to_string(listed_changes_max));
+    }
+    out.changes_.push_back({*at, *next});
+  }
+  return out;
+}
+
+// No zone changes twice in a day.
+std::string time_zone::changes_within(std::int64_t from, std::int64_t to) const {
+  std::string out;
+  for (std::size_t count = 0; from < to && count < listed_changes_max;) {
+    const std::int64_t before = offset_at(from);
+    std::int64_t next = std::min(from + day_s, to);
+    if (offset_at(next) != before) {
+      while (from + 1 < next) {
+        const std::int64_t middle = std::midpoint(from, next);
+        (offset_at(middle) == before ? from : next) = middle;
+      }
+      if (count++ > 0) out += ',';
+      out.append(std::to_string(next)).append(":").append(std::to_string(offset_at(next)));
+    }
+    from = next;
+  }
   return out;
 }
 

@@ -15,7 +15,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::string_view input(reinterpret_cast<const char*>(data), size);
   const std::string_view functions = take_until(input, '\n');
   const auto extracted = extraction::make({std::string(take_until(input, '\n'))}, false);
-  const auto asked = count_question::make({"g"}, extracted ? *extracted : extraction(), functions);
+  const auto asked =
+      count_question::make({"g,a.g"}, extracted ? *extracted : extraction(), functions);
   if (!asked) return 0;
   time_histogram whole({}, *asked);
   time_histogram foreign = whole.fresh();
@@ -25,7 +26,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (std::size_t n = 0; !input.empty(); ++n) {
     const record_view line{{}, "web", take_until(input, '\n')};
     whole.add(line);
-    (n % 2 == 0 ? even : odd).add(line);
+    if (n % 2 == 0) {
+      even.add(line);
+    } else {
+      const std::string stand_in(odd.stand_in(line));
+      odd.add_stand_in({{}, "web", stand_in});
+    }
   }
   if (!odd.add_packed(even.pack())) std::abort();
   if (to_json(whole, {}, {}, {3, false}) != to_json(odd, {}, {}, {3, false})) std::abort();

@@ -201,8 +201,10 @@ TEST_CASE("calc: different values are exact up to 100,000, then estimated", "[qu
   users.add_cell();
   const std::vector<std::uint32_t> cell{0};
   for (std::uint64_t i = 1; i <= 300'000; ++i) {
-    users.add(0, users.parse(std::to_string(i)));
-    users.add(0, users.parse("1"));
+    std::vector<field_measure::parsed> values;
+    users.parse(std::to_string(i), values);
+    users.parse("1", values);
+    for (const field_measure::parsed& value : values) users.add(0, value);
     if (i != 100'000 && i != 100'001 && i != 300'000) continue;
     const calc_value counted = users.result_of(calc.functions().front(), cell);
     CHECK(counted.exact == (i == 100'000));

@@ -8,18 +8,23 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/table.h"
 #include "oklog/base/json.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
 namespace {
 
 // People get four significant digits, or all before the point, and the unit. Programs get all the
-// digits that are certain.
-std::string result_cell(const ordered_json& result, const std::string& unit, table_look look) {
+// digits that are certain: 15 of a computed number, and all of one that a line has.
+std::string result_cell(const ordered_json& result, const ordered_json& function, table_look look) {
   if (!result.is_number()) return "";
   const bool for_people = look == table_look::columns;
   std::string text = result.dump();
-  if (result.is_number_float()) {
+  const std::string name = text_in(function, "name");
+  const bool of_a_line =
+      flag_in(function, "exact") &&
+      (name.starts_with("min") || name.starts_with("max") || name.starts_with('p'));
+  if (result.is_number_float() && (for_people || !of_a_line)) {
     const auto number = result.get<double>();
     const int whole_digits = static_cast<int>(std::log10(std::max(std::abs(number), 1.0))) + 1;
     const int digits = for_people ? std::clamp(whole_digits + 1, 4, 15) : 15;
@@ -28,6 +33,7 @@ std::string result_cell(const ordered_json& result, const std::string& unit, tab
         std::to_chars(buffer.begin(), buffer.end(), number, std::chars_format::general, digits);
     text.assign(buffer.begin(), printed.ptr);
   }
+  const std::string unit = text_in(function, "unit");
   if (!for_people || unit.empty()) return text;
   return text + (unit == "seconds" ? "s" : "B");
 }
@@ -37,22 +43,42 @@ std::string group_cell(const ordered_json& row) {
   return flag_in(row, "none") ? "(none)" : text_in(row, "value");
 }
 
+// One column for each field that is combined, unless the lines have a field with the whole name.
+std::vector<std::string> group_columns(const ordered_json& said) {
+  if (!said.contains("by")) return {};
+  const auto is_split = [](const ordered_json& row) { return list_in(row, "values").size() > 1; };
+  const ordered_json& rows = list_in(said, "rows");
+  if (std::none_of(rows.begin(), rows.end(), is_split)) return {text_in(said, "by")};
+  return combined_fields(text_in(said, "by"));
+}
+
+void append_group_cells(const ordered_json& row, std::size_t columns, cell_row& to) {
+  const ordered_json& values = list_in(row, "values");
+  for (std::size_t i = 0; i < columns; ++i) {
+    if (values.size() != columns) {
+      to.push_back(group_cell(row));
+    } else {
+      to.push_back(values[i].is_string() ? values[i].get<std::string>() : "(none)");
+    }
+  }
+}
+
 // In a pipe, a table of up to two columns needs no header.
 std::string calc_table_text(const ordered_json& said, table_look look) {
   const bool over_time = said.contains("width_ms");
-  const bool grouped = said.contains("by");
+  const std::vector<std::string> groups = group_columns(said);
   const ordered_json& functions = list_in(said, "functions");
   std::vector<cell_row> rows(1);
   if (over_time) rows.front().emplace_back("time");
-  if (grouped) rows.front().push_back(text_in(said, "by"));
+  rows.front().insert(rows.front().end(), groups.begin(), groups.end());
   for (const ordered_json& f : functions) rows.front().push_back(text_in(f, "name"));
   for (const ordered_json& row : list_in(said, "rows")) {
     cell_row& cells = rows.emplace_back();
     if (over_time) cells.push_back(format_local(count_in(row, "from_ms")));
-    if (grouped) cells.push_back(group_cell(row));
+    append_group_cells(row, groups.size(), cells);
     const ordered_json& results = list_in(row, "results");
     for (std::size_t i = 0; i < std::min(results.size(), functions.size()); ++i) {
-      cells.push_back(result_cell(results[i], text_in(functions[i], "unit"), look));
+      cells.push_back(result_cell(results[i], functions[i], look));
     }
   }
   if (look == table_look::tabs && rows.front().size() <= 2) rows.erase(rows.begin());
@@ -81,13 +107,31 @@ bool explain_field(const ordered_json& field, std::uint64_t matches) {
 void explain_estimates(const ordered_json& said) {
   for (const ordered_json& f : list_in(said, "functions")) {
     const std::string name = text_in(f, "name");
-    if (flag_in(f, "exact") || !name.starts_with("count")) continue;
+    if (flag_in(f, "rounded")) {
+      (void)complain(excerpt(name) + " is rounded: only its first 15 digits are certain");
+    }
+    if (flag_in(f, "exact") || !name.starts_with("count") || said.contains("lines_in_part"))
+      continue;
     (void)complain(excerpt(name) + " is an estimate, usually within 2 %: there are too many " +
                    "different values to count them exactly");
   }
 }
 
 }  // namespace
+
+void explain_groups(const query_options& o, const ordered_json& counted) {
+  if (const std::uint64_t lines = count_in(counted, "lines_in_part"); lines > 0) {
+    (void)complain("the numbers are not exact: in " + std::to_string(lines) +
+                   " of the lines, an array is too long, or its elements cannot be told apart");
+  }
+  const bool several =
+      combined_fields(o.table.by).size() > 1 || combined_fields(o.table.top).size() > 1;
+  if (several && !flag_in(counted, "combined")) {
+    (void)complain(
+        "the node that was asked is of an older version, which takes several fields for one name: "
+        "ask another one (-store), or upgrade it");
+  }
+}
 
 std::variant<printed_counts, int> print_calculated(const query_options& o,
                                                    const std::string& body) {
@@ -108,6 +152,7 @@ std::variant<printed_counts, int> print_calculated(const query_options& o,
     if (total > 0 && explain_field(field, total)) found = true;
   }
   explain_estimates(said);
+  explain_groups(o, said);
   return printed_counts{std::move(summary->covered), total, found};
 }
 

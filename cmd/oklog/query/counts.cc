@@ -1,9 +1,9 @@
 #include "cmd/oklog/query/counts.h"
 
 #include <algorithm>
-#include <ctime>
 #include <map>
 
+#include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/calc.h"
@@ -21,12 +21,38 @@ constexpr std::size_t columns_shown = 8;  // values shown, unless -m says otherw
 constexpr const char* none = "(none)";
 constexpr const char* others = "(others)";
 
-// The local zone's current offset, in seconds east of UTC.
-std::int64_t local_zone(wall_time now) {
-  const std::time_t seconds = unix_ms(now) / 1000;
-  std::tm parts{};
-  localtime_r(&seconds, &parts);
-  return parts.tm_gmtoff;
+// The local zone may have no name that the node knows, so it is described by its offsets. They
+// cover the range, and the spans at both ends of it.
+void append_zone(const query_session& s, count_step step, std::vector<http::parameter>& to) {
+  const wall_time now = s.env.clock.now();
+  const auto seconds = [now](const result<ulid>& bound) {
+    return (bound ? static_cast<std::int64_t>(bound->ms()) : unix_ms(now)) / 1000;
+  };
+  const auto margin = static_cast<std::int64_t>(step.width_ms / 1000) + 7200;
+  const std::int64_t first = seconds(parse_from(s.options.from, now)) - margin;
+  const env::zone_ptr zone = machine_zones(s.env)->local();
+  to.push_back({"zone", std::to_string(zone->offset_at(first))});
+  const std::string changes =
+      zone->changes_within(first, seconds(parse_to(s.options.to, now)) + margin);
+  if (!changes.empty()) to.push_back({"zone_changes", changes});
+}
+
+// An older node counts weeks from 1970, and days by one offset.
+void warn_of_shifted_spans(const query_session& s, const std::string& body) {
+  const auto step = count_step::parse(s.options.table.every);
+  if (!step || !step->in_days) return;
+  const ordered_json said = parse_ordered_json(body);
+  const auto from = parse_from(s.options.from, s.env.clock.now());
+  const auto to = parse_to(s.options.to, s.env.clock.now());
+  if (!from || !to || said.contains("edges_ms")) return;
+  const auto axis = histogram_axis::by_calendar(*step, *machine_zones(s.env)->local(), *from, *to);
+  if (!axis) return;
+  const bool aligned =
+      axis->begin_ms % step->width_ms == count_in(said, "from_ms") % step->width_ms;
+  if (aligned && !axis->edges_ms) return;
+  (void)complain(
+      "the node that was asked is of an older version, whose days and weeks do not follow the "
+      "calendar: ask another one (-store), or upgrade it");
 }
 
 std::string url_of(const query_session& s) {
@@ -36,9 +62,9 @@ std::string url_of(const query_session& s) {
   if (!t.by.empty()) p.push_back({"by", t.by});
   if (s.options.first) p.push_back({"limit", std::to_string(*s.options.first)});
   p.push_back({"summary", "1"});
-  if (!t.every.empty()) {
+  if (const auto step = count_step::parse(t.every)) {
     p.push_back({"every", t.every});
-    p.push_back({"zone", std::to_string(local_zone(s.env.clock.now()))});
+    append_zone(s, *step, p);
   }
   if (!t.top.empty()) p.push_back({"name", t.top});
   if (!t.calc.empty()) p.push_back({"calc", t.functions()});
@@ -64,8 +90,10 @@ std::vector<cell_row> rows_over_time(const ordered_json& said) {
   for (const auto& column : columns) rows.front().push_back(column.first);
   const std::uint64_t begin = count_in(said, "from_ms");
   const std::uint64_t width = count_in(said, "width_ms");
+  const ordered_json& edges = list_in(said, "edges_ms");
   for (std::size_t i = 0; i < counts.size(); ++i) {
-    rows.push_back({format_local(begin + i * width)});
+    const bool listed = i < edges.size() && edges[i].is_number_unsigned();
+    rows.push_back({format_local(listed ? edges[i].get<std::uint64_t>() : begin + i * width)});
     for (const auto& column : columns) rows.back().push_back(count_at(*column.second, i));
   }
   return rows;
@@ -153,18 +181,15 @@ void say_estimate(const ordered_json& counted) {
 }  // namespace
 
 result<time_histogram> histogram_of(const query_options& o, const ulid& from, const ulid& to,
-                                    wall_time now) {
+                                    env::environment e) {
   const table_flags& t = o.table;
   histogram_axis axis = histogram_axis::over(from, to, 1);
   if (t.sightings) {
     return time_histogram(axis,
                           {std::make_shared<const grouping>(grouping::by_list(o.pattern.list))});
   }
-  if (!t.every.empty()) {
-    TRY_LET(const duration width, parse_duration(t.every));
-    const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(width).count();
-    if (ms < 1) return fail(errc::invalid, "-every: less than a millisecond");
-    TRY_LET(axis, histogram_axis::every(static_cast<std::uint64_t>(ms), local_zone(now), from, to));
+  if (const auto step = count_step::parse(t.every)) {
+    TRY_LET(axis, histogram_axis::by_calendar(*step, *machine_zones(e)->local(), from, to));
   }
   std::vector<std::string> names;
   if (!t.top.empty()) names.push_back(t.top);
@@ -206,6 +231,7 @@ std::variant<printed_counts, int> print_counted(const query_options& o, const st
                    excerpt(o.table.top) + "\"");
   }
   say_estimate(counted);
+  explain_groups(o, counted);
   const ordered_json& end = member_in(said, over_time ? "answer" : "coverage");
   auto summary = parse_summary(end.is_object() ? end.dump() : "");
   if (!summary) return complain("the answer does not say whether it is complete");
@@ -222,6 +248,7 @@ env::awaitable<int> print_counts(query_session& s) {
   if (!body) co_return complain("the answer broke off: " + body.error().what);
   const auto printed = print_counted(s.options, *body);
   if (const int* code = std::get_if<int>(&printed)) co_return *code;
+  warn_of_shifted_spans(s, *body);
   const auto& counts = std::get<printed_counts>(printed);
   const int code = verdict(s, counts.covered, counts.found);
   if (code == exit_failed && counts.matches == 0 && stderr_is_terminal()) {

@@ -19,7 +19,7 @@ struct printed_counts {
 };
 // For counting locally, without a node: an empty histogram for the flags and range. Error: invalid.
 result<time_histogram> histogram_of(const query_options& o, const ulid& from, const ulid& to,
-                                    wall_time now);
+                                    env::environment e);
 // The body that a node would send for these counts.
 std::string answer_of(const query_options& o, const time_histogram& counts, const coverage& c);
 // Prints the counts in `body`. Returns an exit code instead if the command is over: after an error,

@@ -10,6 +10,8 @@
 #include "cmd/oklog/query/list_report.h"
 #include "features/cases/case_api.h"
 #include "oklog/query/calculation.h"
+#include "oklog/query/histogram.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
@@ -24,11 +26,14 @@ void declare_table(flags& f, table_flags& t) {
   f.add("calc", t.calc,
         "compute numbers from fields, such as 'p95(duration_ms)' or 'avg(bytes), count': count, "
         "rate, count(distinct NAME), sum, avg, min, max, p50 to p99.9");
-  f.add("by", t.by, "with -top, -every or -calc: also by the values of this field");
-  f.add("every", t.every, "count the matches over time: one row for each 1m, 1h, 1d");
-  f.add("fields", t.fields,
-        "print these fields of each match as columns, such as time,host,status,path; also topic, "
-        "ulid and line");
+  f.add_joined("by", t.by,
+               "with -top, -every or -calc: also by the values of these fields, such as host or "
+               "status,path (repeatable)");
+  f.add("every", t.every, "count the matches over time: one row for each 1m, 1h, 1d, 1w");
+  f.add_joined(
+      "fields", t.fields,
+      "print these fields of each match as columns, such as time,host,status,path; also topic, "
+      "ulid and line (repeatable)");
 }
 
 // Rows are made from records in JSON, so the node is asked for that.
@@ -70,11 +75,8 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   }
   if (!t.counts()) return std::nullopt;
   const char* const flag = !t.calc.empty() ? "calc" : t.top.empty() ? "every" : "top";
-  if (!t.every.empty()) {
-    const auto width = parse_duration(t.every);
-    if (!width || *width < std::chrono::milliseconds(1)) {
-      return wrong("every", "must be a duration, such as 1m or 1h");
-    }
+  if (!t.every.empty() && !count_step::parse(t.every)) {
+    return wrong("every", "must be a duration, such as 1m or 1h, of at most 366d");
   }
   if (o.last) return wrong("n", "shows the last matches; for the most frequent values: -m N");
   if (!t.fields.empty())
@@ -107,7 +109,7 @@ std::optional<int> check_calc(const flags& f, const query_options& o) {
 
 // REQUIRES: all other checks have passed.
 std::optional<int> check_extract(const flags& f, const query_options& o) {
-  std::vector<std::string> used{o.table.top, o.table.by};
+  std::vector<std::string> used = combined_fields(o.table.top + "," + o.table.by);
   const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
   if (const auto calc = calculation::parse(o.table.functions())) use(calc->field_names());
   if (const auto names = parse_cell_names(o.table.fields)) use(*names);

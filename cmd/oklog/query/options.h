@@ -21,7 +21,7 @@ inline constexpr const char* default_store = "localhost:7650";
 struct table_flags {
   std::string top;                // -top NAME
   std::vector<std::string> calc;  // -calc FUNCTIONS
-  std::string by;                 // -by NAME
+  std::string by;                 // -by NAME,NAME
   std::string every;              // -every 1m
   std::string fields;             // -fields time,host
   // Derived from the flags above and -o.

@@ -10,6 +10,7 @@
 //
 // `sums=BEFORE_MS,BEGIN_MS,WIDTH_MS,SPANS`, with `sums_calc=FUNCTIONS` for a calculation, allows a
 // store to count the matches before that time by itself. It may send their hashes all the same.
+// It is called `uneven_sums` if the spans differ in width (histogram_axis::text()).
 //
 // `series=QUESTION`, in place of `by`, asks for the samples of a metric query
 // (query/series_question.h).

@@ -6,9 +6,8 @@
 //
 // /store/histogram counts the matches over time: one JSON object (query/histogram.h), exact.
 //   buckets=60             so many spans of equal width
-//   every=1m, zone=3600    or of this width, which begin at whole minutes by clocks that are so
-//   many
-//                          seconds ahead of UTC
+//   every=1d, zone=3600    or of this width, by clocks that are so many seconds ahead of UTC;
+//                          also zone=Europe/Berlin, or with zone_changes (base/time_zone.h)
 //   by=NAME, limit=10      also by the values of that field, the most frequent ones
 //   progress=1             the object again and again as the search gets on, one a line, the last
 //                          with "done":true
@@ -35,6 +34,7 @@
 #pragma once
 
 #include "oklog/env/scheduler.h"
+#include "oklog/env/time_zones.h"
 #include "oklog/http/router.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/histogram.h"
@@ -66,6 +66,8 @@ class query_service {
                                              http::responder& out) = 0;
   virtual env::awaitable<void> answer_stream(query q, breadth b, http::responder& out) = 0;
   virtual env::awaitable<void> answer_labels(query q, std::string name, http::responder& out) = 0;
+  // As env::time_zones::named().
+  virtual env::awaitable<result<env::zone_ptr>> find_zone(std::string name) = 0;
 };
 
 // Answers `r` as if its path were "/store/WORD": for "query", "histogram", "fields", "calc" and

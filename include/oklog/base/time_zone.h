@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,13 @@ class time_zone {
   static result<time_zone> of_file(std::string_view bytes);
   // A rule as in TZ: "CET-1CEST,M3.5.0,M10.5.0/3", "<+03>-3". Error: invalid.
   static result<time_zone> of_rule(std::string_view text);
+  // An offset in seconds, and what changes_within() has written. Error: invalid.
+  static result<time_zone> of_changes(std::int64_t offset, std::string_view changes);
+
+  // For a machine that may not know the zone: UNIX_TIME:OFFSET, with commas between them, for the
+  // first 400 changes after `from`, up to `to`.
+  std::string changes_within(std::int64_t from, std::int64_t to) const;
+  bool is_fixed() const { return changes_.empty() && !after_.has_summer; }
 
   // Seconds east of UTC at that unix time.
   std::int64_t offset_at(std::int64_t utc) const;

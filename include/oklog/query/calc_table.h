@@ -18,6 +18,7 @@
 #include "oklog/query/aggregate.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/field_measure.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/value_dictionary.h"
 
 namespace oklog {
@@ -30,14 +31,13 @@ class calc_table final : public aggregate {
   // Nothing stands for the lines without the field, and for all lines if they are not grouped.
   using group = std::optional<std::string_view>;
 
-  calc_table(std::shared_ptr<const calculation> calc, std::uint32_t spans);
+  calc_table(std::shared_ptr<const calculation> calc, std::shared_ptr<const grouping> by,
+             std::uint32_t spans);
   const std::shared_ptr<const calculation>& calc() const { return calc_; }
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
-  // `found` has the groups of the lines, if they are grouped, and then the values of each field of
-  // the calculation. The lines count in the cell of each group, or in that of the lines without
-  // one.
+  // The lines count in the cell of each of their groups (line_groups.h).
   void add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
                  std::uint64_t lines) override;
   void merge(const aggregate& table) override;
@@ -80,6 +80,9 @@ class calc_table final : public aggregate {
   std::vector<field_measure> fields_;
   std::string key_;
   bool full_ = false;
+  line_groups groups_;
+  std::vector<field_measure::parsed> parsed_;
+  std::uint64_t lines_in_part_ = 0;
 };
 
 }  // namespace oklog

@@ -32,6 +32,9 @@ enum class calc_unit : std::uint8_t { none, bytes, seconds };
 struct calc_value {
   std::optional<double> number;  // nothing if there was none to compute it from
   bool exact = true;
+  bool rounded = false;  // it is not exact because a double cannot hold all digits
+  // Of an exact result beyond 2^53, which is a 64-bit integer: what `number` lacks.
+  std::int32_t rest = 0;
 };
 
 class field_measure {
@@ -42,9 +45,13 @@ class field_measure {
   struct parsed {
     double amount = 0;
     std::optional<calc_unit> unit;  // nothing: it is no number
+    bool rounded = false;           // it has digits that `amount` and `rest` lack
+    bool further = false;           // an item of a list, after the first
+    std::int32_t rest = 0;          // what `amount` lacks of a 64-bit integer
     std::uint64_t hash = 0;
   };
-  parsed parse(std::string_view value) const;
+  // Appends the value, or each item if it is a list of numbers.
+  void parse(std::string_view value, std::vector<parsed>& to) const;
 
   // Cells are numbered from 0.
   void add_cell();
@@ -77,10 +84,14 @@ class field_measure {
     std::uint64_t count = 0;
     double min = std::numeric_limits<double>::infinity();
     double max = -std::numeric_limits<double>::infinity();
+    std::int32_t min_rest = 0;
+    std::int32_t max_rest = 0;
     exact_sum sum;
     quantile_sketch quantiles;
 
     void add(const summary& other);
+    void extend_to(double number, std::int32_t rest);
+    calc_value result_of(const calc_function& f) const;
     std::size_t bytes() const { return sum.bytes() + quantiles.bytes(); }
   };
   struct summaries {
@@ -88,7 +99,7 @@ class field_measure {
     std::uint64_t count = 0;
   };
 
-  void add_number(summary& to, double number);
+  void add_number(summary& to, double number, std::int32_t rest);
   void merge(summaries& to, const summaries& from, std::span<const std::uint32_t> cells);
   template <class Value>
   void add_distinct(std::uint32_t cell, const Value& value);
@@ -101,10 +112,11 @@ class field_measure {
 
   calc_field wanted_;
   std::vector<std::uint64_t> values_of_;  // of each cell
-  std::uint64_t values_ = 0;
+  std::uint64_t values_ = 0;              // here each item of a list counts
   summaries amounts_;
   summaries durations_;
   bool any_size_ = false;
+  bool any_rounded_ = false;
   std::size_t numbers_kept_ = std::numeric_limits<std::size_t>::max();  // by one cell
   std::vector<distinct_sketch> distinct_;
   std::size_t hashes_ = 0;  // of all cells; one that estimates counts as just over its limit

@@ -1,5 +1,6 @@
-// What lines are counted by: the values of one field, or of two together, as `by=NAME` asks. And
-// the fields that a calculation measures in them.
+// What lines are counted by: the values of one name, or of two together, as `by=NAME` asks. And
+// the fields that a calculation measures in them. A name may combine several fields
+// (line_groups.h).
 //
 // The values of a line are encoded as one string, its "groups". While equal records have yet to be
 // merged, a "stand-in" replaces the text: its hash, plus the groups that come from the text alone.
@@ -21,15 +22,25 @@ namespace oklog {
 class entry_list;
 
 inline constexpr std::size_t grouping_names_max = 2;
+inline constexpr std::size_t combined_fields_max = 6;  // in one name
 inline constexpr std::size_t measured_names_max = 8;
 inline constexpr std::size_t group_name_bytes_max = 1024;
-// Limits for one line: longer values are cut, and further ones are left out.
+// Limits for one field of a line. Longer values are cut, and `more_values` replaces further ones.
 inline constexpr std::size_t group_value_bytes_max = 1024;
-inline constexpr std::size_t group_values_max = 64;  // elements of an array
+inline constexpr std::size_t group_values_max = 10'000;  // elements of an array
+inline constexpr std::size_t group_values_bytes_max = std::size_t{96} * 1024;
+inline constexpr std::string_view more_values = "\xff...";
 inline constexpr std::size_t stand_in_hash_bytes = 8;
 
 // Never cuts inside a character.
 std::string_view cut_value(std::string_view value, std::size_t bytes_max = group_value_bytes_max);
+// Whether cut_value() may have made this of a longer value.
+inline bool may_be_cut(std::string_view value) {
+  return value.size() + 3 >= group_value_bytes_max;
+}
+
+// Encodes what a line has for one field. Returns false if values were left out.
+bool append_values(std::string& groups, std::span<const std::string_view> found);
 
 // Immutable and thread-safe.
 class grouping {
@@ -52,12 +63,15 @@ class grouping {
   bool asks_patterns() const;
   const std::vector<std::string>& names() const { return names_; }
   const std::vector<std::string>& measured() const { return measured_; }
-  // Of names(), then of measured(): the order in which their values are encoded.
+  // The fields of names(), then measured(): the order in which their values are encoded.
   const std::vector<field_name>& asked() const { return asked_; }
-
-  // Encodes what a line has for asked()[name]. Equal elements of an array count once, unless they
-  // are measured.
-  void append(std::string& groups, std::size_t name, std::span<const std::string_view> found) const;
+  // Where the fields of names()[name] begin in asked(); after the last name, the measured ones. A
+  // combined name has each of its fields, and then one with the whole name.
+  std::size_t first_field(std::size_t name) const { return first_field_[name]; }
+  bool combines() const { return first_field_.back() > names_.size(); }
+  // Whether it matters which elements of arrays a line's values are from. `arrays` has a bit for
+  // each of asked() that has several values.
+  bool needs_places(std::uint32_t arrays) const;
 
  private:
   friend class group_reader;
@@ -69,14 +83,14 @@ class grouping {
   std::vector<field_name> of_text_;  // the same, without labels and topic
   bool by_shapes_ = false;
   std::shared_ptr<const entry_list> list_;
+  std::vector<std::size_t> first_field_ = {0};
 };
 
 // One for each thread. What it returns is valid until its next call.
 class group_reader {
  public:
   // `by` outlives it.
-  explicit group_reader(const grouping& by)
-      : by_(by), found_(by.asked().size() + (by.is_by_shapes() ? 1 : 0)) {}
+  explicit group_reader(const grouping& by) : by_(by) {}
 
   std::string_view read(const record_origin& origin, std::string_view text);
   // The groups of all records of a stream; nothing if they depend on the text.
@@ -84,7 +98,8 @@ class group_reader {
   std::string_view stand_in(std::string_view text, const record_origin& origin = {});
   // The groups of a record whose text was replaced by a stand-in.
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
-  // The values of each name in `groups`, in order. For shapes, the example follows them.
+  // The values of each field in `groups`, in order. They are followed by the example for shapes, or
+  // by the places of each field where those are needed (counts/array_places.h).
   std::span<const std::vector<std::string_view>> split(std::string_view groups);
   std::span<const std::vector<std::string_view>> values_of(const record_view& r) {
     return split(read(origin_of(r), r.text));
@@ -99,6 +114,7 @@ class group_reader {
 
  private:
   void append_entries(std::string_view text);
+  void append_places(const record_origin& origin, std::string_view text);
 
   const grouping& by_;
   field_reader fields_;

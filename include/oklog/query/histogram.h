@@ -1,4 +1,4 @@
-// Matches counted over time: spans of equal width, per topic. A plain count has one span. Whatever
+// Matches counted over time: in spans, per topic. A plain count has one span. Whatever
 // else is asked about the matches is kept in one table (aggregate.h).
 #pragma once
 
@@ -28,18 +28,30 @@ class series_question;
 class shape_table;
 class sightings;
 class tally;
+class time_zone;
 
 inline constexpr std::uint32_t histogram_buckets_max = 10'000;
 // Memory: beyond so many counts, further topics are counted together.
 inline constexpr std::size_t histogram_counts_max = 1 << 20;
 inline constexpr std::string_view other_topics = "";  // no topic has this name
 
-// [begin_ms, begin_ms + buckets * width_ms) is the time that is asked about. What clocks that are
+// The length of a span, as `every` gives it.
+struct count_step {
+  std::uint64_t width_ms = 0;
+  bool in_days = false;  // written as 1d or 2w; then whole weeks begin on Mondays
+
+  // Nothing unless it is from a millisecond to 366 days.
+  static std::optional<count_step> parse(std::string_view text);
+};
+
+// [begin_ms, begin_of(buckets)) is the time that is asked about. What clocks that are
 // ahead have stamped later counts in its last span.
 struct histogram_axis {
   std::uint64_t begin_ms = 0;
   std::uint64_t width_ms = ulid::ms_max + 1;
   std::uint32_t buckets = 1;
+  // Where each span begins, and the last one ends. Null if all are width_ms long.
+  std::shared_ptr<const std::vector<std::uint64_t>> edges_ms = {};
 
   // The narrowest whole width at which `buckets` spans cover both times; `from` alone where `to` is
   // before it.
@@ -48,11 +60,30 @@ struct histogram_axis {
   // ahead of UTC. Error: invalid, where more than histogram_buckets_max are needed.
   static result<histogram_axis> every(std::uint64_t width_ms, std::int64_t zone, const ulid& from,
                                       const ulid& to);
+  // The same by a zone's rules: spans of over an hour follow its clocks, so a day may have 25
+  // hours.
+  static result<histogram_axis> by_calendar(count_step step, const time_zone& zone,
+                                            const ulid& from, const ulid& to);
+
+  // For another node: BEGIN_MS,WIDTH_MS,SPANS, then SPAN:WIDTH_MS for each of another width.
+  std::string text() const;
+  static std::optional<histogram_axis> parse(std::string_view text, std::uint32_t spans_max);
+
+  std::uint64_t begin_of(std::uint32_t bucket) const {
+    return edges_ms ? (*edges_ms)[bucket] : begin_ms + bucket * width_ms;
+  }
+  std::uint64_t width_of(std::uint32_t bucket) const {
+    return begin_of(bucket + 1) - begin_of(bucket);
+  }
   // REQUIRES: no time before its beginning.
   std::uint32_t bucket_of(std::uint64_t ms) const {
+    if (edges_ms) return bucket_by_edges(ms);
     const std::uint64_t at = (ms - begin_ms) / width_ms;
     return at < buckets ? static_cast<std::uint32_t>(at) : buckets - 1;
   }
+
+ private:
+  std::uint32_t bucket_by_edges(std::uint64_t ms) const;
 };
 
 // What is found out about matches beside their number. Immutable and thread-safe.
@@ -111,7 +142,7 @@ class time_histogram {
   // Whether topic and labels decide the fields of all lines of a stream; add_stream() adds those.
   bool decided(const record_origin& origin) { return reader_->read_stream(origin).has_value(); }
   void add_stream(const record_origin& origin, std::uint32_t bucket, std::uint64_t lines);
-  // Adds the fields of lines that are alike, encoded as by grouping::append().
+  // Adds the fields of lines that are alike, encoded as by append_values().
   void add_groups(std::string_view groups, std::uint32_t bucket, std::uint64_t lines);
 
   std::uint64_t total() const { return total_; }

@@ -8,13 +8,15 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/query/aggregate.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/value_counts.h"
 
 namespace oklog {
 
 class tally final : public aggregate {
  public:
-  explicit tally(std::uint32_t spans) : values_(spans), pairs_(1), none_(spans) {}
+  tally(std::shared_ptr<const grouping> by, std::uint32_t spans)
+      : values_(spans), pairs_(1), none_(spans), groups_(std::move(by)) {}
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
@@ -39,6 +41,7 @@ class tally final : public aggregate {
   // The counts for the first name.
   const value_counts& values() const { return values_; }
   const std::vector<std::uint64_t>& none() const { return none_; }  // lines without it
+  std::uint64_t lines_in_part() const { return lines_in_part_; }    // see line_groups::read()
   // The counts for both names together, in one span. split_pair() splits its keys.
   const value_counts& pairs() const { return pairs_; }
   struct pair {
@@ -49,13 +52,14 @@ class tally final : public aggregate {
   static pair split_pair(std::string_view key);
 
  private:
-  void count_pairs(std::string_view first, std::span<const std::string_view> seconds,
-                   std::uint64_t lines);
+  void count_pairs(std::string_view first, const line_groups::group& in, std::uint64_t lines);
 
   value_counts values_;
   value_counts pairs_;
   std::vector<std::uint64_t> none_;
   std::string key_;
+  line_groups groups_;
+  std::uint64_t lines_in_part_ = 0;
 };
 
 }  // namespace oklog

@@ -278,6 +278,11 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   (void)co_await out.send(200, body);
 }
 
+env::awaitable<result<env::zone_ptr>> client_queries::find_zone(std::string name) {
+  const auto load = [&] { return env::time_zones(env_.fs).named(name); };
+  co_return co_await env::offload(env_.loop, load);
+}
+
 env::awaitable<void> client_queries::answer_labels(query q, std::string name,
                                                    http::responder& out) {
   q.context = {};

@@ -28,6 +28,7 @@ class client_queries final : public api::query_service, public api::records_serv
   env::awaitable<result<api::hour_digests>> digests_of(std::uint64_t first,
                                                        std::uint64_t last) override;
   env::awaitable<void> answer_labels(query q, std::string name, http::responder& out) override;
+  env::awaitable<result<env::zone_ptr>> find_zone(std::string name) override;
 
  private:
   struct counting;

@@ -11,19 +11,30 @@ namespace oklog {
 namespace {
 
 // Whole numbers are written without ".0".
-ordered_json result_json(const std::optional<double>& number) {
-  if (!number) return nullptr;
-  const bool whole = *number == std::trunc(*number) && std::abs(*number) <= 0x1p53;
-  return whole ? ordered_json(static_cast<std::int64_t>(*number)) : ordered_json(*number);
+ordered_json result_json(const calc_value& value) {
+  if (!value.number) return nullptr;
+  const double number = *value.number;
+  if (number != std::trunc(number) || (value.rounded && std::abs(number) >= 0x1p53)) return number;
+  const __int128 whole = static_cast<__int128>(number) + value.rest;
+  if (whole < 0) return static_cast<std::int64_t>(whole);
+  return static_cast<std::uint64_t>(whole);
 }
 
-ordered_json functions_json(const calc_table& table) {
+ordered_json combined_json(std::string_view name, std::string_view value) {
+  ordered_json all = ordered_json::array();
+  for (const combined_part& part : split_combined(name, value)) {
+    all.push_back(part.value ? ordered_json(*part.value) : ordered_json());
+  }
+  return all;
+}
+
+ordered_json functions_json(const calc_table& table, bool exact) {
   ordered_json all = ordered_json::array();
   for (const calc_function& f : table.calc()->functions()) {
     ordered_json one{{"name", f.text}};
     const calc_unit unit = f.kind >= calc_kind::sum ? table.field(f.field).unit() : calc_unit::none;
     if (unit != calc_unit::none) one["unit"] = unit == calc_unit::bytes ? "bytes" : "seconds";
-    one["exact"] = true;
+    one["exact"] = exact;
     all.push_back(std::move(one));
   }
   return all;
@@ -46,17 +57,21 @@ ordered_json calc_row_json(const time_histogram& h, const calc_row& row, bool ov
                            ordered_json& functions) {
   const calc_table& table = *h.calc();
   ordered_json j;
-  if (over_time) j["from_ms"] = h.axis().begin_ms + row.span * h.axis().width_ms;
-  if (row.is == calc_row::kind::value) j["value"] = row.value;
+  if (over_time) j["from_ms"] = h.axis().begin_of(row.span);
+  if (row.is == calc_row::kind::value) {
+    j["value"] = row.value;
+    if (h.fields()->combines()) j["values"] = combined_json(h.fields()->names().front(), row.value);
+  }
   if (row.is == calc_row::kind::others) j["others"] = true;
   if (row.is == calc_row::kind::none) j["none"] = true;
   j["lines"] = table.lines_in(row.cells);
   ordered_json& results = j["results"];
-  const double seconds = static_cast<double>(h.axis().width_ms) / 1000;
+  const double seconds = static_cast<double>(h.axis().width_of(row.span)) / 1000;
   for (const calc_function& f : table.calc()->functions()) {
     const calc_value value = table.result_of(f, row.cells, seconds);
     if (!value.exact) functions[results.size()]["exact"] = false;
-    results.push_back(result_json(value.number));
+    if (value.rounded) functions[results.size()]["rounded"] = true;
+    results.push_back(result_json(value));
   }
   return j;
 }
@@ -75,7 +90,7 @@ std::string calc_table::to_json(const time_histogram& h, const coverage& c, cons
     return json_text(j);
   }
   const bool grouped = h.by_fields() && !h.fields()->names().empty();
-  ordered_json functions = functions_json(*this);
+  ordered_json functions = functions_json(*this, lines_in_part_ == 0);
   ordered_json rows = ordered_json::array();
   for (const calc_row& row :
        grouped ? rows_of_groups(*this, report.shown_max) : rows_of_spans(*this, spans_)) {
@@ -83,10 +98,13 @@ std::string calc_table::to_json(const time_histogram& h, const coverage& c, cons
   }
   j["functions"] = std::move(functions);
   if (grouped) j["by"] = h.fields()->names().front();
+  if (grouped && h.fields()->combines()) j["combined"] = true;
+  if (lines_in_part_ > 0) j["lines_in_part"] = lines_in_part_;
   if (report.over_time) {
     j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
     j["from_ms"] = h.axis().begin_ms;
     j["width_ms"] = h.axis().width_ms;
+    if (h.axis().edges_ms) j["edges_ms"] = *h.axis().edges_ms;
   }
   j["rows"] = std::move(rows);
   j["fields"] = measured_fields_json(*this);

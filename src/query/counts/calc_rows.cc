@@ -10,7 +10,7 @@ namespace {
 struct ranked_group {
   std::string_view value;
   std::vector<std::uint32_t> cells = {};
-  std::optional<double> result = {};
+  std::pair<std::optional<double>, std::int32_t> result = {};  // with its rest
   std::uint64_t lines = 0;
 };
 
@@ -26,7 +26,8 @@ std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranke
     groups[number].cells.push_back(cell);
   }
   for (ranked_group& g : groups) {
-    g.result = table.result_of(table.calc()->functions().front(), g.cells, 1).number;
+    const calc_value first = table.result_of(table.calc()->functions().front(), g.cells, 1);
+    g.result = {first.number, first.rest};
     g.lines = table.lines_in(g.cells);
   }
   const auto end = groups.begin() + static_cast<std::ptrdiff_t>(std::min(ranked, groups.size()));

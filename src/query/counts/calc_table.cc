@@ -8,8 +8,9 @@
 
 namespace oklog {
 
-calc_table::calc_table(std::shared_ptr<const calculation> calc, std::uint32_t spans)
-    : calc_(std::move(calc)), spans_(spans) {
+calc_table::calc_table(std::shared_ptr<const calculation> calc, std::shared_ptr<const grouping> by,
+                       std::uint32_t spans)
+    : calc_(std::move(calc)), spans_(spans), groups_(std::move(by)) {
   fields_.reserve(calc_->fields().size());
   for (const calc_field& f : calc_->fields()) fields_.emplace_back(f);
 }
@@ -50,15 +51,14 @@ void calc_table::add_stand_in(const counted_line& line) {
 void calc_table::add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
                            std::uint64_t lines) {
   if (full_) return;
-  const auto values = found.last(fields_.size());
-  std::span<const std::string_view> groups;
-  if (found.size() > values.size()) groups = found.front();
-  for (std::size_t g = 0; g < std::max<std::size_t>(groups.size(), 1); ++g) {
-    const std::uint32_t cell = cell_of(groups.empty() ? group() : groups[g], span);
+  if (!groups_.read(found)) lines_in_part_ += lines;
+  for (const line_groups::group& g : groups_.of(0)) {
+    const std::uint32_t cell = cell_of(g.value, span);
     lines_[cell] += lines;
-    for (std::size_t f = 0; f < values.size(); ++f) {
-      for (const std::string_view value : values[f]) {
-        const field_measure::parsed parsed = fields_[f].parse(value);
+    for (std::size_t f = 0; f < fields_.size(); ++f) {
+      parsed_.clear();
+      for (const std::string_view value : groups_.measured(f, g)) fields_[f].parse(value, parsed_);
+      for (const field_measure::parsed& parsed : parsed_) {
         for (std::uint64_t n = 0; n < lines; ++n) fields_[f].add(cell, parsed);
       }
     }
@@ -70,6 +70,7 @@ void calc_table::merge(const aggregate& table) {
   const auto& other = static_cast<const calc_table&>(table);
   if (other.full_) give_up();
   if (full_) return;
+  lines_in_part_ += other.lines_in_part_;
   std::vector<std::uint32_t> ours(other.cells());
   for (std::uint32_t theirs = 0; theirs < other.cells(); ++theirs) {
     ours[theirs] = cell_with_key(other.keys_[theirs]);
@@ -97,7 +98,7 @@ void calc_table::check_limits() {
 }
 
 void calc_table::give_up() {
-  *this = calc_table(calc_, spans_);
+  *this = calc_table(calc_, groups_.by(), spans_);
   full_ = true;
 }
 
@@ -119,6 +120,7 @@ void calc_table::pack(std::string& out) const {
   put_varint(out, cells());
   for (std::uint32_t cell = 0; cell < cells(); ++cell) put_text(out, keys_[cell]);
   pack_counts(out, lines_);
+  put_varint(out, lines_in_part_);
   for (const field_measure& f : fields_) f.pack(out);
 }
 
@@ -131,7 +133,7 @@ bool calc_table::unpack(bytes_reader& in) {
     if (key.size() < sizeof(std::uint32_t) || cell_with_key(key) != cell) return false;
     if (span_of(cell) >= spans_ || limited_bytes() > calc_bytes_max) return false;
   }
-  if (!unpack_counts(in, lines_)) return false;
+  if (!unpack_counts(in, lines_) || !unpack_counts(in, {&lines_in_part_, 1})) return false;
   return std::ranges::all_of(fields_, [&](field_measure& f) {
     return f.unpack(in, calc_bytes_max - limited_bytes() + f.bytes());
   });

@@ -6,7 +6,9 @@
 #include "oklog/base/hash.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/shape_table.h"
+#include "query/counts/array_places.h"
 
 namespace oklog {
 namespace {
@@ -16,10 +18,14 @@ constexpr std::span<const std::string_view> no_values;
 // Reads the values of one name from `parts`.
 void take_values(bytes_reader& parts, std::vector<std::string_view>& into) {
   into.clear();
-  const auto count = parts.take_int<std::uint8_t>();
-  for (unsigned i = 0; i < count && parts.ok(); ++i) {
+  const std::uint64_t count = std::min(parts.take_varint(), group_values_max + 1);
+  for (std::uint64_t i = 0; i < count && parts.ok(); ++i) {
     into.push_back(parts.take(parts.take_int<std::uint16_t>()));
   }
+}
+
+std::string_view outermost_name(const field_name& field) {
+  return std::string_view(field.name()).substr(0, field.name().find('.'));
 }
 
 line_level level_in(const field_values& found) {
@@ -45,7 +51,18 @@ result<grouping> grouping::make(const std::vector<std::string>& names, const ext
   by.names_ = names;
   by.measured_ = measured;
   for (const std::string& name : names) {
-    TRY(by.add(name, extracted));
+    const std::vector<std::string> fields = combined_fields(name);
+    if (fields.size() > combined_fields_max) {
+      return fail(errc::invalid, "parsing 'by': at most " + std::to_string(combined_fields_max) +
+                                     " fields can be combined");
+    }
+    for (const std::string& field : fields) {
+      TRY(by.add(field, extracted));
+    }
+    if (fields.front() != name) {
+      TRY(by.add(name, extracted));
+    }
+    by.first_field_.push_back(by.asked_.size());
   }
   for (const std::string& name : measured) {
     TRY(by.add(name, extracted));
@@ -81,31 +98,56 @@ result<> grouping::add(const std::string& name, const extraction& extracted) {
   return {};
 }
 
-void grouping::append(std::string& groups, std::size_t name,
-                      std::span<const std::string_view> found) const {
-  const std::size_t at = groups.size();
-  groups.push_back(0);
-  const std::size_t most = std::min(found.size(), group_values_max);
-  std::uint8_t count = 0;
-  for (std::size_t i = 0; i < most; ++i) {
-    const std::string_view value = cut_value(found[i]);
-    const auto before = found.first(name < names_.size() ? i : 0);
-    const auto same = [value](std::string_view other) { return cut_value(other) == value; };
-    if (std::any_of(before.begin(), before.end(), same)) continue;
+bool grouping::needs_places(std::uint32_t arrays) const {
+  if (arrays == 0 || by_shapes_) return false;
+  for (std::size_t a = 0; a < first_field_.back(); ++a) {
+    for (std::size_t b = a + 1; b < asked_.size(); ++b) {
+      const std::uint32_t several = (arrays >> a & 1) + (arrays >> b & 1);
+      if (several == 2) return true;
+      if (several == 1 && outermost_name(asked_[a]) == outermost_name(asked_[b])) return true;
+    }
+  }
+  return false;
+}
+
+bool append_values(std::string& groups, std::span<const std::string_view> found) {
+  std::size_t kept = 0;
+  for (std::size_t bytes = 0;
+       kept < std::min(found.size(), group_values_max) && bytes < group_values_bytes_max; ++kept) {
+    bytes += cut_value(found[kept]).size();
+  }
+  const auto put = [&groups](std::string_view value) {
     put_int(groups, static_cast<std::uint16_t>(value.size()));
     groups.append(value);
-    ++count;
-  }
-  groups[at] = static_cast<char>(count);
+  };
+  const bool whole = kept == found.size();
+  put_varint(groups, whole ? kept : kept + 1);
+  for (const std::string_view value : found.first(kept)) put(cut_value(value));
+  if (!whole) put(more_values);
+  return whole;
 }
 
 std::string_view group_reader::read(const record_origin& origin, std::string_view text) {
   groups_.clear();
+  std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
-    by_.append(groups_, i, fields_.find(by_.asked_[i], origin, text).values);
+    const auto values = fields_.find(by_.asked_[i], origin, text).values;
+    if (values.size() > 1) arrays |= 1U << i;
+    append_values(groups_, values);
   }
+  if (by_.needs_places(arrays)) append_places(origin, text);
   if (by_.list_) append_entries(text);
   return groups_;
+}
+
+void group_reader::append_places(const record_origin& origin, std::string_view text) {
+  constexpr std::size_t bytes_max = std::size_t{1} << 20;
+  array_places places(text);
+  for (const field_name& name : by_.asked_) {
+    const bool wanted = name.asks_text() && !name.is_computed() && groups_.size() < bytes_max &&
+                        fields_.find(name, origin).there != truth::yes;
+    append_values(groups_, wanted ? places.of(name.name()) : no_values);
+  }
 }
 
 void group_reader::append_entries(std::string_view text) {
@@ -116,10 +158,10 @@ void group_reader::append_entries(std::string_view text) {
 std::optional<std::string_view> group_reader::read_stream(const record_origin& origin) {
   if (by_.list_) return std::nullopt;
   groups_.clear();
-  for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
-    const field_values found = fields_.find(by_.asked_[i], origin);
+  for (const field_name& name : by_.asked_) {
+    const field_values found = fields_.find(name, origin);
     if (found.there != truth::yes) return std::nullopt;
-    by_.append(groups_, i, found.values);
+    append_values(groups_, found.values);
   }
   return groups_;
 }
@@ -129,14 +171,18 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   put_int(groups_, xxh3_64(text));
   // If the stream has CSV columns, the text cannot be read without its labels.
   const bool columns = origin.labels != nullptr && origin.labels->find(columns_label) != nullptr;
+  const record_origin from = columns ? origin : record_origin();
+  std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
     const field_name& name = columns ? by_.asked_[i] : by_.of_text_[i];
-    const record_origin from = columns ? origin : record_origin();
-    by_.append(groups_, i, name.asks_text() ? fields_.find(name, from, text).values : no_values);
+    const auto values = name.asks_text() ? fields_.find(name, from, text).values : no_values;
+    if (values.size() > 1) arrays |= 1U << i;
+    append_values(groups_, values);
   }
+  if (by_.needs_places(arrays)) append_places(from, text);
   if (by_.by_shapes_) {
     const std::string_view example = cut_value(text, example_bytes_max);
-    by_.append(groups_, by_.asked_.size(), {&example, 1});
+    append_values(groups_, {&example, 1});
   }
   if (by_.list_) append_entries(text);
   return groups_;
@@ -150,14 +196,24 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     take_values(parts, of_text_);
     const field_values of_stream = fields_.find(by_.asked_[i], origin);
-    by_.append(groups_, i, of_stream.there == truth::yes ? of_stream.values : of_text_);
+    append_values(groups_, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }
   if (by_.by_shapes_ || by_.list_) groups_.append(parts.take(parts.left()));
+  for (std::size_t i = 0; i < by_.asked_.size() && parts.ok() && !parts.at_end(); ++i) {
+    take_values(parts, of_text_);  // places, which a label does not have
+    append_values(groups_,
+                  fields_.find(by_.asked_[i], origin).there == truth::yes ? no_values : of_text_);
+  }
   return groups_;
 }
 
 std::span<const std::vector<std::string_view>> group_reader::split(std::string_view groups) {
-  (void)split_groups(groups, found_);
+  const std::size_t usual = by_.asked_.size() + (by_.by_shapes_ ? 1 : 0);
+  found_.resize(2 * usual);
+  bytes_reader parts(groups);
+  for (std::size_t i = 0; i < usual; ++i) take_values(parts, found_[i]);
+  if (parts.at_end()) return std::span(found_).first(usual);
+  for (std::size_t i = usual; i < found_.size(); ++i) take_values(parts, found_[i]);
   return found_;
 }
 

@@ -27,40 +27,13 @@ ordered_json over_time_json(const time_histogram& h, std::size_t values_max);
 // "others" of it.
 ordered_json in_all_json(const time_histogram& h, std::size_t values_max);
 
-histogram_axis histogram_axis::over(const ulid& from, const ulid& to, std::uint32_t buckets) {
-  histogram_axis axis;
-  const std::uint64_t span = std::max(from.ms(), to.ms()) - from.ms() + 1;
-  axis.begin_ms = from.ms();
-  axis.width_ms = std::max<std::uint64_t>((span + buckets - 1) / buckets, 1);
-  axis.buckets = buckets;
-  return axis;
-}
-
-result<histogram_axis> histogram_axis::every(std::uint64_t width_ms, std::int64_t zone,
-                                             const ulid& from, const ulid& to) {
-  const auto width = static_cast<std::int64_t>(width_ms);
-  const auto first = static_cast<std::int64_t>(from.ms());
-  const std::int64_t past = ((first + zone * 1000) % width + width) % width;
-  histogram_axis axis;
-  axis.begin_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(first - past, 0));
-  axis.width_ms = width_ms;
-  const std::uint64_t spans = (std::max(to.ms(), from.ms()) - axis.begin_ms) / width_ms + 1;
-  if (spans > histogram_buckets_max) {
-    return fail(errc::invalid, "parsing 'every': that makes " + std::to_string(spans) +
-                                   " spans, and at most " + std::to_string(histogram_buckets_max) +
-                                   " are allowed: ask for longer ones, or a later 'from'");
-  }
-  axis.buckets = static_cast<std::uint32_t>(spans);
-  return axis;
-}
-
 result<count_question> count_question::make(const std::vector<std::string>& by,
                                             const extraction& extracted,
                                             std::optional<std::string_view> calc) {
   count_question asked;
   std::vector<std::string> measured;
   if (calc) {
-    if (by.size() > 1) return fail(errc::invalid, "a calculation is grouped by one field at most");
+    if (by.size() > 1) return fail(errc::invalid, "a calculation is grouped by one name at most");
     auto parsed = calculation::parse(*calc);
     if (!parsed) return with_context("parsing 'calc'", parsed.error());
     measured = parsed->field_names();
@@ -73,7 +46,7 @@ result<count_question> count_question::make(const std::vector<std::string>& by,
 }
 
 time_histogram::time_histogram(histogram_axis axis, count_question asked)
-    : axis_(axis), asked_(std::move(asked)) {
+    : axis_(std::move(axis)), asked_(std::move(asked)) {
   if (by_fields()) reader_ = std::make_unique<group_reader>(*asked_.fields);
   std::tie(kind_, table_) = choose_table();
 }
@@ -88,8 +61,8 @@ std::pair<time_histogram::kind, std::unique_ptr<aggregate>> time_histogram::choo
   if (series) return {kind::series, std::make_unique<series_counts>(series, memory)};
   if (fields && fields->is_by_shapes()) return {kind::shapes, std::make_unique<shape_table>(spans)};
   if (fields && fields->list()) return {kind::listed, std::make_unique<sightings>(fields->list())};
-  if (calc) return {kind::calc, std::make_unique<calc_table>(calc, spans)};
-  if (fields) return {kind::values, std::make_unique<tally>(spans)};
+  if (calc) return {kind::calc, std::make_unique<calc_table>(calc, fields, spans)};
+  if (fields) return {kind::values, std::make_unique<tally>(fields, spans)};
   return {kind::plain, nullptr};
 }
 
@@ -221,6 +194,7 @@ std::string histogram_json(const time_histogram& h, const coverage& c, const que
   j["from"] = format_ulid_time(ulid::lowest(h.axis().begin_ms));
   j["from_ms"] = h.axis().begin_ms;
   j["width_ms"] = h.axis().width_ms;
+  if (h.axis().edges_ms) j["edges_ms"] = *h.axis().edges_ms;
   j["total"] = h.total();
   std::vector<std::uint64_t> all(h.axis().buckets);
   for (const auto& [topic, counts] : h.by_topic()) {
@@ -267,8 +241,9 @@ std::uint64_t sum(const spans& of) {
 }
 
 // Where values were counted together, each of those that are left may have lost some lines.
-void add_exactness(ordered_json& j, std::uint64_t short_by) {
-  j["exact"] = short_by == 0;
+void add_exactness(ordered_json& j, const tally& t, std::uint64_t short_by) {
+  j["exact"] = short_by == 0 && t.lines_in_part() == 0;
+  if (t.lines_in_part() > 0) j["lines_in_part"] = t.lines_in_part();
   if (short_by > 0) j["short_by"] = short_by;
 }
 
@@ -314,13 +289,14 @@ ordered_json over_time_json(const time_histogram& h, std::size_t values_max) {
   const auto shown = t.values().top(values_max);
   ordered_json j;
   j["name"] = h.fields()->names().front();
+  if (h.fields()->combines()) j["combined"] = true;
   j["values"] = ordered_json::object();
   for (const value_counts::entry& e : shown)
     j["values"][std::string(e.value)] = spans(e.lines.begin(), e.lines.end());
   const spans others = others_of(t.values(), shown);
   if (sum(others) > 0) j["others"] = others;
   j["none"] = t.none();
-  add_exactness(j, t.values().short_by());
+  add_exactness(j, t, t.values().short_by());
   return j;
 }
 
@@ -333,6 +309,7 @@ ordered_json in_all_json(const time_histogram& h, std::size_t values_max) {
   ordered_json j;
   j["name"] = h.fields()->names().front();
   if (two) j["by"] = h.fields()->names().back();
+  if (h.fields()->combines()) j["combined"] = true;
   j["values"] = ordered_json::array();
   for (const value_counts::entry& e : shown) {
     ordered_json one{{"value", e.value}, {"lines", e.total}};
@@ -346,7 +323,7 @@ ordered_json in_all_json(const time_histogram& h, std::size_t values_max) {
   }
   j["none"] = sum(t.none());
   j["others"] = sum(others_of(t.values(), shown));
-  add_exactness(j, t.values().short_by() + t.pairs().short_by());
+  add_exactness(j, t, t.values().short_by() + t.pairs().short_by());
   return j;
 }
 

@@ -22,24 +22,25 @@ void tally::add_stand_in(const counted_line& line) {
 
 void tally::add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
                       std::uint64_t lines) {
-  if (found[0].empty()) none_[span] += lines;
-  for (const std::string_view value : found[0]) {
-    values_.add(value, span, lines);
-    if (found.size() > 1) count_pairs(value, found[1], lines);
+  if (!groups_.read(found)) lines_in_part_ += lines;
+  if (!groups_.of(0).back().value) none_[span] += lines;
+  for (const line_groups::group& g : groups_.of(0)) {
+    if (!g.value) continue;
+    values_.add(*g.value, span, lines);
+    if (groups_.by()->names().size() > 1) count_pairs(*g.value, g, lines);
   }
 }
 
-void tally::count_pairs(std::string_view first, std::span<const std::string_view> seconds,
-                        std::uint64_t lines) {
+void tally::count_pairs(std::string_view first, const line_groups::group& in, std::uint64_t lines) {
   key_.clear();
   put_varint(key_, first.size());
   key_.append(first);
   const std::size_t shared = key_.size();
-  if (seconds.empty()) pairs_.add(key_ += without_second, 0, lines);
-  for (const std::string_view second : seconds) {
+  for (const line_groups::group& second : groups_.of(1)) {
+    if (!line_groups::meet(in, second)) continue;
     key_.resize(shared);
-    key_.push_back(with_second);
-    pairs_.add(key_.append(second), 0, lines);
+    key_.push_back(second.value ? with_second : without_second);
+    pairs_.add(key_.append(second.value.value_or("")), 0, lines);
   }
 }
 
@@ -47,6 +48,7 @@ void tally::merge(const aggregate& table) {
   const auto& other = static_cast<const tally&>(table);
   values_.add(other.values_);
   pairs_.add(other.pairs_);
+  lines_in_part_ += other.lines_in_part_;
   for (std::size_t i = 0; i < none_.size(); ++i) none_[i] += other.none_[i];
 }
 
@@ -63,10 +65,12 @@ void tally::pack(std::string& out) const {
   pack_counts(out, none_);
   values_.pack(out);
   pairs_.pack(out);
+  put_varint(out, lines_in_part_);
 }
 
 bool tally::unpack(bytes_reader& in) {
-  return unpack_counts(in, none_) && values_.unpack(in) && pairs_.unpack(in);
+  return unpack_counts(in, none_) && values_.unpack(in) && pairs_.unpack(in) &&
+         unpack_counts(in, {&lines_in_part_, 1});
 }
 
 }  // namespace oklog
