@@ -81,6 +81,7 @@ struct question_for_twins {
   std::uint32_t spans = 0;  // 0: lines are wanted
   std::size_t memory = scan_pending_bytes_max;
   erased_ptr erased = {};
+  std::optional<histogram_axis> axis = {};  // in place of equal spans
 };
 
 answered answer_with_context(const query& q, const std::vector<block_ref>& blocks) {
@@ -108,7 +109,8 @@ answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref
   q.labels = true;
   const auto question = count_question::make(asked.by, q.extracted, asked.calc);
   REQUIRE(question);
-  const auto axis = histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.spans);
+  const auto axis = asked.axis.value_or(
+      histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.spans));
   scan s(q, blocks, time_histogram(axis, *question), memory_of(asked.memory));
   while (!s.done()) {
     auto work = s.next_work(2);
@@ -302,6 +304,42 @@ TEST_CASE("columns: random questions get the answers that the text gives", "[sto
   CHECK(questions == 2400);
   CHECK(with_matches > questions / 2);
   CHECK(spared_text > questions / 4);
+}
+
+TEST_CASE("columns: units, lists, long integers and combined fields count as in the text",
+          "[store]") {
+  prng random(53);
+  const auto below = [&](std::uint64_t n) { return std::to_string(random.below(n)); };
+  std::vector<row> rows;
+  for (std::uint64_t n = 0; n < 300; ++n) {
+    std::string text = R"({"id":13000000000000000)" + std::to_string(10 + random.below(90));
+    text.append(R"(,"a":)").append(below(3)).append(R"(,"took":")").append(below(900));
+    text.append(R"( ms","iso":"PT)").append(below(60)).append(R"(S","tries":")").append(below(90));
+    text.append(R"(, 9.000","days":")")
+        .append(below(3))
+        .append(".")
+        .append(std::to_string(10 + random.below(90)));
+    text.append(R"(:00:00","i":[{"k":)").append(below(2)).append(R"(,"p":5},{"k":1,"p":7}])");
+    text.append(n % 7 == 0 ? "}" : R"(,"b":"x,)" + below(4) + "\"}");
+    rows.push_back({ulid::make(1000 + n, 1, n), "web", text});
+  }
+  column_rules rules;
+  const twin_files twins = store_twice({rows}, {}, rules);
+  REQUIRE(twins.columnar == 1);
+  const std::vector<std::optional<std::string>> calcs{std::nullopt, "sum(i.p)",
+                                                      "max(id),sum(took),sum(iso),sum(tries)"};
+  for (const char* where : {"took>0.4s", "iso<30s", "tries>40", "days>3d"}) {
+    for (const char* by : {"a", "a,b", "b,topic,a", "i.k", "a,i.k"}) {
+      for (const auto& calc : calcs) {
+        question_for_twins asked{{{"where", where}}, {by}, calc, 3};
+        asked.axis = histogram_axis::parse("1000,100,3,0:70,1:130", 3);
+        INFO(describe(asked));
+        const answered by_text = ask_blocks(asked, twins.text.blocks);
+        CHECK(by_text.stats.records_matched > 0);
+        REQUIRE(ask_blocks(asked, twins.columns.blocks).text == by_text.text);
+      }
+    }
+  }
 }
 
 TEST_CASE("E5: columns skip the same erased records as the text does", "[store]") {

@@ -69,17 +69,17 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, ar
 
 // Only so long as there are lines: spans without end would be too many.
 result<time_histogram> histogram_within(const query_options& o, const query& q,
-                                        const archive_source& a, wall_time now) {
+                                        const archive_source& a, env::environment e) {
   auto [first, last] = a.ids();
   // A rate is per second of the range that was asked for.
   if (o.table.every.empty() && o.from_given) first = q.from;
   if (o.table.every.empty() && q.to != ulid_max) last = q.asked_to();
-  return histogram_of(o, std::max(q.from, first), std::min(q.to, last), now);
+  return histogram_of(o, std::max(q.from, first), std::min(q.to, last), e);
 }
 
 env::awaitable<int> count_archive(env::environment e, const query_options& o, query q,
                                   archive_source& a, boot_time begun) {
-  auto counts = histogram_within(o, q, a, e.clock.now());
+  auto counts = histogram_within(o, q, a, e);
   if (!counts) co_return complain(counts.error().what);
   q.labels = true;
   const answer_taker none = [](std::string_view) { return true; };

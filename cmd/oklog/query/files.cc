@@ -207,7 +207,7 @@ env::awaitable<int> count_texts(env::environment e, const query_options& o, grep
   if (!o.table.every.empty()) {
     co_return complain("-every does not work on text files, whose lines have no time of their own");
   }
-  const auto empty = histogram_of(o, ulid_min, ulid_max, e.clock.now());
+  const auto empty = histogram_of(o, ulid_min, ulid_max, e);
   if (!empty) co_return complain(empty.error().what);
   if (empty->calc() != nullptr && empty->calc()->calc()->has(calc_kind::rate)) {
     co_return complain("rate does not work on text files, whose lines have no time of their own");

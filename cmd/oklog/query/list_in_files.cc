@@ -53,7 +53,7 @@ class file_sightings final : public grep_sink {
 }  // namespace
 
 env::awaitable<int> list_in_files(env::environment e, const query_options& o, grep_task task) {
-  auto empty = histogram_of(o, ulid_min, ulid_max, e.clock.now());
+  auto empty = histogram_of(o, ulid_min, ulid_max, e);
   if (!empty) co_return complain(empty.error().what);
   file_sightings seen(e, std::move(*empty), task.files);
   task.wants = piece_wants::hits;

@@ -76,7 +76,7 @@ void sightings::add_host(seen& of, std::string_view host) {
 void sightings::add(std::string_view groups, std::uint64_t ms) {
   bytes_reader in(groups);
   std::string_view host;
-  for (auto values = in.take_int<std::uint8_t>(); values > 0; --values) {
+  for (auto values = in.take_varint(); values > 0 && in.ok(); --values) {
     const std::string_view value = in.take(in.take_int<std::uint16_t>());
     if (host.empty()) host = value;
   }

@@ -38,7 +38,7 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
   for (std::size_t i = 0; i < by->asked().size(); ++i) {
     const field_values found = reader.find(by->asked()[i], origin);
     signature += static_cast<char>(found.there);
-    by->append(signature, i, found.values);
+    append_values(signature, found.values);
   }
   return signature;
 }

@@ -712,7 +712,7 @@ bool block_searcher::count_streams() {
 }
 
 bool block_searcher::count_values(const scan_block& block) {
-  if (counts_.by() == nullptr || counts_.fields()->names().size() != 1) return false;
+  if (counts_.by() == nullptr || counts_.fields()->asked().size() != 1) return false;
   const field_name& asked = counts_.fields()->asked().front();
   if (!asked.asks_text() || asked.is_computed()) return false;
   if (!hidden_.empty() || !task_.lies_in_one_span(block, wanted_)) return false;

@@ -1,10 +1,19 @@
 #include "store/scan/columns/column_calc.h"
 
+#include <algorithm>
+
 namespace oklog {
 
 std::span<const std::string_view> column_calc::decode(std::string_view encoded) {
   (void)split_groups(encoded, decoded_);
   return decoded_.front();
+}
+
+std::span<const std::string_view> column_calc::decode_different(std::string_view encoded) {
+  decode(encoded);
+  std::vector<std::string_view>& values = decoded_.front();
+  std::ranges::sort(values);
+  return {values.begin(), std::unique(values.begin(), values.end())};
 }
 
 void column_calc::add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
@@ -44,7 +53,8 @@ void column_calc::find_cells(const column_values& groups, std::span<const std::u
       cells_[i] = known.cell;
       continue;
     }
-    const std::span<const std::string_view> values = decode(groups.encoded()[numbers[lines[i]]]);
+    const std::span<const std::string_view> values =
+        decode_different(groups.encoded()[numbers[lines[i]]]);
     cells_[i] = to.cell_of(values.empty() ? calc_table::group() : values.front(), span);
     if (values.size() <= 1) known = {span, cells_[i]};
     for (std::size_t k = 1; k < values.size(); ++k) {
@@ -58,7 +68,7 @@ void column_calc::add_field(const column_values& field, parsed_values& parsed, f
   while (parsed.ends.size() < field.encoded().size()) {
     const auto number = static_cast<std::uint32_t>(parsed.ends.size());
     for (const std::string_view value : decode(field.encoded()[number])) {
-      parsed.values.push_back(to.parse(value));
+      to.parse(value, parsed.values);
     }
     parsed.ends.push_back(static_cast<std::uint32_t>(parsed.values.size()));
   }

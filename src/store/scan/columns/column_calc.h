@@ -34,6 +34,7 @@ class column_calc {
                   std::uint32_t span, calc_table& to);
   void add_field(const column_values& field, parsed_values& parsed, field_measure& to);
   std::span<const std::string_view> decode(std::string_view encoded);
+  std::span<const std::string_view> decode_different(std::string_view encoded);
 
   std::vector<known_cell> known_;  // for each number that stands for at most one group
   std::vector<parsed_values> parsed_;

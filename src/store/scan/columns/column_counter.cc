@@ -12,10 +12,11 @@ column_counter::column_counter(const time_histogram& empty) : counts_(empty.fres
   if (!counts_.by_fields()) return;
   const grouping& by = *counts_.fields();
   fields_.reserve(by.asked().size());
-  for (std::size_t i = 0; i < by.names().size(); ++i) fields_.emplace_back(by, i, false);
+  for (std::size_t i = 0; i < by.first_field(by.names().size()); ++i)
+    fields_.emplace_back(by, i, false);
   if (counts_.calc() == nullptr) return;
   for (const calc_field& measured : counts_.calc()->calc()->fields()) {
-    fields_.emplace_back(by, fields_.size(), !measured.distinct);
+    fields_.emplace_back(by, fields_.size(), !measured.distinct && !by.combines());
   }
 }
 
@@ -25,10 +26,14 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
                                    const stream_labels* labels, const line_selection& selected) {
   if (counts_.reads_whole_lines()) return false;
   divide(ids, labels);
+  std::uint32_t arrays = 0;
   for (std::size_t name = 0; name < fields_.size(); ++name) {
     TRY_LET(const bool read, read_field(name, block, selected));
-    if (!read) return false;
+    if (!read || fields_[name].any_cut()) return false;
+    if (fields_[name].any_array()) arrays |= 1U << name;
   }
+  // Columns do not say which element of an array a value is from.
+  if (arrays != 0 && counts_.fields()->needs_places(arrays)) return false;
   std::span<const std::uint32_t> rest = selected.lines;
   for (const span_lines& some : spans_) {
     const std::span<const std::uint32_t> lines(rest.begin(),
@@ -36,7 +41,7 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
     rest = rest.subspan(lines.size());
     counts_.add(ids.topics[some.topic], some.span, lines.size());
     if (lines.empty() || fields_.empty()) continue;
-    if (counts_.calc() != nullptr) {
+    if (counts_.calc() != nullptr && !counts_.fields()->combines()) {
       calc_.add(fields_, lines, some.span, *counts_.calc());
     } else {
       tally_.add(fields_, lines, some.span, counts_);
@@ -51,14 +56,16 @@ void column_counter::divide(const block_columns& ids, const stream_labels* label
   const histogram_axis& axis = counts_.axis();
   std::uint32_t span = 0;
   std::uint64_t span_begin = axis.begin_ms;
+  std::uint64_t span_width = axis.width_of(0);
   const id_run* before = nullptr;
   std::uint32_t end = 0;
   for (const id_run& run : ids.runs) {
     const std::uint32_t begin = std::exchange(end, end + run.count);
     const bool new_topic = before == nullptr || before->topic != run.topic;
-    if (run.ms - span_begin >= axis.width_ms) {  // spares a division for each run
+    if (run.ms - span_begin >= span_width) {  // spares a division for each run
       span = axis.bucket_of(run.ms);
-      span_begin = axis.begin_ms + span * axis.width_ms;
+      span_begin = axis.begin_of(span);
+      span_width = axis.width_of(span);
     }
     if (new_topic || spans_.back().span != span) spans_.push_back({end, run.topic, span});
     spans_.back().end = end;

@@ -8,24 +8,33 @@ void column_tally::add(std::span<const column_values> fields, std::span<const st
                        std::uint32_t span, time_histogram& to) {
   if (span != span_) flush(fields, to);
   span_ = span;
-  if (fields.size() > 1) return add_pairs(fields[0], fields[1], lines);
+  if (fields.size() > 1) return add_pairs(fields, lines);
   lines_.resize(fields[0].encoded().size());
   const std::span<const std::uint32_t> numbers = fields[0].numbers();
   for (const std::uint32_t line : lines) count(numbers[line]);
 }
 
-void column_tally::add_pairs(const column_values& first, const column_values& second,
+// Each field is paired with all before it.
+void column_tally::add_pairs(std::span<const column_values> fields,
                              std::span<const std::uint32_t> lines) {
-  known_pairs_.reserve(std::uint64_t{4} * first.encoded().size() * second.encoded().size());
+  of_lines_.resize(lines.size());
   std::string both;
-  for (const std::uint32_t line : lines) {
-    const std::uint32_t a = first.numbers()[line];
-    const std::uint32_t b = second.numbers()[line];
-    count(known_pairs_.get(b, a, [&] {
-      const std::uint32_t pair = pairs_.add(both.assign(first.encoded()[a]) += second.encoded()[b]);
-      lines_.resize(pairs_.size());
-      return pair;
-    }));
+  for (std::size_t n = 1; n < fields.size(); ++n) {
+    const value_dictionary& before = n == 1 ? fields[0].encoded() : pairs_;
+    const column_values& next = fields[n];
+    known_pairs_.reserve(std::uint64_t{4} * before.size() * next.encoded().size());
+    const auto shift = static_cast<std::int64_t>((n - 1) * 0x100006a09);  // apart from other fields
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      const std::uint32_t a = n == 1 ? fields[0].numbers()[lines[i]] : of_lines_[i];
+      const std::uint32_t b = next.numbers()[lines[i]];
+      const std::uint32_t pair = known_pairs_.get(b, a + shift, [&] {
+        const std::uint32_t added = pairs_.add(both.assign(before[a]) += next.encoded()[b]);
+        lines_.resize(pairs_.size());
+        return added;
+      });
+      of_lines_[i] = pair;
+      if (n + 1 == fields.size()) count(pair);
+    }
   }
 }
 

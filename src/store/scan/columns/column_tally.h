@@ -14,7 +14,7 @@ namespace oklog {
 
 class column_tally {
  public:
-  // `fields` has one name or two. All calls have the same `fields`.
+  // All calls have the same `fields`.
   void add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
            std::uint32_t span, time_histogram& to);
   // Hands over what is still held back.
@@ -26,14 +26,14 @@ class column_tally {
   void count(std::uint32_t group) {
     if (lines_[group]++ == 0) counted_.push_back(group);
   }
-  void add_pairs(const column_values& first, const column_values& second,
-                 std::span<const std::uint32_t> lines);
+  void add_pairs(std::span<const column_values> fields, std::span<const std::uint32_t> lines);
 
   std::uint32_t span_ = 0;
   std::vector<std::uint64_t> lines_;    // of each value or pair, in that span
   std::vector<std::uint32_t> counted_;  // those that have any
-  value_dictionary pairs_;              // the encoded values of both names
+  value_dictionary pairs_;              // the encoded values of the first two fields, or of more
   integer_cache known_pairs_;
+  std::vector<std::uint32_t> of_lines_;  // the number of each line's values so far
 };
 
 }  // namespace oklog

@@ -26,7 +26,8 @@ column_values::column_values(const grouping& by, std::size_t name, bool with_amo
 
 std::string_view column_values::encode(std::span<const std::string_view> values) {
   buffer_.clear();
-  by_->append(buffer_, name_, values);
+  if (values.size() > 1) any_array_ = true;
+  if (!append_values(buffer_, values)) any_cut_ = true;
   return buffer_;
 }
 
@@ -38,6 +39,8 @@ void column_values::clear(std::uint32_t lines) {
   static_assert(none == 0);
   numbers_.clear();
   numbers_.resize(lines);
+  any_array_ = false;
+  any_cut_ = false;
   only_amounts_ = false;
   if (all_lines_.size() >= lines) return;
   all_lines_.resize(lines);

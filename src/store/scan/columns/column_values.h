@@ -26,7 +26,7 @@ class column_values {
   // For by.asked()[name]; `by` outlives it. `with_amounts`: plain numbers need no text.
   column_values(const grouping& by, std::size_t name, bool with_amounts);
 
-  // The number for these values, and the reverse: the values as grouping::append() encodes them.
+  // The number for these values, and the reverse: the values as append_values() encodes them.
   std::uint32_t number_of(std::span<const std::string_view> values);
   const value_dictionary& encoded() const { return encoded_; }
 
@@ -42,6 +42,9 @@ class column_values {
   std::span<const double> amounts() const { return amounts_; }
   // Whether every line has an amount.
   bool only_amounts() const { return only_amounts_; }
+  // Whether some line has several values, and whether one has too many.
+  bool any_array() const { return any_array_; }
+  bool any_cut() const { return any_cut_; }
 
  private:
   using line_list = std::span<const std::uint32_t>;  // of each item of a part
@@ -65,6 +68,8 @@ class column_values {
   std::vector<std::uint32_t> small_integers_;
   std::uint32_t small_tag_ = 0;
   bool only_amounts_ = false;
+  bool any_array_ = false;
+  bool any_cut_ = false;
   std::vector<std::uint32_t> numbers_;
   std::vector<double> amounts_;
   std::vector<std::uint32_t> of_entries_;
