@@ -5,6 +5,7 @@
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
 #include "output/external_client.h"
 #include "output/kinds.h"
@@ -46,7 +47,11 @@ ordered_json all_parts(const notice& n) {
   j["name"] = n.rule;
   j["state"] = n.fires ? "firing" : "resolved";
   if (!n.problem.empty()) j["problem"] = n.problem;
-  if (!n.field.empty()) j["by"] = {{n.field, n.value}};
+  if (!n.field.empty()) {
+    for (const auto& [field, value] : split_combined(n.field, n.value)) {
+      if (value) j["by"][field] = *value;
+    }
+  }
   if (!n.entry.empty()) j["entry"] = n.entry;
   j["condition"] = n.condition;
   j["count"] = n.count;
@@ -170,7 +175,11 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   for (const auto& [name, value] : how) {
     if (name.starts_with(label_setting)) labels[name.substr(label_setting.size())] = value;
   }
-  if (!n.field.empty() && n.problem.empty()) labels[label_name(n.field)] = n.value;
+  if (!n.field.empty() && n.problem.empty()) {
+    for (const auto& [field, value] : split_combined(n.field, n.value)) {
+      if (value) labels[label_name(field)] = *value;
+    }
+  }
   if (!n.entry.empty()) labels["list_entry"] = n.entry;
   if (!n.problem.empty()) labels["problem"] = n.problem;
   if (n.of_shapes) labels["message"] = n.id;  // or it would take them all for one alert

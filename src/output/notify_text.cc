@@ -7,6 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/json_line.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::output {
@@ -16,7 +17,10 @@ namespace {
 std::string about_whom(const notice& n) {
   std::string entry = n.entry.empty() ? "" : ", entry " + printable(n.entry);
   if (n.field.empty() || !n.problem.empty()) return entry;
-  return entry + ", " + n.field + " " + printable(n.value);
+  for (const auto& [field, value] : split_combined(n.field, n.value)) {
+    entry.append(", ").append(field).append(" ").append(printable(value.value_or("(none)")));
+  }
+  return entry;
 }
 
 std::string why_unjudged(const notice& n) {

@@ -413,7 +413,9 @@ void declare(flags& f, alert_options& o) {
         "fire if the window has fewer lines than this; 1: if it has none");
   f.add("new", o.new_within,
         "instead of counting, report patterns of lines that were not seen for this long: 7d");
-  f.add("by", o.by, "count by this field, such as host: each value gets its own alert");
+  f.add_joined("by", o.by,
+               "count by these fields, such as host or host,path: each value gets its own alert "
+               "(repeatable)");
   f.add("for", o.lasting, "fire only after the condition has been true for this long");
   f.add("delay", o.delay, "grace period for late lines, before silence is judged");
   f.add(

@@ -8,6 +8,7 @@
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
 
@@ -80,6 +81,10 @@ result<> read_list_threshold(const ordered_json& from, alert_rule& rule) {
 result<> check_rule(const alert_rule& rule) {
   TRY(api::parse_question(rule.question));
   if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "this name is too long");
+  if (combined_fields(rule.by).size() > combined_fields_max) {
+    return wrong_part("by",
+                      "at most " + std::to_string(combined_fields_max) + " fields can be combined");
+  }
   if (!rule.expect.empty() && (rule.by.empty() || !rule.of_silence())) {
     return wrong_part("expect", "lists values that must appear, so it needs by and fewer_than");
   }
@@ -201,11 +206,15 @@ parameters for_page(parameters asked) {
 
 }  // namespace
 
-std::string value_condition(const std::string& field, const std::string& value) {
-  const bool plain = std::all_of(field.begin(), field.end(), [](char c) {
-    return is_alphanumeric(c) || c == '_' || c == '.' || c == '-';
-  });
-  return (plain ? field : "\"" + field + "\"") + "=" + value;
+std::vector<std::string> value_conditions(const std::string& by, const std::string& value) {
+  std::vector<std::string> all;
+  for (const combined_part& part : split_combined(by, value)) {
+    const bool plain = std::ranges::all_of(
+        part.field, [](char c) { return is_alphanumeric(c) || c == '_' || c == '.' || c == '-'; });
+    const std::string name = plain ? part.field : "\"" + part.field + "\"";
+    all.push_back(part.value ? name + "=" + *part.value : "!" + name);
+  }
+  return all;
 }
 
 std::string page_link(const std::string& page, const alert_rule& rule, const std::string& value,
@@ -214,7 +223,9 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
   auto asked = api::read_question(rule.question);
   if (!asked) return "";
   parameters p = for_page(std::move(*asked));
-  if (!rule.by.empty() && !value.empty()) p.emplace_back("where", value_condition(rule.by, value));
+  if (!rule.by.empty() && !value.empty()) {
+    for (const std::string& one : value_conditions(rule.by, value)) p.emplace_back("where", one);
+  }
   if (rule.of_shapes()) p.emplace_back("tab", "patterns");
   p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
   p.emplace_back("to", format_rfc3339(from_unix_ms(to)));

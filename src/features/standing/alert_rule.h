@@ -84,7 +84,7 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
 std::string page_link(const std::string& page, const alert_rule& rule, const listed_value& seen,
                       std::int64_t from, std::int64_t to);
 
-// A condition (query/field_condition.h) that holds for lines with this value.
-std::string value_condition(const std::string& field, const std::string& value);
+// The conditions (query/field_condition.h) that hold for lines with this value of a rule's "by".
+std::vector<std::string> value_conditions(const std::string& by, const std::string& value);
 
 }  // namespace oklog::standing

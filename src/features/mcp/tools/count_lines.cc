@@ -9,6 +9,7 @@
 #include "features/mcp/tools/suggestions.h"
 #include "features/mcp/tools/tool.h"
 #include "features/mcp/tools/untrusted_text.h"
+#include "oklog/query/histogram.h"
 
 namespace oklog::mcp {
 namespace {
@@ -16,13 +17,12 @@ namespace {
 constexpr std::uint64_t count_steps_max = 150;
 
 result<> check_step(const tool_call& call) {
-  const auto step = parse_duration(call.given.text("every"));
+  const auto step = count_step::parse(call.given.text("every"));
   const std::string fitting = step_for(call.lines);
-  if (!step || *step < std::chrono::milliseconds(1)) {
+  if (!step) {
     return fail(errc::invalid, "'every' must be a duration, such as " + fitting);
   }
-  const auto step_ms = static_cast<std::uint64_t>(*step / std::chrono::milliseconds(1));
-  if (call.lines.length_ms() / step_ms <= count_steps_max) return {};
+  if (call.lines.length_ms() / step->width_ms <= count_steps_max) return {};
   return fail(errc::invalid, "'every' makes more than " + std::to_string(count_steps_max) +
                                  " steps: use " + fitting + ", or a shorter range");
 }
@@ -80,12 +80,17 @@ std::string counts_summary(const tool_call& call, const json& counts) {
   for (const json& function : list_in(counts, "functions")) {
     text.append(std::exchange(separator, ", ")).append(visible(text_in(function, "name")));
     if (function.contains("unit")) text.append(" in ").append(text_in(function, "unit"));
-    if (!flag_in(function, "exact")) text += " (estimated)";
+    if (!flag_in(function, "exact"))
+      text += flag_in(function, "rounded") ? " (rounded)" : " (estimated)";
   }
   return text + ".";
 }
 
 void note_unused_values(const json& counts, tool_answer& out) {
+  if (const std::uint64_t lines = count_in(counts, "lines_in_part"); lines > 0) {
+    out.note("Lines with an array that could not be counted exactly: " + std::to_string(lines) +
+             ".");
+  }
   for (const json& field : list_in(counts, "fields")) {
     const std::string name = quoted_value(text_in(field, "name"));
     const std::uint64_t unused = count_in(field, "not_numbers") + count_in(field, "other_units");
@@ -196,7 +201,7 @@ tool count_lines_tool() {
       selection_parameters(
           {{"every",
             "Length of a step, such as `1m` or `1h`; at most 150 steps. Default: one total."},
-           {"by", "The name of one field to group by, such as `host`, `level` or `status`."},
+           {"by", "The fields to group by, such as `host`, `level` or `status,path`."},
            {"calc",
             "Functions, separated by commas: `count` (default), `rate` (lines a second), "
             "`count(distinct user)`, and `sum`, `avg`, `min`, `max`, `p50` to `p99.9` of a field, "

@@ -18,6 +18,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
 #include "oklog/query/coverage.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::node {
@@ -112,8 +113,10 @@ env::awaitable<result<window_counts>> count_values(const feed_setup& with,
       continue;
     }
     if (++asked > asked_one_by_one) break;
-    const std::string url = url_of_count(with.node, rule, false, from, to) +
-                            "&where=" + percent_encode(standing::value_condition(rule.by, value));
+    std::string url = url_of_count(with.node, rule, false, from, to);
+    for (const std::string& condition : standing::value_conditions(rule.by, value)) {
+      url += "&where=" + percent_encode(condition);
+    }
     auto one = co_await ask_count(with, url, false, to - from);
     if (!one) co_return one.error();
     wanted.lines[value] = one->lines[""];
@@ -131,6 +134,7 @@ constexpr duration silent_most = std::chrono::seconds(12);
 // A broken stream resumes this much earlier, because lines arrive late.
 constexpr std::int64_t lines_late_most = 60'000;
 constexpr std::size_t missing_named = 5;
+constexpr std::size_t values_of_line_max = 64;
 
 std::int64_t ms_of(duration d) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
@@ -153,17 +157,34 @@ struct found_matches {
   std::uint64_t without = 0;
 };
 
+// The different values that a line has for a rule's "by".
+class rule_values {
+ public:
+  explicit rule_values(const grouping& by)
+      : reader_(by), groups_(std::make_shared<const grouping>(by)) {}
+
+  std::vector<std::string_view> of(const record_view& r) {
+    groups_.read(reader_.values_of(r));
+    std::vector<std::string_view> values;
+    for (const line_groups::group& g : groups_.of(0)) {
+      if (g.value && values.size() < values_of_line_max) values.push_back(*g.value);
+    }
+    return values;
+  }
+
+ private:
+  group_reader reader_;
+  line_groups groups_;
+};
+
 found_matches read_values(const batch& records, const grouping& by) {
   found_matches found;
-  group_reader reader(by);
-  std::vector<std::vector<std::string_view>> values(1);
+  rule_values reader(by);
   records.for_each([&](const record_view& r) {
-    const record_origin origin{r.topic, r.labels == nullptr ? nullptr : r.labels->get()};
-    const bool some = split_groups(reader.read(origin, r.text), values) && !values.front().empty();
-    if (!some) ++found.without;
-    for (std::size_t i = 0; some && i < values.front().size(); ++i) {
-      found.all.push_back({r.id, std::string(values.front()[i]), r.text});
-    }
+    const std::vector<std::string_view> values = reader.of(r);
+    if (values.empty()) ++found.without;
+    for (const std::string_view value : values)
+      found.all.push_back({r.id, std::string(value), r.text});
   });
   return found;
 }
@@ -171,18 +192,17 @@ found_matches read_values(const batch& records, const grouping& by) {
 // A line without the field still counts for its entries: no sighting may be lost.
 found_matches read_entries(const batch& records, const entry_list& list, const grouping* by) {
   found_matches found;
-  std::optional<group_reader> reader;
+  std::optional<rule_values> reader;
   if (by != nullptr) reader.emplace(*by);
-  std::vector<std::vector<std::string_view>> values(1);
   std::vector<std::uint32_t> entries;
   records.for_each([&](const record_view& r) {
-    const bool some = reader && split_groups(reader->read(origin_of(r), r.text), values) &&
-                      !values.front().empty();
-    if (reader && !some) ++found.without;
-    if (!some) values.front().assign(1, {});
+    std::vector<std::string_view> values;
+    if (reader) values = reader->of(r);
+    if (reader && values.empty()) ++found.without;
+    if (values.empty()) values.emplace_back();
     list.find_all(r.text, entries);
     for (const std::uint32_t entry : entries) {
-      for (const std::string_view value : values.front()) {
+      for (const std::string_view value : values) {
         found.all.push_back({r.id, standing::encode_listed(list[entry], value), r.text});
       }
     }
