@@ -34,10 +34,13 @@ inline constexpr formats lists_format = 128;
 inline constexpr formats cases_format = 256;
 // Erasures that are kept as a topic and a range (rule E18).
 inline constexpr formats closed_ranges_format = 512;
+// Alerts by several fields. Never in force.
+inline constexpr formats combined_format = 1024;
 // Those that this version reads.
-inline constexpr formats all_formats =
-    labels_format | columns_format | search_format | documents_v2_format | classes_format |
-    bucket_format | erasure_format | lists_format | cases_format | closed_ranges_format;
+inline constexpr formats all_formats = labels_format | columns_format | search_format |
+                                       documents_v2_format | classes_format | bucket_format |
+                                       erasure_format | lists_format | cases_format |
+                                       closed_ranges_format | combined_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

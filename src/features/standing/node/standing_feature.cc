@@ -6,8 +6,23 @@
 #include "node/erasures/erasure_keeper.h"
 #include "node/notices.h"
 #include "node/query/query_services.h"
+#include "oklog/query/line_groups.h"
 
 namespace oklog::node {
+namespace {
+
+// An older node would take several fields for one name, and count nothing (rule K30).
+result<> check_nodes_combine(std::string_view text, const new_formats& formats) {
+  TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
+  const std::vector<ulid> older = formats.outdated(cluster::combined_format);
+  if (older.empty() || rule.paused || combined_fields(rule.by).size() == 1) return {};
+  return fail(
+      errc::invalid,
+      "node " + formats.name_of(older.front()) +
+          " runs an older version, which counts by one field only: upgrade all nodes first");
+}
+
+}  // namespace
 
 standing_feature::standing_feature(const node_core& core)
     : core_(core),
@@ -22,6 +37,7 @@ void standing_feature::add_document_kinds() {
   core_.documents.add_kind("transfer", with_search_check(check_transfer, formats));
   const auto check_any_alert = [&formats](std::string_view text) -> result<> {
     TRY(check_alert(text));
+    TRY(check_nodes_combine(text, formats));
     return check_nodes_know(text, formats.outdated(cluster::documents_v2_format));
   };
   core_.documents.add_kind(
