@@ -51,8 +51,9 @@ export function AlertLines({ all, document, by }: LinesProps): JSX.Element {
   );
 }
 
+// A rule by several fields shows the lines of all its values.
 function ofValue(s: Search, field: string, value: string): Search {
-  const condition = field && value ? fieldIs(field, value) : undefined;
+  const condition = field && value && !field.includes(",") ? fieldIs(field, value) : undefined;
   return condition ? { ...s, conditions: [...s.conditions, condition] } : s;
 }
 
