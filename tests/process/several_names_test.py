@@ -12,8 +12,10 @@ LINES = b"status=500 path=/tea\nstatus=500 path=/tea\nstatus=502\n"
 
 class SeveralNames(oklog.Case):
     def test_no_flag_vanishes(self) -> None:
+        log = self.private_file("web.log", LINES.decode())
+
         def ask(*flags: str) -> tuple[str, str]:
-            done = oklog.run(*flags, "-files", "-", stdin=LINES)
+            done = oklog.run(*flags, "-files", log)
             return done.stdout.decode(), done.stderr.decode()
 
         table = "status\tpath\tcount\n500\t/tea\t2\n502\t(none)\t1\n"
@@ -26,12 +28,11 @@ class SeveralNames(oklog.Case):
         self.assertEqual(ask("tail", "-n", "1", "-i", "-i"), ("status=502\n", ""))
 
     def test_a_node_and_its_alerts_combine_fields(self) -> None:
-        n = self.node(*oklog.QUICK).start()
-        config = self.private_file("agent.yaml", "topic: old\n")
-        sent = oklog.run("forward", "-config", config, "-topic", "web", n.durable, stdin=LINES,
-                         env={"OKLOG_STORE": "logs.invalid"})
+        config = self.private_file("node.yaml", "ingest.segment-flush-age: 9s\n")
+        n = self.node("-config", config, *oklog.QUICK).start()
+        self.assertNotIn("more than once", n.log())
+        sent = oklog.run("forward", "-topic", "web", n.durable, stdin=LINES, env={"OKLOG_STORE": "logs.invalid"})
         self.assertIn(b"not to OKLOG_STORE", sent.stderr)
-        self.assertNotIn(b"more than once", sent.stderr)
         rows = json.loads(n.get("/store/calc?calc=count&by=topic&by=status,path")[2])["rows"]
         self.assertEqual([row["values"] for row in rows], [["web", "500", "/tea"], ["web", "502", None]])
         added = oklog.run("alert", "add", "many", "-store", n.api, "-more-than", "1", "-by", "status", "-by", "path")

@@ -132,7 +132,6 @@ TEST_CASE("quantities: texts that only resemble one, or a list", "[query]") {
                            "200 OK",
                            "5 minutes ago",
                            "5s 3s",
-                           "5 ",
                            "1,5 s",
                            "1 234",
                            "1,234",

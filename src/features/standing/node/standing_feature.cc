@@ -1,5 +1,6 @@
 #include "features/standing/node/standing_feature.h"
 
+#include "features/standing/alert_rule.h"
 #include "features/standing/node/alert_lists.h"
 #include "features/standing/node/search_check.h"
 #include "features/standing/node/transfer_job.h"
