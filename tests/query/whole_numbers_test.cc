@@ -111,34 +111,13 @@ TEST_CASE("quantities: sizes as languages and tools print them", "[query]") {
 }
 
 TEST_CASE("quantities: texts that only resemble one, or a list", "[query]") {
-  for (const char* text : {"P",
-                           "PT",
-                           "P1M",
-                           "P1",
-                           "POST",
-                           "PT5",
-                           "PT1S2M",
-                           "10:00",
-                           "1:60:00",
-                           "10:00:00Z",
-                           "10:00:00 PM",
-                           "00:11:22:33:44:55",
-                           "10.0.0.1:80",
-                           "5 m",
-                           "300 K",
-                           "5k",
-                           "100Mb",
-                           "5 MB/s",
-                           "200 OK",
-                           "5 minutes ago",
-                           "5s 3s",
-                           "1,5 s",
-                           "1 234",
-                           "1,234",
-                           "-, -",
-                           "1, x",
-                           "[]",
-                           "["}) {
+  for (const char* text : {"P",           "PT",        "P1M",         "P1",
+                           "POST",        "PT5",       "PT1S2M",      "10:00",
+                           "1:60:00",     "10:00:00Z", "10:00:00 PM", "00:11:22:33:44:55",
+                           "10.0.0.1:80", "5 m",       "300 K",       "5k",
+                           "100Mb",       "5 MB/s",    "200 OK",      "5 minutes ago",
+                           "5s 3s",       "1,5 s",     "1 234",       "1,234",
+                           "-, -",        "1, x",      "[]",          "["}) {
     INFO(text);
     CHECK_FALSE(quantity_of(text));
     CHECK(listed_quantities(text).empty());
