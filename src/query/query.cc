@@ -110,6 +110,7 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 // name that only nodes with the same rules of shapes know.
 static_assert(shape_rules == 2, "rename the parameter");
 constexpr const char* pattern_parameter = "pattern2";
+constexpr const char* old_pattern_parameter = "pattern1";  // its ids still select their lines
 // The same for derived labels, which an older node would take for fields that no line has.
 constexpr const char* derived_parameter = "derived";
 constexpr const char* derived_search_parameter = "derived_search";
@@ -124,7 +125,7 @@ std::vector<std::string> conditions_of(const parameters& params) {
   std::vector<std::string> all;
   for (const auto& [key, value] : params) {
     if (key == "where" || key == "field" || key == "extracted" || key == "cased" ||
-        key == pattern_parameter || key == derived_parameter)
+        key == pattern_parameter || key == old_pattern_parameter || key == derived_parameter)
       all.push_back(value);
   }
   return all;

@@ -40,6 +40,10 @@ inline record_origin origin_of(const record_view& r) {
   return {r.topic, r.labels != nullptr ? r.labels->get() : nullptr};
 }
 
+// The values of pattern_field: the text for people; or what a condition compares with its ids,
+// which for ids of older rules includes the shape by those.
+enum class pattern_form : std::uint8_t { none, shown, whole, whole_and_old };
+
 // A field name, prepared for lookups. Immutable and thread-safe.
 class field_name {
  public:
@@ -53,9 +57,11 @@ class field_name {
   bool is_topic() const { return topic_; }
   bool is_derived() const { return derived_; }
   bool is_level() const { return level_; }
-  bool is_pattern() const { return pattern_; }
+  bool is_pattern() const { return pattern_ != pattern_form::none; }
+  pattern_form shape_form() const { return pattern_; }
+  void set_shape_form(pattern_form form) { pattern_ = form; }
   // Whether only the whole text of a line can tell. Summaries and columns know nothing of it.
-  bool is_computed() const { return pattern_ || extracted_ != nullptr; }
+  bool is_computed() const { return is_pattern() || extracted_ != nullptr; }
   bool asks_labels() const { return labels_; }
   bool asks_text() const { return text_; }
   // Null unless the question defines the field.
@@ -75,7 +81,7 @@ class field_name {
   bool derived_;
   bool topic_;
   bool level_;
-  bool pattern_;
+  pattern_form pattern_;
   bool labels_ = true;
   bool text_ = true;
   bool written_;

@@ -73,6 +73,7 @@ result<grouping> grouping::make(const std::vector<std::string>& names, const ext
 grouping grouping::by_shapes() {
   grouping by = *make({std::string(pattern_field), "level"});
   by.by_shapes_ = true;
+  by.of_text_.front().set_shape_form(pattern_form::whole);  // for stand-ins
   return by;
 }
 

@@ -146,6 +146,8 @@ struct field_condition::parts {
     if (name.is_pattern()) {
       if (op != sign::equal) return fail(errc::invalid, "patterns are chosen with = or != and ids");
       TRY_LET(patterns, pattern_set::parse(v));
+      name.set_shape_form(patterns->has_old_ids() ? pattern_form::whole_and_old
+                                                  : pattern_form::whole);
       return {};
     }
     // Levels are compared by their canonical names.

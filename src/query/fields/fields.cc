@@ -26,6 +26,7 @@
 #include "query/fields/loose_json.h"
 #include "query/match/line_text.h"
 #include "query/shapes/line_shaper.h"
+#include "query/shapes/pattern_set.h"
 
 namespace oklog {
 
@@ -112,8 +113,8 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       derived_(!extracted_ && name.starts_with(derived_scope)),
       topic_(!extracted_ && name == "topic"),
       level_(!extracted_ && !derived_ && name_ == level_field),
-      pattern_(!extracted_ && name == pattern_field),
-      labels_(!extracted_ && !topic_ && !pattern_ && !name.starts_with(of_the_text)),
+      pattern_(!extracted_ && name == pattern_field ? pattern_form::shown : pattern_form::none),
+      labels_(!extracted_ && !topic_ && !is_pattern() && !name.starts_with(of_the_text)),
       text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
       written_(!is_computed() && !level_ && !is_head_field(without_wrappers(name_)) &&
                !may_be_escaped(last_part_of(name_))),
@@ -136,10 +137,18 @@ struct field_reader::buffers {
   std::string_view shape_of(std::string_view text) {
     if (text != shaped_text) {
       read(text);
-      shape = shaper.shape(text, line);
+      shape = shaper.shape(text, line, level(text));
       shaped_text = text;
     }
     return shape;
+  }
+
+  void find_shape(std::string_view text, pattern_form form) {
+    const std::string_view whole = shape_of(text);
+    texts.clear();
+    values.push_back(form == pattern_form::shown ? texts.copied(shown_shape(whole)) : whole);
+    if (form != pattern_form::whole_and_old) return;
+    values.push_back(texts.joined(old_shape_mark, shaper.old_shape(text)));
   }
 
   void read(std::string_view text) {
@@ -212,7 +221,7 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
   const field_values known = find(name, origin);
   if (known.there != truth::unknown || !name.asks_text()) return known;
   if (name.is_pattern()) {
-    b_->values.push_back(b_->shape_of(text));
+    b_->find_shape(text, name.shape_form());
     return {truth::yes, b_->values};
   }
   if (name.extracted() != nullptr) {
@@ -262,7 +271,8 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
 
 line_shape field_reader::shape(std::string_view text) {
   b_->read(text);
-  return {b_->shaper.shape(text, b_->line), b_->level(text)};
+  const line_level found = b_->level(text);
+  return {b_->shaper.shape(text, b_->line, found), found};
 }
 
 line_level field_reader::level(std::string_view text) {

@@ -53,6 +53,7 @@ pattern_sampler::pattern_sampler(shape_table shapes) {
   shapes_.reserve(rows.size());
   for (const shape_row* row : rows) {
     by_id_.emplace(row->id, shapes_.size());
+    if (row->id.is_family()) families_.add(row->id);
     shapes_.push_back({*row});
   }
 }
@@ -61,10 +62,8 @@ pattern_sampler::sampled_shape* pattern_sampler::find(std::string_view shape) {
   if (const auto at = by_id_.find(id_of_shape(shape)); at != by_id_.end()) {
     return &shapes_[at->second];
   }
-  for (const pattern_id& family : families_of(shape)) {
-    if (const auto at = by_id_.find(family); at != by_id_.end()) return &shapes_[at->second];
-  }
-  return nullptr;
+  const auto family = families_.find(shape);
+  return family ? &shapes_[by_id_.at(*family)] : nullptr;
 }
 
 void pattern_sampler::add(const record_view& r) {

@@ -45,6 +45,7 @@ class pattern_sampler {
 
   std::vector<sampled_shape> shapes_;  // the most frequent first
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> by_id_;
+  family_set families_;
   field_reader reader_;
   std::string room_;
   bool saw_metadata_ = false;

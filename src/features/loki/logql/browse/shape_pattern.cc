@@ -224,7 +224,8 @@ std::string pattern_fitter::finish() {
 }  // namespace
 
 std::string pattern_for_shape(std::string_view shape, std::span<const std::string> lines) {
-  const std::vector<std::string_view> texts = fixed_texts_of(shape);
+  const std::string shown = shown_shape(shape, variable_mark);
+  const std::vector<std::string_view> texts = fixed_texts_of(shown);
   pattern_fitter fitter(lines);
   for (const std::string_view text : texts) fitter.add(text);
   if (!texts.front().empty()) fitter.add_opening_quote();
