@@ -11,6 +11,7 @@
 #include "oklog/query/shape_table.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/where.h"
+#include "query/shapes/shape_words.h"
 
 namespace {
 
@@ -23,14 +24,17 @@ void check(bool good) {
 void check_line(std::string_view line) {
   const std::string shape = shape_of(line);
   check(shape.size() <= shape_bytes_max);
-  check(std::ranges::none_of(shape, [](char c) { return (c & 0xe0) == 0; }));
+  check(std::ranges::none_of(shown_shape(shape), [](char c) { return (c & 0xe0) == 0; }));
   // Escapes may stand for any byte, and the reader of JSON drops one after a cut colour sequence.
   if (valid_utf8(line) && line.find_first_of("\\{") == line.npos) check(valid_utf8(shape));
-  std::vector<pattern_id> ids = families_of(shape);
+  std::vector<pattern_id> ids = shape_words(shape).families_of_one_word();
   ids.resize(std::min<std::size_t>(ids.size(), 3));
   ids.push_back(id_of_shape(shape));
-  for (const pattern_id& id : ids) {
-    const auto where = where_clause::make({"_pattern=" + format(id)}, false);
+  ids.push_back(shape_words(shape).outline());
+  std::vector<std::string> texts{ids_of_old_shape(old_shape_of(line)).back()};
+  for (const pattern_id& id : ids) texts.push_back(format(id));
+  for (const std::string& id : texts) {
+    const auto where = where_clause::make({"_pattern=" + id}, false);
     check(where && where->decide(record_view{{}, "default", line}) == wanted::yes);
   }
   check(sought_shapes({shape}, {}).concerns({id_of_shape(shape), shape}));

@@ -10,6 +10,7 @@
 #include "oklog/query/known_shapes.h"
 #include "oklog/query/new_patterns.h"
 #include "oklog/query/sought_shapes.h"
+#include "query/shapes/shape_words.h"
 
 using namespace oklog;
 
@@ -96,8 +97,8 @@ TEST_CASE("shapes: variable parts are masked, and the message is found in each f
       {R"(1.2.3.4 - ann [20/Dec/2026:10:00:00 +0000] "GET /users/7/cart?a=b HTTP/1.1" 502 12)",
        "GET /users/<*>/cart 502"},
       {"", ""}};
-  for (const auto& [line, shape] : cases) CHECK(shape_of(line) == shape);
-  CHECK(format(id_of_shape("")) == "2d06800538d394c2");
+  for (const auto& [line, shape] : cases) CHECK(shown_shape(shape_of(line)) == shape);
+  CHECK(format(id_of_shape("")) == "22d06800538d394c2");
 }
 
 TEST_CASE("shapes: they are short and printable, and depend on nothing but their line") {
@@ -110,10 +111,13 @@ TEST_CASE("shapes: they are short and printable, and depend on nothing but their
     REQUIRE(used.shape(line).text == shape);
     REQUIRE(shape.size() <= shape_bytes_max);
     REQUIRE(valid_utf8(shape));
-    REQUIRE(std::ranges::none_of(shape, [](char c) { return is_digit(c) || (c & 0xe0) == 0; }));
-    for (const pattern_id& family : families_of(shape)) {
+    REQUIRE(std::ranges::none_of(shown_shape(shape),
+                                 [](char c) { return is_digit(c) || (c & 0xe0) == 0; }));
+    for (const pattern_id& family : shape_words(shape).families_of_one_word()) {
       REQUIRE(parse_pattern_id(format(family)) == family);
-      REQUIRE(id_of_shape(family_text(shape, family.word)).hash == family.hash);
+      family_set one;
+      one.add(family);
+      REQUIRE(one.find(shape) == family);
     }
     std::ranges::replace(line, '7', '8');
     REQUIRE(shape_of(line) == shape);
@@ -135,7 +139,7 @@ TEST_CASE("shapes: those that differ in one word are merged from 20 on, in any o
     const auto families = merged(shapes);
     REQUIRE(families.size() == 1);  // the only word of a message does not vary
     CHECK(families[0].text == "login of <*> refused");
-    CHECK(families[0].id.word == 3);
+    CHECK(families[0].id.varying == word_bit(2));
     CHECK(families[0].members.size() == 20);
   }
 }
@@ -183,7 +187,7 @@ TEST_CASE("shapes: a packed table is read back, and refused if it is cut short")
 
 TEST_CASE("shapes: a condition on _pattern takes the ids of shapes and of families") {
   const std::string disk = format(id_of_shape("disk <*> is full"));
-  const std::string login = format(families_of("login of ann refused")[2]);
+  const std::string login = format(shape_words("login of ann refused").family(word_bit(2)));
   CHECK(meets_pattern_condition("_pattern=" + disk, R"({"msg":"disk 7 is full"})"));
   CHECK_FALSE(meets_pattern_condition("_pattern=" + disk, "disk 7 is gone"));
   const std::string without = "_pattern!=" + disk + "," + login;
@@ -201,7 +205,7 @@ TEST_CASE("K32: between nodes a condition on _pattern has a name that older ones
   const auto q = parse_query({{"where", condition}}, from_unix_ms(1));
   REQUIRE(q);
   const parameters sent = to_parameters(*q);
-  CHECK(std::ranges::count(sent, parameters::value_type{"pattern1", condition}) == 1);
+  CHECK(std::ranges::count(sent, parameters::value_type{"pattern2", condition}) == 1);
   const auto received = parse_query(sent, from_unix_ms(1));
   REQUIRE(received);
   CHECK(received->where.texts() == std::vector{condition});
@@ -223,8 +227,8 @@ TEST_CASE("new patterns: the periods cover all earlier time, and what they have 
   }
   CHECK(reached_ms == 0);
   CHECK(patterns.doubted() == new_patterns::doubt::none);
-  REQUIRE(patterns.rows().size() == 1);
-  CHECK(patterns.rows()[0].text == "disk is full");
+  REQUIRE(patterns.patterns().size() == 1);
+  CHECK(patterns.patterns()[0].text == "disk is full");
 }
 
 TEST_CASE("new patterns: certainty ends at the first period that may lack shapes") {
@@ -233,9 +237,9 @@ TEST_CASE("new patterns: certainty ends at the first period that may lack shapes
   const ulid checked = patterns.next_query()->from;
   patterns.learn(table_of_shapes(logins_of(0, 12)), doubt::none);
   patterns.learn(table_of_shapes({"a", "b", "c"}, 2), doubt::none);
-  CHECK(patterns.rows().size() == 2);
+  CHECK(patterns.patterns().size() == 2);
   patterns.learn(table_of_shapes(logins_of(12, 8)), doubt::none);
-  CHECK(patterns.rows().size() == 1);
+  CHECK(patterns.patterns().size() == 1);
   CHECK(patterns.doubted() == doubt::too_many_shapes);
   CHECK(patterns.checked_from() == checked);
 }

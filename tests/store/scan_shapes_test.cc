@@ -23,6 +23,7 @@ test::plain_records shop_records(bool json) {
   for (std::size_t i = 0; i < shop_lines; ++i) {
     auto [level, message] = kinds[random.below(kinds.size())];
     if (i == rare_shop_line) message = "certificate expires tomorrow";
+    if (i == rare_shop_line) level = "warn";
     if (i == 100) level = "audit";
     message.append(" ").append(std::to_string(random.next())).append(150, '0');
     std::string text = json ? "{" : "";
@@ -33,6 +34,10 @@ test::plain_records shop_records(bool json) {
     records.push_back({ulid::make(test::first_ms + i * 10, stream, i), "shop", std::move(text)});
   }
   return records;
+}
+
+std::string shop_warning(const std::string& message) {
+  return shape_of("level=warn msg=\"" + message + "\"");
 }
 
 class shop_store {
@@ -125,12 +130,14 @@ TEST_CASE("patterns: each line counts once, from its text and from cached shapes
   check_shop_patterns(store, {});  // the segments overlap
   store.merge();
   REQUIRE(store.world.log().live().front()->footer.has_columnar_blocks() == json);
-  const std::string slow = format(id_of_shape("slow query <*>"));
+  const std::string slow = format(id_of_shape(shop_warning("slow query 1")));
+  const std::string old_slow = ids_of_old_shape("slow query <*>").front();
   const std::vector<parameters> questions{
       {{"where", "level>=warn"}},
       {{"where", "level=audit"}},
       {{"where", "level!=info"}, {"where", "_pattern!=" + slow}},
       {{"where", "_pattern=" + slow}},
+      {{"where", "_pattern=" + old_slow}},
       {{"where", "host=a"}},
       {{"q", "query 1"}},
       {{"from", format(store.records[3333].id)}, {"to", format(store.records[9999].id)}}};
@@ -169,12 +176,13 @@ TEST_CASE("K31: a merge keeps shapes in the footer, and they exclude blocks", "[
   const segment_ptr segment = store.world.log().live().front();
   REQUIRE(segment->footer.shapes.rules == shape_rules);
   CHECK(store.seek("oh no").blocks.empty());
-  const selection rare = store.seek("certificate expires now <*>");
+  const selection rare = store.seek(shop_warning("certificate expires now 1"));
   REQUIRE(rare.blocks.size() == 1);
   CHECK(rare.blocks[0].min <= store.records[rare_shop_line].id);
   CHECK(store.records[rare_shop_line].id <= rare.blocks[0].max);
-  CHECK(store.seek("fast query <*>").blocks.size() == segment->footer.blocks.size());
-  CHECK(store.seek("fast query <*>", {id_of_shape("slow query <*>")}).blocks.empty());
+  CHECK(store.seek(shop_warning("fast query 1")).blocks.size() == segment->footer.blocks.size());
+  CHECK(store.seek(shop_warning("fast query 1"), {id_of_shape(shop_warning("slow query 1"))})
+            .blocks.empty());
 
   SECTION("later merges do so too, without another question") {
     REQUIRE(store.world.consume(test::lines(test::first_ms + 5, 1, 10, "shop")));

@@ -30,10 +30,10 @@ class new_patterns {
   void leave_out_bucket(const ulid& on_disks_from);
 
   // Those that have not been found in earlier lines.
-  const std::vector<shape_row>& rows() const { return rows_; }
+  std::vector<shape_row> patterns() const;
   const ulid& since() const { return q_.from; }
   doubt doubted() const { return rows_.empty() ? doubt::none : doubt_; }
-  // No match from here up to since() has any of rows().
+  // No match from here up to since() has any of patterns().
   const ulid& checked_from() const { return checked_from_; }
 
  private:

@@ -52,8 +52,9 @@ class shape_table final : public aggregate {
   // For many lines at once. Valid until the next call. Null if there is no room: add_ungrouped().
   shape_row* row_for(std::string_view shape);
   void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
+  void add_row(const shape_row& row);
   // Turns the rows into patterns.
-  void merge_families();
+  void merge_families(family_kinds kinds = family_kinds::all);
 
   void merge(const aggregate& table) override;
   // Footers hold these bytes too. unpack() may also add to a table that is not empty.
@@ -72,14 +73,13 @@ class shape_table final : public aggregate {
   std::optional<std::size_t> find(const pattern_id& id, std::string_view text) const;
   std::optional<std::size_t> find_family(std::string_view shape) const;
   shape_row& append(const pattern_id& id, std::string_view text);
-  void add_row(const shape_row& row);
   void reindex();
 
   std::uint32_t spans_;
   std::size_t rows_max_;
   std::vector<shape_row> rows_;
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> index_;
-  std::size_t families_ = 0;
+  family_set families_;
   bool crowded_ = false;  // merging has made too little room to try it again
   std::uint64_t ungrouped_ = 0;
 };

@@ -1,10 +1,10 @@
 // The shapes that may be new, as a hint for the search in earlier lines: of interest are only lines
-// with one of these shapes, or with one that differs from it in one word. Immutable and
+// with one of these shapes, or with one that could be in a family with it. Immutable and
 // thread-safe.
 #pragma once
 
 #include <string>
-#include <unordered_set>
+#include <unordered_map>
 #include <vector>
 
 #include "oklog/query/shape_table.h"
@@ -14,6 +14,9 @@ namespace oklog {
 // With more shapes a hint would exclude too little to pay.
 inline constexpr std::size_t sought_shapes_max = 256;
 inline constexpr std::size_t known_ids_max = 4096;
+
+// Words in lower case, of which a line has at least one.
+using word_choice = std::vector<std::string>;
 
 class sought_shapes {
  public:
@@ -25,17 +28,15 @@ class sought_shapes {
 
   // Whether lines of this row may be of interest.
   bool concerns(const shape_row& row) const;
-  // For each shape, at least two words in lower case, of which a line of interest has all but one.
+  // For each shape, the choices that a line of interest meets.
   // Empty if some shape has too few words that filters can look for.
-  const std::vector<std::vector<std::string>>& words() const { return words_; }
+  const std::vector<std::vector<word_choice>>& words() const { return words_; }
 
  private:
-  bool may_be_in_family(std::string_view family) const;
-
   std::vector<std::string> texts_;
-  std::vector<pattern_id> known_;                           // sorted
-  std::unordered_set<pattern_id, pattern_id_hash> sought_;  // the shapes and their families
-  std::vector<std::vector<std::string>> words_;
+  std::vector<pattern_id> known_;                                                         // sorted
+  std::unordered_map<pattern_id, std::vector<std::size_t>, pattern_id_hash> by_outline_;  // texts
+  std::vector<std::vector<word_choice>> words_;
 };
 
 }  // namespace oklog

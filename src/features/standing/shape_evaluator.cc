@@ -15,14 +15,16 @@ constexpr std::size_t shapes_between_sweeps = 1000;
 constexpr std::int64_t undelivered_kept_ms = 86'400'000;
 // A message links to its lines, and to this much time around them.
 constexpr std::int64_t linked_margin_ms = 60'000;
-constexpr std::size_t reported_shape_bytes_max = 200;
+constexpr std::size_t reported_shape_bytes_max = 400;
+// Added to the key of the memory, for what it has inherited.
+constexpr const char* inherited_suffix = "-inherited";
 
 std::int64_t as_ms(duration d) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
 }
 
-std::string basis_of(const alert_rule& rule) {
-  return to_hex(xxh3_128(std::to_string(shape_rules) + ' ' + short_duration(rule.new_within) + ' ' +
+std::string basis_of(const alert_rule& rule, std::uint32_t rules) {
+  return to_hex(xxh3_128(std::to_string(rules) + ' ' + short_duration(rule.new_within) + ' ' +
                          rule.question));
 }
 
@@ -31,7 +33,7 @@ struct found_pattern {
   ulid line;
 };
 
-// Shapes that differ in one word are shown as one.
+// A family is shown as one.
 std::vector<found_pattern> patterns_of(const std::vector<const seen_shape*>& found) {
   std::vector<std::string_view> shapes;
   shapes.reserve(found.size());
@@ -43,8 +45,8 @@ std::vector<found_pattern> patterns_of(const std::vector<const seen_shape*>& fou
   }
   std::vector<found_pattern> patterns;
   for (std::size_t i = 0; i < shown.size(); ++i) {
-    std::optional<std::string>& text = shown[i];
-    if (text) patterns.push_back({std::move(*text), found[i]->line});
+    const std::optional<std::string>& text = shown[i];
+    if (text) patterns.push_back({shown_shape_with_level(*text), found[i]->line});
   }
   return patterns;
 }
@@ -60,7 +62,7 @@ shape_evaluator::shape_evaluator(alert_rule rule, std::int64_t now)
     : rule_(std::move(rule)),
       window_(as_ms(rule_.new_within)),
       step_(std::min(window_ / 24, as_ms(std::chrono::hours(1)))),
-      basis_(basis_of(rule_)),
+      basis_(basis_of(rule_, shape_rules)),
       now_(now) {
   targets_.reserve(rule_.notify.size());
   for (const std::string& address : rule_.notify) targets_.push_back(target_key(address));
@@ -68,11 +70,42 @@ shape_evaluator::shape_evaluator(alert_rule rule, std::int64_t now)
 
 void shape_evaluator::load_state(const alert_state& before) {
   for (const auto& [about, message] : before.shape_messages) messages_[about].merge(message);
+  if (const auto old = before.shapes.find(basis_of(rule_, old_shape_rules));
+      old != before.shapes.end()) {
+    inherit(old->second);
+  }
+  if (const auto saved = before.shapes.find(basis_ + inherited_suffix);
+      saved != before.shapes.end()) {
+    inherited_.merge(saved->second);
+  }
   const auto ours = before.shapes.find(basis_);
   if (ours == before.shapes.end()) return;
   memory_.merge(ours->second);
   has_unreported_ = true;  // pass_time() finds out
   needs_sweep_ = true;
+}
+
+void shape_evaluator::inherit(const shape_memory& old) {
+  shape_memory without_texts = times_of(old);
+  for (const auto& [id, shape] : old.seen) without_texts.seen[id].last = shape.last;
+  inherited_.merge(without_texts);
+}
+
+// After an upgrade the stored lines are learned again, but some may have expired, or been on a node
+// that was down. For those, what the older version knew has to do.
+bool shape_evaluator::only_looks_new(std::string_view old_shape, std::int64_t at) {
+  if (!needs_old_shapes()) return false;
+  const bool some_expired = memory_.first_line > std::max(inherited_.first_line, at - window_);
+  for (const std::string& id : ids_of_old_shape(with_replacements(old_shape))) {
+    const auto known = inherited_.seen.find(id);
+    if (known == inherited_.seen.end() || known->second.last + window_ < at) continue;
+    if (at < memory_.learns_to) {
+      known->second.found = memory_.learns_to;
+      changed_inherited_.insert(id);
+    }
+    return some_expired || known->second.found == 0;
+  }
+  return false;
 }
 
 void shape_evaluator::note_first_line(std::int64_t at) {
@@ -113,14 +146,10 @@ bool shape_evaluator::refresh(const std::string& id, std::int64_t at) {
 // The same for a family of the shape. Its further shapes are not kept one by one, so that a flood
 // of names cannot push rare shapes out.
 bool shape_evaluator::refresh_family(std::string_view shape, std::int64_t at) {
-  return std::ranges::any_of(families_of(shape), [&](const pattern_id& family) {
-    const std::string id = format(family);
-    if (refresh(id, at)) return true;
-    const auto size = family_sizes_.find(family);
-    if (size == family_sizes_.end() || size->second < merged_shapes_min) return false;
-    remember(id).last = rounded_up(at);
-    return true;
-  });
+  const std::optional<pattern_id> family = families_.family_for(shape);
+  if (!family) return false;
+  if (const std::string id = format(*family); !refresh(id, at)) remember(id).last = rounded_up(at);
+  return true;
 }
 
 seen_shape& shape_evaluator::remember(const std::string& id) {
@@ -128,24 +157,23 @@ seen_shape& shape_evaluator::remember(const std::string& id) {
   return memory_.seen[id];
 }
 
-void shape_evaluator::count_in_families(std::string_view shape) {
-  for (const pattern_id& family : families_of(shape)) ++family_sizes_[family];
-}
-
 void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
-                          const ulid& line) {
+                          const ulid& line, std::string_view old_shape) {
   if (shape.empty() || (erased_ && erased_->meets(line, line))) return;
-  if (!valid_utf8(shape)) return add(with_replacements(shape), at, now, line);  // saved as JSON
+  if (!valid_utf8(shape)) {  // it is saved as JSON
+    return add(with_replacements(shape), at, now, line, old_shape);
+  }
   if (needs_sweep_) sweep();
   at = std::min(at, now);
   const std::string id = format(id_of_shape(shape));
   if (refresh(id, at) || refresh_family(shape, at)) return;
-  if (!memory_.seen.contains(id)) count_in_families(shape);
+  families_.add(shape);
   seen_shape& entry = remember(id);
   entry.text = shape;
   entry.line = line;
   entry.last = rounded_up(at);
-  if (const auto from = begins(); from && at >= *from) {
+  const bool inherited = only_looks_new(old_shape, at);
+  if (const auto from = begins(); from && at >= *from && !inherited) {
     entry.new_at = at;
     entry.found = std::max(now, memory_.reported + 1);
     has_unreported_ = true;
@@ -162,8 +190,13 @@ void shape_evaluator::sweep() {
   });
   if (memory_.trim()) overflowed_at_ = now_;
   std::erase_if(changed_shapes_, [this](const auto& id) { return !memory_.seen.contains(id); });
-  family_sizes_.clear();
-  for (const auto& [id, shape] : memory_.seen) count_in_families(shape.text);
+  std::erase_if(inherited_.seen,
+                [this](const auto& one) { return one.second.last + window_ < memory_.read_to; });
+  families_ = {};
+  for (const auto& [key, shape] : memory_.seen) {
+    families_.add(shape.text);
+    if (const auto id = parse_pattern_id(key); id && id->is_family()) families_.add_family(*id);
+  }
   added_since_sweep_ = 0;
   needs_sweep_ = false;
 }
@@ -267,6 +300,11 @@ alert_state shape_evaluator::take_changes() {
     const auto message = messages_.find(about);
     if (message != messages_.end()) changes.shape_messages.emplace(*message);
   }
+  for (const std::string& id : std::exchange(changed_inherited_, {})) {
+    const auto known = inherited_.seen.find(id);
+    if (known != inherited_.seen.end())
+      changes.shapes[basis_ + inherited_suffix].seen.emplace(*known);
+  }
   if (!std::exchange(times_changed_, false) && changed_shapes_.empty()) return changes;
   shape_memory& piece = changes.shapes[basis_] = times_of(memory_);
   for (const std::string& id : std::exchange(changed_shapes_, {})) {
@@ -279,6 +317,7 @@ alert_state shape_evaluator::everything() const {
   alert_state all;
   all.shape_messages = messages_;
   all.shapes.emplace(basis_, memory_).first->second.trim();
+  if (needs_old_shapes()) all.shapes.emplace(basis_ + inherited_suffix, inherited_);
   return all;
 }
 

@@ -1,7 +1,7 @@
 // Decides which shapes of lines (query/shape.h) are new, for a rule with "new". Pure.
 //
-// A shape is new if no matching line had it within the rule's time before, and if fewer than 20
-// known shapes differ from it in the same one word. Lines from before the rule first ran, and those
+// A shape is new if no matching line had it within the rule's time before, and if it belongs
+// to no family of known shapes. Lines from before the rule first ran, and those
 // of the first day with lines, are only learned. New shapes are gathered into at most one message a
 // minute. Each message is an alert of its own, which fires for an hour and ends without a message.
 #pragma once
@@ -12,11 +12,10 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "features/standing/alert_source.h"
-#include "oklog/query/shape.h"
+#include "oklog/query/known_shapes.h"
 
 namespace oklog::standing {
 
@@ -40,7 +39,10 @@ class shape_evaluator final : public alert_source {
   std::int64_t start_reading(std::int64_t now);
   // A match dated `at`. Matches come roughly in order of time, and may be repeated. `line` is
   // its id.
-  void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {});
+  void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {},
+           std::string_view old_shape = {});
+  // Whether add() needs the shape by old_shape_rules too: for the rule's time after an upgrade.
+  bool needs_old_shapes() const { return !inherited_.seen.empty(); }
   // All matches before `at` have been added.
   void note_read(std::int64_t at);
   std::int64_t read_to() const { return memory_.read_to; }
@@ -69,7 +71,8 @@ class shape_evaluator final : public alert_source {
   bool refresh_family(std::string_view shape, std::int64_t at);
   seen_shape& remember(const std::string& id);
   std::int64_t rounded_up(std::int64_t at) const { return (at / step_ + 1) * step_; }
-  void count_in_families(std::string_view shape);
+  void inherit(const shape_memory& old);
+  bool only_looks_new(std::string_view old_shape, std::int64_t at);
   void sweep();
   std::vector<const seen_shape*> unreported() const;
   void report(std::int64_t now);
@@ -83,7 +86,11 @@ class shape_evaluator final : public alert_source {
   std::vector<std::string> targets_;  // their keys in alert_record::told
   erased_ptr erased_;                 // may be null
   shape_memory memory_;
-  std::unordered_map<pattern_id, std::size_t, pattern_id_hash> family_sizes_;
+  known_shapes families_;  // of memory_
+  // What the rule knew by old_shape_rules, without texts. Here `found` is set for a pattern whose
+  // stored lines have been learned again.
+  shape_memory inherited_;
+  std::set<std::string> changed_inherited_;
   std::map<alert_key, alert_record, std::less<>> messages_;
   std::set<std::string> changed_shapes_;
   std::set<alert_key> changed_messages_;

@@ -14,7 +14,7 @@ inline constexpr std::size_t shapes_remembered_max = 10'000;
 inline constexpr std::size_t shape_memory_bytes_max = std::size_t{2} * 1024 * 1024;  // as JSON
 
 struct seen_shape {
-  std::string text;         // empty for a family of shapes that differ in one word
+  std::string text;         // empty for a family of shapes
   std::int64_t last = 0;    // the time of its latest line, rounded up
   std::int64_t new_at = 0;  // the time of the line with which it was new; 0: it never was
   std::int64_t found = 0;   // when that was noticed

@@ -2,25 +2,86 @@
 
 #include <algorithm>
 
+#include "oklog/base/hash.h"
+#include "query/shapes/shape_words.h"
+
 namespace oklog {
+namespace {
+
+// Of further shapes only hashes are kept, so they form no families of several words.
+constexpr std::size_t known_texts_max = 20'000;
+// Similar shapes are searched for families again once they have grown by this fraction.
+constexpr std::size_t unsettled_share = 32;
+
+std::vector<std::uint64_t> hashes_of_shape_values(const shape_words& words) {
+  std::vector<std::uint64_t> hashes;
+  for_each_word(words.values(), [&](std::size_t i) { hashes.push_back(xxh3_64(words[i])); });
+  return hashes;
+}
+
+word_bits shape_values_unlike(const std::vector<std::uint64_t>& hashes, const shape_words& words) {
+  word_bits unlike = 0;
+  auto hash = hashes.begin();
+  for_each_word(words.values(), [&](std::size_t i) {
+    if (xxh3_64(words[i]) != *hash++) unlike |= word_bit(i);
+  });
+  return unlike;
+}
+
+}  // namespace
 
 void known_shapes::add(std::string_view shape) {
   if (!seen_.try_emplace(id_of_shape(shape), 1).second) return;
-  ++shapes_;
-  for (const pattern_id& family : families_of(shape)) ++seen_[family];
+  const shape_words words(shape);
+  if (++shapes_ <= known_texts_max) similar_[words.outline()].texts.emplace_back(shape);
+  for (const pattern_id& family : words.families_of_one_word()) {
+    if (++seen_[family] == merged_shapes_min) families_.add(family);
+  }
+  if (words.values() == 0) return;
+  seen_values& values = values_[words.family(words.values())];
+  if (values.first.empty()) values.first = hashes_of_shape_values(words);
+  values.varied |= shape_values_unlike(values.first, words);
 }
 
-void known_shapes::add_family(const pattern_id& family) {
-  std::size_t& members = seen_[family];
-  members = std::max(members, merged_shapes_min);
+void known_shapes::settle() {
+  for (auto& [outline, similar] : similar_) settle(similar);
 }
 
-bool known_shapes::covers(std::string_view shape) const {
-  if (has(id_of_shape(shape))) return true;
-  return std::ranges::any_of(families_of(shape), [this](const pattern_id& family) {
-    const auto found = seen_.find(family);
-    return found != seen_.end() && found->second >= merged_shapes_min;
-  });
+void known_shapes::settle(similar_shapes& similar) {
+  if (similar.texts.size() < merged_shapes_min || similar.texts.size() == similar.settled) return;
+  similar.settled = similar.texts.size();
+  const std::vector<std::string_view> texts(similar.texts.begin(), similar.texts.end());
+  for (const shape_family& family : merge_shapes(texts, family_kinds::several_words)) {
+    families_.add(family.id);
+  }
+}
+
+std::optional<pattern_id> known_shapes::family_for(std::string_view shape) {
+  const shape_words words(shape);
+  if (const auto at = values_.find(words.family(words.values())); at != values_.end()) {
+    const auto& [first, varied] = at->second;
+    if (varied != 0 && (shape_values_unlike(first, words) & ~varied) == 0)
+      return words.family(varied);
+  }
+  if (const auto at = similar_.find(words.outline()); at != similar_.end()) {
+    similar_shapes& similar = at->second;
+    if (similar.texts.size() > similar.settled + similar.settled / unsettled_share) settle(similar);
+  }
+  return families_.find(shape);
+}
+
+bool known_shapes::covers(std::string_view shape) {
+  return seen_.contains(id_of_shape(shape)) || family_for(shape).has_value();
+}
+
+bool known_shapes::has_member(const pattern_id& family, std::string_view text) const {
+  if (std::has_single_bit(family.varying)) return seen_.contains(family);
+  const auto at = similar_.find(shape_words(text).outline());
+  if (at == similar_.end()) return false;
+  family_set one;
+  one.add(family);
+  return std::ranges::any_of(at->second.texts,
+                             [&](const std::string& shape) { return one.find(shape).has_value(); });
 }
 
 }  // namespace oklog

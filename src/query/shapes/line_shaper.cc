@@ -5,36 +5,14 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/field_pairs.h"
-#include "query/fields/word_table.h"
 #include "query/match/line_text.h"
+#include "query/shapes/message_member.h"
 
 namespace oklog {
 namespace {
 
 constexpr int nested_messages_max = 3;
 constexpr std::size_t path_part_bytes_max = 32;
-
-// Names under which log libraries put the message. The lowest rank wins.
-using message_name = known_word<int>;
-constexpr word_table message_names(std::array{
-    message_name{"@mt", 0}, message_name{"message", 1}, message_name{"msg", 2},
-    message_name{"@message", 3}, message_name{"@m", 4}, message_name{"short_message", 5},
-    message_name{"log", 6}, message_name{"body", 7}, message_name{"event", 8},
-    message_name{"textpayload", 9}, message_name{"text", 10}});
-
-// As written, with its escapes.
-std::optional<std::string_view> message_member(const json_object& json) {
-  std::optional<std::string_view> message;
-  int best = 0;
-  for (std::size_t i = 0; i < json.end(); i = json[i].next) {
-    if (json[i].kind != json_kind::text || json[i].size == 0) continue;
-    const int* const rank = message_names.find(json.name(json[i]));
-    if (rank == nullptr || (message && best < *rank)) continue;
-    best = *rank;
-    message = json.value(json[i]);
-  }
-  return message;
-}
 
 // The message of logfmt. Without quotes it has to be a word: `msg=audit(1364481363.243:24287):` is
 // no message.
@@ -50,20 +28,56 @@ std::optional<field_pair> message_pair(std::string_view text) {
   return std::nullopt;
 }
 
+// A quick test for a key that names_failure(). Most lines have none.
+bool may_have_failure_pair(std::string_view text) {
+  for (std::size_t at = text.find('='); at != text.npos; at = text.find('=', at + 1)) {
+    std::size_t key = at;
+    while (key > 0 && text[key - 1] > ',' && text[key - 1] != '=') --key;
+    if (names_failure(text.substr(key, at - key))) return true;
+  }
+  return false;
+}
+
+// "fail: Shop.Orders[0]": the console logger of .NET puts the message on the next line.
+bool is_dotnet_heading(std::string_view line) {
+  const std::size_t colon = line.rfind(": ");
+  if (colon == line.npos || colon < 4 || !trim_right(line).ends_with(']')) return false;
+  return line.find(' ', colon + 2) == line.npos &&
+         level_of_word(line.substr(colon - 4, 4)) != line_level::none;
+}
+
 }  // namespace
 
-std::string_view line_shaper::shape(std::string_view text, const field_line& parsed) {
-  out_.clear();
-  texts_.clear();
+std::string_view line_shaper::shape(std::string_view text, const field_line& parsed,
+                                    line_level level) {
+  begin(false);
   add_line(text, parsed, 0);
+  add_failure();
+  out_.end_with(level);
   return out_.shape();
+}
+
+std::string_view line_shaper::old_shape(std::string_view text) {
+  begin(true);
+  add_message(text, -1);
+  return out_.shape();
+}
+
+void line_shaper::begin(bool old_rules) {
+  old_rules_ = old_rules;
+  out_.clear(old_rules);
+  texts_.clear();
+  failure_ = {};
 }
 
 void line_shaper::add_line(std::string_view text, const field_line& parsed, int depth) {
   if (!parsed.has_json()) {
     return add_plain(line_text::is_whole(text, false) ? text : line_text(text, false).view());
   }
-  if (const auto message = message_member(parsed.json())) {
+  // The JSON is only the end of a trace, such as the answer that an exception quotes.
+  if (!old_rules_ && trim(parsed.front()).find('\n') != text.npos) return add_plain(text);
+  note(failure_in_members(parsed.json(), texts_));
+  if (const auto message = (old_rules_ ? old_message_member : message_member)(parsed.json())) {
     return add_message(texts_.decoded(*message), depth);
   }
   // The text before the JSON is the message. If there is none, the names have to do.
@@ -73,13 +87,13 @@ void line_shaper::add_line(std::string_view text, const field_line& parsed, int 
 
 // Container runtimes and shippers wrap a whole line into the message of another.
 void line_shaper::add_message(std::string_view message, int depth) {
-  if (depth == nested_messages_max) return out_.add(message);
+  if (depth == nested_messages_max) return add_text(message);
   message_.read(message, texts_);
   add_line(message, message_, depth + 1);
 }
 
 void line_shaper::add_member_names(const json_object& json) {
-  out_.clear();
+  out_.clear(old_rules_);
   out_.add_fixed("{");
   for (std::size_t i = 0; i < json.end() && !json.is_array(); i = json[i].next) {
     if (i > 0) out_.add(", ");
@@ -95,12 +109,54 @@ void line_shaper::add_plain(std::string_view text) {
     text = head->rest;
   }
   if (const auto pair = message_pair(text)) {
-    return out_.add(pair->quoted ? texts_.decoded(pair->value) : pair->value);
+    if (may_have_failure_pair(text)) note(failure_in_pairs(text, texts_));
+    if (text.find('\n') != text.npos) note(failure_below(text));
+    return add_text(pair->quoted ? texts_.decoded(pair->value) : pair->value);
   }
   const bool quotes = text.find('"') != text.npos;
   const auto request = quotes ? access_line_of(text) : std::nullopt;
   if (request && request->path.starts_with('/')) return add_request(*request);
+  add_text(text);
+  if (out_.full() && failure_.empty() && may_have_failure_pair(text)) {
+    note(failure_in_pairs(text, texts_));
+  }
+}
+
+// A message, which may have a trace below it.
+void line_shaper::add_text(std::string_view text) {
   out_.add(text);
+  if (old_rules_ || trim_right(text).find('\n') == text.npos) return;
+  text = texts_.uncoloured(text);
+  if (std::string_view below = text; is_dotnet_heading(take_until(below, '\n'))) {
+    while (trim_left(below).starts_with("=> ")) take_until(below, '\n');  // scopes
+    out_.add(below);
+    text = below;
+  }
+  note(failure_below(text));
+}
+
+// What an inner line says counts for more than what its shipper says.
+void line_shaper::note(const line_failure& failure) {
+  if (!failure.empty()) failure_ = failure;
+}
+
+void line_shaper::add_failure() {
+  add_failure(failure_.error);
+  if (out_.full() && failure_.root_cause.empty()) {
+    // Go and Rust write a chain of errors in one line, with the root cause at its end.
+    const std::string_view chain = take_until(failure_.error.text, '\n');
+    const std::size_t last = chain.rfind(": ");
+    if (last != chain.find(": ")) failure_.root_cause.text = chain.substr(last + 2);
+  }
+  add_failure(failure_.root_cause);
+}
+
+void line_shaper::add_failure(const line_failure::part& part) {
+  if (part.empty()) return;
+  out_.begin_failure();
+  out_.add(part.type);
+  if (!part.type.empty() && !part.text.empty()) out_.add(": ");
+  out_.add(part.text);
 }
 
 // "GET /users/<*>/orders 200": here the path and the status are the message.

@@ -22,9 +22,18 @@ ulid id_before(const ulid& id) {
 
 new_patterns::new_patterns(query q, shape_table recent)
     : q_(std::move(q)), asked_from_(q_.from), checked_from_(q_.from) {
-  recent.merge_families();
+  // Whether a value has varied is for the earlier lines to say: a first `result=failed` is new.
+  recent.merge_families(family_kinds::one_word);
   rows_ = recent.rows();
   seek_rows();
+}
+
+std::vector<shape_row> new_patterns::patterns() const {
+  if (rows_.empty()) return {};
+  shape_table table(static_cast<std::uint32_t>(rows_.front().counts.size()));
+  for (const shape_row& row : rows_) table.add_row(row);
+  table.merge_families();
+  return table.rows();
 }
 
 ulid new_patterns::next_from() const {
@@ -46,20 +55,21 @@ std::optional<query> new_patterns::next_query() const {
 
 void new_patterns::learn(const shape_table& earlier, doubt lacking) {
   for (const shape_row& row : earlier.rows()) {
-    if (row.id.word > 0) {
+    if (row.id.is_family()) {
       known_.add_family(row.id);
     } else if (sought_->concerns(row)) {
       known_.add(row.text);
       if (known_ids_.size() < known_ids_max) known_ids_.push_back(row.id);
     }
   }
+  known_.settle();
   std::erase_if(rows_, [this](const shape_row& row) {
-    return row.id.word > 0 ? known_.has(row.id) : known_.covers(row.text);
+    return known_.covers(row.text) || (row.id.is_family() && known_.has_member(row.id, row.text));
   });
   seek_rows();
   // A family that was merged to make room hides which members it had.
   const auto hides = [this](const shape_row& row) {
-    return row.id.word > 0 && sought_->concerns(row);
+    return row.id.is_family() && sought_->concerns(row);
   };
   const bool hidden = earlier.ungrouped() > 0 || std::ranges::any_of(earlier.rows(), hides);
   if (lacking == doubt::none && hidden) lacking = doubt::too_many_shapes;

@@ -48,7 +48,7 @@ std::vector<ranked_pattern> ranked_patterns(const std::vector<shape_row>& rows,
 ordered_json pattern_json(const shape_row& row) {
   const bool has_level = row.level != line_level::none;
   return {{"id", format(row.id)},
-          {"pattern", row.text},
+          {"pattern", shown_shape(row.text)},
           {"lines", row.lines},
           {"counts", row.counts},
           {"level", has_level ? ordered_json(name(row.level)) : ordered_json()},
@@ -94,7 +94,7 @@ result<pattern_order> parse_pattern_order(std::string_view text) {
 std::string shape_table::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
                                  const count_report& report) const {
   const new_patterns* const found = report.only_new;
-  const std::vector<shape_row> rows = found != nullptr ? found->rows() : patterns_in(*this);
+  const std::vector<shape_row> rows = found != nullptr ? found->patterns() : patterns_in(*this);
   ordered_json j;
   if (report.done) j["done"] = *report.done;
   j["rules"] = shape_rules;

@@ -14,26 +14,33 @@ result<pattern_set> pattern_set::parse(std::string_view ids) {
   }
   pattern_set set;
   for (const std::string_view text : texts) {
+    if (const auto old = parse_old_pattern_id(trim(text))) {
+      set.old_ids_.insert(*old);
+      set.old_words_.insert(old->word);
+      continue;
+    }
     const auto id = parse_pattern_id(trim(text));
     if (!id) {
       return fail(errc::invalid, "\"" + excerpt(text) + "\" is not the id of a pattern, as " +
                                      "`oklog patterns` shows it");
     }
-    set.ids_.push_back(*id);
-    if (id->word > 0 && std::ranges::count(set.words_, id->word) == 0)
-      set.words_.push_back(id->word);
+    if (id->is_family()) {
+      set.families_.add(*id);
+    } else {
+      set.shapes_.insert(*id);
+    }
   }
-  std::sort(set.ids_.begin(), set.ids_.end());
-  std::ranges::sort(set.words_);
   return set;
 }
 
 bool pattern_set::has(std::string_view shape) const {
-  const auto named = [this](const pattern_id& id) {
-    return std::binary_search(ids_.begin(), ids_.end(), id);
-  };
-  return named(id_of_shape(shape)) ||
-         (!words_.empty() && std::ranges::any_of(families_at(shape, words_), named));
+  if (!shape.starts_with(old_shape_mark)) {
+    return shapes_.contains(id_of_shape(shape)) || families_.find(shape).has_value();
+  }
+  return std::ranges::any_of(old_words_, [&](std::uint32_t word) {
+    const auto id = old_id_at(shape.substr(old_shape_mark.size()), word);
+    return id && old_ids_.contains(*id);
+  });
 }
 
 }  // namespace oklog

@@ -7,6 +7,9 @@
 
 namespace oklog {
 
+// Stands before a shape's error, and before its root cause.
+inline constexpr char failure_mark = '\n';
+
 namespace shape_byte {
 // Bytes of words. Those of one word are combined with |.
 inline constexpr std::uint8_t plain = 0;
@@ -43,6 +46,13 @@ constexpr std::uint8_t shape_kind(char c) {
 
 constexpr bool in_word(char c) {
   return shape_kind(c) < shape_byte::blank;
+}
+
+// The size of the word with which this part of a shape begins; 0 if there is none.
+constexpr std::size_t shape_word_size(std::string_view rest) {
+  std::size_t size = 0;
+  while (size < rest.size() && in_word(rest[size]) && rest[size] != ':') ++size;
+  return size;
 }
 
 // The size of the character that begins `text` and is no part of a word. REQUIRES: not empty.

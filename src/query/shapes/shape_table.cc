@@ -8,6 +8,7 @@
 #include "oklog/query/grouping.h"
 #include "oklog/query/histogram.h"
 #include "query/counts/packed_counts.h"
+#include "query/shapes/shape_words.h"
 
 namespace oklog {
 namespace {
@@ -20,7 +21,7 @@ void add_lines_of(const shape_row& from, shape_row& to) {
 std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t spans) {
   shape_row row;
   row.text = take_text(in);
-  const std::uint64_t word = in.take_varint();
+  const word_bits varying = in.take_varint();
   const auto level = in.take_int<std::uint8_t>();
   row.first = unpack_id(in);
   row.last = unpack_id(in);
@@ -28,10 +29,10 @@ std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t spans)
   row.counts.resize(spans);
   if (!unpack_counts(in, {&row.shapes, 1}) || !unpack_counts(in, row.counts)) return std::nullopt;
   // A family's text is longer than its members if their words are shorter than the mark.
-  const bool fits = row.text.size() <= shape_bytes_max + variable_mark.size() &&
-                    row.example.size() <= example_bytes_max && word <= shape_bytes_max;
+  const bool fits = row.text.size() <= shape_bytes_max + varying_words_max * variable_mark.size() &&
+                    row.example.size() <= example_bytes_max;
   if (!fits || level >= line_levels || row.last < row.first) return std::nullopt;
-  row.id = {xxh3_64(row.text), static_cast<std::uint32_t>(word)};
+  row.id = {xxh3_64(row.text), varying};
   row.level = static_cast<line_level>(level);
   row.lines = std::accumulate(row.counts.begin(), row.counts.end(), std::uint64_t{0});
   return row;
@@ -88,20 +89,17 @@ shape_row* shape_table::find_or_add(const pattern_id& id, std::string_view text)
 
 std::optional<std::size_t> shape_table::find(const pattern_id& id, std::string_view text) const {
   if (const auto found = index_.find(id); found != index_.end()) return found->second;
-  return id.word == 0 ? find_family(text) : std::nullopt;
+  return id.is_family() ? std::nullopt : find_family(text);
 }
 
 std::optional<std::size_t> shape_table::find_family(std::string_view shape) const {
-  if (families_ == 0) return std::nullopt;
-  for (const pattern_id& family : families_of(shape)) {
-    if (const auto found = index_.find(family); found != index_.end()) return found->second;
-  }
-  return std::nullopt;
+  const auto family = families_.find(shape);
+  return family ? std::optional(index_.at(*family)) : std::nullopt;
 }
 
 shape_row& shape_table::append(const pattern_id& id, std::string_view text) {
   index_.emplace(id, rows_.size());
-  families_ += id.word > 0 ? 1 : 0;
+  if (id.is_family()) families_.add(id);
   shape_row& row = rows_.emplace_back(shape_row{id, std::string(text)});
   row.counts.resize(spans_);
   return row;
@@ -120,10 +118,10 @@ void shape_table::merge(const aggregate& table) {
   ungrouped_ += other.ungrouped_;
 }
 
-void shape_table::merge_families() {
+void shape_table::merge_families(family_kinds kinds) {
   std::vector<shape_row> single;
   std::vector<shape_row> before = std::exchange(rows_, {});
-  for (shape_row& row : before) (row.id.word > 0 ? rows_ : single).push_back(std::move(row));
+  for (shape_row& row : before) (row.id.is_family() ? rows_ : single).push_back(std::move(row));
   reindex();
   // A family may have come from another table after some of its members.
   std::erase_if(single, [this](const shape_row& row) {
@@ -134,7 +132,7 @@ void shape_table::merge_families() {
   std::vector<std::string_view> texts(single.size());
   for (std::size_t i = 0; i < single.size(); ++i) texts[i] = single[i].text;
   std::vector<bool> merged(single.size());
-  for (const shape_family& family : merge_shapes(texts)) {
+  for (const shape_family& family : merge_shapes(texts, kinds)) {
     shape_row& row = append(family.id, family.text);
     row.shapes = family.members.size();
     for (const std::size_t member : family.members) {
@@ -150,10 +148,10 @@ void shape_table::merge_families() {
 
 void shape_table::reindex() {
   index_.clear();
-  families_ = 0;
+  families_ = {};
   for (std::size_t i = 0; i < rows_.size(); ++i) {
     index_.emplace(rows_[i].id, i);
-    families_ += rows_[i].id.word > 0 ? 1 : 0;
+    if (rows_[i].id.is_family()) families_.add(rows_[i].id);
   }
 }
 
@@ -162,7 +160,7 @@ void shape_table::pack(std::string& out) const {
   put_varint(out, rows_.size());
   for (const shape_row& row : rows_) {
     put_text(out, row.text);
-    put_varint(out, row.id.word);
+    put_varint(out, row.id.varying);
     put_int(out, static_cast<std::uint8_t>(row.level));
     pack_id(out, row.first);
     pack_id(out, row.last);

@@ -7,6 +7,7 @@
 #include "query/fields/field_time.h"
 #include "query/fields/word_table.h"
 #include "query/shapes/shape_bytes.h"
+#include "query/shapes/stack_trace.h"
 
 namespace oklog {
 namespace {
@@ -74,9 +75,22 @@ std::size_t colour_size(std::string_view text) {
 
 }  // namespace
 
-void shape_writer::clear() {
-  size_ = variable_end_ = 0;
+void shape_writer::clear(bool old_rules) {
+  size_ = part_begin_ = variable_end_ = 0;
+  part_end_max_ = shaped_message_bytes_max;
   space_ = full_ = false;
+  old_rules_ = old_rules;
+}
+
+void shape_writer::begin_failure() {
+  bytes_[size_++] = failure_mark;
+  part_begin_ = size_;
+  part_end_max_ = size_ + shaped_failure_bytes_max;
+  space_ = full_ = false;
+}
+
+void shape_writer::end_with(line_level level) {
+  if (level != line_level::none) bytes_[size_++] = static_cast<char>(level);
 }
 
 void shape_writer::add(std::string_view text) {
@@ -90,7 +104,7 @@ void shape_writer::add(std::string_view text) {
       continue;
     }
     if (!in_word(*at)) {
-      if (*at == '\n' && size_ > 0) return;
+      if (*at == '\n' && size_ > part_begin_) return;
       at += add_between_words({at, end});
       continue;
     }
@@ -151,7 +165,9 @@ void shape_writer::add_other_word(std::string_view word, unsigned kinds) {
   const bool varies = (kinds & shape_byte::digit) != 0 ||
                       ((kinds & shape_byte::slash) != 0 && is_path(word)) ||
                       ((kinds & shape_byte::dot) != 0 && is_host_or_mail(word));
-  if (varies) {
+  if (varies && !old_rules_ && is_exception_name(word)) {
+    add_fixed(word);
+  } else if (varies) {
     add_variable();
   } else if (!word.empty()) {
     add_plain_word(word);
@@ -160,8 +176,8 @@ void shape_writer::add_other_word(std::string_view word, unsigned kinds) {
 }
 
 void shape_writer::add_fixed(std::string_view text) {
-  const bool space = space_ && size_ > 0;
-  full_ = full_ || size_ + (space ? 1 : 0) + text.size() > bytes_.size();
+  const bool space = space_ && size_ > part_begin_;
+  full_ = full_ || size_ + (space ? 1 : 0) + text.size() > part_end_max_;
   if (full_ || text.empty()) return;
   if (space) bytes_[size_++] = ' ';
   space_ = false;

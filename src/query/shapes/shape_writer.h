@@ -8,14 +8,24 @@
 
 namespace oklog {
 
+inline constexpr std::size_t shaped_message_bytes_max = 400;
+inline constexpr std::size_t shaped_failure_bytes_max = 198;
+static_assert(shaped_message_bytes_max + 2 * (1 + shaped_failure_bytes_max) + 1 <= shape_bytes_max);
+
 class shape_writer {
  public:
-  void clear();
+  // Begins the message. By old_shape_rules the name of an exception is a word like any other.
+  void clear(bool old_rules);
+  // Begins the error or its root cause, with room of its own. REQUIRES: at most twice.
+  void begin_failure();
+  void end_with(line_level level);
   // Adds the first line of `text`, as far as there is room.
   void add(std::string_view text);
   // Adds a short text without masking anything.
   void add_fixed(std::string_view text);
   void add_variable();
+  // Whether some of the current part had no room.
+  bool full() const { return full_; }
   // Valid until the next call.
   std::string_view shape() const { return {bytes_.data(), size_}; }
 
@@ -29,9 +39,12 @@ class shape_writer {
 
   std::array<char, shape_bytes_max> bytes_{};
   std::size_t size_ = 0;
+  std::size_t part_begin_ = 0;
+  std::size_t part_end_max_ = shaped_message_bytes_max;
   std::size_t variable_end_ = 0;  // of the last variable; 0: there is none
   bool space_ = false;            // is due before whatever comes next
   bool full_ = false;
+  bool old_rules_ = false;
 };
 
 }  // namespace oklog

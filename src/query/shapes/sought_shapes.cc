@@ -2,17 +2,20 @@
 
 #include <algorithm>
 #include <functional>
-#include <numeric>
 #include <utility>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/needed.h"
+#include "query/shapes/shape_words.h"
 
 namespace oklog {
 namespace {
 
-constexpr std::size_t filter_words_max = 4;  // of one shape
+constexpr std::size_t word_choices_max = 6;  // of one shape
+
+// With more sought shapes of one outline, any row with that outline is of interest.
+constexpr std::size_t compared_shapes_max = 32;
 
 // Letters are the part of a word that no format escapes.
 std::string_view longest_letters(std::string_view word) {
@@ -25,15 +28,39 @@ std::string_view longest_letters(std::string_view word) {
   return longest;
 }
 
-std::vector<std::string> filter_words_of(std::string_view shape) {
-  std::vector<std::string> words;
-  for (const std::string_view word : words_of_shape(shape)) {
-    const std::string_view letters = longest_letters(word);
-    if (letters.size() >= needed_bytes_min) words.push_back(fold_ascii(letters));
+// How many of the shape's names a relative may lack.
+std::size_t lacking_names_max(const shape_words& words) {
+  return static_cast<std::size_t>(std::clamp(words.fixed() / 2, 1, varying_names_max));
+}
+
+std::vector<word_choice> word_choices_of(const shape_words& words) {
+  std::vector<word_choice> choices;
+  word_choice names;
+  word_bits previous = 0;  // the last of those
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string letters = fold_ascii(longest_letters(words[i]));
+    if (letters.size() < needed_bytes_min || (words.values() & word_bit(i)) != 0) continue;
+    if ((words.names() & word_bit(i)) == 0) {
+      choices.push_back({letters});
+      continue;
+    }
+    if (previous != 0 && !words.may_vary_together(previous | word_bit(i))) {
+      choices.push_back({names.back(), letters});
+    }
+    names.push_back(letters);
+    previous = word_bit(i);
   }
-  std::ranges::stable_sort(words, std::greater(), &std::string::size);
-  words.resize(std::min(words.size(), filter_words_max));
-  return words;
+  if (names.size() > lacking_names_max(words)) {
+    std::ranges::stable_sort(names, std::greater(), &std::string::size);
+    names.resize(lacking_names_max(words) + 1);
+    choices.push_back(std::move(names));
+  }
+  // Long words are rare, and exclude most.
+  std::ranges::stable_sort(choices, std::greater(), [](const word_choice& choice) {
+    return std::ranges::min_element(choice, {}, &std::string::size)->size();
+  });
+  choices.resize(std::min(choices.size(), word_choices_max));
+  return choices;
 }
 
 }  // namespace
@@ -42,30 +69,27 @@ sought_shapes::sought_shapes(std::vector<std::string> texts, std::vector<pattern
     : texts_(std::move(texts)), known_(std::move(known)) {
   std::sort(known_.begin(), known_.end());
   words_.reserve(texts_.size());
-  for (const std::string& text : texts_) {
-    sought_.insert(id_of_shape(text));
-    for (const pattern_id& family : families_of(text)) sought_.insert(family);
-    words_.push_back(filter_words_of(text));
+  for (std::size_t i = 0; i < texts_.size(); ++i) {
+    const shape_words words(texts_[i]);
+    by_outline_[words.outline()].push_back(i);
+    words_.push_back(word_choices_of(words));
   }
-  if (std::ranges::any_of(words_, [](const auto& some) { return some.size() < 2; })) words_.clear();
+  if (std::ranges::any_of(words_, [](const auto& some) { return some.empty(); })) words_.clear();
 }
 
 bool sought_shapes::concerns(const shape_row& row) const {
-  if (row.id.word > 0) return may_be_in_family(row.text);
   if (std::binary_search(known_.begin(), known_.end(), row.id)) return false;
-  const auto is_sought = [this](const pattern_id& id) { return sought_.contains(id); };
-  return is_sought(row.id) || std::ranges::any_of(families_of(row.text), is_sought);
-}
-
-// A member differs from the family's text in one word, and may differ from a sought shape in
-// another.
-bool sought_shapes::may_be_in_family(std::string_view family) const {
-  const std::vector<std::string_view> theirs = words_of_shape(family);
-  return std::ranges::any_of(texts_, [&theirs](const std::string& text) {
-    const std::vector<std::string_view> ours = words_of_shape(text);
-    return ours.size() == theirs.size() &&
-           std::inner_product(ours.begin(), ours.end(), theirs.begin(), 0, std::plus(),
-                              std::not_equal_to()) <= 2;
+  const shape_words theirs(row.text);
+  const auto similar = by_outline_.find(theirs.outline());
+  if (similar == by_outline_.end()) return false;
+  if (similar->second.size() > compared_shapes_max) return true;
+  return std::ranges::any_of(similar->second, [&](std::size_t text) {
+    const shape_words ours(texts_[text]);
+    word_bits unlike = 0;
+    for_each_word(ours.names() & ~row.id.varying, [&](std::size_t i) {
+      if (ours[i] != theirs[i]) unlike |= word_bit(i);
+    });
+    return ours.may_vary_together(unlike);
   });
 }
 

@@ -59,7 +59,8 @@ block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
 bool block_shapes::can_decide(const where_clause& where, where_clause::condition_bits open) {
   for (std::size_t i = 0; i < where.size(); ++i) {
     const field_name& asked = where[i].name();
-    if (asked.is_pattern() || asked.is_level()) open &= ~(where_clause::condition_bits{1} << i);
+    if (asked.shape_form() == pattern_form::whole || asked.is_level())
+      open &= ~(where_clause::condition_bits{1} << i);
   }
   return open == 0;
 }

@@ -28,19 +28,21 @@ result<block_set> blocks_by_words(const sought_shapes& sought, const store_segme
   if (sought.words().empty() || !filters.has_filters()) return candidates;
   std::map<std::string_view, block_set> holders;  // of each word
   block_set possible(candidates.blocks());
-  for (const std::vector<std::string>& words : sought.words()) {
+  for (const std::vector<word_choice>& choices : sought.words()) {
     block_set with_all = candidates;
-    block_set with_all_but_one = candidates;
-    for (const std::string& word : words) {
-      const auto [at, fresh] = holders.try_emplace(word, candidates);
-      if (fresh) {
-        TRY(filters.keep_blocks_that_may_hold(word, at->second));
+    for (const word_choice& choice : choices) {
+      block_set with_any(candidates.blocks());
+      for (const std::string& word : choice) {
+        const auto [at, fresh] = holders.try_emplace(word, candidates);
+        if (fresh) {
+          TRY(filters.keep_blocks_that_may_hold(word, at->second));
+        }
+        with_any |= at->second;
       }
-      with_all_but_one &= at->second;
-      with_all_but_one |= with_all;
-      with_all &= at->second;
+      with_all &= with_any;
+      if (with_all.empty()) break;
     }
-    possible |= with_all_but_one;
+    possible |= with_all;
     if (possible == candidates) break;
   }
   return possible;

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "oklog/base/hash.h"
 #include "oklog/base/prng.h"
 
 namespace oklog::standing::shape_test {
@@ -126,6 +127,50 @@ TEST_CASE("new shapes: from 20 that differ in one word on, a further one is not 
   for (std::uint64_t n = 1; n <= 500; ++n) r.see("job " + word_for(n) + " failed twice");
   CHECK(r.after(minute_ms) == shape_list{"job <*> failed twice"});
   CHECK(r.evaluator->known() == 22);
+}
+
+TEST_CASE("new shapes: a value that has varied is not new, and neither are two further names") {
+  shape_rig r;
+  r.see("user=ann result=ok");
+  r.see("user=bob result=ok");
+  for (std::uint64_t n = 1; n <= 20; ++n) r.see(word_for(n) + " has invited " + word_for(n + 1));
+  CHECK(r.after(1).size() == 3);
+  r.save();
+  r.restart();
+  for (const char* shape : {"user=cy result=ok", "ann has invited bob", "user=cy result=locked"}) {
+    r.see(shape);
+  }
+  CHECK(r.after(minute_ms) == shape_list{"user=cy result=locked"});
+}
+
+TEST_CASE("new shapes: after an upgrade nothing is new only because the rules have changed") {
+  const bool some_expired = GENERATE(false, true);
+  const bool compacted = GENERATE(false, true);
+  shape_rig r;
+  alert_state before;
+  shape_memory& old = before.shapes[to_hex(xxh3_128("1 7d q=x"))];
+  old.first_line = r.now - 9 * day_ms;
+  for (const char* shape : {"done", "backup"}) {
+    old.seen[ids_of_old_shape(shape).front()] = {shape, r.now - 3 * day_ms};
+  }
+  r.journal = {before.encode()};
+  r.restart();
+  r.evaluator->note_first_line(r.now - (some_expired ? 2 : 8) * day_ms);
+  const auto add = [&r](const char* line, std::int64_t age = 0) {
+    r.evaluator->add(shape_of(line), r.now - age, r.now, {}, old_shape_of(line));
+  };
+  add("level=info msg=done", day_ms);  // the backup's line cannot be read any more
+  r.save();
+  if (compacted) r.journal = {r.evaluator->everything().encode()};
+  r.restart();
+  add("level=info msg=done");
+  add("level=info msg=backup");
+  add("level=info msg=fresh");
+  CHECK(r.after(1) == shape_list{"fresh"});
+  add("level=error msg=done err=EOF");
+  CHECK(r.after(minute_ms) == (some_expired ? shape_list{} : shape_list{"[error] done ← EOF"}));
+  r.after(5 * day_ms);
+  CHECK_FALSE(r.evaluator->needs_old_shapes());
 }
 
 TEST_CASE("new shapes: restarts at any moment report each shape exactly once") {

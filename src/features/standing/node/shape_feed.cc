@@ -22,13 +22,15 @@ struct dated_shape {
   std::int64_t at = 0;
   std::string shape;
   ulid line;
+  std::string old_shape;
 };
 
-std::vector<dated_shape> shapes_of_records(const batch& records) {
+std::vector<dated_shape> shapes_of_records(const batch& records, bool with_old) {
   std::vector<dated_shape> all;
   all.reserve(records.records());
   records.for_each([&](const record_view& r) {
-    all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id});
+    all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id,
+                   with_old ? old_shape_of(r.text) : ""});
   });
   return all;
 }
@@ -108,10 +110,12 @@ env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t 
 }
 
 env::awaitable<void> shape_feed::take(const batch& records) {
-  const auto read = [&] { return shapes_of_records(records); };
+  const bool with_old = evaluator_.needs_old_shapes();
+  const auto read = [&] { return shapes_of_records(records, with_old); };
   const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
   const std::int64_t at = now();
-  for (const dated_shape& line : all) evaluator_.add(line.shape, line.at, at, line.line);
+  for (const dated_shape& line : all)
+    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape);
   // Stored lines come in order, so reading can resume here after a restart.
   if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
 }

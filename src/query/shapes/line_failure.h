@@ -1,0 +1,31 @@
+// What a line says has gone wrong, in a field such as `error` or in a trace.
+#pragma once
+
+#include <string_view>
+
+#include "oklog/query/field_texts.h"
+#include "oklog/query/json_object.h"
+
+namespace oklog {
+
+struct line_failure {
+  struct part {
+    std::string_view type;  // only if it has a field of its own
+    std::string_view text;
+    bool empty() const { return type.empty() && text.empty(); }
+  };
+  part error;
+  part root_cause;
+  bool empty() const { return error.empty() && root_cause.empty(); }
+};
+
+// The results point into the line, or into `texts`.
+line_failure failure_in_members(const json_object& json, field_texts& texts);
+line_failure failure_in_pairs(std::string_view text, field_texts& texts);
+// In the lines after the first.
+line_failure failure_below(std::string_view message);
+
+// "err", "exception.type", "errorMessage", "stack_trace"; but not "error_count".
+bool names_failure(std::string_view name);
+
+}  // namespace oklog
