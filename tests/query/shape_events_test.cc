@@ -187,7 +187,7 @@ TEST_CASE("shapes: the level is a part of them, however it is spelled") {
 
 TEST_CASE("shapes: names make one pattern, and a further name is not new") {
   const auto [form, names, pattern] = GENERATE(table<std::string, std::uint64_t, std::string>(
-      {{"INFO user=# result=ok", 3, "INFO user=<*> result=ok"},
+      {{"INFO user=# result=ok", 4, "INFO user=<*> result=ok"},
        {"moved from=# to=\"# #\" by=张#", 4, "moved from=<*> to=\"<*>\" by=<*>"},
        {"INFO # invited #", 15, "INFO <*> invited <*>"},
        {"user # gave # to # today", 200, "user <*> gave <*> to <*> today"},
@@ -222,9 +222,9 @@ TEST_CASE("shapes: errors, exceptions and messages stay apart, however many ther
 
 TEST_CASE("new patterns: a value is variable only if it has varied before") {
   const event_lines earlier{"user=ann result=ok", "user=bob result=ok"};
-  CHECK(
-      new_events(earlier, {"user=cy result=ok", "user=cy result=locked", "user=cy result=late"}) ==
-      event_patterns{"user=cy result=locked", "user=cy result=late"});
+  CHECK(new_events(earlier, {"user=cy result=ok", "user=cy result=locked", "user=cy result=late",
+                             "user=cy result=lost"}) ==
+        event_patterns{"user=cy result=locked", "user=cy result=late", "user=cy result=lost"});
   CHECK(new_events(earlier, with_names("user=# result=locked", 0, 9, 50)) ==
         event_patterns{"user=<*> result=locked"});
 }

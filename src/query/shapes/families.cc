@@ -10,7 +10,7 @@ namespace oklog {
 namespace {
 
 // How many different words make a place variable: after `key=`, and where several vary together.
-constexpr std::size_t merged_values_min = 3;
+constexpr std::size_t merged_values_min = 4;
 constexpr std::size_t merged_names_min = 8;
 
 using shape_group = std::vector<std::size_t>;  // indexes, ascending

@@ -76,6 +76,14 @@ constexpr word_table failure_details = [] {
                                                  {"previous", cause}}));
 }();
 
+// A quick test that most names fail, and those of contexts too.
+bool may_name_failure(std::string_view name) {
+  if (name.size() < 2) return false;
+  const char first = fold_ascii(name[0]);
+  if (first == 'e' || first == '@') return true;
+  return name.size() >= 5 && (first == 's' || first == 't' || first == 'p' || first == 'f');
+}
+
 failure_role role_in_line(std::string_view name) {
   if (const failure_role* const role = failure_names.find(name)) return *role;
   if (name.empty() || fold_ascii(name[0]) != 'e') return failure_role::none;
@@ -88,7 +96,6 @@ failure_role role_in_line(std::string_view name) {
 }
 
 failure_role role_in_error(std::string_view name) {
-  if (name.empty()) return failure_role::error;  // an element of an array
   if (const failure_role* const role = failure_details.find(name)) return *role;
   const failure_role role = role_in_line(name);
   return role == failure_role::context ? failure_role::none : role;
@@ -134,15 +141,20 @@ void failure_fields::add(failure_role role, std::string_view written) {
 
 void failure_fields::add_members(const json_object& json, std::size_t begin, std::size_t end,
                                  bool of_error) {
+  const bool listed = of_error && json[begin - 1].kind == json_kind::array;
   for (std::size_t i = begin; i < end; i = json[i].next) {
     const json_node& node = json[i];
-    if (node.kind != json_kind::text && !node.holds_others()) continue;
-    const failure_role role = (of_error ? role_in_error : role_in_line)(json.name(node));
+    const bool telling =
+        node.kind == json_kind::text && (of_error || may_name_failure(json.name(node)));
+    if (!telling && !node.holds_others()) continue;
+    const failure_role role =
+        listed ? failure_role::error : (of_error ? role_in_error : role_in_line)(json.name(node));
     if (node.kind == json_kind::text) {
       add(role, json.value(node));
     } else if (role == failure_role::cause) {
       add_cause(json, i);
-    } else if (role == failure_role::error || role == failure_role::context) {
+    } else if (role == failure_role::error ||
+               (role == failure_role::context && node.kind == json_kind::object)) {
       add_members(json, i + 1, node.next, role == failure_role::error);
     }
   }
@@ -172,7 +184,7 @@ line_failure failure_fields::finish() const {
 
 line_failure failure_in_members(const json_object& json, field_texts& texts) {
   failure_fields fields(texts);
-  fields.add_members(json, 0, json.end(), false);
+  if (!json.is_array()) fields.add_members(json, 0, json.end(), false);
   return fields.finish();
 }
 
@@ -189,6 +201,7 @@ line_failure failure_below(std::string_view message) {
 }
 
 bool names_failure(std::string_view name) {
+  if (!may_name_failure(name)) return false;
   const failure_role role = role_in_line(name);
   return role != failure_role::none && role != failure_role::context;
 }

@@ -86,6 +86,7 @@ class trace_reader {
   std::string_view previous_;  // the last line that meant nothing by itself
   bool saw_frame_ = false;
   bool saw_traceback_ = false;
+  bool in_group_ = false;    // Python: the members of a group follow it
   bool suppressed_ = false;  // Java: indented causes are those of a suppressed exception
 };
 
@@ -103,6 +104,7 @@ void trace_reader::read(std::string_view whole, bool is_message) {
 }
 
 bool trace_reader::read_announcement(std::string_view line) {
+  if (line.starts_with("+-+-")) in_group_ = true;
   if (!line.ends_with(':')) return false;
   if (line.ends_with("Traceback (most recent call last):")) {
     if (!saw_traceback_) found_ = {};
@@ -129,7 +131,11 @@ bool trace_reader::read_awaited(std::string_view line, bool indented) {
   } else if (awaited_ == awaiting::python_exception) {
     // Loguru marks one frame, and some shippers indent all lines.
     if ((indented || line.starts_with("> ")) && !begins_with_exception(line)) return true;
-    wrap_in(line);
+    if (in_group_) {
+      found_.root_cause = line;
+    } else {
+      wrap_in(line);
+    }
   } else if (found_.exception.empty()) {
     found_.exception = line;
   }
