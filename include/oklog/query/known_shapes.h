@@ -17,7 +17,7 @@ class known_shapes {
   // Adding a shape again changes nothing.
   void add(std::string_view shape);
   // For a family whose members were merged.
-  void add_family(const pattern_id& family) { families_.add(family); }
+  void add_family(const pattern_id& family);
   // Among many similar shapes, families of several words are looked for only now and then. This
   // catches up.
   void settle();

@@ -11,7 +11,7 @@ namespace {
 // Of further shapes only hashes are kept, so they form no families of several words.
 constexpr std::size_t known_texts_max = 20'000;
 // Similar shapes are searched for families again once they have grown by this fraction.
-constexpr std::size_t unsettled_share = 32;
+constexpr std::size_t unsettled_share = 8;
 
 std::vector<std::uint64_t> hashes_of_shape_values(const shape_words& words) {
   std::vector<std::uint64_t> hashes;
@@ -41,6 +41,10 @@ void known_shapes::add(std::string_view shape) {
   seen_values& values = values_[words.family(words.values())];
   if (values.first.empty()) values.first = hashes_of_shape_values(words);
   values.varied |= shape_values_unlike(values.first, words);
+}
+
+void known_shapes::add_family(const pattern_id& family) {
+  families_.add(family);
 }
 
 void known_shapes::settle() {

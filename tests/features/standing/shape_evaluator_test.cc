@@ -148,7 +148,7 @@ TEST_CASE("new shapes: after an upgrade nothing is new only because the rules ha
   const bool compacted = GENERATE(false, true);
   shape_rig r;
   alert_state before;
-  shape_memory& old = before.shapes[to_hex(xxh3_128("1 7d q=x"))];
+  shape_memory& old = before.shapes[to_hex(xxh3_128("1 168h q=x"))];
   old.first_line = r.now - 9 * day_ms;
   for (const char* shape : {"done", "backup"}) {
     old.seen[ids_of_old_shape(shape).front()] = {shape, r.now - 3 * day_ms};
