@@ -25,8 +25,10 @@ struct searched_line {
 };
 
 // Stream 3 has a label that hides a field, and nobody knows the labels of stream 4.
-const std::vector<named_values> labels_by_stream{
-    {{"host", "web1"}}, {{"host", "web2"}}, {}, {{"host", "db1"}, {"user", "kiosk-admin"}}};
+const std::vector<named_values> labels_by_stream{{{"host", "web1"}},
+                                                 {{"host", "web2"}, {"app", "shop"}},
+                                                 {},
+                                                 {{"host", "db1"}, {"user", "kiosk-admin"}}};
 const std::vector<std::string> search_users{"annabel", "Annabel", "kiosk-admin", "robert"};
 const std::vector<std::string> search_words{"timeout",   "Gateway",    "kiosksession",
                                             "5 µs",      "支付失败",   "user:robert",
@@ -42,6 +44,7 @@ searched_line random_search_line(prng& random, std::size_t topic, std::uint64_t 
   line.fields = {{"status", std::to_string(498 + random.below(6))}, {"note", some(search_words)}};
   if (random.chance(2, 3)) line.fields["user"] = some(search_users);
   if (random.chance(1, 2)) line.fields["note"] += " " + some(search_words);
+  if (topic >= 2 && seq % 3 == 0) line.fields["service_name"] = topic == 2 ? "shop" : "billing";
   std::string text = R"({"path":"/api/v1/orders/checkout/confirmation")";
   for (const auto& [name, value] : line.fields)
     text.append(",\"").append(name).append("\":\"").append(value) += '"';
@@ -99,6 +102,13 @@ struct naive_search {
   std::string text;
   line_judge judge;
 };
+
+// Empty if it is unknown.
+std::string naive_service(const searched_line& l) {
+  if (l.fields.contains("service_name")) return l.fields.at("service_name");
+  if (l.labels == nullptr) return "";
+  return l.labels->contains("app") ? l.labels->at("app") : l.record.topic;
+}
 
 line_judge naive_condition(const std::string& name,
                            const std::function<bool(const std::string&)>& fits) {
@@ -237,13 +247,40 @@ TEST_CASE("K28: derived labels choose streams by label and topic, and skip other
     const auto count = [&store](const char* condition) {
       return store.ask({{"where", condition}, {"count", "1"}});
     };
-    CHECK(count("_stream.service_name=t1").text == "600\n");
-    CHECK(count("_stream.service_name!=t1").text == "1800\n");
+    CHECK(count("_stream.service_name=t0").text == "600\n");
+    CHECK(count("_stream.service_name!=t0").text == "1800\n");
     CHECK(count("_stream.host=web2").text == count("label.host=web2").text);
     CHECK(count("_stream.host=web2").stats.unlabelled);
   }
   searched_store known(false, true);
   CHECK(known.ask({{"where", "_stream.topic=t1"}}).stats.blocks_skipped_label == 3);
+}
+
+TEST_CASE("K28: service_name is the line's field, or else its stream's service", "[store]") {
+  for (const bool columns : {false, true}) {
+    searched_store store(columns, false);
+    std::map<std::string, std::size_t> lines;
+    for (const searched_line& line : store.lines) ++lines[naive_service(line)];
+    const std::size_t known = store.lines.size() - lines[""];
+    const auto count = [&store](const char* how, const std::string& asked) {
+      return std::stoul(store.ask({{how, asked}, {"count", "1"}}).text);
+    };
+    CHECK(count("where", "service_name") == known);
+    CHECK(count("where", "!service_name") == 0);
+    CHECK(count("where", "label.service_name=shop") == 0);
+    CHECK(count("where", "text.service_name=shop") == 200);
+    for (const std::string name : {"shop", "billing", "t0", "t2", "nosuch"}) {
+      INFO(name << (columns ? " on columns" : " on text"));
+      CHECK(count("where", "service_name=" + name) == lines[name]);
+      CHECK(count("where", "service_name~^" + name) == lines[name]);
+      CHECK(count("where", "service_name!=" + name) == known - lines[name]);
+      CHECK(count("search", "status=1 OR service_name=" + name) == lines[name]);
+      CHECK(count("search", "nowhere OR service_name=" + name) == lines[name]);
+      CHECK(count("search", "status=1 OR -service_name=" + name) == known - lines[name]);
+    }
+    CHECK(store.ask({{"where", "service_name=shop"}}).stats.unlabelled);
+    CHECK(store.ask({{"where", "service_name=nosuch"}}).stats.blocks_read == 0);
+  }
 }
 
 TEST_CASE("grammar: costs are those of the streams that a search wants by their labels",

@@ -27,4 +27,15 @@ std::span<const std::string_view> service_name_sources();
 std::optional<std::string_view> derived_label(std::string_view name, std::string_view topic,
                                               const label_set* labels);
 
+// The program that writes a stream. Its replicas are one service; a sidecar, or
+// another file of the same program, is one of its own.
+struct stream_service {
+  std::string space;  // its namespace; may be empty
+  std::string name;   // service_name
+  std::string part;   // its container, or else its source with '#' for each number
+  friend auto operator<=>(const stream_service&, const stream_service&) = default;
+};
+// The streams of a topic whose labels are unknown (null) are one service.
+stream_service service_of(std::string_view topic, const label_set* labels);
+
 }  // namespace oklog

@@ -57,6 +57,13 @@ class field_condition {
   field_condition(field_condition&&) noexcept;
   field_condition& operator=(field_condition&&) noexcept;
 
+  // Whether it may hold for a line of this stream that lacks its words: by a CSV column, or by the
+  // name's fallback. For the latter the answer is exact once the topic is given.
+  bool may_hold_unwritten(const record_origin& origin) const;
+  // holds() for one line of a stream, with that exact answer in place of the topic.
+  truth holds_in_stream(field_reader& reader, const label_set* labels, bool unwritten,
+                        std::string_view text) const;
+
  private:
   struct parts;
   explicit field_condition(std::unique_ptr<const parts> p);

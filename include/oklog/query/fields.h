@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "oklog/base/find_bytes.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/query/extraction.h"
 #include "oklog/query/level.h"
 #include "oklog/query/wrapped_line.h"
@@ -60,6 +61,11 @@ class field_name {
   bool is_pattern() const { return pattern_ != pattern_form::none; }
   pattern_form shape_form() const { return pattern_; }
   void set_shape_form(pattern_form form) { pattern_ = form; }
+  bool is_service() const { return name_ == service_name_label && labels_ && text_; }
+  // Whether a line of this stream that lacks the field has the stream's service_name instead.
+  bool has_fallback(const label_set* labels) const;
+  // That value. Nothing if there is none, or if it depends on the topic and that is empty.
+  std::optional<std::string_view> fallback(const record_origin& origin) const;
   // Whether only the whole text of a line can tell. Summaries and columns know nothing of it.
   bool is_computed() const { return is_pattern() || extracted_ != nullptr; }
   bool asks_labels() const { return labels_; }
@@ -139,6 +145,9 @@ class field_reader {
   line_level implied_level(std::string_view text);
 
  private:
+  field_values find_stated(const field_name& name, const record_origin& origin,
+                           std::string_view text);
+
   struct buffers;
   std::unique_ptr<buffers> b_;
 };

@@ -69,10 +69,10 @@ class where_clause {
     wanted is = wanted::yes;        // unknown: no text can make it yes
     condition_bits open = 0;        // left for the text to decide; none if `is` is no
     const label_set* by = nullptr;  // the set that meets the rest, or the first; null: unknown
-    condition_bits columns = 0;     // those of `open` that are on CSV columns
+    condition_bits unwritten = 0;   // those of `open` that may_hold_unwritten()
     search_state tests = {};        // of the search
     // The open conditions whose words() must appear in the text.
-    condition_bits by_words() const { return open & ~columns; }
+    condition_bits by_words() const { return open & ~unwritten; }
   };
   // Looks the stream up in both tables; either may be null.
   choice decide(std::uint64_t stream, const stream_labels* some, const stream_labels* others) const;
@@ -81,7 +81,8 @@ class where_clause {
   // Adds what derived labels and the search make of the topic, and of tests that the text is known
   // to fail. Every choice must go through this before it decides on records.
   choice narrow(const choice& of_stream, std::string_view topic, test_bits absent = 0) const {
-    const choice c = asks_derived_ && of_stream.open != 0 ? derive(of_stream, topic) : of_stream;
+    const bool waits = (asks_derived_ && of_stream.open != 0) || of_stream.unwritten != 0;
+    const choice c = waits ? derive(of_stream, topic) : of_stream;
     return leaves_search_open(c) ? narrow_search(c, topic, absent) : c;
   }
   bool leaves_search_open(const choice& c) const { return search_ && (c.open & search_bit()) != 0; }

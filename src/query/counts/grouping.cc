@@ -196,6 +196,8 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
   (void)parts.take(stand_in_hash_bytes);
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     take_values(parts, of_text_);
+    const auto service = of_text_.empty() ? by_.asked_[i].fallback(origin) : std::nullopt;
+    if (service) of_text_.push_back(*service);
     const field_values of_stream = fields_.find(by_.asked_[i], origin);
     append_values(groups_, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }

@@ -12,6 +12,10 @@ namespace {
 constexpr auto service_labels = std::to_array<std::string_view>(
     {"service", "app", "application", "app_name", "name", "app_kubernetes_io_name", "container",
      "container_name", "k8s_container_name", "component", "workload", "job", "k8s_job_name"});
+constexpr auto namespace_labels = std::to_array<std::string_view>(
+    {"namespace", "namespace_name", "k8s_namespace_name", "service_namespace"});
+constexpr auto container_labels =
+    std::to_array<std::string_view>({"container", "container_name", "k8s_container_name"});
 
 char clean_byte(char c) {
   return is_alphanumeric(c) ? c : '_';
@@ -28,11 +32,25 @@ std::string_view value_by_clean_name(std::string_view name, const label_set* lab
   return first;
 }
 
-std::optional<std::string_view> derived_service(std::string_view topic, const label_set* labels) {
-  for (const std::string_view name : service_labels) {
+std::string_view first_value_of(std::span<const std::string_view> names, const label_set* labels) {
+  for (const std::string_view name : names) {
     const std::string_view value = value_by_clean_name(name, labels);
     if (!value.empty()) return value;
   }
+  return {};
+}
+
+std::string with_masked_numbers(std::string_view source) {
+  std::string masked;
+  for (const char c : source) {
+    if (!is_digit(c) || !masked.ends_with('#')) masked += is_digit(c) ? '#' : c;
+  }
+  return masked;
+}
+
+std::optional<std::string_view> derived_service(std::string_view topic, const label_set* labels) {
+  const std::string_view named = first_value_of(service_labels, labels);
+  if (!named.empty()) return named;
   if (topic.empty()) return std::nullopt;
   if (topic != default_topic) return topic;
   const std::string_view source = value_by_clean_name(source_label, labels);
@@ -58,6 +76,16 @@ std::optional<std::string_view> derived_label(std::string_view name, std::string
   if (name == service_name_label) return derived_service(topic, labels);
   if (name != "topic") return own;
   return topic.empty() ? std::nullopt : std::optional(topic);
+}
+
+stream_service service_of(std::string_view topic, const label_set* labels) {
+  stream_service service;
+  service.space = first_value_of(namespace_labels, labels);
+  service.name = derived_label(service_name_label, topic, labels).value_or("");
+  service.part = first_value_of(container_labels, labels);
+  if (service.part.empty())
+    service.part = with_masked_numbers(value_by_clean_name(source_label, labels));
+  return service;
 }
 
 }  // namespace oklog

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "oklog/base/ascii.h"
+#include "oklog/query/csv_columns.h"
 #include "oklog/query/matcher.h"
 #include "oklog/query/needed.h"
 #include "oklog/query/terminal.h"
@@ -245,6 +246,21 @@ const std::vector<std::string>& field_condition::words() const {
 }
 bool field_condition::words_in_any_case() const {
   return p_->needs.any_case;
+}
+
+bool field_condition::may_hold_unwritten(const record_origin& origin) const {
+  if (origin.labels == nullptr || !name().asks_labels()) return false;
+  if (!name().has_fallback(origin.labels)) return has_column(*origin.labels, name().name());
+  const std::optional<std::string_view> service = name().fallback(origin);
+  return !service || fits(*service) != negated();
+}
+
+truth field_condition::holds_in_stream(field_reader& reader, const label_set* labels,
+                                       bool unwritten, std::string_view text) const {
+  if (!name().has_fallback(labels)) return holds(reader, {{}, labels}, text);
+  const field_values found = reader.find(name(), {{}, labels}, text);
+  if (found.there == truth::yes) return holds(found);
+  return unwritten ? truth::yes : truth::no;
 }
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin) const {

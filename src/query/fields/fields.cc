@@ -8,6 +8,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/query/csv_columns.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/field_pairs.h"
@@ -120,6 +121,15 @@ field_name::field_name(std::string_view name, const extraction& extracted)
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
 
+bool field_name::has_fallback(const label_set* labels) const {
+  return is_service() && labels != nullptr && !has_column(*labels, name_);
+}
+
+std::optional<std::string_view> field_name::fallback(const record_origin& origin) const {
+  if (!has_fallback(origin.labels)) return std::nullopt;
+  return derived_label(name_, origin.topic, origin.labels);
+}
+
 // The current text, parsed only as far as needed.
 struct field_reader::buffers {
   field_texts texts;
@@ -218,6 +228,17 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
 
 field_values field_reader::find(const field_name& name, const record_origin& origin,
                                 std::string_view text) {
+  const field_values stated = find_stated(name, origin, text);
+  // Conditions give no topic: they judge the fallback once for a whole stream.
+  if (!stated.values.empty() || origin.topic.empty()) return stated;
+  const std::optional<std::string_view> service = name.fallback(origin);
+  if (!service) return stated;
+  b_->values.assign(1, *service);
+  return {truth::yes, b_->values};
+}
+
+field_values field_reader::find_stated(const field_name& name, const record_origin& origin,
+                                       std::string_view text) {
   const field_values known = find(name, origin);
   if (known.there != truth::unknown || !name.asks_text()) return known;
   if (name.is_pattern()) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "oklog/query/csv_columns.h"
 #include "oklog/query/search_filter.h"
 
 namespace oklog {
@@ -23,6 +22,20 @@ void unite(wanted& all, truth one) {
 
 bool waits_for_topic(const field_condition& one, const label_set* labels) {
   return one.name().is_derived() && reader().find(one.name(), {{}, labels}).there == truth::unknown;
+}
+
+// The open tests that the stream's service_name may meet.
+test_bits tests_for_service(const search_filter& search, const where_clause::choice& c) {
+  test_bits tests = 0;
+  for (std::size_t i = 0; i < search.size(); ++i) {
+    const field_condition* const test = search.condition(i);
+    if (test != nullptr && test->name().has_fallback(c.by)) tests |= test_bits{1} << i;
+  }
+  return tests & ~(c.tests.met | c.tests.failed | c.tests.by_text);
+}
+
+bool fails_by_service(const field_condition& one, const record_origin& origin) {
+  return one.name().is_service() && origin.labels != nullptr && !one.may_hold_unwritten(origin);
 }
 
 // For a stream with several sets of labels: a test is met if one of the sets meets it.
@@ -111,9 +124,12 @@ where_clause::choice where_clause::with_tests(choice c, const search_state& test
   return c;
 }
 
-// Decides the conditions on derived labels that had to wait for the topic.
+// Decides the conditions on derived labels and service_name that had to wait for the topic.
 where_clause::choice where_clause::derive(choice c, std::string_view topic) const {
   for (std::size_t i = 0; i < conditions_.size(); ++i) {
+    if ((c.unwritten >> i & 1) != 0 && fails_by_service(*conditions_[i], {topic, c.by})) {
+      c.unwritten &= ~(condition_bits{1} << i);
+    }
     if ((c.open >> i & 1) == 0 || !conditions_[i]->name().is_derived()) continue;
     unite(c.is, conditions_[i]->holds(reader(), {topic, c.by}));
     c.open &= ~(condition_bits{1} << i);
@@ -121,7 +137,9 @@ where_clause::choice where_clause::derive(choice c, std::string_view topic) cons
   if (c.is == wanted::no) return {wanted::no};
   for (std::size_t i = 0; leaves_search_open(c) && i < search_->size(); ++i) {
     const field_condition* const test = search_->condition(i);
-    if (test == nullptr || !test->name().is_derived() || c.tests.decides(i)) continue;
+    if (test == nullptr || c.tests.decides(i)) continue;
+    if (fails_by_service(*test, {topic, c.by})) c.tests.by_text |= test_bits{1} << i;
+    if (!test->name().is_derived()) continue;
     const truth holds = test->holds(reader(), {topic, c.by});
     if (holds == truth::yes) c.tests.met |= test_bits{1} << i;
     if (holds == truth::no) c.tests.failed |= test_bits{1} << i;
@@ -143,9 +161,7 @@ where_clause::choice where_clause::ask(const label_set* labels, bool negated) co
     const truth holds = one.holds(reader(), {{}, labels});
     if (holds == truth::unknown && one.name().asks_text()) {
       c.open |= condition_bits{1} << i;
-      const bool column =
-          labels != nullptr && one.name().asks_labels() && has_column(*labels, one.name().name());
-      if (column) c.columns |= condition_bits{1} << i;
+      if (one.may_hold_unwritten({{}, labels})) c.unwritten |= condition_bits{1} << i;
     } else if (holds == truth::unknown && waits_for_topic(one, labels)) {
       c.open |= condition_bits{1} << i;
     } else {
@@ -153,7 +169,10 @@ where_clause::choice where_clause::ask(const label_set* labels, bool negated) co
     }
   }
   if (c.is == wanted::no) return {wanted::no};
-  return search_ && !negated ? with_tests(c, search_->by_labels(labels)) : c;
+  if (!search_ || negated) return c;
+  c = with_tests(c, search_->by_labels(labels));
+  if (tests_for_service(*search_, c) != 0) c.unwritten |= search_bit();
+  return c;
 }
 
 where_clause::choice where_clause::decide(const label_set* labels) const {
@@ -162,6 +181,7 @@ where_clause::choice where_clause::decide(const label_set* labels) const {
   if (excluding.is == wanted::no || c.is == wanted::no) return {wanted::no};
   if (excluding.is == wanted::unknown) c.is = wanted::unknown;
   c.open |= excluding.open;
+  c.unwritten |= excluding.unwritten;
   return c;
 }
 
@@ -169,7 +189,7 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
                                           const stream_labels* others) const {
   bool known = false;
   choice best{wanted::no};
-  condition_bits excluding = 0;
+  choice excluding;
   search_state tests;
   const auto look = [&](const label_set& set) {
     if (search_) {
@@ -178,7 +198,8 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
     }
     known = true;
     const choice out = ask(&set, true);
-    excluding |= out.open;
+    excluding.open |= out.open;
+    excluding.unwritten |= out.unwritten;
     const choice in = ask(&set, false);
     const bool better = best.is == wanted::no || (best.open != 0 && in.open == 0);
     if (in.is != wanted::no && better) best = in;
@@ -188,7 +209,8 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
                         (others != nullptr && others->any_of(stream, look));
   if (!known) return decide(nullptr);
   if (excluded || best.is == wanted::no) return {wanted::no};
-  best.open |= excluding;
+  best.open |= excluding.open;
+  best.unwritten |= excluding.unwritten;
   return search_ ? with_tests(best, tests) : best;
 }
 
@@ -196,18 +218,23 @@ wanted where_clause::without_text(const choice& of_stream) const {
   if (of_stream.open == 0 || of_stream.is == wanted::no) return of_stream.is;
   if (of_stream.by == nullptr) return wanted::unknown;
   for (std::size_t i = 0; i < conditions_.size(); ++i) {
-    if ((of_stream.open >> i & 1) != 0 && !conditions_[i]->negated()) return wanted::no;
+    const field_condition& one = *conditions_[i];
+    const bool holds =
+        one.name().has_fallback(of_stream.by) ? (of_stream.unwritten >> i & 1) != 0 : one.negated();
+    if ((of_stream.open >> i & 1) != 0 && !holds) return wanted::no;
   }
-  const bool fails =
-      leaves_search_open(of_stream) && !search_->may_hold_without_text(of_stream.tests);
-  return fails ? wanted::no : of_stream.is;
+  if (!leaves_search_open(of_stream)) return of_stream.is;
+  search_state tests = of_stream.tests;
+  tests.met |= tests_for_service(*search_, of_stream);
+  return search_->may_hold_without_text(tests) ? of_stream.is : wanted::no;
 }
 
 wanted where_clause::decide(const choice& of_stream, std::string_view text) const {
   wanted all = of_stream.is;
   for (std::size_t i = 0; i < conditions_.size() && all != wanted::no; ++i) {
     if ((of_stream.open >> i & 1) == 0) continue;
-    unite(all, conditions_[i]->holds(reader(), {{}, of_stream.by}, text));
+    const bool unwritten = (of_stream.unwritten >> i & 1) != 0;
+    unite(all, conditions_[i]->holds_in_stream(reader(), of_stream.by, unwritten, text));
   }
   if (all != wanted::no && leaves_search_open(of_stream)) {
     unite(all, search_->holds(of_stream.tests, of_stream.by, text));

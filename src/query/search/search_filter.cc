@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <bit>
 
-#include "oklog/query/csv_columns.h"
 #include "query/search/syntax.h"
 
 namespace oklog {
@@ -199,7 +198,7 @@ search_state search_filter::by_labels(const label_set* labels) const {
     if (value == truth::yes) known.met |= bit_of_test(i);
     if (value == truth::no) known.failed |= bit_of_test(i);
     const bool elsewhere = name.asks_labels() && (labels == nullptr || name.is_derived() ||
-                                                  has_column(*labels, name.name()));
+                                                  one->may_hold_unwritten({{}, labels}));
     if (value == truth::unknown && !elsewhere) known.by_text |= bit_of_test(i);
   }
   return known;
@@ -228,7 +227,9 @@ truth search_filter::holds(const search_state& known, const label_set* labels,
     const one_test& test = tests_[i];
     const bool needs_words = ((known.by_text | texts_) & bit_of_test(i)) != 0;
     if (needs_words && test.words && !test.words->matches(text)) return truth::no;
-    if (test.condition) return test.condition->holds(search_reader(), {{}, labels}, text);
+    if (test.condition) {
+      return test.condition->holds_in_stream(search_reader(), labels, !needs_words, text);
+    }
     return !test.regex || test.regex->matches(text) ? truth::yes : truth::no;
   });
 }

@@ -23,7 +23,10 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
     const where_clause::choice& of = choice.asked[run];
     signature += {static_cast<char>(of.is), kind_of_labels(of.by)};
     put_int(signature, of.open);
-    for (const test_bits tests : {of.tests.met, of.tests.failed}) put_int(signature, tests);
+    put_int(signature, of.unwritten);
+    for (const test_bits tests : {of.tests.met, of.tests.failed, of.tests.by_text}) {
+      put_int(signature, tests);
+    }
     for (std::size_t i = 0; i < where.size(); ++i) {
       if ((of.open >> i & 1) != 0)
         signature += static_cast<char>(where[i].holds(reader, {{}, of.by}));
@@ -39,6 +42,8 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
     const field_values found = reader.find(by->asked()[i], origin);
     signature += static_cast<char>(found.there);
     append_values(signature, found.values);
+    if (const auto service = by->asked()[i].fallback(origin))
+      append_values(signature, {&*service, 1});
   }
   return signature;
 }

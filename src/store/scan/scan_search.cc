@@ -720,8 +720,18 @@ bool block_searcher::count_values(const scan_block& block) {
   const name_values* const found = summaries_.make(block.ref, head_, asked.name());
   if (found == nullptr || (found->lines > 0 && found->values.empty())) return false;
   const std::uint32_t bucket = counts_.axis().bucket_of(block.ref.min.ms());
+  std::uint64_t lacking = block.ref.records - found->lines;
+  if (asked.is_service() && lacking > 0) {
+    if (found->lines > 0) return false;  // a summary does not say of which streams they are
+    for (const id_run& run : columns_->runs) {
+      const auto service = asked.fallback(origin_of(run));
+      if (!service) continue;
+      by.add_known(cut_value(*service), bucket, run.count);
+      lacking -= run.count;
+    }
+  }
   for (const value_lines& v : found->values) by.add_known(v.value, bucket, v.lines);
-  by.add_none(bucket, block.ref.records - found->lines);
+  by.add_none(bucket, lacking);
   (void)count_number(block, block.ref.records);
   return true;
 }

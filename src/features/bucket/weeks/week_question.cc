@@ -18,9 +18,10 @@ result<> week_question::narrow(block_set& columns) {
   return narrow_by_search(*where_.search(), columns);
 }
 
-// A level may also come from a label of another name.
+// A level or service may also come from a label of another name.
 block_set week_question::decided_by_text(const field_name& name, const block_set& columns) const {
-  if (!name.asks_text() || name.is_topic() || name.is_derived() || name.is_level()) {
+  if (!name.asks_text() || name.is_topic() || name.is_derived() || name.is_level() ||
+      name.is_service()) {
     return block_set(columns.blocks());
   }
   block_set decided = columns;

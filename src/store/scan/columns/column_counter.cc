@@ -102,13 +102,17 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
     TRY_LET(columns::reader* const reader, block.open_fields());
     if (reader == nullptr) return false;
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
-                           selected.lines.size() == selected.verdicts.size();
+                           !asked.is_service() && selected.lines.size() == selected.verdicts.size();
     TRY(field.read(*reader, selected, any_order));
   }
-  if (decided == 0) return true;
+  if (decided == 0 && !asked.is_service()) return true;
   for (const stream_lines& some : streams_) {
     const field_values found = reader_.find(asked, some.origin);
-    if (is_decided(found)) field.set(some.begin, some.end, field.number_of(found.values));
+    if (is_decided(found)) {
+      field.set(some.begin, some.end, field.number_of(found.values));
+    } else if (const auto service = asked.fallback(some.origin)) {
+      field.set_missing(some.begin, some.end, field.number_of({&*service, 1}));
+    }
   }
   return true;
 }

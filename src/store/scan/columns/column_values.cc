@@ -53,6 +53,10 @@ void column_values::set(std::uint32_t begin, std::uint32_t end, std::uint32_t nu
   only_amounts_ = false;
 }
 
+void column_values::set_missing(std::uint32_t begin, std::uint32_t end, std::uint32_t number) {
+  std::replace(numbers_.begin() + begin, numbers_.begin() + end, none, number);
+}
+
 result<> column_values::read(columns::reader& block, const line_selection& selected,
                              bool any_order) {
   thread_local column_field field;

@@ -36,6 +36,7 @@ class column_values {
   // their own, which saves reading; that REQUIRES that all lines are selected.
   result<> read(columns::reader& block, const line_selection& selected, bool any_order);
   void set(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
+  void set_missing(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
 
   // For each line of the block.
   std::span<const std::uint32_t> numbers() const { return numbers_; }

@@ -105,10 +105,10 @@ void line_selector::choose_runs(const std::vector<id_run>& runs, const block_cho
     if (of.is == wanted::unknown) set_all(line_verdict::unknown);
     // Lines in between are not wanted, and no condition changes that.
     if (!open_.empty() && open_.back().open == of.open && open_.back().labels == of.by &&
-        open_.back().tests == of.tests) {
+        open_.back().unwritten == of.unwritten && open_.back().tests == of.tests) {
       open_.back().end = end;
     } else {
-      open_.push_back({begin, end, of.open, of.by, of.tests});
+      open_.push_back({begin, end, of.open, of.unwritten, of.by, of.tests});
     }
   }
 }
@@ -138,12 +138,12 @@ result<> line_selector::keep_id_parts(columnar_block& block,
 
 // The verdict for each field_fit, in a stream with these labels.
 std::array<line_verdict, 3> line_selector::verdicts_for(const field_condition& condition,
-                                                        const label_set* labels) {
+                                                        const label_set* labels, bool unwritten) {
   const record_origin origin{{}, labels};
   const line_verdict by_labels = verdict_from(condition.holds(reader_, origin));
   if (by_labels != line_verdict::unknown) return {by_labels, by_labels, by_labels};
   const bool negated = condition.negated();
-  return {verdict_from(condition.holds(reader_, origin, "")),
+  return {verdict_from(condition.holds_in_stream(reader_, labels, unwritten, "")),
           negated ? line_verdict::yes : line_verdict::no,
           negated ? line_verdict::no : line_verdict::yes};
 }
@@ -163,7 +163,7 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
     if (fresh && needs_text(condition.name(), some.labels)) {
       all_tested = false;
     } else if (fresh) {
-      at->second = verdicts_for(condition, some.labels);
+      at->second = verdicts_for(condition, some.labels, (some.unwritten >> number & 1) != 0);
       any = true;
       absence_matters = absence_matters || at->second[0] != at->second[1];
     }
@@ -241,9 +241,12 @@ result<> line_selector::judge_test(columns::reader& block, const search_filter& 
     } else {
       if (fits.empty()) {
         const auto unlabelled = [](const open_lines& l) { return l.labels == nullptr; };
-        TRY_LET(fits, conditions_.test(block, *condition, std::ranges::any_of(open_, unlabelled)));
+        const bool absence_matters =
+            condition->name().is_service() || std::ranges::any_of(open_, unlabelled);
+        TRY_LET(fits, conditions_.test(block, *condition, absence_matters));
       }
-      apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels));
+      const bool unwritten = (some.tests.by_text >> test & 1) == 0;
+      apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels, unwritten));
     }
   }
   return {};

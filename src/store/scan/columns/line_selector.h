@@ -48,6 +48,7 @@ class line_selector {
     std::uint32_t begin;
     std::uint32_t end;
     where_clause::condition_bits open;
+    where_clause::condition_bits unwritten;
     const label_set* labels;
     search_state tests = {};
     bool searched = false;                    // the search is still open
@@ -64,7 +65,7 @@ class line_selector {
   result<> judge_test(columns::reader& block, const search_filter& search, std::size_t test,
                       std::vector<line_verdict>& out);
   std::array<line_verdict, 3> verdicts_for(const field_condition& condition,
-                                           const label_set* labels);
+                                           const label_set* labels, bool unwritten);
   std::span<const std::uint32_t> lines_with(line_verdict verdict, std::vector<std::uint32_t>& out);
   bool has(line_verdict verdict) const;
 
