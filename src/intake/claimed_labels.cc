@@ -4,6 +4,7 @@
 #include <string>
 
 #include "oklog/base/text.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::intake {
 namespace {
@@ -40,6 +41,15 @@ void claim_known_as(std::vector<label>& to, std::string_view name,
     to.push_back({std::string(name), std::move(value)});
     return;
   }
+}
+
+void mark_as_sent(std::vector<label>& labels) {
+  std::string names;
+  for (const std::string_view name : addable_labels) {
+    if (is_added_label(labels, name)) names.append(names.empty() ? "" : ",").append(name);
+  }
+  const bool has_room = labels.size() + addable_labels.size() <= labels_max;
+  if (!names.empty() && has_room) labels.push_back({std::string(sent_names_label), names});
 }
 
 namespace {

@@ -18,6 +18,9 @@ void claim_label(std::vector<label>& to, std::string_view name, std::string_view
 void claim_known_as(std::vector<label>& to, std::string_view name,
                     std::initializer_list<std::string_view> others);
 
+// Notes which of the sender's labels would be taken for added ones (record/pushed_labels.h).
+void mark_as_sent(std::vector<label>& labels);
+
 // Adds labels in Prometheus' notation: {job="shop", path="C:\\logs"}. False on a syntax error; the
 // labels before it are still added. Some clients escape nothing, so a quote ends a value only if a
 // comma or a brace follows.

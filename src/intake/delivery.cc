@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "intake/timed_sequences.h"
 #include "oklog/base/hash.h"
 
 namespace oklog::intake {
 namespace {
-
-constexpr unsigned place_bits = 20;  // low bits of a sequence; the rest is the request's key
 
 void append_part(std::string& to, std::string_view part) {
   to += std::to_string(part.size());
@@ -86,6 +85,7 @@ void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id,
   e.begin = text_.size();
   e.size = text.size();
   e.ms = date(ns);
+  e.ns = std::min<std::uint64_t>(ns, INT64_MAX);  // leaves room to count on
   e.stream = *stream_;
   if (!id.empty()) e.id = std::max<std::uint64_t>(1, xxh3_64(id) & ulid::seq_max);
   e.any_sender = id.size() == ulid::text_size && parse_ulid(id);
@@ -107,26 +107,60 @@ std::optional<std::uint64_t> delivery::key() const {
   return xxh3_64(body_);
 }
 
+std::uint32_t delivery::records_of(const entry& e) const {
+  if (e.size <= terms_.line_bytes_max) return 1;
+  return static_cast<std::uint32_t>((e.size - 1) / terms_.line_bytes_max + 1);
+}
+
+// Reserves a number for each record, and returns the first.
+std::uint64_t delivery::take_numbers() const {
+  std::uint64_t records = 0;
+  for (const entry& e : taken_) records += records_of(e);
+  const std::uint64_t before = terms_.numbered != nullptr ? terms_.numbered->fetch_add(records) : 0;
+  return (std::uint64_t{1} << place_bits) + before;
+}
+
+// One for each entry; empty if they are simply numbered, from `number` on.
+std::vector<std::uint64_t> delivery::fine_sequences(std::optional<std::uint64_t> keyed,
+                                                    std::uint64_t number) const {
+  if (!keeps_fine_times_) return {};
+  if (!keyed) {
+    const std::uint64_t fraction = taken_.front().ns % ns_per_ms;
+    if (taken_.size() > 1 || fraction == 0) return {};
+    return {number << place_bits | fraction};
+  }
+  std::vector<timed_entry> entries;
+  entries.reserve(taken_.size());
+  for (const entry& e : taken_) entries.push_back({e.ns, e.stream, records_of(e)});
+  return timed_sequences(entries, *keyed);
+}
+
 void delivery::finish() {
+  if (taken_.empty()) return;
   std::vector<batch>& out = records_;
   const std::optional<std::uint64_t> keyed = key();
-  std::uint64_t next = keyed.value_or(terms_.number) << place_bits;
+  std::uint64_t next = keyed ? *keyed << place_bits : take_numbers();
+  const std::vector<std::uint64_t> fine = fine_sequences(keyed, next);
   for (const entry& e : taken_) {
     const stream& from = streams_[e.stream];
     std::uint64_t id = e.id != 0 || keyed ? from.keyed : from.sequential;
     if (e.any_sender) id = from.any_sender;
     std::string_view text(text_.data() + e.begin, e.size);
-    const added_part added = added_.of(static_cast<std::uint32_t>(&e - taken_.data()), e.size);
+    const auto index = static_cast<std::uint32_t>(&e - taken_.data());
+    const added_part added = added_.of(index, e.size);
     std::uint64_t seq = e.id;
+    if (e.id == 0) {
+      seq = !fine.empty() && e.ms == e.ns / ns_per_ms ? fine[index] : next;
+      next += records_of(e);
+    }
     bool goes_on = false;
     do {  // an empty text is a record, too
       const std::string_view piece = text.substr(0, terms_.line_bytes_max);
       const added_part part =
           added.empty() ? added : part_in_piece(added, e.size - text.size(), piece.size(), e.size);
       text.remove_prefix(piece.size());
-      const std::uint64_t place = e.id != 0 ? seq++ : next++;
       record_view r;
-      r.id = ulid::make(e.ms, id, place & ulid::seq_max);
+      r.id = ulid::make(e.ms, id, seq++ & ulid::seq_max);
       r.text = piece;
       const bool full = out.empty() || out.back().full() || !out.back().has_room_for(r);
       if (full) {

@@ -13,11 +13,10 @@
 #include "oklog/base/text.h"
 #include "oklog/intake/delivery.h"
 #include "oklog/intake/unpack.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::intake {
 namespace {
-
-constexpr std::string_view tenant_label = "tenant";
 
 // Adds the lines of a Loki push, in either encoding, to the delivery.
 class loki_lines {
@@ -42,6 +41,7 @@ class loki_lines {
 };
 
 void loki_lines::begin_stream(std::vector<label> labels) {
+  if (to_.exact()) mark_as_sent(labels);
   claim_known_as(labels, source_label, {"filename"});  // as Promtail and Alloy name a file
   claim_known_as(labels, host_label, {"hostname", "nodename", "node_name"});
   if (!tenant_.empty()) labels.push_back({std::string(tenant_label), std::string(tenant_)});
@@ -268,6 +268,7 @@ loki_format loki_format_of(std::string_view content_type, std::string_view body,
 
 result<> decode_loki(loki_format format, std::string_view tenant, std::string_view body,
                      delivery& to) {
+  to.keep_fine_times();
   loki_lines lines(tenant, to);
   if (format == loki_format::json) return decode_loki_json(body, lines);
   if (format == loki_format::protobuf) return decode_loki_protobuf(body, lines);

@@ -12,6 +12,8 @@
 #include "oklog/base/base64.h"
 #include "oklog/query/json_line.h"
 #include "oklog/query/level.h"
+#include "oklog/query/otlp_severity.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::intake {
 namespace {
@@ -26,8 +28,6 @@ int code_of(unsigned http_status) {
   if (http_status == 429) return resource_exhausted;
   return http_status == 503 ? unavailable : invalid_argument;
 }
-
-constexpr std::string_view stream_label = "stream";  // the same as for containers' log files
 
 // What is left for a resource, beside the labels of its scope and our own.
 constexpr std::size_t resource_labels_max = labels_max - 7;
@@ -111,17 +111,53 @@ std::string format_double(double number) {
 void otlp_lines::begin_resource(std::vector<label> attributes) {
   resource_ = std::move(attributes);
   leave_what_fits(resource_);
+  if (to_.exact()) mark_as_sent(resource_);
   claim_known_as(resource_, host_label, {"host.name", "k8s.node.name", "host.id"});
   claim_known_as(resource_, source_label, {"log.file.path", "log.file.name"});
   scope_.clear();
   labelled_ = false;
 }
 
-void otlp_lines::begin_scope(std::string_view name, std::string_view version) {
+void otlp_lines::begin_scope(std::string_view name, std::string_view version,
+                             std::vector<label> attributes) {
   scope_.clear();
-  if (!name.empty()) claim_label(scope_, "otel.scope.name", name);
-  if (!version.empty()) claim_label(scope_, "otel.scope.version", version);
+  if (!name.empty()) claim_label(scope_, scope_name_label, name);
+  if (!version.empty()) claim_label(scope_, scope_version_label, version);
+  if (to_.exact() && !attributes.empty()) add_scope_attributes(std::move(attributes));
   labelled_ = false;
+}
+
+// They get the room that the resource has left, and replace none of its labels.
+void otlp_lines::add_scope_attributes(std::vector<label> attributes) {
+  std::size_t count = resource_.size() + 1;
+  std::size_t bytes = 0;
+  for (const label& l : resource_) bytes += l.name.size() + l.value.size();
+  std::string names;
+  for (label& l : attributes) {
+    if (std::ranges::find(resource_, l.name, &label::name) != resource_.end()) continue;
+    bytes += 2 * l.name.size() + l.value.size();
+    if (++count > resource_labels_max || bytes > resource_bytes_max) break;
+    names.append(names.empty() ? "" : ",").append(l.name);
+    scope_.push_back(std::move(l));
+  }
+  claim_label(scope_, scope_attributes_label, names);
+}
+
+// The level, and what Loki's routes could not derive from it and from the line's time.
+void otlp_lines::add_unusual_facts(line_level level) {
+  const std::string_view said = facts_.severity_text;
+  const bool has_number = level != line_level::none;
+  if (has_number || !said.empty()) text_.add("level", has_number ? name(level) : said);
+  const bool unusual =
+      has_number ? said != usual_severity(level).text : said == name(level_of_word(said));
+  if (!said.empty() && unusual) text_.add(severity_text_field, said);
+  if (has_number && facts_.severity % 4 != 1) {
+    text_.add(severity_number_field, std::to_string(facts_.severity));
+  }
+  const auto [earlier, later] = std::minmax(facts_.ns, facts_.observed_ns);
+  if (earlier != 0 && later - earlier >= ns_per_second) {
+    text_.add(observed_time_field, std::to_string(facts_.observed_ns));
+  }
 }
 
 void otlp_lines::begin(std::string_view body, const otlp_facts& facts) {
@@ -132,6 +168,7 @@ void otlp_lines::begin(std::string_view body, const otlp_facts& facts) {
   const std::string_view said = facts.severity_text;
   const auto n = static_cast<std::size_t>((facts.severity + 3) / 4);
   const auto level = n < line_levels ? static_cast<line_level>(n) : line_level::none;
+  if (to_.exact()) return add_unusual_facts(level);
   if (level == line_level::none) {
     if (!said.empty()) text_.add("level", said);
     return;
@@ -165,12 +202,17 @@ void otlp_lines::set_labels() {
   std::vector<label> all = resource_;
   all.insert(all.end(), scope_.begin(), scope_.end());
   if (!path_.empty()) all.push_back({std::string(source_label), origin_.path});
-  if (!stream_.empty()) all.push_back({std::string(stream_label), origin_.stream});
+  if (!stream_.empty()) all.push_back({std::string(iostream_label), origin_.stream});
+  if (to_.exact() && !has_otlp_labels(all)) {  // nothing else tells that these two came by OTLP
+    claim_known_as(all, "log.file.path", {source_label});
+    claim_known_as(all, "log.iostream", {iostream_label});
+  }
   to_.set_labels(std::move(all));
   labelled_ = true;
 }
 
 result<> decode_otlp(otlp_format format, std::string_view body, delivery& to) {
+  to.keep_fine_times();
   otlp_lines lines(to);
   return format == otlp_format::json ? decode_otlp_json(body, lines)
                                      : decode_otlp_protobuf(body, lines);

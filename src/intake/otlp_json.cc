@@ -78,17 +78,21 @@ class otlp_json_reader {
     });
   }
 
-  void read_resource(std::size_t node) {
-    const json_body::range in = json_.inside(node);
+  // Of a resource or a scope.
+  std::vector<label> attributes_of(std::optional<std::size_t> owner) {
     std::vector<label> labels;
-    const auto resource = find(in, "resource");
-    const auto attributes = resource ? find(json_.inside(*resource), "attributes") : std::nullopt;
+    const auto attributes = owner ? find(json_.inside(*owner), "attributes") : std::nullopt;
     if (attributes) {
       for_each_pair(*attributes, [&](std::string_view name, std::size_t any) {
         claim_label(labels, name, as_text(any));
       });
     }
-    to_.begin_resource(std::move(labels));
+    return labels;
+  }
+
+  void read_resource(std::size_t node) {
+    const json_body::range in = json_.inside(node);
+    to_.begin_resource(attributes_of(find(in, "resource")));
     if (const auto scopes = find(in, "scopelogs")) {
       for_each(*scopes, [this](std::size_t n) { read_scope(n); });
     }
@@ -98,7 +102,7 @@ class otlp_json_reader {
     const json_body::range in = json_.inside(node);
     const auto scope = find(in, "scope");
     const json_body::range about = scope ? json_.inside(*scope) : json_body::range();
-    to_.begin_scope(text(about, "name"), text(about, "version"));
+    to_.begin_scope(text(about, "name"), text(about, "version"), attributes_of(scope));
     if (const auto records = find(in, "logrecords")) {
       for_each(*records, [this](std::size_t n) { read_record(n); });
     }

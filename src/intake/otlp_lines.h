@@ -9,6 +9,7 @@
 
 #include "intake/message_text.h"
 #include "oklog/intake/delivery.h"
+#include "oklog/query/level.h"
 
 namespace oklog::intake {
 
@@ -36,7 +37,8 @@ class otlp_lines {
   explicit otlp_lines(delivery& to) : to_(to) {}
 
   void begin_resource(std::vector<label> attributes);
-  void begin_scope(std::string_view name, std::string_view version);
+  void begin_scope(std::string_view name, std::string_view version,
+                   std::vector<label> attributes = {});
 
   // A record is begin(), its attributes, end(). All views must live until end().
   void begin(std::string_view body, const otlp_facts& facts);
@@ -45,6 +47,8 @@ class otlp_lines {
   void refuse(std::string why) { to_.refuse(std::move(why)); }
 
  private:
+  void add_scope_attributes(std::vector<label> attributes);
+  void add_unusual_facts(line_level level);
   void set_labels();
 
   delivery& to_;

@@ -111,13 +111,21 @@ class otlp_reader {
     }
   }
 
+  void begin_scope(std::string_view bytes) {
+    std::vector<label> attributes;
+    pbf_reader scope(bytes);
+    while (scope.next(3, protozero::pbf_wire_type::length_delimited))
+      claim(scope.get_view(), attributes);
+    const auto [name, version] = read_pair(bytes);  // the same field numbers
+    to_.begin_scope(name, version, std::move(attributes));
+  }
+
   void read_scope(pbf_reader scope) {
     pbf_reader first = scope;
     to_.begin_scope({}, {});
     while (first.next()) {
       if (first.tag_and_type() == bytes_field(1)) {
-        const auto [name, version] = read_pair(first.get_view());  // the same field numbers
-        to_.begin_scope(name, version);
+        begin_scope(first.get_view());
       } else {
         first.skip();
       }

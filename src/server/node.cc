@@ -93,6 +93,8 @@ env::awaitable<result<>> process::impl::open() {
                                            new_formats::directories{queue, kept});
   formats_->on_begin([this](cluster::formats all) { gossip_.set_in_force(all); });
   if (ingester_) ingester_->labels().follow([this] { return formats_->not_yet(); });
+  if (inlet_)
+    inlet_->follow([this] { return formats_->nobody_lacks(cluster::exact_pushes_format); });
   co_await open_columns();
   co_await disk_.look();
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),

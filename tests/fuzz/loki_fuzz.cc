@@ -25,7 +25,9 @@ void check(bool good) {
 }
 
 void try_push(intake::loki_format format, std::string_view body) {
-  intake::delivery to(intake::test_terms(), body);
+  intake::delivery_terms terms = intake::test_terms();
+  terms.exact = true;
+  intake::delivery to(terms, body);
   const bool read = intake::decode_loki(format, "team", body, to).has_value();
   const std::size_t lines = to.entries() - to.faults().size();
   const std::size_t records = intake::take_all(to).size();  // more where a line is long

@@ -8,7 +8,8 @@ namespace {
 constexpr std::uint64_t ns = 1'000'000;
 constexpr std::uint64_t now = 1'800'000'000'000;
 
-delivery_terms terms(std::uint64_t number = 1) {
+delivery_terms terms() {
+  static std::atomic<std::uint64_t> numbered;
   delivery_terms t;
   t.topic = "web";
   t.sender = "agents\n10.0.0.1";
@@ -17,7 +18,7 @@ delivery_terms terms(std::uint64_t number = 1) {
   t.since_ms = now - 3'600'000;
   t.latest_ms = now + 300'000;
   t.salt = 7;
-  t.number = number;
+  t.numbered = &numbered;
   return t;
 }
 
@@ -30,8 +31,8 @@ std::vector<ulid> ids_of(delivery& d) {
 }
 
 // Two lines at once, dated so many milliseconds ago.
-std::vector<ulid> sent(std::uint64_t number, std::uint64_t ago_ms, std::string_view body = "body") {
-  delivery d(terms(number), body);
+std::vector<ulid> sent(std::uint64_t ago_ms, std::string_view body = "body") {
+  delivery d(terms(), body);
   d.add("a", (now - ago_ms) * ns);
   d.add("a", (now - ago_ms) * ns);
   return ids_of(d);
@@ -40,28 +41,28 @@ std::vector<ulid> sent(std::uint64_t number, std::uint64_t ago_ms, std::string_v
 }  // namespace
 
 TEST_CASE("delivery: a request that is sent again has the same ids") {
-  const auto first = sent(1, 1'234);
+  const auto first = sent(1'234);
   REQUIRE(first.size() == 2);
   CHECK(first[0] != first[1]);
-  CHECK(first == sent(2, 1'234));
-  CHECK(first != sent(1, 1'234, "another body"));
+  CHECK(first == sent(1'234));
+  CHECK(first != sent(1'234, "another body"));
 }
 
 TEST_CASE("delivery: equal requests with dates of whole seconds are different ones") {
-  CHECK(sent(1, 2'000) != sent(2, 2'000));
+  CHECK(sent(2'000) != sent(2'000));
 }
 
 TEST_CASE("delivery: a request of one line is told from an equal one, unless it is named") {
-  const auto one = [](std::uint64_t number, std::string_view key, std::string_view id) {
-    delivery d(terms(number), "body");
+  const auto one = [](std::string_view key, std::string_view id) {
+    delivery d(terms(), "body");
     d.set_key(key);
     d.add("a", (now - 1'234) * ns, id);
     return ids_of(d);
   };
-  CHECK(one(1, "", "") != one(2, "", ""));
-  CHECK(one(1, "chunk", "") == one(2, "chunk", ""));
-  CHECK(one(1, "", "doc7") == one(2, "", "doc7"));
-  CHECK(one(1, "", "doc7") != one(1, "", "doc8"));
+  CHECK(one("", "") != one("", ""));
+  CHECK(one("chunk", "") == one("chunk", ""));
+  CHECK(one("", "doc7") == one("", "doc7"));
+  CHECK(one("", "doc7") != one("", "doc8"));
 }
 
 TEST_CASE("delivery: a record that is named by a ULID is the same whoever brings it") {

@@ -36,7 +36,6 @@ delivery new_delivery() {
   t.now_ms = fluent_now * 1000;
   t.since_ms = t.now_ms - 3'600'000;
   t.latest_ms = t.now_ms + 300'000;
-  t.number = 1;
   return delivery(std::move(t));
 }
 

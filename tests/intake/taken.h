@@ -19,7 +19,6 @@ inline delivery_terms test_terms() {
   t.since_ms = test_now_ms - 3'600'000;
   t.latest_ms = test_now_ms + 300'000;
   t.salt = 7;
-  t.number = 1;
   return t;
 }
 

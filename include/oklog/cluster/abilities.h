@@ -36,11 +36,14 @@ inline constexpr formats cases_format = 256;
 inline constexpr formats closed_ranges_format = 512;
 // Alerts by several fields. Never in force.
 inline constexpr formats combined_format = 1024;
+// Pushes of Loki's clients and OTLP keep fine times, severities and scopes, which changes their
+// ids. Never in force: every version reads such records.
+inline constexpr formats exact_pushes_format = 2048;
 // Those that this version reads.
 inline constexpr formats all_formats = labels_format | columns_format | search_format |
                                        documents_v2_format | classes_format | bucket_format |
                                        erasure_format | lists_format | cases_format |
-                                       closed_ranges_format | combined_format;
+                                       closed_ranges_format | combined_format | exact_pushes_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

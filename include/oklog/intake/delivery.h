@@ -7,9 +7,11 @@
 // request. A line that is sent again, through any ingester, is then the same record. The key is the
 // sender's own id for the request, or else the hash of the body, if that has at least two entries
 // and dates finer than a second. Other requests can be equal without being retries: their records
-// are numbered as they arrive, and are stored twice if they are sent twice.
+// are numbered as they arrive, and are stored twice if they are sent twice. Loki's and OTLP's
+// lines have their time within the millisecond instead of the position (timed_sequences.h).
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -44,10 +46,13 @@ struct delivery_terms {
   std::uint64_t since_ms = 0;
   std::uint64_t latest_ms = 0;
   std::size_t line_bytes_max = line_bytes_max_default;
-  // These keep sequentially numbered records apart: a random value per process, and the number of
-  // this delivery in that process.
+  // These keep sequentially numbered records apart: a random value per process, and its count of
+  // such records, which outlives the delivery. Null: this is the only delivery.
   std::uint64_t salt = 0;
-  std::uint64_t number = 0;
+  std::atomic<std::uint64_t>* numbered = nullptr;
+  // Whether all members have cluster::exact_pushes_format. If not, a retry may reach an older one,
+  // so ids, labels and texts must be those that it makes.
+  bool exact = false;
   const text_filter* filter = nullptr;  // null: text stays as it came; outlives the delivery
 };
 
@@ -67,6 +72,8 @@ class delivery {
 
   // The sender's own id for this request, which a retry repeats.
   void set_key(std::string_view key) { key_ = key; }
+  // Keeps the digits below the millisecond, if exact(). They take about three bytes a line.
+  void keep_fine_times() { keeps_fine_times_ = exact(); }
   // Reserves memory for text, if there is no body to estimate it from.
   void reserve(std::size_t bytes) { text_.reserve(bytes); }
   // Entries from here on have these labels.
@@ -89,6 +96,7 @@ class delivery {
   // The next entry gets its time of arrival because its date, such as 03/04/2026, is ambiguous.
   void count_ambiguous_date() { ++ambiguous_dates_; }
 
+  bool exact() const { return terms_.exact; }
   std::uint64_t now_ms() const { return terms_.now_ms; }
   std::uint64_t entries() const { return entries_; }
   const std::vector<fault>& faults() const { return faults_; }
@@ -115,6 +123,7 @@ class delivery {
     std::size_t begin = 0;  // in text_
     std::size_t size = 0;
     std::uint64_t ms = 0;
+    std::uint64_t ns = 0;  // as the sender said
     std::uint64_t id = 0;  // 40 bits of the hash of its own id; 0: none
     std::uint32_t stream = 0;
     bool any_sender = false;
@@ -122,6 +131,10 @@ class delivery {
 
   std::uint64_t date(std::uint64_t ns);
   std::optional<std::uint64_t> key() const;
+  std::uint32_t records_of(const entry& e) const;
+  std::uint64_t take_numbers() const;
+  std::vector<std::uint64_t> fine_sequences(std::optional<std::uint64_t> keyed,
+                                            std::uint64_t number) const;
 
   delivery_terms terms_;
   std::string_view body_;
@@ -140,6 +153,7 @@ class delivery {
   std::uint64_t entries_ = 0;
   std::uint64_t redated_ = 0;
   std::uint64_t ambiguous_dates_ = 0;
+  bool keeps_fine_times_ = false;
   bool fine_ = false;  // some date is finer than a second
 };
 

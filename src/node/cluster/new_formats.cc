@@ -156,6 +156,11 @@ std::vector<ulid> new_formats::outdated(cluster::formats what) const {
   return all;
 }
 
+bool new_formats::nobody_lacks(cluster::formats what) const {
+  if (keeper_ != nullptr) return outdated(what).empty();
+  return std::ranges::all_of(members_.all(), [what](const auto& m) { return keeps_up(m, what); });
+}
+
 env::awaitable<void> new_formats::look() {
   const auto lacks = [this](cluster::formats what) { return !enabled(what); };
   if (lacks(cluster::labels_format) && may_begin_labels()) co_await begin(cluster::labels_format);

@@ -59,6 +59,8 @@ class new_formats {
   bool knows_all() const;
   // The nodes that cannot read `what`, including live members that are not in the roster yet.
   std::vector<ulid> outdated(cluster::formats what) const;
+  // Whether no node is known to lack it, not even one that is down.
+  bool nobody_lacks(cluster::formats what) const;
   // With its address, if that is known.
   std::string name_of(const ulid& id) const;
 

@@ -110,7 +110,7 @@ intake::delivery_terms inlet::terms_of(const push_source& by, const line_sender&
   t.line_bytes_max = in_.receive_options().line_bytes_max;
   t.filter = in_.filter();
   t.salt = salt_;
-  t.number = ++deliveries_;
+  t.numbered = &numbered_;
   return t;
 }
 
@@ -210,6 +210,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
     co_return again;
   }
   decoded body(terms_of(by, who), text_bytes_, text_bytes_max_);
+  body.terms.exact = exact_ && exact_();
   co_await env::offload(env.loop, [&] { body.run(r, decode); });
   who.note(body.all ? body.all->bytes() : r.body.size());
   if (!body.outcome) {

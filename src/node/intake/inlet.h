@@ -92,6 +92,9 @@ class inlet final : public api::intake_service {
   env::awaitable<api::intake_answer> take(const http::request& r, std::string input,
                                           intake::decoder decode) override;
 
+  // `exact` is asked for each request: see delivery_terms::exact.
+  void follow(std::function<bool()> exact) { exact_ = std::move(exact); }
+
   // --- for ports
   // Checks that the sender may write, and chooses its topic. Error: conflict, with a sentence for
   // the sender, which is also recorded in the input_book.
@@ -144,12 +147,13 @@ class inlet final : public api::intake_service {
   ingester& in_;
   authorizer& authorizer_;
   std::uint64_t salt_;
-  std::uint64_t deliveries_ = 0;
+  std::atomic<std::uint64_t> numbered_ = 0;
   std::uint64_t text_bytes_max_;
   std::atomic<std::uint64_t> text_bytes_ = 0;  // of all requests in progress
   unanswered<stored> unanswered_;
   seldom grpc_;  // limits the warnings
   seldom ambiguous_dates_{std::chrono::minutes(1)};
+  std::function<bool()> exact_;
 };
 
 }  // namespace oklog::node
