@@ -293,7 +293,8 @@ result<neighbour_ask> parse_near(std::string_view text) {
   while (fields.size() < 5) fields.push_back(take_until(text, ','));
   const auto stream = parse_number<std::uint64_t>(fields[1], 16);
   const bool all = fields[0].empty() && fields[1].empty();
-  const bool one = valid_topic(fields[0]) && stream && *stream <= ulid::stream_max;
+  const bool one = valid_topic(fields[0]) && stream &&
+                   (*stream <= ulid::stream_max || *stream >= process_sources_min);
   const auto id = parse_ulid(fields[2]);
   const auto before = parse_number<std::uint32_t>(fields[3]);
   const auto after = parse_number<std::uint32_t>(fields[4]);

@@ -92,6 +92,7 @@ struct query {
   bool asks_topics() const { return !topics.empty() || where.asks_topics(); }
   // Whether each record comes with its labels.
   bool shows_labels() const {
+    if (context.wanted() && !context.all_streams) return true;  // they name a match's process
     return labels || format == output_format::json || format == output_format::csv;
   }
   // Whether who puts answers together has to know them.

@@ -21,13 +21,20 @@ struct record_place {
   std::uint32_t record = 0;
 };
 
+inline constexpr std::uint64_t process_sources_min = std::uint64_t{1} << 63;
+
 // Whose neighbours are asked for. No topic: of all that the query wants, and of all streams.
 struct neighbourhood {
   std::string topic;
-  std::uint64_t stream = 0;
+  std::uint64_t stream = 0;  // or a process: see context_source()
   bool all() const { return topic.empty(); }
+  bool is_process() const { return stream >= process_sources_min; }
   friend auto operator<=>(const neighbourhood&, const neighbourhood&) = default;
 };
+
+// Each logger of an OpenTelemetry process has streams of its own. All of them get one number, which
+// is no stream's id. Any other stream stands for itself. `labels` is null if unknown.
+std::uint64_t context_source(std::uint64_t stream, const label_set* labels);
 
 // So many records below and above an id.
 struct neighbour_ask {

@@ -42,8 +42,9 @@ struct context_writer::state {
         writer(q) {}
   state(query query_, neighbour_finder& finder) : q(std::move(query_)), near(finder), writer(q) {}
 
-  neighbourhood home_of(const ulid& id, const std::string& topic) const {
-    return q.context.all_streams ? neighbourhood{} : neighbourhood{topic, id.stream()};
+  neighbourhood home_of(const record_view& r) const {
+    if (q.context.all_streams) return {};
+    return {std::string(r.topic), context_source(r.id.stream(), origin_of(r).labels)};
   }
   const ulid* last_shown(const neighbourhood& n) const {
     const auto at = shown.find({n.topic, n.stream});
@@ -157,7 +158,7 @@ std::vector<neighbour_ask> context_writer::asks(std::size_t records) const {
     left -= std::min<std::size_t>(left, asks.back().after);
   }
   for (const match& m : waiting_) {
-    const neighbourhood home = s.home_of(m.id, m.topic);
+    const neighbourhood home = s.home_of(m.view());
     const ulid* const seen = s.last_shown(home);
     if (seen != nullptr && m.id <= *seen) continue;
     const std::size_t wanted = s.q.context.before + behind;
@@ -181,7 +182,7 @@ bool context_writer::advance(std::string& out) {
     }
     if (waiting_.empty()) return false;
     const match& m = waiting_.front();
-    const ulid* seen = s.last_shown(s.home_of(m.id, m.topic));
+    const ulid* seen = s.last_shown(s.home_of(m.view()));
     const bool shown = seen != nullptr && m.id <= *seen;  // as a neighbour that matched
     const bool wanted = !shown && s.matches < s.q.limit && !s.is_erased(m.view());
     if (wanted && !begin_group(m, out)) return false;
@@ -194,7 +195,7 @@ bool context_writer::advance(std::string& out) {
 bool context_writer::begin_group(const match& m, std::string& out) {
   state& s = *state_;
   s.forget(m.id);
-  s.where = s.home_of(m.id, m.topic);
+  s.where = s.home_of(m.view());
   const ulid* const seen = s.last_shown(s.where);
   std::vector<record_place> before;
   ulid from = m.id;

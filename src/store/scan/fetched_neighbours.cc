@@ -11,10 +11,6 @@ namespace {
 constexpr std::size_t batch_bytes = 1024 * 1024;
 constexpr auto reach_ms = static_cast<std::uint64_t>(context_reach.count());
 
-bool belongs(const neighbourhood& of, const record_view& r) {
-  return of.all() || (r.id.stream() == of.stream && r.topic == of.topic);
-}
-
 }  // namespace
 
 void fetched_neighbours::begin_round(std::vector<neighbour_ask> asks) {
@@ -29,19 +25,23 @@ void fetched_neighbours::begin_round(std::vector<neighbour_ask> asks) {
 void fetched_neighbours::learn(const std::vector<batch>& records) {
   std::map<neighbourhood, std::set<ulid>> theirs;
   const bool all = !asks_.empty() && asks_.front().of.all();
+  const auto keep = [&](const neighbourhood& of, const record_view& r) {
+    const auto at = areas_.find(of);
+    if (at == areas_.end()) return;
+    theirs[of].insert(r.id);
+    record& kept =
+        at->second.records
+            .try_emplace(r.id, record{std::string(r.topic), std::string(r.text), r.continuation,
+                                      r.labels != nullptr ? *r.labels : nullptr})
+            .first->second;
+    if (!r.added.empty() && kept.text == r.text) kept.added = r.added;
+  };
   for (const batch& b : records) {
     b.for_each([&](const record_view& r) {
-      const neighbourhood of =
-          all ? neighbourhood{} : neighbourhood{std::string(r.topic), r.id.stream()};
-      const auto at = areas_.find(of);
-      if (at == areas_.end() || !belongs(of, r)) return;
-      theirs[of].insert(r.id);
-      record& kept =
-          at->second.records
-              .try_emplace(r.id, record{std::string(r.topic), std::string(r.text), r.continuation,
-                                        r.labels != nullptr ? *r.labels : nullptr})
-              .first->second;
-      if (!r.added.empty() && kept.text == r.text) kept.added = r.added;
+      if (all) return keep({}, r);
+      keep({std::string(r.topic), r.id.stream()}, r);
+      const std::uint64_t source = context_source(r.id.stream(), origin_of(r).labels);
+      if (source != r.id.stream()) keep({std::string(r.topic), source}, r);
     });
   }
   std::map<neighbourhood, std::size_t> number;

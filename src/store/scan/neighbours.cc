@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "oklog/base/hash.h"
+#include "oklog/record/pushed_labels.h"
 #include "oklog/segment/erased_blocks.h"
 #include "oklog/store/context.h"
 #include "store/scan/scan_ids.h"
@@ -30,12 +32,22 @@ ulid last_of(const id_run& run) {
 }
 
 std::tuple<std::uint32_t, std::uint64_t, std::uint64_t> order_of_run(const id_run& run,
+                                                                     std::uint64_t source,
                                                                      bool by_stream) {
   if (!by_stream) return {0, 0, run.ms};
-  return {run.topic, run.stream, run.ms};
+  return {run.topic, source, run.ms};
 }
 
 }  // namespace
+
+std::uint64_t context_source(std::uint64_t stream, const label_set* labels) {
+  if (labels == nullptr || labels->find(scope_name_label) == nullptr) return stream;
+  std::uint64_t hash = 0;
+  for (const label& l : labels->all()) {
+    if (!is_scope_label(labels->all(), l.name)) hash = xxh3_64(l.value, xxh3_64(l.name, hash));
+  }
+  return hash | process_sources_min;
+}
 
 neighbours::neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches)
     : q_(q),
@@ -91,17 +103,26 @@ const neighbours::row& neighbours::row_of(const neighbourhood& of) const {
 }
 
 const std::vector<neighbours::placed_run>& neighbours::ordered_runs(open_block& b,
-                                                                    bool by_stream) const {
-  std::vector<placed_run>& order = by_stream ? b.by_stream : b.by_time;
+                                                                    const neighbourhood& of) const {
+  const bool by_stream = !of.all();
+  std::vector<placed_run>& by_source = of.is_process() ? b.by_process : b.by_stream;
+  std::vector<placed_run>& order = by_stream ? by_source : b.by_time;
   if (!order.empty()) return order;
+  const auto source_of = [&](std::uint64_t stream) {
+    const labels_ptr* const labels = of.is_process() && b.labels ? b.labels->find(stream) : nullptr;
+    return labels != nullptr ? context_source(stream, labels->get()) : stream;
+  };
   const std::vector<id_run>& runs = b.columns.runs;
   std::uint32_t first = 0;
   for (std::uint32_t i = 0; i < runs.size(); first += runs[i++].count) {
     const bool wanted = by_stream || q_.wants_topic(b.columns.topics[runs[i].topic]);
-    if (wanted && (b.erased.empty() || !b.erased[i])) order.push_back({i, first});
+    if (wanted && (b.erased.empty() || !b.erased[i])) {
+      order.push_back({i, first, source_of(runs[i].stream)});
+    }
   }
   std::stable_sort(order.begin(), order.end(), [&](const placed_run& x, const placed_run& y) {
-    return order_of_run(runs[x.run], by_stream) < order_of_run(runs[y.run], by_stream);
+    return order_of_run(runs[x.run], x.source, by_stream) <
+           order_of_run(runs[y.run], y.source, by_stream);
   });
   return order;
 }
@@ -117,13 +138,13 @@ void neighbours::look_into(const neighbourhood& of, std::size_t block, std::uint
   const std::vector<std::string>& topics = b->columns.topics;
   const auto topic = std::find(topics.begin(), topics.end(), of.topic);
   if (by_stream && topic == topics.end()) return;
-  const std::vector<placed_run>& order = ordered_runs(*b, by_stream);
+  const std::vector<placed_run>& order = ordered_runs(*b, of);
   const auto place = [&](const placed_run& r) {
-    return order_of_run(b->columns.runs[r.run], by_stream);
+    return order_of_run(b->columns.runs[r.run], r.source, by_stream);
   };
   const auto begin_of = [&](std::uint64_t at) {
     const id_run run{at, of.stream, 0, static_cast<std::uint32_t>(topic - topics.begin()), 0};
-    return std::ranges::lower_bound(order, order_of_run(run, by_stream), {}, place);
+    return std::ranges::lower_bound(order, order_of_run(run, of.stream, by_stream), {}, place);
   };
   const auto ms_of = [b](const placed_run& r) { return b->columns.runs[r.run].ms; };
   auto begin = begin_of(ms);

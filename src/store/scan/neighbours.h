@@ -40,16 +40,18 @@ class neighbours final : public neighbour_finder {
     std::vector<ulid> lowest;  // of by_max[i..]: ascends
   };
   struct placed_run {
-    std::uint32_t run = 0;    // an index into block_columns::runs
-    std::uint32_t first = 0;  // the number of its first record
+    std::uint32_t run = 0;     // an index into block_columns::runs
+    std::uint32_t first = 0;   // the number of its first record
+    std::uint64_t source = 0;  // as neighbourhood::stream
   };
   struct open_block {
     block_columns columns;
     std::vector<bool> erased;  // for each run; empty: none is
-    // The runs that are not erased, by time, and by stream and time. Each is made when it is
-    // needed.
+    // The runs that are not erased, by time, and by stream or process and time. Each is made
+    // when it is needed.
     std::vector<placed_run> by_time;
     std::vector<placed_run> by_stream;
+    std::vector<placed_run> by_process;
     labels_table labels;                // null: none are known, or asked for
     std::string text;                   // empty: not decoded
     std::vector<std::uint32_t> begins;  // of its records
@@ -64,7 +66,7 @@ class neighbours final : public neighbour_finder {
   result<std::string_view> single_line(const block_ref& ref, std::uint32_t record);
   bool may_hold(const neighbourhood& of, std::size_t block) const;
   void note_failure(std::size_t block, const error& why);
-  const std::vector<placed_run>& ordered_runs(open_block& b, bool by_stream) const;
+  const std::vector<placed_run>& ordered_runs(open_block& b, const neighbourhood& of) const;
   template <class Better>
   void look_into(const neighbourhood& of, std::size_t block, std::uint64_t ms, bool forwards,
                  Better&& better);
