@@ -181,6 +181,10 @@ env::awaitable<result<>> handle_otlp_logs(intake_service& service, const http::r
   co_return co_await out.send(200, said);
 }
 
+env::awaitable<result<>> refuse_other_signals(const http::request&, http::responder&) {
+  co_return fail(errc::not_found, "oklog takes only logs, at /otlp/v1/logs");
+}
+
 }  // namespace
 
 void add_lines_route(http::router& routes, intake_service& service) {
@@ -197,8 +201,13 @@ void add_loki_routes(http::router& routes, intake_service& service) {
 }
 
 void add_otlp_route(http::router& routes, intake_service& service) {
-  add_route(routes, http::method::post, "/v1/logs", handle_otlp_logs, std::ref(service))
-      .body_bytes_max = pushed_bytes_max;
+  for (const char* path : {"/v1/logs", "/otlp/v1/logs"}) {
+    add_route(routes, http::method::post, path, handle_otlp_logs, std::ref(service))
+        .body_bytes_max = pushed_bytes_max;
+  }
+  add_route(routes, http::method::post, "/otlp/v1/*", refuse_other_signals).body_bytes_max =
+      pushed_bytes_max;
+  routes.share("otlp");  // an index of Elasticsearch's clients may have that name
 }
 
 }  // namespace oklog::api

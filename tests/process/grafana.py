@@ -103,8 +103,9 @@ class DataSource:
 
     def context(self, row: Row, limit: int) -> tuple[list[Row], list[Row]]:
         """The lines of its stream before and after it."""
-        selector = "{" + ",".join(f"{name}={json.dumps(value)}" for name, value in row.stream.items()) + "}"
         at, two_hours = row.ns // MS * MS, 7_200_000 * MS
+        names = self.resource("labels", start=at, end=at)["data"]
+        selector = "{" + ",".join(f"{name}={json.dumps(value)}" for name, value in row.stream.items() if name in names) + "}"
         before = self.logs(selector, limit, start=at - two_hours, end=at)
         after = self.logs(selector, limit, start=at, end=at + two_hours, direction="forward")
         return before, [other for other in after if other.identity() != row.identity()]

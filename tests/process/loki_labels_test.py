@@ -76,7 +76,7 @@ class OneNode(oklog.Case):
         self.assertEqual(ask(n, "/api/prom/label/host/values", query='{service_name="cart"}')["data"], ["b"])
         self.assertEqual(ask(n, "label/app/values", **LAST_QUARTER)["data"], ["pay"])
         self.assertEqual(ask(n, "label/nosuch/values"), {"status": "success"})
-        self.assertEqual(ask(n, "labels", start=HOUR - 60, end=HOUR), {"status": "success"})
+        self.assertEqual(ask(n, "labels", start=HOUR - 60, end=HOUR - 1), {"status": "success"})
         cart = {"app": "cart", "host": "b", "service_name": "cart", "topic": "default"}
         self.assertEqual(ask(n, "series", **{"match[]": ['{app="cart"}', '{host="b"}']})["data"], [cart])
         self.assertEqual(ask(n, "/api/prom/series", match='{app="none"}')["data"], [])

@@ -75,6 +75,12 @@ env::awaitable<result<>> refuse_unknown_page(const http::request&, http::respond
   co_return page_not_found();
 }
 
+env::awaitable<result<>> refuse_deletion(const http::request&, http::responder&) {
+  co_return fail(errc::not_found,
+                 "oklog does not delete through Loki's API: use `oklog erase`, which first shows "
+                 "what it would erase");
+}
+
 }  // namespace
 
 void add_fixed_routes(http::router& routes, std::function<duration()> retention,
@@ -88,6 +94,7 @@ void add_fixed_routes(http::router& routes, std::function<duration()> retention,
   add("/prometheus/api/v1/rules", empty_ruler_list("groups"));
   add("/prometheus/api/v1/alerts", empty_ruler_list("alerts"));
   add_read_route(routes, "/loki/api/v1/format_query", clock, handle_format_query);
+  add_route(routes, http::method::get, "/loki/api/v1/delete", refuse_deletion);
   // By this answer to /api/prom/rules/... Grafana knows that it cannot edit rules here.
   for (const char* path : {"/loki/api/v1/*", "/api/prom/*", "/prometheus/api/v1/*"}) {
     add_route(routes, http::method::get, path, refuse_unknown_page);

@@ -22,9 +22,15 @@ constexpr std::uint64_t chunk_bytes = std::uint64_t{1024} * 1024;  // about one 
 // Grafana splits its queries by the values of this label, which only slows them down here.
 constexpr std::string_view shard_label = "__stream_shard__";
 
+// Lists of labels include the millisecond of `end`: for a line's context, Grafana asks for them
+// with start = end. Amounts do not, so that adjacent ranges add up.
+enum class range_end : std::uint8_t { excluded, included };
+
 // For the whole range, as one span.
-result<streams_question> ask_about_streams(const request& r, const selector_list& any_of) {
-  TRY_LET(const time_range range, r.range());
+result<streams_question> ask_about_streams(const request& r, const selector_list& any_of,
+                                           range_end end = range_end::included) {
+  TRY_LET(time_range range, r.range());
+  if (end == range_end::included && range.end < wall_time::max()) range.end += duration(1);
   streams_question q;
   q.by = r.by();
   q.selectors.reserve(any_of.size());
@@ -39,9 +45,10 @@ result<streams_question> ask_about_streams(const request& r, const selector_list
   return q;
 }
 
-result<streams_question> ask_about_query(const request& r, select_all all) {
+result<streams_question> ask_about_query(const request& r, select_all all,
+                                         range_end end = range_end::included) {
   TRY_LET(auto selector, read_selector(r, all));
-  return ask_about_streams(r, selector_list(1, selector));
+  return ask_about_streams(r, selector_list(1, selector), end);
 }
 
 std::string text_list_answer(const std::vector<std::string_view>& texts,
@@ -88,7 +95,7 @@ result<selector_list> read_series_selectors(const request& r) {
 
 std::string series_answer(const logql::stream_list& streams, const warning_list& warnings) {
   ordered_json j{{"status", "success"}, {"data", ordered_json::array()}};
-  for (const auto& [labels, spans] : streams.all()) {
+  for (const logql::label_list& labels : streams.series()) {
     ordered_json& one = j["data"].emplace_back();
     for (const label& l : labels) one[l.name] = l.value;
   }
@@ -103,7 +110,7 @@ result<streams_question> read_series(const request& r) {
 }
 
 result<streams_question> read_index_stats(const request& r) {
-  TRY_LET(streams_question q, ask_about_query(r, select_all::refused));
+  TRY_LET(streams_question q, ask_about_query(r, select_all::refused, range_end::excluded));
   q.answer = [](const logql::stream_list& streams, const warning_list& warnings) {
     const line_cost total = streams.total();
     ordered_json j;
@@ -148,7 +155,8 @@ result<logql::volume_question> read_volume_grouping(const request& r) {
 
 result<streams_question> read_volumes(bool over_time, const request& r) {
   TRY_LET(logql::volume_question volumes, read_volume_grouping(r));
-  TRY_LET(streams_question q, ask_about_streams(r, selector_list(1, volumes.selector)));
+  TRY_LET(streams_question q,
+          ask_about_streams(r, selector_list(1, volumes.selector), range_end::excluded));
   TRY_LET(const time_range range, r.range());
   if (over_time) {
     TRY_LET(const duration step, r.step(range));

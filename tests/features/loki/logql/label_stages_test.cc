@@ -79,7 +79,11 @@ TEST_CASE("detected_level: the stream decides, then the metadata, then the text"
   const auto level = [](const staged_record& r) {
     return labels_after("| keep detected_level", r, true);
   };
-  CHECK(level({"level=error", {{"level", "WARNING"}}, "level=info"}) == "m:detected_level=WARNING");
+  CHECK(level({"level=error", {{"level", "WARNING"}}, "level=info"}) == "m:detected_level=warn");
+  CHECK(level({"x", {{"level", "Information"}}}) == "m:detected_level=info");
+  CHECK(level({"x", {{"level", "CRITICAL"}}}) == "m:detected_level=critical");
+  CHECK(level({"x", {{"level", "Audit"}}}) == "m:detected_level=Audit");
+  CHECK(level({"x", {}, "detected_level=ERR"}) == "m:detected_level=error");
   CHECK(level({"level=error", {{"severity", "WARNING"}}}) == "m:detected_level=warn");
   CHECK(level({R"({"level":"error"})", {}, "level=INFO"}) == "m:detected_level=info");
   CHECK(level({"level=error", {}, "detected_level=own"}) == "m:detected_level=own");

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "features/loki/logql/stages/otlp_names.h"
 #include "features/loki/logql/syntax/quantities.h"
 #include "oklog/base/ascii.h"
 
@@ -53,10 +54,18 @@ line_cost stream_list::total() const {
   return all;
 }
 
+std::set<label_list> stream_list::series() const {
+  std::set<label_list> all;
+  for (const auto& [labels, spans] : streams_) all.insert(without_scope(labels));
+  return all;
+}
+
 std::vector<std::string_view> stream_list::label_names() const {
   std::set<std::string_view> names;
   for (const auto& [labels, spans] : streams_) {
-    for (const label& l : labels) names.insert(l.name);
+    for (const label& l : labels) {
+      if (!is_of_scope(labels, l.name)) names.insert(l.name);
+    }
   }
   return {names.begin(), names.end()};
 }

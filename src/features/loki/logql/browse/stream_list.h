@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,10 +32,12 @@ class stream_list {
   // Lines whose labels are unknown (rule K28): the selectors may have missed them.
   std::uint64_t unknown_lines() const { return unknown_lines_; }
 
-  std::vector<std::string_view> label_names() const;
+  std::vector<std::string_view> label_names() const;  // of series()
   std::vector<std::string_view> label_values(std::string_view name) const;
   // Leaves out labels that only have numbers or UUIDs as values, since nobody browses by those.
   std::vector<label_cardinality> detected_labels() const;
+  // Without the labels of scopes, since Grafana selects a context by all that are listed.
+  std::set<label_list> series() const;
 
  private:
   std::map<label_list, stream_costs::spans> streams_;

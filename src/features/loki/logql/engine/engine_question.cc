@@ -47,16 +47,21 @@ class engine_question final : public series_question {
   const line_reading& reading() const override { return reading_; }
 
   std::optional<stream_traits> traits_of(const record_origin& origin) const override {
-    const label_list stream = stream_of(origin.topic, origin.labels);
-    if (!sampler_.stages().selects(stream)) return std::nullopt;
+    label_list all = stream_of(origin.topic, origin.labels);
+    if (!sampler_.stages().selects(all)) return std::nullopt;
+    const staged_stream stream = stage_stream(std::move(all), origin.labels);
     stream_traits traits;
-    const std::string_view level = reading_.level ? detected_level_of_stream(stream) : "";
+    const std::string_view level = reading_.level ? detected_level_of_stream(stream.labels) : "";
     traits.has_level = !level.empty();
     put_text(traits.signature, level);
-    for (const label& l : stream) {
-      if (!matters(l.name)) continue;
-      put_text(traits.signature, l.name);
-      put_text(traits.signature, l.value);
+    for (const auto* labels : {&stream.labels, &stream.metadata}) {
+      for (const label& l : *labels) {
+        if (!matters(l.name)) continue;
+        put_text(traits.signature, l.name);
+        put_text(traits.signature, l.value);
+        traits.signature += std::ranges::count(stream.added, l.name) > 0 ? 'a' : 's';
+      }
+      put_text(traits.signature, "");
     }
     return traits;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/text.h"
+#include "oklog/query/otlp_severity.h"
 
 namespace oklog::logql {
 
@@ -115,6 +116,8 @@ class reading_finder {
     found_.metadata = found_.metadata || !found_.names.empty() || !found_.passed.empty();
     // The details of an error may quote the line.
     if (has(error_details_label)) found_.whole_text = true;
+    // This one may come from the line's id.
+    if (has(observed_time_field) || found_.passed == observed_time_field) found_.whole_text = true;
     return std::move(found_);
   }
 

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "features/loki/logql/stages/pipeline.h"
+#include "oklog/base/ascii.h"
 
 namespace oklog::logql {
 namespace {
@@ -25,12 +26,17 @@ std::string_view level_among(const Labels& labels) {
 
 }  // namespace
 
+std::string_view normal_level(std::string_view value) {
+  const line_level known = level_of_word(value);
+  if (known == line_level::fatal && fold_ascii(value) == "critical") return "critical";
+  return known != line_level::none ? name(known) : value;
+}
+
 std::string_view detected_level_of_stream(const label_list& stream) {
-  for (const std::string_view verbatim : {detected_level_label, level_label_names.front()}) {
-    const std::string_view value = value_in(stream, verbatim);
-    if (!value.empty()) return value;
-  }
-  return level_among(stream);
+  const std::string_view own = value_in(stream, detected_level_label);
+  if (!own.empty()) return own;
+  const std::string_view level = value_in(stream, level_label_names.front());
+  return level.empty() ? level_among(stream) : normal_level(level);
 }
 
 std::string_view detected_level_of_metadata(std::span<const added_field> fields) {

@@ -112,9 +112,9 @@ class json_pick_step final : public step {
     for (const pick& p : picks_) {
       json_member m{.name = {}, .value = s.line};
       if (follow(p.path, m, s.labels)) {
-        s.labels.set(s.labels.parsed_name(p.name), value_of_member(m, s.labels.texts()));
+        s.labels.set_parsed(p.name, value_of_member(m, s.labels.texts()));
       } else if (!s.labels.find(p.name)) {
-        s.labels.set(s.labels.parsed_name(p.name), {});
+        s.labels.set_parsed(p.name, {});
       }
     }
     return true;

@@ -16,7 +16,8 @@ bool is_error_label(std::string_view name) {
 
 }  // namespace
 
-void line_labels::reset(const label_list& stream) {
+void line_labels::reset(const label_list& stream, std::span<const std::string_view> added) {
+  added_ = added;
   stream_ = &stream;
   entries_.clear();
   slots_.clear();
@@ -90,6 +91,27 @@ line_labels::entry* line_labels::entry_for_parsed(std::string_view name) {
 void line_labels::add_metadata(std::string_view name, std::string_view value) {
   const bool taken = find_in_stream(name) != nullptr || is_error_label(name);
   put(entry_for(taken ? texts_.joined(name, extracted_suffix) : name), value, label_type::metadata);
+  // Metadata is shown unasked, so it must not disguise who sent the line.
+  if (taken && name != sender_label) replace_added(name, value, label_type::metadata);
+}
+
+void line_labels::add_derived(std::string_view name, std::string_view value) {
+  if (value.empty() || !needed_.has(name) || is_taken(name, find_entry(name))) return;
+  put(append(name), value, label_type::metadata);
+}
+
+void line_labels::set_parsed(std::string_view name, std::string_view value) {
+  const std::string_view parsed = parsed_name(name);
+  set(parsed, value);
+  if (parsed.size() != name.size()) replace_added(name, value, label_type::parsed);
+}
+
+// Only the first field of that name does so.
+void line_labels::replace_added(std::string_view name, std::string_view value, label_type type) {
+  const auto added = std::ranges::find(added_, name);
+  if (added == added_.end()) return;
+  entry& e = entry_for(*added);
+  if (e.type == label_type::stream) put(e, value, type);
 }
 
 void line_labels::add_level() {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -20,14 +21,17 @@ class line_labels {
   line_labels(const needed_labels& needed, std::function<std::string_view()> read_level)
       : needed_(needed), read_level_(std::move(read_level)) {}
 
-  // Begins the next line. `stream` outlives it.
-  void reset(const label_list& stream);
+  // Begins the next line. Both outlive it. A field with one of the `added` names replaces the
+  // stream's label, besides getting extracted_suffix.
+  void reset(const label_list& stream, std::span<const std::string_view> added = {});
   // Memory that lasts until then.
   field_texts& texts() { return texts_; }
 
   // The name gets extracted_suffix if the stream has it.
   void add_metadata(std::string_view name, std::string_view value);
-  void add_level();  // as metadata, if it is needed and there is none
+  // These add metadata if it is needed, and the line has no label of that name.
+  void add_derived(std::string_view name, std::string_view value);
+  void add_level();
 
   const needed_labels& needed() const { return needed_; }
   // Whether parsers have nothing left to find. A label of the stream never counts as found, so a
@@ -41,9 +45,13 @@ class line_labels {
   bool add_parsed(std::string_view name, Fn&& value) {
     if (name.empty() || !needed_.has(name)) return false;
     entry* const e = entry_for_parsed(name);
-    if (e != nullptr) put(*e, value(), label_type::parsed);
-    return e != nullptr;
+    if (e == nullptr) return false;
+    put(*e, value(), label_type::parsed);
+    if (e->name.size() != name.size()) replace_added(name, e->value, label_type::parsed);
+    return true;
   }
+  // What a parser was told to find. It overwrites what others have found.
+  void set_parsed(std::string_view name, std::string_view value);
 
   // Overwrites any label.
   void set(std::string_view name, std::string_view value);
@@ -74,11 +82,13 @@ class line_labels {
   entry* entry_for_parsed(std::string_view name);  // null if a parser has found it before
   std::uint32_t& slot_of(std::string_view name);
   void put(entry& e, std::string_view value, label_type type);
+  void replace_added(std::string_view name, std::string_view value, label_type type);
   const line_label& read(entry& e);
 
   const needed_labels& needed_;
   std::function<std::string_view()> read_level_;
   const label_list* stream_ = nullptr;
+  std::span<const std::string_view> added_;
   std::vector<entry> entries_;
   std::vector<std::uint32_t> slots_;  // a hash table of many entries: index + 1; 0 if free
   std::size_t found_ = 0;             // of the needed names

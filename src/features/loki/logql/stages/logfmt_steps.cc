@@ -47,12 +47,12 @@ class logfmt_step final : public step {
       const std::string_view name = name_of_key(pair.key, s.scratch);
       for (std::size_t i = 0; i < picks.size(); ++i) {
         if (missing[i].empty() || (picks[i].path != name && picks[i].path != pair.key)) continue;
-        s.labels.set(s.labels.parsed_name(missing[i]), value_of_pair(pair, s.labels.texts()));
+        s.labels.set_parsed(missing[i], value_of_pair(pair, s.labels.texts()));
         missing[i] = {};
       }
     });
     for (const std::string_view name : missing) {
-      if (!name.empty() && !s.labels.find(name)) s.labels.set(s.labels.parsed_name(name), {});
+      if (!name.empty() && !s.labels.find(name)) s.labels.set_parsed(name, {});
     }
   }
 

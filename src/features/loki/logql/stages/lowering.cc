@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/loki/logql/stages/lowered_lines.h"
+#include "features/loki/logql/stages/otlp_names.h"
 #include "features/loki/logql/stages/step.h"
 #include "features/loki/logql/stages/value_matcher.h"
 #include "oklog/base/text.h"
@@ -63,13 +64,18 @@ class lowered_conditions {
   std::string search_for_value(const condition& c) {
     constexpr std::size_t word_bytes_min = 3;
     for (const std::string_view computed :
-         {detected_level_label, error_label, error_details_label}) {
+         {detected_level_label, error_label, error_details_label, severity_text_field,
+          severity_number_field, observed_time_field}) {
       if (c.name == computed) return {};
     }
     const std::string_view word = word_of_value(c.text);
     if (c.match != match_op::equal || word.size() < word_bytes_min || room_ == 0) return {};
     --room_;
-    return "(" + std::string(derived_scope) + c.name + "=* OR \"" + std::string(word) + "\")";
+    std::string search = "(";
+    for (const std::string_view name : {std::string_view(c.name), label_behind(c.name)}) {
+      if (!name.empty()) search.append(derived_scope).append(name).append("=* OR ");
+    }
+    return search + '"' + std::string(word) + "\")";
   }
 
   std::size_t room_ = 8;

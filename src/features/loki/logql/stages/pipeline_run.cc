@@ -2,6 +2,7 @@
 
 #include "features/loki/logql/stages/compiled_pipeline.h"
 #include "features/loki/logql/stages/detected_level.h"
+#include "features/loki/logql/stages/otlp_names.h"
 #include "features/loki/logql/stages/parsed_text.h"
 #include "features/loki/logql/stages/pipeline.h"
 #include "features/loki/logql/stages/stream_cache.h"
@@ -27,9 +28,28 @@ struct pipeline_run::state {
     metadata = r.added.empty() ? std::span<const added_field>() : added.of(r);
     for (const added_field& field : metadata) {
       const std::string_view name = name_of_key(field.name, current.scratch);
-      current.labels.add_metadata(current.labels.texts().copied(name), field.value);
+      const std::string_view value =
+          name == detected_level_label ? normal_level(field.value) : field.value;
+      current.labels.add_metadata(current.labels.texts().copied(name), value);
     }
+    if (stream->staged.may_be_otlp) add_otlp_names();
     current.labels.add_level();
+  }
+
+  void add_otlp_names() {
+    line_labels& labels = current.labels;
+    for (const label& l : stream->staged.metadata) labels.add_derived(l.name, l.value);
+    if (metadata.empty() && stream->staged.metadata.empty()) return;
+    if (steps.needed.has(severity_text_field) || steps.needed.has(severity_number_field)) {
+      const otlp_severity severity = severity_in(metadata);
+      labels.add_derived(severity_text_field, severity.text);
+      labels.add_derived(severity_number_field, severity.number);
+    }
+    // Only on request, since it makes each line a series of its own.
+    if (steps.needed.lists(observed_time_field)) {
+      labels.add_derived(observed_time_field,
+                         labels.texts().copied(std::to_string(current.time_ns)));
+    }
   }
 
   bool apply(const std::vector<step_ptr>& all) {
@@ -63,7 +83,7 @@ bool pipeline_run::run(const record_view& r, std::optional<line_level> level) {
   state& s = *state_;
   s.stream = &s.streams.of(r, s.source);
   if (!s.stream->selected) return false;
-  s.current.labels.reset(s.stream->labels);
+  s.current.labels.reset(s.stream->staged.labels, s.stream->staged.added);
   s.current.line = bare_line(r, s.bare);
   if (!s.apply(s.steps.leading_filters)) return false;
   s.current.time_ns = time_ns(r.id);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "features/loki/logql/stages/otlp_names.h"
 #include "oklog/query/json_line.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::logql {
 
@@ -10,7 +12,9 @@ label_list stream_of(std::string_view topic, const label_set* labels) {
   label_list stream{{"topic", {}}, {std::string(service_name_label), {}}};
   if (labels != nullptr) {
     stream.reserve(labels->all().size() + stream.size());
-    for (const label& l : labels->all()) stream.push_back({clean_name(l.name), {}});
+    for (const label& l : labels->all()) {
+      if (l.name != sent_names_label) stream.push_back({clean_name(l.name), {}});
+    }
   }
   std::ranges::sort(stream);
   stream.erase(std::unique(stream.begin(), stream.end()), stream.end());
@@ -19,6 +23,25 @@ label_list stream_of(std::string_view topic, const label_set* labels) {
   }
   std::erase_if(stream, [](const label& l) { return l.value.empty(); });
   return stream;
+}
+
+staged_stream stage_stream(label_list stream, const label_set* labels) {
+  staged_stream staged;
+  staged.labels = std::move(stream);
+  if (labels != nullptr) {
+    for (const std::string_view name : addable_labels) {
+      if (is_added_label(labels->all(), name)) staged.added.push_back(name);
+    }
+    // Unlike Loki's clients, OTLP needs no labels.
+    staged.may_be_otlp = staged.added.size() == labels->all().size();
+    if (has_otlp_labels(labels->all())) {
+      staged.may_be_otlp = true;
+      staged.metadata = otlp_metadata_of(staged.labels, *labels);
+      staged.labels = without_scope(staged.labels);
+    }
+  }
+  if (labels == nullptr || labels->find("topic") == nullptr) staged.added.emplace_back("topic");
+  return staged;
 }
 
 std::string_view value_in(const label_list& labels, std::string_view name) {

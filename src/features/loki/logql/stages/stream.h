@@ -31,6 +31,17 @@ using oklog::service_name_sources;
 
 // The labels with clean names, plus `topic` and `service_name`. `labels` is null if unknown.
 label_list stream_of(std::string_view topic, const label_set* labels);
+
+// A stream as the stages see it, after the selector.
+struct staged_stream {
+  label_list labels;
+  std::vector<label> metadata;          // of each of its lines
+  std::vector<std::string_view> added;  // labels that give way to a line's own field
+  bool may_be_otlp = false;
+};
+// `stream` is stream_of() these labels.
+staged_stream stage_stream(label_list stream, const label_set* labels);
+
 // Empty if there is no such label.
 std::string_view value_in(const label_list& labels, std::string_view name);
 // {app="shop", env="dev"}

@@ -15,9 +15,10 @@ const stream_cache::stream& stream_cache::look_up(const record_view& r, const pi
   if (!fresh && s.source.get() == labels && s.topic == r.topic) return s;
   s.source = labels != nullptr ? *r.labels : nullptr;
   s.topic = r.topic;
-  s.labels = stream_of(r.topic, labels);
-  s.selected = p.selects(s.labels);
-  s.level = detected_level_of_stream(s.labels);
+  label_list all = stream_of(r.topic, labels);
+  s.selected = p.selects(all);
+  s.staged = stage_stream(std::move(all), labels);
+  s.level = detected_level_of_stream(s.staged.labels);
   return s;
 }
 

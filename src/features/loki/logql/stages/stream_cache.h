@@ -15,7 +15,7 @@ class stream_cache {
   struct stream {
     labels_ptr source;  // held, so that no other set gets its address
     std::string topic;
-    label_list labels;
+    staged_stream staged;
     bool selected = false;
     std::string_view level;  // detected_level_of_stream()
   };

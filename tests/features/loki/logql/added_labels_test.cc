@@ -1,0 +1,68 @@
+#include "features/loki/logql/staged_lines.h"
+
+namespace oklog::logql::testing {
+
+TEST_CASE("stream: a line's field wins over a label that its sender did not set") {
+  struct clash {
+    std::vector<label> stream;
+    std::string name;
+    bool wins;
+  };
+  const std::vector<clash> clashes{
+      {{{"host", "10.0.0.1"}}, "host", true},
+      {{{"host", "fe80::1"}}, "host", true},
+      {{{"host", "n1"}, {"node_name", "n1"}}, "host", true},
+      {{{"host", "n1"}, {"host.name", "n1"}}, "host", true},
+      {{{"source", "/a.log"}, {"filename", "/a.log"}}, "source", true},
+      {{{"stream", "stdout"}, {"k8s.pod.name", "p"}}, "stream", true},
+      {{{"tenant", "blue"}}, "tenant", true},
+      {{{"sender", "agents"}}, "sender", true},
+      {{{"app", "a"}}, "topic", true},
+      {{{"host", "web1"}}, "host", false},
+      {{{"host", "10.0.0.1"}, {"oklog.sent", "host,tenant"}}, "host", false},
+      {{{"source", "docker"}, {"filename", "/a.log"}}, "source", false},
+      {{{"stream", "stdout"}, {"pod", "p"}}, "stream", false},
+      {{{"topic", "orders"}}, "topic", false},
+      {{{"app", "a"}}, "service_name", false},  // Loki adds it, too
+  };
+  for (const auto& [stream, name, wins] : clashes) {
+    const std::vector<std::pair<std::string, std::string>> parsers{
+        {"| json", "{\"" + name + R"(":"own"})"},
+        {"| json " + name + "=`a`", R"({"a":"own"})"},
+        {"| logfmt", name + "=own"},
+        {"| logfmt " + name, name + "=own"},
+        {"| pattern `<" + name + "> <_>`", "own x"},
+        {"| regexp `(?P<" + name + ">own)`", "own"}};
+    for (const auto& [parser, line] : parsers) {
+      INFO(parser << " for " << name << " in " << to_text(stream));
+      const std::string asked = std::string(parser).append(" | ").append(name);
+      CHECK(stages_accept(asked + "=`own`", {line, stream}) == wins);
+      CHECK(stages_accept(asked + "_extracted=`own`", {line, stream}));
+    }
+  }
+}
+
+TEST_CASE("stream: no field changes what a selector sees, and no metadata who sent a line") {
+  const staged_record r("topic=own", {{"host", "10.0.0.1"}, {"sender", "a"}}, "host=b sender=b");
+  CHECK(stages_accept("| host=`b` | sender=`a`", r));
+  for (const char* text : {"{topic=`own`} | logfmt", "{host=`b`}"}) {
+    CHECK(!pipeline_run(*pipeline::make(log_query_of(text), {})).run(r.view()));
+  }
+}
+
+TEST_CASE("stream: replicas are one service, sidecars and other files are not") {
+  const auto of = [](std::vector<label> labels) {
+    const label_set set(std::move(labels));
+    return service_of("web", &set);
+  };
+  CHECK(
+      of({{"namespace", "prod"}, {"app", "shop"}, {"container", "envoy"}, {"source", "/0.log"}}) ==
+      stream_service{"prod", "shop", "envoy"});
+  CHECK(of({{"k8s.namespace.name", "prod"}, {"service.name", "shop"}, {"otel.scope.name", "a"}}) ==
+        stream_service{"prod", "shop", ""});
+  CHECK(of({{"host", "a"}, {"source", "/log/w12-3.log"}}) ==
+        stream_service{"", "web", "/log/w#-#.log"});
+  CHECK(service_of("web", nullptr) == stream_service{"", "web", ""});
+}
+
+}  // namespace oklog::logql::testing
