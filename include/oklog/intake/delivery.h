@@ -72,7 +72,7 @@ class delivery {
 
   // The sender's own id for this request, which a retry repeats.
   void set_key(std::string_view key) { key_ = key; }
-  // Keeps the digits below the millisecond, if exact(). They take about three bytes a line.
+  // Keeps the digits below the millisecond, if exact(). They take about four bytes a line.
   void keep_fine_times() { keeps_fine_times_ = exact(); }
   // Reserves memory for text, if there is no body to estimate it from.
   void reserve(std::size_t bytes) { text_.reserve(bytes); }
