@@ -149,7 +149,7 @@ void otlp_lines::add_unusual_facts(line_level level) {
   const bool has_number = level != line_level::none;
   if (has_number || !said.empty()) text_.add("level", has_number ? name(level) : said);
   const bool unusual =
-      has_number ? said != usual_severity(level).text : said == name(level_of_word(said));
+      has_number ? said != usual_severity(level).text : said == name(level_of_usual_word(said));
   if (!said.empty() && unusual) text_.add(severity_text_field, said);
   if (has_number && facts_.severity % 4 != 1) {
     text_.add(severity_number_field, std::to_string(facts_.severity));

@@ -43,7 +43,7 @@ bool is_read_alike(const field_condition& c) {
 }
 
 std::string wider_condition(const field_condition& c) {
-  if (c.negated() || c.only_value() == nullptr) return "";
+  if (c.negated() || c.only_value() == nullptr || c.name().is_service()) return "";
   const std::string label = grammar::spell_name("label." + c.name().name()) + "=" +
                             grammar::in_search_quotes(*c.only_value());
   return search_for_any({label, search_for_run(c.words())});

@@ -159,6 +159,9 @@ info {"stream":"stdout","log_processed":{"level":30}}
 warn {"json":{"message":"PHP Warning:  slow"}}
 - {"json":{"message":"paid"}}
 error {"textPayload":"ERRO[0003] gone"}
+error {"_msg":"ERRO[0003] gone"}
+error {"_entry":"ERRO[0003] gone"}
+error {"LogMessage":"ERRO[0003] gone"}
 error {"sourcetype":"shop","event":{"level":"error"}}
 warn {"body":"1:M 23 May 2026 10:15:17.120 # slow","severity_number":0}
 error 2026-05-23T10:15:17.120Z stderr F E0523 10:15:17.120000 1 a.go:41] gone

@@ -27,7 +27,7 @@ bool paths_agree(std::string_view a, std::string_view b) {
 
 std::span<const std::string_view> array_places::of(std::string_view name) {
   places_.clear();
-  if (line_.has_json()) visit_document({line_.json(), 0, 0}, name);
+  if (line_.has_json() || line_.has_json_within()) visit_document({line_.json(), 0, 0}, name);
   return places_;
 }
 
@@ -47,7 +47,8 @@ void array_places::visit_inner(const document& in, std::size_t node, std::string
   inner.read(texts_.decoded(text), texts_);
   constexpr std::uint32_t spread = 0x9e3779b1;
   const std::uint32_t mark = (in.mark + static_cast<std::uint32_t>(node) + 1) * spread;
-  if (inner.has_json()) visit_document({inner.json(), mark, in.depth + 1}, name);
+  if (inner.has_json() || inner.has_json_within())
+    visit_document({inner.json(), mark, in.depth + 1}, name);
 }
 
 void array_places::visit_members(const document& in, std::size_t first, std::size_t end,
