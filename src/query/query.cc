@@ -110,13 +110,15 @@ std::vector<std::string> all_of(const parameters& params, std::string_view name)
 // name that only nodes with the same rules of shapes know.
 static_assert(shape_rules == 2, "rename the parameter");
 constexpr const char* pattern_parameter = "pattern2";
-constexpr const char* old_pattern_parameter = "pattern1";  // its ids still select their lines
+// In requests and saved questions nobody makes up for an ignored condition. Under this name a node
+// with rules 1 takes the ids that it knows, and refuses the others.
+constexpr const char* old_pattern_parameter = "pattern1";
 // The same for derived labels, which an older node would take for fields that no line has.
 constexpr const char* derived_parameter = "derived";
 constexpr const char* derived_search_parameter = "derived_search";
-const char* parameter_for(const field_name& name) {
+const char* parameter_for(const field_name& name, bool for_peer) {
   if (name.is_derived()) return derived_parameter;
-  if (name.is_pattern()) return pattern_parameter;
+  if (name.is_pattern()) return for_peer ? pattern_parameter : old_pattern_parameter;
   if (name.extracted() != nullptr) return "extracted";
   return name.asks_text() ? "field" : "where";
 }
@@ -226,7 +228,7 @@ parameters parameters_for(const query& q, bool hide) {
     const bool hidden = hide && hidden_from_older_nodes(q, q.where[i]);
     const field_name& name = q.where[i].name();
     const bool cased = hidden && !name.is_pattern() && !name.is_derived();
-    params.emplace_back(cased ? "cased" : parameter_for(name), conditions[i]);
+    params.emplace_back(cased ? "cased" : parameter_for(name, hide), conditions[i]);
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (q.needs_labels()) params.emplace_back("labels", "1");

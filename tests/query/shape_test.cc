@@ -204,7 +204,9 @@ TEST_CASE("K32: between nodes a condition on _pattern has a name that older ones
   const std::string condition = "_pattern!=" + format(id_of_shape("a"));
   const auto q = parse_query({{"where", condition}}, from_unix_ms(1));
   REQUIRE(q);
-  const parameters sent = to_parameters(*q);
+  // An older node that runs a saved question must not ignore it.
+  CHECK(std::ranges::count(to_parameters(*q), parameters::value_type{"pattern1", condition}) == 1);
+  const parameters sent = to_peer_parameters(*q);
   CHECK(std::ranges::count(sent, parameters::value_type{"pattern2", condition}) == 1);
   const auto received = parse_query(sent, from_unix_ms(1));
   REQUIRE(received);
