@@ -186,6 +186,9 @@ namespace {
 // The page has one search field, so several alternatives become one regular expression.
 parameters for_page(parameters asked) {
   std::erase_if(asked, [](const auto& p) { return p.first == "audit"; });
+  for (auto& p : asked) {
+    if (p.first == "pattern1") p.first = "where";
+  }
   const auto is_word = [](const auto& p) { return p.first == "q"; };
   if (std::count_if(asked.begin(), asked.end(), is_word) < 2) return asked;
   const bool regex =
