@@ -17,6 +17,10 @@ class match_marker {
   // Errors: as matcher::make's.
   static result<match_marker> make(const std::vector<std::string>& patterns,
                                    const match_options& options);
+  // Also marks the texts of a search, in any case and with any escapes.
+  static result<match_marker> make(const std::vector<std::string>& patterns,
+                                   const match_options& options,
+                                   const std::vector<std::string>& texts);
   ~match_marker();
   match_marker(match_marker&&) noexcept;
   match_marker& operator=(match_marker&&) noexcept;

@@ -7,6 +7,7 @@
 
 #include "oklog/base/utf8.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/spellings.h"
 #include "query/match/line_text.h"
 #include "query/match/regexes.h"
 
@@ -145,6 +146,19 @@ result<match_marker> match_marker::make(const std::vector<std::string>& patterns
   for (const std::string& pattern : given) {
     if (pattern.empty()) continue;
     TRY(m.patterns_->add(pattern, {.ignore_case = options.ignore_case}, share));
+  }
+  return m;
+}
+
+result<match_marker> match_marker::make(const std::vector<std::string>& patterns,
+                                        const match_options& options,
+                                        const std::vector<std::string>& texts) {
+  TRY_LET(match_marker m, make(patterns, options));
+  std::string any;
+  for (const std::string& text : texts)
+    add_alternative(any, regex_of_spellings({text}, {.any_case = true}));
+  if (!any.empty()) {
+    TRY(m.patterns_->add(any, {.longest = true}, regex_memory_max));
   }
   return m;
 }

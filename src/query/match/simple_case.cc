@@ -8,7 +8,6 @@
 #include "oklog/base/utf8.h"
 
 namespace oklog {
-namespace {
 
 // RE2 has the tables, but shows them only through the range of what a regex matches.
 bool has_other_case(std::string_view character) {
@@ -25,7 +24,26 @@ std::string_view character_at(std::string_view text, std::size_t at) {
   return text.substr(at, std::max<std::size_t>(1, first_character(text.substr(at)).size));
 }
 
-}  // namespace
+// The range gives the first and the last. A third case, as of sigma, is near the first.
+std::vector<std::string> cases_of(std::string_view character) {
+  std::vector<std::string> all{std::string(character)};
+  if (!has_other_case(character)) return all;
+  const re2::RE2 folded("(?i)" + all.front());
+  const auto add = [&](const std::string& one) {
+    if (std::ranges::count(all, one) == 0 && re2::RE2::FullMatch(one, folded)) all.push_back(one);
+  };
+  std::string least;
+  std::string most;
+  if (!folded.PossibleMatchRange(&least, &most, 8)) return all;
+  constexpr char32_t reach = 64;
+  for (char32_t step = 0; step < reach; ++step) {
+    std::string near;
+    append_utf8(near, first_character(least).code + step);
+    add(near);
+  }
+  add(most);
+  return all;
+}
 
 std::string with_simple_case(std::string_view regex) {
   std::string out;

@@ -11,6 +11,12 @@ namespace oklog {
 inline constexpr std::string_view long_s = "\xc5\xbf";
 inline constexpr std::string_view kelvin_sign = "\xe2\x84\xaa";
 
+// A byte that is not UTF-8 counts as a character.
+std::string_view character_at(std::string_view text, std::size_t at);
+// These two ignore the case of ASCII letters.
+bool has_other_case(std::string_view character);
+std::vector<std::string> cases_of(std::string_view character);
+
 // For use under (?i). REQUIRES: the regex has no letters but those that it searches for.
 std::string with_simple_case(std::string_view regex);
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "oklog/query/search.h"
+#include "oklog/query/spellings.h"
 #include "oklog/query/where.h"
 #include "query/search/syntax.h"
 
@@ -25,6 +26,7 @@ std::vector<std::string> filled_parts(const search_term& term) {
 }
 
 bool is_one_pattern(const search_term& term) {
+  if (has_escapable_text(term)) return false;  // patterns are compared with bytes
   if (term.kind == term_kind::wildcard) return !filled_parts(term).empty();
   return term.kind == term_kind::text || term.kind == term_kind::regex;
 }

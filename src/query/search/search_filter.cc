@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "oklog/query/spellings.h"
+#include "query/match/spelled_words.h"
 #include "query/search/syntax.h"
 
 namespace oklog {
@@ -71,23 +73,87 @@ std::string regex_of_whole_words(const std::vector<text_parts>& texts, bool any_
   return "(?:^|" + std::string(not_alphanumeric) + ")(?:" + any + ")";
 }
 
+std::size_t tests_in_term(const search_term& term) {
+  std::size_t tests = term.conditions.size();
+  if (!term.texts.empty() || term.kind == term_kind::regex) ++tests;
+  for (const search_term& child : term.children) tests += tests_in_term(child);
+  return tests;
+}
+
+bool asks_only_text(const search_term& term) {
+  return term.conditions.empty() && std::ranges::all_of(term.children, asks_only_text);
+}
+
 }  // namespace
 
 struct search_filter::one_test {
   std::optional<field_condition> condition;
-  std::optional<matcher> words;     // a quick test of what the line must contain
-  std::optional<matcher> regex;     // of a text, if its words are not enough
-  std::optional<needed> literals;   // of a text
-  std::vector<std::string> one_of;  // a line must contain one of these; empty: not known
+  std::optional<matcher> words;          // a quick test of what the line must contain
+  std::optional<matcher> regex;          // of a text, if its words are not enough
+  std::optional<needed> literals;        // of a text
+  std::vector<std::string> one_of;       // a line must contain one of these; empty: not known
+  std::optional<spelled_words> spelled;  // of a text, in place of `words`
+  bool regex_reads_escapes = false;
+  std::vector<one_test> bundled;  // texts that count as one test
+  search_node bundle;             // how they combine
+
+  bool holds_in(std::string_view text) const {
+    if (!bundled.empty()) {
+      const auto one = [&](std::size_t i) {
+        return bundled[i].holds_in(text) ? truth::yes : truth::no;
+      };
+      return evaluate_node(bundle, one) == truth::yes;
+    }
+    if (spelled && !spelled->occur_in(text)) return false;
+    return !regex || regex->matches(text) ||
+           (regex_reads_escapes && matches_unescaped(*regex, text));
+  }
 };
 
 class search_filter::builder {
  public:
   builder(search_filter& out, const extraction& extracted) : out_(out), extracted_(extracted) {}
 
-  result<search_node> node_of(const search_term& term) {
+  // A search may have more texts than there are tests, and patterns cannot take those with escapes.
+  result<search_node> root_of(const search_term& search) {
+    if (tests_in_term(search) <= search_tests_max) return node_of(search);
+    search_term texts{search.kind};
+    search_term others{search.kind};
+    for (const search_term& child : search.children) {
+      (asks_only_text(child) && has_escapable_text(child) ? texts : others)
+          .children.push_back(child);
+    }
+    if (texts.children.empty()) return node_of(search);
+    search_node root{kind_of(search), search.negated};
+    TRY_LET(root.children.emplace_back(), node_of(others));
+    one_test test;
+    TRY_LET(test.bundle, bundle_of(texts, test.bundled));
+    TRY_LET(const matcher any_line, matcher::make("", false));
+    test.literals = needed::of(any_line);
+    TRY(add(std::move(test), texts, root));
+    return root;
+  }
+
+ private:
+  static search_node::kind kind_of(const search_term& term) {
     const bool any = term.kind == term_kind::any || term.kind == term_kind::field_or_text;
-    search_node node{any ? search_node::kind::any : search_node::kind::all, term.negated};
+    return any ? search_node::kind::any : search_node::kind::all;
+  }
+
+  result<search_node> bundle_of(const search_term& term, std::vector<one_test>& tests) const {
+    if (!term.is_group()) {
+      TRY_LET(tests.emplace_back(), term.texts.empty() ? regex_test(term) : text_test(term));
+      return search_node{search_node::kind::test, term.negated, tests.size() - 1};
+    }
+    search_node node{kind_of(term), term.negated};
+    for (const search_term& child : term.children) {
+      TRY_LET(node.children.emplace_back(), bundle_of(child, tests));
+    }
+    return node;
+  }
+
+  result<search_node> node_of(const search_term& term) {
+    search_node node{kind_of(term), term.negated};
     node.children.reserve(term.children.size() + 2);
     for (const search_term& child : term.children) {
       TRY_LET(node.children.emplace_back(), node_of(child));
@@ -106,7 +172,6 @@ class search_filter::builder {
     return only;
   }
 
- private:
   result<> add(one_test test, const search_term& term, search_node& parent) {
     const std::size_t number = out_.tests_.size();
     if (number == search_tests_max) {
@@ -143,13 +208,16 @@ class search_filter::builder {
 
   result<one_test> text_test(const search_term& term) const {
     one_test test;
-    test.one_of.reserve(term.texts.size());
-    for (const text_parts& parts : term.texts) test.one_of.push_back(longest_of(parts));
+    std::vector<std::string> words;
+    words.reserve(term.texts.size());
+    for (const text_parts& parts : term.texts) words.push_back(longest_of(parts));
     const bool simple = !out_.exact_case_ && !out_.ignore_case_;
-    TRY_LET(test.words, matcher::make(test.one_of, {.ignore_case = simple || out_.ignore_case_,
-                                                    .simple_case = simple}));
-    test.literals = needed::of(*test.words);
-    if (test.words->everything()) test.one_of.clear();
+    const match_options cased{.ignore_case = simple || out_.ignore_case_, .simple_case = simple};
+    TRY_LET(test.spelled, spelled_words::make(std::move(words), cased));
+    test.literals = test.spelled->needed_in_block();
+    test.one_of = test.spelled->clues();
+    // A whole word may also begin after an escaped line feed.
+    test.regex_reads_escapes = term.kind == term_kind::field_or_text || has_escapable_text(term);
     if (term.kind == term_kind::text) return test;
     const std::string regex = term.kind == term_kind::wildcard
                                   ? grammar::regex_of_parts(term.texts.front(), simple)
@@ -172,7 +240,7 @@ result<std::shared_ptr<const search_filter>> search_filter::make(const search_te
   filter->text_ = search_text(search);
   filter->exact_case_ = setting.exact_case;
   filter->ignore_case_ = setting.ignore_case;
-  TRY_LET(filter->root_, builder(*filter, extracted).node_of(search));
+  TRY_LET(filter->root_, builder(*filter, extracted).root_of(search));
   return std::shared_ptr<const search_filter>(std::move(filter));
 }
 
@@ -230,7 +298,7 @@ truth search_filter::holds(const search_state& known, const label_set* labels,
     if (test.condition) {
       return test.condition->holds_in_stream(search_reader(), labels, !needs_words, text);
     }
-    return !test.regex || test.regex->matches(text) ? truth::yes : truth::no;
+    return test.holds_in(text) ? truth::yes : truth::no;
   });
 }
 
