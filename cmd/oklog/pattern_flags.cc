@@ -136,17 +136,10 @@ bool has_stray_regex_flag(const pattern_flags& p) {
   return p.regex && !p.search.empty() && !setting_of_flags(p).has_patterns;
 }
 
-// What -search has left over is colored like patterns, as far as one marker can do both.
+// What -search has left over is colored like patterns.
 result<match_marker> marker_of_flags(const pattern_flags& p) {
-  match_options options = p.matching();
-  if (const auto search = parse_searches(p.search); search && !p.search.empty()) {
-    const search_marks marks = marks_of(*search);
-    if (!setting_of_flags(p).has_patterns) options = {.ignore_case = true, .list = p.list};
-    if (!options.regex && options.ignore_case) {
-      options.also.insert(options.also.end(), marks.texts.begin(), marks.texts.end());
-    }
-  }
-  return match_marker::make(p.patterns, options);
+  TRY_LET(const search_term search, parse_searches(p.search));
+  return match_marker::make(p.patterns, p.matching(), marks_of(search).texts);
 }
 
 bool asks_patterns(const pattern_flags& p) {
@@ -287,7 +280,7 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
   if (!p.where.empty() && !r.header("X-Oklog-Where")) unknown = "-where";
   if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
   if (!p.search.empty() && !r.header(search_header))
-    unknown = "-search with brackets, colons or OR";
+    unknown = "-search with brackets, colons or OR, or with characters that JSON escapes";
   if (p.bare && !r.header(bare_header)) unknown = "-bare";
   if (asks_patterns(p) && !r.header("X-Oklog-Shapes")) unknown = "_pattern";
   if (p.list && !r.header(list_header)) unknown = "-list";

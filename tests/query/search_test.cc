@@ -228,7 +228,7 @@ TEST_CASE("grammar: terms are described for chips, with spans as JavaScript coun
     "values":["404"],"offers":[]})"_json);
   CHECK(said["terms"][2]["label"] == "(a b) OR c");
   CHECK(said["terms"][2]["inverted"] == "-((a b) OR c)");
-  CHECK(said["marks"].size() == 4);
+  CHECK(said["marks"].size() == 5);  // the last is for escapes
   const json offer = described_search("user=Ann")["terms"][0]["offers"][1];
   CHECK(offer["code"] == "any_case");
   CHECK(search_finds({{"search", offer["text"]}}, "user=ANN"));

@@ -3,6 +3,8 @@
 #include "oklog/base/json.h"
 #include "oklog/query/query.h"
 #include "oklog/query/search.h"
+#include "oklog/query/spellings.h"
+#include "query/fields/field_escapes.h"
 #include "query/search/offers.h"
 
 namespace oklog {
@@ -72,10 +74,15 @@ void add_search_marks(const search_term& term, bool within_negation, search_mark
   }
 }
 
-ordered_json marks_json(const search_marks& marks) {
+ordered_json marks_json(const search_marks& marks, bool exact_case) {
   ordered_json all = ordered_json::array();
   for (const std::string& text : marks.texts) all.push_back({{"text", text}});
   for (const std::string& regex : marks.regexes) all.push_back({{"regex", regex}});
+  std::string spelled;  // one for all, since the page starts a worker for each regex
+  for (const std::string& text : marks.texts) {
+    if (may_be_escaped(text)) spelled.append("|").append(regex_of_spellings({text}, {!exact_case}));
+  }
+  if (!spelled.empty()) all.push_back({{"regex", spelled.substr(1)}});
   return all;
 }
 
@@ -106,7 +113,7 @@ result<std::string> describe_search(std::string_view text, bool exact_case) {
   ordered_json all{{"text", canonical}};
   all["terms"] = std::move(terms);
   all["params"] = parameters_json(q);
-  all["marks"] = marks_json(marks_of(search));
+  all["marks"] = marks_json(marks_of(search), exact_case);
   all["offers"] = offers_json(grammar::offers_for_search(search, text));
   return json_text(all);
 }
