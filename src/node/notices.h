@@ -175,6 +175,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"erasure_full",
      "erasure {id} has reached the limit of listed lines, so matching lines that arrive late are "
      "kept; see `oklog erase list {id}`"},
+    {"erasure_stopped",
+     "erasure {id} takes no further lines, because this version reads its question differently; "
+     "erase again, then run `oklog erase end {id}`"},
     {"erasure_damaged",
      "{file} is damaged, and no other node has sent that erasure yet, so its lines may come back; "
      "start the other nodes, or restore the file from a backup"},

@@ -39,11 +39,14 @@ inline constexpr formats combined_format = 1024;
 // Pushes of Loki's clients and OTLP keep fine times, severities and scopes, which changes their
 // ids. Never in force: every version reads such records.
 inline constexpr formats exact_pushes_format = 2048;
+// The reading of lines that marked erasures need (rule E19). Never in force.
+inline constexpr formats reading_format = 4096;
 // Those that this version reads.
 inline constexpr formats all_formats = labels_format | columns_format | search_format |
                                        documents_v2_format | classes_format | bucket_format |
                                        erasure_format | lists_format | cases_format |
-                                       closed_ranges_format | combined_format | exact_pushes_format;
+                                       closed_ranges_format | combined_format | exact_pushes_format |
+                                       reading_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

@@ -101,6 +101,7 @@ export const noticesZh: Record<string, string> = {
   bucket_has_other_clusters: "存储桶中还有 {n} 个其他集群（{ids}）的日志，此集群不会读取或删除；如需接替其中之一，请运行 `oklog bucket adopt ID`",
   erasure_overdue: "擦除 {id} 超过一小时仍未完成，正在等待 {places}；请查看 `oklog erase list {id}`",
   erasure_full: "擦除 {id} 的清单已达上限，之后迟到的匹配日志会被保留；请查看 `oklog erase list {id}`",
+  erasure_stopped: "此版本对擦除 {id} 的条件理解不同，之后的匹配日志会被保留；请重新擦除，再运行 `oklog erase end {id}`",
   erasure_damaged: "{file} 已损坏，且尚无其他节点发来该擦除记录，被擦除的日志可能重新出现；请启动其他节点，或从备份恢复该文件",
   keep_disk_pending: "约 {time}后，主题 {topic} 在磁盘上的保留期限将从 {from} 改为 {to}；如需撤销，请运行 `{command}`",
   keep_bucket_pending: "约 {time}后，主题 {topic} 在存储桶中的保留期限将从 {from} 改为 {to}；如需撤销，请运行 `{command}`",
