@@ -4,9 +4,12 @@
 #include <array>
 #include <cctype>
 
+#include "oklog/base/percent.h"
 #include "oklog/base/shell_word.h"
+#include "oklog/erasure/erasure_reading.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
+#include "oklog/query/spellings.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 
@@ -64,6 +67,49 @@ std::string regex_of_text(std::string_view text) {
   return pattern;
 }
 
+parameters with_range_of(const query& q, parameters question) {
+  if (q.from.ms() > 0) question.emplace_back("from", format_ulid_time(q.from));
+  if (q.ahead_ms == 0) question.emplace_back("to", format_ulid_time(q.to));
+  return question;
+}
+
+bool has_other_spellings(const std::string& text) {
+  return percent_encode(text) != text || text.find('~') != text.npos;
+}
+
+bool term_has_other_spellings(const search_term& term) {
+  const auto has = [](const text_parts& p) { return std::ranges::any_of(p, has_other_spellings); };
+  return std::ranges::any_of(term.texts, has) ||
+         std::ranges::any_of(term.children, term_has_other_spellings);
+}
+
+// For a text, a wildcard, or a choice of them; otherwise empty.
+std::string spellings_of_term(const search_term& term, bool any_case) {
+  if (term.negated || term.kind == term_kind::all || !term.conditions.empty()) return {};
+  if (!term.texts.empty()) return regex_of_spellings(term.texts.front(), {any_case, true});
+  std::string any;
+  for (const search_term& child : term.children) {
+    const std::string one = spellings_of_term(child, any_case);
+    if (one.empty()) return {};
+    any.append(any.empty() ? "" : "|").append(one);
+  }
+  return any;
+}
+
+// Adds the search, with such terms as regular expressions. Returns whether it has any.
+bool add_spelled_search(const std::string& search, bool any_case, parameters& out) {
+  auto terms = parse_search(search);
+  if (!terms) return false;
+  const std::size_t moved = std::erase_if(terms->children, [&](const search_term& term) {
+    const std::string regex =
+        term_has_other_spellings(term) ? spellings_of_term(term, any_case) : "";
+    if (!regex.empty()) out.emplace_back("and", regex);
+    return !regex.empty();
+  });
+  if (!terms->children.empty()) out.emplace_back("search", search_text(*terms));
+  return moved > 0;
+}
+
 }  // namespace
 
 result<erasure_request> parse_erasure_request(const parameters& params, wall_time now) {
@@ -99,7 +145,7 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
 
 result<query> erasure_query(parameters question, const ulid& from, const ulid& to) {
   question.insert(question.begin(), {{"from", format(from)}, {"to", format(to)}, {"audit", "no"}});
-  return parse_query(question, wall_time());
+  return parse_query(without_reading_mark(std::move(question)), wall_time());
 }
 
 bool excludes(const query& q) {
@@ -120,6 +166,7 @@ std::vector<std::string> whole_topics_of(const query& q) {
 
 std::shared_ptr<const query> once_question(const erasure& e) {
   if (e.facts.found.takes_late_lines || e.question.empty()) return nullptr;
+  if (!reads_as_previewed(e.question)) return nullptr;
   auto q = erasure_query(e.question, e.facts.from, e.facts.to);
   return q && !excludes(*q) ? std::make_shared<const query>(std::move(*q)) : nullptr;
 }
@@ -149,14 +196,36 @@ parameters question_as_text(const erasure_request& request) {
     all.emplace_back(all.empty() && !has_pattern ? "q" : "and", regex ? regex_of_text(text) : text);
   }
   all.insert(all.end(), rest.begin(), rest.end());
-  if (q.from.ms() > 0) all.emplace_back("from", format_ulid_time(q.from));
-  if (q.ahead_ms == 0) all.emplace_back("to", format_ulid_time(q.to));
-  return all;
+  return with_range_of(q, std::move(all));
+}
+
+parameters question_in_any_spelling(const erasure_request& request) {
+  if (request.asked.invert) return {};
+  // In `asked`, a search may have set the patterns and their flags.
+  parameters flags = request.question;
+  std::erase_if(flags, [](const auto& p) { return p.first == "search"; });
+  const auto own = erasure_query(flags, ulid_min, ulid_max);
+  const bool literal = own && !own->regex;
+  const bool ignore_case = request.asked.ignore_case;
+  const bool exact = std::ranges::count(flags, parameters::value_type("case", "exact")) > 0;
+  parameters all{{"regex", "1"}};
+  bool widened = false;
+  for (const auto& [name, value] : request.question) {
+    if (name == "search") {
+      widened = add_spelled_search(value, ignore_case || !exact, all) || widened;
+    } else if (literal && (name == "q" || name == "and")) {
+      widened = widened || has_other_spellings(value);
+      all.emplace_back(name, regex_of_spellings({value}, {ignore_case || own->fold_case, true}));
+    } else if (name != "regex") {
+      all.emplace_back(name, literal && name == "not" ? regex_of_text(value) : value);
+    }
+  }
+  return widened ? with_range_of(request.asked, std::move(all)) : parameters();
 }
 
 std::string question_flags(const parameters& question) {
   std::string text;
-  for (const auto& [name, value] : question) {
+  for (const auto& [name, value] : without_reading_mark(question)) {
     text.append(text.empty() ? "-" : " -").append(name);
     const bool is_switch = name == "regex" || name == "i" || name == "invert";
     if (!is_switch) {

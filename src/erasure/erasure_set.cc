@@ -4,6 +4,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/erasure/erasure_question.h"
+#include "oklog/erasure/erasure_reading.h"
 
 namespace oklog {
 namespace {
@@ -18,6 +19,7 @@ hash128 digest_of_index(const erasure_index& index) {
 
 // Null if this version cannot read it, which the receipt says.
 std::shared_ptr<const query> compiled_question(const erasure& e) {
+  if (!reads_as_previewed(e.question)) return nullptr;
   auto q = erasure_query(e.question, e.facts.from, e.facts.to);
   return q ? std::make_shared<const query>(std::move(*q)) : nullptr;
 }

@@ -6,6 +6,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/prng.h"
 #include "oklog/erasure/erasure_question.h"
+#include "oklog/erasure/erasure_reading.h"
 #include "oklog/erasure/erasure_set.h"
 
 namespace oklog {
@@ -26,7 +27,7 @@ erasure plain_erasure(std::uint64_t number, erased_ptr list) {
   erasure e;
   e.facts.id = ulid::make(1, 1, number);
   e.facts.to = ulid::highest(10'000'000);
-  e.question = {{"where", "user=" + std::to_string(number)}};
+  e.question = with_reading_mark({{"where", "user=" + std::to_string(number)}});
   e.list = std::move(list);
   return e;
 }

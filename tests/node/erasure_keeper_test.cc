@@ -366,6 +366,21 @@ TEST_CASE("E13 history 26: only admins read the question, and it goes with its r
   CHECK_FALSE(c.any_logged("secret"));
 }
 
+TEST_CASE("E14, E19: a question that versions read differently waits for all members", "[node]") {
+  keeper_cluster c(2);
+  c.config[1].reads = cluster::all_formats & ~cluster::reading_format;
+  c.start_with_lines();
+  const parameters by_field{{"where", "user=7"}};
+  CHECK_THAT(c.find(by_field).error().what, Contains("n1 has an older version"));
+  CHECK(c.find(secret_lines));
+
+  REQUIRE(c.stop(1) == 0);
+  c.config[1].reads = cluster::all_formats;
+  REQUIRE(c.start(1));
+  c.world.run_for(10s);
+  CHECK(c.receipt(c.erase(by_field), 1).takes_late_lines);
+}
+
 TEST_CASE("E14 history 27: nothing is erased while a member has an older version", "[node]") {
   keeper_cluster c(2);
   c.config[1].store = GENERATE(true, false);

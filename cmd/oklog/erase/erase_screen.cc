@@ -97,6 +97,12 @@ std::string question_of_receipt(const api::erase_receipt& r) {
 std::string late_lines_of_receipt(const api::erase_receipt& r) {
   if (!r.closed.empty()) return "are dropped: the topic and the range stay closed for good";
   if (r.takes_late_lines) return "are erased too, if they match and are dated in the range";
+  if (r.other_reading) {
+    return "are kept, like those in files that were not searched yet: this version reads the "
+           "question differently from the one that showed the preview. What was erased stays gone. "
+           "Erase again, then run `oklog erase end " +
+           format(r.facts.id) + "`";
+  }
   if (r.full) return "are kept, because the limit of listed lines was reached: erase them again";
   if (!r.facts.found.takes_late_lines)
     return "are kept, because of -once, or because the question excludes";
@@ -114,15 +120,22 @@ std::vector<std::string> obstacles_of_receipt(const api::erase_receipt& r) {
   return all;
 }
 
-std::string about_other_lines(const api::erase_preview& preview) {
-  if (!preview.others) return "";
-  const std::uint64_t lines = preview.others->lines;
+std::string about_lines_with(const char* what, const std::optional<api::other_lines>& others,
+                             bool once) {
+  if (!others) return "";
+  const std::uint64_t lines = others->lines;
   std::string text = lines > erasure_records_max ? "At least " : "";
-  text += erase_count(lines, "other line") + (lines == 1 ? " contains" : " contain") +
-          " the condition as text, and would stay. The text may also be a part of a longer value, "
+  text += erase_count(lines, "other line") + (lines == 1 ? " contains " : " contain ") + what +
+          ", and would stay. The text may also be a part of a longer value, "
           "so check the preview of the command that takes them:";
-  return "\n" + wrapped(text) + "  oklog erase " + printable(preview.others->question) +
-         (preview.once ? " -once\n" : "\n");
+  return "\n" + wrapped(text) + "  oklog erase " + printable(others->question) +
+         (once ? " -once\n" : "\n");
+}
+
+std::string about_other_lines(const api::erase_preview& preview) {
+  return about_lines_with("the condition as text", preview.others, preview.once) +
+         about_lines_with("the text in another spelling (escaped or %-encoded)", preview.spelled,
+                          preview.once);
 }
 
 std::string about_later_lines(const api::erase_preview& preview) {
@@ -195,6 +208,7 @@ std::string erase_list_screen(const std::vector<api::erase_receipt>& all) {
   for (const api::erase_receipt& r : all) {
     std::string state = progress_of_erasure(r);
     if (!r.facts.found.searched_everything) state += "; the search was partial";
+    if (r.other_reading) state += "; it takes no further lines: erase again";
     if (!r.facts.found.cases.empty()) state += "; it touched a case";
     rows.push_back({format(r.facts.id), hour_text(r.facts.confirmed), printable(r.facts.who),
                     with_commas(r.lines),

@@ -69,7 +69,8 @@ struct erasure_end {
 
 struct erasure {
   erasure_facts facts;
-  // Without a range. Empty if it was deleted, or if this copy came from a bucket.
+  // Without a range; it may have a mark (erasure_reading.h). Empty if it was deleted, or if this
+  // copy came from a bucket.
   parameters question;
   bool question_deleted = false;                         // rule E13
   erased_ptr list = std::make_shared<erased_records>();  // never null

@@ -30,14 +30,18 @@ bool excludes(const query& q);
 std::vector<std::string> whole_topics_of(const query& q);
 
 // The question of an erasure with -once, which is kept until the files that no query reads have
-// been searched with it. Null for any other erasure, and once the question is deleted. The file
-// needs no flag for this: no other erasure refuses late lines although its question excludes
-// nothing.
+// been searched with it. Null for any other erasure, once the question is deleted, and under rule
+// E19. The file needs no flag for this: no other erasure refuses late lines although its question
+// excludes nothing.
 std::shared_ptr<const query> once_question(const erasure& e);
 
 // The same question and range, but each condition NAME=VALUE is looked for as a text. Empty if
 // there is no such condition, or if the question excludes.
 parameters question_as_text(const erasure_request& request);
+
+// The same question and range, but its texts may also be escaped or %-encoded. Empty if they have
+// no other spelling.
+parameters question_in_any_spelling(const erasure_request& request);
 
 // As the flags of a command, for people: "-where user=1042".
 std::string question_flags(const parameters& question);

@@ -39,6 +39,7 @@ constexpr json_struct erase_preview_json([](auto& f, auto& p) {
   f.added("samples", p.samples);
   f.optional("parts", p.parts);
   f.optional("others", p.others, other_lines_json);
+  f.optional("spelled", p.spelled, other_lines_json);
   f.optional("once", p.once);
   f.optional("closed", p.closed);
 });
@@ -69,6 +70,7 @@ constexpr json_struct erase_receipt_json([](auto& f, auto& r) {
   f.optional("once", r.once);
   f.optional("closed", r.closed);
   f("full", r.full);
+  f.optional("other_reading", r.other_reading);
   f("gone", r.gone);
   f("finished", r.end, erasure_end_json);
   f("disks", r.disks);

@@ -53,6 +53,7 @@ struct erase_preview {
   std::uint64_t parts =
       0;  // of found.lines: they do not match, but belong to a long line that does
   std::optional<other_lines> others;
+  std::optional<other_lines> spelled;  // further ones, which have the text escaped or %-encoded
   bool once = false;
   std::vector<std::string> closed;  // the topics that would stay closed in this range (rule E18)
 };
@@ -94,6 +95,7 @@ struct erase_receipt {
   bool takes_late_lines = false;    // at present
   bool once = false;                // its question is deleted as soon as all disks are done
   bool full = false;                // it takes none because of a limit
+  bool other_reading = false;       // it takes none because of rule E19
   bool gone = false;                // from all disks, and from the bucket
   std::optional<erasure_end> end;
   std::uint64_t disks = 0;

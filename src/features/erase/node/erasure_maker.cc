@@ -8,6 +8,7 @@
 #include "node/query/query_services.h"
 #include "node/store/storer.h"
 #include "oklog/env/task_group.h"
+#include "oklog/erasure/erasure_reading.h"
 
 namespace oklog::node {
 namespace {
@@ -32,6 +33,27 @@ env::awaitable<result<std::optional<api::other_lines>>> count_other_lines(
   co_return others;
 }
 
+// Without the lines that count_other_lines() finds.
+env::awaitable<result<>> count_other_spellings(erasure_search& search, const erasure_request& what,
+                                               erased_ptr list, wall_time now,
+                                               api::erase_preview& preview) {
+  const auto as_text = parse_erasure_request(question_as_text(what), now);
+  const erasure_request* const plain = as_text ? &*as_text : &what;
+  const parameters spelled = question_in_any_spelling(*plain);
+  if (spelled.empty()) co_return result<>{};
+  const auto wider = parse_erasure_request(spelled, now);
+  if (!wider) {
+    preview.beyond_reach.emplace_back(
+        "lines with the text in other spellings, which were not counted: it is too long, or not "
+        "UTF-8");
+    co_return result<>{};
+  }
+  CO_TRY_LET(const std::uint64_t lines,
+             co_await search.count_unlisted(wider->asked, list, &plain->asked));
+  if (lines > 0) preview.spelled = api::other_lines{lines, question_flags(spelled)};
+  co_return result<>{};
+}
+
 erased_ptr closed_ranges_of(const std::vector<std::string>& topics, const erasure_facts& facts) {
   std::vector<closed_range> closed;
   closed.reserve(topics.size());
@@ -43,6 +65,19 @@ cluster::formats format_needed_by(const erasure& e) {
   return e.closes_topics() ? cluster::closed_ranges_format : cluster::erasure_format;
 }
 
+cluster::formats reading_needed_by(const parameters& question) {
+  return has_reading_mark(question) ? cluster::reading_format : 0;
+}
+
+std::string erasing_refused_for(cluster::formats lacking) {
+  if (cluster::keeps_up(lacking, cluster::erasure_format)) return "nothing can be erased while ";
+  if (cluster::keeps_up(lacking, cluster::reading_format)) {
+    return "versions read this question differently, unlike one with only -q and -topic, so it "
+           "cannot be used while ";
+  }
+  return "these lines are too many for a list, and a whole topic cannot be erased while ";
+}
+
 }  // namespace
 
 // Rule E14. An older node may also have joined after the format was enabled.
@@ -50,10 +85,7 @@ result<> erasure_maker::check_members(cluster::formats what) const {
   what |= of_.formats.in_force() & cluster::closed_ranges_format;
   const std::vector<ulid> older = of_.formats.outdated(what);
   if (older.empty()) return {};
-  const std::string refused = cluster::keeps_up(what, cluster::erasure_format)
-                                  ? "nothing can be erased while "
-                                  : "these lines are too many for a list, and a whole topic cannot "
-                                    "be erased while ";
+  const std::string refused = erasing_refused_for(what);
   return fail(errc::conflict, refused + of_.receipts.name_of(older.front()) +
                                   " has an older version: upgrade it, or, if it is gone for good, "
                                   "run `oklog forget -accept-loss " +
@@ -67,6 +99,7 @@ ulid erasure_maker::last_id_now() const {
 env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
                                              http::responder& out) {
   CO_TRY(check_members(cluster::erasure_format));
+  CO_TRY(check_members(reading_needed_by(with_reading_mark(what.question))));
   const auto pass = co_await of_.queries.slots.admit_query(out);
   if (!pass) co_return result<>{};
   CO_TRY(co_await api::begin_erase_search(out));
@@ -124,7 +157,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   e.facts.id = {ulid::lowest(now.ms()).hi | (env_.random.next() & 0xffff), env_.random.next()};
   e.facts.from = what.asked.from;
   e.facts.to = std::max(e.facts.from, std::min(what.asked.to, now));
-  e.question = what.question;
+  e.question = with_reading_mark(what.question);
   shown.asked_to = what.asked.to;
   shown.once = what.once;
   // The trash is never searched with a question that excludes, so nothing needs it.
@@ -151,6 +184,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   preview.once = what.once;
   preview.closed = e.closed_topics();
   CO_TRY_LET(preview.others, co_await count_other_lines(search, what, e.list, env_.clock.now()));
+  CO_TRY(co_await count_other_spellings(search, what, e.list, env_.clock.now(), preview));
   shown.since = env_.clock.boot();
   if (!dry_run) previews_.add(std::move(shown));
   co_return preview;
@@ -179,6 +213,7 @@ env::awaitable<void> erasure_maker::add_lines_since_preview(erasure& e, ulid sea
 env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_erasure shown) {
   erasure& e = shown.found;
   CO_TRY(check_members(format_needed_by(e)));
+  CO_TRY(check_members(reading_needed_by(e.question)));
   CO_TRY(check_room(e.list->keys().size()));
   CO_TRY(co_await of_.formats.require(cluster::erasure_format));
   CO_TRY(co_await of_.formats.require(format_needed_by(e)));

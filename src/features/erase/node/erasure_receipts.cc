@@ -5,6 +5,7 @@
 #include "node/cluster/ask_members.h"
 #include "node/cluster/roster_keeper.h"
 #include "oklog/cluster/node_name.h"
+#include "oklog/erasure/erasure_reading.h"
 
 namespace oklog::node {
 namespace {
@@ -187,12 +188,17 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
   r.takes_late_lines =
       e.closes_topics() || find_erasure(*keeper_.in_force(), e.facts.id)->question != nullptr;
   r.full = e.facts.found.takes_late_lines && !e.question.empty() && keeper_.written()->is_full(e);
+  r.other_reading = is_stopped_by_reading(e);
   if (e.finished()) r.end = e.end;
   const std::string list = list_digest(*e.list);
   for (const node_report& n : nodes) {
     api::place_receipt& p = r.nodes.emplace_back(n.place);
     const auto said = n.said.find(e.facts.id);
-    if (r.once && said != n.said.end() && said->second.has_question != true) {
+    const cluster::member* const m = members_.find(p.node);
+    if (p.state.empty() && m != nullptr && has_reading_mark(e.question) &&
+        !keeps_up(*m, cluster::reading_format)) {
+      p.state = api::erase_older;  // it obeys the list, but cannot ask the question
+    } else if (r.once && said != n.said.end() && said->second.has_question != true) {
       // It has not searched its trash.
       p.state = said->second.has_question.has_value() ? api::erase_behind : api::erase_older;
     } else if (said != n.said.end() && said->second.list == list) {

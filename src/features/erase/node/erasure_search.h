@@ -30,8 +30,10 @@ class erasure_search {
   bool reached_all() const { return reached_all_; }
   const std::vector<std::string>& missing() const { return missing_; }
 
-  // How many matches are not on `list`. Counting stops beyond erasure_records_max.
-  env::awaitable<result<std::uint64_t>> count_unlisted(query q, erased_ptr list);
+  // How many matches are neither on `list` nor matches of `except`. Counting stops beyond
+  // erasure_records_max.
+  env::awaitable<result<std::uint64_t>> count_unlisted(query q, erased_ptr list,
+                                                       const query* except = nullptr);
 
  private:
   struct part {

@@ -4,6 +4,7 @@
 
 #include "node/notices.h"
 #include "node/store/storer.h"
+#include "oklog/erasure/erasure_reading.h"
 #include "oklog/store/removal_plan.h"
 
 namespace oklog::node {
@@ -145,6 +146,10 @@ std::vector<api::notice> erasure_watch::attention() const {
   for (const auto& [id, e] : kept->all()) {
     if (e->facts.found.takes_late_lines && !e->question.empty() && kept->is_full(*e)) {
       add(make_notice("erasure_full", {{"id", format(id)}}));
+    }
+    const bool unasked = !e->question.empty() && !find_erasure(*kept->in_force(), id)->question;
+    if (unasked && all.size() < erasure_notices_max && is_stopped_by_reading(*e)) {
+      add(make_notice("erasure_stopped", {{"id", format(id)}}));
     }
   }
   return all;

@@ -1,0 +1,65 @@
+#include "oklog/erasure/erasure_reading.h"
+
+#include <catch2/catch.hpp>
+
+#include "oklog/erasure/erasure_question.h"
+#include "oklog/erasure/erasure_set.h"
+
+namespace oklog {
+namespace {
+
+// Whether stores ask the question, after it has been through a file. The list applies in any case.
+bool is_still_asked(parameters question) {
+  erasure e;
+  e.facts.to = ulid_max;
+  e.question = std::move(question);
+  const record_key listed{ulid::make(1, 1, 1), {1, 2}};
+  e.list = std::make_shared<erased_records>(std::vector{listed});
+  erasure_set all;
+  all.merge({decode_erasure(encode_erasure(e)).value()});
+  CHECK(all.in_force()->listed->has(listed));
+  const bool asked = all.in_force()->each.at(0).question != nullptr;
+  CHECK(is_stopped_by_reading(e) != asked);
+  e.facts.found.takes_late_lines = false;
+  CHECK((once_question(e) != nullptr) == asked);
+  CHECK(is_stopped_by_reading(e) != asked);
+  return asked;
+}
+
+}  // namespace
+
+TEST_CASE("E19: a question that all versions read alike needs no mark", "[erasure]") {
+  const std::vector<parameters> questions{
+      {{"q", "zoë/x"}},
+      {{"topic", "web"}},
+      {{"search", "ann@example.org OR time*out /a+b/"}},
+      {{"where", "label.source=/var/log/x"}},
+      {{"extract", "id (?P<id>\\d+)"}, {"where", "id=7"}},
+  };
+  for (const parameters& question : questions) {
+    INFO(question_flags(question));
+    CHECK(with_reading_mark(question) == question);
+    CHECK(is_still_asked(question));
+  }
+}
+
+TEST_CASE("E19: any other question is asked only with the mark of this version", "[erasure]") {
+  const parameters conditions{{"search", "zoë"},           {"search", "a/b"},
+                              {"search", "“a b”"},         {"search", "user:ann"},
+                              {"search", "label.a/b=c"},   {"search", "x OR user=7"},
+                              {"where", "user=7"},         {"where", "level>=error"},
+                              {"where", "label.size>1MB"}, {"where", "service_name=cart"}};
+  for (const auto& condition : conditions) {
+    INFO(condition.second);
+    CHECK_FALSE(is_still_asked({condition}));
+    parameters marked = with_reading_mark({condition});
+    CHECK(is_still_asked(marked));
+    CHECK(question_flags(marked) == question_flags({condition}));
+    CHECK_FALSE(parse_query(marked, wall_time()));  // as an older version tries
+    CHECK_FALSE(parse_erasure_request(marked, wall_time()));
+    marked.back().second += "1";
+    CHECK_FALSE(is_still_asked(marked));
+  }
+}
+
+}  // namespace oklog
