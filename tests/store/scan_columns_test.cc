@@ -275,6 +275,33 @@ std::uint64_t stored_bytes(const filed& in) {
 
 }  // namespace
 
+TEST_CASE("scan: columns and text agree about addresses in a network", "[store]") {
+  std::vector<row> rows;
+  for (std::uint64_t n = 0; n < 1024; ++n) {
+    const std::string last = std::to_string(n % 256);
+    std::string text = R"({"few":"10.0.0.)" + std::to_string(n % 4);
+    text.append(R"(","many":"10.)").append(std::to_string(n / 256)).append(".0.").append(last);
+    text.append(R"(","six":"fd00::)").append(last).append(R"(","n":)").append(last).append("}");
+    rows.push_back({ulid::make(1000 + n, 1, n), "web", text});
+  }
+  stream_labels labels;
+  labels.add(1, std::make_shared<const label_set>(std::vector<label>{{"env", "prod"}}));
+  column_rules rules;
+  const twin_files twins = store_twice({rows}, labels, rules);
+  REQUIRE(twins.columnar == 1);
+  for (const auto& [search, lines] : {std::pair("few<<10.0.0.2/31", 512),
+                                      {"many<<10.1.0.64/26", 64},
+                                      {"-many<<10.1.0.0/16", 768},
+                                      {"six<<fd00::10/124", 40},
+                                      {"n<<::/0 OR few<<10.0.0.1", 256}}) {
+    CAPTURE(search);
+    const question_for_twins asked{{{"search", search}}};
+    const std::string text = ask_blocks(asked, twins.text.blocks).text;
+    CHECK(std::ranges::count(text, '\n') == lines);
+    CHECK(ask_blocks(asked, twins.columns.blocks).text == text);
+  }
+}
+
 TEST_CASE("columns: random questions get the answers that the text gives", "[store]") {
   prng random(39);
   std::size_t questions = 0;

@@ -2,6 +2,7 @@
 //
 //   status=502   status!=502   path~^/api/   path!~health   took>250ms   (also < <= >=)
 //   status       !status                    it is there, or is not
+//   client<<10.0.0.0/8   client!<<fd00::/8  it is an address in this network, or is not
 //
 // A name in double quotes may contain any character. Spaces around the operator are ignored; the
 // value is the rest, as typed. A missing derived label (derived_labels.h) compares as an empty
@@ -18,6 +19,15 @@
 #include "oklog/query/needed.h"
 
 namespace oklog {
+
+// The parts of a condition as they were typed. Nothing is checked.
+struct condition_text {
+  std::string name;
+  std::string op;  // without its `!`; empty if there is only a name
+  std::string value;
+  bool negated = false;
+};
+condition_text split_condition(std::string_view text);
 
 class field_condition {
  public:

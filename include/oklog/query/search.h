@@ -44,7 +44,7 @@ struct search_term {
   std::string spelled = {};              // canonical, without the negation
   std::string spelled_negated = {};      // only if that has an operator of its own: `status!=404`
   std::string name = {};                 // of the field
-  std::string op = {};                   // = ~ < <= > >= : exists range
+  std::string op = {};                   // = ~ < <= > >= << : exists range
   std::vector<std::string> values = {};  // of a field; else one: the text or the regex
 
   std::vector<std::string> conditions = {};  // as in where=; all must hold

@@ -17,6 +17,7 @@
 #include "oklog/query/needed.h"
 #include "oklog/query/terminal.h"
 #include "query/fields/field_escapes.h"
+#include "query/fields/network_set.h"
 #include "query/fields/quantity.h"
 #include "query/fields/spaced_number.h"
 #include "query/match/atoms.h"
@@ -38,7 +39,16 @@ field_needs needs_of_regex(const std::string& regex, bool ignore_case);
 
 namespace {
 
-enum class sign : std::uint8_t { none, equal, match, less, less_equal, greater, greater_equal };
+enum class sign : std::uint8_t {
+  none,
+  equal,
+  within,
+  match,
+  less,
+  less_equal,
+  greater,
+  greater_equal
+};
 
 struct spelled_sign {
   std::string_view text;
@@ -47,10 +57,11 @@ struct spelled_sign {
 };
 // The longer ones first.
 constexpr std::array spelled_signs{
-    spelled_sign{"!=", sign::equal, true}, spelled_sign{"!~", sign::match, true},
-    spelled_sign{"<=", sign::less_equal},  spelled_sign{">=", sign::greater_equal},
-    spelled_sign{"=", sign::equal},        spelled_sign{"~", sign::match},
-    spelled_sign{"<", sign::less},         spelled_sign{">", sign::greater},
+    spelled_sign{"!<<", sign::within, true}, spelled_sign{"<<", sign::within},
+    spelled_sign{"!=", sign::equal, true},   spelled_sign{"!~", sign::match, true},
+    spelled_sign{"<=", sign::less_equal},    spelled_sign{">=", sign::greater_equal},
+    spelled_sign{"=", sign::equal},          spelled_sign{"~", sign::match},
+    spelled_sign{"<", sign::less},           spelled_sign{">", sign::greater},
 };
 
 error wrong_condition(std::string_view text, const std::string& why) {
@@ -71,6 +82,17 @@ std::optional<std::string_view> take_condition_name(std::string_view& text) {
   const std::string_view name = text.substr(begin, end - begin);
   text.remove_prefix(end + begin);
   return name;
+}
+
+// With the spaces after it. Null if there is none.
+const spelled_sign* take_condition_sign(std::string_view& text) {
+  for (const spelled_sign& one : spelled_signs) {
+    if (!text.starts_with(one.text)) continue;
+    text.remove_prefix(one.text.size());
+    drop_spaces(text);
+    return &one;
+  }
+  return nullptr;
 }
 
 bool in_order(sign s, std::partial_ordering order) {
@@ -100,10 +122,12 @@ struct field_condition::parts {
   std::optional<re2::RE2> verbatim_match;  // for a derived label, whose CR or BOM counts
   std::optional<quantity> bound;
   std::optional<pattern_set> patterns;
+  std::optional<network_set> networks;
   field_needs needs;
 
   bool fits(std::string_view v) const {
     if (op == sign::none) return true;
+    if (networks) return networks->has(v);
     if (patterns) return patterns->has(v);
     if (verbatim_match) return re2::RE2::PartialMatch({v.data(), v.size()}, *verbatim_match);
     if (op == sign::equal && name.asks_text() && is_spaced_number_of(v, value)) return true;
@@ -151,6 +175,10 @@ struct field_condition::parts {
                                                   : pattern_form::whole);
       return {};
     }
+    if (op == sign::within) {
+      TRY_LET(networks, network_set::parse(v));
+      return {};
+    }
     // Levels are compared by their canonical names.
     const line_level known = name.is_level() ? level_of_word(v) : line_level::none;
     value = op == sign::equal && known != line_level::none ? oklog::name(known) : v;
@@ -174,7 +202,7 @@ struct field_condition::parts {
 
 result<field_condition> field_condition::make(std::string_view text, bool ignore_case,
                                               const extraction& extracted) {
-  constexpr const char* expected = "NAME=VALUE was expected, or one of != ~ !~ < <= > >=";
+  constexpr const char* expected = "NAME=VALUE was expected, or one of != ~ !~ < <= > >= <<";
   std::string_view rest = text;
   drop_spaces(rest);
   const bool missing = rest.starts_with('!');
@@ -190,23 +218,30 @@ result<field_condition> field_condition::make(std::string_view text, bool ignore
     p->find_needs(ignore_case);
     return field_condition(std::move(p));
   }
-  const auto* const s =
-      std::find_if(spelled_signs.begin(), spelled_signs.end(),
-                   [&](const spelled_sign& o) { return rest.starts_with(o.text); });
-  if (s == spelled_signs.end()) {
+  const spelled_sign* const s = take_condition_sign(rest);
+  if (s == nullptr) {
     return wrong_condition(text,
                            std::string("put a name with spaces in double quotes; ") + expected);
   }
   if (missing) return wrong_condition(text, "!NAME takes no value; write NAME!=VALUE");
   p->op = s->is;
   p->negated = s->negated;
-  rest.remove_prefix(s->text.size());
-  drop_spaces(rest);
   if (const auto taken = p->take_value(rest, ignore_case); !taken) {
     return wrong_condition(text, taken.error().what);
   }
   p->find_needs(ignore_case);
   return field_condition(std::move(p));
+}
+
+condition_text split_condition(std::string_view text) {
+  drop_spaces(text);
+  const bool missing = text.starts_with('!');
+  if (missing) text.remove_prefix(1);
+  const std::string name(take_condition_name(text).value_or(""));
+  drop_spaces(text);
+  const spelled_sign* const s = take_condition_sign(text);
+  if (s == nullptr) return {name, "", "", missing};
+  return {name, std::string(s->text.substr(s->negated ? 1 : 0)), std::string(text), s->negated};
 }
 
 field_condition::field_condition(std::unique_ptr<const parts> p) : p_(std::move(p)) {}

@@ -20,8 +20,8 @@ struct typed_operator {
 constexpr std::array typed_operators{
     typed_operator{"!=", "=", true}, typed_operator{"!~", "~", true}, typed_operator{"=~", "~"},
     typed_operator{"==", "="},       typed_operator{"<=", "<="},      typed_operator{">=", ">="},
-    typed_operator{"=", "="},        typed_operator{"~", "~"},        typed_operator{"<", "<"},
-    typed_operator{">", ">"},
+    typed_operator{"=", "="},        typed_operator{"~", "~"},        typed_operator{"<<", "<<"},
+    typed_operator{"<", "<"},        typed_operator{">", ">"},
 };
 
 const typed_operator* take_operator(cursor& in) {
@@ -53,7 +53,8 @@ search_term condition_term(const std::string& name, std::string_view op) {
 
 void set_condition(search_term& term, const std::string& op, const std::string& value) {
   term.conditions = {where_name(term.name) + op + value};
-  if (op == "=" || op == "~") term.opposite = where_name(term.name) + "!" + op + value;
+  if (op == "=" || op == "~" || op == "<<")
+    term.opposite = where_name(term.name) + "!" + op + value;
 }
 
 void set_spelling(search_term& term, const std::string& op, const std::string& value) {
@@ -108,7 +109,7 @@ search_term equality_term(const std::string& name, const std::vector<typed_value
   return term;
 }
 
-// A regex or a comparison.
+// A regex, a comparison or networks.
 search_term operator_term(const std::string& name, const std::string& op,
                           const std::string& value) {
   search_term term = condition_term(name, op);
@@ -152,7 +153,7 @@ std::optional<search_term> take_range(cursor& in, const std::string& name) {
 std::optional<search_term> take_comparison(cursor& in, const std::string& name) {
   cursor after = in;
   const typed_operator* const op = in.sees("<") || in.sees(">") ? take_operator(after) : nullptr;
-  if (op == nullptr || !move_to_value(after)) return std::nullopt;
+  if (op == nullptr || op->op == "<<" || !move_to_value(after)) return std::nullopt;
   const typed_values value = take_one_value(after);
   if (value.note != term_note::none || !quantity_of(value.any.front().text)) return std::nullopt;
   in = after;

@@ -123,7 +123,7 @@ std::string why_not_understood(const search_term& term) {
       return "the value is missing";
     case term_note::bad_value:
       return "the value does not suit the operator (< and > compare numbers, sizes, durations and "
-             "levels)";
+             "levels; << takes a network)";
     case term_note::bad_regex:
       return "this is not a valid regular expression";
     case term_note::braces:

@@ -39,6 +39,58 @@ bool starts_with_quote(std::string_view rest) {
   return rest.starts_with('"') || rest.starts_with(curly_open);
 }
 
+struct quote_marks {
+  std::string_view open;
+  std::string_view close;
+};
+constexpr std::array<quote_marks, 13> typographic_quotes{{
+    {"„", "“"},
+    {"„", "”"},
+    {"”", "”"},
+    {"«", "»"},
+    {"»", "«"},
+    {"‘", "’"},
+    {"‚", "‘"},
+    {"‚", "’"},
+    {"‹", "›"},
+    {"›", "‹"},
+    {"「", "」"},
+    {"『", "』"},
+    {"＂", "＂"},
+}};
+
+// French has a space inside each mark.
+std::string_view without_french_spaces(std::string_view text) {
+  for (const std::string_view space : {" ", "\u00a0", "\u202f"}) {
+    if (text.starts_with(space)) text.remove_prefix(space.size());
+    if (text.ends_with(space)) text.remove_suffix(space.size());
+  }
+  return text;
+}
+
+struct marked_text {
+  std::string_view inside;
+  std::size_t bytes = nowhere;  // with the marks
+};
+
+// These marks are also arrows and apostrophes, so they are quotes only in pairs, and around whole
+// words. `inside` is empty if `rest` begins with no such pair.
+marked_text typographically_quoted(std::string_view rest) {
+  marked_text shortest;
+  for (const auto& [open, close] : typographic_quotes) {
+    if (!rest.starts_with(open)) continue;
+    std::size_t at = rest.find(close, open.size());
+    while (at != nowhere && letter_bytes(rest.substr(at + close.size())) > 0) {
+      at = rest.find(close, at + 1);
+    }
+    if (at >= shortest.bytes) continue;
+    std::string_view inside = rest.substr(open.size(), at - open.size());
+    if (open == "«" || open == "‹") inside = without_french_spaces(inside);
+    if (space_bytes(inside) == 0) shortest = {inside, at + close.size()};
+  }
+  return shortest;
+}
+
 // The position after the closing quote, or nowhere.
 std::size_t end_of_quoted(std::string_view text, std::size_t at) {
   const bool straight = text[at] == '"';
@@ -104,7 +156,7 @@ bool cursor::at_boundary() const {
 }
 
 bool cursor::at_quote() const {
-  return starts_with_quote(rest());
+  return starts_with_quote(rest()) || !typographically_quoted(rest()).inside.empty();
 }
 
 bool cursor::at_letter() const {
@@ -133,6 +185,10 @@ std::string_view cursor::take_name() {
 }
 
 cursor::quoted_text cursor::take_quoted() {
+  if (const marked_text marked = typographically_quoted(rest()); !marked.inside.empty()) {
+    at += marked.bytes;
+    return {std::string(marked.inside), true};
+  }
   const bool straight = sees("\"");
   const std::size_t quote_bytes = straight ? 1 : curly_open.size();
   const std::size_t end = end_of_quoted(text, at);
@@ -150,7 +206,7 @@ cursor::word cursor::take_word(bool stop_at_comma) {
   const std::size_t begin = at;
   bool balanced = true;
   while (!at_boundary() && !(stop_at_comma && sees(","))) {
-    const bool opens = openers.find(text[at]) != nowhere || at_quote();
+    const bool opens = openers.find(text[at]) != nowhere || starts_with_quote(rest());
     // Giving up after one failure keeps the time linear.
     const std::size_t end = opens && balanced ? end_of_enclosed(text, at) : nowhere;
     if (end == nowhere && (opens || closers.find(text[at]) != nowhere)) balanced = false;
