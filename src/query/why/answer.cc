@@ -1,0 +1,92 @@
+// The sentences of a no_match_answer, and its JSON.
+#include <algorithm>
+#include <array>
+
+#include "oklog/base/assert.h"
+#include "oklog/base/json.h"
+#include "oklog/base/text.h"
+#include "oklog/query/terminal.h"
+#include "query/why/repair.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::size_t reason_value_bytes_max = 80;
+
+struct reason_wording {
+  std::string_view code;
+  std::string_view text;
+};
+// The page translates them by their codes (ui/src/words/said_zh.ts).
+constexpr std::array<reason_wording, 14> reason_wordings{{
+    {"no_field", "no line that was searched has the field {name}"},
+    {"no_field_seen", "no line of a sample has the field {name}"},
+    {"near", "there is {name}"},
+    {"elsewhere", "this value is in the field {name}"},
+    {"hidden", "the label {name} hides the field of that name, which is text.{name}"},
+    {"durations", "the sampled values of {name} are durations, such as {value}: add a unit"},
+    {"numbers", "the sampled values of {name} are numbers without a unit, such as {value}"},
+    {"incomparable", "{n} sampled values of {name} cannot be compared with this, such as {value}"},
+    {"label_value", "{value} is a value of the label {name}, but words search only the text"},
+    {"as_text", "{text} was read as text"},
+    {"as_condition", "{text} was read as a condition on a field"},
+    {"network", "{text} was read as text; for a network write {name}<<{text}"},
+    {"keeps_case", "case matters in {text}"},
+    {"any_case", "there are matches if case is ignored"},
+}};
+
+}  // namespace
+
+no_match_reason no_match::reason(std::string_view code, parameters values) {
+  const auto* const wording = std::ranges::find(reason_wordings, code, &reason_wording::code);
+  ASSERT(wording != reason_wordings.end(), "a reason has a sentence");
+  for (auto& named : values) named.second = excerpt(named.second, reason_value_bytes_max);
+  std::string text;
+  for (std::string_view rest = wording->text; !rest.empty();) {
+    text += take_until(rest, '{');
+    const std::string_view wanted = take_until(rest, '}');
+    for (const auto& [name, value] : values) {
+      if (name == wanted) text += value;
+    }
+  }
+  return {std::string(code), std::move(values), std::move(text)};
+}
+
+no_match_reason no_match::read_as_text(std::string_view text) {
+  return reason("as_text", {{"text", std::string("\"").append(text).append("\"")}});
+}
+
+std::string no_match_answer::sentence() const {
+  std::string all;
+  for (const no_match_reason& one : reasons) all.append(all.empty() ? "" : "; ").append(one.text);
+  return all;
+}
+
+std::string to_json(const no_match_answer& answer) {
+  ordered_json reasons = ordered_json::array();
+  for (const no_match_reason& one : answer.reasons) {
+    ordered_json values = ordered_json::object();
+    for (const auto& [name, value] : one.values) values[name] = value;
+    reasons.push_back({{"code", one.code}, {"values", std::move(values)}, {"text", one.text}});
+  }
+  return json_text(ordered_json{{"reasons", std::move(reasons)},
+                                {"search", answer.search},
+                                {"changed", answer.changed},
+                                {"has_words", answer.has_words},
+                                {"matches", answer.matches}});
+}
+
+no_match_answer read_no_match(std::string_view text) {
+  const ordered_json j = parse_ordered_json(text);
+  no_match_answer answer{{},
+                         text_in(j, "search"),
+                         text_in(j, "changed"),
+                         flag_in(j, "has_words"),
+                         flag_in(j, "matches")};
+  for (const ordered_json& one : list_in(j, "reasons")) {
+    answer.reasons.push_back({text_in(one, "code"), {}, printable(text_in(one, "text"))});
+  }
+  return answer;
+}
+
+}  // namespace oklog

@@ -1,0 +1,69 @@
+#include "query/why/evidence.h"
+
+#include <algorithm>
+
+namespace oklog::no_match {
+namespace {
+
+constexpr std::size_t lines_for_names = 1000;
+constexpr std::size_t lines_for_values = 200;
+
+bool matches_probed(const query& q, const probed_line& line) {
+  const record_view record{{}, line.topic, line.text, false, &line.labels};
+  return q.match->matches(line.text) && q.where.decide(record) == wanted::yes;
+}
+
+}  // namespace
+
+std::string canonical_search(const std::string& search) {
+  const auto parsed = parse_search(search);
+  return parsed ? search_text(*parsed) : "";
+}
+
+void evidence::take(probe_result found) {
+  if (wanted_) made_.emplace_back(std::move(*wanted_), std::move(found));
+  wanted_.reset();
+}
+
+const probe_result& evidence::probe(parameters asked, std::size_t lines_max) {
+  asked.insert(asked.end(), scope_.begin(), scope_.end());
+  for (const auto& [made, found] : made_) {
+    if (made.asked == asked && made.lines_max == lines_max) return found;
+  }
+  if (!wanted_ && made_.size() < line_probes_max) wanted_ = {std::move(asked), lines_max};
+  return nothing_;
+}
+
+some_lines evidence::any_lines() {
+  return probe({}, lines_for_names).lines;
+}
+
+const probe_result& evidence::lines_with(const std::string& field) {
+  return probe({{"search", term_of_condition({field, "", ""})}}, lines_for_values);
+}
+
+bool evidence::has_seen(const std::string& search, parameters beside) {
+  if (wanted_ || search.empty()) return false;
+  beside.emplace_back("search", search);
+  verdict& known = verdicts_[beside];
+  if (known.seen || known.probes == made_.size()) return known.seen;
+  for (const auto& p : scope_) {
+    if (p.first != "from" && p.first != "to") beside.push_back(p);
+  }
+  const auto q = parse_query(beside, wall_time());
+  for (; q && !known.seen && known.probes < made_.size(); ++known.probes) {
+    known.seen = std::ranges::any_of(made_[known.probes].second.lines,
+                                     [&q](const probed_line& l) { return matches_probed(*q, l); });
+  }
+  return known.seen;
+}
+
+bool evidence::finds(const std::string& search, parameters beside) {
+  const std::string canonical = canonical_search(search);
+  if (canonical.empty()) return false;
+  if (has_seen(canonical, beside)) return true;
+  beside.emplace_back("search", canonical);
+  return !probe(std::move(beside), 1).lines.empty();
+}
+
+}  // namespace oklog::no_match

@@ -1,0 +1,222 @@
+// What the fields and labels of some lines say about a term that matches none.
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <map>
+
+#include "oklog/base/ascii.h"
+#include "oklog/base/edit_distance.h"
+#include "oklog/base/text.h"
+#include "oklog/query/field_sample.h"
+#include "query/fields/quantity.h"
+#include "query/search/syntax.h"
+#include "query/why/repair.h"
+
+namespace oklog::no_match {
+namespace {
+
+constexpr std::size_t near_names_max = 3;
+constexpr std::size_t misspelt_bytes_min = 4;
+constexpr std::size_t misspelt_bytes_max = 64;
+
+std::string with_field_name(const search_term& condition, const std::string& name) {
+  grammar::cursor in{condition.spelled};
+  if (in.at_quote()) {
+    (void)in.take_quoted();
+  } else {
+    (void)in.take_name();
+  }
+  return grammar::spell_name(name).append(in.rest());
+}
+
+// "_http_status_code_" for http.statusCode.
+std::string words_of_name(std::string_view name) {
+  std::string words = "_";
+  bool after_small = false;
+  for (const char c : name) {
+    const bool between = !is_alphanumeric(c) && (c & 0x80) == 0;
+    if ((between || (after_small && c >= 'A' && c <= 'Z')) && words.back() != '_') words += '_';
+    if (!between) words += c;
+    after_small = c >= 'a' && c <= 'z';
+  }
+  return fold_ascii(words.back() == '_' ? words : words + "_");
+}
+
+enum class nearness : std::uint8_t { same_words, misspelt, shares_words, has_value, far };
+
+nearness nearness_of(std::string_view typed, std::string_view name) {
+  const std::string a = words_of_name(typed);
+  const std::string b = words_of_name(name);
+  if (a == b) return nearness::same_words;
+  const std::size_t shorter = std::min(typed.size(), name.size());
+  if (shorter >= misspelt_bytes_min && std::max(a.size(), b.size()) <= misspelt_bytes_max &&
+      edit_distance(a, b) <= (shorter < 7 ? 1U : 2U)) {
+    return nearness::misspelt;
+  }
+  const bool shares = shorter > 1 && (a.find(b) != a.npos || b.find(a) != b.npos);
+  return shares ? nearness::shares_words : nearness::far;
+}
+
+// The nearest first.
+std::multimap<nearness, std::string> names_near(const search_term& condition, some_lines lines,
+                                                const std::vector<std::string>& label_names) {
+  const std::string typed = field_name(condition.name).name();
+  const std::string wanted = value_list(condition);
+  // The same number in another field is a coincidence.
+  const bool telling =
+      wanted.size() > 2 && !quantity_of(wanted) && wanted != "true" && wanted != "false";
+  std::map<std::string, nearness, std::less<>> names;
+  const auto add = [&](std::string_view name, std::string_view value) {
+    auto at = names.find(name);
+    if (at == names.end()) {
+      if (names.size() == sampled_names_max) return;
+      at = names.emplace(name, nearness_of(typed, name)).first;
+    }
+    if (telling && value == wanted) at->second = std::min(at->second, nearness::has_value);
+  };
+  for (const std::string& name : label_names) add(name, "");
+  field_reader reader;
+  for (const probed_line& line : lines) {
+    if (!line.topic.empty()) add("topic", line.topic);
+    for (const text_field& f : reader.all(line.text, line.labels.get())) add(f.name, f.value);
+    if (!line.labels) continue;
+    for (const label& l : line.labels->all()) add(l.name, l.value);
+  }
+  std::multimap<nearness, std::string> near;
+  for (const auto& [name, how] : names) {
+    if (how != nearness::far && name != condition.name) near.emplace(how, name);
+  }
+  return near;
+}
+
+// A duration as a number in the unit that ends the name, such as took_ms. Empty if there is none.
+std::string in_unit_of_name(const std::string& name, double seconds) {
+  constexpr std::array<std::pair<std::string_view, double>, 4> units{{
+      {"_s_sec_secs_seconds_", 1},
+      {"_ms_msec_millis_milliseconds_", 1e3},
+      {"_us_usec_micros_microseconds_", 1e6},
+      {"_ns_nanos_nanoseconds_", 1e9},
+  }};
+  const std::string words = words_of_name(name);
+  if (words.size() < 2) return "";
+  const std::string last = words.substr(words.rfind('_', words.size() - 2));
+  for (const auto& [names, in_a_second] : units) {
+    if (names.find(last) == names.npos) continue;
+    std::array<char, 32> text{};
+    (void)std::snprintf(text.data(), text.size(), "%.15g", seconds * in_a_second);
+    return text.data();
+  }
+  return "";
+}
+
+struct compared_values {
+  std::size_t comparable = 0;
+  std::vector<std::string> others;
+
+  bool all_are(quantity_kind kind) const {
+    return comparable == 0 && std::ranges::all_of(others, [kind](const std::string& value) {
+             const auto q = quantity_of(value);
+             return q && q->kind == kind;
+           });
+  }
+};
+
+compared_values compare_values(const std::string& name, const condition_text& asked,
+                               some_lines lines) {
+  const bool network = asked.op == "<<";
+  const auto below = field_condition::make(network ? "x<<::/0" : "x<" + asked.value, false);
+  const auto above = field_condition::make("x>=" + asked.value, false);
+  const field_name field(name);
+  field_reader reader;
+  compared_values out;
+  for (const probed_line& line : lines) {
+    for (const std::string_view value :
+         reader.find(field, {line.topic, line.labels.get()}, line.text).values) {
+      if ((below && below->fits(value)) || (above && above->fits(value))) {
+        ++out.comparable;
+      } else if (!value.empty() && value != "-" && value != "null") {
+        out.others.emplace_back(value);
+      }
+    }
+  }
+  return out;
+}
+
+// If the condition compares, and values of the field `name` are of another kind than its bound.
+std::optional<repair> repair_of_bound(const search_term& condition, const std::string& name,
+                                      some_lines lines) {
+  const condition_text asked = split_condition(condition.conditions.front());
+  if (!grammar::contains_any(asked.op, "<>")) return std::nullopt;
+  const compared_values values = compare_values(name, asked, lines);
+  if (values.others.empty()) return std::nullopt;
+  parameters told{{"name", name}, {"value", values.others.front()}};
+  const auto bound = quantity_of(asked.value);
+  std::string_view code = "incomparable";
+  std::string better;
+  if (bound && bound->kind == quantity_kind::number && values.all_are(quantity_kind::duration)) {
+    code = "durations";
+    better = asked.value + (bound->amount < 10 ? "s" : "ms");
+  } else if (bound && bound->kind == quantity_kind::duration &&
+             values.all_are(quantity_kind::number)) {
+    code = "numbers";
+    better = in_unit_of_name(name, bound->amount);
+  } else {
+    told.emplace_back("n", std::to_string(values.others.size()) + "/" +
+                               std::to_string(values.others.size() + values.comparable));
+  }
+  const bool has_offer = !better.empty() && condition.conditions.size() == 1;
+  return repair{{reason(code, std::move(told))},
+                has_offer ? term_of_condition({name, asked.op, better}) : "",
+                likelihood::certain};
+}
+
+bool has_as_label(const probed_line& line, const std::string& name) {
+  return name == "topic" || (line.labels && line.labels->find(name) != nullptr);
+}
+
+}  // namespace
+
+repairs repairs_of_field(const search_term& condition, some_lines lines) {
+  repairs out;
+  const std::string& name = condition.name;
+  if (std::ranges::any_of(lines, [&](const probed_line& l) { return has_as_label(l, name); })) {
+    out.push_back(
+        {{reason("hidden", {{"name", name}})}, with_field_name(condition, "text." + name)});
+  }
+  if (auto one = repair_of_bound(condition, name, lines)) out.push_back(std::move(*one));
+  return out;
+}
+
+repairs repairs_of_name(const search_term& condition, const no_match_reason& missing,
+                        some_lines lines, const std::vector<std::string>& label_names) {
+  // "error: disk full" is more often a piece of a line than a condition.
+  const bool prose = condition.op == ":" && condition.spelled.find(": ") != std::string::npos;
+  const likelihood is = prose ? likelihood::probable : likelihood::certain;
+  repairs out;
+  for (const auto& [how, name] : names_near(condition, lines, label_names)) {
+    if (out.size() == near_names_max) break;
+    const char* const code = how == nearness::has_value ? "elsewhere" : "near";
+    repair one{{missing, reason(code, {{"name", name}})}, with_field_name(condition, name), is};
+    if (const auto bound = repair_of_bound(condition, name, lines); bound && !bound->text.empty()) {
+      one.text = bound->text;
+    }
+    out.push_back(std::move(one));
+  }
+  out.push_back({{missing}, "", is});
+  return out;
+}
+
+repairs repairs_by_label(const std::string& word, const probed_line& line) {
+  std::vector<label> all;
+  if (line.labels) all = line.labels->all();
+  all.push_back({"topic", line.topic});
+  repairs out;
+  for (const label& l : all) {
+    if (fold_ascii(l.value) != fold_ascii(word)) continue;
+    out.push_back({{reason("label_value", {{"value", l.value}, {"name", l.name}})},
+                   term_of_condition({l.name, "=", l.value})});
+  }
+  return out;
+}
+
+}  // namespace oklog::no_match

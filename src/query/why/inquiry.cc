@@ -1,0 +1,265 @@
+// Turns a question into one search, finds a repair for each term that matches nothing, and offers
+// the fewest repairs with which there are matches.
+#include <algorithm>
+#include <set>
+
+#include "oklog/base/text.h"
+#include "query/search/syntax.h"
+#include "query/why/evidence.h"
+
+namespace oklog {
+namespace no_match {
+namespace {
+
+constexpr std::size_t examined_terms_max = 8;
+
+parameters only_named(parameters all, std::initializer_list<std::string_view> names) {
+  std::erase_if(all, [&](const auto& p) {
+    return p.second.empty() || std::ranges::find(names, p.first) == names.end();
+  });
+  return all;
+}
+
+}  // namespace
+
+// What a search cannot say stays `beside` it.
+struct whole_question {
+  explicit whole_question(const parameters& asked)
+      : beside(only_named(asked, {"q", "and", "not", "regex", "invert", "list"})) {
+    const auto q = parse_query(only_named(asked, {"q", "regex", "invert"}), wall_time());
+    has_words = q && !q->regex && !q->invert && q->patterns.size() <= 1;
+    if (has_words) beside = only_named(asked, {"not", "list"});
+    for (const auto& [name, value] : only_named(asked, {"search", "where", "q", "and"})) {
+      if (name == "search") {
+        searches.push_back(value);
+      } else if (name == "where") {
+        searches.push_back(term_of_condition(split_condition(value)));
+      } else if (has_words) {
+        searches.push_back(grammar::in_search_quotes(value));
+        literals.insert(value);
+      }
+    }
+  }
+
+  std::vector<std::string> searches;  // all must hold
+  std::set<std::string> literals;
+  parameters beside;
+  bool has_words = false;
+};
+
+struct reread_search {
+  search_term terms;
+  std::vector<no_match_reason> habits;
+};
+
+namespace {
+
+// Without terms if one of the searches is beyond the limits.
+reread_search reread(const whole_question& question, likelihood least) {
+  reread_search out;
+  for (const std::string& typed : question.searches) {
+    repair ours = without_habits(typed, least);
+    if (canonical_search(ours.text).empty()) ours = {{}, typed};
+    auto parsed = parse_search_leniently(ours.text);
+    if (!parsed || out.terms.children.size() > search_terms_max) return {};
+    std::ranges::move(parsed->children, std::back_inserter(out.terms.children));
+    std::ranges::move(ours.reasons, std::back_inserter(out.habits));
+  }
+  return out;
+}
+
+// A negated term that matches nothing does no harm.
+void collect_examined(search_term& term, std::vector<search_term*>& out) {
+  if (term.negated || out.size() == examined_terms_max) return;
+  if (!term.is_group()) out.push_back(&term);
+  for (search_term& child : term.children) collect_examined(child, out);
+}
+
+// Scripts look for absent numbers, hashes and trace ids all the time.
+bool resembles_id(const std::string& word) {
+  constexpr std::size_t id_digits_min = 16;
+  return all_digits(word) || (word.size() >= id_digits_min &&
+                              word.find_first_not_of("0123456789abcdefABCDEF-") == word.npos);
+}
+
+using repairs_by_term = std::map<std::string, repair>;  // by its spelling
+
+no_match_answer repaired(reread_search search, const repairs_by_term& chosen) {
+  no_match_answer out{search.habits};
+  std::vector<search_term*> terms;
+  collect_examined(search.terms, terms);
+  for (search_term* const term : terms) {
+    const auto at = chosen.find(term->spelled);
+    if (at == chosen.end()) continue;
+    std::ranges::copy(at->second.reasons, std::back_inserter(out.reasons));
+    if (at->second.text.empty()) continue;
+    term->spelled = at->second.text;
+    out.changed.append(" ").append(term->spelled);
+  }
+  if (!out.changed.empty() || !search.habits.empty()) {
+    out.search = canonical_search(search_text(search.terms));
+    out.changed = search.habits.empty() ? canonical_search(out.changed) : out.search;
+  }
+  std::set<std::string> told;
+  std::erase_if(out.reasons, [&](const no_match_reason& r) { return !told.insert(r.text).second; });
+  return out;
+}
+
+}  // namespace
+
+class examiner {
+ public:
+  explicit examiner(const parameters& asked)
+      : question_(asked),
+        quick_(only_named(asked, {"quick"}) == parameters{{"quick", "1"}}),
+        has_case_(!only_named(asked, {"q", "and", "case"}).empty() &&
+                  only_named(asked, {"i"}).empty()),
+        known_(only_named(asked, {"from", "to", "topic", "extract", "i", "audit"})) {}
+
+  evidence& known() { return known_; }
+
+  // Valid unless a probe is wanted afterwards.
+  no_match_answer explain() {
+    const reread_search careful = reread(question_, likelihood::certain);
+    if (careful.terms.children.empty() && !question_.searches.empty()) return {};
+    if (careful.habits.empty() && finds_in_any_case(careful.terms)) return {{reason("any_case")}};
+    const reread_search bold = reread(question_, likelihood::probable);
+    if (no_match_answer answer = tried(careful, {}); answer.matches) return answer;
+    if (bold.habits.size() > careful.habits.size()) {
+      if (no_match_answer answer = tried(bold, {}); answer.matches) return answer;
+      if (no_match_answer answer = with_fewest_repairs(bold); answer.matches) return answer;
+    }
+    return with_fewest_repairs(careful);
+  }
+
+ private:
+  bool finds_in_any_case(const search_term& search) {
+    if (quick_ || !has_case_) return false;
+    parameters folded = question_.beside;
+    folded.emplace_back("i", "fold");
+    return known_.finds(search.children.empty() ? "*" : search_text(search), std::move(folded));
+  }
+
+  no_match_answer tried(const reread_search& search, const repairs_by_term& chosen) {
+    no_match_answer answer = repaired(search, chosen);
+    answer.has_words = question_.has_words;
+    answer.matches = known_.finds(answer.search, question_.beside);
+    return answer;
+  }
+
+  no_match_answer with_fewest_repairs(reread_search search) {
+    std::vector<search_term*> terms;
+    collect_examined(search.terms, terms);
+    repairs_by_term all;
+    for (const search_term* const term : terms) {
+      if (auto one = repair_of(*term, terms.size() == 1)) all[term->spelled] = std::move(*one);
+    }
+    repairs_by_term certain = all;
+    std::erase_if(certain, [](const auto& one) { return one.second.is != likelihood::certain; });
+    no_match_answer least = tried(search, certain);
+    if (least.matches) return least;
+    for (const auto& one : all) {
+      repairs_by_term more = certain;
+      more.insert(one);
+      if (no_match_answer answer = tried(search, more); answer.matches) return answer;
+    }
+    const no_match_answer most = tried(search, all);
+    return most.matches ? most : least;
+  }
+
+  std::optional<repair> repair_of(const search_term& term, bool alone) {
+    if (const auto at = settled_.find(term.spelled); at != settled_.end()) return at->second;
+    if (known_.wanted()) return std::nullopt;
+    const bool on_field = !term.name.empty();
+    std::optional<repair> best =
+        best_of(on_field ? ideas_for_condition(term) : ideas_for_text(term));
+    // Lines outside the sample may meet it: then the rest of the question is in the way.
+    const bool known_to_fail = alone && question_.beside.empty();
+    if (best && on_field && !known_to_fail && known_.finds(term.spelled)) best.reset();
+    if (!known_.wanted()) settled_[term.spelled] = best;
+    return best;
+  }
+
+  // The first that has matches by itself; else the first that is certain.
+  std::optional<repair> best_of(const repairs& ideas) {
+    for (const repair& idea : ideas) {
+      const bool at_hand = quick_ && idea.is == likelihood::guess;
+      if (at_hand ? known_.has_seen(idea.text) : known_.finds(idea.text)) return idea;
+    }
+    const auto certain = std::ranges::find(ideas, likelihood::certain, &repair::is);
+    if (certain == ideas.end()) return std::nullopt;
+    return *certain;
+  }
+
+  repairs ideas_for_condition(const search_term& term) {
+    if (term.name == pattern_field) return {};
+    const probe_result& with_field = known_.lines_with(term.name);
+    if (known_.has_seen(term.spelled)) return {};
+    repairs by_spelling = repairs_of_value(term);
+    repairs ideas = repairs_of_field(term, with_field.lines);
+    if (with_field.lines.empty() && lacks_in_sample(term.name)) {
+      const no_match_reason missing =
+          reason(with_field.searched_all ? "no_field" : "no_field_seen", {{"name", term.name}});
+      ideas = repairs_of_name(term, missing, known_.any_lines(), known_.label_names());
+      for (repair& idea : by_spelling) {
+        idea.reasons.insert(idea.reasons.begin(), missing);
+        idea.is = ideas.back().is;
+      }
+    }
+    std::ranges::move(by_spelling, std::back_inserter(ideas));
+    return ideas;
+  }
+
+  bool lacks_in_sample(const std::string& field) {
+    return !known_.any_lines().empty() && !known_.has_seen(term_of_condition({field, "", ""}));
+  }
+
+  repairs ideas_for_text(const search_term& term) {
+    const std::string& word = term.values.front();
+    repairs ideas = repairs_of_text(term, question_.literals.contains(word));
+    if (quick_ && !ideas.empty()) (void)known_.any_lines();  // for guesses
+    if (term.kind != term_kind::text || grammar::contains_any(word, " =\"")) return ideas;
+    if (quick_ && resembles_id(word)) return ideas;
+    for (const probed_line& line : lines_labelled(word)) {
+      std::ranges::move(repairs_by_label(word, line), std::back_inserter(ideas));
+    }
+    return ideas;
+  }
+
+  // Indexes decide this: no text is read unless there is such a label.
+  some_lines lines_labelled(const std::string& value) {
+    std::string any;
+    std::size_t tests = 0;
+    for (const std::string& name : known_.label_names()) {
+      const std::string term =
+          term_of_condition({name == "topic" ? name : "label." + name, "=", value});
+      if (++tests > search_tests_max || any.size() + term.size() > search_bytes_max / 2) break;
+      any.append(any.empty() ? "" : " OR ").append(term);
+    }
+    if (any.empty()) return {};
+    return known_.probe({{"search", any}, {"i", quick_ ? "0" : "1"}}, 1).lines;
+  }
+
+  const whole_question question_;
+  const bool quick_;
+  const bool has_case_;  // some word must match in its case
+  evidence known_;
+  std::map<std::string, std::optional<repair>> settled_;
+};
+
+}  // namespace no_match
+
+no_match_inquiry::no_match_inquiry(const parameters& asked)
+    : examiner_(std::make_unique<no_match::examiner>(asked)) {}
+no_match_inquiry::~no_match_inquiry() = default;
+
+std::optional<line_probe> no_match_inquiry::next() {
+  answer_ = examiner_->explain();
+  return examiner_->known().wanted();
+}
+
+void no_match_inquiry::take(probe_result found) {
+  examiner_->known().take(std::move(found));
+}
+
+}  // namespace oklog

@@ -1,0 +1,101 @@
+// Conditions that say something else than they seem to.
+#include <algorithm>
+
+#include "oklog/base/shell_word.h"
+#include "oklog/base/text.h"
+#include "oklog/query/terminal.h"
+#include "query/fields/network_set.h"
+#include "query/fields/quantity.h"
+#include "query/search/syntax.h"
+#include "query/why/repair.h"
+
+namespace oklog {
+namespace {
+
+std::string flag_with_value(const char* flag, const std::string& value) {
+  return std::string(flag).append(" ").append(shell_word(excerpt(value)));
+}
+
+bool has_only_conditions(const search_term& term) {
+  return term.is_group() ? std::ranges::all_of(term.children, has_only_conditions)
+                         : !term.name.empty();
+}
+
+// Whether the text is, as a search, nothing but conditions, and not this one.
+bool differs_as_search(const std::string& text, const condition_text& condition) {
+  if (condition.name.starts_with('@')) return false;  // which only a search drops
+  const auto search = parse_search(text);
+  const auto same = parse_search(no_match::term_of_condition(condition));
+  return search && same && has_only_conditions(*search) &&
+         search_text(*search) != search_text(*same);
+}
+
+// A second sign belongs to the value.
+std::string about_second_sign(const std::string& value) {
+  if (value.starts_with('~')) return "for a regular expression use ~ alone, or -search";
+  if (value.starts_with('=')) return "to compare a value use a single =, or -search";
+  if (value.empty() || !quantity_of(trim(std::string_view(value).substr(1)))) return "";
+  if (value.starts_with('>')) return "for \"at least\" use >=";
+  return value.starts_with('<') ? "for \"at most\" use <=" : "";
+}
+
+// "500,502" for "500, 502". Empty unless the value is such a list of single words.
+std::string tight_value_list(std::string_view value) {
+  std::string list;
+  for (const std::string_view item : split(value, ',')) {
+    if (item == value || trim(item).empty() || grammar::contains_any(trim(item), " ")) return "";
+    list.append(list.empty() ? "" : ",").append(trim(item));
+  }
+  return list;
+}
+
+// What follows the condition in its warning; empty if it needs none.
+std::string about_where(const std::string& text) {
+  const condition_text c = split_condition(text);
+  if (c.name == pattern_field) return "";
+  const std::string head = grammar::spell_name(c.name) + (c.negated ? "!" : "");
+  const std::string compares = " takes " + shell_word(excerpt(c.value)) + " as one plain text; ";
+  if (c.op == "=") {
+    if (names_networks(c.value)) {
+      return compares + "for a network use " + flag_with_value("-where", head + "<<" + c.value);
+    }
+    if (const std::string sign = about_second_sign(c.value); !sign.empty()) return compares + sign;
+    if (const std::string list = tight_value_list(c.value); !list.empty()) {
+      return compares + "for several values use " + flag_with_value("-search", head + "=" + list);
+    }
+  }
+  if (differs_as_search(text, c)) {
+    const char* const takes = c.op.empty() ? " asks for a field with all of this as its name; "
+                                           : " takes all after the operator as one value; ";
+    return (c.op == "=" ? compares : takes) + "did you mean " + flag_with_value("-search", text) +
+           "?";
+  }
+  const bool star = c.op == "=" && grammar::contains_any(c.value, "*");
+  return star ? compares + "* is a wildcard only in -search" : "";
+}
+
+void warn_of_networks(const search_term& term, std::vector<std::string>& out) {
+  for (const search_term& child : term.children) warn_of_networks(child, out);
+  const std::string value = no_match::value_list(term);
+  if ((term.op != "=" && term.op != ":") || !names_networks(value)) return;
+  const std::string meant = no_match::term_of_condition({term.name, "<<", value, term.negated});
+  out.push_back(excerpt(term_text(term)) + " compares text; for a network use " +
+                flag_with_value("-search", meant));
+}
+
+}  // namespace
+
+std::vector<std::string> condition_warnings(const parameters& asked) {
+  std::vector<std::string> out;
+  for (const auto& [name, value] : asked) {
+    if (name == "where") {
+      const std::string about = about_where(value);
+      if (!about.empty()) out.push_back(flag_with_value("-where", value) + about);
+    } else if (name == "search") {
+      if (const auto search = parse_search(value)) warn_of_networks(*search, out);
+    }
+  }
+  return out;
+}
+
+}  // namespace oklog
