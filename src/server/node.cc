@@ -21,6 +21,7 @@
 #include "oklog/api/roster_api.h"
 #include "oklog/api/search_api.h"
 #include "oklog/api/status_api.h"
+#include "oklog/api/why_api.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
@@ -533,6 +534,7 @@ void process::impl::add_routes() {
   }
   if (storer_) {
     api::add_store_routes(routes_, queries_->clients, time_, lists_.get());
+    api::add_why_route(routes_, env_);
     api::add_records_routes(routes_, queries_->clients, time_, lists_.get());
     api::add_part_routes(routes_, api::half::store, queries_->peers, time_,
                          feature_set::series_parser(), lists_.get());

@@ -49,6 +49,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/lists/_files", scope::internal},
     {"/store/labels", scope::read},
     {"/store/search", scope::read},
+    {"/store/why", scope::read},
     {"/mcp", scope::read},
     {"/store/stream", scope::read},
     {"/ingest/next", scope::internal},
