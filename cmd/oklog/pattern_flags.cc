@@ -9,6 +9,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/no_match.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/query.h"
 #include "oklog/query/search_filter.h"
@@ -184,6 +185,15 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   p.push_back({"continuation", "mark"});
 }
 
+parameters pattern_flags::as_typed() const {
+  if (searched) return before_search;
+  std::vector<http::parameter> all;
+  append_to(all);
+  parameters typed;
+  for (const http::parameter& p : all) typed.emplace_back(p.name, p.value);
+  return typed;
+}
+
 void declare_question(flags& f, pattern_flags& p) {
   f.add("search", p.search,
         "search as in the page's box: words in any order and case, \"a phrase\", -without, a OR b, "
@@ -197,7 +207,8 @@ void declare_question(flags& f, pattern_flags& p) {
   f.add("topic", p.topics, "only lines of this topic (repeatable)");
   f.add("where", p.where,
         "only lines whose field or label meets this condition: status=502, 'status>=500', "
-        "'took>250ms', 'level>=warn', host!=web1, 'path~^/api/' (a regular expression), user (the "
+        "'took>250ms', 'level>=warn', host!=web1, 'path~^/api/' (a regular expression), "
+        "'client<<10.0.0.0/8' (a network), user (the "
         "field exists), '!user'; repeatable, all must hold");
 }
 
@@ -231,6 +242,7 @@ void apply_search(pattern_flags& p) {
   const auto search = parse_searches(p.search);
   if (!search || p.search.empty() || has_stray_regex_flag(p)) return;
   lowered_search lowered = lower_search(*search, setting_of_flags(p));
+  p.before_search = p.as_typed();
   p.searched = true;
   if (lowered.has_patterns()) {
     p.patterns = std::move(lowered.patterns);
@@ -266,6 +278,9 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
   if (const auto all = p.conditions(); !all) return f.wrong("search", all.error().what);
   if (has_stray_regex_flag(p)) {
     return f.wrong("regex", "does not apply to -search; write a regular expression as /time.?out/");
+  }
+  for (const std::string& warning : condition_warnings(p.as_typed())) {
+    (void)say(f.verb().c_str(), "warning: " + warning, exit_done);
   }
   return std::nullopt;
 }

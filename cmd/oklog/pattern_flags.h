@@ -12,6 +12,7 @@
 #include "oklog/http/url.h"
 #include "oklog/query/extraction.h"
 #include "oklog/query/matcher.h"
+#include "oklog/query/query.h"
 #include "oklog/query/where.h"
 
 namespace oklog::cmd {
@@ -37,6 +38,7 @@ struct pattern_flags {
   // Set for a table with -bare: the node fills these cells, since only it sees the whole text.
   std::string cells;
   std::shared_ptr<const entry_list> list;  // read from -list, which only `query` has
+  parameters before_search;                // set by apply_search()
 
   bool json() const { return output == "json"; }
   // Each line of an answer has its labels in front.
@@ -50,6 +52,8 @@ struct pattern_flags {
   extraction extracted() const;
   // For the URL.
   void append_to(std::vector<http::parameter>& p) const;
+  // The same, with -search as it was typed.
+  parameters as_typed() const;
 };
 
 void declare(flags& f, pattern_flags& p);
@@ -61,7 +65,7 @@ void split_patterns(pattern_flags& p);
 // Moves as much of -search as possible into the other flags, which nodes of all versions know.
 // Call it when those are complete. A search that is not valid stays, for check() to refuse.
 void apply_search(pattern_flags& p);
-// On error, prints it and returns the exit code.
+// On error, prints it and returns the exit code. Warns of conditions that are easily misread.
 std::optional<int> check(const flags& f, const pattern_flags& p);
 
 // An error message if the node is too old to know one of the flags, and so has answered a different

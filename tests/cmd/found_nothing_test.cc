@@ -16,10 +16,10 @@ TEST_CASE("query: who found nothing is told which time was searched", "[cmd]") {
   o.from = "1970-01-01T00:00:00Z";
   CHECK(found_nothing(o, now) == "nothing was found");
   o.pattern.patterns = {"no", "timeout|refused"};
-  CHECK(found_nothing(o, now) ==
-        "nothing was found; patterns are literal text: use -regex for a regular expression");
+  CHECK(about_literal_patterns(o.pattern) ==
+        "; patterns are literal text: use -regex for a regular expression");
   o.pattern.regex = true;
-  CHECK(found_nothing(o, now) == "nothing was found");
+  CHECK(about_literal_patterns(o.pattern).empty());
 }
 
 TEST_CASE("query: who typed another search box's words is told the flags", "[cmd]") {

@@ -79,7 +79,7 @@ class Where(oklog.Case):
             self.assertIn(why, body)
         done = self.n.query("-where", "hots=127.0.0.1")
         self.assertEqual((done.returncode, done.stdout), (1, b""))
-        self.assertIn(b'no line in that time range has a field or label "hots"; labels are: host', done.stderr)
+        self.assertIn(b"no line that was searched has the field hots; there is host", done.stderr)
         self.assertIn(b"use ~ alone", self.n.query("-where", "host=~127").stderr)
         self.assertIn(b"use >=", self.n.query("-where", "status=>500").stderr)
 

@@ -59,10 +59,7 @@ env::awaitable<int> print_patterns(env::environment e, query_options asked, std:
   if (!write_out(text)) co_return exit_done;
   for (const std::string& note : pattern_notes(answer)) (void)say("patterns", note, exit_done);
   const int code = verdict(s, summary->covered, found);
-  if (code == exit_failed && o.new_since.empty() && stderr_is_terminal()) {
-    const std::string why = co_await why_nothing(s);
-    (void)say("patterns", why, code);
-  }
+  if (code == exit_failed && o.new_since.empty()) co_await say_why_nothing("patterns", s);
   co_return code;
 }
 

@@ -251,10 +251,7 @@ env::awaitable<int> print_counts(query_session& s) {
   warn_of_shifted_spans(s, *body);
   const auto& counts = std::get<printed_counts>(printed);
   const int code = verdict(s, counts.covered, counts.found);
-  if (code == exit_failed && counts.matches == 0 && stderr_is_terminal()) {
-    const std::string why = co_await why_nothing(s);
-    (void)complain(why);
-  }
+  if (code == exit_failed && counts.matches == 0) co_await say_why_nothing("query", s);
   co_return code;
 }
 

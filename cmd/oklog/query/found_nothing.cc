@@ -7,21 +7,23 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cmd/oklog/labels/costs.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/file_grep.h"
+#include "oklog/api/call.h"
+#include "oklog/api/why_api.h"
+#include "oklog/base/shell_word.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/no_match.h"
 #include "oklog/query/terminal.h"
-#include "oklog/record/topic.h"
 
 namespace oklog::cmd {
 namespace {
 
-// Nobody waits longer for a hint.
-constexpr duration hint_wait = std::chrono::seconds(3);
-
-constexpr const char* case_matters = "; there are matches if you ignore case (-i)";
+// How much text of files one probe reads: for a script, and for a person.
+constexpr std::uint64_t quick_probe_bytes = 4 << 20;
+constexpr std::uint64_t thorough_probe_bytes = 256 << 20;
 
 // Few lines hold these, and most expressions do.
 bool looks_like_regex(const std::string& pattern) {
@@ -52,85 +54,82 @@ std::string misplaced(const query_options& o) {
   return "";
 }
 
-env::awaitable<result<bool>> counts_some(http::client& client, std::string url) {
-  CO_TRY_LET(auto answer, co_await client.get(std::move(url)));
-  if (answer.status() != 200) co_return false;
-  CO_TRY_LET(const auto number, co_await answer.next());
-  co_return number && !number->empty() && number->front() >= '1' && number->front() <= '9';
+// Empty if a warning has already said what is wrong with it.
+parameters question_to_explain(const query_options& o) {
+  parameters asked = o.pattern.as_typed();
+  if (!condition_warnings(asked).empty()) return {};
+  if (!stderr_is_terminal()) asked.emplace_back("quick", "1");
+  return asked;
 }
 
-// Whether there is a match for these patterns and topics; nothing where nobody says so in time.
-env::awaitable<std::optional<bool>> asks_for_some(query_session& s, pattern_flags p) {
-  p.output = "text";
-  p.disks_only = s.options.pattern.disks_only;
-  std::vector<http::parameter> asked{{"from", s.options.from}, {"to", s.options.to}};
-  p.append_to(asked);
-  asked.push_back({"count", "1"});
-  asked.push_back({"limit", "1"});
-  std::string url = s.base + "/store/query?" + http::format_query(asked);
-  auto asking = counts_some(s.client, std::move(url));
-  const auto some = co_await env::with_timeout(s.env.loop, hint_wait, "a hint", std::move(asking));
-  if (!some) co_return std::nullopt;
-  co_return *some;
-}
-
-env::awaitable<bool> would_find(query_session& s, pattern_flags p) {
-  const auto some = co_await asks_for_some(s, std::move(p));
-  co_return some.value_or(false);
-}
-
-// The label that has it as a value, of those by which people call where lines come from; or empty.
-env::awaitable<std::string> label_with(query_session& s, std::string value) {
-  static const std::vector<std::string> names{"host", "pod", "container"};
-  for (const std::string& name : names) {
-    pattern_flags there;
-    there.where.push_back(name);
-    there.where.back().append("=").append(value);
-    const bool some = co_await would_find(s, std::move(there));
-    if (some) co_return name;
+void say_no_match(const char* verb, const query_options& o, const no_match_answer& why,
+                  wall_time now) {
+  if (stderr_is_terminal()) {
+    const std::string guess = why.reasons.empty() ? about_literal_patterns(o.pattern) : "";
+    (void)say(verb, found_nothing(o, now) + guess + misplaced(o), exit_failed);
   }
-  co_return "";
-}
-
-// What is typed out of habit, and asks for a value that begins with the second sign.
-std::string about_sign(const std::string& condition) {
-  const std::size_t at = condition.find('=');
-  if (at == condition.npos || at + 1 == condition.size()) return "";
-  switch (condition[at + 1]) {
-    case '~':
-      return "for a regular expression use ~ alone, as in host~^web";
-    case '=':
-      return "to compare a value use a single =, as in status=502";
-    case '>':
-      return "for \"at least\" use >=, as in 'status>=500'";
-    case '<':
-      return "for \"at most\" use <=, as in 'status<=499'";
-    default:
-      return "";
+  if (why.reasons.empty()) return;
+  std::string text = why.sentence();
+  if (why.reasons.front().code == "any_case") text += " (-i)";
+  if (!why.search.empty()) {
+    text += why.matches ? "; there are matches for -search " : "; perhaps you meant -search ";
+    text += shell_word(printable(why.search));
   }
+  (void)say(verb, text, exit_failed);
 }
 
-// A name as a condition takes it.
-std::string quoted_name(const std::string& name) {
-  return name.find_first_of(" =!~<>\"") == name.npos ? name : "\"" + name + "\"";
-}
-
-// Wants no more after the first match.
-class any_match final : public grep_sink {
+// Keeps the first matches in the beginning of the files.
+class probe_sink final : public grep_sink {
  public:
+  probe_sink(std::size_t lines_max, probe_result& found) : lines_max_(lines_max), found_(found) {}
+
   void print(std::size_t, searched_piece&) const override {}
-  bool take(std::size_t, const searched_piece& found) override {
-    found_ = found_ || found.matches > 0;
-    return !found_;
+  bool take(std::size_t, const searched_piece& piece) override {
+    for (const line_hit& hit : piece.hits) {
+      kept_ += hit.size;
+      if (found_.lines.size() == lines_max_ || kept_ > probe_bytes_max) return stop();
+      found_.lines.push_back(
+          {"", piece.labels, std::string(piece.text.substr(hit.begin, hit.size))});
+    }
+    read_ += piece.text.size();
+    return (read_ < read_max_ && found_.lines.size() < lines_max_) || stop();
   }
   bool begin_file(std::size_t) override { return true; }
   bool end_file(std::size_t) override { return true; }
-  void trouble(std::size_t, const std::string&) override {}  // was said
-  bool found() const { return found_; }
+  void trouble(std::size_t, const std::string&) override { found_.searched_all = false; }
 
  private:
-  bool found_ = false;
+  bool stop() {
+    found_.searched_all = false;
+    return false;
+  }
+
+  const std::uint64_t read_max_ = stderr_is_terminal() ? thorough_probe_bytes : quick_probe_bytes;
+  const std::size_t lines_max_;
+  probe_result& found_;
+  std::uint64_t read_ = 0;
+  std::size_t kept_ = 0;
 };
+
+// Only regular files can be read again.
+env::awaitable<probe_result> probe_files(env::environment e, const query_options& o,
+                                         const line_probe& probe) {
+  probe_result found;
+  if (probe.wants_label_names() || o.reads_bucket()) co_return found;
+  std::vector<std::string> names = o.files;
+  names.insert(names.end(), o.more_files.begin(), o.more_files.end());
+  auto files = find_files(names);
+  const auto q = parse_query(probe.asked, e.clock.now());
+  if (!files || !q || q->where.asks_topics() || q->where.asks_labels_alone()) co_return found;
+  const auto unreadable = [](const named_file& f) {
+    return f.is != named_file::kind::plain || is_output(f);
+  };
+  found.searched_all = std::erase_if(*files, unreadable) == 0;
+  const grep_task task{std::move(*files), q->match, piece_wants::hits, q->where};
+  probe_sink sink(probe.lines_max, found);
+  co_await grep_files(e, task, sink);
+  co_return found;
+}
 
 }  // namespace
 
@@ -141,82 +140,44 @@ std::string found_nothing(const query_options& o, wall_time now) {
   if (o.files.empty() && from && to && from->ms() > 0) {
     text += " from " + format_local(from->ms()) + " to " + format_local(to->ms());
   }
-  if (o.pattern.searched) return text;
-  const auto& patterns = o.pattern.patterns;
-  if (!o.pattern.regex && std::any_of(patterns.begin(), patterns.end(), looks_like_regex)) {
-    return text + "; patterns are literal text: use -regex for a regular expression";
-  }
-  return text + meant_by(o.pattern);
+  return text;
 }
 
-env::awaitable<std::string> why_nothing(query_session& s) {
+std::string about_literal_patterns(const pattern_flags& p) {
+  if (p.searched) return "";
+  if (!p.regex && std::ranges::any_of(p.patterns, looks_like_regex)) {
+    return "; patterns are literal text: use -regex for a regular expression";
+  }
+  return meant_by(p);
+}
+
+env::awaitable<void> say_why_nothing(const char* verb, query_session& s) {
   const query_options& o = s.options;
-  std::string why = found_nothing(o, s.env.clock.now());
-  const std::string file = misplaced(o);
-  if (!file.empty() || o.pattern.patterns.empty() || o.pattern.searched) co_return why + file;
-  if (!o.pattern.ignore_case) {
-    pattern_flags folded = o.pattern;
-    folded.ignore_case = true;
-    const bool some = co_await would_find(s, std::move(folded));
-    if (some) co_return why + case_matters;
+  const parameters asked = question_to_explain(o);
+  no_match_answer why;
+  const bool worth_asking = o.in_case.empty() && !o.previous && no_match_inquiry(asked).next();
+  if (worth_asking) {
+    std::vector<http::parameter> all{{"from", o.from}, {"to", o.to}};
+    for (const auto& [name, value] : asked) all.push_back({name, value});
+    auto asking =
+        api::call(s.client, api::get_request(s.base + "/store/why?" + http::format_query(all)));
+    const auto body =
+        co_await env::with_timeout(s.env.loop, api::why_patience, "a hint", std::move(asking));
+    if (body) why = read_no_match(*body);
   }
-  const std::string word = o.pattern.patterns.front();
-  if (valid_topic(word)) {
-    const std::string name = co_await label_with(s, word);
-    if (!name.empty()) {
-      co_return why + "; " + word + " is a " + name + ": oklog query -where " + name + "=" + word;
-    }
-  }
-  if (valid_topic(word) && o.pattern.topics.empty()) {
-    pattern_flags topic;
-    topic.topics = {word};
-    const bool some = co_await would_find(s, std::move(topic));
-    if (some) co_return why + "; " + word + " is a topic: oklog query -topic " + word;
-  }
-  co_return why;
-}
-
-env::awaitable<std::string> why_no_label(query_session& s) {
-  const pattern_flags& p = s.options.pattern;
-  for (const std::string& condition : p.where) {
-    const std::string meant = about_sign(condition);
-    if (!meant.empty()) co_return excerpt(condition) + ": " + meant;
-  }
-  const auto where = where_clause::make(p.where, p.ignore_case, p.extracted());
-  if (!where) co_return "";
-  for (const std::string& name : where->label_names()) {
-    pattern_flags there;
-    there.where = {quoted_name(name)};
-    const auto some = co_await asks_for_some(s, std::move(there));
-    if (some.value_or(true)) continue;
-    std::string why = "no line in that time range has a field or label \"" + excerpt(name) + "\"";
-    const std::vector<std::string> one{name};
-    const std::string known = co_await about_unknown_label(s.env, s.base, one);
-    const std::size_t list = known.find(": ");
-    if (list != known.npos) why += "; labels are" + known.substr(list);
-    co_return why;
-  }
-  co_return "";
+  say_no_match(verb, o, why, s.env.clock.now());
 }
 
 env::awaitable<int> say_why_files_have_nothing(env::environment e, query_options o) {
-  std::string why = found_nothing(o, e.clock.now()) + misplaced(o);
-  std::vector<std::string> names = o.files;
-  names.insert(names.end(), o.more_files.begin(), o.more_files.end());
-  auto files = find_files(names);
-  match_options matching = o.pattern.matching();
-  const bool folds = std::exchange(matching.ignore_case, true);
-  auto match = matcher::make(o.pattern.patterns, matching);
-  auto where = where_clause::make(o.pattern.where, true, o.pattern.extracted());
-  if (files && match && where && !folds && !o.pattern.searched) {
-    std::erase_if(*files, [](const named_file& f) { return f.is != named_file::kind::plain; });
-    grep_task task{std::move(*files), std::make_shared<const matcher>(std::move(*match)),
-                   piece_wants::count, std::move(*where)};
-    any_match any;
-    co_await grep_files(e, task, any);
-    if (any.found()) why += case_matters;
+  const boot_time begun = e.clock.boot();
+  no_match_inquiry inquiry(question_to_explain(o));
+  for (auto probe = inquiry.next(); probe; probe = inquiry.next()) {
+    probe_result found;
+    if (e.clock.boot() - begun < probing_time_max) found = co_await probe_files(e, o, *probe);
+    inquiry.take(std::move(found));
   }
-  co_return say("query", why, exit_failed);
+  say_no_match("query", o, inquiry.answer(), e.clock.now());
+  co_return exit_failed;
 }
 
 }  // namespace oklog::cmd

@@ -8,15 +8,15 @@
 
 namespace oklog::cmd {
 
-// Which time was searched, by this machine's clock, and why it may have been the wrong question.
+// Which time was searched, by this machine's clock.
 std::string found_nothing(const query_options& o, wall_time now);
+// Which flag the patterns seem to lack, for when no lines can tell, as with a pipe. May be empty.
+std::string about_literal_patterns(const pattern_flags& p);
 
-// The same, after a short look at what another question would have found.
-env::awaitable<std::string> why_nothing(query_session& s);
-// Why conditions on labels (-where) hold for nothing: a name that no line has, or an operator that
-// means something else here. Empty where they are well asked.
-env::awaitable<std::string> why_no_label(query_session& s);
-// Says it of text files, on stderr. Returns exit_failed.
+// Prints the node's reason (query/no_match.h) on stderr, if it has one. A terminal is also told
+// that nothing was found.
+env::awaitable<void> say_why_nothing(const char* verb, query_session& s);
+// The same for files. Returns exit_failed.
 env::awaitable<int> say_why_files_have_nothing(env::environment e, query_options o);
 
 }  // namespace oklog::cmd

@@ -78,19 +78,10 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
   beside.stop();
   co_await beside.join();
   end_progress();
-  const bool by_label = !session.options.pattern.where.empty();
-  if (code == exit_failed && by_label && !session.of_go) {
-    const std::string why = co_await why_no_label(session);
-    if (!why.empty()) {
-      (void)complain(why);
-      co_return code;
-    }
-  }
-  if (!stderr_is_terminal() || session.of_go) co_return code;
+  if (session.of_go) co_return code;
   if (code == exit_failed && shown) {
-    const std::string why = co_await why_nothing(session);
-    (void)complain(why);
-  } else if (code == exit_error && session.options.store == default_store) {
+    co_await say_why_nothing("query", session);
+  } else if (code == exit_error && stderr_is_terminal() && session.options.store == default_store) {
     const auto there = co_await reach_localhost(e, 7650);
     if (!there) {
       (void)complain(no_node_here);
@@ -178,7 +169,7 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
   env::real_world world(make_stderr_logger(log_level::warn), file_threads);
   read_times("query", o, world.env().clock.now());
   const int code = run_query_files(world, f, o);
-  if (code == exit_failed && stderr_is_terminal() && !o.table.sightings) {
+  if (code == exit_failed && !o.table.sightings) {
     return world.run(say_why_files_have_nothing(world.env(), o), end_by);
   }
   return code;

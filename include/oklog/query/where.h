@@ -49,8 +49,6 @@ class where_clause {
   std::vector<std::string> texts() const;                  // as they were given
   const field_condition& operator[](std::size_t number) const { return *conditions_[number]; }
   std::size_t asking_text() const;  // how many conditions may look at the text
-  // The label names that the conditions use, each once.
-  std::vector<std::string> label_names() const;
 
   bool asks_patterns() const;                          // some condition is on pattern_field
   bool asks_derived() const { return asks_derived_; }  // some name is a derived label

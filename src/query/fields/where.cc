@@ -100,14 +100,6 @@ bool where_clause::asks_patterns() const {
                              [](const condition& c) { return c->name().is_pattern(); });
 }
 
-std::vector<std::string> where_clause::label_names() const {
-  std::set<std::string> names;
-  for (const condition& c : conditions_) {
-    if (c->name().asks_labels()) names.insert(c->name().name());
-  }
-  return {names.begin(), names.end()};
-}
-
 bool where_clause::wants_topic(std::string_view topic) const {
   if (!asks_topics_) return true;
   if (search_ && search_->holds(search_->narrow({}, topic, 0)) == truth::no) return false;

@@ -103,6 +103,14 @@ void note_unused_values(const json& counts, tool_answer& out) {
   }
 }
 
+void note_missing_group(const tool_call& call, const json& counts, tool_answer& out) {
+  const auto lacks_field = [](const json& row) { return flag_in(row, "none"); };
+  const json& rows = list_in(counts, "rows");
+  if (rows.empty() || !std::all_of(rows.begin(), rows.end(), lacks_field)) return;
+  out.note("No matching line has the field " + quoted_value(call.given.text("by")) +
+           ": list_fields shows which there are.");
+}
+
 // The start of the step in which the largest rise of the first function begins. A rise is a run of
 // steps that are each at least twice as high as all before.
 std::optional<std::uint64_t> start_of_rise(const json& counts) {
@@ -185,6 +193,7 @@ result<> tell_counts(const tool_call& call, const http::held_response& response,
     for (const json& row : list_in(counts, "rows")) out.add_row(results_cell(row));
   }
   note_unused_values(counts, out);
+  note_missing_group(call, counts, out);
   suggest_after_counts(call, counts, out);
   return {};
 }

@@ -1,8 +1,10 @@
 #include "features/mcp/tools/run_tool.h"
 
 #include "features/mcp/server.h"
+#include "oklog/api/why_api.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/no_match.h"
 #include "oklog/query/query.h"
 #include "oklog/query/terminal.h"
 
@@ -39,14 +41,36 @@ result<> check_understood(const http::target& asked, const http::response_head& 
   return {};
 }
 
-result<std::string> word_answer(const tool& t, const tool_call& call,
-                                const http::held_response& response, std::uint64_t seed) {
+result<tool_answer> word_answer(const tool& t, const tool_call& call,
+                                const http::held_response& response) {
   tool_answer answer;
   TRY(t.tell(call, response, answer));
   if (answer.is_partial() && t.name != "cluster_status") {
     answer.suggest("Why the answer is incomplete", "cluster_status", ordered_json::object());
   }
-  return answer.text(seed);
+  return answer;
+}
+
+// Reasons quote names and values that senders wrote, so they are rows.
+env::awaitable<void> add_why_no_match(env::environment env, const tool_call& call, node_link& node,
+                                      tool_answer& out) {
+  std::vector<http::parameter> asked = call.lines.without_search().as_parameters();
+  for (const char* name : {"search", "extract"}) {
+    if (call.given.has(name)) asked.push_back({name, call.given.text(name)});
+  }
+  auto asking = node.get("/store/why?" + http::format_query(asked), response_bytes_max);
+  const auto response =
+      co_await env::with_timeout(env.loop, api::why_patience, "a hint", std::move(asking));
+  if (!response) co_return;
+  const no_match_answer why = read_no_match(response->body);
+  if (why.reasons.empty()) co_return;
+  out.add_row("Why: " + why.sentence());
+  if (!why.search.empty()) {
+    out.add_row((why.matches ? "This search has matches: " : "Perhaps meant: ") + why.search);
+  }
+  out.note(
+      "The search may not say what was meant: correct it before you conclude that there are no "
+      "such lines.");
 }
 
 error with_advice(error e) {
@@ -70,9 +94,13 @@ env::awaitable<result<std::string>> run_tool(env::environment env, const tool& t
   if (!response) co_return with_advice(response.error());
   CO_TRY(check_status(*response));
   CO_TRY(check_understood(asked, response->head));
-  const std::uint64_t seed = env.random.next();
-  const auto word = [&] { return word_answer(t, call, *response, seed); };
-  co_return co_await env::offload(env.loop, word);
+  const auto word = [&] { return word_answer(t, call, *response); };
+  CO_TRY_LET(tool_answer answer, co_await env::offload(env.loop, word));
+  // With new_since, only the node knows which range was searched.
+  if (answer.is_no_match() && call.given.has("search") && !call.given.has("new_since")) {
+    co_await add_why_no_match(env, call, node, answer);
+  }
+  co_return answer.text(env.random.next());
 }
 
 }  // namespace oklog::mcp

@@ -16,7 +16,8 @@ constexpr std::string_view search_description =
     "in any case; `\"bank gateway\"`: this text; `-health`: without; `a OR b`; brackets; "
     "`/time ?out/`: a regular expression; `time*out`. Conditions on fields (of JSON, key=value and "
     "access logs, labels, topic, level): `topic=api`, `host=web*`, `status=500,502`, "
-    "`status!=200`, `status>=500`, `took>250ms`, `level>=warn`, `path~^/api/`, `user=*` (exists). "
+    "`status!=200`, `status>=500`, `took>250ms`, `level>=warn`, `path~^/api/`, `ip<<10.0.0.0/8`, "
+    "`user=*` (exists). "
     "Not LogQL or SQL.";
 
 // A time if the id is the first or last of its millisecond.

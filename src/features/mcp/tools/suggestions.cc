@@ -38,6 +38,7 @@ void suggest_lines_with(const selection& lines, std::string_view field, std::str
 }
 
 void suggest_wider_search(const selection& lines, tool_answer& out) {
+  out.set_no_match();
   const std::uint64_t end_ms = lines.to().ms();
   const std::uint64_t length_ms = std::max(whole_day_ms, 7 * lines.length_ms());
   const selection wider = lines.starting_at(ulid::lowest(end_ms - std::min(end_ms, length_ms)));

@@ -16,7 +16,7 @@ void suggest_count_over_time(std::string_view purpose, const selection& lines, t
 // Nothing unless both are plain words.
 void suggest_lines_with(const selection& lines, std::string_view field, std::string_view value,
                         tool_answer& out);
-// For a call that has found no line.
+// For a call that has found no line. The node is then asked why.
 void suggest_wider_search(const selection& lines, tool_answer& out);
 
 }  // namespace oklog::mcp

@@ -21,6 +21,9 @@ class tool_answer {
   void set_coverage(const coverage& covered);
   bool is_partial() const { return partial_; }
 
+  void set_no_match() { no_match_ = true; }
+  bool is_no_match() const { return no_match_; }
+
   // False once there is no more room; the answer then says that rows were left out.
   bool add_row(std::string_view row);
   void note(std::string sentences) { notes_.push_back(std::move(sentences)); }
@@ -35,6 +38,7 @@ class tool_answer {
   std::string summary_;
   std::string coverage_;
   bool partial_ = false;
+  bool no_match_ = false;
   std::vector<std::string> gaps_;  // they name hosts, so they are data, too
   std::vector<std::string> rows_;
   std::size_t rows_bytes_ = 0;
