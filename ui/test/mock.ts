@@ -108,6 +108,7 @@ export class Mock {
   };
   fields: Answer = (_p, res) => json(res, { fields: [], sample: { lines: 0, of: 1000 } });
   calc: Answer = (_p, res) => void res.writeHead(404).end();
+  reasons: { code: string; text: string }[] = []; // why nothing is found
   patterns: Answer = (_p, res) => json(res, { patterns: [], distinct: 0 });
   stream: Answer = (_p, res) => void ok(res).flushHeaders();
   status: unknown = { members: { alive: 1 }, store: { consuming: true }, attention: [] };
@@ -167,6 +168,7 @@ export class Mock {
       const values = (this.labels[label ?? ""] ?? []).map((value) => ({ value }));
       return json(res, { name: label, values });
     }
+    if (url.pathname === "/store/why") return json(res.setHeader("X-Oklog-Search", "1"), { reasons: this.reasons });
     const typed = url.searchParams.get("search");
     if (url.pathname === "/store/search" && this.knowsSearch)
       return json(res, this.parsed.get(typed!) ?? plainText(typed!, url.searchParams.has("case")));

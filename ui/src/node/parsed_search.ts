@@ -18,7 +18,6 @@ export async function askParsed(
     terms: list(json, "terms").map(readTerm),
     params: list(json, "params").map((pair) => [text(pair, "0"), text(pair, "1")]),
     marks: list(json, "marks").map((j) => readMark(j, exactCase)),
-    offers: list(json, "offers").map(readOffer),
   };
 }
 

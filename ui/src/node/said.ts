@@ -42,7 +42,7 @@ export function said(what: string | Notice): string {
 function translatedNotice({ text, code = "", values = {}, node }: Notice): string {
   const all = translations();
   if (!all) return node ? `${node}: ${text}` : text;
-  const template = [all.noticesZh, all.refusalsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
+  const template = [all.noticesZh, all.refusalsZh, all.reasonsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
   const sentence = template ? filled(template, values) : translated(text);
   return node ? `${node}：${sentence}` : sentence;
 }

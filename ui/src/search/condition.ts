@@ -67,8 +67,10 @@ const opposite: Record<string, string> = {
   ">=": "<",
   ">": "<=",
   "<=": ">",
+  "<<": "!<<",
+  "!<<": "<<",
 };
-const parts = /^\s*(!?)\s*("[^"]*"|[^\s"=!~<>]+)\s*(!=|!~|<=|>=|[=~<>])?(.*)$/s;
+const parts = /^\s*(!?)\s*("[^"]*"|[^\s"=!~<>]+)\s*(!?<<|!=|!~|<=|>=|[=~<>])?(.*)$/s;
 
 // The opposite condition: host!=web1 for host=web1. Undefined if it cannot be parsed.
 export function inverted(c: Condition): Condition | undefined {

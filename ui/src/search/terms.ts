@@ -33,9 +33,8 @@ export interface ParsedSearch {
   terms: readonly Term[];
   params: Params; // the same search, as far as possible in parameters that all versions know
   marks: readonly Mark[];
-  offers: readonly Offer[]; // these replace the whole text
 }
 
-export const nothingTyped: ParsedSearch = { terms: [], params: [], marks: [], offers: [] };
+export const nothingTyped: ParsedSearch = { terms: [], params: [], marks: [] };
 
 export const textOf = (terms: readonly { text: string }[]): string => terms.map((term) => term.text).join(" ");

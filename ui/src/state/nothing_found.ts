@@ -1,18 +1,19 @@
-// When a search finds nothing: suggests a similar one that would find something.
+// When a search finds nothing: the node's reason, or else a part of the search that would find something.
 
 import { sleep } from "../base/wait.ts";
 import { collectInto, readAnswer } from "../node/answer.ts";
 import type { LogRecord } from "../node/record.ts";
+import { said } from "../node/said.ts";
+import { askWhy, type Why } from "../node/why.ts";
 import { ask, disksOnly } from "../search/ask.ts";
-import { chipsOf, isWord, labelOf, typedChip, withChips, type Chip } from "../search/chips.ts";
-import { topicIs } from "../search/condition.ts";
+import { chipsOf, labelOf, withChips, type Chip } from "../search/chips.ts";
 import type { Search } from "../search/search.ts";
 import type { Offer, ParsedSearch } from "../search/terms.ts";
 import { t } from "../words/words.ts";
 
 export interface Hint {
   text: string;
-  action: string;
+  action: string; // empty if there is nothing to offer
   search: Search;
 }
 
@@ -26,7 +27,7 @@ class Variants {
 
   constructor(
     readonly search: Search,
-    readonly parsed: ParsedSearch,
+    parsed: ParsedSearch,
   ) {
     this.chips = chipsOf(search, parsed.terms);
     this.active = this.chips.filter((c) => !c.off);
@@ -45,22 +46,15 @@ class Variants {
   }
 }
 
-function instead(text: string, search: Search): Hint {
-  return { text: t("There are matches for {search}.", { search: text }), action: t("Search for {search}", { search: text }), search };
-}
-
-// What the node offers: for the whole text, for each term, and for all names that other products use.
-function offered(v: Variants): Hint[] {
-  const whole = v.parsed.offers.map(({ text }) => instead(text, { ...v.search, typed: text }));
-  const each = v.active.flatMap((chip) =>
-    (chip.term?.offers ?? [])
-      .filter((offer) => offer.text !== "")
-      .sort((a, b) => Number(a.code === "as_text") - Number(b.code === "as_text")) // the least exact last
-      .map(({ text }) => instead(text, v.with((c) => (c === chip ? [typedChip(text)] : undefined)))),
-  );
-  const otherName = (c: Chip) => c.term?.offers.find((offer) => offer.code === "other_name");
-  const renamed = v.with((c) => otherName(c) && [typedChip(otherName(c)!.text)]);
-  return [...whole, ...each, ...(v.active.filter(otherName).length > 1 ? [instead(renamed.typed, renamed)] : [])];
+function explained(v: Variants, why: Why): Hint {
+  const text = why.reasons.map(said).join("; ");
+  if (why.reasons[0]!.code === "any_case") {
+    const anyCase = v.active.some((c) => c.kind === "and") && "words";
+    return { text, action: t("Ignore case"), search: { ...v.search, exactCase: false, anyCase } };
+  }
+  const rest = v.with((c) => (!c.off && (c.kind === "where" || (why.hasWords && c.kind === "and")) ? [] : undefined));
+  const action = why.search && t("Search for {search}", { search: why.changed });
+  return { text, action, search: { ...rest, typed: why.search, exactCase: false } };
 }
 
 // "after:2026/12/20" was searched as text.
@@ -78,34 +72,6 @@ function timeOffered(v: Variants): Hint | undefined {
   };
 }
 
-const hasCase = (c: Chip) => c.text.toLowerCase() !== c.text.toUpperCase();
-// These are rare in log lines and common in regular expressions.
-const looksLikeRegex = (text: string) => /[|\\]|\.\*|^\^|\$$/.test(text);
-
-function otherReadings(v: Variants): Hint[] {
-  const s = v.with(() => undefined);
-  const out: Hint[] = [];
-  const exactWords = !s.anyCase && v.active.some((c) => isWord(c) && c.kind === "and" && hasCase(c));
-  if (exactWords || (s.exactCase && v.active.some((c) => c.term && hasCase(c)))) {
-    const search: Search = { ...s, exactCase: false, anyCase: exactWords ? "words" : s.anyCase };
-    const text = t("There are matches if case is ignored.");
-    out.push({ text, action: t("Ignore case"), search });
-  }
-  const [only] = v.active;
-  const isOneWord = v.active.length === 1 && (only!.term ? only!.term.kind === "text" && !only!.term.negated : only!.kind === "and");
-  if (!isOneWord) return out;
-  const word = only!.term?.value ?? only!.text;
-  if (looksLikeRegex(word) && !s.regex) {
-    const text = t("There are matches if the search text is read as a regular expression.");
-    out.push({ text, action: t("Search with Regex"), search: only!.term ? { ...s, typed: `/${word}/` } : { ...s, regex: true } });
-  }
-  if (/^[A-Za-z0-9][\w-]{0,127}$/.test(word)) {
-    const search = v.with((c) => (c === only ? [topicIs(word)] : undefined));
-    out.push({ text: t("“{name}” is the name of a topic.", { name: word }), action: t("Show this topic"), search });
-  }
-  return out;
-}
-
 type Finds = (s: Search) => Promise<boolean>;
 
 // The chip that is in the way; else all those that match nothing by themselves.
@@ -120,7 +86,14 @@ async function fewerChips(v: Variants, finds: Finds): Promise<Hint | undefined> 
   return hopeless.length > 1 && hopeless.length < v.active.length && (await finds(hint.search)) ? hint : undefined;
 }
 
-export async function whyNothing(s: Search, parsed: ParsedSearch, stopped: AbortSignal, read = readAnswer): Promise<Hint | undefined> {
+export async function whyNothing(s: Search, parsed: ParsedSearch, stopped: AbortSignal, read = readAnswer, explain = askWhy): Promise<Hint | undefined> {
+  const v = new Variants(s, parsed);
+  const time = timeOffered(v);
+  if (time) return time;
+  const asTyped = { ...s };
+  delete asTyped.translation;
+  const why = await explain(ask("why", asTyped), stopped);
+  if (why.reasons.length > 0) return explained(v, why);
   const attempts = new AbortController();
   void sleep(patienceMs, stopped).then(() => attempts.abort());
   const finds: Finds = async (variant) => {
@@ -128,9 +101,5 @@ export async function whyNothing(s: Search, parsed: ParsedSearch, stopped: Abort
     if (!attempts.signal.aborted) await read(ask("query", variant, { limit: "1", ...disksOnly }), attempts.signal, collectInto(found));
     return found.length > 0;
   };
-  const v = new Variants(s, parsed);
-  const time = timeOffered(v);
-  if (time) return time;
-  for (const hint of [...offered(v), ...otherReadings(v)]) if (await finds(hint.search)) return hint;
   return fewerChips(v, finds);
 }

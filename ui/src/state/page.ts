@@ -156,7 +156,7 @@ async function hint(mine: Results, parsed: ParsedSearch): Promise<void> {
   const found = await whyNothing(mine.search, parsed, current.signal);
   if (!found || shown.value !== mine) return;
   const action = { text: found.action, act: () => go(found.search) };
-  showNotice({ about: "hint", level: "note", text: found.text, action });
+  showNotice({ about: "hint", level: "note", text: found.text, ...(found.action && { action }) });
 }
 
 // Converts the typed times to a node's syntax.

@@ -39,7 +39,6 @@ export const boxZh: Record<string, string> = {
   // Nothing was found.
   "There are matches without {chips}.": "去掉 {chips} 则有匹配的行。",
   "Search without {chips}": "去掉 {chips} 再搜索",
-  "There are matches for {search}.": "{search} 有匹配的行。",
   "Search for {search}": "搜索 {search}",
   "{chips} looks like a time, but was searched as text.": "{chips} 看起来是时间，但被当作文字搜索。",
   "Use it as the time range": "用作时间范围",

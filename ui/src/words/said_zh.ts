@@ -300,3 +300,21 @@ export const saidZh: Record<string, string> = {
   "a request: send HTTP to the port of -api (7650)": "收到 HTTP 请求：请发送到 -api 的端口（7650）",
   "{id}: {sentence}": "{id}：{sentence}",
 };
+
+// Why a search finds nothing, by the codes of src/query/why/answer.cc.
+export const reasonsZh: Record<string, string> = {
+  no_field: "搜索的日志中没有字段 {name}",
+  no_field_seen: "抽样的日志中没有字段 {name}",
+  near: "有字段 {name}",
+  elsewhere: "此值在字段 {name} 中",
+  hidden: "标签 {name} 遮住了字段 text.{name}",
+  durations: "抽样的 {name} 是时长，如 {value}：请加上单位",
+  numbers: "抽样的 {name} 没有单位，如 {value}",
+  incomparable: "抽样的 {name} 有 {n} 无法比较，如 {value}",
+  label_value: "{value} 是标签 {name} 的值，词语不搜索标签",
+  as_text: "{text} 被当作文字",
+  as_condition: "{text} 被当作条件",
+  network: "{text} 被当作文字；网段应为 {name}<<{text}",
+  keeps_case: "{text} 区分大小写",
+  any_case: "忽略大小写则有匹配的行",
+};

@@ -173,11 +173,6 @@ export const zh: Record<string, string> = {
     "匹配处未标出：页面的一部分未能加载，请刷新页面。",
   "Matches are not highlighted: this expression takes too long in a browser.":
     "匹配处未标出：此表达式在浏览器中耗时过长。",
-  "There are matches if the search text is read as a regular expression.": "按正则表达式搜索则有匹配的行。",
-  "Search with Regex": "按正则表达式搜索",
-  "There are matches if case is ignored.": "忽略大小写则有匹配的行。",
-  "“{name}” is the name of a topic.": "“{name}”是一个主题的名称。",
-  "Show this topic": "查看此主题",
 
   // The cluster.
   "Cluster": "集群",

@@ -132,8 +132,10 @@ test("search: records are shown while the answer still comes, and Stop stops it"
 
 test("search: nothing found, but ignoring case would find something", async () => {
   mock.query = (p, res) => void ok(res).end(p.has("i") ? ndjson({ line: "ERROR" }) : "");
+  mock.reasons = [{ code: "any_case", text: "there are matches if case is ignored" }];
   const w = await Watched.open(browser, home + "?q=Error");
-  await w.text(".notice.note", /There are matches if case is ignored/);
+  await w.text(".notice.note", /there are matches if case is ignored/);
+  mock.reasons = [];
   await w.screenshot("nothing-found");
   await w.page.getByRole("button", { name: "Ignore case" }).click();
   await w.text("#count", /^1 line$/);

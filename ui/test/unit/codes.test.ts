@@ -7,7 +7,7 @@ import { afterEach, test } from "node:test";
 import { readRefusal } from "../../src/node/documents.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
-import { noticesZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
+import { noticesZh, reasonsZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
 import { words } from "../../src/words/words.ts";
 import { zh } from "../../src/words/zh.ts";
 
@@ -58,4 +58,10 @@ test("codes: a refused change is translated by its code, and that of an older no
   assert.match(shown(problem, coded), /^hosts：“a,b”不是有效的主机/);
   assert.equal(shown("new words\n", { "X-Oklog-Refusal": "page_needs_known_host" }), refusalsZh.page_needs_known_host);
   assert.match(shown('hosts: "a,b" is no host; expected names\n'), /不是有效的主机/);
+});
+
+test("codes: each reason for an empty answer has a translation with the same values", () => {
+  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/why/answer.cc"), "utf8");
+  const english = [...source.matchAll(/^ {4}\{"(\w+)",\s+"(.+)"\},$/gm)].map(([, code, text]) => [code, names(text!)]);
+  assert.deepEqual(Object.entries(reasonsZh).map(([code, text]) => [code, names(text)]), english);
 });

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { readAnswer } from "../../src/node/answer.ts";
+import { loadTranslations } from "../../src/node/said.ts";
+import type { Why } from "../../src/node/why.ts";
 import { whyNothing } from "../../src/state/nothing_found.ts";
 import { where } from "../../src/search/condition.ts";
 import { emptySearch, type Search } from "../../src/search/search.ts";
@@ -9,7 +11,18 @@ import { words } from "../../src/words/words.ts";
 import { zh } from "../../src/words/zh.ts";
 import { parsedAs, term } from "./terms.ts";
 
-// A node where the requests that `found` accepts have a match.
+const noReason: Why = { reasons: [], search: "", changed: "", hasWords: false };
+const anyCase = { reasons: [{ code: "any_case", text: "case" }] };
+
+// A node that gives this reason.
+async function told(s: Partial<Search>, why: Partial<Why>) {
+  let url = "";
+  const explain = async (asked: string) => ((url = asked), { ...noReason, ...why });
+  const h = await whyNothing({ ...emptySearch, ...s }, parsedAs([]), new AbortController().signal, () => assert.fail(), explain);
+  return { ...h!, url };
+}
+
+// A node that knows no reason, and where the requests that `found` accepts have a match.
 async function hint(s: Partial<Search>, found: (p: URLSearchParams) => boolean, ...terms: Term[]) {
   const asked: string[] = [];
   const ask: typeof readAnswer = async (url, _signal, sink) => {
@@ -20,7 +33,7 @@ async function hint(s: Partial<Search>, found: (p: URLSearchParams) => boolean, 
     return { kind: "done" };
   };
   const over = new AbortController();
-  const h = await whyNothing({ ...emptySearch, typed: textOf(terms), ...s }, parsedAs(terms), over.signal, ask);
+  const h = await whyNothing({ ...emptySearch, typed: textOf(terms), ...s }, parsedAs(terms), over.signal, ask, async () => noReason);
   over.abort();
   return { action: h?.action, search: h?.search, asked: asked.length, ...(h && { text: h.text }) };
 }
@@ -28,15 +41,25 @@ async function hint(s: Partial<Search>, found: (p: URLSearchParams) => boolean, 
 const conditions = [where("host=web1")];
 
 test("nothing found: ignoring case would find something", async () => {
-  const h = await hint({ q: "Error", conditions }, (p) => p.has("i"));
+  const h = await told({ q: "Error", conditions }, anyCase);
   assert.equal(h.action, "Ignore case");
   assert.deepEqual(h.search, { ...emptySearch, q: "Error", conditions, anyCase: "words" });
 });
 
-test("nothing found: an expression was taken literally, or a topic sought as text", async () => {
-  assert.equal((await hint({ q: "a.*b" }, (p) => p.has("regex"))).action, "Search with Regex");
-  const topic = await hint({ q: "web" }, (p) => p.get("where") === "topic=web" && p.get("q") === "");
-  assert.equal(topic.action, "Show this topic");
+test("nothing found: the node's search replaces the chips that it stands for", async () => {
+  const kept = [{ kind: "not" as const, text: "x" }, { ...where("a=b"), off: true }];
+  const why = { reasons: [{ text: "one" }, { text: "two" }], search: "app=cart host=web1", changed: "app=cart", hasWords: true };
+  const h = await told({ q: "cart", conditions: [...conditions, ...kept] }, why);
+  assert.deepEqual([h.text, h.action], ["one; two", "Search for app=cart"]);
+  assert.deepEqual(h.search, { ...emptySearch, typed: why.search, conditions: kept });
+  assert.equal((await told({ q: "c.t", regex: true }, { ...why, hasWords: false })).search.q, "c.t");
+});
+
+test("nothing found: the node gets the text as it was typed, and need not offer anything", async () => {
+  const translation = { typed: "a", exactCase: false, params: [["q", "a"] as const] };
+  const h = await told({ typed: "a", translation }, { reasons: [{ text: "one" }] });
+  assert.match(h.url, /store\/why\?.*&search=a&/);
+  assert.equal(h.action, "");
 });
 
 test("nothing found: where nothing else would help, nothing is said, or even asked", async () => {
@@ -62,13 +85,6 @@ test("nothing found: of several words, those that occur nowhere are named", asyn
   assert.deepEqual([h.text, h.search?.typed], ["There are matches without why, is.", "checkout slow"]);
 });
 
-test("nothing found: the node's offers are tried, alone and together", async () => {
-  const terms = [term("site:a", { code: "other_name", text: "host=a" }), term("program:b", { code: "other_name", text: "app=b" })];
-  const finding = (search: string) => hint({}, (p) => p.get("search") === search, ...terms);
-  assert.equal((await finding("site:a app=b")).action, "Search for app=b");
-  assert.equal((await finding("host=a app=b")).search?.typed, "host=a app=b");
-});
-
 test("nothing found: a day among the words is offered as the time range", async () => {
   const { search } = await hint({}, () => false, term("ann"), term("after:2026/12/20", { code: "time", from: "2026-12-20" }));
   assert.deepEqual(search, { ...emptySearch, typed: "ann", window: "absolute", from: "2026-12-20" });
@@ -77,8 +93,8 @@ test("nothing found: a day among the words is offered as the time range", async 
 test("nothing found: each hint and its button are translated", async () => {
   words.value = zh;
   try {
-    for (const s of [{ q: "404", conditions }, { q: "1|2" }, { q: "É" }, { q: "404" }]) {
-      const { text, action } = await hint(s, () => true);
+    await loadTranslations();
+    for (const { text, action } of [await hint({ q: "404", conditions }, () => true), await told({ q: "É" }, anyCase)]) {
       assert.doesNotMatch(`${text!} ${action!}`.replaceAll("host=web1", ""), /[a-z]/i);
     }
   } finally {
