@@ -88,6 +88,8 @@ const std::vector<missed_question> missed_questions{
     {"q", "prod", "label_value", "topic=prod"},
     {"q", "status=502", "as_text", "status=502"},
     {"q", "bank|zebra", "as_text", "/bank|zebra/"},
+    {"search", "status=3xx,50x", "as_text", "(status:[300 TO 399] OR status:[500 TO 509])"},
+    {"search", "pth=*", "no_field near", "path=*"},
     {"search", "status:5xx", "as_text", "status:[500 TO 599]"},
     {"search", "status:[400 to 499]", "as_text", "status:[400 TO 499]"},
     {"search", "service:checkout status:error", "keeps_case elsewhere",
@@ -153,6 +155,7 @@ TEST_CASE("why: no more is claimed than was checked", "[query]") {
 
 TEST_CASE("why: probes are few for scripts, and limited for all", "[query]") {
   CHECK(inquire({{"q", "4bf92f3577b34da6"}, {"quick", "1"}}).probes == 0);
+  CHECK(inquire({{"q", "gateway bank"}, {"quick", "1"}}).probes == 0);
   CHECK(inquire({{"q", "zebra"}, {"quick", "1"}}).probes == 2);
   CHECK(inquire({{"where", "customer=bob"}, {"quick", "1"}}).probes == 1);
   CHECK(inquire({{"search", "a=x b=x c=x d=x e=x f=x g=x h=x i=x"}}).probes == line_probes_max);

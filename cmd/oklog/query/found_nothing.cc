@@ -65,7 +65,7 @@ parameters question_to_explain(const query_options& o) {
 void say_no_match(const char* verb, const query_options& o, const no_match_answer& why,
                   wall_time now) {
   if (stderr_is_terminal()) {
-    const std::string guess = why.reasons.empty() ? about_literal_patterns(o.pattern) : "";
+    const std::string guess = about_literal_patterns(o.pattern);
     (void)say(verb, found_nothing(o, now) + guess + misplaced(o), exit_failed);
   }
   if (why.reasons.empty()) return;

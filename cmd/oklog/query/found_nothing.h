@@ -10,7 +10,7 @@ namespace oklog::cmd {
 
 // Which time was searched, by this machine's clock.
 std::string found_nothing(const query_options& o, wall_time now);
-// Which flag the patterns seem to lack, for when no lines can tell, as with a pipe. May be empty.
+// Which flag the patterns seem to lack. It needs no lines, so it works for pipes. May be empty.
 std::string about_literal_patterns(const pattern_flags& p);
 
 // Prints the node's reason (query/no_match.h) on stderr, if it has one. A terminal is also told

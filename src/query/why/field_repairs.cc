@@ -49,7 +49,8 @@ nearness nearness_of(std::string_view typed, std::string_view name) {
   const std::string b = words_of_name(name);
   if (a == b) return nearness::same_words;
   const std::size_t shorter = std::min(typed.size(), name.size());
-  if (shorter >= misspelt_bytes_min && std::max(a.size(), b.size()) <= misspelt_bytes_max &&
+  const std::size_t longer = std::max(typed.size(), name.size());
+  if (longer >= misspelt_bytes_min && longer <= misspelt_bytes_max &&
       edit_distance(a, b) <= (shorter < 7 ? 1U : 2U)) {
     return nearness::misspelt;
   }

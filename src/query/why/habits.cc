@@ -116,6 +116,19 @@ std::string range_meant_by(const std::string& value) {
   return ":[" + low + " TO " + high + "]";
 }
 
+// Empty unless all values of the condition are such ranges.
+std::string ranges_meant_by(const search_term& condition) {
+  std::string any;
+  for (const std::string& value : condition.values) {
+    const std::string range = range_meant_by(value);
+    if (range.empty()) return "";
+    any.append(any.empty() ? "(" : " OR ")
+        .append(grammar::spell_name(condition.name))
+        .append(range);
+  }
+  return any + ")";
+}
+
 }  // namespace
 
 repair without_habits(const std::string& search, likelihood least) {
@@ -169,9 +182,9 @@ repairs repairs_of_value(const search_term& condition) {
     const no_match_reason network = reason("network", {{"text", value}, {"name", name}});
     return {{{network}, term_of_condition({condition.name, "<<", value}), likelihood::certain}};
   }
-  if (const std::string range = range_meant_by(value); !range.empty()) {
+  if (const std::string ranges = ranges_meant_by(condition); !ranges.empty()) {
     const likelihood is = is_digit(value.back()) ? likelihood::guess : likelihood::certain;
-    out.push_back({{as_text}, name + range, is});
+    out.push_back({{as_text}, ranges, is});
   }
   if (const std::string plain = without_lucene_escapes(value); plain != value) {
     out.push_back({{as_text}, term_of_condition({condition.name, "=", plain})});

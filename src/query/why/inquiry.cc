@@ -82,6 +82,12 @@ bool resembles_id(const std::string& word) {
                               word.find_first_not_of("0123456789abcdefABCDEF-") == word.npos);
 }
 
+// Otherwise a script means its pattern as it is written.
+bool resembles_search(const std::string& pattern) {
+  return grammar::contains_any(pattern, "=<>|*") || pattern.find(" OR ") != pattern.npos ||
+         pattern.find(" AND ") != pattern.npos;
+}
+
 using repairs_by_term = std::map<std::string, repair>;  // by its spelling
 
 no_match_answer repaired(reread_search search, const repairs_by_term& chosen) {
@@ -216,7 +222,9 @@ class examiner {
 
   repairs ideas_for_text(const search_term& term) {
     const std::string& word = term.values.front();
-    repairs ideas = repairs_of_text(term, question_.literals.contains(word));
+    const bool literal = question_.literals.contains(word);
+    repairs ideas;
+    if (!quick_ || !literal || resembles_search(word)) ideas = repairs_of_text(term, literal);
     if (quick_ && !ideas.empty()) (void)known_.any_lines();  // for guesses
     if (term.kind != term_kind::text || grammar::contains_any(word, " =\"")) return ideas;
     if (quick_ && resembles_id(word)) return ideas;
