@@ -231,6 +231,8 @@ TEST_CASE("new patterns: a value is variable only if it has varied before") {
 
 TEST_CASE("shapes: an id that 11d3a88d gave out selects the lines that it did") {
   const event_table cases{
+      {"73045af2a43af402", R"([2026-12-20T10:00:00.310Z] "POST /api HTTP/2" 204 - 154 0 226 100 )"
+                           R"("10.0.35.28" "go" "cc21" "shop" "10.0.2.1:80")"},
       {"861dfbabe07831c1", "ERROR a.S3Exception\nCaused by: a.B"},
       {"e64e9cfccf97762a", R"({"level":"error","msg":"done","error":"EOF"})"},
       {"4b6de6f294ae5ff3", "info: A.B[0]\n      Hi"},

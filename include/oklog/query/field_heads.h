@@ -27,6 +27,8 @@ struct access_line {
   std::string_view client, user, method, path, protocol, status, bytes, referer, agent;
 };
 std::optional<access_line> access_line_of(std::string_view text);
+// Without proxies and load balancers.
+std::optional<access_line> web_server_line_of(std::string_view text);
 
 // A field of these formats: client, status, host, app and so on, or ID.PARAM of RFC 5424's data.
 struct head_field {

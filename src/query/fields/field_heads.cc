@@ -199,18 +199,6 @@ std::string_view take_next_quoted(std::string_view& text) {
   return {};
 }
 
-std::optional<access_line> web_server_line_of(std::string_view text) {
-  const std::size_t time = access_time(text);
-  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
-  access_line line;
-  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
-  text.remove_prefix(end + 1);
-  if (!take_answer(text, line)) return std::nullopt;
-  line.referer = unless_dash(take_next_quoted(text));
-  line.agent = unless_dash(take_next_quoted(text));
-  return line;
-}
-
 constexpr std::array<std::pair<std::string_view, std::string_view access_line::*>, 9>
     access_members{{
         {"client", &access_line::client},
@@ -242,6 +230,18 @@ std::optional<syslog_head> syslog_head_of(std::string_view text) {
   if (no_host || !take_app(take_until(text, ' '), head)) return std::nullopt;
   head.rest = text;
   return head;
+}
+
+std::optional<access_line> web_server_line_of(std::string_view text) {
+  const std::size_t time = access_time(text);
+  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
+  access_line line;
+  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
+  text.remove_prefix(end + 1);
+  if (!take_answer(text, line)) return std::nullopt;
+  line.referer = unless_dash(take_next_quoted(text));
+  line.agent = unless_dash(take_next_quoted(text));
+  return line;
 }
 
 std::optional<access_line> access_line_of(std::string_view text) {

@@ -14,6 +14,8 @@ class field_line {
   // Ignores colour sequences, a byte order mark and a CR. `text` and `texts` must outlive the
   // results.
   void read(std::string_view text, field_texts& texts);
+  // The same, but JSON counts only if it is valid, and ends the line.
+  void read_strictly(std::string_view text, field_texts& texts);
 
   // The text before the JSON, or else after it. The whole line unless has_json().
   std::string_view front() const { return front_; }

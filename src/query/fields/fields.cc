@@ -32,12 +32,16 @@
 namespace oklog {
 
 void field_line::read(std::string_view text, field_texts& texts) {
+  read_strictly(text, texts);
+  if (!has_json_) read_loose(front_, texts);
+}
+
+void field_line::read_strictly(std::string_view text, field_texts& texts) {
   if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
   text = texts.uncoloured(text);
   front_ = text;
   has_json_ = has_json_within_ = false;
   read_valid(text);
-  if (!has_json_) read_loose(text, texts);
 }
 
 void field_line::read_loose(std::string_view text, field_texts& texts) {

@@ -14,15 +14,24 @@ namespace {
 constexpr int nested_messages_max = 3;
 constexpr std::size_t path_part_bytes_max = 32;
 
+// Not of a dialect with other quotes, or with bars or lines between its pairs.
+bool is_logfmt_pair(std::string_view text, const field_pair& pair) {
+  const std::string_view before(text.data(), pair.name.data());
+  const bool other_quotes =
+      pair.quoted && !std::string_view(text.data(), pair.value.data()).ends_with('"');
+  return !other_quotes && !before.ends_with('|') && !before.ends_with('\n');
+}
+
 // The message of logfmt. Without quotes it has to be a word: `msg=audit(1364481363.243:24287):` is
 // no message.
-std::optional<field_pair> message_pair(std::string_view text) {
+std::optional<field_pair> message_pair(std::string_view text, bool old_rules) {
   const auto is_word_byte = [](char c) { return is_letter(c) || c == '_' || c == '-' || c == '.'; };
   const std::size_t equals = text.find('=');
   if (equals == text.npos || text.substr(0, equals).find(' ') != text.npos) return std::nullopt;
   field_pairs pairs(text);
   while (const auto pair = pairs.next()) {
     if ((pair->name != "msg" && pair->name != "message") || pair->value.empty()) continue;
+    if (old_rules && !is_logfmt_pair(text, *pair)) continue;
     if (pair->quoted || std::ranges::all_of(pair->value, is_word_byte)) return pair;
   }
   return std::nullopt;
@@ -75,7 +84,8 @@ void line_shaper::add_line(std::string_view text, const field_line& parsed, int 
     return add_plain(line_text::is_whole(text, false) ? text : line_text(text, false).view());
   }
   // The JSON is only the end of a trace, such as the answer that an exception quotes.
-  if (!old_rules_ && trim(parsed.front()).find('\n') != text.npos) return add_plain(text);
+  const bool has_lines = !old_rules_ && trim(parsed.front()).find('\n') != text.npos;
+  if (has_lines && !text.starts_with('{')) return add_plain(text);
   note(failure_in_members(parsed.json(), texts_));
   if (const auto message = (old_rules_ ? old_message_member : message_member)(parsed.json())) {
     return add_message(texts_.decoded(*message), depth);
@@ -88,7 +98,11 @@ void line_shaper::add_line(std::string_view text, const field_line& parsed, int 
 // Container runtimes and shippers wrap a whole line into the message of another.
 void line_shaper::add_message(std::string_view message, int depth) {
   if (depth == nested_messages_max) return add_text(message);
-  message_.read(message, texts_);
+  if (old_rules_) {
+    message_.read_strictly(message, texts_);
+  } else {
+    message_.read(message, texts_);
+  }
   add_line(message, message_, depth + 1);
 }
 
@@ -108,13 +122,14 @@ void line_shaper::add_plain(std::string_view text) {
     if (!head->app.empty()) out_.add(": ");
     text = head->rest;
   }
-  if (const auto pair = message_pair(text)) {
+  if (const auto pair = message_pair(text, old_rules_)) {
     if (may_have_failure_pair(text)) note(failure_in_pairs(text, texts_));
     if (text.find('\n') != text.npos) note(failure_below(text));
     return add_text(pair->quoted ? texts_.decoded(pair->value) : pair->value);
   }
   const bool quotes = text.find('"') != text.npos;
-  const auto request = quotes ? access_line_of(text) : std::nullopt;
+  const auto request_of = old_rules_ ? web_server_line_of : access_line_of;
+  const auto request = quotes ? request_of(text) : std::nullopt;
   if (request && request->path.starts_with('/')) return add_request(*request);
   add_text(text);
   if (out_.full() && failure_.empty() && may_have_failure_pair(text)) {
