@@ -34,19 +34,17 @@ inline constexpr formats lists_format = 128;
 inline constexpr formats cases_format = 256;
 // Erasures that are kept as a topic and a range (rule E18).
 inline constexpr formats closed_ranges_format = 512;
-// Alerts by several fields. Never in force.
-inline constexpr formats combined_format = 1024;
+// The reading of lines that marked erasures (rule E19) and alerts by several fields need. Never in
+// force.
+inline constexpr formats reading_format = 1024;
 // Pushes of Loki's clients and OTLP keep fine times, severities and scopes, which changes their
 // ids. Never in force: every version reads such records.
 inline constexpr formats exact_pushes_format = 2048;
-// The reading of lines that marked erasures need (rule E19). Never in force.
-inline constexpr formats reading_format = 4096;
 // Those that this version reads.
 inline constexpr formats all_formats = labels_format | columns_format | search_format |
                                        documents_v2_format | classes_format | bucket_format |
                                        erasure_format | lists_format | cases_format |
-                                       closed_ranges_format | combined_format | exact_pushes_format |
-                                       reading_format;
+                                       closed_ranges_format | exact_pushes_format | reading_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

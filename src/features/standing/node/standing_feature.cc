@@ -15,7 +15,7 @@ namespace {
 // An older node would take several fields for one name, and count nothing (rule K30).
 result<> check_nodes_combine(std::string_view text, const new_formats& formats) {
   TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
-  const std::vector<ulid> older = formats.outdated(cluster::combined_format);
+  const std::vector<ulid> older = formats.outdated(cluster::reading_format);
   if (older.empty() || rule.paused || combined_fields(rule.by).size() == 1) return {};
   return fail(
       errc::invalid,
