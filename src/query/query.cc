@@ -183,7 +183,7 @@ result<search_setting> setting_of_search(const parameters& params, const query& 
 
 // Moves as much of the search as possible into patterns and conditions: they are the fastest, and
 // all nodes know them. REQUIRES: the patterns and `extracted` are set.
-result<> parse_conditions(const parameters& params, query& q) {
+result<> parse_conditions(const parameters& params, bool ignore_escapes, query& q) {
   std::vector<std::string> conditions = conditions_of(params);
   std::vector<std::string> searches = all_of(params, "search");
   if (const auto text = first_of(params, derived_search_parameter)) searches.emplace_back(*text);
@@ -194,7 +194,8 @@ result<> parse_conditions(const parameters& params, query& q) {
   }
   const auto search = parse_searches(searches);
   if (!search) return with_context("parsing 'search'", search.error());
-  TRY_LET(const search_setting setting, setting_of_search(params, q));
+  TRY_LET(search_setting setting, setting_of_search(params, q));
+  setting.ignore_escapes = ignore_escapes;
   lowered_search lowered = lower_search(*search, setting);
   if (lowered.has_patterns()) {
     q.patterns = std::move(lowered.patterns);
@@ -252,14 +253,8 @@ parameters parameters_for(const query& q, bool hide) {
   return params;
 }
 
-}  // namespace
-
-bool query::wants_topic(std::string_view topic) const {
-  const bool named = topics.empty() || std::binary_search(topics.begin(), topics.end(), topic);
-  return named && !(without_audit && topic == audit_topic) && where.wants_topic(topic);
-}
-
-result<query> parse_query(const parameters& params, wall_time now, list_ptr list) {
+result<query> read_query(const parameters& params, wall_time now, list_ptr list,
+                         bool ignore_escapes) {
   query q;
   TRY(check_list_parameter(params, list.get()));
   q.list = std::move(list);
@@ -289,7 +284,7 @@ result<query> parse_query(const parameters& params, wall_time now, list_ptr list
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return with_context("parsing 'extract'", extracted.error());
   q.extracted = std::move(*extracted);
-  TRY(parse_conditions(params, q));
+  TRY(parse_conditions(params, ignore_escapes, q));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);
     if (!fields) return with_context("parsing 'fields'", fields.error());
@@ -305,6 +300,21 @@ result<query> parse_query(const parameters& params, wall_time now, list_ptr list
                                                 q.fold_case, q.list}));
   q.match = std::make_shared<const matcher>(std::move(m));
   return q;
+}
+
+}  // namespace
+
+bool query::wants_topic(std::string_view topic) const {
+  const bool named = topics.empty() || std::binary_search(topics.begin(), topics.end(), topic);
+  return named && !(without_audit && topic == audit_topic) && where.wants_topic(topic);
+}
+
+result<query> parse_query(const parameters& params, wall_time now, list_ptr list) {
+  return read_query(params, now, std::move(list), false);
+}
+
+result<query> parse_query_for_name(const parameters& params) {
+  return read_query(params, wall_time(), nullptr, true);
 }
 
 parameters to_parameters(const query& q) {

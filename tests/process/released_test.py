@@ -96,6 +96,14 @@ class GoesOn(Case):
             self.assertEqual(standing.read_text(encoding="ascii").splitlines(), released.numbered("coffee", 0, 200))
         self.each(check)
 
+    def test_a_transfer_without_a_name_keeps_its_directory(self):
+        node = self.opened(released.RELEASED / "11d3a88d")
+        where = pathlib.Path(node.where)
+        node.forward(b"web /api/orders paid\n")
+        released.do(where, node, "transfer", "-state", "unnamed", "-from", "1h", "-to", "now", "-search", '"/api/orders" paid',
+                    "file:orders.log")
+        self.assertEqual([d.name for d in (where / "unnamed").iterdir()], ["f852bfea04d60de4"])  # as 11d3a88d named it
+
     def test_an_agent_reads_on(self):
         """Also what waits in its spool, and the file that it was told by the fleet to read."""
         def check(where, node):

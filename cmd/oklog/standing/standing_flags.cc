@@ -9,14 +9,18 @@
 namespace oklog::cmd {
 namespace {
 
-result<query> read_question_of(const standing_flags& s) {
+parameters standing_parameters(const standing_flags& s) {
   parameters all{{"from", "1970-01-01T00:00:00Z"}};
   std::vector<http::parameter> named;
   s.pattern.append_to(named);
   for (http::parameter& p : named) {
     if (p.name != "continuation") all.emplace_back(std::move(p.name), std::move(p.value));
   }
-  return parse_query(all, wall_time{});
+  return all;
+}
+
+result<query> read_question_of(const standing_flags& s) {
+  return parse_query(standing_parameters(s), wall_time{});
 }
 
 }  // namespace
@@ -53,6 +57,11 @@ std::optional<int> check_settings(const flags& f, const std::vector<std::string>
 
 query question_of(const standing_flags& s) {
   return standing::without_own_audit(read_question_of(s).value());
+}
+
+result<std::string> name_of_question(const standing_flags& s) {
+  TRY_LET(query q, parse_query_for_name(standing_parameters(s)));
+  return api::format_question(standing::without_own_audit(std::move(q)));
 }
 
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,

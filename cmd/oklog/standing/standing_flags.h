@@ -24,6 +24,8 @@ std::optional<int> check(const flags& f, standing_flags& s);
 
 // REQUIRES: check() passed. The cluster's own audit topic is left out, unless it is named.
 query question_of(const standing_flags& s);
+// The same text in every version, so that a transfer finds its progress after an upgrade.
+result<std::string> name_of_question(const standing_flags& s);
 output::settings settings_of(const standing_flags& s);
 
 // The flag -set, for every command that has an output.

@@ -179,7 +179,8 @@ result<std::string> directory_of(const transfer_options& o, const node::transfer
                 "DIR), or use -state none");
   }
   if (!o.name.empty()) return root + "/" + o.name;
-  const hash128 h = xxh3_128(api::format_question(c.question) + "\n" + c.to);
+  TRY_LET(const std::string question, name_of_question(o.asked));
+  const hash128 h = xxh3_128(question + "\n" + c.to);
   return root + "/" + to_hex(h).substr(0, 16);
 }
 

@@ -119,6 +119,9 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 // list: the name of `list`, which the caller has looked up. Without that it is an error.
 result<query> parse_query(const parameters& params, wall_time now,
                           std::shared_ptr<const entry_list> list = nullptr);
+// The same, but all texts of a search become patterns, even those that JSON may escape. It is not
+// for searching: saved progress is named after this form, which must never change.
+result<query> parse_query_for_name(const parameters& params);
 // What another node must be told to find the same records: all but how they are shown, counted and
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node
 // does not know it names no limit: that one would count lines that are not wanted (K32).

@@ -92,6 +92,7 @@ struct search_setting {
   bool ignore_case = false;   // i=1
   bool has_patterns = false;  // or invert: then q, regex and i are taken
   std::size_t conditions = 0;
+  bool ignore_escapes = false;  // see parse_query_for_name()
 };
 
 lowered_search lower_search(const search_term& search, const search_setting& setting);

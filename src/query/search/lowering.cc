@@ -26,7 +26,6 @@ std::vector<std::string> filled_parts(const search_term& term) {
 }
 
 bool is_one_pattern(const search_term& term) {
-  if (has_escapable_text(term)) return false;  // patterns are compared with bytes
   if (term.kind == term_kind::wildcard) return !filled_parts(term).empty();
   return term.kind == term_kind::text || term.kind == term_kind::regex;
 }
@@ -107,7 +106,9 @@ lowered_search lower_search(const search_term& search, const search_setting& set
     if (!conditions.empty() && room) {
       out.where.insert(out.where.end(), conditions.begin(), conditions.end());
     } else {
-      const bool pattern = !setting.has_patterns && is_patterns(term);
+      // Patterns are compared with bytes.
+      const bool by_bytes = setting.ignore_escapes || !has_escapable_text(term);
+      const bool pattern = by_bytes && !setting.has_patterns && is_patterns(term);
       (pattern ? patterns : out.rest.children).push_back(std::move(term));
     }
   }
