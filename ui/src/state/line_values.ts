@@ -1,7 +1,7 @@
 // The value that a line has for a name, found in the node's order: its level, topic or label, or else a field in its text.
 
 import type { Field } from "../text/field.ts";
-import { fieldsOf } from "../text/fields.ts";
+import { fieldsOf, withWrapped } from "../text/fields.ts";
 import { withoutCr } from "../text/visible.ts";
 import type { Line } from "./lines.ts";
 
@@ -13,6 +13,6 @@ export function knownValue(line: Line, name: string): string | undefined {
 
 // Empty if it has none. `fields`: those of its text, if they have been read already.
 export function valueOf(line: Line, name: string, fields?: readonly Field[]): string {
-  const inText = () => (fields ?? fieldsOf(withoutCr(line.line))).filter((f) => f.name === name);
+  const inText = () => withWrapped(fields ?? fieldsOf(withoutCr(line.line))).filter((f) => f.name === name);
   return knownValue(line, name) ?? inText().map((f) => f.value ?? "").join(",");
 }

@@ -15,6 +15,14 @@ export function fieldsOf(text: string): Field[] {
   return out;
 }
 
+// Adds the fields of a line that a shipper has wrapped. Their spans are those of the inner line.
+export function withWrapped(own: readonly Field[]): Field[] {
+  const taken = (name: string) => own.some((f) => `${f.name}.`.startsWith(`${name}.`));
+  const inner = (wrapper: Field) =>
+    fieldsOf(wrapper.value ?? "").map((f) => (taken(f.name) ? { ...f, name: `${wrapper.name}.${f.name}` } : f));
+  return [...own, ...own.filter((f) => /^(@?message|log|msg|body)$/i.test(f.name)).flatMap(inner)];
+}
+
 // Where the JSON object of a line would begin.
 export function jsonStart(text: string): number {
   return text.startsWith("{") ? 0 : text.indexOf(" {") + 1;
@@ -31,7 +39,7 @@ function jsonOf(text: string): { at: number; fields: Field[] } | undefined {
   }
 }
 
-const pair = /(?<=^|[\s,;([{])([A-Za-z_@][\w@.-]*)=(?:"((?:[^"\\]|\\.)*)"|(\S*))/g;
+const pair = /(?<=^|[\s,;|([{])([A-Za-z_@][\w@.-]*)=(?:"((?:[^"\\]|\\.)*)"|'([^']*)'\B|((?:(?![,;|][A-Za-z_@][\w@.-]*=)\S)*))/g;
 const escapes: Record<string, string> = { n: "\n", t: "\t" };
 
 // What a backslash and the characters after it stand for.
@@ -42,7 +50,7 @@ export function unescaped(escape: string, format: Field["format"]): string {
 function pairsOf(text: string): Field[] {
   const out = new Map<string, Field>(); // the last counts
   for (const found of text.matchAll(pair)) {
-    const [, name = "", quoted, plain] = found;
+    const [, name = "", double, quoted = double, plain] = found;
     const written = quoted ?? plain!.replace(/[,;)\]}]+$/, "");
     const value = quoted?.replace(/\\./g, (escape) => unescaped(escape, "pair")) ?? written;
     const key = [found.index, found.index + name.length] as const;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runsOf } from "../../src/text/ansi.ts";
-import { fieldsOf } from "../../src/text/fields.ts";
+import { fieldsOf, withWrapped } from "../../src/text/fields.ts";
 
 const read = (text: string) => fieldsOf(text).map((f) => `${f.name}=${f.value}`);
 
@@ -52,4 +52,13 @@ test("colours: of a terminal, in eight that can be read", () => {
     ["blue", "blue"],
   ]);
   assert.equal(runsOf("none"), undefined);
+});
+
+test("single quotes and separators are no part of a value", () => {
+  assert.deepEqual(read("plan='New Town' a=1|b=2,c=3,4"), ["plan=New Town", "a=1", "b=2", "c=3,4"]);
+});
+
+test("a wrapped line has fields, after those of the document", () => {
+  const all = withWrapped(fieldsOf('{"host":{"name":"web1"},"message":"host=shop status=502","note":"a=1"}'));
+  assert.deepEqual(all.slice(3).map((f) => `${f.name}=${f.value}`), ["message.host=shop", "status=502"]);
 });

@@ -7,7 +7,7 @@ import type { Line } from "../../state/lines.ts";
 import { findEverywhere } from "../../state/everywhere.ts";
 import { addCondition } from "../../state/page.ts";
 import type { Field } from "../../text/field.ts";
-import { fieldsOf } from "../../text/fields.ts";
+import { fieldsOf, withWrapped } from "../../text/fields.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
@@ -136,6 +136,6 @@ function namesOf({ topic, labels = [], line }: Line): Named[] {
   return [
     { name: "topic", value: topic, asked: "topic", hidden: false },
     ...labels.map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false })),
-    ...fieldsOf(withoutCr(line)).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
+    ...withWrapped(fieldsOf(withoutCr(line))).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
   ];
 }
