@@ -177,7 +177,12 @@ class Upgrade(member.Case):
         oklog.until(lambda: json.loads(node.get("/-/keep")[2])["in_force"], "rules to take effect")
         self.do(binary, node, "keep", topic, "-disk", "90d")
         self.do(binary, node, "case", "add", topic, "-topic", topic, "-where", "user=ana")
-        self.do(binary, node, "erase", "-yes", "-topic", topic, "-where", "user=ana")
+        by = "-where"
+        if binary != self.released and any(n.binary == self.released for n in nodes):  # they read fields differently (E19)
+            refused = oklog.run("erase", "-store", node.api, "-yes", "-topic", topic, by, "user=ana")
+            self.assertIn(b"has an older version", refused.stderr)
+            by = "-q"
+        self.do(binary, node, "erase", "-yes", "-topic", topic, by, "user=ana")
         self.topics.append(topic)
         self.all_keep_and_erase(nodes)
 
