@@ -26,36 +26,42 @@ class word_table {
     for (std::size_t size = 0; size < first_.size(); ++size) {
       while (first_[size] < N && words_[first_[size]].word.size() < size) ++first_[size];
     }
-    for (const auto& known : words_) initials_[known.word.size()] |= initial_bit(known.word);
+    for (const auto& known : words_) ends_[known.word.size()] |= ends_bit(known.word);
   }
 
   // Null if the word is not in the table.
-  constexpr const Value* find(std::string_view word) const {
+  [[gnu::always_inline]] constexpr const Value* find(std::string_view word) const {
     if (word.empty() || word.size() > bytes_max) return nullptr;
-    if ((initials_[word.size()] & initial_bit(word)) == 0) return nullptr;
-    for (std::size_t i = first_[word.size()]; i < first_[word.size() + 1]; ++i) {
-      if (equals(words_[i].word, word)) return &words_[i].is;
-    }
-    return nullptr;
+    if ((ends_[word.size()] & ends_bit(word)) == 0) return nullptr;
+    return search(word);
   }
 
  private:
   static constexpr std::size_t bytes_max = 20;
 
-  static constexpr std::uint32_t initial_bit(std::string_view word) {
-    return std::uint32_t{1} << (word[0] & 31);
+  constexpr const Value* search(std::string_view word) const {
+    const char initial = fold_ascii(word[0]);
+    for (std::size_t i = first_[word.size()]; i < first_[word.size() + 1]; ++i) {
+      if (words_[i].word[0] == initial && equals(words_[i].word, word)) return &words_[i].is;
+    }
+    return nullptr;
+  }
+
+  // Most other words are told apart by their first and last letters.
+  static constexpr std::uint64_t ends_bit(std::string_view word) {
+    return std::uint64_t{1} << (((word.front() & 31) + 5 * (word.back() & 31)) & 63);
   }
 
   static constexpr bool equals(std::string_view small, std::string_view word) {
     for (std::size_t i = 0; i < small.size(); ++i) {
-      if (fold_ascii(word[i]) != small[i]) return false;
+      if (word[i] != small[i] && fold_ascii(word[i]) != small[i]) return false;
     }
     return true;
   }
 
-  std::array<known_word<Value>, N> words_;               // by size
-  std::array<std::uint8_t, bytes_max + 2> first_{};      // index of the first word of each size
-  std::array<std::uint32_t, bytes_max + 1> initials_{};  // by size
+  std::array<known_word<Value>, N> words_;           // by size
+  std::array<std::uint8_t, bytes_max + 2> first_{};  // index of the first word of each size
+  std::array<std::uint64_t, bytes_max + 1> ends_{};  // by size
 };
 
 template <class Value, std::size_t N>

@@ -77,11 +77,10 @@ constexpr word_table failure_details = [] {
 }();
 
 // A quick test that most names fail, and those of contexts too.
-bool may_name_failure(std::string_view name) {
+[[gnu::always_inline]] inline bool may_name_failure(std::string_view name) {
   if (name.size() < 2) return false;
   const char first = fold_ascii(name[0]);
-  if (first == 'e' || first == '@') return true;
-  return name.size() >= 5 && (first == 's' || first == 't' || first == 'p' || first == 'f');
+  return first == 'e' || failure_names.find(name) != nullptr;
 }
 
 failure_role role_in_line(std::string_view name) {

@@ -26,6 +26,7 @@ constexpr word_table message_names(std::array{
 
 int rank_of_message_name(std::string_view name) {
   if (const int* const rank = message_names.find(name)) return *rank;
+  if (name.size() < std::string_view("fields.message").size()) return no_message_rank;
   if (name == "MessageTemplate" || name == "messageTemplate" || name == "message_template" ||
       name == "{OriginalFormat}") {
     return template_rank;
