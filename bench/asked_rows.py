@@ -34,8 +34,11 @@ def column_sums(answer: IO[bytes]) -> object:
 
 
 def pattern_counts(answer: IO[bytes]) -> object:
-    """Without the times, which differ between the nodes."""
-    return sorted((row["pattern"], row["lines"]) for row in csv.DictReader(answer.read().decode().splitlines()))
+    """Without the times, which differ between the nodes, and the levels, which older versions do not tell apart."""
+    lines: dict[str, int] = {}
+    for row in csv.DictReader(answer.read().decode().splitlines()):
+        lines[row["pattern"]] = lines.get(row["pattern"], 0) + int(row["lines"])
+    return sorted(lines.items())
 
 
 def of_json(path: pathlib.Path) -> list[Question]:
