@@ -9,18 +9,14 @@
 namespace oklog::cmd {
 namespace {
 
-parameters standing_parameters(const standing_flags& s) {
+result<query> read_question_of(const standing_flags& s) {
   parameters all{{"from", "1970-01-01T00:00:00Z"}};
   std::vector<http::parameter> named;
   s.pattern.append_to(named);
   for (http::parameter& p : named) {
     if (p.name != "continuation") all.emplace_back(std::move(p.name), std::move(p.value));
   }
-  return all;
-}
-
-result<query> read_question_of(const standing_flags& s) {
-  return parse_query(standing_parameters(s), wall_time{});
+  return parse_query(all, wall_time{});
 }
 
 }  // namespace
@@ -60,7 +56,9 @@ query question_of(const standing_flags& s) {
 }
 
 result<std::string> name_of_question(const standing_flags& s) {
-  TRY_LET(query q, parse_query_for_name(standing_parameters(s)));
+  parameters typed = s.pattern.as_typed();
+  typed.emplace_back("from", format(ulid_min));
+  TRY_LET(query q, parse_query_for_name(typed));
   return api::format_question(standing::without_own_audit(std::move(q)));
 }
 
