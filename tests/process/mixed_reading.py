@@ -12,13 +12,13 @@ OLDER = os.environ["OKLOG_RELEASED"]
 
 @unittest.skipUnless(released.knows(OLDER, "forward", "-label"), "that version has no fields")
 class Mixed(cluster.ClusterCase):
-    def test_lines_of_an_older_store_are_read_by_todays_rules(self):
-        older = self.member("older", verb="store")
+    def test_lines_of_an_older_node_are_read_by_todays_rules(self):
+        older = self.node("-ingest.segment-flush-age", "1h", verb="ingest")
         older.binary = OLDER
-        newer = self.member("newer", verb="ingest", peer=older.start()).start()
+        newer = self.member("newer", verb="store", peer=older.start()).start()
         self.see([newer], "alive", "alive")
-        released_reading.send(self.where, newer)
-        oklog.until(newer.queue_is_empty, "the store to take the lines")
+        released_reading.send(self.where, older)
+        oklog.until(lambda: newer.query("-c").returncode == 0, "the nodes to have met")
         released_reading.check(self, newer)
 
 
