@@ -273,7 +273,8 @@ class WithNode(oklog.Case):
         port = oklog.place(self.n.api)[1]
         for store in (f"tcp://127.0.0.1:{port}", f"http://127.0.0.1:{port}", f"http://127.0.0.1:{port}/", f"localhost:{port}",
                       f"LOCALHOST:{port}"):
-            self.codes(0, b"yes\n", "-store", store, "-q", "yes")
+            done = oklog.run("query", "-store", store, "-q", "yes")
+            self.assertEqual((done.returncode, done.stdout, done.stderr), (0, b"yes\n", b""), store)
 
     def test_the_environment_gives_values_and_flags_beat_it(self):
         def asked(env, *flags):

@@ -175,7 +175,7 @@ TEST_CASE("why: where warns if a search would mean something else", "[query]") {
         "a~(x|y) z", "a=", "error=<nil>", "took>=1s", "url=http://a/b?c=d", "a/b=c", "@t=1",
         "\"a b\"=c", "ip=10.0.0.1", "ip<<10.0.0.0/8,::1", "ip!<<::1", "_pattern=a,b",
         "name=Ann Lee"}) {
-    CHECK(condition_warnings({{"where", condition}}) == std::vector<std::string>{});
+    CHECK(condition_warnings({{"where", condition}}).empty());
   }
   CHECK_THAT(condition_warnings({{"where", "ip!=10.0.0.0/8"}}).at(0), Catch::Contains("ip!<<10."));
   CHECK_THAT(condition_warnings({{"search", "ip!=fd00::/8"}}).at(0), Catch::Contains("-ip<<fd00"));

@@ -302,8 +302,10 @@ for (const colorScheme of ["light", "dark"] as const) {
 
 test("search: a hint is translated, and interrupts a screen reader less than an error does", async () => {
   mock.holds(...sample);
+  mock.reasons = [{ code: "any_case", text: "there are matches if case is ignored" }];
   const w = await Watched.open(browser, home + "?q=DECLINED", { locale: "zh-CN" });
-  await w.text("#notices [role=status] .note", /^忽略大小写则有匹配的行。忽略大小写$/);
+  await w.text("#notices [role=status] .note", /^忽略大小写则有匹配的行忽略大小写$/);
+  mock.reasons = [];
   assert.equal(await w.page.locator("[role=alert] .note").count(), 0);
   await w.page.goto(home + "?window=2h");
   await w.text("#notices [role=alert] .error", /^此链接中的 window=2h 无效/);
