@@ -155,7 +155,9 @@ class Archive(Case):
             self.assertLessEqual(set(objects), set(server.keys("/hours/")))
             self.assertEqual((where / "store/oklog.json").read_bytes(), (data / "store/oklog.json").read_bytes())
             without_node = oklog.run("query", "-files", "s3://logs/prod", *server.flags(), *asked, env=server.env())
-            self.assertEqual(records(without_node.stdout), [r for r in answer if r[2] != "audit"], without_node.stderr)
+            # By now the node may have uploaded its own audit lines, which it leaves out of its answers.
+            stored = [r for r in records(without_node.stdout) if r[2] != "oklog-audit"]
+            self.assertEqual(stored, [r for r in answer if r[2] != "audit"], without_node.stderr)
         self.each(check)
 
 
