@@ -116,7 +116,8 @@ void line_fields::list(field_list& out) {
   complete_wrapped();
   std::erase_if(wrapped_, [](const wrapped_line& one) { return !may_wrap_fields(one.written); });
   // Logstash sends the line twice.
-  wrapped_.erase(std::ranges::unique(wrapped_, {}, &wrapped_line::written).begin(), wrapped_.end());
+  const auto same = [](const auto& a, const auto& b) { return a.written == b.written; };
+  wrapped_.erase(std::unique(wrapped_.begin(), wrapped_.end(), same), wrapped_.end());
   if (!wrapped_.empty()) list_wrapped(out);
 }
 
