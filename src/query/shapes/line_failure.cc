@@ -80,7 +80,7 @@ constexpr word_table failure_details = [] {
 [[gnu::always_inline]] inline bool may_name_failure(std::string_view name) {
   if (name.size() < 2) return false;
   const char first = fold_ascii(name[0]);
-  return first == 'e' || failure_names.find(name) != nullptr;
+  return first == 'e' || first == '@' || (name.size() >= 5 && failure_names.find(name) != nullptr);
 }
 
 failure_role role_in_line(std::string_view name) {

@@ -98,6 +98,8 @@ void line_shaper::add_line(std::string_view text, const field_line& parsed, int 
 // Container runtimes and shippers wrap a whole line into the message of another.
 void line_shaper::add_message(std::string_view message, int depth) {
   if (depth == nested_messages_max) return add_text(message);
+  const bool is_prose = message.find('{') == message.npos && message.find('[') == message.npos;
+  if (is_prose && line_text::is_whole(message, false)) return add_plain(message);
   if (old_rules_) {
     message_.read_strictly(message, texts_);
   } else {

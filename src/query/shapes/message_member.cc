@@ -24,7 +24,7 @@ constexpr word_table message_names(std::array{
     message_name{"logmessage", rare_name_rank}, message_name{"_msg", rare_name_rank},
     message_name{"_entry", rare_name_rank}, message_name{"_raw", rare_name_rank}});
 
-int rank_of_message_name(std::string_view name) {
+[[gnu::always_inline]] inline int rank_of_message_name(std::string_view name) {
   if (const int* const rank = message_names.find(name)) return *rank;
   if (name.size() < std::string_view("fields.message").size()) return no_message_rank;
   if (name == "MessageTemplate" || name == "messageTemplate" || name == "message_template" ||
