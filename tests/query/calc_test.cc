@@ -18,7 +18,7 @@ time_histogram calculating(std::string_view calc, const std::vector<std::string>
                            histogram_axis axis = {0, 2000, 1}, const extraction& extracted = {}) {
   auto asked = count_question::make(by, extracted, calc);
   REQUIRE(asked);
-  return {axis, *asked};
+  return {std::move(axis), *asked};
 }
 
 void add_line(time_histogram& to, std::string_view text, std::uint64_t ms = 0) {
