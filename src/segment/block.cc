@@ -12,6 +12,7 @@
 #include "segment/columns.h"
 #include "segment/compress.h"
 #include "segment/frames.h"
+#include "segment/packed_ids.h"
 
 namespace oklog {
 namespace {
@@ -125,6 +126,12 @@ result<> check_columns(const block_columns& c, const block_header& h) {
 std::string_view columns_of(std::string_view bytes) {
   const std::uint64_t head = header_frame_size(bytes.substr(0, block_probe_bytes));
   return bytes.substr(at_columns, head - at_columns);
+}
+
+template <class Read>
+auto read_packed(std::string_view bytes, Read read) {
+  return read(find_column(columns_of(bytes), column_type::packed_ids).value_or(""),
+              get_int<std::uint32_t>(bytes.data() + at_records));
 }
 
 result<> restore_text(const checked_block& b, text_check how, std::string& out,
@@ -282,6 +289,7 @@ result<block_header> read_block_header(std::string_view header_frame, std::uint6
   h.max.hi = in.take_int<std::uint64_t>();
   h.max.lo = in.take_int<std::uint64_t>();
   h.text_hash = in.take_int<std::uint64_t>();
+  h.packed_ids = find_column(columns_of(header_frame), column_type::packed_ids).has_value();
   TRY(check_claims(h, flags));
   return h;
 }
@@ -332,8 +340,34 @@ result<block_columns> decode_streams(std::string_view header_frame) {
   for (id_run& run : c.runs) {
     if (run.topic >= c.topics.size()) return corrupt("a run has an unknown topic");
     run.ms = h.min.ms();
+    run.count = 1;
   }
   return c;
+}
+
+result<std::vector<second_lines>> decode_seconds(std::string_view bytes) {
+  return read_packed(bytes, read_packed_seconds);
+}
+
+result<std::vector<id_run>> decode_stream_sizes(std::string_view bytes) {
+  return read_packed(bytes, read_packed_streams);
+}
+
+result<std::vector<std::uint32_t>> decode_stream_numbers(std::string_view bytes) {
+  return read_packed(bytes, read_stream_numbers);
+}
+
+result<> set_packed_ids(encoded_block& block, bool packed) {
+  if (block.header.packed_ids == packed) return {};
+  TRY_LET(const block_columns c, decode_columns(block.bytes));
+  if (c.topics.size() != 1 || !std::ranges::is_sorted(c.runs, {}, &id_run::ms))
+    return corrupt("its records are not in a store's order");
+  std::string column;
+  (packed ? put_packed_ids : put_ids)(column, c.runs);
+  (void)take_column_out(block, packed ? column_type::ids : column_type::packed_ids);
+  put_column_in(block, packed ? column_type::packed_ids : column_type::ids, column);
+  block.header.packed_ids = packed;
+  return {};
 }
 
 bool records_are_lines(std::string_view bytes) {

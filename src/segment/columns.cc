@@ -9,6 +9,7 @@
 #include "oklog/base/bytes.h"
 #include "segment/added_column.h"
 #include "segment/label_sets.h"
+#include "segment/packed_ids.h"
 
 namespace oklog {
 namespace {
@@ -100,6 +101,11 @@ result<> read_column(block_columns& out, std::uint8_t type, std::string_view byt
       TRY_LET(out.runs, read_ids(bytes, records, detail));
       return {};
     }
+    case column_type::packed_ids: {
+      const auto read = detail == id_detail::streams ? read_packed_streams : read_packed_ids;
+      TRY_LET(out.runs, read(bytes, records));
+      return {};
+    }
     case column_type::lengths: {
       TRY_LET(out.lengths, read_lengths(bytes, records));
       return {};
@@ -132,7 +138,7 @@ void put_columns(std::string& out, const batch& records, const stream_labels& la
   put_topics(out, records.topics());
   end_column(out, begin);
   begin = begin_column(out, column_type::ids);
-  put_ids(out, records);
+  put_ids(out, records.runs());
   end_column(out, begin);
   if (!records.lengths().empty()) {
     begin = begin_column(out, column_type::lengths);
@@ -174,6 +180,9 @@ result<block_columns> read_columns(std::string_view bytes, std::uint32_t records
     if (std::exchange(seen[type], true)) return fail(errc::corruption, "columns: one occurs twice");
     TRY(read_column(out, type, body, records, detail));
   }
+  const auto has = [&](column_type type) { return seen[static_cast<std::uint8_t>(type)]; };
+  if (has(column_type::ids) && has(column_type::packed_ids))
+    return fail(errc::corruption, "columns: ids in both forms");
   return out;
 }
 
@@ -446,11 +455,11 @@ class time_reader {
 
 }  // namespace
 
-void put_ids(std::string& out, const batch& records) {
-  dictionary d = make_dictionary(records.runs());
+void put_ids(std::string& out, const std::vector<id_run>& runs) {
+  dictionary d = make_dictionary(runs);
   put_streams(out, d.streams);
   put_runs(out, d);
-  put_times(out, records.runs());
+  put_times(out, runs);
 }
 
 result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records,

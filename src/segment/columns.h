@@ -19,6 +19,7 @@ enum class column_type : std::uint8_t {
   ids = 0x82,
   lengths = 0x83,
   continuations = 0x84,
+  packed_ids = 0x88,  // in the place of `ids`
   // Optional: who does not know them has the records all the same.
   labels = 0x05,
   values = 0x06,
@@ -46,7 +47,7 @@ inline constexpr std::size_t column_head_bytes = 5;  // type, length
 std::optional<std::string_view> find_column(std::string_view bytes, column_type type);
 
 // The column "ids" alone.
-void put_ids(std::string& out, const batch& records);
+void put_ids(std::string& out, const std::vector<id_run>& runs);
 result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t records,
                                      id_detail detail = id_detail::records);
 

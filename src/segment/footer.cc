@@ -12,6 +12,7 @@
 #include "oklog/segment/filter_layout.h"
 #include "segment/frames.h"
 #include "segment/gram_hash.h"
+#include "segment/stream_lists.h"
 #include "segment/stream_section.h"
 
 namespace oklog {
@@ -30,10 +31,11 @@ enum class section : std::uint8_t {
   totals = 0x83,
   topics = 0x84,
   blocks = 0x85,
-  filters = 0x86,  // only where there are any
-  forms = 0x87,    // only where there are columnar blocks
-  streams = 0x07,  // only where labels are known; optional: the records can be read without
-  shapes = 0x08,   // optional
+  filters = 0x86,       // only where there are any
+  forms = 0x87,         // only where there are columnar blocks
+  stream_lists = 0x88,  // only in files by service
+  streams = 0x07,       // only where labels are known; optional: the records can be read without
+  shapes = 0x08,        // optional
 };
 
 // Stream and sequence, whole; the time goes in front as a distance.
@@ -282,7 +284,7 @@ void put_section(std::string& out, section type, std::string_view body) {
 // The sections of version 1, by type; all but the optional ones must be there.
 struct section_bytes {
   std::string_view partition, write_set, totals, topics, blocks;
-  std::optional<std::string_view> filters, forms, streams, shapes;
+  std::optional<std::string_view> filters, forms, stream_lists, streams, shapes;
 };
 
 result<section_bytes> split_sections(std::string_view bytes) {
@@ -295,27 +297,21 @@ result<section_bytes> split_sections(std::string_view bytes) {
     if (!in.ok() || std::exchange(seen[type], true))
       return corrupt_footer("its sections are cut short");
     const bool known = type >= static_cast<std::uint8_t>(section::partition) &&
-                       type <= static_cast<std::uint8_t>(section::forms);
+                       type <= static_cast<std::uint8_t>(section::stream_lists);
     if ((type & section_required) != 0 && !known) {
       return fail(errc::invalid, "footer: needs section " + std::to_string(type) +
                                      ", which this version of oklog does not know: upgrade oklog");
     }
   }
   const auto get = [&](section s) { return found[static_cast<std::uint8_t>(s)]; };
-  section_bytes parts{get(section::partition),
-                      get(section::write_set),
-                      get(section::totals),
-                      get(section::topics),
-                      get(section::blocks),
-                      std::nullopt,
-                      std::nullopt,
-                      std::nullopt,
-                      std::nullopt};
-  if (seen[static_cast<std::uint8_t>(section::filters)]) parts.filters = get(section::filters);
-  if (seen[static_cast<std::uint8_t>(section::forms)]) parts.forms = get(section::forms);
-  if (seen[static_cast<std::uint8_t>(section::streams)]) parts.streams = get(section::streams);
-  if (seen[static_cast<std::uint8_t>(section::shapes)]) parts.shapes = get(section::shapes);
-  return parts;
+  const auto if_there = [&](section s) {
+    return seen[static_cast<std::uint8_t>(s)] ? std::optional(get(s)) : std::nullopt;
+  };
+  return section_bytes{get(section::partition),    get(section::write_set),
+                       get(section::totals),       get(section::topics),
+                       get(section::blocks),       if_there(section::filters),
+                       if_there(section::forms),   if_there(section::stream_lists),
+                       if_there(section::streams), if_there(section::shapes)};
 }
 
 }  // namespace
@@ -339,6 +335,7 @@ std::string put_footer(const store_footer& footer, std::uint64_t offset, std::st
   put_section(out, section::blocks, blocks_section(footer));
   if (footer.filters.version != 0) put_section(out, section::filters, filters_section(footer));
   if (footer.has_columnar_blocks()) put_section(out, section::forms, forms_section(footer));
+  if (footer.by_service) put_section(out, section::stream_lists, put_stream_lists(footer));
   if (!streams.empty()) {
     put_section(out, section::streams, streams_section(footer.streams, streams));
   }
@@ -397,6 +394,9 @@ result<store_footer> read_footer(std::string_view frame, std::uint64_t offset) {
   }
   if (parts.forms) {
     TRY(read_forms(*parts.forms, f));
+  }
+  if (parts.stream_lists) {
+    TRY(read_stream_lists(*parts.stream_lists, f));
   }
   if (parts.streams) {
     std::string_view table;
@@ -486,7 +486,7 @@ result<> check_footer(const store_footer& f, std::uint64_t offset) {
     TRY(check_block(b, f, at));
     if (i > 0) {
       const store_block& before = f.blocks[i - 1];
-      if (!in_order(before.topic, before.header.max, b.topic, b.header.min)) {
+      if (!may_follow(before, b)) {
         return corrupt_footer("blocks out of order");
       }
     }

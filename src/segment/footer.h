@@ -41,11 +41,11 @@ error corrupt_footer(const char* what);
 // lies. Error: corruption.
 result<> check_footer(const store_footer& f, std::uint64_t offset);
 
-// Whether a block (topic index, lowest id) may follow another (topic index, highest id).
-inline bool in_order(std::uint32_t topic_before, const ulid& max_before, std::uint32_t topic,
-                     const ulid& min) {
+// Blocks are in order of topic, and within it in order of ids unless the file is by service (L1).
+inline bool may_follow(const store_block& before, const store_block& block) {
+  if (before.topic != block.topic) return before.topic < block.topic;
   // Equal ids with other text may lie on both sides of a cut.
-  return topic_before < topic || (topic_before == topic && max_before <= min);
+  return block.header.packed_ids || before.header.max <= block.header.min;
 }
 
 }  // namespace oklog

@@ -5,12 +5,14 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/filter_layout.h"
 #include "oklog/segment/footer_tail.h"
 #include "oklog/segment/names.h"
 #include "segment/footer.h"
 #include "segment/label_sets.h"
+#include "segment/stream_lists.h"
 #include "segment/stream_section.h"
 
 namespace oklog {
@@ -47,6 +49,9 @@ block_ref ref_of(const store_segment& s, const store_block& b) {
   r.header_frame_bytes = b.header.header_frame_bytes;
   r.text_frame_bytes = b.header.text_frame_bytes;
   r.labels = s.streams;
+  r.streams = b.streams;
+  r.summaries = s.summaries;
+  r.number = static_cast<std::uint32_t>(&b - s.footer.blocks.data());
   return r;
 }
 
@@ -184,6 +189,7 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
                                       const set_digest& digest, block_filter filter,
                                       const std::vector<stream_share>& shares) {
   drop_labels(block);
+  TRY(set_packed_ids(block, footer_.by_service));
   const block_header& h = block.header;
   ASSERT(!published_, "a published segment is appended to");
   ASSERT(h.columnar || !filter.ids.any(), "only filters of columnar blocks leave out ids");
@@ -196,15 +202,15 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
     footer_.topics.push_back(topic);
   }
   const auto index = static_cast<std::uint32_t>(footer_.topics.size() - 1);
-  if (!footer_.blocks.empty()) {
-    const store_block& before = footer_.blocks.back();
-    ASSERT(in_order(before.topic, before.header.max, index, h.min), "blocks in order");
-  }
   place_block(block.bytes, size_, 0);
   if (filter_bytes_ + filter.bytes() > filter_bytes_max) filter = {};
   filter_bytes_ += filter.bytes();
-  footer_.blocks.push_back(
-      {size_, h, index, static_cast<std::uint8_t>(filter.log2_bits()), filter.ids});
+  store_block entry{size_, h, index, static_cast<std::uint8_t>(filter.log2_bits()), filter.ids};
+  ASSERT(empty() || may_follow(footer_.blocks.back(), entry), "blocks in order");
+  if (footer_.by_service) {
+    TRY_LET(entry.streams, list_streams(block.bytes));
+  }
+  footer_.blocks.push_back(std::move(entry));
   filters_.push_back(std::move(filter));
   shares_->add(index, shares);
   footer_.digest.add(digest);

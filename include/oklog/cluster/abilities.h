@@ -40,11 +40,15 @@ inline constexpr formats reading_format = 1024;
 // Pushes of Loki's clients and OTLP keep fine times, severities and scopes, which changes their
 // ids. Never in force: every version reads such records.
 inline constexpr formats exact_pushes_format = 2048;
+// Files by service (rule L3).
+inline constexpr formats services_format = 4096;
+// Shards that are slices of an hour (rule L9).
+inline constexpr formats slices_format = 8192;
 // Those that this version reads.
-inline constexpr formats all_formats = labels_format | columns_format | search_format |
-                                       documents_v2_format | classes_format | bucket_format |
-                                       erasure_format | lists_format | cases_format |
-                                       closed_ranges_format | exact_pushes_format | reading_format;
+inline constexpr formats all_formats =
+    labels_format | columns_format | search_format | documents_v2_format | classes_format |
+    bucket_format | erasure_format | lists_format | cases_format | closed_ranges_format |
+    exact_pushes_format | reading_format | services_format | slices_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

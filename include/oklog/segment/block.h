@@ -35,6 +35,7 @@ struct block_header {
   std::uint32_t text_frame_bytes = 0;
   bool ascii = false;  // all text bytes are < 0x80
   bool columnar = false;
+  bool packed_ids = false;  // it is from a file by service; older versions cannot read it (L3)
   ulid min;
   ulid max;
   std::uint64_t text_hash = 0;  // XXH3-64 of the text frame

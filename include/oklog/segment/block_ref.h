@@ -19,6 +19,13 @@
 
 namespace oklog {
 
+class file_summaries;
+class overlap_memo;
+
+// The streams that have records in a block, ascending. Equal lists of one file are one object.
+using stream_list = std::vector<std::uint64_t>;
+using stream_list_ptr = std::shared_ptr<const stream_list>;
+
 // One open data file, shared by those who read it. read_at is safe from several threads.
 struct data_file {
   std::string path;
@@ -30,6 +37,8 @@ struct data_file {
   // Where its decoded blocks are kept for the next search; likewise.
   std::unique_ptr<file_texts> texts;
   erased_memo erased;
+  // What counts have found out about ids that it shares with other files (L8). Null at first.
+  env::guarded<std::shared_ptr<overlap_memo>> overlaps{nullptr};
 
   // Some of it cannot be read, or is not what it was: every reader that meets that says so, on any
   // thread, and whoever keeps the file looks into it.
@@ -75,6 +84,11 @@ struct block_ref {
 
   // Of its file's streams; null: what stands in the block itself is all that is known (K28).
   std::shared_ptr<const file_labels> labels;
+  // Only in a file by service. Two such blocks of one file share no record, even if they overlap in
+  // time (L1).
+  stream_list_ptr streams = {};
+  std::shared_ptr<const file_summaries> summaries = {};  // of its file; null: there are none
+  std::uint32_t number = 0;                              // in its file's footer
 };
 
 // The block's bytes (`buffer` is reused). Errors: io, corruption (the file is shorter).

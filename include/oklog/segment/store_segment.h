@@ -1,5 +1,6 @@
 // The store segment: an immutable file of blocks of one partition, ordered by topic, then ULID,
-// each block of one topic, with a footer index in one last skippable frame.
+// each block of one topic, with a footer index in one last skippable frame. In a file *by service*
+// the blocks of a topic are in any order, and may overlap in time (rule L1).
 //
 //   file header | block ... | filters | footer
 //
@@ -32,6 +33,7 @@ struct store_block {
   std::uint32_t topic = 0;       // index into store_footer::topics
   std::uint8_t filter_log2 = 0;  // of the bits of its filter; 0: it has none
   id_shapes ids = {};            // that have no grams in it
+  stream_list_ptr streams = {};  // only in a file by service
 };
 
 // What a footer says of the file's filters. They are read by filter_reader, not with the footer.
@@ -52,6 +54,14 @@ struct shape_index {
   std::uint64_t hash = 0;    // XXH3-64 of the bytes
 };
 
+// Where the summaries of a file's blocks lie (rule L7).
+struct summary_index {
+  std::uint32_t rules = 0;   // by which fields were read
+  std::uint32_t bytes = 0;   // 0: the file has none
+  std::uint64_t offset = 0;  // in the file
+  std::uint64_t hash = 0;
+};
+
 struct store_footer {
   oklog::partition partition;
   std::vector<std::string> write_set;  // store ids (K7); one while the replication factor is 1
@@ -64,6 +74,8 @@ struct store_footer {
   filter_index filters;
   stream_index streams;
   shape_index shapes;
+  summary_index summaries;
+  bool by_service = false;
   hash128 file_hash;  // XXH3-128 of every byte before the footer's frame
 
   // What tells this piece from others (R4): file_hash, and the digest of its labels where it has
@@ -83,11 +95,15 @@ class store_segment_writer {
                                                               const std::string& unique);
   ~store_segment_writer();  // removes the temporary file where publish() was not reached
 
+  // Makes it a file by service. append() packs ids for such a file, and unpacks them for any other.
+  // REQUIRES: no block was appended yet, and no record will be appended twice.
+  void set_by_service() { footer_.by_service = true; }
+
   // A copied block (its bytes read from another file) is stamped anew like a fresh one.
-  // REQUIRES: after the block before by (topic, ULID); one topic; all ids in the partition's
-  // window. `digest` is of the block's records, `filter` of its text (empty: it gets none),
-  // `shares` of its streams: needed where the segment has labels. After an error only the
-  // destructor may follow.
+  // REQUIRES: after the block before by topic and, unless by service, by ULID; one topic; all ids
+  // in the partition's window. `digest` is of the block's records, `filter` of its text (empty: it
+  // gets none), `shares` of its streams: needed where the segment has labels. After an error only
+  // the destructor may follow.
   result<> append(encoded_block block, const std::string& topic, const set_digest& digest,
                   block_filter filter = {}, const std::vector<stream_share>& shares = {});
   // After the last block, for a caller that copied blocks without decoding them: the digest and the
@@ -149,7 +165,8 @@ struct store_segment {
   std::uint64_t file_bytes = 0;
   store_footer footer;
   std::shared_ptr<data_file> file;
-  std::shared_ptr<const segment_streams> streams;  // null: the file has no table of them
+  std::shared_ptr<const segment_streams> streams;        // null: the file has no table of them
+  std::shared_ptr<const file_summaries> summaries = {};  // null: it has none
 
   block_ref block(std::size_t i) const;
   // Blocks that meet [min, max], as refs.

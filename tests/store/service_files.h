@@ -1,0 +1,44 @@
+// Files by service, with blocks that a test chooses.
+#pragma once
+
+#include <catch2/catch.hpp>
+
+#include "oklog/columns/encoder.h"
+#include "oklog/segment/store_segment.h"
+#include "store/write/column_rules.h"
+
+namespace oklog::service_files {
+
+// Each batch becomes a block: a columnar one if `columnar`, and if its lines allow it. REQUIRES:
+// each has one topic and ascending ids; topics ascend; all ids lie in one hour; `dir` exists.
+inline store_segment write(env::filesystem& fs, const std::string& dir,
+                           const std::vector<batch>& blocks, const stream_labels& labels,
+                           bool columnar, std::uint64_t unique = 1) {
+  auto writer = store_segment_writer::create(fs, dir, {window_of(blocks.front().min()), 0}, {"a"},
+                                             format(ulid{1, unique}));
+  REQUIRE(writer);
+  (*writer)->set_by_service();
+  (*writer)->label(labels);
+  column_rules rules;
+  columns::encoder encoder(rules, unique);
+  for (const batch& records : blocks) {
+    std::string frames;
+    const bool encoded = columnar && records.lengths().empty() &&
+                         encoder.encode(records.text(), frames) == columns::outcome::encoded;
+    encoded_block block = encoded ? encode_columnar_block(frames, records)
+                                  : encode_block(records, block_compression_level, {});
+    const auto ids = encoded ? encoder.ids() : std::vector<columns::text_span>();
+    block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
+    set_digest digest;
+    records.for_each([&digest](const record_view& r) { digest.add(r); });
+    REQUIRE((*writer)->append(std::move(block), records.topics().front(), digest, std::move(filter),
+                              shares_of(records)));
+  }
+  const auto published = (*writer)->publish();
+  REQUIRE(published);
+  auto segment = open_store_segment(fs, dir, published->name);
+  REQUIRE(segment);
+  return std::move(*segment);
+}
+
+}  // namespace oklog::service_files
