@@ -1,15 +1,18 @@
 #include "store/scan/alike_streams.h"
 
 #include <string>
+#include <unordered_map>
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/csv_columns.h"
 
 namespace oklog {
 namespace {
 
-char kind_of_labels(const label_set* labels) {
-  if (labels == nullptr) return 'u';
-  return has_csv_columns(labels) ? 'c' : 'k';
+void put_kind_of_labels(std::string& out, const label_set* labels) {
+  const std::string* const csv = labels != nullptr ? labels->find(columns_label) : nullptr;
+  out += {static_cast<char>(labels != nullptr), static_cast<char>(csv != nullptr)};
+  if (csv != nullptr) put_text(out, *csv);
 }
 
 // All that the question learns from one stream's topic and labels.
@@ -21,7 +24,8 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
   signature += 'w';
   if (!choice.asked.empty()) {
     const where_clause::choice& of = choice.asked[run];
-    signature += {static_cast<char>(of.is), kind_of_labels(of.by)};
+    signature += static_cast<char>(of.is);
+    put_kind_of_labels(signature, of.by);
     put_int(signature, of.open);
     put_int(signature, of.unwritten);
     for (const test_bits tests : {of.tests.met, of.tests.failed, of.tests.by_text}) {
@@ -37,7 +41,7 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
   const labels_ptr* const labels = choice.labels ? choice.labels->find(first.stream) : nullptr;
   const record_origin origin{streams.topics[first.topic],
                              labels != nullptr ? labels->get() : nullptr};
-  signature += kind_of_labels(origin.labels);
+  put_kind_of_labels(signature, origin.labels);
   for (std::size_t i = 0; i < by->asked().size(); ++i) {
     const field_values found = reader.find(by->asked()[i], origin);
     signature += static_cast<char>(found.there);
@@ -50,14 +54,15 @@ std::string stream_signature(const block_columns& streams, const block_choice& c
 
 }  // namespace
 
-bool streams_are_alike(const block_columns& streams, const block_choice& choice,
-                       const where_clause& where, const grouping* by) {
-  if (streams.topics.size() != 1) return false;
-  const std::string first = stream_signature(streams, choice, 0, where, by);
-  for (std::size_t run = 1; run < streams.runs.size(); ++run) {
-    if (stream_signature(streams, choice, run, where, by) != first) return false;
+std::vector<std::uint32_t> find_alike_streams(const block_columns& streams,
+                                              const block_choice& choice, const where_clause& where,
+                                              const grouping* by) {
+  std::vector<std::uint32_t> alike(streams.runs.size());
+  std::unordered_map<std::string, std::uint32_t> first;
+  for (std::uint32_t i = 0; i < alike.size(); ++i) {
+    alike[i] = first.try_emplace(stream_signature(streams, choice, i, where, by), i).first->second;
   }
-  return true;
+  return alike;
 }
 
 }  // namespace oklog

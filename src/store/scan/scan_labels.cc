@@ -25,6 +25,11 @@ bool meets(const query& q, const id_run& run) {
 
 }  // namespace
 
+record_origin block_choice::origin_of(const block_columns& columns, std::size_t run) const {
+  const labels_ptr* const known = labels ? labels->find(columns.runs[run].stream) : nullptr;
+  return {columns.topics[columns.runs[run].topic], known != nullptr ? known->get() : nullptr};
+}
+
 bool has_csv_columns(const label_set* labels) {
   return labels != nullptr && labels->find(columns_label) != nullptr;
 }
@@ -52,11 +57,15 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const bool searched = q_.where.search() != nullptr;
   bool open = false;
   where_clause::condition_bits by_text = ~where_clause::condition_bits{0};
+  std::unordered_map<std::uint64_t, where_clause::choice> narrowed;
   for (const id_run& run : columns.runs) {
     where_clause::choice of{topics[run.topic] ? wanted::yes : wanted::no};
     if (asked && of.is == wanted::yes) {
-      of = q_.where.narrow(decide(run.stream, &columns.labels), columns.topics[run.topic],
-                           ref.absent_tests);
+      const auto [at, fresh] = narrowed.try_emplace(origin_key(run));
+      if (fresh)
+        at->second = q_.where.narrow(decide(run.stream, &columns.labels), columns.topics[run.topic],
+                                     ref.absent_tests);
+      of = at->second;
     }
     const bool some = of.is == wanted::yes || of.open != 0;
     choice.runs.push_back(some);

@@ -25,7 +25,16 @@ struct block_choice {
   bool unlabelled = false;  // some were skipped because their labels are unknown
   // If labels are to be shown: for each wanted stream, the set that matched.
   labels_table labels;
+
+  // Of a run of the columns that the choice was made of.
+  record_origin origin_of(const block_columns& columns, std::size_t run) const;
 };
+
+// Within a block, runs with the same key have the same topic and stream.
+inline std::uint64_t origin_key(const id_run& run) {
+  constexpr unsigned stream_bits = 40;
+  return std::uint64_t{run.topic} << stream_bits | run.stream;
+}
 
 // Whether a stream's fields may come from CSV columns. `labels` may be null.
 bool has_csv_columns(const label_set* labels);

@@ -10,7 +10,9 @@
 #include "oklog/segment/erased_blocks.h"
 #include "store/scan/alike_streams.h"
 #include "store/scan/block_shapes.h"
+#include "store/scan/coarse_runs.h"
 #include "store/scan/scan_ids.h"
+#include "store/scan/stream_counts.h"
 
 namespace oklog {
 
@@ -56,6 +58,7 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   choice_.reset();
   selected_.reset();
   verdicts_ = {};
+  head_ = {};
   find_ = q_.match.get();
   if (counts_.series() != nullptr && counts_.full()) return scan_found{{}, true};
   TRY_LET(hidden_, find_erased_lines(block.ref, erased_));
@@ -75,10 +78,7 @@ result<scan_found> block_searcher::search(const scan_block& block) {
     if (found) return std::move(*found);
     return search_file(block);
   }
-  const bool ids_only = task_.counting && !task_.counts.reads_lines() && q_.match->everything() &&
-                        block.alone_in_topic;
-  if (ids_only) return count_columns(block);
-  if (task_.counting && task_.counts.by_fields() && q_.match->everything() && q_.where.empty() &&
+  if (task_.counting && !counts_.reads_whole_lines() && q_.match->everything() &&
       block.alone_in_topic) {
     TRY_LET(auto found, count_without_text(block));
     if (found) return std::move(*found);
@@ -180,8 +180,7 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
     if (found) return std::move(*found);
   }
   if (q_.where.asks_records()) {
-    TRY(read_columns(block.ref));
-    TRY_LET(const bool some, choose(block.ref));
+    TRY_LET(const bool some, read_runs(block));
     if (!some) return not_wanted();
     if (!summary_allows() || !summary_allows_search()) return ruled_out();
     choose_finder();
@@ -199,19 +198,17 @@ result<scan_found> block_searcher::search_file(const scan_block& block) {
     if (number && hidden_.empty()) return count_number(block, lines_.size() + hits_.size());
     if (lines_.empty() && hits_.empty()) return scan_found{};
   }
+  head_ = block_.head();
+  TRY(read_runs(block));
   const scan_timer timed(task_.clock, stats_.merge_time);
   add_numbers(block_.text(), lines_, hits_);
-  if (!columns_) {
-    TRY_LET(columns_, decode_columns(block_.head()));
-  }
-  TRY(choose(block.ref));
   TRY(check_lines(*columns_, block_.text()));
   return collect(block, block_.text(), *columns_);
 }
 
 // Nothing if the whole text is needed.
 result<std::optional<scan_found>> block_searcher::search_columnar(const scan_block& block) {
-  TRY(read_columnar_head(block.ref));
+  TRY(read_head(block.ref));
   column_search& search = column_search::of_this_thread();
   search.block().use(block.ref);
   auto found = search_without_ids(block, search);
@@ -220,45 +217,41 @@ result<std::optional<scan_found>> block_searcher::search_columnar(const scan_blo
   return found;
 }
 
-result<> block_searcher::read_columnar_head(const block_ref& ref) {
+result<> block_searcher::read_head(const block_ref& ref) {
+  if (!head_.empty()) return {};
   const scan_timer timed(task_.clock, stats_.read_time);
   TRY_LET(head_, read_header_frame(ref, buffer_));
   stats_.bytes_read += head_.size();
   TRY_LET(const block_header h, read_block_header(head_, ref.offset));
-  if (h.records != ref.records || !h.columnar || !records_are_lines(head_)) {
+  if (h.records != ref.records || h.columnar != ref.columnar ||
+      (h.columnar && !records_are_lines(head_))) {
     return fail(errc::corruption, "the block differs from the index");
   }
   return check_ids(ref, h.min, h.max);
 }
 
-// If neither time nor stream tells the block's lines apart, one run can stand for all of them. That
-// is enough to count them, or to find that none matches.
+// If the query treats all streams alike, one run can stand for all lines. That is enough to find
+// that none matches.
 result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_block& block,
                                                                      column_search& search) {
   const block_ref& ref = block.ref;
-  const histogram_axis& axis = counts_.axis();
-  const bool counts = task_.counting && !counts_.reads_whole_lines() && q_.match->everything() &&
-                      block.alone_in_topic && ref.sorted &&
-                      axis.bucket_of(ref.min.ms()) == axis.bucket_of(ref.max.ms());
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
   const bool may_find_none = many_runs && (q_.where.asks_text() || ref.id_parts);
-  if (!whole || !(counts || may_find_none)) return std::optional<scan_found>();
+  if (!whole || !may_find_none || task_.may_use_coarse_runs(block, wanted_))
+    return std::optional<scan_found>();
   TRY_LET(columns_, decode_streams(head_));
   TRY_LET(choice_, chooser_.choose(ref, *columns_));  // select_lines() leaves out erased lines
-  if (!choice_->any || !streams_are_alike(*columns_, *choice_, q_.where, counts_.fields().get())) {
+  if (columns_->topics.size() != 1) return std::optional<scan_found>();
+  if (!choice_->any) return std::optional(not_wanted());
+  if (std::ranges::max(find_alike_streams(*columns_, *choice_, q_.where, nullptr)) > 0) {
     return std::optional<scan_found>();
   }
   columns_->runs.resize(1);
   columns_->runs.front().count = ref.records;
   TRY_LET(selected_, select_lines(ref, search));
-  const line_selection& selected = *selected_;
-  bool done = selected.lines.empty() && selected.unknown.empty();
-  if (!done && counts && selected.exact) {
-    TRY_LET(done, count_selected(search, selected));
-  }
-  if (!done) return std::optional<scan_found>();
-  return std::optional(scan_found{{}, true, choice_->unlabelled || !selected.unknown.empty()});
+  if (!selected_->lines.empty() || !selected_->unknown.empty()) return std::optional<scan_found>();
+  return std::optional(scan_found{{}, true, choice_->unlabelled});
 }
 
 result<line_selection> block_searcher::select_lines(const block_ref& ref, column_search& search) {
@@ -281,13 +274,14 @@ result<bool> block_searcher::count_selected(column_search& search, const line_se
 
 result<std::optional<scan_found>> block_searcher::search_selected(const scan_block& block,
                                                                   column_search& search) {
-  {
-    const scan_timer timed(task_.clock, stats_.merge_time);
-    TRY_LET(columns_, decode_columns(head_));
-  }
+  columns_.reset();
   choice_.reset();
-  TRY_LET(const bool some, choose(block.ref));
+  TRY_LET(const bool some, read_runs(block));
   if (!some && q_.where.asks_records()) return std::optional(not_wanted());
+  if (task_.counting && q_.match->everything() && can_count_here(block, *columns_)) {
+    TRY_LET(const bool counted, count_streams(block.ref));
+    if (counted) return std::optional(scan_found{{}, true, choice_->unlabelled});
+  }
   if (!selected_) {
     TRY_LET(selected_, select_lines(block.ref, search));
   }
@@ -328,24 +322,31 @@ result<scan_found> block_searcher::search_some_lines(const scan_block& block, co
   return collect(block, text, *columns_);
 }
 
-// All records of a block, from its header frame alone where no text need be compared.
-result<scan_found> block_searcher::count_columns(const scan_block& block) {
-  TRY(read_columns(block.ref));
-  if (!strictly_ascending(*columns_) && !block.ref.sorted) return search_file(block);
+// Sets columns_ and choice_, and returns whether any record is wanted. A count gets coarse runs if
+// it can.
+result<bool> block_searcher::read_runs(const scan_block& block) {
+  const block_ref& ref = block.ref;
+  if (columns_ || !task_.may_use_coarse_runs(block, wanted_)) {
+    TRY(read_columns(ref));
+    return choose(ref);
+  }
+  TRY(read_head(ref));
   const scan_timer timed(task_.clock, stats_.merge_time);
-  TRY_LET(const bool some, choose(block.ref));
-  if (!some && q_.where.asks_records()) return not_wanted();
-  if (!choice_->asked.empty()) return search_file(block);
-  return collect(block, {}, *columns_);
+  TRY_LET(columns_, decode_streams(head_));
+  if (columns_->topics.size() != 1)
+    return fail(errc::corruption, "the block differs from the index");
+  TRY_LET(const block_choice of_streams, chooser_.choose(ref, *columns_));
+  const auto alike = find_alike_streams(*columns_, of_streams, q_.where, counts_.fields().get());
+  const histogram_axis axis = of_streams.any ? counts_.axis() : histogram_axis();
+  TRY_LET(columns_->runs, make_coarse_runs(ref, head_, columns_->runs, alike, axis));
+  TRY(choose(ref));
+  choice_->unlabelled = of_streams.unlabelled;
+  return choice_->any;
 }
 
 result<> block_searcher::read_columns(const block_ref& ref) {
   if (columns_) return {};
-  {
-    const scan_timer timed(task_.clock, stats_.read_time);
-    TRY_LET(head_, read_header_frame(ref, buffer_));
-    stats_.bytes_read += head_.size();
-  }
+  TRY(read_head(ref));
   const scan_timer timed(task_.clock, stats_.merge_time);
   TRY_LET(columns_, decode_columns(head_));
   return {};
@@ -408,6 +409,15 @@ bool scan_task::lies_in_one_span(const scan_block& block, const key_range& wante
 
 bool scan_task::only_number_matters(const scan_block& block, const key_range& wanted) const {
   return !counts.reads_lines() && lies_in_one_span(block, wanted);
+}
+
+bool scan_task::may_use_coarse_runs(const scan_block& block, const key_range& wanted) const {
+  const block_ref& ref = block.ref;
+  const bool needs_no_ids =
+      counts.table() == nullptr || counts.by() != nullptr || counts.calc() != nullptr;
+  return counting && needs_no_ids && block.alone_in_topic && ref.sorted && !ref.topic.empty() &&
+         wanted.holds(ulid::make(ref.min.ms(), 0, 0)) &&
+         wanted.holds(ulid::make(ref.max.ms(), ulid::stream_max, ulid::seq_max));
 }
 
 bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted) const {
@@ -612,47 +622,27 @@ void block_searcher::choose_finder() {
 
 // Nothing where only the text can tell.
 result<std::optional<scan_found>> block_searcher::count_without_text(const scan_block& block) {
-  TRY(read_columns(block.ref));
-  TRY(choose(block.ref));
-  if (!block.ref.sorted && !strictly_ascending(*columns_)) return std::optional<scan_found>();
-  const scan_timer timed(task_.clock, stats_.merge_time);
-  std::size_t wanted_runs = 0;
-  std::size_t decided = 0;
-  for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
-    if (!choice_->runs[i]) continue;
-    ++wanted_runs;
-    const record_origin origin = origin_of(columns_->runs[i]);
-    if (counts_.decided(origin)) {
-      ++decided;
-    } else if (has_csv_columns(origin.labels)) {
-      return std::optional<scan_found>();  // summaries know nothing of columns
-    }
-  }
-  const bool counted =
-      decided == wanted_runs ? count_streams() : decided == 0 && count_values(block);
-  if (!counted) return std::optional<scan_found>();
+  TRY_LET(const bool some, read_runs(block));
+  if (!some && q_.where.asks_records()) return std::optional(not_wanted());
+  if (!can_count_here(block, *columns_)) return std::optional<scan_found>();
+  TRY_LET(const bool counted, count_streams(block.ref));
+  if (!counted && !count_values(block)) return std::optional<scan_found>();
   return std::optional(scan_found{{}, true, choice_->unlabelled});
 }
 
-record_origin block_searcher::origin_of(const id_run& run) const {
-  const labels_ptr* const labels = choice_->labels ? choice_->labels->find(run.stream) : nullptr;
-  return {columns_->topics[run.topic], labels != nullptr ? labels->get() : nullptr};
-}
-
-bool block_searcher::count_streams() {
-  for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
-    const id_run& run = columns_->runs[i];
-    if (!choice_->runs[i]) continue;
-    std::uint64_t lines = 0;
-    for (std::uint32_t n = 0; n < run.count; ++n) {
-      lines += wanted_.holds(task_.order.key(ulid::make(run.ms, run.stream, run.seq + n))) ? 1 : 0;
-    }
-    const std::uint32_t bucket = counts_.axis().bucket_of(run.ms);
-    const record_origin origin = origin_of(run);
-    counts_.add(origin.topic, bucket, lines);
-    if (lines > 0) counts_.add_stream(origin, bucket, lines);
-    stats_.records_matched += lines;
+// False if more than streams and stored levels is needed.
+result<bool> block_searcher::count_streams(const block_ref& ref) {
+  stream_counter counter(*columns_, *choice_, q_.where, counts_);
+  const count_needs needs = counter.needs();
+  if (needs == count_needs::text) return false;
+  std::vector<line_level> levels;
+  if (needs == count_needs::levels) {
+    if (ref.columnar || !ref.streams) return false;
+    TRY_LET(const bool complete, find_levels(ref, levels));
+    if (!complete) return false;
   }
+  const scan_timer timed(task_.clock, stats_.merge_time);
+  stats_.records_matched += counter.count(wanted_, levels);
   return true;
 }
 
@@ -661,6 +651,12 @@ bool block_searcher::count_values(const scan_block& block) {
   const field_name& asked = counts_.fields()->asked().front();
   if (!asked.asks_text() || asked.is_computed()) return false;
   if (!hidden_.empty() || !task_.lies_in_one_span(block, wanted_)) return false;
+  for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
+    // Summaries know nothing of labels or CSV.
+    const record_origin origin = choice_->origin_of(*columns_, i);
+    if (counts_.decided(origin) || has_csv_columns(origin.labels)) return false;
+  }
+  const scan_timer timed(task_.clock, stats_.merge_time);
   tally& by = *counts_.by();
   const name_values* const found = summaries_.make(block.ref, head_, asked.name());
   if (found == nullptr || (found->lines > 0 && found->values.empty())) return false;
@@ -668,8 +664,9 @@ bool block_searcher::count_values(const scan_block& block) {
   std::uint64_t lacking = block.ref.records - found->lines;
   if (asked.is_service() && lacking > 0) {
     if (found->lines > 0) return false;  // a summary does not say of which streams they are
-    for (const id_run& run : columns_->runs) {
-      const auto service = asked.fallback(origin_of(run));
+    for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
+      const id_run& run = columns_->runs[i];
+      const auto service = asked.fallback(choice_->origin_of(*columns_, i));
       if (!service) continue;
       by.add_known(cut_value(*service), bucket, run.count);
       lacking -= run.count;
@@ -721,7 +718,7 @@ std::optional<where_clause::condition_bits> block_searcher::open_for_all_runs() 
     if (i > 0 && runs[i].stream == runs[i - 1].stream) continue;
     const bool alike = asked.empty() || (asked[i].is == wanted::yes && asked[i].open == open &&
                                          !has_csv_columns(asked[i].by));
-    if (!alike || has_csv_columns(origin_of(runs[i]).labels)) return std::nullopt;
+    if (!alike || has_csv_columns(choice_->origin_of(*columns_, i).labels)) return std::nullopt;
   }
   return open;
 }

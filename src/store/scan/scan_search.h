@@ -57,6 +57,8 @@ struct scan_task {
   bool lies_in_one_span(const scan_block& block, const key_range& wanted) const;
   // Then their number is all that has to be known, but where they are counted by fields.
   bool only_number_matters(const scan_block& block, const key_range& wanted) const;
+  // Whether it may be counted without its true ids (coarse_runs.h).
+  bool may_use_coarse_runs(const scan_block& block, const key_range& wanted) const;
   // Whether the block's columns may spare us its whole text.
   bool may_use_columns(const scan_block& block, const key_range& wanted) const;
   // Whether the cached shapes of its lines may (block_shapes.h).
@@ -100,22 +102,20 @@ class block_searcher {
   result<std::optional<scan_found>> search_columnar(const scan_block& block);
   result<std::optional<scan_found>> search_without_ids(const scan_block& block,
                                                        column_search& search);
-  result<> read_columnar_head(const block_ref& ref);
+  result<> read_head(const block_ref& ref);
   result<line_selection> select_lines(const block_ref& ref, column_search& search);
   result<bool> count_selected(column_search& search, const line_selection& selected);
   result<std::optional<scan_found>> search_selected(const scan_block& block, column_search& search);
   result<scan_found> search_some_lines(const scan_block& block, column_search& search,
                                        const line_selection& selected);
-  result<scan_found> count_columns(const scan_block& block);
+  result<bool> read_runs(const scan_block& block);
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
   result<bool> count_by_shapes(const block_ref& ref);
   result<std::optional<scan_found>> sample_without_text(const scan_block& block);
-  result<> read_checked_columns(const block_ref& ref);
   result<bool> sample_runs(const block_ref& ref, column_search* search);
-  result<> find_levels(const block_ref& ref, std::vector<line_level>& out);
+  result<bool> find_levels(const block_ref& ref, std::vector<line_level>& out);
   std::optional<where_clause::condition_bits> open_for_all_runs() const;
-  record_origin origin_of(const id_run& run) const;
-  bool count_streams();
+  result<bool> count_streams(const block_ref& ref);
   bool count_values(const scan_block& block);
   bool may_pass_whole(const scan_block& block) const;
   result<std::optional<scan_found>> pass_whole(const scan_block& block);

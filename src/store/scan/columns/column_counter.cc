@@ -1,6 +1,7 @@
 #include "store/scan/columns/column_counter.h"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 #include "store/scan/series/series_counter.h"
@@ -53,6 +54,8 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
 void column_counter::divide(const block_columns& ids, const stream_labels* labels) {
   streams_.clear();
   spans_.clear();
+  origins_.clear();
+  std::unordered_map<std::uint64_t, std::size_t> numbers;
   const histogram_axis& axis = counts_.axis();
   std::uint32_t span = 0;
   std::uint64_t span_begin = axis.begin_ms;
@@ -70,11 +73,12 @@ void column_counter::divide(const block_columns& ids, const stream_labels* label
     if (new_topic || spans_.back().span != span) spans_.push_back({end, run.topic, span});
     spans_.back().end = end;
     if (new_topic || (!fields_.empty() && before->stream != run.stream)) {
-      const labels_ptr* const known = labels != nullptr ? labels->find(run.stream) : nullptr;
-      const label_set* const set = known != nullptr ? known->get() : nullptr;
-      if (new_topic || streams_.back().origin.labels != set) {
-        streams_.push_back({begin, end, {ids.topics[run.topic], set}});
+      const auto [at, fresh] = numbers.try_emplace(origin_key(run), origins_.size());
+      if (fresh) {
+        const labels_ptr* const known = labels != nullptr ? labels->find(run.stream) : nullptr;
+        origins_.push_back({ids.topics[run.topic], known != nullptr ? known->get() : nullptr});
       }
+      streams_.push_back({begin, end, at->second});
     }
     streams_.back().end = end;
     before = &run;
@@ -89,16 +93,16 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
     return found.there != truth::unknown || !asked.asks_text();
   };
   std::size_t decided = 0;
-  for (const stream_lines& some : streams_) {
-    if (is_decided(reader_.find(asked, some.origin))) {
+  for (const record_origin& origin : origins_) {
+    if (is_decided(reader_.find(asked, origin))) {
       ++decided;
-    } else if (needs_text(asked, some.origin.labels)) {
+    } else if (needs_text(asked, origin.labels)) {
       return false;
     }
   }
   column_values& field = fields_[name];
   field.clear(static_cast<std::uint32_t>(selected.verdicts.size()));
-  if (decided < streams_.size()) {
+  if (decided < origins_.size()) {
     TRY_LET(columns::reader* const reader, block.open_fields());
     if (reader == nullptr) return false;
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
@@ -106,12 +110,25 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
     TRY(field.read(*reader, selected, any_order));
   }
   if (decided == 0 && !asked.is_service()) return true;
-  for (const stream_lines& some : streams_) {
-    const field_values found = reader_.find(asked, some.origin);
+  struct known_value {
+    bool overrides = false;  // else only lines without a value get it
+    std::uint32_t number = column_values::none;
+  };
+  std::vector<known_value> values(origins_.size());
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const field_values found = reader_.find(asked, origins_[i]);
     if (is_decided(found)) {
-      field.set(some.begin, some.end, field.number_of(found.values));
-    } else if (const auto service = asked.fallback(some.origin)) {
-      field.set_missing(some.begin, some.end, field.number_of({&*service, 1}));
+      values[i] = {true, field.number_of(found.values)};
+    } else if (const auto service = asked.fallback(origins_[i])) {
+      values[i].number = field.number_of({&*service, 1});
+    }
+  }
+  for (const stream_lines& some : streams_) {
+    const known_value& value = values[some.origin];
+    if (value.overrides) {
+      field.set(some.begin, some.end, value.number);
+    } else {
+      field.set_missing(some.begin, some.end, value.number);
     }
   }
   return true;

@@ -41,7 +41,7 @@ class column_counter {
   struct stream_lines {
     std::uint32_t begin;
     std::uint32_t end;
-    record_origin origin;
+    std::size_t origin;  // index into origins_
   };
   struct span_lines {
     std::uint32_t end;
@@ -60,6 +60,7 @@ class column_counter {
   std::vector<stream_lines> streams_;
   std::vector<span_lines> spans_;
   field_reader reader_;
+  std::vector<record_origin> origins_;
 };
 
 }  // namespace oklog

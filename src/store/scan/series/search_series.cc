@@ -22,7 +22,7 @@ result<std::optional<scan_found>> block_searcher::sample_without_text(const scan
   const line_reading& reading = counts_.series()->question().reading();
   const std::optional<block_columns> cached = find_cached_ids(ref);
   if (!cached) {
-    TRY(read_checked_columns(ref));
+    TRY(read_columns(ref));
     cache_ids(ref, *columns_);
   }
   const block_columns& ids = cached ? *cached : *columns_;
@@ -43,14 +43,6 @@ result<std::optional<scan_found>> block_searcher::sample_without_text(const scan
     if (!*counted) return std::optional<scan_found>();
   }
   return std::optional(scan_found{{}, true, choice.unlabelled});
-}
-
-result<> block_searcher::read_checked_columns(const block_ref& ref) {
-  if (!ref.columnar) return read_columns(ref);
-  TRY(read_columnar_head(ref));
-  const scan_timer timed(task_.clock, stats_.merge_time);
-  TRY_LET(columns_, decode_columns(head_));
-  return {};
 }
 
 // `search` is null for a block of text. False if the text is needed.
@@ -76,19 +68,19 @@ result<bool> block_searcher::sample_runs(const block_ref& ref, column_search* se
 }
 
 // Of a block of text.
-result<> block_searcher::find_levels(const block_ref& ref, std::vector<line_level>& out) {
+result<bool> block_searcher::find_levels(const block_ref& ref, std::vector<line_level>& out) {
   file_texts* const cache = ref.file->texts.get();
   if (const auto cached = cache != nullptr ? cache->find_levels(ref.offset) : nullptr) {
     ++stats_.blocks_cached;
     unpack_levels(cached->text, out);
-    return {};
+    return true;
   }
   TRY(read_text(ref));
   TRY_LET(const batch records, block_.records());
   std::string packed = pack_levels(records);
   unpack_levels(packed, out);
   if (cache != nullptr) cache->keep_levels(ref.offset, std::move(packed));
-  return {};
+  return true;
 }
 
 }  // namespace oklog
