@@ -7,34 +7,64 @@
 namespace oklog {
 namespace {
 
-// Sweeps over blocks by their lowest key. Of the blocks before, the one that reaches highest is
-// enough to look at: others that reach as far have met it, and are marked already.
+// Two blocks of one file by service share no record (L1).
+bool are_siblings(const scan_block& a, const scan_block& b) {
+  return a.ref.streams && b.ref.streams && a.ref.file && a.ref.file == b.ref.file;
+}
+
+// The blocks of one topic that a sweep has passed.
+class topic_lane {
+ public:
+  // Marks `block` and all that it meets, except its siblings.
+  void meet(scan_block& block) {
+    if (highest_ == nullptr) return;
+    const scan_block* const rival = are_siblings(*highest_, block) ? runner_up_ : highest_;
+    if (rival != nullptr && block.first <= rival->last) block.alone_in_topic = false;
+    if (latest_.empty() || are_siblings(*latest_.front(), block)) return;
+    for (scan_block* const before : latest_) {
+      if (block.first <= before->last) before->alone_in_topic = false;
+    }
+    latest_.clear();
+  }
+
+  // REQUIRES: meet(block).
+  void add(scan_block& block) {
+    latest_.push_back(&block);
+    const scan_block* lower = &block;
+    if (highest_ == nullptr || highest_->last < block.last) std::swap(highest_, lower);
+    if (lower == nullptr || are_siblings(*lower, *highest_)) return;
+    if (runner_up_ == nullptr || runner_up_->last <= lower->last) runner_up_ = lower;
+  }
+
+ private:
+  const scan_block* highest_ = nullptr;
+  const scan_block* runner_up_ = nullptr;  // the highest that is no sibling of highest_
+  std::vector<scan_block*> latest_;        // siblings; all before them are marked, or have ended
+};
+
+// Sweeps over blocks by their lowest key.
 class sweep {
  public:
   void take(scan_block& block) {
     block.alone = block.alone_in_topic = true;
-    meet(highest_, block, &scan_block::alone);
+    // Others that reach this far have met highest_, and are marked already.
+    if (highest_ != nullptr && block.first <= highest_->last) highest_->alone = block.alone = false;
+    if (highest_ == nullptr || highest_->last < block.last) highest_ = &block;
+    many_topics_.meet(block);
     if (block.ref.topic.empty()) {
-      for (auto& [topic, highest] : by_topic_) meet(highest, block, &scan_block::alone_in_topic);
+      for (auto& [topic, lane] : by_topic_) lane.meet(block);
+      many_topics_.add(block);
     } else {
-      meet(by_topic_[block.ref.topic], block, &scan_block::alone_in_topic);
+      topic_lane& lane = by_topic_[block.ref.topic];
+      lane.meet(block);
+      lane.add(block);
     }
-    meet(many_topics_, block, &scan_block::alone_in_topic);
-    raise(highest_, block);
-    raise(block.ref.topic.empty() ? many_topics_ : by_topic_[block.ref.topic], block);
   }
 
  private:
-  static void meet(scan_block* before, scan_block& block, bool scan_block::*alone) {
-    if (before != nullptr && block.first <= before->last) before->*alone = block.*alone = false;
-  }
-  static void raise(scan_block*& highest, scan_block& block) {
-    if (highest == nullptr || highest->last < block.last) highest = &block;
-  }
-
   scan_block* highest_ = nullptr;
-  scan_block* many_topics_ = nullptr;
-  std::unordered_map<std::string_view, scan_block*> by_topic_;
+  topic_lane many_topics_;
+  std::unordered_map<std::string_view, topic_lane> by_topic_;
 };
 
 }  // namespace

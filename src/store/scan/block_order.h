@@ -15,8 +15,8 @@ struct scan_block {
   ulid last;
   // No other block meets its range: its matches need no merge.
   bool alone = false;
-  // None that may hold its topic does: no record of it lies elsewhere too, so its matches can be
-  // counted where they lie.
+  // None that may hold its topic does, except in its own file by service (L1). So no record of it
+  // lies elsewhere too, and its matches can be counted where they lie.
   bool alone_in_topic = false;
 };
 

@@ -417,8 +417,7 @@ void scan::state::absorb(scan_work::state::outcome outcome) {
   scan_found& found = *outcome.found;
   stats.unlabelled = stats.unlabelled || found.unlabelled;
   if (found.counted) {
-    // `cut` is never inside the range of a block that is counted where it lies, so that it is
-    // counted whole or not at all.
+    // It was counted up to its end, wherever `cut` lies.
     finished[outcome.number] = true;
     return;
   }
