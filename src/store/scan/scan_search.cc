@@ -422,6 +422,9 @@ bool scan_task::may_use_coarse_runs(const scan_block& block, const key_range& wa
 
 bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted) const {
   if (!block.ref.columnar) return false;
+  // A listing often wants only one of a service's pods, or a short span of its block (L6).
+  const bool whole = wanted.holds(block.first) && wanted.holds(block.last);
+  if (!counting && block.ref.streams && (!whole || q.where.asks_records())) return true;
   if (q.where.asks_text() || block.ref.id_parts) return true;
   const bool cut = !wanted.holds(block.first) || !wanted.holds(block.last);
   return q.match->everything() && (counting || cut || q.limit < block.ref.records);
