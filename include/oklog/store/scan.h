@@ -8,6 +8,10 @@
 // without duplicates at any size. Equal ids with other text, or of another topic, are all given
 // out, ordered by text, then topic (rule K1).
 //
+// Where blocks overlap, a listing puts together only the lines of a span of time that fits its
+// limit and its memory (rule L6). A count first finds out which of them share no id, and counts
+// those where they lie (rule L8); these pieces of work have no blocks(), and run one at a time.
+//
 //   scan s(query, blocks);
 //   while (!s.done()) {
 //     auto work = s.next_work(threads);            // on the loop

@@ -81,12 +81,14 @@ std::vector<scan_block> order_blocks(std::vector<block_ref> refs, const scan_ord
   }
   std::stable_sort(blocks.begin(), blocks.end(),
                    [](const scan_block& a, const scan_block& b) { return a.first < b.first; });
-  sweep marks;
-  for (std::size_t i = 0; i < blocks.size(); ++i) {
-    blocks[i].number = i;
-    marks.take(blocks[i]);
-  }
+  for (std::size_t i = 0; i < blocks.size(); ++i) blocks[i].number = i;
+  mark_overlaps(blocks);
   return blocks;
+}
+
+void mark_overlaps(std::vector<scan_block>& blocks) {
+  sweep marks;
+  for (scan_block& block : blocks) marks.take(block);
 }
 
 }  // namespace oklog

@@ -15,12 +15,14 @@ struct scan_block {
   ulid last;
   // No other block meets its range: its matches need no merge.
   bool alone = false;
-  // None that may hold its topic does, except in its own file by service (L1). So no record of it
-  // lies elsewhere too, and its matches can be counted where they lie.
+  // No record of it lies elsewhere too, so its matches can be counted where they lie: the blocks
+  // that meet it are of other topics, of its own file by service (L1), or share no id with it (L8).
   bool alone_in_topic = false;
 };
 
 // In order of their lowest key.
 std::vector<scan_block> order_blocks(std::vector<block_ref> refs, const scan_order& order);
+// Sets `alone` and `alone_in_topic` as if there were no other blocks. REQUIRES: that order.
+void mark_overlaps(std::vector<scan_block>& blocks);
 
 }  // namespace oklog

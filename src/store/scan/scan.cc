@@ -11,6 +11,8 @@
 #include "oklog/query/record_packer.h"
 #include "oklog/segment/erased_blocks.h"
 #include "store/scan/counter_pool.h"
+#include "store/scan/overlaps/overlap_check.h"
+#include "store/scan/pass_spans.h"
 #include "store/scan/scan_pending.h"
 #include "store/scan/scan_search.h"
 #include "store/scan/scan_sinks.h"
@@ -22,6 +24,7 @@ struct scan_work::state {
   struct outcome {
     std::size_t number;
     result<scan_found> found;
+    bool skipped = false;  // see scan_work::blocks()
   };
   std::shared_ptr<const scan_task> task;
   key_range wanted;
@@ -29,6 +32,7 @@ struct scan_work::state {
   std::vector<scan_block> blocks;
   std::vector<outcome> outcomes;
   counter_pool::lease counter;
+  std::unique_ptr<overlap_check> check;  // if set, the work is one step of this, without blocks
   query_stats stats;
 };
 
@@ -39,10 +43,15 @@ struct scan::state {
   scan_options options;
   std::vector<scan_block> blocks;  // in order of their lowest key
   std::vector<bool> finished;      // a block that no later pass needs: counted, or not readable
+  // A count reads no block until this is done. Null also while a piece of work has it.
+  std::unique_ptr<overlap_check> check;
+  bool checking = false;  // a piece of work has it
 
-  // This pass: keys from wanted.first on, below `cut` where memory did not suffice for more.
+  // This pass: keys from wanted.first on, below `cut` if memory or the limit allow no more.
   key_range wanted;
   std::optional<ulid> cut;
+  pass_spans spans{options.pending_bytes_max};
+  std::uint64_t fresh_matches = 0;  // since the last cut_at_limit()
   std::size_t next = 0;
   std::multiset<ulid> under_way;  // the lowest key of each piece of work not absorbed yet
   std::size_t work_blocks = 1;    // in the next piece, where few matches may be enough
@@ -60,6 +69,9 @@ struct scan::state {
 
   state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, const scan_options& o);
   bool count_unread(const scan_block& block);
+  void take_check(std::unique_ptr<overlap_check> taken);
+  void cut_at_limit();
+  void cut_at_memory();
   bool has_blocks() const;
   void skip_blocks();
   std::optional<ulid> frontier() const;
@@ -68,7 +80,7 @@ struct scan::state {
   bool complete() const;
   void end();
   std::unique_ptr<scan_work::state> make_work();
-  void absorb(scan_work::state::outcome outcome);
+  void absorb(scan_work::state::outcome outcome, const key_range& searched);
   void absorb_unread(std::size_t number, const error& failure);
   void count_ready();
   void pace_tables(const column_counter& used);
@@ -104,10 +116,15 @@ scan_work::scan_work(scan_work&&) noexcept = default;
 scan_work& scan_work::operator=(scan_work&&) noexcept = default;
 
 void scan_work::run() {
+  if (state_->check) {
+    const scan_timer timed(state_->task->clock, state_->stats.plan_time);
+    if (!state_->task->stop) state_->check->step(state_->stats);
+    return;
+  }
   block_searcher searcher(*state_->task, state_->wanted, state_->erased, *state_->counter.counter);
   for (const scan_block& block : state_->blocks) {
     if (block.ref.records == 0) {
-      state_->outcomes.push_back({block.number, scan_found{{}, true}});
+      state_->outcomes.push_back({block.number, scan_found{{}, true}, true});
     } else {
       state_->outcomes.push_back({block.number, searcher.search(block)});
     }
@@ -143,6 +160,14 @@ std::vector<scan_work> scan::next_work(unsigned pieces) {
   state& s = *state_;
   s.settle();
   std::vector<scan_work> works;
+  if (s.check && pieces > 0) {
+    auto work = std::make_unique<scan_work::state>();
+    work->task = s.task;
+    work->check = std::move(s.check);
+    works.push_back(scan_work(std::move(work)));
+    s.checking = true;
+  }
+  if (s.checking) return works;
   if (s.ready() && s.pending.bytes() > s.options.pending_bytes_max / 2) return works;
   for (unsigned i = 0; i < pieces; ++i) {
     auto work = s.make_work();
@@ -158,19 +183,24 @@ void scan::absorb(std::vector<scan_work> works) {
   state& s = *state_;
   for (scan_work& w : works) {
     scan_work::state& work = *w.state_;
+    s.stats.add(work.stats);
+    if (work.check) {
+      s.take_check(std::move(work.check));
+      continue;
+    }
     ASSERT(work.outcomes.size() == work.blocks.size(), "absorbed work must have run");
     s.under_way.erase(s.under_way.find(work.blocks.front().first));
-    for (auto& outcome : work.outcomes) s.absorb(std::move(outcome));
-    s.stats.add(work.stats);
+    for (auto& outcome : work.outcomes) s.absorb(std::move(outcome), work.wanted);
     s.pace_tables(*work.counter.counter);
     s.counters.give_back(std::move(work.counter));
   }
   s.skip_blocks();
-  if (s.task->counting) s.count_ready();
-  if (s.pending.bytes() > s.options.pending_bytes_max) {
-    const auto cut = s.pending.drop_highest(s.options.pending_bytes_max / 2);
-    if (cut) s.cut = *cut;
+  if (s.task->counting) {
+    s.count_ready();
+  } else {
+    s.cut_at_limit();
   }
+  s.cut_at_memory();
   s.settle();
   if (!s.has_blocks() && s.under_way.empty()) s.counters.flush();
 }
@@ -265,6 +295,13 @@ namespace {
 
 constexpr std::size_t work_blocks_max = 64;
 
+ulid key_before(const ulid& key) {
+  return {key.hi - (key.lo == 0 ? 1 : 0), key.lo - 1};
+}
+ulid key_after(const ulid& key) {
+  return {key.hi + (key.lo == ulid_max.lo ? 1 : 0), key.lo + 1};
+}
+
 // Where a block lies, for people.
 std::string place(const block_ref& ref) {
   if (!ref.file) return "block in memory";
@@ -304,6 +341,40 @@ scan::state::state(std::shared_ptr<scan_task> t, std::vector<block_ref> refs, co
   blocks = order_blocks(std::move(met), task->order);
   finished.resize(blocks.size(), false);
   for (const scan_block& block : blocks) finished[block.number] = count_unread(block);
+  if (task->counting) take_check(std::make_unique<overlap_check>(blocks, o.pending_bytes_max));
+}
+
+void scan::state::take_check(std::unique_ptr<overlap_check> taken) {
+  checking = false;
+  if (stopped) return;
+  if (!taken->done()) {
+    check = std::move(taken);
+    return;
+  }
+  for (const std::size_t number : taken->cleared()) {
+    blocks[number].alone_in_topic = true;
+    finished[number] = finished[number] || count_unread(blocks[number]);
+  }
+}
+
+// Once enough matches wait, the blocks to come are searched only below the last of them (L6).
+void scan::state::cut_at_limit() {
+  if (fresh_matches <= left() / 8) return;  // it would hardly move
+  fresh_matches = 0;
+  const std::optional<ulid> last = pending.nth_key(left());
+  if (!last || *last == wanted.last) return;
+  cut = key_after(*last);
+  pending.drop_from(*cut);
+}
+
+void scan::state::cut_at_memory() {
+  if (pending.bytes() > options.pending_bytes_max) {
+    if (const auto dropped = pending.drop_highest(options.pending_bytes_max / 2)) {
+      cut = dropped;
+      spans.note_dropped(pending.lowest(), *cut);
+    }
+  }
+  spans.note_waiting(pending.bytes());
 }
 
 // Counts a block from the index alone, where that is enough.
@@ -324,7 +395,8 @@ void scan::state::skip_blocks() {
 }
 
 bool scan::state::has_blocks() const {
-  return !stopped && next < blocks.size() && (!cut || blocks[next].first < *cut);
+  return !stopped && next < blocks.size() &&
+         (!cut || std::max(blocks[next].first, wanted.first) < *cut);
 }
 
 // The lowest key that may still come; nothing where nothing will.
@@ -347,13 +419,14 @@ void scan::state::settle() {
   skip_blocks();
   if (!cut || has_blocks() || !under_way.empty() || !pending.empty()) return;
   wanted.first = *cut;
-  cut.reset();
+  cut = task->counting ? std::nullopt : spans.next_cut(wanted);
   next = 0;
   skip_blocks();
+  if (!has_blocks()) cut.reset();  // the span is empty
 }
 
 bool scan::state::complete() const {
-  return !has_blocks() && under_way.empty() && pending.empty() && !cut;
+  return !has_blocks() && under_way.empty() && pending.empty() && !cut && !checking;
 }
 
 // Nothing more is wanted: what is under way ends soon, and is thrown away.
@@ -361,6 +434,7 @@ void scan::state::end() {
   stopped = true;
   task->stop = true;
   pending = scan_pending();
+  check.reset();
   cut.reset();
 }
 
@@ -368,6 +442,8 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
   auto work = std::make_unique<scan_work::state>();
   work->task = task;
   work->wanted = wanted;
+  // A block that is counted where it lies is read only once, up to its end.
+  if (cut && !task->counting) work->wanted.last = std::min(wanted.last, key_before(*cut));
   work->erased = erased;
   std::size_t bytes = 0;
   std::size_t blocks_max = q.limit == no_limit ? work_blocks_max : work_blocks;
@@ -408,7 +484,7 @@ void scan::state::absorb_unread(std::size_t number, const error& failure) {
   }
 }
 
-void scan::state::absorb(scan_work::state::outcome outcome) {
+void scan::state::absorb(scan_work::state::outcome outcome, const key_range& searched) {
   if (!outcome.found) {
     absorb_unread(outcome.number, outcome.found.error());
     return;
@@ -417,11 +493,12 @@ void scan::state::absorb(scan_work::state::outcome outcome) {
   scan_found& found = *outcome.found;
   stats.unlabelled = stats.unlabelled || found.unlabelled;
   if (found.counted) {
-    // It was counted up to its end, wherever `cut` lies.
-    finished[outcome.number] = true;
+    const ulid end = std::min(blocks[outcome.number].last, wanted.last);
+    finished[outcome.number] = outcome.skipped || end <= searched.last;
     return;
   }
   if (cut) found.run.drop_from(*cut);
+  fresh_matches += found.run.size();
   pending.add(std::move(found.run));
 }
 

@@ -1,39 +1,67 @@
 #include "store/scan/scan_pending.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace oklog {
 namespace {
-
-bool later(const scan_run& a, const scan_run& b) {
-  return b.head() < a.head();
-}
 
 constexpr std::size_t samples_max = 4096;
 
 }  // namespace
 
-void scan_pending::push(scan_run run) {
-  bytes_ += run.bytes();
-  heap_.push_back(std::move(run));
-  std::push_heap(heap_.begin(), heap_.end(), later);
-}
-
-scan_run scan_pending::pop() {
-  std::pop_heap(heap_.begin(), heap_.end(), later);
-  scan_run run = std::move(heap_.back());
-  heap_.pop_back();
-  bytes_ -= run.bytes();
-  return run;
-}
-
 void scan_pending::add(scan_run run) {
-  if (!run.empty()) push(std::move(run));
+  if (run.empty()) return;
+  bytes_ += run.bytes();
+  const ulid head = run.head();
+  heap_.push_back({head, std::make_unique<scan_run>(std::move(run))});
+  std::ranges::push_heap(heap_, std::greater(), &waiting_run::head);
+}
+
+const ulid* scan_pending::second_lowest() const {
+  if (heap_.size() == 1) return nullptr;
+  return heap_.size() == 2 ? &heap_[1].head : &std::min(heap_[1].head, heap_[2].head);
+}
+
+void scan_pending::remove_first() {
+  bytes_ -= heap_.front().run->bytes();
+  std::ranges::pop_heap(heap_, std::greater(), &waiting_run::head);
+  heap_.pop_back();
+}
+
+void scan_pending::reorder_first() {
+  if (heap_.front().run->empty()) return remove_first();
+  waiting_run sinking = std::move(heap_.front());
+  sinking.head = sinking.run->head();
+  std::size_t at = 0;
+  for (std::size_t child = 1; child < heap_.size(); child = 2 * at + 1) {
+    if (child + 1 < heap_.size() && heap_[child + 1].head < heap_[child].head) ++child;
+    if (sinking.head <= heap_[child].head) break;
+    heap_[at] = std::move(heap_[child]);
+    at = child;
+  }
+  heap_[at] = std::move(sinking);
+}
+
+std::optional<ulid> scan_pending::nth_key(std::uint64_t n) const {
+  std::size_t entries = 0;
+  for (const waiting_run& waiting : heap_) entries += waiting.run->size();
+  if (n == 0 || entries < n) return std::nullopt;
+  std::vector<ulid> keys;
+  keys.reserve(entries);
+  for (const waiting_run& waiting : heap_) {
+    for (const scan_entry& e : *waiting.run) keys.push_back(e.key);
+  }
+  std::ranges::sort(keys);
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  return keys.size() < n ? std::nullopt : std::optional(keys[n - 1]);
 }
 
 std::vector<record_view> scan_pending::equal_keys(const ulid& key) const {
   std::vector<record_view> records;
-  for (const scan_run& run : heap_) {
+  for (const waiting_run& waiting : heap_) {
+    if (waiting.head != key) continue;
+    const scan_run& run = *waiting.run;
     for (const scan_entry* e = run.begin(); e != run.end() && e->key == key; ++e) {
       records.push_back(run.view(*e));
     }
@@ -59,9 +87,9 @@ std::vector<record_view> scan_pending::equal_keys(const ulid& key) const {
 
 void scan_pending::skip_key(const ulid& key) {
   while (!heap_.empty() && lowest() == key) {
-    scan_run run = pop();
+    scan_run& run = *heap_.front().run;
     while (!run.empty() && run.head() == key) run.pop();
-    add(std::move(run));
+    reorder_first();
   }
 }
 
@@ -73,10 +101,11 @@ std::optional<ulid> scan_pending::find_cut(std::size_t bytes_kept) const {
   };
   std::vector<sample> samples;
   std::size_t entries = 0;
-  for (const scan_run& run : heap_) entries += static_cast<std::size_t>(run.end() - run.begin());
+  for (const waiting_run& waiting : heap_) entries += waiting.run->size();
   const std::size_t stride = entries / samples_max + 1;
-  for (const scan_run& run : heap_) {
-    const auto left = static_cast<std::size_t>(run.end() - run.begin());
+  for (const waiting_run& waiting : heap_) {
+    const scan_run& run = *waiting.run;
+    const std::size_t left = run.size();
     if (run.formatted()) samples.push_back({run.head(), run.bytes()});
     for (std::size_t i = 0; i < left; i += stride) {
       samples.push_back({run.begin()[i].key, run.bytes() / left * std::min(stride, left - i)});
@@ -96,7 +125,8 @@ std::optional<ulid> scan_pending::find_cut(std::size_t bytes_kept) const {
     if (!cut || key < *cut) cut = key;
     return true;
   };
-  for (const scan_run& run : heap_) {
+  for (const waiting_run& waiting : heap_) {
+    const scan_run& run = *waiting.run;
     if (run.formatted()) lower(run.head());
     for (const scan_entry& e : run) {
       if (lower(e.key)) break;
@@ -106,12 +136,10 @@ std::optional<ulid> scan_pending::find_cut(std::size_t bytes_kept) const {
 }
 
 void scan_pending::drop_from(const ulid& cut) {
-  std::vector<scan_run> runs;
-  runs.swap(heap_);
   bytes_ = 0;
-  for (scan_run& run : runs) {
-    run.drop_from(cut);
-    add(std::move(run));
+  for (const waiting_run& waiting : std::exchange(heap_, {})) {
+    waiting.run->drop_from(cut);
+    add(std::move(*waiting.run));
   }
 }
 

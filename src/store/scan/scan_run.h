@@ -74,6 +74,8 @@ class scan_run {
   bool empty() const { return next_ == entries_.size() && formatted_records_ == 0; }
   bool formatted() const { return formatted_records_ > 0; }
   std::size_t bytes() const;
+  // The entries that are left; 0 if it is formatted.
+  std::size_t size() const { return entries_.size() - next_; }
   // The lowest key left. REQUIRES: not empty.
   const ulid& head() const { return formatted() ? first_ : entries_[next_].key; }
 

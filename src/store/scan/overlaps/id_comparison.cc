@@ -1,0 +1,112 @@
+#include "store/scan/overlaps/id_comparison.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "oklog/base/assert.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::uint64_t marked_block_mask = id_comparison::blocks_max - 1;
+constexpr std::size_t compared_ids_target = std::size_t{64} * 1024;  // in one step
+constexpr std::size_t compared_ids_min = 256;  // what reading even a tiny block is worth
+constexpr std::ptrdiff_t blocks_of_id_max = 16;
+
+std::uint64_t mark_of_id(const ulid& id, std::size_t block) {
+  constexpr std::uint64_t odd = 0x9e3779b97f4a7c15;
+  const auto mix = [](std::uint64_t n) { return (n ^ n >> 32) * odd; };
+  return (mix(mix(mix(id.hi) + id.lo)) & ~marked_block_mask) | block;
+}
+
+// Removes most marks whose hash occurs only once, which is much faster than sorting them.
+void keep_repeated_marks(std::vector<std::uint64_t>& marks) {
+  const std::uint64_t slots = std::bit_ceil(16 * marks.size() + 64);
+  const int shift = std::countl_zero(slots) + 1;
+  std::vector<bool> seen(2 * slots);  // for each slot: once, twice
+  for (const std::uint64_t mark : marks) {
+    const std::size_t at = 2 * (mark >> shift);
+    seen[at + (seen[at] ? 1 : 0)] = true;
+  }
+  std::erase_if(marks, [&](std::uint64_t mark) { return !seen[2 * (mark >> shift) + 1]; });
+}
+
+}  // namespace
+
+id_comparison::id_comparison(std::vector<block> blocks, std::size_t bytes_max)
+    : blocks_(std::move(blocks)), room_(bytes_max / sizeof(std::uint64_t)) {
+  ASSERT(blocks_.size() <= blocks_max, "a block's number fits into a mark");
+  std::ranges::stable_sort(blocks_, {}, &block::from_ms);
+  std::size_t ids = compared_ids_target;
+  for (std::size_t i = 0; i < blocks_.size(); ++i) {
+    if (ids >= compared_ids_target) {
+      spans_.push_back({blocks_[i].from_ms});
+      ids = 0;
+    }
+    ids += std::max<std::size_t>(blocks_[i].ref->records, compared_ids_min);
+    spans_.back().blocks_end = i + 1;
+  }
+}
+
+result<> id_comparison::step(query_stats& stats) {
+  const std::size_t begin = next_ == 0 ? 0 : spans_[next_ - 1].blocks_end;
+  for (std::size_t i = begin; i < spans_[next_].blocks_end; ++i) {
+    TRY(read(i, stats));
+  }
+  std::vector<std::uint64_t> marks = std::move(spans_[next_++].marks);
+  room_ += marks.size();
+  keep_repeated_marks(marks);
+  std::ranges::sort(marks);
+  marks.erase(std::unique(marks.begin(), marks.end()), marks.end());
+  for (auto at = marks.begin(); at != marks.end();) {
+    const std::uint64_t last = *at | marked_block_mask;
+    const auto end = std::find_if(at, marks.end(), [last](std::uint64_t m) { return m > last; });
+    if (end - at > blocks_of_id_max) return fail(errc::no_space, "too many blocks share an id");
+    note_equal({at, end});
+    at = end;
+  }
+  return {};
+}
+
+result<> id_comparison::read(std::size_t number, query_stats& stats) {
+  const block_ref& ref = *blocks_[number].ref;
+  if (ref.records > room_) return fail(errc::no_space, "too many ids overlap");
+  if (ref.memory) {
+    add_marks(number, ref.memory->runs());
+    return {};
+  }
+  TRY_LET(const std::string_view head, read_header_frame(ref, buffer_));
+  stats.bytes_read += head.size();
+  TRY_LET(const block_header h, read_block_header(head, ref.offset));
+  if (h.records != ref.records || h.min != ref.min || h.max != ref.max)
+    return fail(errc::corruption, "the block differs from the index");
+  TRY_LET(const block_columns columns, decode_columns(head));
+  add_marks(number, columns.runs);
+  return {};
+}
+
+void id_comparison::add_marks(std::size_t number, const std::vector<id_run>& runs) {
+  const block& of = blocks_[number];
+  auto in = spans_.begin();
+  for (const id_run& run : runs) {
+    if (run.ms < of.from_ms || of.to_ms < run.ms) continue;
+    if (run.ms < in->from_ms || (in + 1 != spans_.end() && in[1].from_ms <= run.ms))
+      in = std::ranges::upper_bound(spans_, run.ms, {}, &span::from_ms) - 1;
+    for (std::uint32_t i = 0; i < run.count; ++i)
+      in->marks.push_back(mark_of_id(ulid::make(run.ms, run.stream, run.seq + i), number));
+    room_ -= run.count;
+  }
+}
+
+// These marks have the same hash.
+void id_comparison::note_equal(std::span<const std::uint64_t> marks) {
+  for (const std::uint64_t one : marks) {
+    const block_ref* const ref = blocks_[one & marked_block_mask].ref;
+    for (const std::uint64_t other : marks) {
+      const data_file* const file = blocks_[other & marked_block_mask].ref->file.get();
+      if (file != ref->file.get()) sharing_.insert({ref, file});
+    }
+  }
+}
+
+}  // namespace oklog

@@ -1,0 +1,177 @@
+// What scans read, and leave unread, where blocks overlap in time.
+#include <catch2/catch.hpp>
+#include <set>
+
+#include "store/pod_layouts.h"
+#include "store/scan/overlaps/overlap_check.h"
+
+namespace oklog::pod_layouts {
+namespace {
+
+using scan_world::answered;
+using scan_world::make_query;
+using scan_world::memory_block;
+using scan_world::to_file;
+
+// A line of each of these services every 10 ms, `offset_ms` after the full ten.
+pod_lines steady_lines(std::uint64_t first, std::uint64_t services, std::uint64_t count,
+                       std::uint64_t offset_ms = 0) {
+  pod_lines lines;
+  for (std::uint64_t n = 0; n < count; ++n) {
+    for (std::uint64_t s = first; s < first + services; ++s) {
+      lines.push_back({"web",
+                       ulid::make(test::first_ms + 10 * n + offset_ms, s * pods_of_service, n),
+                       "level=info n=" + std::to_string(n) + " msg=" + std::string(150, 'x')});
+    }
+  }
+  return lines;
+}
+
+answered ask_overlapping(const layout& held, parameters params,
+                         std::size_t memory = scan_pending_bytes_max) {
+  const query q = make_query(std::move(params));
+  return scan_world::answer(scan(q, held.select(q).blocks, scan_world::memory_of(memory)));
+}
+
+// Blocks of one stream, in order, with a line in each of these milliseconds.
+scan_world::filed file_of_times(const std::set<std::uint64_t>& times, std::size_t block_lines) {
+  std::vector<block_ref> blocks;
+  std::vector<scan_world::row> rows;
+  for (const std::uint64_t ms : times) {
+    rows.push_back({ulid::make(ms, 1, 1), "web", "x"});
+    if (rows.size() == block_lines || ms == *times.rbegin())
+      blocks.push_back(memory_block(std::exchange(rows, {})));
+  }
+  return to_file(blocks);
+}
+
+std::set<std::size_t> blocks_without_shared_ids(const std::vector<scan_block>& blocks) {
+  std::set<std::size_t> alone;
+  std::map<ulid, std::size_t> holders;
+  for (const scan_block& block : blocks) {
+    alone.insert(block.number);
+    load_block(block.ref).value().for_each([&](const record_view& r) {
+      const auto [at, fresh] = holders.try_emplace(r.id, block.number);
+      if (fresh) return;
+      alone.erase(at->second);
+      alone.erase(block.number);
+    });
+  }
+  return alone;
+}
+
+}  // namespace
+
+TEST_CASE("L8: files that share no id are counted in place, and compared only once", "[store]") {
+  layout held({});
+  held.add_by_service(steady_lines(1, 3, 100), 50, true);
+  held.add_by_time(steady_lines(1, 3, 100, 1), 50, false);
+  const answered first = ask_overlapping(held, {{"count", "1"}});
+  CHECK(first.text == "600\n");
+  CHECK(first.stats.blocks_counted == 12);
+  CHECK(first.stats.bytes_read > 0);
+  CHECK(ask_overlapping(held, {{"count", "1"}}).stats.bytes_read == 0);
+
+  // One line comes again: only its two blocks go by hashes.
+  held.add_queued(steady_lines(2, 1, 1), GENERATE(false, true));
+  for (int round = 0; round < 2; ++round) {
+    const answered repeated = ask_overlapping(held, {{"count", "1"}});
+    CHECK(repeated.text == "600\n");
+    CHECK(repeated.stats.blocks_read == 2);
+  }
+}
+
+TEST_CASE("L8: the ids of files with different streams are not read", "[store]") {
+  layout held({});
+  held.add_by_service(steady_lines(1, 2, 100), 50, true);
+  held.add_by_service(steady_lines(3, 2, 100), 50, true);
+  const answered got = ask_overlapping(held, {{"count", "1"}});
+  CHECK(got.text == "400\n");
+  CHECK(got.stats.bytes_read == 0);
+}
+
+TEST_CASE("L8: exactly the blocks without a shared id are cleared, as counts take in more",
+          "[store]") {
+  prng random(GENERATE(1U, 2U, 3U));
+  std::vector<block_ref> all;
+  for (const std::size_t block_lines : {2U, 3U, 5U, 40U}) {
+    std::set<std::uint64_t> times;
+    const std::uint64_t begin = random.below(20'000);
+    while (times.size() < 800) times.insert(begin + random.below(40'000));
+    for (const block_ref& ref : file_of_times(times, block_lines).blocks) all.push_back(ref);
+  }
+  random.shuffle(all);
+  for (const std::ptrdiff_t count : {100, 500, 500, 840, 840}) {
+    const auto blocks = order_blocks({all.begin(), all.begin() + count}, {});
+    overlap_check check(blocks, scan_pending_bytes_max);
+    for (query_stats stats; !check.done();) check.step(stats);
+    const std::vector<std::size_t> cleared = check.cleared();
+    std::set<std::size_t> alone(cleared.begin(), cleared.end());
+    for (const scan_block& block : blocks) {
+      if (block.alone_in_topic) alone.insert(block.number);
+    }
+    REQUIRE(alone == blocks_without_shared_ids(blocks));
+  }
+}
+
+TEST_CASE("L8: a comparison that did not end proves nothing", "[store]") {
+  const scan_world::filed one = file_of_times({1, 3, 5}, 3);
+  const std::vector blocks{one.blocks[0], file_of_times({2, 3, 4}, 3).blocks[0]};
+  const query q = make_query({{"count", "1"}});
+  SECTION("for lack of memory") {
+    CHECK(scan_world::answer(scan(q, blocks, scan_world::memory_of(30))).text == "5\n");
+  }
+  SECTION("at a block that cannot be read") {
+    const std::string bytes = std::exchange(one.file->bytes_, "");
+    CHECK(scan_world::answer(scan(q, blocks)).covered.state == coverage_state::partial);
+    one.file->bytes_ = bytes;
+  }
+  SECTION("because its scan was stopped") {
+    scan s(q, blocks, time_histogram());
+    auto work = s.next_work(2);
+    REQUIRE(work.size() == 1);
+    s.stop();
+    CHECK_FALSE(s.has_output());
+    work.front().run();
+    s.absorb(std::move(work));
+    CHECK(s.has_output());
+  }
+  CHECK(scan_world::answer(scan(q, blocks)).text == "5\n");
+}
+
+TEST_CASE("L8: a file forgets its oldest comparisons", "[store]") {
+  data_file first;
+  const paired_offsets blocks{{{1}, {2}}};
+  std::vector<std::shared_ptr<data_file>> others(2000);
+  for (auto& other : others) {
+    other = std::make_shared<data_file>();
+    remember_overlap(first, other, blocks, {});
+  }
+  CHECK_FALSE(recall_overlap(first, others.front(), blocks));
+  CHECK(recall_overlap(first, others.back(), blocks));
+}
+
+TEST_CASE("L6: a listing of 64 services puts together little more than it shows", "[store]") {
+  const pod_lines lines = steady_lines(1, 64, 400);
+  const std::size_t line_bytes = lines.back().text.size();
+  layout held({});
+  held.add_by_service(lines, 400, true);
+  layout plain({});
+  plain.add_queued(lines, true);
+  for (const char* order : {"asc", "desc"}) {
+    for (const char* word : {"", "x+$"}) {
+      const parameters few{{"order", order}, {"limit", "100"}, {"q", word}, {"regex", "1"}};
+      const answered got = ask_overlapping(held, few);
+      CHECK(got.text == ask_overlapping(plain, few).text);
+      CHECK(got.stats.blocks_read == 64);
+      CHECK(got.stats.text_bytes < 2500 * line_bytes);
+    }
+    const parameters all{{"order", order}, {"q", "x+$"}, {"regex", "1"}};
+    const answered got = ask_overlapping(held, all, test::MiB);
+    CHECK((got.text == ask_overlapping(plain, all).text));
+    CHECK(got.stats.blocks_read <= std::uint64_t{64} * 10);
+    CHECK(got.stats.text_bytes < 2 * lines.size() * line_bytes);
+  }
+}
+
+}  // namespace oklog::pod_layouts
