@@ -175,7 +175,8 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   const record_origin from = columns ? origin : record_origin();
   std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
-    const field_name& name = columns ? by_.asked_[i] : by_.of_text_[i];
+    const bool by_labels = columns && !by_.asked_[i].is_pattern();
+    const field_name& name = by_labels ? by_.asked_[i] : by_.of_text_[i];
     const auto values = name.asks_text() ? fields_.find(name, from, text).values : no_values;
     if (values.size() > 1) arrays |= 1U << i;
     append_values(groups_, values);
