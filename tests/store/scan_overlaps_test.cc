@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 #include <set>
 
+#include "oklog/segment/block_streams.h"
 #include "store/pod_layouts.h"
 #include "store/scan/overlaps/overlap_check.h"
 
@@ -34,7 +35,8 @@ answered ask_overlapping(const layout& held, parameters params,
 }
 
 // Blocks of one stream, in order, with a line in each of these milliseconds.
-scan_world::filed file_of_times(const std::set<std::uint64_t>& times, std::size_t block_lines) {
+scan_world::filed file_of_times(const std::set<std::uint64_t>& times, std::size_t block_lines,
+                                bool packed = false) {
   std::vector<block_ref> blocks;
   std::vector<scan_world::row> rows;
   for (const std::uint64_t ms : times) {
@@ -42,7 +44,13 @@ scan_world::filed file_of_times(const std::set<std::uint64_t>& times, std::size_
     if (rows.size() == block_lines || ms == *times.rbegin())
       blocks.push_back(memory_block(std::exchange(rows, {})));
   }
-  return to_file(blocks);
+  for (block_ref& ref : blocks)
+    ref.streams = packed ? std::make_shared<stream_list>(1, 1) : nullptr;
+  return to_file(blocks, [packed](const batch& records) {
+    encoded_block block = scan_world::as_text(records);
+    REQUIRE(set_packed_ids(block, packed));
+    return block;
+  });
 }
 
 std::set<std::size_t> blocks_without_shared_ids(const std::vector<scan_block>& blocks) {
@@ -92,13 +100,16 @@ TEST_CASE("L8: the ids of files with different streams are not read", "[store]")
 
 TEST_CASE("L8: exactly the blocks without a shared id are cleared, as counts take in more",
           "[store]") {
-  prng random(GENERATE(1U, 2U, 3U));
+  const std::uint64_t tick_ms = GENERATE(1U, 70U);  // many or few blocks share a second
+  const bool packed = GENERATE(false, true);
+  prng random(tick_ms);
   std::vector<block_ref> all;
   for (const std::size_t block_lines : {2U, 3U, 5U, 40U}) {
     std::set<std::uint64_t> times;
     const std::uint64_t begin = random.below(20'000);
-    while (times.size() < 800) times.insert(begin + random.below(40'000));
-    for (const block_ref& ref : file_of_times(times, block_lines).blocks) all.push_back(ref);
+    while (times.size() < 800) times.insert((begin + random.below(40'000)) * tick_ms);
+    const scan_world::filed file = file_of_times(times, block_lines, packed && block_lines != 5);
+    all.insert(all.end(), file.blocks.begin(), file.blocks.end());
   }
   random.shuffle(all);
   for (const std::ptrdiff_t count : {100, 500, 500, 840, 840}) {

@@ -25,8 +25,15 @@ class id_comparison {
     std::uint64_t to_ms = 0;
   };
 
+  // `seconds` takes all ids of one stream and second as equal, and reads little of packed ids.
+  enum class precision : std::uint8_t { seconds, ids };
+
   // REQUIRES: at most blocks_max.
-  id_comparison(std::vector<block> blocks, std::size_t bytes_max);
+  id_comparison(std::vector<block> blocks, precision by, std::size_t bytes_max);
+
+  precision by() const { return by_; }
+  // Those of which it has not shown that they share nothing.
+  std::vector<block> suspects() const;
 
   bool done() const { return next_ == spans_.size(); }
   // A few milliseconds of work. Errors: those of a block; no_space at a limit.
@@ -45,10 +52,12 @@ class id_comparison {
   };
 
   result<> read(std::size_t number, query_stats& stats);
+  result<> add_seconds(std::size_t number, std::string_view head);
   void add_marks(std::size_t number, const std::vector<id_run>& runs);
   void note_equal(std::span<const std::uint64_t> marks);
 
   std::vector<block> blocks_;  // by from_ms
+  precision by_;
   std::vector<span> spans_;
   std::size_t next_ = 0;  // span
   std::size_t room_;      // for so many more marks

@@ -50,13 +50,21 @@ paired_offsets overlap_check::file_pair::offsets() const {
   return all;
 }
 
-overlap_check::overlap_check(const std::vector<scan_block>& blocks, std::size_t bytes_max) {
+overlap_check::overlap_check(const std::vector<scan_block>& blocks, std::size_t bytes_max)
+    : bytes_max_(bytes_max) {
   group(blocks);
   if (!find_pairs()) {
     unknown_.clear();
     files_.clear();
   }
-  if (!unknown_.empty()) comparison_.emplace(blocks_to_compare(), bytes_max);
+  if (unknown_.empty()) return;
+  std::vector<id_comparison::block> all = blocks_to_compare();
+  // Other blocks would have their ids decoded twice.
+  const auto packed = std::ranges::count_if(
+      all, [](const id_comparison::block& b) { return b.ref->streams != nullptr; });
+  using precision = id_comparison::precision;
+  const precision by = 2 * packed >= std::ssize(all) ? precision::seconds : precision::ids;
+  comparison_.emplace(std::move(all), by, bytes_max_);
 }
 
 void overlap_check::group(const std::vector<scan_block>& blocks) {
@@ -128,6 +136,10 @@ std::vector<id_comparison::block> overlap_check::blocks_to_compare() {
 void overlap_check::step(query_stats& stats) {
   const bool compared = comparison_->step(stats).has_value();
   if (compared && !comparison_->done()) return;
+  if (comparison_->by() == id_comparison::precision::seconds) {
+    comparison_.emplace(comparison_->suspects(), id_comparison::precision::ids, bytes_max_);
+    if (!comparison_->done()) return;
+  }
   for (const file_pair& pair : unknown_) conclude(pair, compared);
   comparison_.reset();
 }

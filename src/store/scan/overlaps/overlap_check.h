@@ -1,7 +1,8 @@
 // Finds the blocks of a count that overlap with other files in time, but share no id with them
-// (rule L8). Lists of streams and earlier counts decide what they can; for the rest, ids are
-// compared. Where that fails or needs too much, blocks just go on overlapping: the scan merges
-// them by hashes, and reports those that it cannot read. One thread at a time.
+// (rule L8). Lists of streams and earlier counts decide what they can; then the seconds of each
+// stream are compared, and last the ids. Where that fails or needs too much, blocks just go on
+// overlapping: the scan merges them by hashes, and reports those that it cannot read. One thread at
+// a time.
 #pragma once
 
 #include <array>
@@ -57,6 +58,7 @@ class overlap_check {
   std::vector<id_comparison::block> blocks_to_compare();
   void conclude(const file_pair& pair, bool compared) const;
 
+  std::size_t bytes_max_;
   std::vector<file_blocks> files_;  // by lowest id
   std::vector<file_pair> unknown_;
   std::size_t records_ = 0;
