@@ -403,6 +403,14 @@ void set_values(encoded_block& block, std::string_view column) {
   put_column_in(block, column_type::values, column);
 }
 
+std::optional<std::string_view> find_levels_column(std::string_view bytes) {
+  return find_column(columns_of(bytes), column_type::levels);
+}
+
+void set_levels_column(encoded_block& block, std::string_view column) {
+  put_column_in(block, column_type::levels, column);
+}
+
 result<encoded_block> with_labels(std::string_view block_bytes, const stream_labels& labels) {
   TRY_LET(const checked_block b, check_block(block_bytes));
   encoded_block block{std::string(block_bytes), b.header};

@@ -24,6 +24,7 @@ enum class column_type : std::uint8_t {
   labels = 0x05,
   values = 0x06,
   added = 0x07,
+  levels = 0x09,
 };
 inline constexpr std::uint8_t column_required = 0x80;
 

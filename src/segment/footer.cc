@@ -34,6 +34,7 @@ enum class section : std::uint8_t {
   filters = 0x86,       // only where there are any
   forms = 0x87,         // only where there are columnar blocks
   stream_lists = 0x88,  // only in files by service
+  summaries = 0x89,     // likewise, and only where there are any
   streams = 0x07,       // only where labels are known; optional: the records can be read without
   shapes = 0x08,        // optional
 };
@@ -237,6 +238,27 @@ result<shape_index> read_shape_index(std::string_view bytes, std::uint64_t offse
                      xxh3_64(table)};
 }
 
+std::string summaries_section(const summary_index& index) {
+  std::string out;
+  put_int(out, index.rules);
+  put_int(out, index.bytes);
+  put_int(out, index.hash);
+  return out;
+}
+
+// Their frame ends at `end`.
+result<summary_index> read_summary_index(std::string_view bytes, std::uint64_t end) {
+  bytes_reader in(bytes);
+  summary_index index;
+  index.rules = in.take_int<std::uint32_t>();
+  index.bytes = in.take_int<std::uint32_t>();
+  index.hash = in.take_int<std::uint64_t>();
+  index.offset = end - index.bytes;
+  if (!in.ok() || !in.at_end() || index.rules == 0 || index.bytes == 0 || index.bytes > end)
+    return corrupt_footer("its summaries are out of range");
+  return index;
+}
+
 std::string partition_section(const store_footer& f) {
   std::string out;
   put_int(out, f.partition.window);
@@ -284,7 +306,7 @@ void put_section(std::string& out, section type, std::string_view body) {
 // The sections of version 1, by type; all but the optional ones must be there.
 struct section_bytes {
   std::string_view partition, write_set, totals, topics, blocks;
-  std::optional<std::string_view> filters, forms, stream_lists, streams, shapes;
+  std::optional<std::string_view> filters, forms, stream_lists, streams, shapes, summaries;
 };
 
 result<section_bytes> split_sections(std::string_view bytes) {
@@ -297,7 +319,7 @@ result<section_bytes> split_sections(std::string_view bytes) {
     if (!in.ok() || std::exchange(seen[type], true))
       return corrupt_footer("its sections are cut short");
     const bool known = type >= static_cast<std::uint8_t>(section::partition) &&
-                       type <= static_cast<std::uint8_t>(section::stream_lists);
+                       type <= static_cast<std::uint8_t>(section::summaries);
     if ((type & section_required) != 0 && !known) {
       return fail(errc::invalid, "footer: needs section " + std::to_string(type) +
                                      ", which this version of oklog does not know: upgrade oklog");
@@ -307,11 +329,12 @@ result<section_bytes> split_sections(std::string_view bytes) {
   const auto if_there = [&](section s) {
     return seen[static_cast<std::uint8_t>(s)] ? std::optional(get(s)) : std::nullopt;
   };
-  return section_bytes{get(section::partition),    get(section::write_set),
-                       get(section::totals),       get(section::topics),
-                       get(section::blocks),       if_there(section::filters),
-                       if_there(section::forms),   if_there(section::stream_lists),
-                       if_there(section::streams), if_there(section::shapes)};
+  return section_bytes{get(section::partition),     get(section::write_set),
+                       get(section::totals),        get(section::topics),
+                       get(section::blocks),        if_there(section::filters),
+                       if_there(section::forms),    if_there(section::stream_lists),
+                       if_there(section::streams),  if_there(section::shapes),
+                       if_there(section::summaries)};
 }
 
 }  // namespace
@@ -336,6 +359,8 @@ std::string put_footer(const store_footer& footer, std::uint64_t offset, std::st
   if (footer.filters.version != 0) put_section(out, section::filters, filters_section(footer));
   if (footer.has_columnar_blocks()) put_section(out, section::forms, forms_section(footer));
   if (footer.by_service) put_section(out, section::stream_lists, put_stream_lists(footer));
+  if (footer.summaries.bytes > 0)
+    put_section(out, section::summaries, summaries_section(footer.summaries));
   if (!streams.empty()) {
     put_section(out, section::streams, streams_section(footer.streams, streams));
   }
@@ -397,6 +422,9 @@ result<store_footer> read_footer(std::string_view frame, std::uint64_t offset) {
   }
   if (parts.stream_lists) {
     TRY(read_stream_lists(*parts.stream_lists, f));
+  }
+  if (parts.summaries) {
+    TRY_LET(f.summaries, read_summary_index(*parts.summaries, offset));
   }
   if (parts.streams) {
     std::string_view table;
@@ -496,7 +524,7 @@ result<> check_footer(const store_footer& f, std::uint64_t offset) {
     min = std::min(min, b.header.min);
     max = std::max(max, b.header.max);
   }
-  if (f.filters.frame_bytes > offset || at != offset - f.filters.frame_bytes) {
+  if (f.filters.frame_bytes > offset || at + f.summaries.bytes != offset - f.filters.frame_bytes) {
     return corrupt_footer("its blocks and filters do not fill the file");
   }
   TRY(check_filters(f));

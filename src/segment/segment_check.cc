@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/segment/summaries.h"
 #include "segment/filter_check.h"
 #include "segment/footer.h"
 #include "segment/stream_section.h"
@@ -96,7 +97,11 @@ result<> segment_check::check_block(std::size_t number) {
     return fail(errc::corruption, "the topic differs from the footer");
   }
   TRY(check_order(records, digest_));
-  if (shares_) shares_->add(segment_->footer.blocks[number].topic, shares_of(records));
+  const auto shares = shares_ || ref.streams ? shares_of(records) : std::vector<stream_share>();
+  if (ref.streams && !std::ranges::equal(shares, *ref.streams, {}, &stream_share::stream)) {
+    return fail(errc::corruption, "its streams differ from the footer");
+  }
+  if (shares_) shares_->add(segment_->footer.blocks[number].topic, shares);
   const bool filter_too = filters_ && number % filters_every_ == 0;
   if (filter_too && !filters_->has_all_grams(number, records.text(), details.ids)) {
     return fail(errc::corruption, "its filter lacks some of its text");
@@ -132,9 +137,22 @@ result<> segment_check::check_streams() {
   return {};
 }
 
+result<> segment_check::check_summaries() {
+  const auto all = load_summaries(*segment_);
+  if (!all) return note(all.error());
+  const std::vector<store_block>& blocks = segment_->footer.blocks;
+  for (const auto& [name, page] : all->pages) {
+    for (std::size_t i = 0; i < blocks.size(); ++i) {
+      if (page->of(i).lines > blocks[i].header.records)
+        return note(fail(errc::corruption, "a summary counts more lines than its block has"));
+    }
+  }
+  return {};
+}
+
 result<> segment_check::finish() {
   const store_footer& f = segment_->footer;
-  TRY(hash_up_to(blocks_end(f) + f.filters.frame_bytes));
+  TRY(hash_up_to(f.offset()));
   if (hashed_ && hash_.digest() != f.file_hash) {
     damage_.emplace_back("the whole file's hash differs");
   }
@@ -144,6 +162,7 @@ result<> segment_check::finish() {
   }
   if (damage_.empty()) {
     TRY(check_streams());
+    TRY(check_summaries());
   }
   done_ = true;
   return {};

@@ -10,6 +10,7 @@
 #include "oklog/segment/filter_layout.h"
 #include "oklog/segment/footer_tail.h"
 #include "oklog/segment/names.h"
+#include "oklog/segment/summaries.h"
 #include "segment/footer.h"
 #include "segment/label_sets.h"
 #include "segment/stream_lists.h"
@@ -92,6 +93,10 @@ bool store_footer::has_columnar_blocks() const {
                      [](const store_block& b) { return b.header.columnar; });
 }
 
+std::uint64_t store_footer::offset() const {
+  return blocks_end(*this) + filters.frame_bytes + summaries.bytes;
+}
+
 block_ref store_segment::block(std::size_t i) const {
   return ref_of(*this, footer.blocks[i]);
 }
@@ -125,6 +130,8 @@ result<store_segment> open_store_segment(env::filesystem& fs, const std::string&
   auto footer = load_footer(*s.file->file, s.file_bytes);
   if (!footer) return with_context(s.file->path, footer.error());
   set_footer(s, std::move(*footer));
+  if (s.footer.summaries.bytes > 0)
+    s.summaries = std::make_shared<const file_summaries>(s.file, s.footer);
   return s;
 }
 
@@ -155,7 +162,8 @@ constexpr std::uint64_t filter_bytes_max = 128 * 1024 * 1024;
 
 }  // namespace
 
-store_segment_writer::store_segment_writer() : shares_(std::make_unique<share_list>()) {}
+store_segment_writer::store_segment_writer()
+    : shares_(std::make_unique<share_list>()), summaries_(std::make_unique<summary_frame>()) {}
 
 result<std::unique_ptr<store_segment_writer>> store_segment_writer::create(
     env::filesystem& fs, std::string dir, oklog::partition where,
@@ -220,6 +228,11 @@ result<> store_segment_writer::append(encoded_block block, const std::string& to
   return put(block.bytes);
 }
 
+void store_segment_writer::keep_summary(const block_summary& summary) {
+  ASSERT(!empty(), "a summary follows its block");
+  if (footer_.by_service) summaries_->add(footer_.blocks.size() - 1, summary);
+}
+
 result<> store_segment_writer::set_totals(const set_digest& digest,
                                           const std::vector<std::string>& topics,
                                           const std::vector<stream_share>& shares) {
@@ -279,6 +292,7 @@ result<> store_segment_writer::write_out() {
 result<> store_segment_writer::complete() {
   ASSERT(!published_ && !empty(), "a segment with blocks is published once");
   TRY(write_filters());
+  TRY(put(summaries_->finish(footer_)));
   footer_.file_hash = hash_.digest();
   return write_footer();
 }

@@ -5,6 +5,7 @@
 
 #include "oklog/columns/encoder.h"
 #include "oklog/segment/store_segment.h"
+#include "store/summary/summarize.h"
 #include "store/write/column_rules.h"
 
 namespace oklog::service_files {
@@ -27,12 +28,15 @@ inline store_segment write(env::filesystem& fs, const std::string& dir,
                          encoder.encode(records.text(), frames) == columns::outcome::encoded;
     encoded_block block = encoded ? encode_columnar_block(frames, records)
                                   : encode_block(records, block_compression_level, {});
+    const auto summary = summarize(block, records);
+    REQUIRE(summary);
     const auto ids = encoded ? encoder.ids() : std::vector<columns::text_span>();
     block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
     set_digest digest;
     records.for_each([&digest](const record_view& r) { digest.add(r); });
     REQUIRE((*writer)->append(std::move(block), records.topics().front(), digest, std::move(filter),
                               shares_of(records)));
+    (*writer)->keep_summary(*summary);
   }
   const auto published = (*writer)->publish();
   REQUIRE(published);

@@ -109,6 +109,15 @@ struct text_field {
   field_type type;
 };
 
+// Every name shorter than field_name_bytes_max under which a text may have something, objects
+// included. Names may repeat.
+struct field_survey {
+  std::span<const text_field> own;
+  std::span<const text_field> wrapped;  // of the lines that it wraps; only the names count
+  bool has_values = false;              // the last of `own` with a name has that name's value
+  bool complete = true;                 // false: there are too many
+};
+
 struct line_shape {
   std::string_view text;
   line_level level = line_level::none;
@@ -136,6 +145,13 @@ class field_reader {
   // `level` is included if the text has one. `labels` are those of the stream, which may name CSV
   // columns; null if unknown.
   std::span<const text_field> all(std::string_view text, const label_set* labels = nullptr);
+
+  // For callers that want all names of a text, and parse it only once.
+  field_survey survey(std::string_view text);
+  field_survey survey_wrapped(const wrapped_line& wrapped);
+  // These two follow survey(). The first ignores wrapped lines, and leaves the survey valid.
+  field_values find_surveyed(std::string_view name);
+  line_level surveyed_level(std::string_view text);
 
   // Of the text alone.
   line_level level(std::string_view text);

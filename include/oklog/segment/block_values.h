@@ -68,4 +68,8 @@ result<std::optional<block_values>> decode_values(std::string_view bytes,
 // Adds the column to the block, or replaces it.
 void set_values(encoded_block& block, std::string_view column);
 
+// The same for the optional column with the level of each line (docs/format.md, "Levels").
+std::optional<std::string_view> find_levels_column(std::string_view bytes);
+void set_levels_column(encoded_block& block, std::string_view column);
+
 }  // namespace oklog

@@ -1,6 +1,6 @@
 // Reads a store segment whole, a piece after the other, and says what is wrong with it: the
 // whole-file hash, each block against the footer and its filter, order, digest, the footer on disk,
-// what it says of streams and labels.
+// what it says of streams and labels, the summaries.
 // Blocking; one thread at a time.
 //
 //   segment_check check(segment);                 // which outlives it
@@ -44,6 +44,7 @@ class segment_check {
   result<> check_block(std::size_t number);
   result<> check_footer();
   result<> check_streams();
+  result<> check_summaries();
   result<> finish();
 
   const store_segment* segment_;

@@ -2,7 +2,7 @@
 // each block of one topic, with a footer index in one last skippable frame. In a file *by service*
 // the blocks of a topic are in any order, and may overlap in time (rule L1).
 //
-//   file header | block ... | filters | footer
+//   file header | block ... | filters | summaries | footer
 //
 // Its name says window and shard for people; the truth is in the footer (rule C8).
 #pragma once
@@ -59,7 +59,7 @@ struct summary_index {
   std::uint32_t rules = 0;   // by which fields were read
   std::uint32_t bytes = 0;   // 0: the file has none
   std::uint64_t offset = 0;  // in the file
-  std::uint64_t hash = 0;
+  std::uint64_t hash = 0;    // XXH3-64 of their directory, which has those of the rest
 };
 
 struct store_footer {
@@ -82,9 +82,13 @@ struct store_footer {
   // any, since these stand behind what file_hash covers.
   hash128 piece_hash() const;
   bool has_columnar_blocks() const;
+  // Where the footer begins in its file.
+  std::uint64_t offset() const;
 };
 
 class share_list;
+class summary_frame;
+struct block_summary;
 
 // Writes one store segment under a temporary name and publishes it by rule C1. Blocking.
 class store_segment_writer {
@@ -106,6 +110,8 @@ class store_segment_writer {
   // the destructor may follow.
   result<> append(encoded_block block, const std::string& topic, const set_digest& digest,
                   block_filter filter = {}, const std::vector<stream_share>& shares = {});
+  // Of the block that was appended last; it need not get one. Only files by service keep them.
+  void keep_summary(const block_summary& summary);
   // After the last block, for a caller that copied blocks without decoding them: the digest and the
   // shares of the whole file. These ascend, and index `topics`. Error: corruption, if they do not
   // fit the blocks.
@@ -157,6 +163,7 @@ class store_segment_writer {
   bool published_ = false;
   bool replaces_ = false;
   bool failed_ = false;
+  std::unique_ptr<summary_frame> summaries_;
 };
 
 // An open store segment: its footer, and its file kept open for readers.
@@ -166,7 +173,7 @@ struct store_segment {
   store_footer footer;
   std::shared_ptr<data_file> file;
   std::shared_ptr<const segment_streams> streams;        // null: the file has no table of them
-  std::shared_ptr<const file_summaries> summaries = {};  // null: it has none
+  std::shared_ptr<const file_summaries> summaries = {};  // null: none, or not on a disk
 
   block_ref block(std::size_t i) const;
   // Blocks that meet [min, max], as refs.

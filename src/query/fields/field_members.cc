@@ -83,6 +83,27 @@ void field_members::list(field_list& out) {
   }
 }
 
+void field_members::list_names(field_list& out) {
+  fields_ = &out;
+  list_names(0, json_.end(), json_.is_array(), {});
+}
+
+// `prefix` is empty, or ends with a dot.
+void field_members::list_names(std::size_t first, std::size_t end, bool in_array,
+                               std::string_view prefix) {
+  for (std::size_t i = first; i < end && !fields_->full(); i = json_[i].next) {
+    const json_node& n = json_[i];
+    std::string_view inside = prefix;
+    if (!in_array) {
+      const std::string_view name = prefix.empty() ? name_of(n) : texts_.joined(prefix, name_of(n));
+      if (name.size() >= field_name_bytes_max) continue;
+      fields_->add(name, {}, field_type::text);
+      if (n.holds_others()) inside = texts_.joined(name, ".");
+    }
+    if (n.holds_others()) list_names(i + 1, n.next, n.kind == json_kind::array, inside);
+  }
+}
+
 // Which of the members [first, end) of one object are hidden by a later one of the same name. Empty
 // if none is.
 std::vector<bool> field_members::hidden_members(std::size_t first, std::size_t end) {

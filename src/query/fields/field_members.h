@@ -54,6 +54,8 @@ class field_members {
   // Appends all members that have values, up to fields_max. Skips names longer than
   // field_name_bytes_max.
   void list(field_list& out);
+  // The same without values, but with objects, arrays and hidden members.
+  void list_names(field_list& out);
 
  private:
   struct candidate {
@@ -72,6 +74,7 @@ class field_members {
   bool take(std::size_t node);
   std::vector<bool> hidden_members(std::size_t first, std::size_t end);
   void list_members(std::size_t first, std::size_t end, const std::string_view* prefix);
+  void list_names(std::size_t first, std::size_t end, bool in_array, std::string_view prefix);
   void list_value(const json_node& n, std::string_view name);
   void list_inside(std::size_t node, std::string_view name);
 

@@ -294,6 +294,32 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
   return b_->fields.all();
 }
 
+field_survey field_reader::survey(std::string_view text) {
+  b_->read(text);
+  b_->fields.clear();
+  const std::size_t own = b_->of_line.survey(b_->fields);
+  const std::span<const text_field> all = b_->fields.all();
+  const bool json = b_->line.has_json() || b_->line.has_json_within();
+  return {all.first(own), all.subspan(own), !json, !b_->fields.full()};
+}
+
+field_survey field_reader::survey_wrapped(const wrapped_line& wrapped) {
+  b_->texts.clear();
+  b_->fields.clear();
+  b_->of_line.survey_in(wrapped, b_->fields);
+  return {{}, b_->fields.all(), false, !b_->fields.full()};
+}
+
+field_values field_reader::find_surveyed(std::string_view name) {
+  b_->values.clear();
+  const bool there = b_->of_line.find_own(name, b_->values);
+  return {there ? truth::yes : truth::no, b_->values};
+}
+
+line_level field_reader::surveyed_level(std::string_view text) {
+  return b_->level(text);
+}
+
 line_shape field_reader::shape(std::string_view text) {
   b_->read(text);
   const line_level found = b_->level(text);

@@ -121,6 +121,25 @@ void line_fields::list(field_list& out) {
   if (!wrapped_.empty()) list_wrapped(out);
 }
 
+std::size_t line_fields::survey(field_list& out) {
+  wrapped_.clear();
+  if (!line_.front().empty()) list_front(out);
+  if (line_.has_json() || line_.has_json_within()) members_.list_names(out);
+  const std::size_t own = out.size();
+  complete_wrapped();
+  for (const wrapped_line& wrapped : wrapped_) survey_in(wrapped, out);
+  return own;
+}
+
+void line_fields::survey_in(const wrapped_line& wrapped, field_list& out) {
+  if (out.full() || !may_wrap_fields(wrapped.written)) return;
+  const std::size_t first = out.size();
+  read_inner(wrapped.written).fields.survey(out);
+  for (std::size_t i = first, end = out.size(); i < end; ++i) {
+    out.add(texts_.joined(wrapped.wrapper, '.', out.all()[i].name), {}, field_type::text);
+  }
+}
+
 void line_fields::list_own(field_list& out) {
   if (line_.has_json_within()) members_.list(out);
   const std::size_t first = out.size();

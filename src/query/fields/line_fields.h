@@ -32,6 +32,9 @@ class line_fields {
 
   // Replaces `out`. A field of a wrapped line is called WRAPPER.NAME only if its name is taken.
   void list(field_list& out);
+  // These append the names of a field_survey. The first returns where the line's own end.
+  std::size_t survey(field_list& out);
+  void survey_in(const wrapped_line& wrapped, field_list& out);
 
  private:
   struct inner_line;

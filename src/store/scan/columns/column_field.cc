@@ -53,27 +53,38 @@ result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
 }  // namespace
 
 result<> column_field::read(columns::reader& block, const field_name& name) {
+  begin(block, name);
+  if (name.is_level()) {
+    TRY_LET(const bool settled, add_levels());
+    if (settled) return {};
+  }
+  TRY(add_named_columns());
+  if (!name.is_level()) {
+    TRY(add_wrapped_lines(name));
+  }
+  return whole_ == no_column ? result<>() : add_whole_lines(name);
+}
+
+result<> column_field::read_cut_lines(columns::reader& block, const field_name& name) {
+  begin(block, name);
+  return add_named_columns();
+}
+
+void column_field::begin(columns::reader& block, const field_name& name) {
   block_ = &block;
   parts_.clear();
   memory_.clear();
   levels_ = {};
   find_columns(name.name());
-  if (name.is_level()) {
-    TRY_LET(const bool settled, add_levels());
-    if (settled) return {};
-  }
+}
+
+result<> column_field::add_named_columns() {
   TRY_LET(const bool independent, columns_are_independent());
-  if (independent) {
-    for (const std::uint32_t column : named_) {
-      TRY(add_column(column));
-    }
-  } else {
-    TRY(add_line_by_line());
+  if (!independent) return add_line_by_line();
+  for (const std::uint32_t column : named_) {
+    TRY(add_column(column));
   }
-  if (!name.is_level()) {
-    TRY(add_wrapped_lines(name));
-  }
-  return whole_ == no_column ? result<>() : add_whole_lines(name);
+  return {};
 }
 
 void column_field::find_columns(std::string_view name) {

@@ -55,6 +55,8 @@ class column_field {
  public:
   // Uses only name.name(). REQUIRES: block.rules() == field_rules.
   result<> read(columns::reader& block, const field_name& name);
+  // The same without lines that stayed whole, and without wrapped ones. Not for the level.
+  result<> read_cut_lines(columns::reader& block, const field_name& name);
 
   // Empty if no line has the field.
   std::span<const field_part> parts() const { return parts_; }
@@ -79,6 +81,8 @@ class column_field {
     std::vector<std::string_view> texts;
   };
 
+  void begin(columns::reader& block, const field_name& name);
+  result<> add_named_columns();
   void find_columns(std::string_view name);
   result<bool> add_levels();
   result<bool> columns_are_independent();

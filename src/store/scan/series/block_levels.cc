@@ -2,9 +2,24 @@
 
 #include <algorithm>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/fields.h"
+#include "oklog/segment/block_values.h"
+#include "oklog/segment/packing.h"
 
 namespace oklog {
+namespace {
+
+std::string levels_as_half_bytes(std::span<const line_level> levels) {
+  static_assert(line_levels <= 16);
+  std::string packed((levels.size() + 1) / 2, '\0');
+  for (std::size_t i = 0; i < levels.size(); ++i) {
+    packed[i / 2] = static_cast<char>(packed[i / 2] | static_cast<int>(levels[i]) << (i % 2 * 4));
+  }
+  return packed;
+}
+
+}  // namespace
 
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
   const std::span<const columns::column_info> all = block.columns();
@@ -24,17 +39,31 @@ result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
   return {};
 }
 
+void store_levels(encoded_block& block, std::span<const line_level> levels) {
+  std::string column;
+  put_varint(column, field_rules);
+  put_packed(column, levels_as_half_bytes(levels));
+  set_levels_column(block, column);
+}
+
+result<bool> read_stored_levels(std::string_view head, std::uint32_t records,
+                                std::vector<line_level>& out) {
+  bytes_reader in(find_levels_column(head).value_or(""));
+  if (in.take_varint() != field_rules) return false;
+  const std::size_t bytes = (std::size_t{records} + 1) / 2;
+  TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
+  unpack_levels(packed, out);
+  if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
+    return fail(errc::corruption, "its levels do not fit its lines");
+  return true;
+}
+
 std::string pack_levels(const batch& records) {
-  static_assert(line_levels <= 16);
   thread_local field_reader reader;
-  std::string packed((records.records() + 1) / 2, '\0');
-  std::size_t line = 0;
-  records.for_each([&](const record_view& r) {
-    const auto level = static_cast<int>(reader.level(r.text));
-    packed[line / 2] = static_cast<char>(packed[line / 2] | level << (line % 2 * 4));
-    ++line;
-  });
-  return packed;
+  std::vector<line_level> levels;
+  levels.reserve(records.records());
+  records.for_each([&](const record_view& r) { levels.push_back(reader.level(r.text)); });
+  return levels_as_half_bytes(levels);
 }
 
 void unpack_levels(std::string_view packed, std::vector<line_level>& out) {

@@ -1,8 +1,9 @@
-// The level of each line of a block. A columnar block has a column of them. Those of a block of
-// text are small enough to stay in the file's cache, so that only the first question reads the
-// text.
+// The level of each line of a block. A columnar block has a column of them. So has a block of
+// text in a file by service. Those of other blocks are small enough to stay in the file's cache, so
+// that only the first question reads the text.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,12 +11,18 @@
 #include "oklog/base/result.h"
 #include "oklog/columns/reader.h"
 #include "oklog/query/level.h"
-#include "oklog/record/batch.h"
+#include "oklog/segment/block.h"
 
 namespace oklog {
 
 // REQUIRES: block.rules() == field_rules. Errors are those of the block.
 result<> read_levels(columns::reader& block, std::vector<line_level>& out);
+
+// For a block of text.
+void store_levels(encoded_block& block, std::span<const line_level> levels);
+// False if it has none by our rules. REQUIRES: its header frame was checked. Error: corruption.
+result<bool> read_stored_levels(std::string_view head, std::uint32_t records,
+                                std::vector<line_level>& out);
 
 // Half a byte for each record.
 std::string pack_levels(const batch& records);
