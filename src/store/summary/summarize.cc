@@ -26,16 +26,18 @@ class block_census {
   void add_text(encoded_block& block, const batch& records) {
     std::vector<line_level> levels;
     levels.reserve(records.records());
+    bool only_levels = true;
     records.for_each([&](const record_view& r) {
       add_line(r.text);
       levels.push_back(in_.text.surveyed_level(r.text));
       if (levels.back() != line_level::none) {
         level().values.add(name(levels.back()));
       } else if (level().line == line_) {
+        only_levels = false;
         level().add(in_.text.find_surveyed("level"));
       }
     });
-    store_levels(block, levels);
+    store_levels(block, levels, only_levels && complete_);
   }
 
   // REQUIRES: in_.block is open, and has our rules.

@@ -39,23 +39,24 @@ result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
   return {};
 }
 
-void store_levels(encoded_block& block, std::span<const line_level> levels) {
+void store_levels(encoded_block& block, std::span<const line_level> levels, bool complete) {
   std::string column;
-  put_varint(column, field_rules);
+  put_varint(column, field_rules << 1 | (complete ? 1 : 0));
   put_packed(column, levels_as_half_bytes(levels));
   set_levels_column(block, column);
 }
 
-result<bool> read_stored_levels(std::string_view head, std::uint32_t records,
-                                std::vector<line_level>& out) {
+result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint32_t records,
+                                               std::vector<line_level>& out) {
   bytes_reader in(find_levels_column(head).value_or(""));
-  if (in.take_varint() != field_rules) return false;
+  const std::uint64_t rules = in.take_varint();
+  if (rules >> 1 != field_rules) return std::optional<bool>();
   const std::size_t bytes = (std::size_t{records} + 1) / 2;
   TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
   unpack_levels(packed, out);
   if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
     return fail(errc::corruption, "its levels do not fit its lines");
-  return true;
+  return std::optional((rules & 1) != 0);
 }
 
 std::string pack_levels(const batch& records) {

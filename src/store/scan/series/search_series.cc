@@ -67,20 +67,25 @@ result<bool> block_searcher::sample_runs(const block_ref& ref, column_search* se
   return true;
 }
 
-// Of a block of text.
+// Of a block of text. False if a line without a level may have a key of that name.
 result<bool> block_searcher::find_levels(const block_ref& ref, std::vector<line_level>& out) {
+  if (ref.streams) {
+    TRY(read_head(ref));
+    TRY_LET(const std::optional<bool> complete, read_stored_levels(head_, ref.records, out));
+    if (complete) return *complete;
+  }
   file_texts* const cache = ref.file->texts.get();
   if (const auto cached = cache != nullptr ? cache->find_levels(ref.offset) : nullptr) {
     ++stats_.blocks_cached;
     unpack_levels(cached->text, out);
-    return true;
+    return false;
   }
   TRY(read_text(ref));
   TRY_LET(const batch records, block_.records());
   std::string packed = pack_levels(records);
   unpack_levels(packed, out);
   if (cache != nullptr) cache->keep_levels(ref.offset, std::move(packed));
-  return true;
+  return false;
 }
 
 }  // namespace oklog
