@@ -1,5 +1,5 @@
 // Which blocks of the store a query has to read: those in its time, of its topics, and whose
-// n-gram filters do not say that nothing in them can match. Blocking: reads filters from disk.
+// streams, summaries and n-gram filters do not say that nothing in them can match. Blocking.
 #pragma once
 
 #include <vector>

@@ -9,6 +9,7 @@
 #include "oklog/store/segment_erasure.h"
 #include "store/scan/list_sieve.h"
 #include "store/scan/shape_sieve.h"
+#include "store/summary/summary_judge.h"
 
 namespace oklog {
 namespace {
@@ -86,6 +87,24 @@ void skip_other_topics(const streams_look& streams, const store_footer& footer, 
   });
 }
 
+// In a file by service, removes the blocks that their streams or their summaries rule out.
+void skip_by_summaries(const query& q, const store_segment& segment, block_set& blocks,
+                       query_stats& stats) {
+  summary_judge judge(q, nullptr, segment.block(0));
+  blocks.for_each([&](std::size_t i) {
+    const store_block& b = segment.footer.blocks[i];
+    judge.set_topic(segment.footer.topics[b.topic]);
+    bool by_labels = true;
+    for (const stream_kind* kind : judge.kinds_of(*b.streams)) {
+      if (judge.holds(*kind, {i, b.header.records}) != truth::no) return;
+      by_labels = by_labels && kind->of.is == wanted::no;
+    }
+    blocks.remove(i);
+    ++(by_labels ? stats.blocks_skipped_label : stats.blocks_skipped_filter);
+    stats.max_data_set_bytes += b.header.raw_bytes;
+  });
+}
+
 using id_parts = std::shared_ptr<const std::vector<std::string>>;
 
 // The words of the literals that may lie within ids. Null if there are none, or if looking for them
@@ -150,6 +169,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     return;
   }
   skip_other_topics(streams, f, met, out.stats);
+  if (ask && f.by_service) skip_by_summaries(q, *segment, met, out.stats);
   block_set candidates = met;
   filter_reader reader(*segment);
   filter_question filters(reader);
