@@ -635,7 +635,7 @@ result<std::optional<scan_found>> block_searcher::count_without_text(const scan_
 
 // False if more than streams and stored levels is needed.
 result<bool> block_searcher::count_streams(const block_ref& ref) {
-  stream_counter counter(*columns_, *choice_, q_.where, counts_);
+  stream_counter counter(ref, *columns_, *choice_, q_.where, counts_);
   const count_needs needs = counter.needs();
   if (needs == count_needs::text) return false;
   std::vector<line_level> levels;

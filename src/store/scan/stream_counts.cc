@@ -6,17 +6,14 @@
 #include <unordered_set>
 #include <utility>
 
+#include "store/summary/summary_judge.h"
+
 namespace oklog {
 namespace {
 
 field_values labelled_values(const field_name& name, const record_origin& origin) {
   thread_local field_reader reader;
   return reader.find(name, origin);
-}
-
-bool is_level_of_line(const field_name& name, const label_set* labels) {
-  return name.is_level() && !name.is_computed() && !has_csv_columns(labels) &&
-         labelled_values(name, {{}, labels}).there == truth::unknown;
 }
 
 struct level_lines {
@@ -57,20 +54,29 @@ count_needs stream_counter::needs_of(std::size_t run) {
   const where_clause::choice of =
       choice_.asked.empty() ? where_clause::choice() : choice_.asked[run];
   if (of.is != wanted::yes || where_.leaves_search_open(of)) return count_needs::text;
+  count_needs most = count_needs::streams;
   for (std::size_t i = 0; i < where_.size(); ++i) {
-    if ((of.open >> i & 1) != 0 && !is_level_of_line(where_[i].name(), of.by))
-      return count_needs::text;
+    if ((of.open >> i & 1) != 0) most = std::max(most, needs_of(where_[i].name(), of.by));
   }
   const record_origin origin = choice_.origin_of(ids_, run);
-  if (!counts_.by_fields() || counts_.decided(origin))
-    return of.open == 0 ? count_needs::streams : count_needs::levels;
-  const auto is_known = [&](const field_name& name) {
-    return labelled_values(name, origin).there != truth::unknown ||
-           is_level_of_line(name, origin.labels);
-  };
-  const bool known = counts_.by() != nullptr && !counts_.fields()->combines() &&
-                     std::ranges::all_of(counts_.fields()->asked(), is_known);
-  return known ? count_needs::levels : count_needs::text;
+  if (!counts_.by_fields() || counts_.decided(origin)) return most;
+  if (counts_.by() == nullptr && counts_.calc() == nullptr) return count_needs::text;
+  for (const field_name& name : counts_.fields()->asked()) {
+    if (labelled_values(name, origin).there == truth::unknown)
+      most = std::max(most, needs_of(name, origin.labels));
+  }
+  return most;
+}
+
+// For a name that is left to the text.
+count_needs stream_counter::needs_of(const field_name& name, const label_set* labels) const {
+  if (!name.asks_text() || has_csv_columns(labels) ||
+      labelled_values(name, {{}, labels}).there != truth::unknown) {
+    return count_needs::text;
+  }
+  if (name.is_level()) return count_needs::levels;
+  const bool lacking = labels != nullptr && !name.is_service() && lacks_field(ref_, name);
+  return lacking ? count_needs::streams : count_needs::text;
 }
 
 std::uint64_t stream_counter::count(const key_range& wanted_ids,
@@ -106,10 +112,13 @@ std::uint64_t stream_counter::add(std::size_t run, std::uint32_t span, line_leve
                                   std::uint64_t lines) {
   if (lines == 0) return 0;
   const std::string_view word = name(level);
-  const field_values of_lines =
-      word.empty() ? field_values() : field_values{truth::yes, {&word, 1}};
+  const auto of_lines = [&word](const field_name& asked) {
+    return word.empty() || !asked.is_level() ? field_values()
+                                             : field_values{truth::yes, {&word, 1}};
+  };
   for (std::size_t i = 0; i < where_.size() && !choice_.asked.empty(); ++i) {
-    if ((choice_.asked[run].open >> i & 1) != 0 && where_[i].holds(of_lines) != truth::yes)
+    if ((choice_.asked[run].open >> i & 1) != 0 &&
+        where_[i].holds(of_lines(where_[i].name())) != truth::yes)
       return 0;
   }
   const record_origin origin = choice_.origin_of(ids_, run);
@@ -122,8 +131,7 @@ std::uint64_t stream_counter::add(std::size_t run, std::uint32_t span, line_leve
   std::string groups;
   for (const field_name& asked : counts_.fields()->asked()) {
     const field_values found = labelled_values(asked, origin);
-    append_values(groups,
-                  (found.there == truth::unknown && asked.asks_text() ? of_lines : found).values);
+    append_values(groups, (found.there == truth::unknown ? of_lines(asked) : found).values);
   }
   counts_.add_groups(groups, span, lines);
   return lines;

@@ -1,5 +1,6 @@
 // Counts the lines of a block where a question needs no more of them than their stream, their time
-// and perhaps their level. Labels are read once for each stream and span.
+// and perhaps their level; its summary may say that they lack other fields. Labels are read once
+// for each stream and span.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +16,10 @@ enum class count_needs : std::uint8_t { streams, levels, text };
 
 class stream_counter {
  public:
-  // All four outlive it. `choice` was made of `ids`.
-  stream_counter(const block_columns& ids, const block_choice& choice, const where_clause& where,
-                 time_histogram& counts)
-      : ids_(ids), choice_(choice), where_(where), counts_(counts) {}
+  // All five outlive it. `choice` was made of `ids`.
+  stream_counter(const block_ref& ref, const block_columns& ids, const block_choice& choice,
+                 const where_clause& where, time_histogram& counts)
+      : ref_(ref), ids_(ids), choice_(choice), where_(where), counts_(counts) {}
 
   count_needs needs();
   // Returns the number of matches. `levels` has one for each line, or is empty if none are needed.
@@ -26,8 +27,10 @@ class stream_counter {
 
  private:
   count_needs needs_of(std::size_t run);
+  count_needs needs_of(const field_name& name, const label_set* labels) const;
   std::uint64_t add(std::size_t run, std::uint32_t span, line_level level, std::uint64_t lines);
 
+  const block_ref& ref_;
   const block_columns& ids_;
   const block_choice& choice_;
   const where_clause& where_;
