@@ -1,4 +1,4 @@
-// Questions from columns: the same records, stored with and without them, give the same answers.
+// Columns and summaries: the same records, stored with and without them, give the same answers.
 #include <catch2/catch.hpp>
 
 #include "columns/lines.h"
@@ -7,10 +7,14 @@
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/histogram.h"
 #include "oklog/query/search.h"
+#include "oklog/segment/summaries.h"
 #include "oklog/store/context.h"
+#include "oklog/store/select.h"
 #include "query/text_volume.h"
 #include "store/scan_files.h"
+#include "store/service_files.h"
 #include "store/write/column_rules.h"
+#include "testing/sim/disk.h"
 
 using namespace oklog;
 using namespace oklog::scan_world;
@@ -491,4 +495,150 @@ TEST_CASE("aggregate: a scan gives a new kind of count every match, from text an
     }
     CHECK(to_json(s.counts(), {}, {}) == "[0," + std::to_string(bytes) + "]");
   }
+}
+
+namespace {
+
+// The same records as plain blocks of text, and in a file by service.
+struct summarized_twins {
+  sim::disk disk;
+  std::vector<row> rows;
+  filed text;
+  segment_ptr segment;
+
+  summarized_twins(const std::vector<std::vector<row>>& blocks, const stream_labels& labels,
+                   bool columnar) {
+    std::vector<batch> batches;
+    std::vector<block_ref> refs;
+    for (const std::vector<row>& some : blocks) {
+      rows.insert(rows.end(), some.begin(), some.end());
+      batches.push_back(batch_of(some));
+      refs.push_back(memory_block(some));
+      refs.back().labels = std::make_shared<fixed_labels>(labels);
+    }
+    text = to_file(refs);
+    REQUIRE(disk.make_dirs("/s"));
+    segment = std::make_shared<store_segment>(
+        service_files::write(disk, "/s", batches, labels, columnar));
+  }
+
+  // Checks that both give the same answer, and returns what the file's cost.
+  query_stats compare(const question_for_twins& asked) const {
+    INFO(describe(asked));
+    const query q = make_query(asked.params);
+    selection chosen = select_blocks(q, needed::of(*q.match), {segment});
+    const answered by_text = ask_blocks(asked, text.blocks);
+    const answered by_summaries = ask_blocks(asked, chosen.blocks);
+    REQUIRE(by_summaries.text == by_text.text);
+    REQUIRE(by_summaries.stats.records_matched == by_text.stats.records_matched);
+    chosen.stats.add(by_summaries.stats);
+    if (q.limit == no_limit && by_text.stats.unlabelled) REQUIRE(chosen.stats.unlabelled);
+    return chosen.stats;
+  }
+};
+
+std::vector<row> rows_of_service(prng& random, std::uint64_t block) {
+  const auto style = static_cast<line_style>(std::min<std::uint64_t>(random.below(14), 9));
+  const std::string text = test::line_maker(random.next()).text(style, 100 + random.below(9000));
+  const std::string added = random.chance(1, 3) ? " service_name=web status=50" : "";
+  const std::uint64_t streams = 1 + random.below(2);
+  std::vector<row> rows;
+  for (std::string_view rest = text; !rest.empty();) {
+    const ulid id = ulid::make(1000 + rows.size(), (block + random.below(streams)) % 3, block);
+    rows.push_back({id, block < 2 ? "api" : "web", std::string(take_until(rest, '\n'))});
+    if (!added.empty() && random.chance(3, 4))
+      rows.back().text += added + std::to_string(random.below(3));
+  }
+  return rows;
+}
+
+// A block of JSON, one of plain text, and one that two services and 200 pods share.
+std::vector<std::vector<row>> blocks_of_four_apps(stream_labels& labels) {
+  for (std::uint64_t app = 0; app < 4; ++app) {
+    labels.add(app, std::make_shared<const label_set>(
+                        std::vector<label>{{"app", "a" + std::to_string(app)}}));
+  }
+  std::vector<std::vector<row>> blocks(3);
+  for (std::uint64_t n = 0; n < 900; ++n) {
+    const auto of = [n](std::uint64_t values) { return std::to_string(n % values); };
+    blocks[0].push_back(
+        {ulid::make(1000 + n, 0, n), "web",
+         R"({"status":50)" + of(3) + R"(,"path":"/)" + of(7) + R"(","took":)" + of(900) + ".5}"});
+    blocks[1].push_back(
+        {ulid::make(1000 + n, 1, n), "web", (n % 9 == 0 ? "ERROR job " : "INFO job ") + of(900)});
+    blocks[2].push_back({ulid::make(1000 + n, 2 + n % 2, n), "web", "done pod=p" + of(200)});
+  }
+  return blocks;
+}
+
+}  // namespace
+
+TEST_CASE("L7: with summaries, random questions get the answers that the text gives", "[store]") {
+  prng random(54);
+  query_stats all;
+  for (int round = 0; round < 25; ++round) {
+    INFO("round " << round);
+    std::vector<std::vector<row>> blocks(5);
+    for (std::size_t i = 0; i < blocks.size(); ++i) blocks[i] = rows_of_service(random, i);
+    const summarized_twins twins(blocks, labels_for_twins(random), round % 3 != 0);
+    question_maker maker(random, twins.rows);
+    for (int i = 0; i < 60; ++i) {
+      question_for_twins asked = maker.make();
+      if (make_query(asked.params).context.wanted()) continue;
+      if (random.chance(1, 9)) {
+        const row& gone = twins.rows[random.below(twins.rows.size())];
+        asked.erased = std::make_shared<erased_records>(std::vector{key_of(gone.view())});
+      }
+      all.add(twins.compare(asked));
+    }
+  }
+  CHECK(all.blocks_counted > 200);
+  CHECK(all.blocks_skipped_filter > 800);
+}
+
+TEST_CASE("L7: blocks are opened only if streams and summaries do not settle them", "[store]") {
+  stream_labels labels;
+  const auto blocks = blocks_of_four_apps(labels);
+  const summarized_twins twins(blocks, labels, GENERATE(false, true));
+  const std::vector<std::pair<question_for_twins, std::uint64_t>> opened{
+      {{{{"where", "status=502"}, {"count", "1"}}}, 0},
+      {{{{"search", "status=500 OR status=502"}}, {"status"}, {}, 1}, 0},
+      {{{{"where", "app=a3"}, {"where", "status!=502"}, {"count", "1"}}}, 0},
+      {{{}, {"app"}, {}, 1}, 0},
+      {{{}, {"service_name"}, {}, 1}, 0},
+      {{{}, {"app", "level"}, {}, 1}, 0},
+      {{{}, {"pod"}, {}, 1}, 0},
+      {{{}, {"path"}, "p95(took)", 1}, 1},
+      {{{{"where", "status=502"}}, {"path"}, {}, 1}, 1},
+      {{{{"where", "took>900"}}}, 0},
+      {{{{"where", "took>899.4"}}}, 1},
+      {{{{"where", "took=899.5"}}}, 1},
+      {{{{"where", "took<0.6"}}}, 1},
+      {{{{"where", "pod=p7"}}}, 1},
+      {{{{"where", "pod=p200"}}}, 0},
+      {{{{"where", "_stream.app~a[23]"}}}, 1},
+      {{{{"where", "level>=warn"}, {"where", "app!=a0"}}}, 1}};
+  for (const auto& one : opened) {
+    INFO(describe(one.first));
+    CHECK(twins.compare(one.first).blocks_read == one.second);
+  }
+  for (const char* name : {"level", "path"}) {
+    CHECK(twins.compare({{{"where", "app=a1"}}, {name}, {}, 9}).bytes_read ==
+          twins.segment->block(1).header_frame_bytes);
+  }
+}
+
+TEST_CASE("L7: summaries that are damaged, or have other rules, are not used", "[store]") {
+  stream_labels labels;
+  const auto blocks = blocks_of_four_apps(labels);
+  summarized_twins twins(blocks, labels, true);
+  auto changed = std::make_shared<store_segment>(*twins.segment);
+  const bool damaged = GENERATE(false, true);
+  changed->footer.summaries.hash += damaged ? 1 : 0;
+  changed->footer.summaries.rules += damaged ? 0 : 1;
+  changed->summaries = std::make_shared<file_summaries>(changed->file, changed->footer);
+  twins.segment = changed;
+  CHECK(twins.compare({{{"where", "status=502"}, {"count", "1"}}}).blocks_read == 3);
+  CHECK(changed->file->take_doubt().has_value() == damaged);
+  CHECK(verify_store_segment(*changed).has_error() == damaged);
 }
