@@ -9,19 +9,36 @@ namespace {
 enum class packing : std::uint8_t { none = 0, zstd = 1 };
 constexpr std::size_t worth_packing_bytes = 256;
 
+// The files of an hour have mostly the same sets. One that is still in use is not made again.
+std::weak_ptr<const label_set>& recent_label_set(std::string_view bytes) {
+  constexpr std::size_t slots = 8192;
+  thread_local std::vector<std::weak_ptr<const label_set>> recent(slots);
+  return recent[xxh3_64(bytes) % slots];
+}
+
+bool is_written_as(const label_set& set, bytes_reader in) {
+  const auto is_next = [&in](const label& l) {
+    return take_text(in) == l.name && take_text(in) == l.value;
+  };
+  return std::ranges::all_of(set.all(), is_next) && in.at_end();
+}
+
 result<labels_ptr> read_set(bytes_reader& in) {
   const std::uint64_t count = in.take_varint();
   if (!in.ok() || count > labels_max) return corrupt_labels("wrong number in a set");
-  std::vector<label> labels;
-  for (std::uint64_t i = 0; i < count; ++i) {
-    const std::string_view name = take_text(in);
-    const std::string_view value = take_text(in);
-    labels.push_back({std::string(name), std::string(value)});
-  }
+  bytes_reader begin = in;
+  for (std::uint64_t i = 0; i < 2 * count; ++i) take_text(in);
   if (!in.ok()) return corrupt_labels("a set is cut short");
+  const std::string_view bytes = begin.take(begin.left() - in.left());
+  bytes_reader texts(bytes);
+  std::weak_ptr<const label_set>& recent = recent_label_set(bytes);
+  if (labels_ptr known = recent.lock(); known && is_written_as(*known, texts)) return known;
+  std::vector<label> labels(count);
+  for (label& l : labels) l = {std::string(take_text(texts)), std::string(take_text(texts))};
   label_cuts cuts;
   auto set = std::make_shared<const label_set>(std::move(labels), &cuts);
   if (cuts.any() || set->all().size() != count) return corrupt_labels("invalid set");
+  recent = set;
   return labels_ptr(std::move(set));
 }
 
