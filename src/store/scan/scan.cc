@@ -16,6 +16,7 @@
 #include "store/scan/scan_pending.h"
 #include "store/scan/scan_search.h"
 #include "store/scan/scan_sinks.h"
+#include "store/summary/summary_counts.h"
 
 namespace oklog {
 
@@ -33,6 +34,8 @@ struct scan_work::state {
   std::vector<outcome> outcomes;
   counter_pool::lease counter;
   std::unique_ptr<overlap_check> check;  // if set, the work is one step of this, without blocks
+  std::vector<scan_block> summarized;    // or it counts these by their summaries,
+  std::vector<std::size_t> counted;      // and succeeds with those
   query_stats stats;
 };
 
@@ -45,7 +48,8 @@ struct scan::state {
   std::vector<bool> finished;      // a block that no later pass needs: counted, or not readable
   // A count reads no block until this is done. Null also while a piece of work has it.
   std::unique_ptr<overlap_check> check;
-  bool checking = false;  // a piece of work has it
+  std::vector<scan_block> summarized;  // then the summaries of these are tried, in one piece
+  bool checking = false;               // a piece of work has either
 
   // This pass: keys from wanted.first on, below `cut` if memory or the limit allow no more.
   key_range wanted;
@@ -121,6 +125,12 @@ void scan_work::run() {
     if (!state_->task->stop) state_->check->step(state_->stats);
     return;
   }
+  if (!state_->summarized.empty()) {
+    const scan_timer timed(state_->task->clock, state_->stats.merge_time);
+    state_->counted = count_by_summaries(*state_->task, state_->summarized,
+                                         state_->counter.counter->counts(), state_->stats);
+    return;
+  }
   block_searcher searcher(*state_->task, state_->wanted, state_->erased, *state_->counter.counter);
   for (const scan_block& block : state_->blocks) {
     if (block.ref.records == 0) {
@@ -160,10 +170,12 @@ std::vector<scan_work> scan::next_work(unsigned pieces) {
   state& s = *state_;
   s.settle();
   std::vector<scan_work> works;
-  if (s.check && pieces > 0) {
+  if ((s.check || !s.summarized.empty()) && pieces > 0) {
     auto work = std::make_unique<scan_work::state>();
     work->task = s.task;
     work->check = std::move(s.check);
+    work->summarized.swap(s.summarized);
+    if (!work->check) work->counter = s.counters.borrow();
     works.push_back(scan_work(std::move(work)));
     s.checking = true;
   }
@@ -186,6 +198,12 @@ void scan::absorb(std::vector<scan_work> works) {
     s.stats.add(work.stats);
     if (work.check) {
       s.take_check(std::move(work.check));
+      continue;
+    }
+    if (!work.summarized.empty()) {
+      for (const std::size_t number : work.counted) s.finished[number] = true;
+      s.counters.give_back(std::move(work.counter));
+      s.checking = false;
       continue;
     }
     ASSERT(work.outcomes.size() == work.blocks.size(), "absorbed work must have run");
@@ -355,6 +373,9 @@ void scan::state::take_check(std::unique_ptr<overlap_check> taken) {
     blocks[number].alone_in_topic = true;
     finished[number] = finished[number] || count_unread(blocks[number]);
   }
+  for (const scan_block& block : blocks) {
+    if (!finished[block.number] && may_count_by_summary(*task, block)) summarized.push_back(block);
+  }
 }
 
 // Once enough matches wait, the blocks to come are searched only below the last of them (L6).
@@ -435,6 +456,7 @@ void scan::state::end() {
   task->stop = true;
   pending = scan_pending();
   check.reset();
+  summarized.clear();
   cut.reset();
 }
 

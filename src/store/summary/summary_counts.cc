@@ -105,9 +105,15 @@ class summary_counter {
   std::string groups_;
 };
 
+}  // namespace
+
 bool may_count_by_summary(const scan_task& task, const scan_block& block) {
+  const time_histogram& counts = task.counts;
+  const bool by_values =
+      !counts.reads_lines() || counts.by() != nullptr || counts.calc() != nullptr;
+  if (!by_values || !task.q.match->everything()) return false;
   const block_ref& ref = block.ref;
-  const histogram_axis& axis = task.counts.axis();
+  const histogram_axis& axis = counts.axis();
   const bool whole = task.q.from <= ref.min && ref.max <= task.q.to;
   if (!ref.summaries || !ref.streams || !block.alone_in_topic || !whole) return false;
   if (axis.bucket_of(ref.min.ms()) != axis.bucket_of(ref.max.ms())) return false;
@@ -115,34 +121,31 @@ bool may_count_by_summary(const scan_task& task, const scan_block& block) {
   return hidden && hidden->empty();
 }
 
-}  // namespace
-
-void count_by_summaries(const scan_task& task, std::span<const scan_block> blocks,
-                        std::vector<bool>& finished, time_histogram& counts, query_stats& stats) {
-  // Larger tables are left to pieces of work, between which their memory is charged.
+std::vector<std::size_t> count_by_summaries(const scan_task& task,
+                                            std::span<const scan_block> blocks,
+                                            time_histogram& counts, query_stats& stats) {
+  // Larger tables are left to further pieces of work, between which their memory is charged.
   constexpr std::size_t table_bytes_max = std::size_t{8} * 1024 * 1024;
-  const bool by_values =
-      !counts.reads_lines() || counts.by() != nullptr || counts.calc() != nullptr;
-  if (!task.counting || !by_values || !task.q.match->everything()) return;
+  std::vector<std::size_t> counted;
   std::unordered_map<const data_file*, std::size_t> numbers;
   std::vector<std::vector<const scan_block*>> files;
   for (const scan_block& block : blocks) {
-    if (finished[block.number] || !may_count_by_summary(task, block)) continue;
     const auto [at, fresh] = numbers.try_emplace(block.ref.file.get(), files.size());
     (fresh ? files.emplace_back() : files[at->second]).push_back(&block);
   }
   for (std::vector<const scan_block*>& file : files) {
-    if (counts.bytes() > table_bytes_max) return;
+    if (task.stop || counts.bytes() > table_bytes_max) break;
     std::ranges::sort(file, {}, [](const scan_block* b) { return b->ref.number; });
     summary_counter counter(task.q, counts, file.front()->ref);
     for (const scan_block* block : file) {
       const std::optional<std::uint64_t> matches = counter.count(block->ref);
       if (!matches) continue;
-      finished[block->number] = true;
+      counted.push_back(block->number);
       ++stats.blocks_counted;
       stats.records_matched += *matches;
     }
   }
+  return counted;
 }
 
 }  // namespace oklog
