@@ -615,7 +615,8 @@ static bytes text_of_block(bytes in) {
   require(u32_at(head + 12) == 1 && flags <= (FLAG_ASCII | FLAG_COLUMNAR),
           "it has a newer version than this program");
   while (header.size > 0) { /* topics, ids and the like */
-    require(take_byte(&header) <= 0x84, "it has a required part that this program does not know");
+    const u8 type = take_byte(&header);
+    require(type <= 0x84 || type == 0x88, "it has a required part that this program does not know");
     take(&header, u32_at(take(&header, 4).data));
   }
   require(raw_bytes <= 4 * MIB, "its text is too long");

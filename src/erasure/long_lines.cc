@@ -33,16 +33,21 @@ bool other_parts::may_be_in(const ulid& min, const ulid& max) const {
   return matches_.meets(first_id_near(min), last_id_near(max));
 }
 
+bool other_parts::concerns(const ulid& id) const {
+  return by_stream_.contains(id.stream());
+}
+
 void other_parts::look_at(const record_view& r) {
-  const auto at = by_stream_.find(r.id.stream());
-  if (at == by_stream_.end()) return;
-  open_line& line = at->second;
-  if (!r.continuation || !comes_next_in_stream(line.last, r.id)) {
+  if (concerns(r.id)) look_at(key_of(r), r.continuation);
+}
+
+void other_parts::look_at(const record_key& key, bool continuation) {
+  open_line& line = by_stream_[key.id.stream()];
+  if (!continuation || !comes_next_in_stream(line.last, key.id)) {
     line.matches = false;
     line.parts.clear();
   }
-  line.last = r.id;
-  const record_key key = key_of(r);
+  line.last = key.id;
   if (matches_.has(key)) {
     line.matches = true;
   } else {

@@ -27,7 +27,7 @@ result<batch> load_from_file(const block_ref& ref, columnar_details* details) {
   if (!header) return with_context(place(ref), header.error());
   if (!header->placed)
     return fail(errc::corruption, place(ref) + ": was written for another place");
-  if (header->columnar != ref.columnar) {
+  if (header->columnar != ref.columnar || header->packed_ids != (ref.streams != nullptr)) {
     return fail(errc::corruption, place(ref) + ": its form differs from the index");
   }
   auto records = decode_block(bytes, text_check::whole, {}, details);

@@ -83,7 +83,10 @@ result<std::optional<streamed_block>> block_stream::read_block() {
     return std::optional<streamed_block>();
   }
   auto records = decode_block(bytes);
-  if (records) return std::optional(streamed_block{bytes, header->columnar, std::move(*records)});
+  if (records) {
+    return std::optional(
+        streamed_block{bytes, header->columnar, header->packed_ids, std::move(*records)});
+  }
   trouble_ = lost_block(at, *header, records.error().what);
   return std::optional<streamed_block>();
 }

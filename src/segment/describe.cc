@@ -196,6 +196,7 @@ result<segment_description> describe_store(env::filesystem& fs, const std::strin
   line(d.text, "kind", "store segment, format " + std::to_string(segment_format_version));
   line(d.text, "partition", format(f.partition));
   totals(d.text, f.digest.count, f.blocks.size(), f.raw_bytes, s.file_bytes, f.min, f.max);
+  if (f.by_service) line(d.text, "order", "by service: blocks overlap in time");
   describe_columns(f, d.text);
   line(d.text, "topics", listed(f.topics));
   line(d.text, "digest", to_hex(f.digest.sum));

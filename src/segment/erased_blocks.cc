@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/segment/block_reach.h"
+
 namespace oklog {
 namespace {
 
@@ -16,6 +18,7 @@ erased_lines listed_lines_of(const batch& records, const erased_records& list) {
 }
 
 result<erased_lines> listed_lines_in_file(const block_ref& ref, const erased_records& list) {
+  if (!may_hold_erased(ref, list)) return erased_lines();
   std::string buffer;
   TRY_LET(const std::string_view head, read_header_frame(ref, buffer));
   TRY_LET(const block_columns columns, decode_columns(head));
@@ -26,6 +29,13 @@ result<erased_lines> listed_lines_in_file(const block_ref& ref, const erased_rec
 }
 
 }  // namespace
+
+bool may_hold_erased(const block_ref& ref, const erased_records& list) {
+  if (list.closes_some(ref.min, ref.max, ref.topic)) return true;
+  const std::span<const record_key> keys = list.within(ref.min, ref.max);
+  if (keys.size() > ref.records) return true;  // reading its ids is faster
+  return std::ranges::any_of(keys, [&](const record_key& key) { return may_have_id(ref, key.id); });
+}
 
 bool has_erased_id(const std::vector<std::string>& topics, const std::vector<id_run>& runs,
                    const erased_records& list) {

@@ -6,10 +6,12 @@
 #include <tuple>
 
 #include "oklog/base/assert.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/file_header.h"
 #include "segment/file_window.h"
 #include "segment/footer.h"
 #include "segment/joined_filters.h"
+#include "segment/stream_lists.h"
 #include "segment/stream_section.h"
 
 namespace oklog {
@@ -20,31 +22,58 @@ struct block_of_part {
   std::size_t number = 0;
   const store_block* block = nullptr;
   const std::string* topic = nullptr;
+  // No other part may meet these ids: the block's, or in a part by service its whole topic's.
+  ulid min;
+  ulid max;
 };
 
-// In the order of the joined file. Those of one part keep theirs.
+std::vector<std::pair<ulid, ulid>> ids_by_topic(const store_footer& f) {
+  std::vector<std::pair<ulid, ulid>> ids(f.topics.size(), {ulid_max, ulid_min});
+  for (const store_block& b : f.blocks) {
+    auto& [min, max] = ids[b.topic];
+    min = std::min(min, b.header.min);
+    max = std::max(max, b.header.max);
+  }
+  return ids;
+}
+
+// In the order of the joined file. Those of one part keep theirs, as joined_filters needs it.
 std::vector<block_of_part> blocks_of_parts(const segment_parts& parts) {
   std::vector<block_of_part> all;
   for (std::size_t part = 0; part < parts.size(); ++part) {
     const store_footer& f = parts[part]->footer;
+    const auto topics = ids_by_topic(f);
     for (std::size_t i = 0; i < f.blocks.size(); ++i) {
-      all.push_back({part, i, &f.blocks[i], &f.topics[f.blocks[i].topic]});
+      const store_block& b = f.blocks[i];
+      const auto ids = f.by_service ? topics[b.topic] : std::pair(b.header.min, b.header.max);
+      all.push_back({part, i, &b, &f.topics[b.topic], ids.first, ids.second});
     }
   }
   std::stable_sort(all.begin(), all.end(), [](const block_of_part& a, const block_of_part& b) {
-    return std::tie(*a.topic, a.block->header.min) < std::tie(*b.topic, b.block->header.min);
+    return std::tie(*a.topic, a.min) < std::tie(*b.topic, b.min);
   });
   return all;
 }
 
+// With its ids in the form that the joined file needs.
+result<encoded_block> read_for_joining(const segment_parts& parts, const block_of_part& from,
+                                       bool by_service) {
+  encoded_block block{{}, from.block->header};
+  TRY(read_block(parts[from.part]->block(from.number), block.bytes));
+  TRY(set_packed_ids(block, by_service));
+  return block;
+}
+
 // Without filters, streams and the file's hash.
-store_footer joined_footer(const segment_parts& parts, const std::vector<block_of_part>& blocks) {
+result<store_footer> joined_footer(const segment_parts& parts,
+                                   const std::vector<block_of_part>& blocks) {
   store_footer f;
   f.partition = parts.front()->footer.partition;
   std::set<std::string> writers;
   for (const auto& part : parts) {
     writers.insert(part->footer.write_set.begin(), part->footer.write_set.end());
     f.digest.add(part->footer.digest);
+    f.by_service = f.by_service || part->footer.by_service;
     f.raw_bytes += part->footer.raw_bytes;
     f.min = std::min(f.min, part->footer.min);
     f.max = std::max(f.max, part->footer.max);
@@ -54,6 +83,11 @@ store_footer joined_footer(const segment_parts& parts, const std::vector<block_o
   for (const block_of_part& from : blocks) {
     if (f.topics.empty() || f.topics.back() != *from.topic) f.topics.push_back(*from.topic);
     store_block& b = f.blocks.emplace_back(*from.block);
+    if (f.by_service && !b.streams) {
+      TRY_LET(const encoded_block packed, read_for_joining(parts, from, true));
+      TRY_LET(b.streams, list_streams(packed.bytes));
+      b.header = packed.header;
+    }
     b.offset = offset;
     b.topic = static_cast<std::uint32_t>(f.topics.size() - 1);
     if (!parts[from.part]->footer.filters.readable()) {
@@ -157,8 +191,8 @@ class joined_file final : public env::file {
     piece_offset_ += piece_.size();
     if (next_block_ < blocks_.size()) {
       const block_of_part& b = blocks_[next_block_++];
-      TRY_LET(const std::string_view bytes, read_block(parts_[b.part]->block(b.number), piece_));
-      piece_.resize(bytes.size());
+      TRY_LET(encoded_block block, read_for_joining(parts_, b, footer_.by_service));
+      piece_ = std::move(block.bytes);
       place_block(piece_, piece_offset_, 0);
       return {};
     }
@@ -187,7 +221,7 @@ class joined_file final : public env::file {
 bool can_join(const segment_parts& parts) {
   const std::vector<block_of_part> blocks = blocks_of_parts(parts);
   const auto meet = [](const block_of_part& a, const block_of_part& b) {
-    return a.part != b.part && *a.topic == *b.topic && b.block->header.min <= a.block->header.max;
+    return a.part != b.part && *a.topic == *b.topic && b.min <= a.max;
   };
   return std::adjacent_find(blocks.begin(), blocks.end(), meet) == blocks.end();
 }
@@ -195,7 +229,7 @@ bool can_join(const segment_parts& parts) {
 result<joined_segment> join_segments(segment_parts parts) {
   ASSERT(!parts.empty() && can_join(parts), "only segments that do not overlap are joined");
   std::vector<block_of_part> blocks = blocks_of_parts(parts);
-  store_footer footer = joined_footer(parts, blocks);
+  TRY_LET(store_footer footer, joined_footer(parts, blocks));
   TRY_LET(written_streams streams, joined_streams(parts, footer.topics));
   joined_segment joined;
   joined.digest = footer.digest;

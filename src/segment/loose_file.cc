@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "oklog/record/without_erased.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/store_segment.h"
 #include "segment/file_window.h"
@@ -153,7 +154,9 @@ class loose_copier {
     if (kept.records() == records.records() && parts_.labels().empty()) {
       TRY_LET(bytes, parts_.bytes_of(p));
     } else {
-      bytes = encode_block(kept, block_compression_level).bytes;
+      encoded_block block = encode_block(kept, block_compression_level);
+      TRY(set_packed_ids(block, p.header->packed_ids));  // tells a rebuild the layout (rule L3)
+      bytes = std::move(block.bytes);
     }
     // A block that was written to the wrong place must not count from now on either.
     place_block(bytes, p.header->placed ? size_ : size_ + 1, size_);

@@ -1,6 +1,8 @@
 #include "oklog/segment/rebuild.h"
 
 #include <algorithm>
+#include <iterator>
+#include <optional>
 
 #include "oklog/base/bytes.h"
 #include "oklog/record/without_erased.h"
@@ -19,6 +21,34 @@ bool ends_blocks(std::string_view probe) {
   return get_int<std::uint32_t>(probe.data()) == about_magic &&
          (tag == filters_tag || tag == footer_tag);
 }
+
+// The blocks of one topic of a file by service. Their order proves nothing, so a block that has
+// strayed in from another file is told by its records (rule L1). Takes 8 bytes for each.
+class distinct_blocks {
+ public:
+  // False, and it is not added, if an earlier block has one of its records.
+  bool add(const batch& records) {
+    hashed_block fresh{records.min(), records.max(), {}};
+    fresh.hashes.reserve(records.records());
+    records.for_each([&](const record_view& r) { fresh.hashes.push_back(key_of(r).hash.lo); });
+    std::ranges::sort(fresh.hashes);
+    std::vector<std::uint64_t> twice;
+    for (const hashed_block& b : blocks_) {
+      if (b.max < fresh.min || fresh.max < b.min) continue;
+      std::ranges::set_intersection(b.hashes, fresh.hashes, std::back_inserter(twice));
+    }
+    if (twice.empty()) blocks_.push_back(std::move(fresh));
+    return twice.empty();
+  }
+
+ private:
+  struct hashed_block {
+    ulid min;
+    ulid max;
+    std::vector<std::uint64_t> hashes;
+  };
+  std::vector<hashed_block> blocks_;
+};
 
 class rebuilder {
  public:
@@ -90,17 +120,30 @@ class rebuilder {
     const bool of_store = records.topics().size() == 1 && window_of(header.min) == where_.window &&
                           window_of(header.max) == where_.window;
     if (!of_store) return fail(errc::corruption, "no block of this partition");
-    const std::string& topic = records.topics().front();
-    if (topic < topic_ || (topic == topic_ && header.min < max_)) {
-      return fail(errc::corruption, "out of order");
+    if (topic_.empty() && header.packed_ids) {
+      to_.set_by_service();
+      by_service_.emplace();
     }
-    topic_ = topic;
-    max_ = header.max;
+    TRY(follow(records));
     const std::optional<batch> rest = without_erased(records, listed_);
     if (!rest) return append({std::string(bytes), header}, records, details.ids);
     any_erased_ = true;
     if (rest->empty()) return {};
     return append(encode_block(*rest, block_compression_level, {}), *rest, {});
+  }
+
+  result<> follow(const batch& records) {
+    const std::string& topic = records.topics().front();
+    if (topic < topic_ || (!by_service_ && topic == topic_ && records.min() < max_)) {
+      return fail(errc::corruption, "out of order");
+    }
+    if (by_service_ && topic != topic_) by_service_.emplace();
+    if (by_service_ && !by_service_->add(records)) {
+      return fail(errc::corruption, "it repeats records of another block");
+    }
+    topic_ = topic;
+    max_ = records.max();
+    return {};
   }
 
   result<> append(encoded_block block, const batch& records,
@@ -119,6 +162,7 @@ class rebuilder {
   bool any_erased_ = false;
   std::string topic_;
   ulid max_;
+  std::optional<distinct_blocks> by_service_;  // the first block decides (rule L3)
   std::uint64_t end_ = 0;
 };
 

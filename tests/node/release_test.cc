@@ -3,6 +3,7 @@
 
 #include "node/some_nodes.h"
 #include "oklog/store/placement.h"
+#include "store/asked_records.h"
 
 namespace oklog::node_test {
 namespace {
@@ -277,8 +278,7 @@ TEST_CASE("K13: a store that is letting go of a copy itself confirms nothing of 
   c.world.run_for(minutes(5));                                   // settled
   CHECK(asked.has_digest(where, digest, {}) == api::holding::yes);
   CHECK(asked.has_digest({where.window + 1, 0}, digest, {}) == api::holding::no);
-  const block_ref block = c[0].storer->log().live().front()->block(0);
-  const some_records rows = records_of(block, 100)->front();
+  const some_records rows = asked_records(*c[0].storer->log().live().front(), 100)->front();
   CHECK(c.world.run(asked.has_records(where, rows)) == api::holding::yes);
   auto job = c[1].storer->log().begin_mark(where, true);
   REQUIRE(job);

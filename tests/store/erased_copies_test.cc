@@ -4,6 +4,7 @@
 #include "oklog/store/erased_findings.h"
 #include "oklog/store/erasure_checks.h"
 #include "oklog/store/segment_rewrite.h"
+#include "store/asked_records.h"
 #include "store/store_world.h"
 
 namespace oklog::test::erased_copies {
@@ -145,14 +146,14 @@ TEST_CASE("E8: nobody is asked for a listed record, and whoever lists one holds 
   listing_store holder(kept_lines);
   const erased_records listed = list_of_records(listed_lines);
   const auto held = [&](const erased_records& asker_lists, const erased_records& holder_lists) {
-    const some_records asked = records_of(asker.first()->block(0), 1000, asker_lists)->at(0);
+    const some_records asked = asked_records(*asker.first(), 1000, asker_lists)->at(0);
     return hold(holder.world.log().live(), asked, holder_lists).value();
   };
   CHECK(!held({}, {}));
   CHECK(held(listed, {}));
   CHECK(held(listed, listed));
 
-  some_records asked = records_of(asker.first()->block(0), 1000)->at(0);
+  some_records asked = asked_records(*asker.first(), 1000)->at(0);
   asked.labels.clear();
   CHECK(hold(holder.world.log().live(), asked, listed).value());
   listing_store short_of_one({kept_lines.begin() + 1, kept_lines.end()});

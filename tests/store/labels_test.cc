@@ -6,6 +6,7 @@
 #include "oklog/base/prng.h"
 #include "oklog/store/containment.h"
 #include "oklog/store/damage.h"
+#include "store/asked_records.h"
 #include "store/store_world.h"
 
 using namespace oklog;
@@ -294,7 +295,7 @@ TEST_CASE("K13: a store confirms records only with the labels that the other one
   for (store_world* w : {&asking, &knowing}) REQUIRE(w->consume({labelled_file(records, known)}));
   REQUIRE(ignorant.consume(records));
   const segment_ptr own = asking.log().live().front();
-  const auto rows = records_of(own->block(0), 100);
+  const auto rows = asked_records(*own, 100);
   REQUIRE(rows);
   REQUIRE(rows->size() >= 3);
   for (const some_records& row : *rows) {

@@ -2,6 +2,7 @@
 #include "oklog/store/release.h"
 
 #include "oklog/store/containment.h"
+#include "store/asked_records.h"
 #include "store/store_world.h"
 
 using namespace oklog;
@@ -116,7 +117,7 @@ TEST_CASE("K12: what was let go of says nothing of retention, and is purged like
 TEST_CASE("K13: held is what sound segments hold, record by record", "[store]") {
   releasing_store s;
   const segment_ptr first = s.world.log().live().front();
-  const auto rows = records_of(first->block(0), 100);
+  const auto rows = asked_records(*first, 100);
   REQUIRE(rows);
   REQUIRE(rows->size() == (first->footer.blocks[0].header.records + 99) / 100);
   sim::disk disk;

@@ -117,7 +117,8 @@ class segment_printer {
 
   bool print_block(const streamed_block& block) {
     if (!erased_ || !erased_->meets(block.records.min(), block.records.max())) {
-      return print_records(block.records, block.columnar ? std::string_view() : block.bytes);
+      const bool of_store = block.columnar || block.packed_ids;
+      return print_records(block.records, of_store ? std::string_view() : block.bytes);
     }
     batch rest;
     block.records.for_each([&](const record_view& r) {
@@ -126,7 +127,7 @@ class segment_printer {
     return rest.records() == 0 || print_records(rest, {});
   }
 
-  // `as_text`: their block, if it is at hand and has no columns.
+  // `as_text`: their block, if it is at hand and every version can read it.
   bool print_records(const batch& records, std::string_view as_text) {
     if (output_ == cat_output::lines) return write(records.text());
     if (output_ == cat_output::safe_lines) return write(printable_lines(records.text()));

@@ -25,6 +25,9 @@ class other_parts {
   bool may_be_in(const ulid& min, const ulid& max) const;
   // The records of each stream must come in ascending order.
   void look_at(const record_view& r);
+  // For a caller that has to sort them first: whether a record matters, and the same by its key.
+  bool concerns(const ulid& id) const;
+  void look_at(const record_key& key, bool continuation);
   // Appends the parts that are neither matches nor `listed`.
   void append_to(std::vector<record_key>& keys, const erased_records& listed) const;
 

@@ -14,6 +14,7 @@ namespace oklog {
 struct streamed_block {
   std::string_view bytes;  // valid until the next call
   bool columnar = false;
+  bool packed_ids = false;
   batch records;
 };
 

@@ -10,6 +10,8 @@
 
 namespace oklog {
 
+// Whether the block may have an erased record, by what the index says of it.
+bool may_hold_erased(const block_ref& ref, const erased_records& list);
 // Whether one of these runs may have an erased record.
 bool has_erased_id(const std::vector<std::string>& topics, const std::vector<id_run>& runs,
                    const erased_records& list);

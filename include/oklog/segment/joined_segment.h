@@ -1,7 +1,7 @@
 // Store segments of one partition that do not overlap, read as the one file that holds them all.
 // Blocks and filters are copied without being decoded, and the bytes are made while they are read:
 // so it takes no room on a disk, and little time and memory. Tables of shapes are left out.
-// Blocking; one thread at a time.
+// The file is by service if any part is. Blocking; one thread at a time.
 #pragma once
 
 #include <memory>
@@ -22,7 +22,8 @@ struct joined_segment {
   set_digest labels;
 };
 
-// Whether, within each topic, no block meets a block of another part.
+// Whether, within each topic, no block meets a block of another part. In a part by service
+// the blocks of a topic count as one.
 bool can_join(const segment_parts& parts);
 // Damage in a block is copied: see check_file_hash(). REQUIRES: can_join(), at least one part.
 // Errors, also of reading the file: io, corruption.

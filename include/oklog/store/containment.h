@@ -15,9 +15,10 @@ namespace oklog {
 //
 // A block that can be read is compared record by record. Of a damaged one the ids may be readable
 // while the text is not, or the text while the ids are not; else its topic and range are known from
-// the footer. What the others hold there is what it held if, all blocks together, count and sum are
-// those of its footer (rule K2), where need be without some streams that lie between: so nothing is
-// taken on trust, and what cannot be shown counts as not held.
+// the footer, and in a file by service its streams. What the others hold there is what it held if,
+// all blocks together, count and sum are those of its footer (rule K2), where need be without some
+// streams that lie between: so nothing is taken on trust, and what cannot be shown counts as not
+// held.
 //
 // Error: io or corruption where the others cannot be read.
 result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,
@@ -35,9 +36,29 @@ struct some_records {
   std::vector<hash128> hashes;
   std::vector<hash128> labels = {};
 };
-// Of a store's block, without listed ones, at most `most` hashes in each. Errors: io, corruption.
-result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
-                                             const erased_records& listed = {});
+
+// Collects the records of many blocks of a segment, and gives them out by spans of time. Where
+// blocks overlap (rule L1), a question for each would have hold() decode each byte dozens of times.
+class record_spans {
+ public:
+  // `of` outlives it. A span has at most `most` hashes.
+  record_spans(const store_segment& of, std::size_t most) : footer_(of.footer), most_(most) {}
+
+  // Adds the block's records that are not listed, and ends it. Errors: io, corruption.
+  result<std::vector<some_records>> read(const block_ref& block, const erased_records& listed);
+
+  void add(const record_view& r);
+  // The spans that are due; after the last block none is left. REQUIRES: it is called for each
+  // block, in the file's order. Errors, of reading `block.labels`: io, corruption.
+  result<std::vector<some_records>> end_block(const block_ref& block);
+
+ private:
+  const store_footer& footer_;
+  std::size_t most_;
+  std::vector<record_key> keys_;
+  std::uint64_t text_bytes_ = 0;  // of their records
+};
+
 // Whether every one of them is in these segments of one partition, and the labels are known there
 // of such records. Errors: io, corruption.
 result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,

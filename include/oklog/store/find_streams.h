@@ -57,7 +57,6 @@ class stream_finder {
     std::uint64_t first_ms = ulid::ms_max;
     std::uint64_t last_ms = 0;
     std::vector<std::size_t> meeting;  // the ones that meet the query's time
-    std::uint64_t meeting_lines = 0;
   };
 
   bool in_range(std::uint64_t ms) const { return q_.from.ms() <= ms && ms <= q_.to.ms(); }

@@ -18,12 +18,13 @@ env::awaitable<result<bool>> record_question::ask(std::string store,
   const auto api = members_.api_of_store(store);
   if (!api) co_return false;
   for (const segment_ptr& segment : segments) {
+    record_spans spans(*segment, api::confirm_hashes_max);
     for (std::size_t i = 0; i < segment->footer.blocks.size(); ++i) {
       const bool stopped = co_await env::is_cancelled();
       if (stopped) co_return fail(errc::cancelled, "stopped");
       const block_ref ref = segment->block(i);
       const erased_ptr listed = log_.erasures().in_force()->listed;
-      const auto read = [&] { return records_of(ref, api::confirm_hashes_max, *listed); };
+      const auto read = [&] { return spans.read(ref, *listed); };
       auto rows = co_await env::offload(env_.loop, read, env::lane::search);
       if (!rows) {
         (void)log_.note_damage(segment->name, rows.error().what);

@@ -1,5 +1,7 @@
 #include "oklog/store/erased_findings.h"
 
+#include <algorithm>
+
 #include "oklog/erasure/long_lines.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
@@ -27,15 +29,22 @@ block_ref ref_in_memory(const batch& records) {
   return ref;
 }
 
-// Rule E1: the parts of a long line are usually in different blocks.
+// Rule E1: the parts of a long line are usually in different blocks, in any order (rule L1).
 result<> add_parts_in_file(env::filesystem& fs, const std::string& dir, const std::string& name,
                            const erased_records& listed, late_records& late) {
   for (auto& [erasure, keys] : late) {
     other_parts parts(keys);
-    const auto look = [&parts](const batch& records) {
-      records.for_each([&parts](const record_view& r) { parts.look_at(r); });
+    std::vector<std::pair<record_key, bool>> near;  // and whether it is a continuation
+    const auto look = [&](const batch& records) {
+      if (!parts.may_be_in(records.min(), records.max())) return;
+      records.for_each([&](const record_view& r) {
+        if (parts.concerns(r.id)) near.emplace_back(key_of(r), r.continuation);
+      });
     };
     TRY(read_loose_file(fs, dir, name, look));
+    std::ranges::sort(near);
+    near.erase(std::unique(near.begin(), near.end()), near.end());
+    for (const auto& [key, continuation] : near) parts.look_at(key, continuation);
     parts.append_to(keys, listed);
   }
   return {};

@@ -65,7 +65,7 @@ class holding_finder {
 
   // From the block's header alone.
   result<bool> may_have_erased(const block_ref& ref) {
-    if (!listed_.meets(ref.min, ref.max, ref.topic)) return false;
+    if (!may_hold_erased(ref, listed_)) return false;
     TRY_LET(const std::string_view frame, read_header_frame(ref, buffer_));
     TRY_LET(const block_columns ids, decode_columns(frame));
     return has_erased_id(ids.topics, ids.runs, listed_);

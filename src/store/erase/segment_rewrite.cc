@@ -43,6 +43,7 @@ class segment_rewrite::work {
     filters_.emplace(*from_);
     TRY_LET(writer_,
             store_segment_writer::create(fs_, to_.dir, f.partition, f.write_set, to_.unique));
+    if (f.by_service) writer_->set_by_service();
     if (!from_->streams) return {};
     TRY_LET(streams_, from_->streams->table());
     TRY_LET(shares_, shares_without(streams_->shares, held_->shares));

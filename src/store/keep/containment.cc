@@ -1,5 +1,6 @@
 #include "oklog/store/containment.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,16 +10,15 @@
 #include "oklog/record/label_digest.h"
 #include "oklog/record/record.h"
 #include "oklog/segment/block.h"
+#include "oklog/segment/block_reach.h"
 #include "oklog/segment/block_ref.h"
 
 namespace oklog {
 
-// What can still be known of the records of a block, some bytes of which may be bad: their hashes,
-// where it can be read; their ids, where its columns can, one flipped bit in them put right; their
-// texts, where only its header is bad; or nothing but what the footer says. It tells which records
-// of others may be the block's; that they are is for count and sum to prove (rule K2).
-hash128 hash_of(const record_view& r);
-
+// What can still be known of the records of a damaged block: their ids, where its columns can be
+// read, one flipped bit in them put right; their texts, where only its header is bad; or nothing
+// but what the footer says. It tells which records of others may be the block's; that they are is
+// for count and sum to prove (rule K2).
 class block_remains {
  public:
   explicit block_remains(const block_ref& ref);
@@ -26,17 +26,15 @@ class block_remains {
   block_remains& operator=(const block_remains&) = delete;
 
   // Whether a record of its topic, between its ids, may be one of its own.
-  bool may_have(const record_view& r, const hash128& hash) const;
+  bool may_have(const record_view& r) const;
   // The same for a record of any topic, whose text is not known.
   bool may_have(const record_key& key) const;
-  bool readable() const { return hashes_.has_value(); }
   // Nothing else can be.
-  bool sure() const { return hashes_ || ids_; }
+  bool sure() const { return ids_.has_value(); }
 
  private:
   bool has_text(std::string_view text) const;
 
-  std::optional<std::set<hash128>> hashes_;
   std::optional<std::set<ulid>> ids_;
   std::optional<std::string> text_;
   std::set<std::string_view> lines_;  // of text_
@@ -71,7 +69,7 @@ result<> for_each_between(const std::vector<segment_ptr>& segments, const std::s
       if (ref.topic != topic) continue;
       TRY_LET(const batch records, load_block(ref));
       records.for_each([&](const record_view& r) {
-        if (min <= r.id && r.id <= max) fn(r, hash_of(r));
+        if (min <= r.id && r.id <= max) fn(r, key_of(r).hash);
       });
     }
   }
@@ -79,6 +77,10 @@ result<> for_each_between(const std::vector<segment_ptr>& segments, const std::s
 }
 
 constexpr std::size_t streams_max = 12;  // all subsets of which are tried
+// What record_spans collects before it sorts: 16 MB of memory, and a second's work for hold().
+constexpr std::size_t span_keys_max = 500'000;
+constexpr std::uint64_t span_text_bytes_max = std::uint64_t{128} << 20;
+constexpr std::size_t own_span_hashes_max = 100'000;
 
 // What others hold of a segment, and what of it may only look like the segment's: of a block of
 // which neither ids nor all texts tell its records from others between them.
@@ -95,6 +97,9 @@ struct held_records {
   std::set<std::uint64_t> closed_streams;
   std::uint64_t closed_unread = 0;
   bool all_others_read = true;  // no other block is damaged
+  bool some_missing = false;    // of a readable block
+  // By damaged block: the hashes of the records that `all` has for it.
+  std::map<std::size_t, std::vector<hash128>> of_damaged;
 
   void add(const record_view& r, bool sure) {
     all.add(r);
@@ -120,47 +125,72 @@ result<std::set<std::uint64_t>> streams_of_other_topics(const std::vector<segmen
   return streams;
 }
 
-// Adds the records of a readable block that lie in closed ranges to `held`, and to `seen`.
-result<> add_closed(const block_ref& of, const erased_records& listed, held_records& held,
-                    std::set<hash128>& seen) {
-  TRY_LET(const batch records, load_block(of));
+// `asked` gets the records that the others must hold.
+void add_readable(const batch& records, const erased_records& listed, held_records& held,
+                  record_spans& asked) {
   records.for_each([&](const record_view& r) {
-    if (listed.closes_all(r.id, r.id, r.topic) == nullptr) return;
-    held.closed.add(r);
-    held.closed_streams.insert(r.id.stream());
-    seen.insert(hash_of(r));
+    if (listed.closes_all(r.id, r.id, r.topic) != nullptr) {
+      held.closed.add(r);
+      held.closed_streams.insert(r.id.stream());
+    } else if (listed.has(r)) {
+      held.listed.insert(key_of(r));
+    } else {
+      held.add(r, true);
+      asked.add(r);
+    }
   });
-  return {};
 }
 
-// Adds what the others hold of one block.
-result<> add_held(const std::vector<segment_ptr>& others, const block_ref& of,
-                  const erased_records& listed, held_records& held) {
-  const block_remains remains(of);
-  if (!remains.readable() && listed.closes_all(of.min, of.max, of.topic) != nullptr) {
+// The records that look like those of a damaged block, but count for another block of its file.
+std::set<hash128> counted_beside(const store_segment& file, const block_ref& of,
+                                 const held_records& held) {
+  std::set<hash128> counted;
+  for (const std::size_t i : blocks_sharing_ids(file.footer, of)) {
+    if (const auto damaged = held.of_damaged.find(i); damaged != held.of_damaged.end()) {
+      counted.insert(damaged->second.begin(), damaged->second.end());
+    } else if (const auto records = load_block(file.block(i))) {
+      records->for_each([&](const record_view& r) {
+        if (may_have_id(of, r.id)) counted.insert(key_of(r).hash);
+      });
+    }
+  }
+  return counted;
+}
+
+// Adds what the others hold of one damaged block.
+result<> add_damaged(const std::vector<segment_ptr>& others, const store_segment& file,
+                     const block_ref& of, const erased_records& listed, held_records& held) {
+  if (listed.closes_all(of.min, of.max, of.topic) != nullptr) {
     held.closed_unread += of.records;
     return {};
   }
-  held.all_others_read = held.all_others_read && remains.readable();
-  std::set<hash128> seen;
-  if (remains.readable() && listed.closes_some(of.min, of.max, of.topic)) {
-    TRY(add_closed(of, listed, held, seen));
-  }
+  held.all_others_read = false;
+  const block_remains remains(of);
+  std::vector<hash128>& own = held.of_damaged[of.number];
+  std::set<hash128> seen = counted_beside(file, of, held);
   std::set<std::uint64_t> foreign;
   if (!remains.sure() && listed.meets(of.min, of.max)) {
     TRY_LET(foreign, streams_of_other_topics(others, of));
   }
   for (const record_key& key : listed.within(of.min, of.max)) {
-    if (!seen.insert(key.hash).second) continue;
-    if (!remains.may_have(key) || foreign.contains(key.id.stream())) continue;
-    (remains.readable() ? held.listed : held.perhaps_listed).insert(key);
+    if (!may_have_id(of, key.id) || !seen.insert(key.hash).second) continue;
+    if (remains.may_have(key) && !foreign.contains(key.id.stream()))
+      held.perhaps_listed.insert(key);
   }
-  const auto any = [](const store_segment&) { return result<>(); };
-  return for_each_between(others, of.topic, of.min, of.max, any,
-                          [&](const record_view& r, const hash128& hash) {
-                            if (!remains.may_have(r, hash) || !seen.insert(hash).second) return;
-                            held.add(r, remains.sure());
-                          });
+  const auto look = [&](const record_view& r) {
+    if (!may_have_id(of, r.id) || !remains.may_have(r)) return;
+    const hash128 hash = key_of(r).hash;
+    if (!seen.insert(hash).second) return;
+    own.push_back(hash);
+    held.add(r, remains.sure());
+  };
+  for (const segment_ptr& s : others) {
+    for (const std::size_t i : blocks_sharing_ids(s->footer, of)) {
+      TRY_LET(const batch records, load_block(s->block(i)));
+      records.for_each(look);
+    }
+  }
+  return {};
 }
 
 // Whether some of the streams together are `rest`, count and sum.
@@ -207,6 +237,7 @@ bool adds_up(const set_digest& held, const std::vector<set_digest>& doubtful,
 
 // The segment may have been written before the erasure, after it, or between two of them.
 bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
+  if (held.some_missing) return false;
   set_digest all = held.all;
   for (const record_key& key : held.listed) all.add(set_digest{1, key.hash});
   all.add(held.closed);
@@ -233,8 +264,22 @@ bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
 result<held_records> held_of(const std::vector<segment_ptr>& others, const store_segment& of,
                              const erased_records& listed) {
   held_records held;
+  record_spans asked(of, own_span_hashes_max);
   for (std::size_t i = 0; i < of.footer.blocks.size(); ++i) {
-    TRY(add_held(others, of.block(i), listed, held));
+    block_ref block = of.block(i);
+    block.labels = nullptr;  // they may be damaged: see know_labels_of()
+    const auto records = load_block(block);
+    if (records && records->records() == block.records) {
+      add_readable(*records, listed, held, asked);
+    } else {
+      TRY(add_damaged(others, of, block, listed, held));
+    }
+    TRY_LET(const auto spans, asked.end_block(block));
+    for (const some_records& span : spans) {
+      TRY_LET(const bool there, hold(others, span));
+      held.some_missing = !there;
+      if (!there) return held;
+    }
   }
   return held;
 }
@@ -261,26 +306,48 @@ result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_seg
   return know_labels_of(others, of, erased);
 }
 
-result<std::vector<some_records>> records_of(const block_ref& block, std::size_t most,
-                                             const erased_records& listed) {
-  std::vector<some_records> rows;
-  if (listed.closes_all(block.min, block.max, block.topic) != nullptr) return rows;
-  TRY_LET(const batch records, load_block(block));
+result<std::vector<some_records>> record_spans::read(const block_ref& block,
+                                                     const erased_records& listed) {
+  if (listed.closes_all(block.min, block.max, block.topic) == nullptr) {
+    TRY_LET(const batch records, load_block(block));
+    records.for_each([&](const record_view& r) {
+      if (!listed.has(r)) add(r);
+    });
+  }
+  return end_block(block);
+}
+
+void record_spans::add(const record_view& r) {
+  keys_.push_back(key_of(r));
+  text_bytes_ += r.text.size();
+}
+
+result<std::vector<some_records>> record_spans::end_block(const block_ref& block) {
+  const std::vector<store_block>& all = footer_.blocks;
+  const std::size_t next = std::size_t{block.number} + 1;
+  const bool ends_topic = next == all.size() || all[next].topic != all[block.number].topic;
+  const bool due =
+      ends_topic || keys_.size() >= span_keys_max || text_bytes_ >= span_text_bytes_max;
+  std::vector<some_records> spans;
+  if (!due || keys_.empty()) return spans;
   TRY_LET(const auto known, labels_in(block.labels.get()));
-  std::set<std::uint64_t> streams;  // of the last row
-  records.for_each([&](const record_view& r) {
-    if (listed.has(r)) return;
-    if (rows.empty() || rows.back().hashes.size() + rows.back().labels.size() >= most) {
-      rows.push_back({block.topic, block.min, block.max, {}});
+  std::ranges::sort(keys_);
+  std::set<std::uint64_t> streams;  // of the last span
+  for (const record_key& key : keys_) {
+    if (spans.empty() || spans.back().hashes.size() + spans.back().labels.size() >= most_) {
+      spans.push_back({block.topic, key.id, key.id, {}});
       streams.clear();
     }
-    some_records& row = rows.back();
-    row.hashes.push_back(hash_of(r));
-    if (known->empty() || !streams.insert(r.id.stream()).second) return;
-    for_each_label_hash(*known, r.id.stream(),
-                        [&row](const hash128& h) { row.labels.push_back(h); });
-  });
-  return rows;
+    some_records& span = spans.back();
+    span.max = key.id;
+    span.hashes.push_back(key.hash);
+    if (known->empty() || !streams.insert(key.id.stream()).second) continue;
+    for_each_label_hash(*known, key.id.stream(),
+                        [&span](const hash128& h) { span.labels.push_back(h); });
+  }
+  keys_.clear();
+  text_bytes_ = 0;
+  return spans;
 }
 
 result<bool> hold(const std::vector<segment_ptr>& segments, const some_records& records,
@@ -344,20 +411,7 @@ std::optional<std::set<ulid>> ids_of(const block_ref& ref) {
 
 }  // namespace
 
-hash128 hash_of(const record_view& r) {
-  set_digest one;
-  one.add(r);
-  return one.sum;
-}
-
-block_remains::block_remains(const block_ref& ref) {
-  const auto records = load_block(ref);
-  if (records && records->records() == ref.records) {
-    hashes_.emplace();
-    records->for_each([this](const record_view& r) { hashes_->insert(hash_of(r)); });
-    return;
-  }
-  ids_ = ids_of(ref);
+block_remains::block_remains(const block_ref& ref) : ids_(ids_of(ref)) {
   if (ids_) return;
   auto text = load_text_alone(ref);
   if (!text) return;
@@ -374,14 +428,12 @@ bool block_remains::has_text(std::string_view text) const {
   return text_->find(std::string(text) + '\n') != text_->npos;
 }
 
-bool block_remains::may_have(const record_view& r, const hash128& hash) const {
-  if (hashes_) return hashes_->contains(hash);
+bool block_remains::may_have(const record_view& r) const {
   if (ids_) return ids_->contains(r.id);
   return !text_ || has_text(r.text);
 }
 
 bool block_remains::may_have(const record_key& key) const {
-  if (hashes_) return hashes_->contains(key.hash);
   return !ids_ || ids_->contains(key.id);
 }
 

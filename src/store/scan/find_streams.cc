@@ -114,7 +114,6 @@ stream_finder::topic_blocks stream_finder::blocks_of(const store_segment& segmen
     found.last_ms = std::max(found.last_ms, h.max.ms());
     if (h.max < q_.from || q_.to < h.min) continue;
     found.meeting.push_back(number);
-    found.meeting_lines += h.records;
   }
   return found;
 }
@@ -147,11 +146,20 @@ void stream_finder::add_topic(const store_segment& segment, std::uint32_t topic,
   wanted_streams streams =
       streams_of(segment.footer.topics[topic], topic, table, blocks.whole, erased);
   if (streams.empty()) return;
+  const auto is_wanted = [&](std::uint64_t id) { return table == nullptr || streams.contains(id); };
+  std::vector<std::size_t> holders;
+  std::uint64_t lines = 0;
+  for (const std::size_t i : blocks.meeting) {
+    const store_block& b = segment.footer.blocks[i];
+    if (b.streams && std::ranges::none_of(*b.streams, is_wanted)) continue;
+    holders.push_back(i);
+    lines += b.header.records;
+  }
   const bool inside = in_range(blocks.first_ms) && in_range(blocks.last_ms);
   if (inside && axis_.bucket_of(blocks.first_ms) == axis_.bucket_of(blocks.last_ms)) {
     for (auto& [id, s] : streams) s.spans[axis_.bucket_of(blocks.first_ms)] = s.whole;
-  } else if (spend(inside ? left_.inner_ids : left_.edge_ids, blocks.meeting_lines)) {
-    for (const std::size_t i : blocks.meeting) {
+  } else if (spend(inside ? left_.inner_ids : left_.edge_ids, lines)) {
+    for (const std::size_t i : holders) {
       count_ids(segment.block(i), table == nullptr, streams);
     }
   } else {

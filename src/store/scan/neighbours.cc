@@ -5,6 +5,7 @@
 
 #include "oklog/base/hash.h"
 #include "oklog/record/pushed_labels.h"
+#include "oklog/segment/block_reach.h"
 #include "oklog/segment/erased_blocks.h"
 #include "oklog/store/context.h"
 #include "store/scan/scan_ids.h"
@@ -36,6 +37,11 @@ std::tuple<std::uint32_t, std::uint64_t, std::uint64_t> order_of_run(const id_ru
                                                                      bool by_stream) {
   if (!by_stream) return {0, 0, run.ms};
   return {run.topic, source, run.ms};
+}
+
+std::uint64_t source_by_labels(std::uint64_t stream, const labels_table& known) {
+  const labels_ptr* const labels = known ? known->find(stream) : nullptr;
+  return labels != nullptr ? context_source(stream, labels->get()) : stream;
 }
 
 }  // namespace
@@ -102,6 +108,20 @@ const neighbours::row& neighbours::row_of(const neighbourhood& of) const {
   return at == rows_.end() ? rows_.find("")->second : at->second;
 }
 
+bool neighbours::may_hold(const neighbourhood& of, const block_ref& ref) {
+  if (of.all() || !ref.streams) return true;
+  if (!of.is_process()) return may_have_stream(ref, of.stream);
+  const auto [sources, fresh] = sources_.try_emplace(ref.streams.get());
+  if (fresh) {
+    const labels_table labels = labels_of(ref, {});
+    for (const std::uint64_t stream : *ref.streams) {
+      sources->second.push_back(source_by_labels(stream, labels));
+    }
+    std::ranges::sort(sources->second);
+  }
+  return std::ranges::binary_search(sources->second, of.stream);
+}
+
 const std::vector<neighbours::placed_run>& neighbours::ordered_runs(open_block& b,
                                                                     const neighbourhood& of) const {
   const bool by_stream = !of.all();
@@ -109,8 +129,7 @@ const std::vector<neighbours::placed_run>& neighbours::ordered_runs(open_block& 
   std::vector<placed_run>& order = by_stream ? by_source : b.by_time;
   if (!order.empty()) return order;
   const auto source_of = [&](std::uint64_t stream) {
-    const labels_ptr* const labels = of.is_process() && b.labels ? b.labels->find(stream) : nullptr;
-    return labels != nullptr ? context_source(stream, labels->get()) : stream;
+    return of.is_process() ? source_by_labels(stream, b.labels) : stream;
   };
   const std::vector<id_run>& runs = b.columns.runs;
   std::uint32_t first = 0;
@@ -163,7 +182,7 @@ std::optional<record_place> neighbours::next(const neighbourhood& of, const ulid
     const std::size_t block = r.by_min[i];
     const block_ref& ref = blocks_[block];
     if (ref.min.ms() > id.ms() + reach_ms_ || (best && best->id < ref.min)) break;
-    if (ref.max <= id) continue;
+    if (ref.max <= id || !may_hold(of, ref)) continue;
     if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
     look_into(of, block, id.ms(), true, [&](const id_run& run, std::uint32_t first) {
       if (last_of(run) <= id) return;
@@ -185,7 +204,7 @@ std::optional<record_place> neighbours::previous(const neighbourhood& of, const 
     const std::size_t block = r.by_max[i];
     const block_ref& ref = blocks_[block];
     if (ref.max.ms() < below(id.ms(), reach_ms_) || (best && ref.max < best->id)) break;
-    if (id <= ref.min) continue;
+    if (id <= ref.min || !may_hold(of, ref)) continue;
     if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
     look_into(of, block, id.ms(), false, [&](const id_run& run, std::uint32_t first) {
       if (id <= first_of(run)) return;
@@ -277,8 +296,9 @@ result<std::string_view> neighbours::text_of(const record_place& at, open_block&
     // The texts that were not used for longest go; their columns stay.
     for (auto i = open_.rbegin(); text_bytes_ > open_text_max && &i->second != &b; ++i) {
       text_bytes_ -= i->second.text.size();
-      i->second.text = {};
+      std::string().swap(i->second.text);
       i->second.begins = {};
+      i->second.line_costs = 0;  // or blocks that take turns are assembled for each line
     }
   }
   const std::size_t begin = b.begins[at.record];

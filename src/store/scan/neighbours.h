@@ -24,8 +24,8 @@ class neighbours final : public neighbour_finder {
   // `q` outlives it. At most `reaches` times context_reach away.
   neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches = 1);
 
-  // Of the context_blocks_max nearest blocks. One that cannot be read is passed over and noted;
-  // record_place::block is an index into the blocks given.
+  // Of the context_blocks_max nearest blocks that may have the stream. One that cannot be read is
+  // passed over and noted; record_place::block is an index into the blocks given.
   std::optional<record_place> next(const neighbourhood& of, const ulid& id) override;
   std::optional<record_place> previous(const neighbourhood& of, const ulid& id) override;
   std::optional<record_view> view(const neighbourhood& of, const record_place& at) override;
@@ -64,7 +64,7 @@ class neighbours final : public neighbour_finder {
   result<> load_text(const block_ref& ref, open_block& b);
   result<std::string_view> text_of(const record_place& at, open_block& b);
   result<std::string_view> single_line(const block_ref& ref, std::uint32_t record);
-  bool may_hold(const neighbourhood& of, std::size_t block) const;
+  bool may_hold(const neighbourhood& of, const block_ref& ref);
   void note_failure(std::size_t block, const error& why);
   const std::vector<placed_run>& ordered_runs(open_block& b, const neighbourhood& of) const;
   template <class Better>
@@ -75,6 +75,7 @@ class neighbours final : public neighbour_finder {
   const std::uint64_t reach_ms_;
   std::vector<block_ref> blocks_;
   std::map<std::string, row, std::less<>> rows_;
+  std::unordered_map<const stream_list*, std::vector<std::uint64_t>> sources_;  // ascending
   std::unordered_map<std::size_t, std::list<std::pair<std::size_t, open_block>>::iterator> where_;
   std::list<std::pair<std::size_t, open_block>> open_;  // the last used one first
   std::size_t text_bytes_ = 0;

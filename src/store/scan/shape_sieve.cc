@@ -54,8 +54,12 @@ result<> keep_blocks_with_shapes(const sought_shapes& sought, const store_segmen
                                  block_set& candidates) {
   if (candidates.empty()) return {};
   const bool kept = segment.footer.shapes.rules == shape_rules;
-  TRY_LET(candidates,
-          (kept ? blocks_by_kept_shapes : blocks_by_words)(sought, segment, candidates));
+  if (kept) {
+    TRY_LET(candidates, blocks_by_kept_shapes(sought, segment, candidates));
+    // The table knows only the times of a shape, and those meet blocks of every service.
+    if (!segment.footer.by_service || candidates.empty()) return {};
+  }
+  TRY_LET(candidates, blocks_by_words(sought, segment, candidates));
   return {};
 }
 

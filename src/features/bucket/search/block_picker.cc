@@ -51,7 +51,7 @@ picked_object pack_selection(std::unique_ptr<opened_object> opened, const select
   picked_object picked;
   picked.stats = chosen.stats;
   for (const block_ref& ref : chosen.blocks) {
-    const std::size_t i = opened->index_of(ref);
+    const std::size_t i = ref.number;
     if (by_week != nullptr && !by_week->has(i)) {
       ++picked.stats.blocks;
       ++picked.stats.blocks_skipped_filter;

@@ -13,7 +13,7 @@ constexpr std::size_t compared_hashes_at_once = 100'000;
 // Blocking. Adds the records of the blocks to `seen`.
 result<bool> hold_blocks(const std::vector<segment_ptr>& segments,
                          const std::vector<block_ref>& blocks, const erased_records& listed,
-                         set_digest& seen) {
+                         record_spans& spans, set_digest& seen) {
   for (const block_ref& block : blocks) {
     if (listed.meets(block.min, block.max, block.topic)) {
       TRY_LET(const batch records, load_block(block));
@@ -21,7 +21,7 @@ result<bool> hold_blocks(const std::vector<segment_ptr>& segments,
         if (listed.has(r)) seen.add(r);
       });
     }
-    TRY_LET(const auto rows, records_of(block, compared_hashes_at_once, listed));
+    TRY_LET(const auto rows, spans.read(block, listed));
     for (const some_records& row : rows) {
       for (const hash128& hash : row.hashes) seen.add(set_digest{1, hash});
       TRY_LET(const bool held, hold(segments, row));
@@ -40,6 +40,7 @@ env::awaitable<result<bool>> is_contained(env::environment env, client& from, st
   fetcher reader(env.loop, from, nothing_kept, ~0ULL);
   CO_TRY_LET(const segment_ptr opened, co_await open_object(env, reader, object));
   const std::vector<store_block>& index = opened->footer.blocks;
+  record_spans spans(*opened, compared_hashes_at_once);
   set_digest seen;
   for (std::size_t next = 0; next < index.size();) {
     byte_range range{index[next].offset, 0};
@@ -53,7 +54,7 @@ env::awaitable<result<bool>> is_contained(env::environment env, client& from, st
     bytes->add(range.offset, std::move(got.bytes));
     const auto file = as_data_file(object.key(), std::move(bytes));
     for (block_ref& block : blocks) block.file = file;
-    const auto compare = [&] { return hold_blocks(segments, blocks, *listed, seen); };
+    const auto compare = [&] { return hold_blocks(segments, blocks, *listed, spans, seen); };
     CO_TRY_LET(const bool held, co_await env::offload(env.loop, compare, env::lane::search));
     if (!held) co_return false;
   }

@@ -133,13 +133,16 @@ std::vector<block_ref> near_search::list_blocks(const id_range& ids,
     const auto held = held_.find(n);
     if (held == held_.end()) add_absent({n, 0, whole, nullptr});
     if (held == held_.end() || !held->second.opened) continue;
-    const store_footer& f = held->second.opened->segment().footer;
+    const store_segment& segment = held->second.opened->segment();
+    const store_footer& f = segment.footer;
     for (std::size_t i = 0; i < f.blocks.size(); ++i) {
       const block_header& h = f.blocks[i].header;
       if (h.max < ids.min || ids.max < h.min) continue;
       const auto block = held->second.blocks.find(i);
       if (block == held->second.blocks.end()) {
         add_absent({n, i, {h.min, h.max}, &f.topics[f.blocks[i].topic]});
+        refs.back().streams = f.blocks[i].streams;
+        refs.back().labels = segment.streams;
       } else if (block->second.records > 0) {
         refs.push_back(block->second);
       }

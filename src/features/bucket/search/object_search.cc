@@ -129,7 +129,7 @@ class object_search::impl {
       job.blocks.push_back(block);
       job.ranges.push_back(range_of(*block));
       const store_footer& footer = job.object->segment().footer;
-      if (picker_.seeks_part_of(footer.blocks[job.object->index_of(*block)].ids)) {
+      if (picker_.seeks_part_of(footer.blocks[block->number].ids)) {
         ++stats_.id_part_blocks;
       }
     }

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include "features/bucket/search/fetched_file.h"
+#include "oklog/segment/block_reach.h"
+#include "oklog/segment/block_streams.h"
 #include "oklog/segment/erased_blocks.h"
 #include "oklog/store/segment_erasure.h"
 
@@ -30,38 +33,66 @@ result<> check_fetched_block(const store_block& expected, std::string_view bytes
   return fail(errc::corruption, "its hash differs from the footer's");
 }
 
-// The blocks of a footer that may hold records of `old`. They ascend by topic, then by id.
-std::vector<std::size_t> blocks_covering(const store_footer& f, const block_ref& old) {
-  const auto before = [&](const store_block& b) {
-    const std::string& topic = f.topics[b.topic];
-    return topic < old.topic || (topic == old.topic && b.header.max < old.min);
-  };
-  std::vector<std::size_t> found;
-  auto at = std::partition_point(f.blocks.begin(), f.blocks.end(), before);
-  for (; at != f.blocks.end() && f.topics[at->topic] == old.topic && at->header.min <= old.max;
-       ++at) {
-    found.push_back(static_cast<std::size_t>(at - f.blocks.begin()));
+// The blocks of a footer that may hold records of `old`, whose text had that hash.
+std::vector<std::size_t> blocks_covering(const store_footer& f, const block_ref& old,
+                                         std::uint64_t text_hash) {
+  std::vector<std::size_t> found = blocks_sharing_ids(f, old);
+  for (const std::size_t i : found) {
+    const block_header& h = f.blocks[i].header;
+    if (h.text_hash == text_hash && h.min == old.min && h.max == old.max) return {i};
   }
   return found;
 }
 
-// Blocking. If records with one id lay on both sides of an old cut, both blocks get them all. They
-// overlap, so a scan merges them.
-result<> rebuild_block(block_ref& old, const std::vector<block_ref>& covering) {
-  batch records;
+// A file by service keeps records with line feeds in blocks of their own (rule L4).
+enum class line_feeds : std::uint8_t { either, without, with };
+
+// The records of that kind that `old` may have had, in order. None if they are too many.
+result<batch> gather_records(const block_ref& old, const std::vector<block_ref>& covering,
+                             line_feeds kind) {
+  batch found;
   bool fits = true;
   for (const block_ref& source : covering) {
     TRY_LET(const batch all, load_block(source));
     all.for_each([&](const record_view& r) {
-      if (r.id < old.min || old.max < r.id) return;
-      fits = fits && records.has_room_for(r);
-      if (fits) records.add(r);
+      if (!may_have_id(old, r.id)) return;
+      const bool is_line = r.text.find('\n') == std::string_view::npos;
+      if (kind == (is_line ? line_feeds::with : line_feeds::without)) return;
+      fits = fits && found.has_room_for(r);
+      if (fits) found.add(r);
     });
+    if (!fits) return batch();
   }
-  if (!fits || records.records() < old.records) {
-    return fail(errc::corruption, "it was replaced by one with other lines while it was read");
+  std::vector<record_view> views;
+  found.for_each([&views](const record_view& r) { views.push_back(r); });
+  std::ranges::sort(views, {}, [](const record_view& r) { return std::tie(r.id, r.text); });
+  batch sorted;
+  for (const record_view& r : views) sorted.add(r);
+  return sorted;
+}
+
+// If records with one id lay on both sides of an old cut, both blocks get them all. They overlap,
+// so a scan merges them. In a file by service it would count them twice (rule L1).
+bool can_stand_for(const block_ref& old, const batch& records) {
+  if (!old.streams) return records.records() >= old.records;
+  return records.records() == old.records && records.bytes() == old.raw_bytes &&
+         records.min() == old.min && records.max() == old.max;
+}
+
+result<batch> former_records(const block_ref& old, const std::vector<block_ref>& covering) {
+  for (const line_feeds kind : {line_feeds::either, line_feeds::without, line_feeds::with}) {
+    TRY_LET(batch records, gather_records(old, covering, kind));
+    if (can_stand_for(old, records)) return records;
+    if (!old.streams) break;
   }
+  return fail(errc::conflict, "it was uploaded again with other blocks while it was read");
+}
+
+// Blocking.
+result<> rebuild_block(block_ref& old, const std::vector<block_ref>& covering) {
+  TRY_LET(const batch records, former_records(old, covering));
   encoded_block block = encode_block(records, block_compression_level);
+  TRY(set_packed_ids(block, old.streams != nullptr));
   place_block(block.bytes, old.offset, 0);
   old.records = block.header.records;
   old.raw_bytes = block.header.raw_bytes;
@@ -69,18 +100,12 @@ result<> rebuild_block(block_ref& old, const std::vector<block_ref>& covering) {
   old.text_frame_bytes = block.header.text_frame_bytes;
   old.columnar = false;
   old.id_parts = nullptr;
+  old.summaries = nullptr;
   old.file = file_of_block(old.file->path, old.offset, std::move(block.bytes));
   return {};
 }
 
 }  // namespace
-
-std::size_t opened_object::index_of(const block_ref& block) const {
-  const std::vector<store_block>& all = segment_->footer.blocks;
-  const auto at = std::partition_point(
-      all.begin(), all.end(), [&](const store_block& b) { return b.offset < block.offset; });
-  return static_cast<std::size_t>(at - all.begin());
-}
 
 env::awaitable<void> opened_object::fetch(std::vector<block_ref*> blocks) {
   const bool replaced =
@@ -103,7 +128,7 @@ env::awaitable<bool> opened_object::find_erased(erased_ptr listed, erased_memo& 
     for (; next < count && blocks.size() < at_once; ++next) {
       if (closed.contains(footer.blocks[next].topic)) continue;
       block_ref block = segment_->block(next);
-      if (listed->meets(block.min, block.max, block.topic)) blocks.push_back(std::move(block));
+      if (may_hold_erased(block, *listed)) blocks.push_back(std::move(block));
     }
     std::vector<block_ref*> wanted;
     wanted.reserve(blocks.size());
@@ -153,7 +178,7 @@ env::awaitable<std::vector<block_ref*>> opened_object::fetch_as_planned(
     const std::vector<block_ref*>& blocks) {
   std::vector<std::size_t> which;
   which.reserve(blocks.size());
-  for (const block_ref* const block : blocks) which.push_back(index_of(*block));
+  for (const block_ref* const block : blocks) which.push_back(block->number);
   const files got = co_await read_blocks(*segment_, which);
   std::vector<block_ref*> misfits;
   for (std::size_t k = 0; k < blocks.size(); ++k) {
@@ -175,10 +200,13 @@ env::awaitable<void> opened_object::fetch_anew(const std::vector<block_ref*>& bl
     co_return;
   }
   const store_segment& now = ***reopened_;
+  const auto sources_of = [&](const block_ref& old) {
+    return blocks_covering(now.footer, old, segment_->footer.blocks[old.number].header.text_hash);
+  };
   std::map<std::size_t, std::size_t> places;  // of each block of `now`, in `which`
   std::vector<std::size_t> which;
   for (const block_ref* const block : blocks) {
-    for (const std::size_t i : blocks_covering(now.footer, *block)) {
+    for (const std::size_t i : sources_of(*block)) {
       if (places.try_emplace(i, which.size()).second) which.push_back(i);
     }
   }
@@ -186,7 +214,7 @@ env::awaitable<void> opened_object::fetch_anew(const std::vector<block_ref*>& bl
   for (block_ref* const block : blocks) {
     const auto rebuild = [&]() -> result<> {
       std::vector<block_ref> covering;
-      for (const std::size_t i : blocks_covering(now.footer, *block)) {
+      for (const std::size_t i : sources_of(*block)) {
         covering.push_back(now.block(i));
         TRY_LET(covering.back().file, got[places.at(i)]);
       }

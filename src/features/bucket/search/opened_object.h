@@ -3,7 +3,8 @@
 // Rule B13: a block must have the hash that the footer names. If it has not, the same lines may
 // have been uploaded again with other cuts. Then the footer is read once more, and each block that
 // is still wanted is put together from the new ones that hold its ids. So whoever has planned with
-// the old footer goes on as if nothing had happened, and neither loses nor doubles a line.
+// the old footer goes on as if nothing had happened, and neither loses nor doubles a line. Only if
+// late lines of a stream lay in a block beside its others, the two cannot be told apart: a gap.
 //
 // Loop thread only.
 #pragma once
@@ -22,8 +23,6 @@ class opened_object {
       : reader_(reader), object_(std::move(object)), segment_(std::move(segment)) {}
 
   const store_segment& segment() const { return *segment_; }
-  // Which of the segment's blocks that is.
-  std::size_t index_of(const block_ref& block) const;
   // As block_supply::fetch(), for blocks of segment(). One call at a time.
   env::awaitable<void> fetch(std::vector<block_ref*> blocks);
   // Fetches the blocks among whose ids some are listed, and notes their erased lines in `memo`.
