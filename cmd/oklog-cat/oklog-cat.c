@@ -5,7 +5,7 @@
  *
  * It follows docs/format.md, and reads each file into memory as a whole. It verifies the hash of
  * each block's header and the hash of all that follows it, which makes the hashes inside a columnar
- * block redundant. Ids, topics, labels, filters and footers are skipped unchecked. Damage is named
+ * block redundant. Ids, topics, labels, indexes and footers are skipped unchecked. Damage is named
  * on standard error, and reading resumes at the next intact block.
  *
  * Exit code: 0 if all lines were printed, 3 if something could not be read, 2 for other errors.
@@ -665,7 +665,8 @@ static void print_segments(const char* name, bytes all) {
     } else if (!in_damage) {
       const size_t footer = frame_size(in, FILE_MAGIC, "OKSF");
       if (footer > 0) footer_due = false;
-      size = footer + frame_size(in, FILE_MAGIC, "OKNF") + frame_size(in, FILE_MAGIC, "OKFT");
+      size = footer + frame_size(in, FILE_MAGIC, "OKNF") + frame_size(in, FILE_MAGIC, "OKSM") +
+             frame_size(in, FILE_MAGIC, "OKFT");
       if (size == 0) report(name, at, "damaged, or not a segment", "no intact frame begins here");
     }
     in_damage = size == 0 || size > in.size;

@@ -21,8 +21,8 @@ bool is_block(std::string_view probe) {
 }
 
 bool is_index(std::string_view probe) {
-  return is_about(probe, filters_tag) || is_about(probe, footer_tag) ||
-         is_about(probe, trailer_tag);
+  return is_about(probe, filters_tag) || is_about(probe, summaries_tag) ||
+         is_about(probe, footer_tag) || is_about(probe, trailer_tag);
 }
 
 // Of the block's own bytes, not of their source.

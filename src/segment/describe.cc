@@ -184,6 +184,11 @@ result<std::shared_ptr<const stream_table>> streams_of(const store_segment& s) {
   return table;
 }
 
+std::string table_size(std::uint32_t rules, std::uint64_t bytes, std::uint64_t file_bytes) {
+  return "rules " + std::to_string(rules) + ", " + std::to_string(bytes) + " bytes, " +
+         share(bytes, file_bytes) + " of the file";
+}
+
 result<segment_description> describe_store(env::filesystem& fs, const std::string& path,
                                            bool verify) {
   const std::size_t slash = path.rfind('/');
@@ -209,10 +214,11 @@ result<segment_description> describe_store(env::filesystem& fs, const std::strin
   } else {
     line(d.text, "labels", "not known");
   }
+  if (f.summaries.bytes > 0) {
+    line(d.text, "summaries", table_size(f.summaries.rules, f.summaries.bytes, s.file_bytes));
+  }
   if (f.shapes.rules != 0) {
-    line(d.text, "shapes",
-         "rules " + std::to_string(f.shapes.rules) + ", " + std::to_string(f.shapes.bytes) +
-             " bytes, " + share(f.shapes.bytes, s.file_bytes) + " of the file");
+    line(d.text, "shapes", table_size(f.shapes.rules, f.shapes.bytes, s.file_bytes));
   }
   TRY_LET(const std::vector<std::string> bad_filters, describe_filters(s, d.text));
   d.sound = bad_filters.empty();

@@ -8,6 +8,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/file_header.h"
+#include "oklog/segment/summaries.h"
 #include "segment/file_window.h"
 #include "segment/footer.h"
 #include "segment/joined_filters.h"
@@ -64,7 +65,7 @@ result<encoded_block> read_for_joining(const segment_parts& parts, const block_o
   return block;
 }
 
-// Without filters, streams and the file's hash.
+// Without filters, summaries, streams and the file's hash.
 result<store_footer> joined_footer(const segment_parts& parts,
                                    const std::vector<block_of_part>& blocks) {
   store_footer f;
@@ -134,17 +135,34 @@ result<written_streams> joined_streams(const segment_parts& parts,
   return put_stream_table(shares.all(), labels);
 }
 
+result<summary_frame> joined_summaries(const segment_parts& parts,
+                                       const std::vector<block_of_part>& blocks) {
+  constexpr std::uint64_t packed_bytes_max = std::uint64_t{4} << 20;  // about as many fill a frame
+  std::vector<loaded_summaries> of_part(parts.size());
+  std::uint64_t bytes = 0;
+  for (std::size_t i = 0; i < parts.size() && bytes < packed_bytes_max; ++i) {
+    TRY_LET(of_part[i], load_summaries(*parts[i]));
+    bytes += parts[i]->footer.summaries.bytes;
+  }
+  summary_frame frame;
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    frame.add(i, of_part[blocks[i].part].of(blocks[i].number));
+  }
+  return frame;
+}
+
 class joined_file final : public env::file {
  public:
   joined_file(segment_parts parts, std::vector<block_of_part> blocks, store_footer footer,
-              written_streams streams)
+              written_streams streams, const summary_frame& summaries)
       : parts_(std::move(parts)),
         blocks_(std::move(blocks)),
         footer_(std::move(footer)),
         streams_(std::move(streams.bytes)) {
     footer_.streams = streams.index;
     rewind();
-    bytes_ = footer_offset() + put_footer(footer_, footer_offset(), streams_).size();
+    summaries_ = summaries.finish(footer_);
+    bytes_ = footer_.offset() + put_footer(footer_, footer_.offset(), streams_).size();
   }
 
   result<std::size_t> read_at(std::uint64_t offset, char* out, std::size_t size) override {
@@ -170,8 +188,6 @@ class joined_file final : public env::file {
  private:
   static error read_only() { return fail(errc::invalid, "a joined segment can only be read"); }
 
-  std::uint64_t footer_offset() const { return blocks_end(footer_) + footer_.filters.frame_bytes; }
-
   void rewind() {
     piece_ = file_header(segment_kind::store);
     piece_offset_ = 0;
@@ -185,7 +201,7 @@ class joined_file final : public env::file {
     filters_.emplace(parts_, footer_, part_of);
   }
 
-  // A block, some pages of the filters, or the footer.
+  // A block, some pages of the filters, or the summaries with the footer.
   result<> next_piece() {
     hash_.update(piece_);
     piece_offset_ += piece_.size();
@@ -198,8 +214,9 @@ class joined_file final : public env::file {
     }
     piece_.clear();
     if (filters_ && !filters_->done()) return filters_->append_piece(piece_);
+    hash_.update(summaries_);
     footer_.file_hash = hash_.digest();
-    piece_ = put_footer(footer_, piece_offset_, streams_);
+    piece_ = summaries_ + put_footer(footer_, footer_.offset(), streams_);
     ASSERT(piece_offset_ + piece_.size() == bytes_, "the file is as large as was promised");
     return {};
   }
@@ -208,6 +225,7 @@ class joined_file final : public env::file {
   std::vector<block_of_part> blocks_;
   store_footer footer_;
   std::string streams_;
+  std::string summaries_;
   std::uint64_t bytes_ = 0;
   std::string piece_;
   std::uint64_t piece_offset_ = 0;
@@ -231,11 +249,12 @@ result<joined_segment> join_segments(segment_parts parts) {
   std::vector<block_of_part> blocks = blocks_of_parts(parts);
   TRY_LET(store_footer footer, joined_footer(parts, blocks));
   TRY_LET(written_streams streams, joined_streams(parts, footer.topics));
+  TRY_LET(const summary_frame summaries, joined_summaries(parts, blocks));
   joined_segment joined;
   joined.digest = footer.digest;
   joined.labels = streams.index.labels;
   joined.file = std::make_unique<joined_file>(std::move(parts), std::move(blocks),
-                                              std::move(footer), std::move(streams));
+                                              std::move(footer), std::move(streams), summaries);
   TRY_LET(joined.bytes, joined.file->size());
   return joined;
 }
@@ -243,7 +262,7 @@ result<joined_segment> join_segments(segment_parts parts) {
 result<> check_file_hash(const store_segment& segment) {
   constexpr std::uint64_t read_bytes = std::uint64_t{256} * 1024;
   const store_footer& f = segment.footer;
-  const std::uint64_t end = blocks_end(f) + f.filters.frame_bytes;
+  const std::uint64_t end = f.offset();
   file_window window(*segment.file->file, end);
   hash128_stream hash;
   for (std::uint64_t at = 0; at < end; at += read_bytes) {

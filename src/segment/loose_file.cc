@@ -84,14 +84,14 @@ class loose_parts {
     return index > 0 || header.has_value();
   }
 
-  // The size of the trailer, or of the filters and the footer, that begin there; or 0.
+  // The size of the trailer, or of the indexes and the footer, that begin there; or 0.
   result<std::uint64_t> index_bytes_at(std::uint64_t at) {
     TRY_LET(const std::string_view probe, window_.view(at, block_probe_bytes));
     const std::uint64_t none = 0;
     if (probe.size() < block_probe_bytes) return none;
     if (get_int<std::uint32_t>(probe.data()) != about_magic) return none;
     const std::string_view tag = probe.substr(frame_prefix_bytes, footer_tag.size());
-    if (tag == filters_tag || tag == footer_tag) return file_bytes_ - at;
+    if (tag == filters_tag || tag == summaries_tag || tag == footer_tag) return file_bytes_ - at;
     const std::uint64_t size = frame_prefix_bytes + get_int<std::uint32_t>(probe.data() + 4);
     return tag == trailer_tag && size <= loose_trailer_bytes_max ? size : none;
   }

@@ -8,18 +8,19 @@
 #include "oklog/record/without_erased.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
+#include "oklog/segment/summaries.h"
 #include "segment/file_window.h"
 #include "segment/footer.h"
 
 namespace oklog {
 namespace {
 
-// Filters or a footer: so this was the last block.
+// Filters, summaries or a footer: so this was the last block.
 bool ends_blocks(std::string_view probe) {
   if (probe.size() < block_probe_bytes) return false;
   const std::string_view tag = probe.substr(frame_prefix_bytes, filters_tag.size());
   return get_int<std::uint32_t>(probe.data()) == about_magic &&
-         (tag == filters_tag || tag == footer_tag);
+         (tag == filters_tag || tag == summaries_tag || tag == footer_tag);
 }
 
 // The blocks of one topic of a file by service. Their order proves nothing, so a block that has
@@ -53,12 +54,13 @@ class distinct_blocks {
 class rebuilder {
  public:
   rebuilder(env::file& from, std::uint64_t file_bytes, partition where, store_segment_writer& to,
-            const erased_records& listed)
+            const erased_records& listed, block_summarizer summarize)
       : window_(from, file_bytes),
         file_bytes_(file_bytes),
         where_(where),
         to_(to),
-        listed_(listed) {}
+        listed_(listed),
+        summarize_(summarize) {}
 
   bool any_erased() const { return any_erased_; }
 
@@ -151,7 +153,13 @@ class rebuilder {
     set_digest digest;
     records.for_each([&digest](const record_view& r) { digest.add(r); });
     block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
-    return to_.append(std::move(block), topic_, digest, std::move(filter), shares_of(records));
+    block_summary summary;
+    if (by_service_ && summarize_ != nullptr) {
+      TRY_LET(summary, summarize_(block, records));
+    }
+    TRY(to_.append(std::move(block), topic_, digest, std::move(filter), shares_of(records)));
+    to_.keep_summary(summary);
+    return {};
   }
 
   file_window window_;
@@ -159,6 +167,7 @@ class rebuilder {
   partition where_;
   store_segment_writer& to_;
   const erased_records& listed_;
+  block_summarizer summarize_;
   bool any_erased_ = false;
   std::string topic_;
   ulid max_;
@@ -174,7 +183,7 @@ result<std::string> read_rest(env::file& file, std::uint64_t at, std::uint64_t f
 }
 
 // Labels stand in the footer alone, which may be damaged elsewhere: it is found from the file's
-// end, or else behind the blocks and the filters. Errors: io; corruption, of the labels too.
+// end, or else behind the blocks and indexes. Errors: io; corruption, of the labels too.
 result<stream_labels> labels_of(env::file& file, std::uint64_t file_bytes,
                                 std::uint64_t blocks_end) {
   TRY_LET(const std::string end,
@@ -189,22 +198,21 @@ result<stream_labels> labels_of(env::file& file, std::uint64_t file_bytes,
   if (file_bytes - blocks_end > footer_bytes_max) return fail(errc::corruption, "no footer");
   TRY_LET(const std::string rest, read_rest(file, blocks_end, file_bytes));
   std::string_view frame = rest;
-  if (frame.size() >= block_probe_bytes &&
-      frame.substr(frame_prefix_bytes).starts_with(filters_tag)) {
-    const std::uint64_t filters = get_int<std::uint32_t>(frame.data() + 4) + frame_prefix_bytes;
-    frame.remove_prefix(std::min<std::uint64_t>(filters, frame.size()));
+  for (const std::string_view tag : {filters_tag, summaries_tag}) {
+    if (frame.size() < block_probe_bytes || !frame.substr(frame_prefix_bytes).starts_with(tag))
+      continue;
+    const std::uint64_t bytes = get_int<std::uint32_t>(frame.data() + 4) + frame_prefix_bytes;
+    frame.remove_prefix(std::min<std::uint64_t>(bytes, frame.size()));
   }
   return salvage_labels(frame);
 }
 
 }  // namespace
 
-result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::string& dir,
-                                              const std::string& name, rebuild what,
-                                              std::vector<std::string> write_set,
-                                              const std::string& unique,
-                                              const erased_records& listed,
-                                              const stream_labels& more) {
+result<rebuilt_segment> rebuild_store_segment(
+    env::filesystem& fs, const std::string& dir, const std::string& name, rebuild what,
+    std::vector<std::string> write_set, const std::string& unique, const erased_records& listed,
+    const stream_labels& more, block_summarizer summarize) {
   const auto named = parse_store_name(name);
   if (!named) return fail(errc::invalid, name + ": no store segment's name");
   TRY_LET(const auto file, fs.open_read(dir + "/" + name));
@@ -212,7 +220,7 @@ result<rebuilt_segment> rebuild_store_segment(env::filesystem& fs, const std::st
   TRY_LET(const auto writer,
           store_segment_writer::create(fs, dir, named->partition, std::move(write_set), unique));
   rebuilt_segment done;
-  rebuilder work(*file, size, named->partition, *writer, listed);
+  rebuilder work(*file, size, named->partition, *writer, listed, summarize);
   TRY_LET(done.missing, work.run(what));
   const bool enough = done.missing.empty() || what == rebuild::readable_blocks;
   if (enough && writer->empty() && work.any_erased()) return done;

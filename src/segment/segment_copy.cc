@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <string_view>
 
-#include "oklog/segment/filter_layout.h"
 #include "segment/footer.h"
 
 namespace oklog {
 
 segment_copy::segment_copy(std::shared_ptr<const store_segment> segment)
-    : segment_(std::move(segment)),
-      footer_at_(blocks_end(segment_->footer) + segment_->footer.filters.frame_bytes) {}
+    : segment_(std::move(segment)), footer_at_(segment_->footer.offset()) {}
 
 result<std::string> segment_copy::next(std::size_t size) {
   std::string bytes(std::min<std::uint64_t>(size, segment_->file_bytes - at_), '\0');

@@ -4,6 +4,7 @@ import os
 import pathlib
 import pty
 import random
+import re
 import shutil
 import subprocess
 import tempfile
@@ -32,6 +33,17 @@ def segments(data):
 
 def has_columns(data):
     return any(b"OKCO" in path.read_bytes() for path in segments(data))
+
+
+def column_types(data):
+    """Of the headers of all blocks."""
+    types = set()
+    for block in re.finditer(rb"\x50\x2a\x4d\x18(....)OKBK", data, re.S):
+        at = block.start() + 96
+        while at < block.start() + 8 + int.from_bytes(block[1], "little"):
+            types.add(data[at])
+            at += 5 + int.from_bytes(data[at + 1:at + 5], "little")
+    return types
 
 
 def zstdcat(data):
@@ -110,6 +122,31 @@ class Stored(WithData):
         self.assertEqual(cat.stdout.readline(), LINES[:LINES.index(b"\n") + 1])
         cat.stdout.close()
         self.assertEqual((cat.wait(oklog.PATIENCE), cat.stderr.read()), (0, b""))
+
+
+class ByService(WithData):
+    """v1-services.store has 700 records of two services that take turns; 100 have a second line."""
+    path = GOLDEN / "v1-services.store"
+
+    def test_every_tool_prints_each_line_once(self):
+        lines = self.output("cat", self.path)
+        self.assertEqual(sorted(map(int, re.findall(rb'"n":(\d+)', lines))), list(range(700)))
+        self.assertEqual(lines.count(b"\n"), 800)
+        self.assertEqual(self.output("grep", "", self.path), lines)
+        self.assertEqual(self.output("query", "-q", "", "-files", self.path), lines)
+        self.assertRegex(self.output("segment", "-verify", self.path), rb"(?s)by service.*summaries.*every checksum holds")
+
+    def test_a_directory_is_answered_in_order_of_time(self):
+        data = stored(self.here / "data", "on")
+        shutil.copy(self.path, data / "store" / "2024-10-04T00Z-s000-01ARZ3NDEKTSV4RRFFQ69G5FAV.flushed")
+        lines = self.output("query", "-topic", "pods", "-q", "served", "-files", data)
+        self.assertEqual(list(map(int, re.findall(rb'"n":(\d+)', lines))), list(range(700)))
+
+    def test_text_makes_a_file_that_older_versions_read(self):
+        converted = self.output("cat", "-text", self.path)
+        self.assertEqual(zstdcat(converted), self.output("cat", self.path))
+        self.assertIn(0x88, column_types(self.path.read_bytes()))
+        self.assertNotIn(0x88, column_types(converted))
 
 
 class Golden(WithData):

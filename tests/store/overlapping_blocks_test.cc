@@ -1,10 +1,14 @@
 // Whoever keeps, copies or repairs files accepts blocks that overlap in time.
 #include "store/overlapping_blocks.h"
 
+#include <fstream>
+#include <sstream>
+
 #include "oklog/segment/describe.h"
 #include "oklog/segment/erased_blocks.h"
 #include "oklog/segment/joined_segment.h"
 #include "oklog/segment/rebuild.h"
+#include "oklog/segment/segment_copy.h"
 #include "oklog/store/context.h"
 #include "oklog/store/erased_findings.h"
 #include "oklog/store/find_streams.h"
@@ -12,9 +16,13 @@
 #include "oklog/store/segment_rewrite.h"
 #include "segment/footer.h"
 #include "store/asked_records.h"
+#include "store/scan/kept_shapes.h"
+#include "store/scan/shape_sieve.h"
 
 namespace oklog::test::overlapping {
 namespace {
+
+constexpr const char* golden_services = OKLOG_SOURCE_DIR "/tests/data/golden/v1-services.store";
 
 record_key key_of_plain(const plain_record& r) {
   return oklog::key_of({r.id, r.topic, r.text, false});
@@ -30,6 +38,23 @@ plain_records verified_lines(const store_segment& s) {
     });
   }
   return sorted(std::move(all));
+}
+
+// How many blocks have the summary that their records would get now.
+std::size_t fitting_summaries(const store_segment& s) {
+  const loaded_summaries kept = load_summaries(s).value();
+  std::size_t fitting = 0;
+  for (const block_ref& ref : s.blocks(ulid_min, ulid_max)) {
+    encoded_block block{{}, s.footer.blocks[ref.number].header};
+    REQUIRE(read_block(ref, block.bytes));
+    block_summary fresh = summarize(block, load_block(ref).value()).value();
+    std::erase_if(fresh.fields, [&fresh](const field_summary& field) {
+      return !fresh.every_name && field.kind == summary_kind::unknown;
+    });
+    std::ranges::sort(fresh.fields, {}, &field_summary::name);
+    fitting += fresh == kept.of(ref.number) ? 1 : 0;
+  }
+  return fitting;
 }
 
 struct workshop : shelf {
@@ -55,7 +80,7 @@ struct workshop : shelf {
   }
   rebuilt_segment rebuilt(const segment_ptr& s, const erased_records& listed = {}) {
     return rebuild_store_segment(disk, "/s", s->name, rebuild::readable_blocks, {"a"},
-                                 format(ulid{2, ++files}), listed)
+                                 format(ulid{2, ++files}), listed, {}, summarize)
         .value();
   }
   // Neither its ids nor its text are left.
@@ -91,6 +116,7 @@ TEST_CASE_METHOD(workshop, "L3: a file by service is rebuilt without its footer"
   CHECK(again.missing.empty());
   CHECK_FALSE(again.labels_lost);
   CHECK(again.made.footer.by_service);
+  CHECK(fitting_summaries(again.made) == s->footer.blocks.size());
   CHECK((verified_lines(again.made) == all));
   // The same after an erasure has gone through it in the quarantine.
   REQUIRE(erase_from_file(disk, "/s", "/s", s->name, first));
@@ -119,6 +145,9 @@ TEST_CASE_METHOD(workshop, "L1: parts of any layout are joined with their filter
   REQUIRE(can_join(parts.sound));
   const store_segment object = object_of(parts);
   CHECK(object.footer.by_service == (layouts != 0));
+  std::size_t summaries = 0;
+  for (const segment_ptr& part : parts.sound) summaries += fitting_summaries(*part);
+  CHECK(fitting_summaries(object) == summaries);
   CHECK(object.footer.filters.readable());
   CHECK((verified_lines(object) == sorted(all)));
 }
@@ -189,7 +218,8 @@ TEST_CASE_METHOD(workshop, "L1: blocks of other services do not hide the context
 TEST_CASE_METHOD(workshop, "E9: a rewrite keeps a file by service", "[store]") {
   plain_records all = turns(3, 0, 3000);
   std::vector<batch> blocks = blocks_of(all, 400);
-  const plain_record guest{ulid::make(first_ms + 5000, 99, 1), "pods", "the only line of a stream"};
+  const plain_record guest{ulid::make(first_ms + 5000, 99, 1), "pods",
+                           R"({"secret":"of one line"})"};
   blocks[2].add({guest.id, guest.topic, guest.text, false});
   const segment_ptr s = put(blocks, GENERATE(false, true));
   const erased_records listed({key_of_plain(guest), key_of_plain(all[100])});
@@ -199,6 +229,13 @@ TEST_CASE_METHOD(workshop, "E9: a rewrite keeps a file by service", "[store]") {
   CHECK((verified_lines(*made) == all));
   REQUIRE(made->footer.by_service);
   CHECK(*made->block(2).streams == stream_list{1});
+  CHECK(fitting_summaries(*made) == blocks.size());
+  const auto tells_secret = [](const store_segment& file) {
+    return std::ranges::any_of(load_summaries(file).value().pages,
+                               [](const auto& page) { return page.first == "secret"; });
+  };
+  CHECK(tells_secret(*s));
+  CHECK_FALSE(tells_secret(*made));
 }
 
 TEST_CASE_METHOD(workshop, "L1: erasures and lists of streams skip other services", "[store]") {
@@ -232,6 +269,61 @@ TEST_CASE_METHOD(workshop, "E1: parts of a line are found in any order of blocks
   const erased_findings found = look_through_file(disk, "/s", put(blocks)->name, erasures).value();
   REQUIRE(found.late.size() == 1);
   CHECK(found.late.begin()->second.size() == 2);
+}
+
+TEST_CASE_METHOD(workshop, "L7: a copy checks the summaries on its way", "[store]") {
+  const segment_ptr s = put(blocks_of(turns(3, 0, 300), 50));
+  const bool damaged = GENERATE(false, true);
+  if (damaged) disk.bit_flip(s->file->path, s->footer.offset() - 1);
+  for (segment_copy copy(s); !copy.done();) REQUIRE(copy.next(1000));
+  CHECK(s->file->take_doubt().has_value() == damaged);
+  CHECK(check_file_hash(*s).has_value() != damaged);
+}
+
+TEST_CASE_METHOD(workshop, "K24: a list of streams is checked against its block", "[store]") {
+  const segment_ptr s = put(blocks_of(turns(3, 0, 300), 50));
+  store_footer lying = s->footer;
+  lying.blocks.front().streams = lying.blocks.back().streams;
+  const std::string bytes = bytes_of(s).substr(0, lying.offset());
+  CHECK_THAT(find_damage(open_bytes(bytes + put_footer(lying, bytes.size(), ""))).value().at(0),
+             Catch::Contains("its streams differ"));
+}
+
+TEST_CASE_METHOD(workshop, "L1: a shape is sought in the blocks of its service", "[store]") {
+  plain_records all = turns(5, 0, 5000);
+  const std::string rare = "certificate expired yesterday";
+  all[2500].text = rare;
+  const auto writer =
+      store_segment_writer::create(disk, "/store", {window_of(all[0].id), 0}, {"a"}, new_store_id)
+          .value();
+  writer->set_by_service();
+  shape_collector shapes;
+  for (const batch& b : blocks_of(all, 1000)) {
+    shapes.add(b);
+    REQUIRE(writer->append(encode_block(b, 1), "pods", {b.records(), {}},
+                           build_filter(b.text(), b.bytes())));
+  }
+  shapes.finish(*writer);
+  const store_segment s =
+      open_store_segment(disk, "/store", writer->publish().value().name).value();
+  REQUIRE(s.footer.shapes.rules != 0);
+  block_set blocks = block_set::all(s.footer.blocks.size());
+  REQUIRE(keep_blocks_with_shapes(sought_shapes({rare}, {}), s, blocks));
+  CHECK(blocks.count() == 1);
+  CHECK(blocks.has(0));
+}
+
+TEST_CASE_METHOD(workshop, "golden: a file by service is read", "[store]") {
+  std::ostringstream bytes;
+  bytes << std::ifstream(golden_services, std::ios::binary).rdbuf();
+  const store_segment s = open_bytes(bytes.str());
+  CHECK((s.footer.by_service && s.footer.has_columnar_blocks() && s.summaries));
+  CHECK((verified_lines(s) == turns(2, 0, 700)));
+}
+
+TEST_CASE_METHOD(workshop, "golden: write the file by service if it is missing", "[.golden]") {
+  if (std::ifstream(golden_services).is_open()) return;
+  std::ofstream(golden_services) << bytes_of(put(blocks_of(turns(2, 0, 700), 300), true));
 }
 
 }  // namespace oklog::test::overlapping

@@ -1,7 +1,8 @@
 // Store segments of one partition that do not overlap, read as the one file that holds them all.
 // Blocks and filters are copied without being decoded, and the bytes are made while they are read:
 // so it takes no room on a disk, and little time and memory. Tables of shapes are left out.
-// The file is by service if any part is. Blocking; one thread at a time.
+// The file is by service if any part is, and has their summaries.
+// Blocking; one thread at a time.
 #pragma once
 
 #include <memory>

@@ -1,8 +1,8 @@
 // Writes a store segment again without some of its records (rule E9). Blocks that have none of them
 // are checked by their hash and copied with their filters, without being decoded; those that lie
-// in a closed range are not read. Nothing of the
-// records stays: their blocks get new columns and filters, streams and topics without records are
-// left out, and so is the table of shapes. Blocking; one thread at a time.
+// in a closed range are not read. Nothing of the records stays: their blocks get new columns,
+// filters and summaries, streams and topics without records are left out, and so is the table of
+// shapes. Blocking; one thread at a time.
 #pragma once
 
 #include <memory>

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/query/fields.h"
 #include "oklog/record/without_erased.h"
 #include "oklog/segment/stored_filters.h"
+#include "store/summary/summarize.h"
 #include "store/write/column_maker.h"
 
 namespace oklog {
@@ -44,6 +46,7 @@ class segment_rewrite::work {
     TRY_LET(writer_,
             store_segment_writer::create(fs_, to_.dir, f.partition, f.write_set, to_.unique));
     if (f.by_service) writer_->set_by_service();
+    TRY_LET(summaries_, load_summaries(*from_));
     if (!from_->streams) return {};
     TRY_LET(streams_, from_->streams->table());
     TRY_LET(shares_, shares_without(streams_->shares, held_->shares));
@@ -78,7 +81,7 @@ class segment_rewrite::work {
       return fail(errc::corruption, "block at " + std::to_string(b.offset) + " is damaged");
     }
     block.bytes.resize(bytes.size());
-    return append(std::move(block), b.topic, filters_->take(number));
+    return append(std::move(block), b.topic, filters_->take(number), summaries_.of(number));
   }
 
   result<> encode_again(std::uint32_t number) {
@@ -97,13 +100,20 @@ class segment_rewrite::work {
       block = encode_block(*rest, block_compression_level, {});
     }
     block_filter filter = build_filter(rest->text(), block->bytes.size(), ids);
-    return append(std::move(*block), b.topic, std::move(filter));
+    block_summary summary;
+    // A file has summaries of one set of rules, and most of them are copied.
+    if (summaries_.rules == field_rules) {
+      TRY_LET(summary, summarize(*block, *rest));
+    }
+    return append(std::move(*block), b.topic, std::move(filter), summary);
   }
 
-  result<> append(encoded_block block, std::uint32_t topic, block_filter filter) {
+  result<> append(encoded_block block, std::uint32_t topic, block_filter filter,
+                  const block_summary& summary) {
     const set_digest digest{block.header.records, {}};  // see finish()
-    return writer_->append(std::move(block), from_->footer.topics[topic], digest,
-                           std::move(filter));
+    TRY(writer_->append(std::move(block), from_->footer.topics[topic], digest, std::move(filter)));
+    writer_->keep_summary(summary);
+    return {};
   }
 
   result<> finish() {
@@ -134,6 +144,7 @@ class segment_rewrite::work {
   holding_ptr held_;
   std::optional<stored_filters> filters_;
   bool has_filters_ = false;
+  loaded_summaries summaries_;
   std::shared_ptr<const stream_table> streams_;
   std::vector<stream_share> shares_;
   std::optional<column_maker> maker_;

@@ -53,13 +53,11 @@ class filled_bucket {
     const auto opened = open_store_segment(disk, "/b", "object");
     REQUIRE(opened);
     const store_footer& footer = opened->footer;
-    const store_block& last = footer.blocks.back();
     bucket::stored_object object;
     object.cluster = cluster_;
     object.name = bucket::name_object(footer.partition, footer.digest, footer.streams.labels);
     object.bytes = bytes.size();
-    object.footer_bytes = static_cast<std::uint32_t>(
-        bytes.size() - last.offset - last.header.bytes() - footer.filters.frame_bytes);
+    object.footer_bytes = static_cast<std::uint32_t>(bytes.size() - footer.offset());
     object.raw_bytes = footer.raw_bytes;
     object.blocks = footer.blocks.size();
     object.digest = footer.digest;

@@ -1,7 +1,6 @@
 #include "features/bucket/node/bucket_verifier.h"
 
 #include "features/bucket/search/footer.h"
-#include "oklog/segment/filter_layout.h"
 
 namespace oklog::node {
 namespace {
@@ -187,7 +186,7 @@ env::awaitable<result<>> bucket_verifier::read_object(run& r, const bucket::stor
              co_await bucket::open_object(context_.env, uncached, object));
   if (!whole) co_return result<>{};
   const store_footer& footer = segment->footer;
-  const std::uint64_t end = blocks_end(footer) + footer.filters.frame_bytes;
+  const std::uint64_t end = footer.offset();
   hash128_stream hash;
   for (std::uint64_t at = 0; at < end; at += api::verify_piece_bytes) {
     const bucket::byte_range range{at, std::min(api::verify_piece_bytes, end - at)};

@@ -39,10 +39,18 @@ std::uint64_t cost_of_blocks(const std::vector<block_ref>& blocks) {
   return cost_in_bytes(join_ranges(ranges, block_join_limits));
 }
 
-// Small filters are fetched whole.
+// Small filters are fetched whole, and so is the beginning of the summaries, with their directory.
 std::vector<byte_range> pages_to_fetch(const store_footer& footer, std::vector<byte_range> misses) {
-  if (footer.filters.frame_bytes > filter_join_limits.bytes) return misses;
-  return {{blocks_end(footer), footer.filters.frame_bytes}};
+  const auto widen = [&misses](const byte_range whole) {
+    const auto within = [&whole](const byte_range& miss) {
+      return whole.offset <= miss.offset && miss.offset + miss.size <= whole.offset + whole.size;
+    };
+    if (std::erase_if(misses, within) > 0) misses.push_back(whole);
+  };
+  const std::uint64_t small = filter_join_limits.bytes;
+  if (footer.filters.frame_bytes <= small) widen({blocks_end(footer), footer.filters.frame_bytes});
+  widen({footer.summaries.offset, std::min<std::uint64_t>(footer.summaries.bytes, small)});
+  return misses;
 }
 
 // `by_week` may be null.

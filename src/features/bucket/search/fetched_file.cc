@@ -2,6 +2,8 @@
 
 #include <iterator>
 
+#include "oklog/segment/summaries.h"
+
 namespace oklog::bucket {
 
 void fetched_file::add(std::uint64_t offset, std::string bytes) {
@@ -47,6 +49,9 @@ probed_segment::probed_segment(const store_segment& original, std::vector<byte_r
   file->fall_back_on(original.file);
   auto copy = std::make_shared<store_segment>(original);
   copy->file = as_data_file(original.file->path, std::move(owned));
+  if (copy->footer.summaries.bytes > 0) {
+    copy->summaries = std::make_shared<const file_summaries>(copy->file, copy->footer);
+  }
   segment = std::move(copy);
 }
 
