@@ -12,6 +12,7 @@
 #include "oklog/store/erasure_checks.h"
 #include "oklog/store/quarantine.h"
 #include "oklog/store/release.h"
+#include "store/summary/summarize.h"
 #include "store/write/column_maker.h"
 
 namespace oklog {
@@ -454,7 +455,7 @@ void anew_job::run() {
     }
     TRY_LET(rebuilt_segment rebuilt,
             rebuild_store_segment(*fs_, dir_, source_->name, what_, source_->footer.write_set,
-                                  unique_, *listed_, *more));
+                                  unique_, *listed_, *more, summarize));
     missing_ = std::move(rebuilt.missing);
     if (rebuilt.labels_lost)
       missing_ += missing_.empty() ? lost_labels : std::string("; ") + lost_labels;
@@ -958,7 +959,7 @@ result<std::string> store_log::bring_back(const std::string& name) {
   const std::string& path = config_.path;
   TRY_LET(rebuilt_segment rebuilt,
           rebuild_store_segment(*fs_, path, name, rebuild::readable_blocks, {store_id()},
-                                format(unique()), *erasures_->in_force()->listed));
+                                format(unique()), *erasures_->in_force()->listed, {}, summarize));
   if (!rebuilt.made.file) return std::move(rebuilt.missing);
   insert(std::make_shared<const store_segment>(std::move(rebuilt.made)));
   if (rebuilt.labels_lost) {
