@@ -86,6 +86,10 @@ env::awaitable<result<>> handle_piece(replica_service& service, const request& r
   if (piece->footer.has_columnar_blocks() && !cluster::keeps_up(*reads, cluster::columns_format)) {
     co_return fail(errc::conflict, "the piece has columns, which only newer versions can read");
   }
+  if (piece->footer.by_service && !cluster::keeps_up(*reads, cluster::services_format)) {
+    co_return fail(errc::conflict,
+                   "the piece is sorted by service, which only newer versions can read");
+  }
   out.set("Content-Type", "application/octet-stream");
   out.set("X-Oklog-Hash", to_hex(piece->footer.piece_hash()));
   out.set("X-Oklog-Bytes", std::to_string(piece->file_bytes));

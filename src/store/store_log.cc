@@ -110,6 +110,9 @@ void store_log::insert(segment_ptr segment) {
   segment->file->indexes = indexes_;
   if (cache_) segment->file->texts = std::make_unique<file_texts>(cache_);
   if (segment->footer.shapes.rules != 0) keep_shapes();  // so that it outlasts a restart
+  if (segment->footer.by_service && !std::exchange(said_by_service_, true)) {
+    log_->info("this store has files by service: older versions cannot open its data");
+  }
   partition_state& state = partitions_[segment->footer.partition];
   state.changed = clock_->boot();
   ++state.revision;
@@ -184,6 +187,7 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
                                      bool in_a_hurry) {
   consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
+  if (job.maker_ && writes_by_service_) job.sorting_.emplace(config_.compact);
   job.rules_ = rules_;
   job.erasures_ = erasures_->in_force();
   // Without rules for topics, ingesters have already refused what is too old.
@@ -1043,6 +1047,7 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
     job.begun_ = now;
     job.listed_ = erasures_->in_force()->listed;
     job.maker_ = lend(compact_maker_);
+    if (job.maker_ && writes_by_service_) job.sorts_in_ = directory_.get();
     return job;
   }
   return std::nullopt;

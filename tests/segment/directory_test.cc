@@ -58,7 +58,7 @@ TEST_CASE("C9: refused before anything is touched", "[segment]") {
       strange{"01ARZ3NDEKTSV4RRFFQ69G5FAV-01BX5ZZKBKACTAV9WEVGEMMVRZ.trashed", "x", "Go's OK Log"},
       strange{"LOCK", "", "LOCK"},
       strange{"oklog.json",
-              R"({"format":7,"kind":"store","store_id":"01ARZ3NDEKTSV4RRFFQ69G5FAV"})", "upgrade"},
+              R"({"format":99,"kind":"store","store_id":"01ARZ3NDEKTSV4RRFFQ69G5FAV"})", "upgrade"},
       strange{"oklog.json",
               R"({"format":1,"kind":"ingest","store_id":"01ARZ3NDEKTSV4RRFFQ69G5FAV"})", "ingest"},
       strange{"oklog.json", "", "damaged"}, strange{"oklog.json", "{}", "damaged"},

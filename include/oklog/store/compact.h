@@ -16,7 +16,11 @@
 //
 // Blocks that are full and overlap no other are copied as they are (decoded to check them), unless
 // they are to change between text and columns; the rest is decoded, merged, coalesced and encoded
-// anew. Memory: the decoded blocks that overlap at one point, and one output block.
+// anew. Memory: the decoded blocks that overlap at one point, up to a limit, and the output blocks.
+//
+// By service (L2, L5), long blocks are copied even if they overlap, as long as they share no id.
+// Files with little text have short blocks, so an open partition merges them once 64 MiB have
+// gathered.
 //
 // Inputs are removed only after rule C1 for every output (C2), and only when
 // sum(inputs) - sum(dropped) = sum(outputs), digests and counts (K11, R7). A crash in between
@@ -26,6 +30,7 @@
 // the store to delete, once its list of segments names them no more.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
@@ -38,6 +43,7 @@
 namespace oklog {
 
 class column_maker;
+class data_directory;
 
 using segment_ptr = std::shared_ptr<const store_segment>;
 
@@ -52,6 +58,21 @@ struct compact_config {
   duration quiet = std::chrono::minutes(2);  // without a new segment: at rest
   std::uint64_t room_bytes = ~0ULL;          // on disk: a merge that needs more waits
   bool keep_shapes = false;                  // in the footers of the outputs
+};
+
+// The sizes of text in rules L2 and L5. They shrink with a target below 4 MiB.
+struct service_sizes {
+  explicit service_sizes(const compact_config& config)
+      : own_block(std::clamp<std::uint64_t>(config.target_bytes / 32, 1, block_bytes_target / 2)) {}
+
+  std::size_t own_block;  // 128 KiB: a service with less shares a block with others
+  std::size_t copied_block() const { return own_block * 3 / 2; }
+  std::size_t long_block() const { return own_block * 4; }  // columns, copied even if not ripe
+  // It was sorted from so much text that its blocks are long enough to stay.
+  bool is_ripe(const store_footer& file) const {
+    return file.by_service && file.raw_bytes >= own_block * 128;
+  }
+  std::uint64_t gathered() const { return own_block * 512; }  // in unripe files: they are merged
 };
 
 enum class compact_kind { none, sequential, overlapping };
@@ -106,6 +127,7 @@ class compact_job {
   bool at_rest_ = false;
   merge_numbers merged_;
   std::shared_ptr<column_maker> maker_;  // null: text
+  data_directory* sorts_in_ = nullptr;   // null: not by service
   erased_ptr listed_;                    // may be null
   result<compacted> done_ = fail(errc::cancelled, "compact: not run");
   std::vector<std::string> damaged_;

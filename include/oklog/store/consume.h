@@ -22,12 +22,14 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "oklog/erasure/erasures_in_force.h"
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
+#include "oklog/store/compact.h"
 #include "oklog/store/consumer.h"
 #include "oklog/store/keep_rules.h"
 #include "oklog/store/metrics.h"
@@ -95,7 +97,8 @@ class consume_job {
   store_placement placement_;
   ulid unique_;  // names the pieces, counted up; never used twice
   std::vector<consume_input> inputs_;
-  std::shared_ptr<column_maker> maker_;  // null: text
+  std::shared_ptr<column_maker> maker_;   // null: text
+  std::optional<service_sizes> sorting_;  // nothing: not by service
   erasures_ptr erasures_ = std::make_shared<erasures_in_force>();
   keep_rules rules_;
   wall_time old_by_{};

@@ -100,6 +100,10 @@ class store_log {
   // columns back into text. REQUIRES, for true: directory().columns_in_force().
   void write_columns(bool on);
   bool writes_columns() const { return writes_columns_; }
+  // Whether merges that make columns may also sort by service (L3). The first that does raises the
+  // directory's format. If not, they turn such files back. REQUIRES, for true: all members read
+  // them.
+  void write_by_service(bool on) { writes_by_service_ = on; }
   // Somebody asks for patterns here, so merges keep the shapes of their lines from now on.
   void keep_shapes() { config_.compact.keep_shapes = true; }
 
@@ -370,6 +374,8 @@ class store_log {
   std::uint64_t too_old_unsaid_ = 0;  // records, since the log last said so
   boot_time say_too_old_{};           // not before
   bool writes_columns_ = false;
+  bool writes_by_service_ = false;
+  bool said_by_service_ = false;  // in the log, that it has such files
   // Between jobs, so that they remember what they learned of each topic.
   std::shared_ptr<column_maker> consume_maker_;
   std::shared_ptr<column_maker> compact_maker_;

@@ -23,7 +23,7 @@ struct format_switch {
   const char* older_version;  // what it does wrong
 };
 
-constexpr std::array<format_switch, 7> format_switches{{
+constexpr std::array<format_switch, 8> format_switches{{
     {cluster::labels_format, uses_labels,
      "cannot enable labels in the data directory: they are not kept yet",
      "labels are kept from here on, and sessions are accepted: older versions can no longer open "
@@ -53,6 +53,10 @@ constexpr std::array<format_switch, 7> format_switches{{
      "cannot enable the erasure of whole topics in the data directory: none can be kept here yet",
      "the erasure of whole topics is enabled: older versions can no longer open this node's data",
      "would ignore the erased topics"},
+    {cluster::services_format, uses_services,
+     "cannot enable files by service in the data directory: trying again",
+     "files by service are enabled: older versions can no longer open this node's data",
+     "cannot read the files by service"},
 }};
 
 // The first of these formats.
@@ -121,6 +125,8 @@ bool new_formats::may_begin_columns() const {
 bool new_formats::may_begin_wanted(cluster::formats what) const {
   if (cluster::keeps_up(in_force(), what)) return true;
   if (!keeps_up(members_.self(), what) || !enabled(cluster::labels_format)) return false;
+  // Nobody asks for this one, so a store that has begun may have taken itself for a new cluster.
+  if (what == cluster::services_format && !nobody_lacks(what)) return false;
   const auto has_begun = [what](const cluster::member& m) {
     return in_service(m) && has_in_force(m, what);
   };
@@ -154,6 +160,20 @@ std::vector<ulid> new_formats::outdated(cluster::formats what) const {
     if (outdated && known == all.end()) all.push_back(m.id);
   }
   return all;
+}
+
+// Once a format of the stores is in force, only stores that count can still hold it up.
+std::vector<ulid> new_formats::awaited(cluster::formats what) const {
+  std::vector<ulid> nodes = outdated(what);
+  if (cluster::keeps_up(in_force(), what)) {
+    std::erase_if(nodes, [this](const ulid& id) { return !keeper_->roster().counts(id); });
+  }
+  return nodes;
+}
+
+bool new_formats::may_sort_by_service() const {
+  const bool sure = knows_all() || cluster::keeps_up(in_force(), cluster::services_format);
+  return sure && awaited(cluster::services_format).empty();
 }
 
 bool new_formats::nobody_lacks(cluster::formats what) const {
@@ -268,9 +288,10 @@ std::vector<std::string> new_formats::holds_up() const {
         "labels are not kept, and sessions not taken, before all nodes can read them: ");
   }
   if (keeper_ == nullptr || !wants_columns(keeper_->self().columns)) return {};
-  std::vector<ulid> nodes = outdated(cluster::columns_format);
-  if (cluster::keeps_up(in_force(), cluster::columns_format)) {
-    std::erase_if(nodes, [this](const ulid& id) { return !keeper_->roster().counts(id); });
+  const std::vector<ulid> nodes = awaited(cluster::columns_format);
+  if (nodes.empty()) {
+    return waits_for(awaited(cluster::services_format),
+                     "lines are not sorted by service before all nodes can read such files: ");
   }
   return waits_for(nodes, "columns are not written before all nodes can read them: ");
 }

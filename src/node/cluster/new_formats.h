@@ -41,6 +41,8 @@ class new_formats {
   env::awaitable<result<>> follow(cluster::formats what);
   // Whether all members could read it, and this node's directories keep older versions out.
   bool enabled(cluster::formats what) const;
+  // Whether the store may write files by service. The first one enables their format (L3).
+  bool may_sort_by_service() const;
   // Called at each look() once the formats are enabled.
   void on_begin(std::function<void(cluster::formats)> told) { begun_ = std::move(told); }
   // Enables the formats if that is allowed. After a disk error the next call tries again.
@@ -70,6 +72,7 @@ class new_formats {
   bool may_begin_columns() const;
   bool may_begin_wanted(cluster::formats what) const;
   bool other_stores_have_columns() const;
+  std::vector<ulid> awaited(cluster::formats what) const;
   bool has_outdated_store() const;
   env::awaitable<void> begin(cluster::formats what);
   std::vector<std::string> waits_for(const std::vector<ulid>& nodes, const std::string& what) const;

@@ -1,6 +1,5 @@
 #include "node/store/column_switch.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "node/notices.h"
@@ -15,9 +14,14 @@ constexpr std::uint64_t column_choice_bytes_max = 4096;
 constexpr duration columns_look_every = std::chrono::seconds(1);
 constexpr duration unsaved_choice_logged_every = std::chrono::seconds(30);
 
-bool holds_columns(const store_log& log) {
-  return std::ranges::any_of(log.live(),
-                             [](const segment_ptr& s) { return s->footer.has_columnar_blocks(); });
+// What its segments need of the directory.
+unsigned uses_of_segments(const store_log& log) {
+  unsigned uses = 0;
+  for (const segment_ptr& s : log.live()) {
+    if (s->footer.has_columnar_blocks()) uses |= uses_columns;
+    if (s->footer.by_service) uses |= uses_columns | uses_services;
+  }
+  return uses;
 }
 
 api::notice about_store(notice_code code, const cluster::store_entry& store) {
@@ -41,9 +45,10 @@ env::awaitable<void> column_switch::open() {
   if (const auto flag = store_.options().columns) choice_ = *flag ? choice::on : choice::off;
   store_.roster().open_columns(choice_);
   data_directory& directory = store_.log().directory();
-  if (directory.columns_in_force() || !holds_columns(store_.log())) co_return;
+  const unsigned uses = uses_of_segments(store_.log());
+  if (directory.in_force(uses)) co_return;
   // The segments were restored from a backup.
-  const auto raise = [&directory] { return directory.allow_columns(); };
+  const auto raise = [&directory, uses] { return directory.allow(uses); };
   const auto raised = co_await env::offload(env_.loop, raise);
   if (raised) co_return;
   env_.log.error("cannot note in oklog.json that the store holds columns",
@@ -69,7 +74,7 @@ cluster::column_choice column_switch::choice_without_file() const {
   const cluster::store_entry& self = store_.roster().self();
   if (cluster::keeps_up(self.reads, cluster::columns_format)) return self.columns;
   const bool used = self.admitted || store_.log().segments() > 0;
-  return used && !holds_columns(store_.log()) ? choice::undecided : choice::none;
+  return used && uses_of_segments(store_.log()) == 0 ? choice::undecided : choice::none;
 }
 
 cluster::column_choice column_switch::next_choice() const {

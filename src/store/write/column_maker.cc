@@ -12,7 +12,8 @@ constexpr std::size_t columnar_bytes_min = std::size_t{32} * 1024;
 constexpr std::uint64_t skipped_bytes = std::uint64_t{16} * 1024 * 1024;
 constexpr unsigned skipped_doublings_max = 2;
 constexpr unsigned uncompared_blocks_max = 16;
-constexpr std::size_t remembered_topics_max = 4096;
+constexpr std::size_t remembered_sources_max = 4096;
+constexpr std::uint32_t guessed_from_lines = 16;
 
 bool can_be_columns(const batch& records) {
   return records.lengths().empty() && records.bytes() >= columnar_bytes_min &&
@@ -21,23 +22,23 @@ bool can_be_columns(const batch& records) {
 
 }  // namespace
 
-column_maker::history& column_maker::history_of(std::string_view topic) {
-  const auto known = topics_.find(topic);
-  if (known != topics_.end()) return known->second;
-  if (topics_.size() == remembered_topics_max) topics_.clear();
-  return topics_[std::string(topic)];
+column_maker::history& column_maker::history_of(std::string_view source) {
+  const auto known = sources_.find(source);
+  if (known != sources_.end()) return known->second;
+  if (sources_.size() == remembered_sources_max) sources_.clear();
+  return sources_[std::string(source)];
 }
 
-bool column_maker::wants(const batch& records) {
-  history& past = history_of(records.topics().front());
+bool column_maker::wants(const batch& records, std::string_view source) {
+  history& past = history_of(source.empty() ? records.topics().front() : source);
   if (past.skipped_left > 0 || !can_be_columns(records)) return false;
   return past.columnar || encode(records, past);
 }
 
-std::optional<encoded_block> column_maker::make(const batch& records) {
-  if (!can_be_columns(records) || !encode(records, history_of(records.topics().front()))) {
+std::optional<encoded_block> column_maker::make(const batch& records, std::string_view source) {
+  if (!can_be_columns(records)) return std::nullopt;
+  if (!encode(records, history_of(source.empty() ? records.topics().front() : source)))
     return std::nullopt;
-  }
   counts_.raw_bytes += records.bytes();
   return encode_columnar_block(frames_, records);
 }
@@ -77,9 +78,22 @@ bool column_maker::is_smaller_than_text(const batch& records, history& past) con
   return own < text;
 }
 
-void column_maker::note_text(std::string_view topic, std::size_t bytes) {
-  std::uint64_t& left = history_of(topic).skipped_left;
+void column_maker::note_text(std::string_view source, std::size_t bytes) {
+  std::uint64_t& left = history_of(source).skipped_left;
   left -= std::min<std::uint64_t>(left, bytes);
+}
+
+bool column_maker::finds_fields(const batch& records) {
+  const std::uint32_t every = records.records() / guessed_from_lines + 1;
+  std::vector<columns::line_value> values;
+  std::uint32_t lines = 0;
+  int votes = 0;
+  records.for_each([&](const record_view& r) {
+    if (r.text.find('\n') != std::string_view::npos || lines++ % every != 0) return;
+    const std::optional<std::size_t> object = rules_.front(r.text, values);
+    votes += object && (*object < r.text.size() || !values.empty()) ? 1 : -1;
+  });
+  return votes > 0;
 }
 
 column_counts column_maker::take_counts() {

@@ -1,16 +1,15 @@
 #include "oklog/store/compact.h"
 
 #include <algorithm>
-#include <map>
 
+#include "store/write/merge_layout.h"
 #include "store/write/piece_writer.h"
+#include "store/write/service_census.h"
 #include "store/write/topic_merge.h"
 
 namespace oklog {
 
 namespace {
-
-using topic_blocks = std::map<std::string, std::vector<topic_block>>;
 
 topic_blocks blocks_by_topic(const std::vector<segment_ptr>& inputs) {
   topic_blocks topics;
@@ -50,6 +49,19 @@ result<> gather_labels(const std::vector<segment_ptr>& inputs, stream_labels& in
     }
     into.add(**known);
   }
+  return {};
+}
+
+// Has both writers sort by service, if the inputs gain from that.
+result<> choose_order(const compact_plan& plan, const compact_config& config, service_census census,
+                      data_directory& home, piece_writer& main, piece_writer& tail) {
+  for (const segment_ptr& s : plan.inputs) census.add_segment(*s);
+  TRY_LET(const bool sorts, census.decide(home));
+  if (!sorts) return {};
+  const topic_blocks topics = blocks_by_topic(plan.inputs);
+  const service_sizes sizes(config);
+  main.sort_by_service(sizes, choose_cuts(topics, ulid_min, plan.seam, config.target_bytes));
+  tail.sort_by_service(sizes, choose_cuts(topics, plan.seam, ulid_max, config.target_bytes));
   return {};
 }
 
@@ -114,6 +126,9 @@ void compact_job::run() {
   bool merged = false;
   const auto write_all = [&]() -> result<> {
     TRY(gather_labels(plan.inputs, labels, counts));
+    if (sorts_in_ != nullptr) {
+      TRY(choose_order(plan, config_, service_census(labels, *maker_), *sorts_in_, main, tail));
+    }
     TRY(merge_inputs(plan, main, tail, listed_.get(), counts));
     merged = true;
     TRY_LET(done.outputs, open_published(*fs_, dir_, main.published()));

@@ -68,6 +68,19 @@ ulid seam_of(const segment_list& inputs, const compact_config& config) {
   return seam == 0 ? ulid_max : ulid::lowest(max - seam);
 }
 
+// Rule L5. They become one file, without a seam, since that is merged again.
+compact_plan plan_unripe(segment_list small, const compact_config& config) {
+  const service_sizes sizes(config);
+  std::erase_if(small, [&sizes](const segment_ptr& s) {
+    return !s->footer.by_service || sizes.is_ripe(s->footer);
+  });
+  std::uint64_t text = 0;
+  for (const segment_ptr& s : small) text += s->footer.raw_bytes;
+  const bool busy = config.gather_bytes != 0;
+  if (busy || text < sizes.gathered()) return {};
+  return {compact_kind::sequential, std::move(small)};
+}
+
 // The small ones, once they make a full one or are too many. One that is larger than half of what
 // would join it waits for its like, so that a trickle does not rewrite it again and again.
 compact_plan plan_open(const segment_list& sorted, const compact_config& config) {
@@ -77,7 +90,7 @@ compact_plan plan_open(const segment_list& sorted, const compact_config& config)
   }
   std::uint64_t sum = sum_bytes(small);
   if (sum < std::max(config.target_bytes, config.gather_bytes)) {
-    if (small.size() < config.inputs_max) return {};
+    if (small.size() < config.inputs_max) return plan_unripe(std::move(small), config);
     std::sort(small.begin(), small.end(), [](const segment_ptr& a, const segment_ptr& b) {
       return a->file_bytes != b->file_bytes ? a->file_bytes > b->file_bytes : a->name < b->name;
     });

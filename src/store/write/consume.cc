@@ -13,6 +13,7 @@
 #include "oklog/store/removal_plan.h"
 #include "oklog/store/segment_erasure.h"
 #include "store/write/piece_writer.h"
+#include "store/write/service_census.h"
 
 namespace oklog {
 
@@ -137,6 +138,11 @@ class consume_run {
   result<> finish();
   piece_writer& writer() { return writer_; }
   consumed& done() { return done_; }
+  // Pieces are by service if they gain from that (L5).
+  void allow_sorting(service_sizes sizes, column_maker& maker) {
+    sorting_ = sizes;
+    census_.emplace(labels_, maker);
+  }
 
  private:
   void find_lonely_blocks();
@@ -153,6 +159,7 @@ class consume_run {
   result<> write(const merged& m, const std::vector<topic_terms>& terms,
                  const std::vector<const batch*>& batches);
   result<> write_copied(copied_block& c);
+  result<> choose_order(const merged& m);
 
   data_directory& home_;
   const keep_rules& rules_;
@@ -161,6 +168,8 @@ class consume_run {
   id_source ids_;
   stream_labels labels_;  // of all inputs
   piece_writer writer_;
+  std::optional<service_sizes> sorting_;
+  std::optional<service_census> census_;  // with sorting_
   consumed done_;
   std::vector<source_block> sources_;
   struct borrowed_input {
@@ -252,6 +261,10 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
   copied_block copy{{std::string(bytes), {}}, ids->topics.front(), from.input, where};
   TRY_LET(copy.block.header,
           read_block_header(bytes.substr(0, from.ref.header_frame_bytes), from.ref.offset));
+  if (census_) {
+    for (const id_run& run : ids->runs) census_->add_stream(copy.topic, run.stream);
+    census_->add_encoded_lines(copy.topic, bytes);
+  }
   decoded_bytes_ += bytes.size();
   copied_.push_back(std::move(copy));
   return true;
@@ -353,11 +366,26 @@ result<> consume_run::flush() {
   }
   std::sort(copied_.begin(), copied_.end(),
             [](const copied_block& a, const copied_block& b) { return a.order() < b.order(); });
+  TRY(choose_order(m));
   TRY(write(m, terms, batches));
   TRY(writer_.finish());
   decoded_.clear();
   copied_.clear();
   decoded_bytes_ = 0;
+  return {};
+}
+
+result<> consume_run::choose_order(const merged& m) {
+  if (!census_) return {};
+  const merge_ref* last = nullptr;
+  for (const merge_ref& ref : m.refs) {
+    if (last == nullptr || last->topic != ref.topic || last->id.stream() != ref.id.stream())
+      census_->add_stream(m.topics[ref.topic], ref.id.stream());
+    last = &ref;
+  }
+  for (const batch& b : decoded_) census_->add_lines(b);
+  TRY_LET(const bool sorts, census_->decide(home_));
+  if (sorts) writer_.sort_by_service(*sorting_);
   return {};
 }
 
@@ -446,6 +474,7 @@ void consume_job::run() {
   consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_,
                   *erasures_);
   const auto all = [&]() -> result<> {
+    if (sorting_) run.allow_sorting(*sorting_, *maker_);
     for (consume_input& input : inputs_) {
       TRY(run.take(input));
     }

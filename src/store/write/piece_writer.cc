@@ -42,46 +42,95 @@ piece_writer::piece_writer(env::filesystem& fs, std::string dir, id_source& ids,
       labels_(&labels),
       maker_(maker) {}
 
+void piece_writer::sort_by_service(service_sizes sizes, std::vector<file_cut> cuts) {
+  ASSERT(maker_ != nullptr && !writer_, "L3: whole files are by service, and only with columns");
+  sizes_ = sizes;
+  sorter_.emplace(sizes.own_block, *labels_, *maker_);
+  cuts_ = std::move(cuts);
+  file_bytes_max_ = UINT64_MAX;
+}
+
+bool piece_writer::is_cut(std::string_view topic, const block_header& block) const {
+  return std::ranges::any_of(cuts_, [&](const file_cut& cut) {
+    return cut.topic == topic && block.min < cut.id && cut.id <= block.max;
+  });
+}
+
+// Closes the blocks and the file that end before this record.
+result<> piece_writer::move_to(const partition& where, std::string_view topic, const ulid& id) {
+  const auto is_passed = [&](const file_cut& cut) {
+    return cut.topic == topic ? cut.id <= id : cut.topic < topic;
+  };
+  const bool at_cut = !cuts_.empty() && is_passed(cuts_.front());
+  const bool new_file = at_cut || !writer_ || where != where_;
+  if (!new_file && topic == topic_) return {};
+  TRY(flush_block());
+  std::erase_if(cuts_, is_passed);
+  pending_.source = topic_ = topic;
+  return new_file ? open(where) : result<>();
+}
+
 result<> piece_writer::add(const record_view& r, const partition& where) {
-  if (!pending_.empty() && (ends_before(pending_, r, for_columns_) ||
-                            r.topic != pending_.topics().front() || where != where_)) {
-    TRY(flush_block());
+  TRY(move_to(where, r.topic, r.id));
+  open_block& block = sorter_ ? sorter_->block_for(r) : pending_;
+  if (!block.records.empty() && ends_before(block.records, r, block.for_columns)) {
+    TRY(write(block));
   }
-  if (!writer_ || where != where_) {
-    TRY(open(where));
+  if (block.records.empty()) {
+    block.for_columns =
+        maker_ != nullptr && !block.line_feeds && maker_->is_worth_trying(block.source);
   }
-  if (pending_.empty()) for_columns_ = maker_ != nullptr && maker_->is_worth_trying(r.topic);
-  pending_.add(r);
-  return {};
+  block.records.add(r);
+  return sorter_ && sorter_->is_full() ? flush_block() : result<>();
 }
 
 result<> piece_writer::add_block(decoded_block& block, const partition& where) {
-  if (!keeps_form(block)) {
-    return try_each(block.records, [&](const record_view& r) { return add(r, where); });
-  }
-  TRY(flush_block());
-  if (!writer_ || where != where_) {
-    TRY(open(where));
-  }
-  ++copied_blocks_;
-  return append(std::move(block.encoded), block.records, block.details.ids);
+  TRY_LET(const bool copied, copy_block(block, where));
+  if (copied) return {};
+  return try_each(block.records, [&](const record_view& r) { return add(r, where); });
 }
 
-bool piece_writer::keeps_form(const decoded_block& block) {
-  if (block.encoded.header.columnar) return maker_ != nullptr && block.details.rules == field_rules;
-  return maker_ == nullptr || !maker_->wants(block.records);
+result<bool> piece_writer::copy_block(decoded_block& block, const partition& where,
+                                      bool mixed_too) {
+  const batch& records = block.records;
+  const std::string& topic = records.topics().front();
+  const std::optional<std::string> source = sorter_ ? only_service(records, *labels_) : topic;
+  if ((!source && !mixed_too) || !keeps_form(block, source)) return false;
+  TRY(move_to(where, topic, records.min()));
+  TRY(write(pending_));
+  if (maker_ != nullptr && source && !block.encoded.header.columnar)
+    maker_->note_text(*source, records.bytes());
+  ++copied_blocks_;
+  TRY(append(std::move(block.encoded), records, block.details.ids));
+  return true;
+}
+
+bool piece_writer::keeps_form(const decoded_block& block,
+                              const std::optional<std::string>& source) {
+  const block_header& header = block.encoded.header;
+  if (header.packed_ids && !sorter_) return false;  // nothing of that format may stay (L3)
+  if (header.columnar) return maker_ != nullptr && block.details.rules == field_rules;
+  if (sorter_ && !block.records.lengths().empty()) return header.packed_ids;  // L4
+  return maker_ == nullptr || !source || !maker_->wants(block.records, *source);
 }
 
 result<> piece_writer::flush_block() {
-  if (pending_.empty()) return {};
-  auto columnar = for_columns_ ? maker_->make(pending_) : std::nullopt;
+  if (!sorter_) return write(pending_);
+  return sorter_->drain([this](open_block& block) { return write(block); });
+}
+
+result<> piece_writer::write(open_block& block) {
+  batch& records = block.records;
+  if (records.empty()) return {};
+  auto columnar = block.for_columns ? maker_->make(records, block.source) : std::nullopt;
   if (columnar) {
     ++encoded_blocks_;
-    TRY(append(std::move(*columnar), pending_, maker_->ids()));
+    TRY(append(std::move(*columnar), records, maker_->ids()));
   } else {
-    TRY(for_columns_ ? write_as_text(pending_) : write_text_block(pending_));
+    if (maker_ != nullptr) maker_->note_text(block.source, records.bytes());
+    TRY(block.for_columns ? write_as_text(records) : write_text_block(records));
   }
-  pending_.clear();
+  records.clear();
   return {};
 }
 
@@ -109,7 +158,6 @@ result<> piece_writer::write_text_block(const batch& records) {
 result<> piece_writer::append(encoded_block block, const batch& records,
                               std::span<const columns::text_span> ids) {
   const std::string& topic = records.topics().front();
-  if (maker_ != nullptr && !block.header.columnar) maker_->note_text(topic, records.bytes());
   set_digest digest;
   records.for_each([&digest](const record_view& r) { digest.add(r); });
   block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
@@ -133,6 +181,7 @@ result<> piece_writer::open(const partition& where) {
   TRY_LET(writer_,
           store_segment_writer::create(*fs_, dir_, where, std::move(holders), ids_->next()));
   writer_->label(*labels_);
+  if (sorter_) writer_->set_by_service();
   return {};
 }
 

@@ -1,6 +1,6 @@
 // Writes records that come in the store's order (partition, topic, ULID, text) into as many store
 // segments as it takes: cuts blocks at 256 KiB of text (columnar ones at 1 MiB) and files at a
-// size, and publishes each file by rule C1. Blocking; one thread.
+// size, and publishes each file by rule C1. It can sort them by service. Blocking; one thread.
 #pragma once
 
 #include <functional>
@@ -12,6 +12,7 @@
 #include "oklog/segment/store_segment.h"
 #include "oklog/store/compact.h"
 #include "store/scan/kept_shapes.h"
+#include "store/write/service_sorter.h"
 
 namespace oklog {
 
@@ -42,6 +43,12 @@ struct piece_placement {
   std::string self;
 };
 
+// Where a new file begins.
+struct file_cut {
+  std::string topic;
+  ulid id;
+};
+
 class piece_writer {
  public:
   // `labels`: of all streams that are to come, as far as they are known; outlives it. So does
@@ -51,15 +58,25 @@ class piece_writer {
 
   // The footers get the shapes of their lines. REQUIRES: nothing was added yet.
   void keep_shapes() { shapes_.emplace(); }
+  // Files are by service from now on. They end at the `cuts`, which ascend, and not at a size: that
+  // would make them overlap (L2). REQUIRES: a maker; nothing was added since the last finish().
+  void sort_by_service(service_sizes sizes, std::vector<file_cut> cuts = {});
+  // Nothing unless it sorts by service.
+  const std::optional<service_sizes>& sorting() const { return sizes_; }
+  bool is_cut(std::string_view topic, const block_header& block) const;
 
   // REQUIRES: after the record before, in the store's order.
   result<> add(const record_view& r, const partition& where);
   // A whole block of one topic. It is copied, and its bytes are taken, if it has the form that is
   // wanted. REQUIRES: as add(), for all its records; not of one ULID with the record before.
   result<> add_block(decoded_block& block, const partition& where);
-  // Text that waits for its block to fill.
-  std::size_t pending_bytes() const { return pending_.bytes(); }
-  // Closes the block that is being filled.
+  // The same, but false if it cannot be copied. By service it only REQUIRES that its first record
+  // is in order, that it is not cut, and that none of its records is added again. `mixed_too`: even
+  // if it has several services.
+  result<bool> copy_block(decoded_block& block, const partition& where, bool mixed_too = false);
+  // Text that waits for its block to fill, unless it sorts by service.
+  std::size_t pending_bytes() const { return pending_.records.bytes(); }
+  // Closes the blocks that are being filled.
   result<> flush_block();
 
   // The rest goes to disk. Success: all published() are on disk under their final names, or staged.
@@ -75,7 +92,9 @@ class piece_writer {
 
  private:
   result<> open(const partition& where);
-  bool keeps_form(const decoded_block& block);
+  result<> move_to(const partition& where, std::string_view topic, const ulid& id);
+  bool keeps_form(const decoded_block& block, const std::optional<std::string>& source);
+  result<> write(open_block& block);
   result<> write_as_text(const batch& records);
   result<> write_text_block(const batch& records);
   result<> append(encoded_block block, const batch& records,
@@ -93,8 +112,11 @@ class piece_writer {
   std::unique_ptr<store_segment_writer> writer_;
   std::optional<shape_collector> shapes_;  // of that piece
   partition where_;
-  batch pending_;
-  bool for_columns_ = false;  // pending_ is collected for them
+  std::string topic_;  // of the blocks that are being filled
+  open_block pending_;
+  std::optional<service_sizes> sizes_;
+  std::optional<service_sorter> sorter_;  // takes the place of pending_
+  std::vector<file_cut> cuts_;            // those still to come
   std::vector<store_segment_writer::published> published_;
   std::uint64_t encoded_blocks_ = 0;
   std::uint64_t copied_blocks_ = 0;

@@ -60,6 +60,9 @@ result<> receive_job::publish(const hash128& hash) {
   if (f.has_columnar_blocks()) {
     TRY(home_->allow_columns());
   }
+  if (f.by_service) {
+    TRY(home_->allow(uses_services));
+  }
   if (class_of(where_) != 0) {
     TRY(home_->allow_classes());
   }

@@ -1,10 +1,12 @@
 #include "store/write/topic_merge.h"
 
 #include <algorithm>
+#include <map>
 
 #include "oklog/columns/encoder.h"
 #include "oklog/record/without_erased.h"
 #include "oklog/segment/block_values.h"
+#include "store/write/merge_layout.h"
 
 namespace oklog {
 
@@ -20,20 +22,44 @@ bool before(const record_view& a, const record_view& b) {
   const auto order = a.text <=> b.text;
   return order != 0 ? order < 0 : knows_more(a, b);
 }
-bool behind(const record_cursor& a, const record_cursor& b) {
-  return before(b.get(), a.get());
+bool behind(const merge_cursor& a, const merge_cursor& b) {
+  return before(b.records.get(), a.records.get());
+}
+
+// The most memory that the blocks around one id take when they are decoded.
+std::uint64_t deepest_overlap(const std::vector<topic_block>& blocks) {
+  std::multimap<ulid, std::uint64_t> by_end;
+  std::uint64_t now = 0;
+  std::uint64_t most = 0;
+  for (const topic_block& at : blocks) {
+    const block_header& header = at.block->header;
+    for (; !by_end.empty() && by_end.begin()->first < header.min; by_end.erase(by_end.begin())) {
+      now -= by_end.begin()->second;
+    }
+    now += by_end.emplace(header.max, header.raw_bytes + header.records * sizeof(id_run))->second;
+    most = std::max(most, now);
+  }
+  return most;
+}
+
+// The records that begin in one of so many equal parts of the text. There may be none.
+batch records_in_part(const batch& all, std::uint32_t part, std::uint32_t parts) {
+  batch some;
+  all.for_each([&](const record_view& r) {
+    const auto offset = static_cast<std::uint64_t>(r.text.data() - all.text().data());
+    if (offset * parts / all.bytes() == part) some.add(r);
+  });
+  return some;
 }
 
 }  // namespace
 
 result<> topic_merge::run() {
+  parts_ = static_cast<std::uint32_t>(deepest_overlap(blocks_) / target_->decoded_bytes_max + 1);
   while (next_ < blocks_.size() || !active_.empty()) {
-    if (active_.empty()) {
-      TRY(take_next(can_copy(blocks_[next_])));
-      if (active_.empty()) continue;
-    }
-    while (next_ < blocks_.size() && blocks_[next_].block->header.min <= active_.front().get().id) {
-      TRY(take_next(false));
+    while (next_ < blocks_.size() && (active_.empty() || blocks_[next_].block->header.min <=
+                                                             active_.front().records.get().id)) {
+      TRY(take_next());
     }
     TRY(drain());
   }
@@ -43,8 +69,7 @@ result<> topic_merge::run() {
 
 result<decoded_block> topic_merge::load(const topic_block& at) {
   const block_header& header = at.block->header;
-  const block_ref ref =
-      at.segment->block(static_cast<std::size_t>(at.block - at.segment->footer.blocks.data()));
+  const block_ref ref = at.ref();
   const auto checked = [&]() -> result<decoded_block> {
     decoded_block l;
     TRY_LET(const std::string_view bytes, read_block(ref, l.encoded.bytes));
@@ -66,50 +91,81 @@ result<decoded_block> topic_merge::load(const topic_block& at) {
   return with_context(where, l.error());
 }
 
-result<> topic_merge::take_next(bool may_copy) {
+result<> topic_merge::take_next() {
+  const bool may_copy = can_copy(blocks_[next_]);
   const topic_block& at = blocks_[next_++];
   TRY_LET(decoded_block block, load(at));
   std::optional<batch> rest;
   if (target_->listed != nullptr) {
     rest = without_erased(block.records, *target_->listed, &counts_->erased);
   }
-  if (may_copy && !rest) return copy(at, std::move(block));
-  activate(rest ? std::move(*rest) : std::move(block.records));
+  if (may_copy && !rest) {
+    TRY_LET(const bool copied, copy(at, block));
+    if (copied) return {};
+  }
+  activate(at, rest ? std::move(*rest) : std::move(block.records), 0);
   return {};
 }
 
 // Full, alone in its range, on one side of the seam, and not in the way of a block being filled.
 bool topic_merge::can_copy(const topic_block& at) const {
   const block_header& header = at.block->header;
+  if (header.min < target_->seam && target_->seam <= header.max) return false;
+  if (const auto& sizes = writer(header.min).sorting()) return can_copy_by_service(at, *sizes);
   const bool full = header.raw_bytes >= (header.columnar ? full_columnar_bytes : full_block_bytes);
   const bool alone =
       next_ + 1 == blocks_.size() || header.max < blocks_[next_ + 1].block->header.min;
-  const bool one_side = header.max < target_->seam || target_->seam <= header.min;
-  const bool after = !any_ || last_ < header.min;
-  if (!full || !alone || !one_side || !after) return false;
+  const bool after = active_.empty() && (!any_ || last_ < header.min);
+  if (!full || !alone || !after) return false;
   // One short block costs less than encoding all the columnar blocks behind it again.
   if (header.columnar) return true;
   const std::size_t pending = writer(header.min).pending_bytes();
   return pending == 0 || pending >= full_block_bytes;
 }
 
-result<> topic_merge::copy(const topic_block& at, decoded_block l) {
-  any_ = true;
-  last_ = l.records.max();
-  last_text_.clear();  // nothing that follows has this id
+// Rules L2 and L5. The short blocks of a ripe file would gain little from another try.
+bool topic_merge::can_copy_by_service(const topic_block& at, const service_sizes& sizes) const {
+  const block_header& header = at.block->header;
+  const bool may_grow = header.columnar && !sizes.is_ripe(at.segment->footer);
+  if (header.raw_bytes < (may_grow ? sizes.long_block() : sizes.copied_block())) return false;
+  return !writer(header.min).is_cut(topic_, header) && has_ids_of_its_own(at, blocks_);
+}
+
+result<bool> topic_merge::copy(const topic_block& at, decoded_block& l) {
   // What somebody has asked about it goes with it.
   file_texts* const texts = at.segment->file->texts.get();
   if (texts != nullptr && !l.encoded.header.columnar) {
     const std::string values = texts->find_values(at.block->offset);
     if (!values.empty()) set_values(l.encoded, values);
   }
-  return writer(last_).add_block(l, target_->where);
+  piece_writer& to = writer(l.records.min());
+  return to.copy_block(l, target_->where,
+                       to.sorting() && to.sorting()->is_ripe(at.segment->footer));
 }
 
-void topic_merge::activate(batch records) {
-  if (records.empty()) return;
-  active_.emplace_back(std::move(records));
+void topic_merge::activate(const topic_block& at, batch records, std::uint32_t part) {
+  batch some;
+  if (parts_ == 1) {
+    some = std::move(records);
+  } else {
+    some = records_in_part(records, part, parts_);
+    while (some.empty() && ++part < parts_) some = records_in_part(records, part, parts_);
+  }
+  if (some.empty()) return;
+  active_.push_back({record_cursor(std::move(some)), &at, part});
   std::push_heap(active_.begin(), active_.end(), behind);
+}
+
+result<> topic_merge::refill() {
+  const topic_block& at = *active_.back().from;
+  const std::uint32_t part = active_.back().part + 1;
+  active_.pop_back();
+  if (part == parts_) return {};
+  TRY_LET(decoded_block block, load(at));
+  const erased_records* const listed = target_->listed;  // they were counted with the first part
+  auto rest = listed != nullptr ? without_erased(block.records, *listed, nullptr) : std::nullopt;
+  activate(at, rest ? std::move(*rest) : std::move(block.records), part);
+  return {};
 }
 
 result<> topic_merge::drain() {
@@ -117,20 +173,20 @@ result<> topic_merge::drain() {
   const ulid bound = bounded ? blocks_[next_].block->header.min : ulid_max;
   while (!active_.empty()) {
     std::pop_heap(active_.begin(), active_.end(), behind);
-    record_cursor& lowest = active_.back();
+    record_cursor& lowest = active_.back().records;
     const bool alone = active_.size() == 1;
     bool more = true;
     do {
       if (bounded && lowest.get().id >= bound) break;
       TRY(emit(lowest.get()));
       more = lowest.next();
-    } while (more && (alone || before(lowest.get(), active_.front().get())));
+    } while (more && (alone || before(lowest.get(), active_.front().records.get())));
     if (!more) {
-      active_.pop_back();
+      TRY(refill());
       continue;
     }
     std::push_heap(active_.begin(), active_.end(), behind);
-    if (bounded && active_.front().get().id >= bound) break;
+    if (bounded && active_.front().records.get().id >= bound) break;
   }
   return {};
 }

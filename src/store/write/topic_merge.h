@@ -64,6 +64,17 @@ class record_cursor {
 struct topic_block {
   const store_segment* segment;
   const store_block* block;
+
+  block_ref ref() const {
+    return segment->block(static_cast<std::size_t>(block - segment->footer.blocks.data()));
+  }
+};
+
+// The part of a block that is in memory.
+struct merge_cursor {
+  record_cursor records;
+  const topic_block* from;
+  std::uint32_t part;
 };
 
 // Where merged records go: those below `seam` to `main`, the rest to `tail`.
@@ -73,6 +84,9 @@ struct merge_target {
   piece_writer* main;
   piece_writer* tail;
   const erased_records* listed = nullptr;  // these are left out (rule E6)
+  // If the blocks that overlap at one id take more memory, each is decoded several times, and only
+  // a part of it is kept.
+  std::uint64_t decoded_bytes_max = std::uint64_t{192} * 1024 * 1024;
 };
 
 struct merge_counts {
@@ -84,7 +98,7 @@ struct merge_counts {
 
 class topic_merge {
  public:
-  // `blocks` ascending by their lowest id.
+  // `blocks` ascending by their lowest id. Those of one file may overlap, too.
   topic_merge(std::string topic, std::vector<topic_block> blocks, const merge_target& target,
               merge_counts& counts)
       : topic_(std::move(topic)), blocks_(std::move(blocks)), target_(&target), counts_(&counts) {}
@@ -95,10 +109,15 @@ class topic_merge {
  private:
   result<decoded_block> load(const topic_block& at);
   // Copies the next block if that is allowed and possible; otherwise it joins the active ones.
-  result<> take_next(bool may_copy);
+  result<> take_next();
   bool can_copy(const topic_block& at) const;
-  result<> copy(const topic_block& at, decoded_block l);
-  void activate(batch records);
+  bool can_copy_by_service(const topic_block& at, const service_sizes& sizes) const;
+  result<bool> copy(const topic_block& at, decoded_block& l);
+  // The first part from `part` on that has records. `records`: all of the block that are not
+  // listed.
+  void activate(const topic_block& at, batch records, std::uint32_t part);
+  // Replaces the last of the active ones, which is at its end, by the next part of its block.
+  result<> refill();
   result<> emit(const record_view& r);
   // Writes from the lowest active block up to where another takes over.
   result<> drain();
@@ -111,7 +130,8 @@ class topic_merge {
   const merge_target* target_;
   merge_counts* counts_;
   std::size_t next_ = 0;
-  std::vector<record_cursor> active_;  // a heap, lowest first
+  std::uint32_t parts_ = 1;           // of each block
+  std::vector<merge_cursor> active_;  // a heap, lowest first
   bool any_ = false;
   ulid last_;  // the record just written
   std::string last_text_;

@@ -1,0 +1,96 @@
+#include "store/write/merge_layout.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace oklog {
+namespace {
+
+// Encoding a block again is cheaper than reading more ids than this for each of its own.
+constexpr std::uint64_t compared_ids_a_record = 64;
+
+bool have_common_stream(const store_block& a, const store_block& b) {
+  if (!a.streams || !b.streams) return true;
+  return std::ranges::any_of(*a.streams, [&b](std::uint64_t stream) {
+    return std::ranges::binary_search(*b.streams, stream);
+  });
+}
+
+result<std::vector<id_run>> read_runs_of(const topic_block& at) {
+  std::string buffer;
+  TRY_LET(const std::string_view frame, read_header_frame(at.ref(), buffer));
+  TRY_LET(block_columns ids, decode_columns(frame));
+  return std::move(ids.runs);
+}
+
+bool have_common_id(const std::vector<id_run>& a, const std::vector<id_run>& b) {
+  const auto is_below = [](const id_run& low, const id_run& high) {
+    return ulid::make(low.ms, low.stream, low.seq + low.count - 1) <
+           ulid::make(high.ms, high.stream, high.seq);
+  };
+  for (auto x = a.begin(), y = b.begin(); x != a.end() && y != b.end();) {
+    if (is_below(*x, *y)) {
+      ++x;
+    } else if (is_below(*y, *x)) {
+      ++y;
+    } else {
+      return true;
+    }
+  }
+  return false;
+}
+
+// With its part of the file's filters and footer.
+double share_of_its_file(const topic_block& at) {
+  const store_block& last = at.segment->footer.blocks.back();
+  return static_cast<double>(at.block->header.bytes()) *
+         static_cast<double>(at.segment->file_bytes) /
+         static_cast<double>(last.offset + last.header.bytes());
+}
+
+}  // namespace
+
+// Rounding makes fewer files than there were small ones, so merging comes to an end.
+std::vector<file_cut> choose_cuts(const topic_blocks& topics, const ulid& from, const ulid& to,
+                                  std::uint64_t file_bytes) {
+  const auto each_block = [&](auto visit) {
+    for (const auto& [topic, blocks] : topics) {
+      for (const topic_block& at : blocks) {
+        if (from <= at.block->header.min && at.block->header.min < to) visit(topic, at);
+      }
+    }
+  };
+  double all = 0;
+  each_block([&all](const std::string&, const topic_block& at) { all += share_of_its_file(at); });
+  const double each = all / std::max(1.0, std::round(all / static_cast<double>(file_bytes)));
+  std::vector<file_cut> cuts;
+  double passed = 0;
+  each_block([&](const std::string& topic, const topic_block& at) {
+    if (passed >= each * static_cast<double>(cuts.size() + 1))
+      cuts.push_back({topic, at.block->header.min});
+    passed += share_of_its_file(at);
+  });
+  return cuts;
+}
+
+bool has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks) {
+  const block_header& header = own.block->header;
+  std::vector<const topic_block*> rivals;
+  std::uint64_t records = 0;
+  for (const topic_block& other : blocks) {
+    if (header.max < other.block->header.min) break;
+    if (other.segment == own.segment || other.block->header.max < header.min) continue;
+    if (!have_common_stream(*own.block, *other.block)) continue;
+    rivals.push_back(&other);
+    records += other.block->header.records;
+  }
+  if (rivals.empty()) return true;
+  if (records > compared_ids_a_record * header.records) return false;
+  const auto ids = read_runs_of(own);
+  return ids && std::ranges::all_of(rivals, [&ids](const topic_block* rival) {
+           const auto others = read_runs_of(*rival);
+           return others && !have_common_id(*ids, *others);
+         });
+}
+
+}  // namespace oklog
