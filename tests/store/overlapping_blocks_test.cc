@@ -160,6 +160,23 @@ TEST_CASE_METHOD(workshop, "L1: no duplicate enters an object behind a short blo
   CHECK((verified_lines(object_of(parts)) == sorted(all)));
 }
 
+TEST_CASE_METHOD(workshop, "K30: a merged object is by service only if a part was", "[store]") {
+  const bool by_service = GENERATE(false, true);
+  for (const std::uint64_t stream : {1U, 2U}) {
+    label_stream(stream, {{"service_name", std::string(stream, 'a')}});
+  }
+  const plain_records most = turns(2, 0, 6000);
+  partition_segments parts;
+  parts.sound = {by_service ? put(blocks_of(most, 3000), true) : put_by_time(most),
+                 put_by_time(turns(2, 5999, 6100))};
+  parts.erased = std::make_shared<const erased_records>(std::vector{key_of_plain(most[1])});
+  plain_records all = turns(2, 0, 6100);
+  all.erase(all.begin() + 1);
+  const store_segment object = object_of(parts);
+  CHECK(object.footer.by_service == by_service);
+  CHECK((verified_lines(object) == all));
+}
+
 TEST_CASE_METHOD(workshop, "L1: records are confirmed in spans that do not overlap", "[store]") {
   plain_records all = turns(20, 0, 2000);
   const segment_ptr s = put(blocks_of(all, 50));

@@ -39,9 +39,11 @@ struct readable_part {
   set_digest digest;  // of the segments, whether readable or not
   std::uint64_t lost_records = 0;
   bool columnar = false;
+  bool by_service = false;
 
   result<> add(const store_segment& s, bool damaged) {
     digest.add(s.footer.digest);
+    by_service = by_service || s.footer.by_service;
     columnar = columnar || s.footer.has_columnar_blocks();
     for (std::size_t i = 0; i < s.footer.blocks.size(); ++i) {
       const store_block& b = s.footer.blocks[i];
@@ -94,11 +96,13 @@ result<partition_file> file_by_merge(env::filesystem& fs, const std::string& dir
     return made;
   }
   std::optional<column_maker> maker;
-  if (readable.columnar) maker.emplace(unique.lo);
+  if (readable.columnar || readable.by_service) maker.emplace(unique.lo);
   id_source ids(unique);
   // The file is staged, because it is for no store.
   const piece_placement staged{[&any](const partition&) { return any->footer.write_set; }, "none"};
   piece_writer writer(fs, dir, ids, ~0ULL, staged, readable.labels, maker ? &*maker : nullptr);
+  // Only a part by service proves that every member reads such files (rule K30).
+  if (readable.by_service) writer.sort_by_service(service_sizes(compact_config()));
   const auto dropped = merge_readable(readable, any->footer.partition, of.erased, writer);
   if (!dropped) return writer.abandon(dropped.error());
   if (writer.published().empty()) {

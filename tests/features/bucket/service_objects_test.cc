@@ -83,6 +83,18 @@ TEST_CASE_METHOD(service_bucket, "L1: context is fetched from the blocks of its 
   CHECK(from.used().bytes_read < objects[0]->bytes / 5);
 }
 
+TEST_CASE_METHOD(service_bucket, "L7: blocks that an object's summaries rule out are not fetched") {
+  const std::vector<batch> blocks = blocks_of(turns(2, 0, 8000), 500);
+  const segment_ptr file = put(blocks, true);
+  objects = {filled.put_file(bytes_of(file))};
+  const bool damaged = GENERATE(false, true);
+  if (damaged) stored(objects[0]).bytes[file->footer.summaries.offset + 20] ^= 1;
+  bucket::object_search search(host.env(), from, query_for({{"where", "n>7990"}}), objects, {});
+  const std::vector<block_ref> wanted = world.run(search.next_span()).value().blocks;
+  CHECK(std::ranges::count_if(wanted, &block_ref::columnar) == (damaged ? 14 : 2));
+  CHECK(search.covered().missing.empty());
+}
+
 TEST_CASE_METHOD(service_bucket, "B9: an object by service is compared record by record") {
   plain_records all = turns(10, 0, 2000);
   const bucket::object_ptr object = upload(blocks_of(all, 50));
