@@ -84,6 +84,10 @@ TEST_CASE_METHOD(service_bucket, "L1: context is fetched from the blocks of its 
 }
 
 TEST_CASE_METHOD(service_bucket, "L7: blocks that an object's summaries rule out are not fetched") {
+  // Unknown labels might override the field.
+  for (const std::uint64_t stream : {1U, 2U}) {
+    labels.add(stream, std::make_shared<const label_set>(std::vector<label>{{"app", "shop"}}));
+  }
   const std::vector<batch> blocks = blocks_of(turns(2, 0, 8000), 500);
   const segment_ptr file = put(blocks, true);
   objects = {filled.put_file(bytes_of(file))};
