@@ -1,0 +1,286 @@
+// The consumer and merges that sort by service: where records end up, and that none is changed.
+#include <set>
+
+#include "oklog/base/prng.h"
+#include "store/erasing_store.h"
+#include "store/write/column_maker.h"
+#include "store/write/topic_merge.h"
+
+using namespace oklog;
+using namespace oklog::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+// Service n has the streams 10n and 10n + 1. Every third service writes prose.
+stream_labels labels_of_replicas() {
+  stream_labels all;
+  for (std::uint64_t service = 0; service < 40; ++service) {
+    for (const std::uint64_t stream : {service * 10, service * 10 + 1}) {
+      std::vector<label> pairs{{"app", std::to_string(service)}, {"pod", std::to_string(stream)}};
+      all.add(stream, std::make_shared<const label_set>(std::move(pairs)));
+    }
+  }
+  return all;
+}
+
+// About 100 bytes.
+plain_record replica_line(prng& random, std::uint64_t ms, std::uint64_t service) {
+  const std::string number = std::to_string(random.next() >> 24);
+  std::string text = R"({"level":"info","msg":"the request was served in time","status":)";
+  text += std::to_string(200 + random.below(5)) + R"(,"bytes":)" + number + "}";
+  if (service % 3 == 2) text = "the quick brown fox jumps over the lazy dog, as seen by " + number;
+  const std::uint64_t stream = service * 10 + random.below(2);
+  return {ulid::make(first_ms + ms, stream, random.below(1000)), "pods", std::move(text)};
+}
+
+// One a millisecond from `ms` on; the services from `first` on take turns.
+plain_records replica_lines(std::uint64_t ms, std::size_t count, std::uint64_t services,
+                            std::uint64_t first = 0) {
+  prng random(ms + count);
+  plain_records all;
+  all.reserve(count);
+  for (std::size_t i = 0; i < count; ++i)
+    all.push_back(replica_line(random, ms + i, first + i % services));
+  return all;
+}
+
+store_config with_segment_target(std::uint64_t bytes) {
+  store_config config;
+  config.compact.target_bytes = bytes;
+  return config;
+}
+
+struct sorting_store : erasing_store {
+  explicit sorting_store(std::uint64_t target = 128 * MiB)
+      : erasing_store(with_segment_target(target)) {
+    REQUIRE(log().directory().allow_columns());
+    log().write_columns(true);
+    log().write_by_service(true);
+  }
+  void take(const plain_records& records, const stream_labels& known = labels_of_replicas()) {
+    REQUIRE(consume({ingest_bytes(records, 0, 2500, known)}));
+    taken.insert(taken.end(), records.begin(), records.end());
+  }
+  // Returns the last merge.
+  compacted merge_to_the_end() {
+    compacted last;
+    for (int merges = 0;; ++merges) {
+      REQUIRE(merges < 30);
+      auto done = compact();
+      REQUIRE(done);
+      if (done->kind == compact_kind::none) return last;
+      last = std::move(*done);
+    }
+  }
+  compacted settle() {
+    clock.pass(3h);
+    return merge_to_the_end();
+  }
+  // For each block C or t, and its number of services; sorted.
+  std::string layout() {
+    std::multiset<std::string> all;
+    for (const block_ref& b : log().snapshot(ulid_min, ulid_max).blocks(ulid_min, ulid_max)) {
+      if (!b.streams) return "by time";
+      std::set<std::uint64_t> services;
+      for (const std::uint64_t stream : *b.streams) services.insert(stream / 10);
+      all.insert((b.columnar ? "C" : "t") + std::to_string(services.size()));
+    }
+    std::string text;
+    for (const std::string& one : all) text += (text.empty() ? "" : " ") + one;
+    return text;
+  }
+  void check_records() {
+    CHECK((contents() == unique(taken)));
+    verify_segments();
+  }
+
+  plain_records taken;
+};
+
+// Late, repeated, with line feeds, and with the id of another record.
+plain_records unruly_replica_lines(prng& random, const plain_records& earlier) {
+  const std::uint64_t ms = random.below(8000);
+  plain_records all = replica_lines(ms, 1 + random.below(2000), 1 + random.below(9));
+  for (plain_record& r : all) {
+    if (random.chance(1, 9)) r = replica_line(random, r.id.ms() - first_ms, random.below(50));
+    if (random.chance(1, 200)) r.text += "\n  at main";
+    if (random.chance(1, 5)) r.topic = "other";
+  }
+  for (std::uint64_t n = earlier.empty() ? 0 : random.below(8); n > 0; --n) {
+    all.push_back(earlier[random.below(earlier.size())]);
+    if (random.chance(1, 3)) all.back().text += "\nagain";
+  }
+  return all;
+}
+
+std::vector<topic_block> blocks_by_lowest_id(const std::vector<segment_ptr>& segments) {
+  std::vector<topic_block> blocks;
+  for (const segment_ptr& s : segments) {
+    for (const store_block& b : s->footer.blocks) blocks.push_back({s.get(), &b});
+  }
+  std::ranges::sort(blocks, {}, [](const topic_block& at) { return at.block->header.min; });
+  return blocks;
+}
+
+}  // namespace
+
+TEST_CASE("L2: large services get blocks of their own, and small ones share with their kind",
+          "[store]") {
+  sorting_store store;
+  plain_records all = replica_lines(0, 7500, 3);
+  std::ranges::copy(replica_lines(0, 1500, 30, 3), std::back_inserter(all));
+  store.take(all);
+  CHECK(store.layout() == "C1 C1 C20 t1 t10");
+  store.check_records();
+}
+
+TEST_CASE("L3: the format rises with the first topic that has several services", "[store]") {
+  sorting_store store;
+  store.take(replica_lines(0, 3000, 1));
+  store.take(replica_lines(0, 3000, 1, 1));
+  CHECK(store.layout() == "by time");
+  CHECK_FALSE(store.log().directory().in_force(uses_services));
+  store.settle();
+  CHECK(store.layout() == "C1 C1");
+  CHECK_THAT(*store.disk.synced_contents("/store/oklog.json"), Catch::Contains(R"("format":7)"));
+  store.check_records();
+}
+
+TEST_CASE("L3: without columns, merges turn files by service back", "[store]") {
+  sorting_store store;
+  store.take(replica_lines(0, 9000, 3));
+  store.log().write_columns(false);
+  store.take(replica_lines(8000, 9000, 3));
+  const compacted done = store.settle();
+  REQUIRE(done.outputs.size() == 1);
+  CHECK_FALSE(done.outputs[0]->footer.by_service);
+  CHECK_FALSE(done.outputs[0]->footer.has_columnar_blocks());
+  store.check_records();
+}
+
+TEST_CASE("L4: stack traces do not keep the other lines of a stream from becoming columns",
+          "[store]") {
+  sorting_store store;
+  const bool prose = GENERATE(false, true);
+  const bool by_consumer = GENERATE(false, true);
+  store.log().write_by_service(by_consumer);
+  for (const std::size_t count : {2500U, 1000U}) {  // a block that is taken whole, and a short one
+    plain_records all = replica_lines(store.taken.size(), count, 1, prose ? 2 : 0);
+    all[7].text += "\n  at main";
+    store.take(all, {});
+  }
+  CHECK(store.layout() == (by_consumer && !prose ? "C1 C1 t1 t1" : "by time"));
+  store.log().write_by_service(true);
+  store.settle();
+  CHECK(store.layout() == (prose ? "by time" : "C1 t1"));
+  store.check_records();
+}
+
+TEST_CASE("L2: a late line is written alone, and a repeated one with its block", "[store]") {
+  sorting_store store(MiB);
+  store.take(replica_lines(0, 6000, 3));
+  const bool repeated = GENERATE(false, true);
+  store.take(repeated ? plain_records{store.taken[3000]} : replica_lines(3001, 1, 1));
+  const compacted done = store.settle();
+  CHECK(done.copied_blocks == (repeated ? 2 : 3));
+  CHECK(done.encoded_blocks == 1);
+  store.check_records();
+}
+
+TEST_CASE("L2: a large hour is cut into files that do not overlap, and merging ends", "[store]") {
+  constexpr std::uint64_t target = std::uint64_t{64} * 1024;
+  sorting_store store(target);
+  for (std::uint64_t i = 0; i < 12; ++i) store.take(replica_lines(i * 1000, 1500, 3));
+  const compacted done = store.settle();
+  CHECK(done.inputs.size() == 12);
+  REQUIRE(done.outputs.size() > 2);
+  for (std::size_t i = 1; i < done.outputs.size(); ++i) {
+    CHECK(done.outputs[i - 1]->footer.max < done.outputs[i]->footer.min);
+    CHECK(done.outputs[i]->file_bytes < 2 * target);
+  }
+  store.check_records();
+}
+
+TEST_CASE("L5: an open partition merges files with short blocks once 64 MiB have gathered",
+          "[store]") {
+  std::vector<segment_ptr> files;
+  const auto add = [&files](std::uint64_t text, bool by_service) {
+    auto file = std::make_shared<store_segment>();
+    file->file_bytes = text / 5;
+    file->footer.raw_bytes = text;
+    file->footer.by_service = by_service;
+    files.push_back(file);
+  };
+  add(16 * MiB, true);
+  add(8 * MiB, false);
+  for (int i = 0; i < 7; ++i) add(8 * MiB, true);
+  compact_config config;
+  CHECK(plan_compaction(files, false, config).inputs.empty());
+  add(8 * MiB, true);
+  CHECK(plan_compaction(files, false, config).inputs.size() == 8);
+  config.gather_bytes = 8 * config.target_bytes;
+  CHECK(plan_compaction(files, false, config).inputs.empty());
+}
+
+TEST_CASE("L2: after any history each record is there once", "[store]") {
+  const std::uint64_t seed = GENERATE(range(0U, 20U));
+  CAPTURE(seed);
+  prng random(seed);
+  sorting_store store(std::uint64_t{8192} << random.below(7));
+  for (int round = 0; round < 8; ++round) {
+    store.log().write_columns(!random.chance(1, 6));
+    store.log().write_by_service(!random.chance(1, 6));
+    const plain_records records = unruly_replica_lines(random, store.taken);
+    store.take(records, random.chance(1, 6) ? stream_labels() : labels_of_replicas());
+    if (random.chance(1, 5)) store.clock.pass(3h);
+    if (random.chance(1, 2)) store.merge_to_the_end();
+  }
+  store.settle();
+  store.check_records();
+}
+
+TEST_CASE("L2: a merge that is short of memory holds parts of blocks, and loses nothing",
+          "[store]") {
+  sorting_store store(MiB / 16);
+  store.take(replica_lines(0, 2000, 9));
+  store.take({store.taken.begin() + 500, store.taken.end()});
+  const plain_records gone{store.taken[3], store.taken[1700]};
+  const erased_records listed(keys_of_plain(gone));
+  const std::vector<segment_ptr> inputs = store.log().live();
+  id_source ids(ulid{1, 1});
+  const stream_labels none;
+  const auto holders = [&inputs](const partition&) { return inputs[0]->footer.write_set; };
+  piece_writer writer(store.disk, "/store", ids, MiB, {holders, ""}, none, nullptr);
+  merge_target target{inputs[0]->footer.partition, ulid_max, &writer, &writer, &listed};
+  target.decoded_bytes_max = GENERATE(2000U, 100'000U);
+  merge_counts counts;
+  REQUIRE(topic_merge("pods", blocks_by_lowest_id(inputs), target, counts).run());
+  REQUIRE(writer.finish());
+  set_digest expected;
+  for (const plain_record& r : all_but(unique(store.taken), gone))
+    expected.add(record_view{r.id, r.topic, r.text});
+  CHECK(writer.published().at(0).footer.digest == expected);
+  CHECK(counts.erased.count == 3);
+  CHECK(counts.dropped.count == 1499);
+}
+
+TEST_CASE("L2: very many services are written before they fill the memory", "[store]") {
+  constexpr std::uint64_t services = 900;
+  stream_labels known;
+  column_maker maker(1);
+  sorting_store store;
+  id_source ids(ulid{1, 1});
+  const auto holders = [](const partition&) { return std::vector{new_store_id}; };
+  piece_writer writer(store.disk, "/store", ids, MiB, {holders, ""}, known, &maker);
+  writer.sort_by_service(service_sizes(compact_config()));
+  const std::string trace = std::string(80'000, 'x') + "\n  at main";
+  for (std::uint64_t i = 0; i < services; ++i) {
+    known.add(i, std::make_shared<const label_set>(std::vector<label>{{"app", std::to_string(i)}}));
+    const ulid id = ulid::make(first_ms, i, 0);
+    REQUIRE(writer.add({id, "pods", trace}, {window_of(id), 0}));
+  }
+  CHECK(writer.encoded_blocks() > 0);
+  REQUIRE(writer.finish());
+  CHECK(writer.published().at(0).footer.digest.count == services);
+}
