@@ -399,6 +399,13 @@ env::awaitable<result<part_answer>> ask_live(http::client by, std::string addres
   co_return co_await ask(by, http::url_of(address, "/ingest/_stream"), std::move(body));
 }
 
+// An older one tells only its oldest time, or nothing.
+id_stretches part_answer::queued(const answer_summary& first) const {
+  if (auto told = parse_stretches(answer_.header(queued_header).value_or(""))) return *told;
+  if (first.holds_from_ms >= ulid::ms_max) return {};
+  return {id_stretch::of_ms(first.holds_from_ms, ulid::ms_max)};
+}
+
 env::awaitable<result<std::optional<part_frame>>> part_answer::next() {
   for (;;) {
     CO_TRY_LET(auto frame, frames_.next());

@@ -17,6 +17,7 @@ using http::responder;
 constexpr std::size_t token_digits = 32;
 constexpr std::string_view pin_begin = "{\"pin\":\"";
 constexpr std::string_view answer_begin = "\",\"answer\":";
+constexpr std::string_view extents_begin = R"({"extents":")";
 
 env::awaitable<result<>> handle_pin(pin_service& service, const env::clock& clock, const request& r,
                                     responder& out) {
@@ -65,13 +66,24 @@ std::optional<std::array<std::string_view, pin_lines>> cut_lines(std::string_vie
   return lines;
 }
 
+std::string pinned_catalogue(const store_pin& pin) {
+  std::string line = to_json(pin.held, catalogue_detail::partitions);
+  if (pin.extents.empty()) return line;
+  return line.replace(0, 1, std::string(extents_begin) + pack_extents(pin.extents) + "\",");
+}
+
+std::optional<copy_extents> pinned_extents(std::string_view line) {
+  if (!line.starts_with(extents_begin)) return copy_extents();
+  line.remove_prefix(extents_begin.size());
+  return parse_extents(line.substr(0, line.find('"')));
+}
+
 }  // namespace
 
 std::string to_text(const store_pin& pin, std::string_view roster_json) {
   // All are rendered where they belong; here they only stand together.
   return std::string(pin_begin) + pin.token + std::string(answer_begin) + to_json(pin.said) +
-         "}\n" + to_json(pin.held, catalogue_detail::partitions) +
-         (roster_json.empty() ? "\n" : std::string(roster_json));
+         "}\n" + pinned_catalogue(pin) + (roster_json.empty() ? "\n" : std::string(roster_json));
 }
 
 result<store_pin> parse_pin(std::string_view text) {
@@ -91,6 +103,9 @@ result<store_pin> parse_pin(std::string_view text) {
   head.remove_prefix(answer_begin.size());
   TRY_LET(pin.said, parse_summary(head));
   TRY_LET(pin.held, parse_catalogue((*lines)[1], catalogue_detail::partitions));
+  auto extents = pinned_extents((*lines)[1]);
+  if (!extents) return wrong;
+  pin.extents = std::move(*extents);
   if (!(*lines)[2].empty()) {
     TRY_LET(pin.roster, parse_roster((*lines)[2]));
   }

@@ -112,6 +112,11 @@ bool some_lines_of(std::string_view body, std::string_view whole) {
   return true;
 }
 
+// False if the store fell silent before its pin, or in the middle of it.
+bool had_pinned(const std::string& summary) {
+  return !has(summary, "no answer within") && !has(summary, "sent nothing for 5s");
+}
+
 std::uint64_t blocks_bytes(const answer& a) {
   return nlohmann::json::parse(a.trailer("X-Oklog-Summary"))["bytes"]["blocks_read"]
       .get<std::uint64_t>();
@@ -207,7 +212,7 @@ TEST_CASE("R10: a store that dies or falls silent in the middle is replaced, and
         CHECK(t.got.complete);
         CHECK(t.got.body == undisturbed.got.body);
         // Before it has pinned nobody can know what it holds: it is waited for.
-        const bool pinned = !has(t.got.trailer("X-Oklog-Summary"), "no answer within");
+        const bool pinned = had_pinned(t.got.trailer("X-Oklog-Summary"));
         CHECK(t.took <= undisturbed.took + (pinned ? 1s : 7s));
       }
     }
@@ -229,7 +234,7 @@ TEST_CASE("R10: a histogram is the same when a store dies in the middle", "[node
       const duration after = undisturbed.took * (2 * point + 1) / 12;
       const timed t = ask_and_fail(c, target, after, 1, how);
       CHECK(counts_of(t.got) == counts_of(undisturbed.got));
-      const bool pinned = !has(t.got.body, "no answer within");
+      const bool pinned = had_pinned(t.got.body);
       CHECK(t.took <= undisturbed.took + (pinned ? 1s : 7s));
     }
   }

@@ -196,7 +196,9 @@ TEST_CASE(
       for (const std::size_t n : at->second) CHECK(asked.insert({n, at->first}).second);
       std::vector<std::size_t> left;
       for (const auto& [to, copies] : plan.replace(at->first, trouble::failed, at->second, left)) {
-        for (const std::size_t n : copies) CHECK(*plan.find(to, plan.copies()[n].where) == n);
+        for (const std::size_t n : copies) {
+          CHECK(stores[to].held.find(plan.copies()[n].where)->digest == plan.copies()[n].digest);
+        }
       }
       for (const std::size_t n : left) {
         lost.insert(n);
@@ -229,16 +231,24 @@ TEST_CASE("K28: copies that know different labels of the same records are read b
   CHECK_FALSE(later.copies().front().undecided);
 }
 
+TEST_CASE("L10: shards of stores that tell no extents are summed only together", "[node]") {
+  query_plan plan({store("a", {held(hour, 0, 7), held(hour + 1, 0, 5), held(hour + 1, 1, 6)}),
+                   store("b", {held(hour, 1, 8), held(hour + 1, 1, 6)})});
+  plan.plan_sums({ulid_min, ulid_max}, {});
+  REQUIRE(plan.copies().size() == 4);
+  for (const plan_copy& c : plan.copies()) CHECK(c.summed == (c.where.window > hour));
+}
+
 TEST_CASE("B7: the bucket reads only what no disk has, or what is left when disks have failed",
           "[node]") {
   listed_store bucket = store("bucket", {held(hour, 0, 7), held(hour, 1, 8)}, true);
   bucket.bucket = true;
   query_plan plan({store("a", {held(hour, 0, 7)}), store("b", {held(hour, 0, 7)}), bucket});
-  const std::size_t shared = *plan.find(0, {hour, 0});
+  const std::size_t shared = 0;
   const std::size_t first = plan.copies()[shared].reader;
   REQUIRE(first != 2);
-  CHECK(plan.reading().at(2) == std::vector{*plan.find(2, {hour, 1})});
-  plan.keep_hours_together();
+  CHECK(plan.reading().at(2) == std::vector<std::size_t>{1});
+  plan.plan_sums({ulid_min, ulid_max}, {});
   CHECK(plan.copies()[shared].reader == first);
 
   std::vector<std::size_t> left;

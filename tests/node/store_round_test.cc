@@ -30,7 +30,6 @@ class said_part final : public node::own_part {
   explicit said_part(store_catalogue held) : held_(std::move(held)) {}
   const coverage& covered() const override { return covered_; }
   awaitable<query_stats> estimate(api::part_ask) const override { co_return query_stats(); }
-  std::uint64_t holds_from_ms() const override { return 0; }
   const store_catalogue& held() const override { return held_; }
   awaitable<result<answer_summary>> give(api::part_ask, node::batch_sink&) override {
     co_return answer_summary{};

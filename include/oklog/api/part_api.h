@@ -50,6 +50,7 @@
 #include "oklog/query/line_costs.h"
 #include "oklog/query/query.h"
 #include "oklog/store/neighbour_finder.h"
+#include "oklog/store/stretches.h"
 
 namespace oklog::api {
 
@@ -59,6 +60,9 @@ enum class half { ingest, store };
 
 inline constexpr std::string_view late_lines =
     "lines that came in over ten minutes after their date are not shown live: query for them";
+
+// Of an ingester's answer with hashes: the stretches of time that cover its matches.
+inline constexpr const char* queued_header = "X-Oklog-Queued";
 
 inline constexpr std::size_t near_asks_max = 256;
 inline constexpr std::uint32_t near_records_max = 4096;  // of one ask, in each direction
@@ -121,6 +125,8 @@ class part_answer {
   env::awaitable<result<std::optional<part_frame>>> next();
   // Bytes that have come, of frames that are not whole, too.
   std::uint64_t heard() const { return heard_; }
+  // Covers the matches of an ingester, whose first summary this is (rule L11).
+  id_stretches queued(const answer_summary& first) const;
 
  private:
   http::client_response answer_;

@@ -6,7 +6,8 @@
 //        200; 400; 410 that pin is not known; 429 it holds too many. The body, in lines:
 //          {"pin":"<token>","answer":{...}}    the summary (query/coverage.h): what it lacks
 //          {"store":...,"partitions":[...]}    the catalogue of the windows that the span meets,
-//                                              without segments (catalogue_api.h)
+//                                              without segments (catalogue_api.h). Its first member
+//                                              may be "extents" (store/copy_extent.h)
 //          {"stores":...}                      its roster (roster_api.h); empty where it is the one
 //                                              that the sender has named
 //        and then an empty line every 5 s.
@@ -26,6 +27,7 @@
 #include "oklog/api/roster_api.h"
 #include "oklog/query/coverage.h"
 #include "oklog/query/query.h"
+#include "oklog/store/copy_extent.h"
 
 namespace oklog::api {
 
@@ -37,6 +39,7 @@ struct store_pin {
   answer_summary said;
   store_catalogue held;
   std::optional<cluster::roster> roster;  // nothing: it is the same as the sender's
+  copy_extents extents = {};              // an older store tells none
 };
 
 // `roster_json`: empty where the other side has it.

@@ -1,6 +1,7 @@
 #include "node/query/cluster_answer.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "node/coverage/accounts.h"
@@ -155,12 +156,8 @@ env::awaitable<void> cluster_answer::ask_stores() {
   for (const store_round::store& s : round_.stores()) {
     if (!s.bucket) answered_.insert(s.member);
   }
-  const auto sums = sums_to_ask();
-  // A search for words is better spread over all stores, and few of its lines travel.
-  if (sums && q_.match->everything()) round_.plan().keep_hours_together();
-  query_plan::shares shares = round_.plan().reading();
-  if (sums) start_sums(shares, *sums);
-  start_shares(shares, first_id());
+  if (form_.counts != nullptr) plan_sums();
+  start_shares(round_.plan().reading(), first_id());
   // Holds the merge where the bucket's gaps begin to matter, even if it has nothing to read.
   if (bucket_ && bucket_->gate()) start_share(round_.stores().size() - 1, {}, *bucket_->gate());
   co_await until_begun();
@@ -422,10 +419,8 @@ std::vector<std::size_t> cluster_answer::needed(const std::vector<std::size_t>& 
                                                 const ulid& from) const {
   const query q = narrowed(from);
   std::vector<std::size_t> some;
-  if (q.to < q.from) return some;
   for (const std::size_t n : copies) {
-    const std::uint64_t window = round_.plan().copies()[n].where.window;
-    if (window_of(q.from) <= window && window <= window_of(q.to)) some.push_back(n);
+    if (round_.plan().copies()[n].ids.meets({q.from, q.to})) some.push_back(n);
   }
   return some;
 }
@@ -502,9 +497,11 @@ void cluster_answer::tend_unread(std::size_t number) {
     return;
   }
   for (const api::unread_part& part : parts) {
-    const std::size_t* const copy = round_.plan().find(s->store, part.where);
-    const bool asked = copy && std::count(s->copies.begin(), s->copies.end(), *copy) > 0;
-    if (!asked) continue;
+    const auto is_meant = [&](std::size_t n) {
+      return round_.plan().copies()[n].where == part.where;
+    };
+    const auto copy = std::ranges::find_if(s->copies, is_meant);
+    if (copy == s->copies.end()) continue;
     const ulid before = reached(number);
     const ulid at = q_.order == output_order::descending ? std::min(part.from, before)
                                                          : std::max(part.from, before);
@@ -517,36 +514,34 @@ void cluster_answer::tend_unread(std::size_t number) {
 
 // Nothing of those copies lies before it, in the query's order.
 ulid cluster_answer::begin_of(const std::vector<std::size_t>& copies, const ulid& start) const {
-  std::vector<std::uint64_t> windows;
-  for (const std::size_t n : copies) windows.push_back(round_.plan().copies()[n].where.window);
-  if (windows.empty()) return start;
-  const auto [first, last] = std::minmax_element(windows.begin(), windows.end());
-  return q_.order == output_order::descending
-             ? std::min(start, ulid::highest((*last + 1) * window_ms - 1))
-             : std::max(start, ulid::lowest(*first * window_ms));
+  id_stretch all;
+  for (const std::size_t n : copies) all.add(round_.plan().copies()[n].ids);
+  if (all.empty()) return start;
+  return q_.order == output_order::descending ? std::min(start, all.max) : std::max(start, all.min);
 }
 
 void cluster_answer::start_shares(const query_plan::shares& shares, const ulid& start) {
-  for (const auto& of_store : shares) {
-    const auto& store = of_store.first;
-    const auto& copies = of_store.second;
-    std::vector<std::size_t> share;
-    std::vector<std::size_t> undecided;
-    const auto send = [&](std::vector<std::size_t>& some) {
-      if (!some.empty()) start_share(store, std::exchange(some, {}), start);
-    };
+  for (const auto& [store, copies] : shares) {
+    std::map<std::tuple<ulid, bool, bool>, std::vector<std::size_t>> requests;
     for (const std::size_t n : needed(copies, start)) {
-      auto& some = round_.plan().copies()[n].undecided ? undecided : share;
-      some.push_back(n);
-      if (some.size() == api::partitions_max) send(some);
+      const plan_copy& copy = round_.plan().copies()[n];
+      requests[{copy.part.min, copy.undecided, copy.summed}].push_back(n);
     }
-    send(share);
-    send(undecided);
+    for (const auto& [alike, all] : requests) {
+      // Copies that overlap must not be summed in two requests.
+      const bool sums = std::get<2>(alike) && all.size() <= api::partitions_max;
+      std::vector<std::size_t> some;
+      for (const std::size_t n : all) {
+        some.push_back(n);
+        const bool full = some.size() == api::partitions_max || n == all.back();
+        if (full) start_share(store, std::exchange(some, {}), start, sums);
+      }
+    }
   }
 }
 
 void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> copies,
-                                 const ulid& start_at, std::optional<api::sums_ask> sums) {
+                                 const ulid& start_at, bool sums) {
   const store_round::store& from = round_.stores()[store];
   const auto under_way = std::count_if(sources_.begin(), sources_.end(),
                                        [](const source_ptr& s) { return !s->settled; });
@@ -563,7 +558,12 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
   s->own = from.own;
   s->half = api::half::store;
   s->ask = request(narrowed(start_at));
-  s->ask.sums = std::move(sums);
+  if (!copies.empty()) {
+    const id_stretch& part = round_.plan().copies()[copies.front()].part;
+    s->ask.q.from = std::max(s->ask.q.from, part.min);
+    s->ask.q.to = std::min(s->ask.q.to, part.max);
+  }
+  if (sums) s->ask.sums = {ulid::ms_max, form_.counts->axis(), form_.counts->question().calc};
   const bool undecided = !copies.empty() && round_.plan().copies()[copies.front()].undecided;
   // A hash has no fields, so for a count by text each store has to decide with the labels it knows.
   if (undecided && !(s->ask.hashes && q_.where.asks_text())) {
@@ -586,30 +586,12 @@ void cluster_answer::start_share(std::size_t store, std::vector<std::size_t> cop
 
 // --- counting where the records are
 
-// Nothing if records are wanted, or if an ingester may hold records of any time.
-std::optional<api::sums_ask> cluster_answer::sums_to_ask() const {
-  if (form_.counts == nullptr) return std::nullopt;
-  api::sums_ask sums{ulid::ms_max, form_.counts->axis(), form_.counts->question().calc};
+void cluster_answer::plan_sums() {
+  id_stretches queued;
   for (const source_ptr& ingester : sources_) {
-    if (ingester->begun) sums.before_ms = std::min(sums.before_ms, ingester->holds_from_ms);
+    queued.insert(queued.end(), ingester->queued.begin(), ingester->queued.end());
   }
-  if (sums.before_ms <= q_.from.ms()) return std::nullopt;
-  return sums;
-}
-
-// Takes the hours that it asks for out of `shares`.
-void cluster_answer::start_sums(query_plan::shares& shares, const api::sums_ask& sums) {
-  for (auto& [store, share] : shares) {
-    std::vector<std::size_t> copies;
-    for (const std::vector<std::size_t>& hour : round_.plan().take_whole_hours(share)) {
-      if (!copies.empty() && copies.size() + hour.size() > api::partitions_max) {
-        start_share(store, std::exchange(copies, {}), first_id(), sums);
-      }
-      std::vector<std::size_t>& into = hour.size() > api::partitions_max ? share : copies;
-      into.insert(into.end(), hour.begin(), hour.end());
-    }
-    if (!copies.empty()) start_share(store, std::move(copies), first_id(), sums);
-  }
+  round_.plan().plan_sums({q_.from, q_.to}, std::move(queued));
 }
 
 // From here on they count, whatever becomes of the source: a replacement begins behind them.
@@ -710,7 +692,7 @@ env::awaitable<result<>> cluster_answer::read_own(answer_source& s) {
   s.summary.stats = co_await s.own->estimate(s.ask);
   // Report it now, since a limit may end the answer before this source ends.
   if (s.half == api::half::ingest) say(roll_, s, s.own->covered());
-  s.holds_from_ms = s.own->holds_from_ms();
+  if (s.ask.hashes) s.queued = co_await s.own->queued(s.ask.q);
   s.begun = true;
   note_news();
   while (s.dormant) {
@@ -731,7 +713,7 @@ env::awaitable<result<>> cluster_answer::read_remote(answer_source& s) {
       co_await env::with_timeout(env_.loop, part_open_wait, "its answer", std::move(opening));
   s.owes = false;
   if (!opened) co_return opened.error();
-  s.holds_from_ms = s.summary.holds_from_ms;
+  s.queued = answer->queued(s.summary);
   s.begun = true;
   answered_.insert(s.member);
   note_news();

@@ -8,8 +8,7 @@
 // then counts as missing. Nothing here fails as a whole: the roll call records who answered in
 // full, and why the others did not.
 //
-// For a count, a store that reads all copies of an hour counts it by itself, up to the oldest
-// record that any ingester still holds: nobody else gives any of those records.
+// For a count, a store counts by itself those records that nobody else gives (query_plan.h).
 //
 // The bucket is one more store, for old hours. Its sources are dormant until the first step, so an
 // estimate costs no request. If the newest lines come first and may be enough, they stay so until
@@ -73,8 +72,8 @@ struct answer_source {
   bool ended = false;
   std::optional<error> lost;                                  // it failed before its end
   std::deque<std::variant<std::string, batch, ulid>> blocks;  // a ulid says how far it is
-  std::uint64_t holds_from_ms = 0;  // of an ingester, as its first summary says
-  std::optional<ulid> summed;       // the answer has the sums of all its matches before this id
+  id_stretches queued;         // of an ingester, for a count: covers all that it gives
+  std::optional<ulid> summed;  // the answer has the sums of all its matches before this id
   std::vector<api::unread_part> unread;
   std::size_t unread_parts = 0;  // so far
   std::size_t bytes = 0;         // in `blocks`
@@ -154,9 +153,8 @@ class cluster_answer final : public match_source {
 
   void start_shares(const query_plan::shares& shares, const ulid& start);
   void start_share(std::size_t store, std::vector<std::size_t> copies, const ulid& start,
-                   std::optional<api::sums_ask> sums = {});
-  std::optional<api::sums_ask> sums_to_ask() const;
-  void start_sums(query_plan::shares& shares, const api::sums_ask& sums);
+                   bool sums = false);
+  void plan_sums();
   env::awaitable<result<>> take_sums(answer_source& s, std::string packed);
   env::awaitable<void> watch();
   void look_at(std::size_t number);

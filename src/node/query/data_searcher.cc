@@ -62,6 +62,12 @@ env::awaitable<query_stats> data_searcher::estimate(const query& q, const pinned
   co_return co_await env::offload(env_.loop, count);
 }
 
+env::awaitable<id_stretches> data_searcher::queued(const query& q, const pinned_data& p) {
+  if (p.unconsumed.empty()) co_return id_stretches();
+  const auto look = [&] { return queued_stretches(p.unconsumed, q); };
+  co_return co_await env::offload(env_.loop, look);
+}
+
 scan_options data_searcher::scan_options_for(std::size_t memory) {
   scan_options options;
   options.pending_bytes_max = memory;

@@ -21,6 +21,8 @@ class data_searcher {
 
   // How much would be read, according to the indexes.
   env::awaitable<query_stats> estimate(const query& q, const pinned_data& p);
+  // Covers the matches among the unconsumed records (rule L11).
+  env::awaitable<id_stretches> queued(const query& q, const pinned_data& p);
   // Sends all matches, or their hashes. Error: that of the sink, or cancelled.
   env::awaitable<result<answer_summary>> send_matches(const api::part_ask& what, api::half h,
                                                       const pinned_data& p, std::size_t memory,

@@ -285,11 +285,17 @@ namespace {
 class pinned_role final : public own_part {
  public:
   pinned_role(data_searcher& data, api::half h, pinned_data p, store_catalogue held,
-              std::size_t memory)
-      : data_(data), half_(h), p_(std::move(p)), held_(std::move(held)), memory_(memory) {}
+              copy_extents extents, std::size_t memory)
+      : data_(data),
+        half_(h),
+        p_(std::move(p)),
+        held_(std::move(held)),
+        extents_(std::move(extents)),
+        memory_(memory) {}
 
   const coverage& covered() const override { return p_.covered; }
-  std::uint64_t holds_from_ms() const override { return p_.unconsumed_from_ms(); }
+  env::awaitable<id_stretches> queued(const query& q) const override { return data_.queued(q, p_); }
+  copy_extents extents() const override { return extents_; }
   const store_catalogue& held() const override { return held_; }
   env::awaitable<query_stats> estimate(api::part_ask what) const override {
     const pinned_data some = p_.only(what.partitions);
@@ -314,6 +320,7 @@ class pinned_role final : public own_part {
   api::half half_;
   pinned_data p_;
   store_catalogue held_;
+  copy_extents extents_;
   std::size_t memory_;
 };
 
@@ -323,12 +330,14 @@ std::shared_ptr<own_part> local_data::pin(api::half h, ulid from, ulid to, std::
   if (h == api::half::ingest) {
     if (in_ == nullptr) return nullptr;
     return std::make_shared<pinned_role>(*searcher_, h, pin_ingester(from, to), store_catalogue(),
-                                         memory);
+                                         copy_extents(), memory);
   }
   if (st_ == nullptr) return nullptr;
   pinned_data p = pin_store(from, to);
   store_catalogue held = st_->log().catalogue(window_of(from), window_of(to));
-  return std::make_shared<pinned_role>(*searcher_, h, std::move(p), std::move(held), memory);
+  copy_extents extents = extents_of(st_->log(), held);
+  return std::make_shared<pinned_role>(*searcher_, h, std::move(p), std::move(held),
+                                       std::move(extents), memory);
 }
 
 }  // namespace oklog::node

@@ -10,7 +10,7 @@
 #include "oklog/api/part_api.h"
 #include "oklog/cluster/roster.h"
 #include "oklog/record/batch.h"
-#include "oklog/store/catalogue.h"
+#include "oklog/store/copy_extent.h"
 
 namespace oklog::node {
 
@@ -38,8 +38,10 @@ class own_part {
   virtual const coverage& covered() const = 0;
   // How much would be read, according to the indexes.
   virtual env::awaitable<query_stats> estimate(api::part_ask what) const = 0;
-  // Of an ingester: as answer_summary has it.
-  virtual std::uint64_t holds_from_ms() const = 0;
+  // Of an ingester: covers its matches. The caller awaits it at once.
+  virtual env::awaitable<id_stretches> queued(const query& /*q*/) const {
+    co_return id_stretches();
+  }
   // Of a store: the hours that were pinned.
   virtual const store_catalogue& held() const = 0;
   // Sends all matches. Error: that of the sink, or cancelled.
@@ -48,6 +50,8 @@ class own_part {
                                                      std::vector<neighbour_ask> asks) = 0;
   // What its labels cost; for `name` see line_costs.
   virtual env::awaitable<said_costs> give_costs(api::part_ask what, std::string name) = 0;
+  // Of a store: of the partitions in held().
+  virtual copy_extents extents() const { return {}; }
 };
 
 class old_hours;

@@ -218,6 +218,10 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   what.memory = slots_.tables().memory();
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   if (h == api::half::ingest) first.holds_from_ms = held.unconsumed_from_ms();
+  if (h == api::half::ingest && what.hashes) {
+    const id_stretches queued = co_await local_.searcher().queued(what.q, held);
+    out.set(api::queued_header, format_stretches(queued));
+  }
   first.stats = co_await local_.searcher().estimate(what.q, held);
   const auto begun = co_await to.begin(first);
   auto all = result<answer_summary>(first);
@@ -276,6 +280,7 @@ env::awaitable<void> peer_queries::answer_pin(api::pin_ask what, http::responder
   {
     pinned_data p = local_.pin_store(what.from, what.to);
     said.held = store.log().catalogue(window_of(what.from), window_of(what.to));
+    said.extents = extents_of(store.log(), said.held);
     said.said.covered = p.covered;
     said.said.erased = erased_mark(local_.erasures().listed(), what.from, what.to);
     said.token = stands_alone ? pins_.add(std::move(p.stored))
@@ -304,6 +309,7 @@ env::awaitable<void> peer_queries::answer_pin(api::pin_ask what, http::responder
   // Free the catalogue: it may be large, and a pin may live long.
   text = std::string();
   said.held = {};
+  said.extents = {};
   boot_time used = env_.clock.boot();
   while (sent) {
     co_await env_.loop.sleep(api::pin_alive_every);

@@ -1,9 +1,8 @@
 #include "node/query/query_plan.h"
 
 #include <algorithm>
-#include <functional>
-#include <set>
 #include <tuple>
+#include <utility>
 
 #include "oklog/store/placement.h"
 
@@ -21,10 +20,16 @@ bool may_be_asked(const plan_copy::holder& h) {
   return h.is == copy_standing::fresh || h.is == copy_standing::slow;
 }
 
+copy_extent extent_in(const listed_store& store, const partition& where) {
+  const auto told = store.extents.find(where);
+  if (told != store.extents.end()) return told->second;
+  return {id_stretch::of_ms(where.window * window_ms, (where.window + 1) * window_ms - 1), {}};
+}
+
 }  // namespace
 
 query_plan::query_plan(const std::vector<listed_store>& stores, bool labels)
-    : held_(stores.size()), load_(stores.size()), troubles_(stores.size()) {
+    : labels_(labels), load_(stores.size()), troubles_(stores.size()) {
   std::map<copy_key, std::size_t> known;
   for (std::size_t i = 0; i < stores.size(); ++i) {
     ids_.push_back(stores[i].id);
@@ -37,9 +42,11 @@ query_plan::query_plan(const std::vector<listed_store>& stores, bool labels)
       const auto [at, fresh] = known.try_emplace(key, copies_.size());
       if (fresh) {
         copies_.push_back({p.where, p.digest, p.bytes, known_labels.count, false, {}, 0});
+        known_.push_back(
+            {p.where, {p.digest, p.labels.value_or(set_digest())}, extent_in(stores[i], p.where)});
+        copies_.back().ids = known_.back().extent.ids;
       }
       copies_[at->second].holders.push_back({i, copy_standing::fresh});
-      held_[i][p.where] = at->second;
     }
   }
   // In order of time, as they will be read: the stores take turns.
@@ -86,52 +93,75 @@ plan_copy::holder* query_plan::choose(plan_copy& copy, std::size_t but, bool or_
   return best;
 }
 
-std::map<std::uint64_t, std::vector<std::size_t>> query_plan::copies_by_hour() const {
-  std::map<std::uint64_t, std::vector<std::size_t>> hours;
-  for (std::size_t n = 0; n < copies_.size(); ++n) hours[copies_[n].where.window].push_back(n);
-  return hours;
-}
-
-void query_plan::keep_hours_together() {
+void query_plan::plan_sums(const id_stretch& range, id_stretches queued) {
+  const std::vector<plan_copy> whole = std::exchange(copies_, {});
+  const std::vector<copy_surplus> surplus = surplus_of(known_, labels_);
   std::fill(load_.begin(), load_.end(), 0);
-  for (const auto& [window, copies] : copies_by_hour()) {
-    plan_copy hour = copies_[copies.front()];
-    hour.bytes = 0;
-    for (const std::size_t n : copies) {
-      hour.bytes += copies_[n].bytes;
-      std::erase_if(hour.holders, [&](const plan_copy::holder& h) {
-        const std::size_t* const held = find(h.store, copies_[n].where);
-        return held == nullptr || *held != n;
-      });
-    }
-    const plan_copy::holder* const chosen = choose(hour, ids_.size(), false);
-    for (const std::size_t n : copies) {
-      if (chosen != nullptr) copies_[n].reader = chosen->store;
-      load_[copies_[n].reader] += copies_[n].bytes;
-    }
+  for (const count_part& part : cut_for_count(range, std::move(queued), surplus, ids_.size())) {
+    add_part(part, whole, surplus);
   }
 }
 
-std::vector<std::vector<std::size_t>> query_plan::take_whole_hours(
-    std::vector<std::size_t>& share) const {
-  std::set<std::size_t> left(share.begin(), share.end());
-  const auto is_left = [&left](std::size_t n) { return left.contains(n); };
-  std::vector<std::vector<std::size_t>> whole;
-  for (auto& [window, copies] : copies_by_hour()) {
-    if (!std::ranges::all_of(copies, is_left)) continue;
-    for (const std::size_t n : copies) left.erase(n);
-    whole.push_back(std::move(copies));
+void query_plan::add_part(const count_part& part, const std::vector<plan_copy>& whole,
+                          const std::vector<copy_surplus>& surplus) {
+  std::map<std::size_t, std::size_t> added;  // by its number in `whole`
+  for (std::size_t n = 0; n < whole.size(); ++n) {
+    if (!whole[n].ids.meets(part.ids)) continue;
+    added[n] = copies_.size();
+    plan_copy& copy = copies_.emplace_back(whole[n]);
+    copy.part = part.ids;
+    copy.ids = copy.ids.within(part.ids);
   }
-  std::erase_if(share, std::not_fn(is_left));
-  return whole;
+  std::multimap<ulid, std::size_t> read;  // by its first id
+  for (const auto& [n, at] : added) {
+    const std::size_t fullest = surplus[n].fullest;
+    const bool has_fuller = fullest != n && added.contains(fullest) && !whole[n].undecided;
+    copies_[at].spare = has_fuller && !surplus[n].ids.meets(part.ids);
+    if (copies_[at].spare) {
+      copies_[added.at(fullest)].spares.push_back(at);
+    } else {
+      read.emplace(copies_[at].ids.min, at);
+    }
+  }
+  for (auto next = read.begin(); next != read.end();) {
+    std::vector<std::size_t> overlapping;
+    for (ulid last = next->first; next != read.end() && next->first <= last; ++next) {
+      overlapping.push_back(next->second);
+      last = std::max(last, copies_[next->second].ids.max);
+    }
+    keep_together(overlapping, !part.queued);
+  }
+}
+
+// Gives them to one store, if there is one that holds them all.
+void query_plan::keep_together(const std::vector<std::size_t>& copies, bool may_sum) {
+  plan_copy all = copies_[copies.front()];
+  all.bytes = 0;
+  for (const std::size_t n : copies) {
+    all.bytes += copies_[n].bytes;
+    std::erase_if(all.holders, [&](const plan_copy::holder& h) {
+      return std::ranges::count(copies_[n].holders, h.store, &plan_copy::holder::store) == 0;
+    });
+  }
+  const plan_copy::holder* const chosen = choose(all, ids_.size(), false);
+  for (const std::size_t n : copies) {
+    plan_copy& copy = copies_[n];
+    if (chosen != nullptr) copy.reader = chosen->store;
+    load_[copy.reader] += copy.bytes;
+    may_sum = may_sum && !copy.undecided && copy.reader == copies_[copies.front()].reader;
+  }
+  for (const std::size_t n : copies) copies_[n].summed = may_sum;
 }
 
 query_plan::shares query_plan::reading() const {
   shares all;
-  for (std::size_t n = 0; n < copies_.size(); ++n) all[copies_[n].reader].push_back(n);
+  for (std::size_t n = 0; n < copies_.size(); ++n) {
+    if (!copies_[n].spare) all[copies_[n].reader].push_back(n);
+  }
   for (auto& [store, copies] : all) {
-    std::sort(copies.begin(), copies.end(),
-              [&](std::size_t a, std::size_t b) { return copies_[a].where < copies_[b].where; });
+    std::stable_sort(copies.begin(), copies.end(), [&](std::size_t a, std::size_t b) {
+      return copies_[a].where < copies_[b].where;
+    });
   }
   return all;
 }
@@ -158,24 +188,26 @@ query_plan::shares query_plan::replace(std::size_t store, trouble what,
       h.is = what == trouble::failed ? copy_standing::failed
                                      : (again ? copy_standing::slow_again : copy_standing::slow);
     }
-    plan_copy::holder* const next = choose(copy, store, what == trouble::failed);
-    if (next == nullptr) {
-      left.push_back(n);
-      continue;
-    }
-    // One that was slow before is asked once more, and then waited for.
-    if (next->is == copy_standing::slow) next->is = copy_standing::slow_again;
-    copy.reader = next->store;
-    load_[next->store] += copy.bytes;
-    instead[next->store].push_back(n);
+    if (reassign(n, store, what, instead)) continue;
+    left.push_back(n);
+    if (what != trouble::failed) continue;
+    for (const std::size_t spare : copy.spares) (void)reassign(spare, store, what, instead);
   }
   return instead;
 }
 
-const std::size_t* query_plan::find(std::size_t store, const partition& where) const {
-  if (store >= held_.size()) return nullptr;
-  const auto at = held_[store].find(where);
-  return at == held_[store].end() ? nullptr : &at->second;
+// False if no other store can read it.
+bool query_plan::reassign(std::size_t n, std::size_t store, trouble what, shares& instead) {
+  plan_copy& copy = copies_[n];
+  plan_copy::holder* const next = choose(copy, store, what == trouble::failed);
+  if (next == nullptr) return false;
+  // One that was slow before is asked once more, and then waited for.
+  if (next->is == copy_standing::slow) next->is = copy_standing::slow_again;
+  copy.reader = next->store;
+  copy.summed = false;
+  load_[next->store] += copy.bytes;
+  instead[next->store].push_back(n);
+  return true;
 }
 
 }  // namespace oklog::node

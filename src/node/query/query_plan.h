@@ -8,7 +8,11 @@
 // cross no network. A store that does not give what it was to read is replaced, copy by copy, by
 // another that holds an equal one: first by those that have given no cause for doubt, then by those
 // that were only slow, once more. The bucket ranks behind all disks: it reads what no store has,
-// and what is left when stores have failed, but never takes over from one that is only slow. Pure.
+// and what is left when stores have failed, but never takes over from one that is only slow.
+//
+// For a count, time is cut into parts, and each copy is planned once for each part. Copies whose
+// ranges overlap are summed where they lie if one store has them all, and no ingester has records
+// in that part (rules L10, L11). Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/store/catalogue.h"
+#include "oklog/store/copy_extent.h"
 
 namespace oklog::node {
 
@@ -27,6 +31,7 @@ struct listed_store {
   store_catalogue held;
   bool own = false;
   bool bucket = false;
+  copy_extents extents = {};  // older stores and the bucket tell none
 };
 
 // Of one partition, what all of these stores hold alike.
@@ -46,6 +51,12 @@ struct plan_copy {
   };
   std::vector<holder> holders;
   std::size_t reader = 0;  // store that reads it, or was the last to try
+
+  id_stretch part{ulid_min, ulid_max};   // what its reader is asked for
+  id_stretch ids = {};                   // where its records lie, within that
+  bool summed = false;                   // only its first reader gives any of these records
+  bool spare = false;                    // another copy has all of them
+  std::vector<std::size_t> spares = {};  // are read if all holders of this one fail
 };
 
 enum class trouble { slow, failed };
@@ -60,31 +71,30 @@ class query_plan {
   explicit query_plan(const std::vector<listed_store>& stores, bool labels = false);
 
   const std::vector<plan_copy>& copies() const { return copies_; }
-  // Gives each hour to one store, if there is one that holds all of its copies. Call it before any
-  // is replaced.
-  void keep_hours_together();
+  // Plans a count of `range`. `queued` covers what the ingesters give. Call it once, before any
+  // copy is replaced.
+  void plan_sums(const id_stretch& range, id_stretches queued);
   // Who reads what now.
   shares reading() const;
-  // Takes the hours that it has all copies of out of a share, ascending. No other share has any of
-  // their records.
-  std::vector<std::vector<std::size_t>> take_whole_hours(std::vector<std::size_t>& share) const;
   // Whether another disk would take any of these copies over from that one.
   bool replaceable(std::size_t store, const std::vector<std::size_t>& copies) const;
   // `store` does not give these copies: who reads them instead. `left` gets those that nobody else
   // holds, or is left to ask for.
   shares replace(std::size_t store, trouble what, const std::vector<std::size_t>& copies,
                  std::vector<std::size_t>& left);
-  // The copy of that partition that the store holds; nothing where it lists none.
-  const std::size_t* find(std::size_t store, const partition& where) const;
 
  private:
   void mark_undecided();
-  std::map<std::uint64_t, std::vector<std::size_t>> copies_by_hour() const;
+  void add_part(const count_part& part, const std::vector<plan_copy>& whole,
+                const std::vector<copy_surplus>& surplus);
+  void keep_together(const std::vector<std::size_t>& copies, bool may_sum);
+  bool reassign(std::size_t n, std::size_t store, trouble what, shares& instead);
   plan_copy::holder* choose(plan_copy& copy, std::size_t but, bool or_bucket);
   double cost(std::size_t store, std::uint64_t bytes) const;
 
   std::vector<plan_copy> copies_;
-  std::vector<std::map<partition, std::size_t>> held_;  // by store: where -> copy
+  std::vector<known_copy> known_;  // numbered as copies_ are before plan_sums()
+  bool labels_ = false;
   std::vector<std::string> ids_;
   std::vector<bool> own_;
   std::optional<std::size_t> bucket_;    // its number among the stores

@@ -73,7 +73,9 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
   }
   if (bucket_ != nullptr) co_await pin_bucket(from, to, memory);
   std::vector<listed_store> listed;
-  for (const store& s : stores_) listed.push_back({s.id, s.held(), s.own != nullptr, s.bucket});
+  for (const store& s : stores_) {
+    listed.push_back({s.id, s.held(), s.own != nullptr, s.bucket, s.extents()});
+  }
   plan_ = query_plan(listed, labels_);
 }
 

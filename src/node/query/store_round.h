@@ -67,6 +67,7 @@ class store_round {
     unsigned quiet = 0;   // looks without one
     bool bucket = false;  // no member: `own` reads the bucket
     const store_catalogue& held() const { return own ? own->held() : (*pin)->held; }
+    copy_extents extents() const { return own ? own->extents() : (*pin)->extents; }
   };
 
   // `labels`: copies that know different labels count as different. `first`: an earlier round of

@@ -25,7 +25,6 @@ class bucket_part final : public own_part {
               std::size_t memory);
 
   const coverage& covered() const override { return no_gaps_; }
-  std::uint64_t holds_from_ms() const override { return ulid::ms_max; }
   const store_catalogue& held() const override { return held_; }
   env::awaitable<query_stats> estimate(api::part_ask what) const override;
   env::awaitable<result<answer_summary>> give(api::part_ask what, batch_sink& to) override;

@@ -1,0 +1,51 @@
+// Stretches of time, in which an ingester holds records that stores may have too (rule L11).
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/query/query.h"
+#include "oklog/segment/block_ref.h"
+
+namespace oklog {
+
+// Includes both ends.
+struct id_stretch {
+  ulid min = ulid_max;
+  ulid max = ulid_min;
+
+  static id_stretch of_ms(std::uint64_t first, std::uint64_t last) {
+    return {ulid::lowest(first), ulid::highest(std::min(last, ulid::ms_max))};
+  }
+  bool empty() const { return max < min; }
+  id_stretch within(const id_stretch& other) const {
+    return {std::max(min, other.min), std::min(max, other.max)};
+  }
+  bool meets(const id_stretch& other) const { return !within(other).empty(); }
+  void add(const id_stretch& other) {
+    min = std::min(min, other.min);
+    max = std::max(max, other.max);
+  }
+  friend auto operator<=>(const id_stretch&, const id_stretch&) = default;
+};
+using id_stretches = std::vector<id_stretch>;
+
+// A shorter gap is not worth a request of its own.
+inline constexpr std::uint64_t stretch_gap_ms_min = 10'000;
+inline constexpr std::size_t queued_stretches_max = 16;
+
+// Covers them with at most `most` ascending stretches of whole milliseconds, by closing the
+// shortest gaps. REQUIRES: most > 0.
+id_stretches join_stretches(id_stretches all, std::size_t most);
+
+// Covers the records of these blocks that have the query's range and topics. Blocking: one late
+// line makes a block's range wide, so the ids of such blocks are read.
+id_stretches queued_stretches(const std::vector<block_ref>& blocks, const query& q);
+
+// "FIRST_MS-LAST_MS,...", or "none".
+std::string format_stretches(const id_stretches& all);
+std::optional<id_stretches> parse_stretches(std::string_view text);
+
+}  // namespace oklog

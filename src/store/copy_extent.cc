@@ -1,0 +1,178 @@
+#include "oklog/store/copy_extent.h"
+
+#include <utility>
+
+#include "oklog/base/base64.h"
+#include "oklog/base/bytes.h"
+#include "oklog/store/store_log.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::size_t told_segments_max = 4096;  // of all partitions; young hours come first
+// Parts of a count that go by hashes. Each may cost every store a request, and two for the time
+// after it.
+constexpr std::size_t hashed_parts_max = 3;
+constexpr std::size_t hashed_requests_max = 80;
+
+// Calls `field` with each number, in the order of the wire.
+template <class Stretch, class Field>
+void stretch_fields(Stretch& ids, Field field) {
+  for (auto* n : {&ids.min.hi, &ids.min.lo, &ids.max.hi, &ids.max.lo}) field(*n);
+}
+
+template <class Segment, class Field>
+void newest_fields(Segment& s, Field field) {
+  stretch_fields(s.ids, field);
+  for (auto* d : {&s.digests.records, &s.digests.labels}) {
+    for (auto* n : {&d->count, &d->sum.hi, &d->sum.lo}) field(*n);
+  }
+}
+
+bool lies_in_window(const id_stretch& ids, std::uint64_t window) {
+  return !ids.empty() && window_of(ids.min) == window && window_of(ids.max) == window;
+}
+
+// A copy without some of its newest segments.
+struct earlier_copy {
+  copy_digests digests;
+  id_stretch taken_away;
+};
+
+// The copy as it is, and then without one segment after the other. Pieces reach stores in any
+// order, so those that `other` has too stay in.
+std::vector<earlier_copy> earlier_copies(const known_copy& copy, const known_copy& other) {
+  std::vector<earlier_copy> all{{copy.digests, {}}};
+  std::vector<copy_extent::segment> theirs = other.extent.newest;
+  for (const copy_extent::segment& s : copy.extent.newest) {
+    const auto same = std::ranges::find(theirs, s.digests, &copy_extent::segment::digests);
+    if (same != theirs.end()) {
+      theirs.erase(same);
+      continue;
+    }
+    earlier_copy next = all.back();
+    copy_digests& left = next.digests;
+    // A catalogue leaves out erased records, and a footer does not.
+    if (left.records.count < s.digests.records.count) break;
+    if (left.labels.count < s.digests.labels.count) break;
+    left.records.subtract(s.digests.records);
+    left.labels.subtract(s.digests.labels);
+    next.taken_away.add(s.ids);
+    all.push_back(next);
+  }
+  return all;
+}
+
+// Digests are sums (rule K2). If copy - X = other - Y, then `other` has all of `copy` but X.
+id_stretch surplus_over(const known_copy& copy, const known_copy& other, bool labels) {
+  const std::vector<earlier_copy> theirs = earlier_copies(other, copy);
+  for (const earlier_copy& ours : earlier_copies(copy, other)) {
+    const auto equal = [&](const earlier_copy& e) {
+      return labels ? e.digests == ours.digests : e.digests.records == ours.digests.records;
+    };
+    if (std::ranges::any_of(theirs, equal)) return ours.taken_away;
+  }
+  return copy.extent.ids;
+}
+
+}  // namespace
+
+copy_extents extents_of(const store_log& log, const store_catalogue& held) {
+  copy_extents all;
+  std::size_t room = told_segments_max;
+  for (auto p = held.partitions.rbegin(); p != held.partitions.rend(); ++p) {
+    copy_extent& extent = all[p->where];
+    const std::size_t most = p->settled ? 0 : std::min(room, newest_segments_max);
+    // Names ascend with the time of arrival.
+    for (auto s = p->segments.rbegin(); s != p->segments.rend(); ++s) {
+      extent.ids.add({s->min, s->max});
+      if (extent.newest.size() == most) continue;
+      const store_footer& f = log.find(s->name)->footer;
+      extent.newest.push_back({{f.digest, f.streams.labels}, {f.min, f.max}});
+    }
+    room -= extent.newest.size();
+  }
+  return all;
+}
+
+std::string pack_extents(const copy_extents& all) {
+  std::string bytes;
+  const auto put = [&bytes](std::uint64_t n) { put_int(bytes, n); };
+  for (const auto& [where, extent] : all) {
+    put_int(bytes, where.shard);
+    stretch_fields(extent.ids, put);
+    put_int(bytes, static_cast<std::uint8_t>(extent.newest.size()));
+    for (const copy_extent::segment& s : extent.newest) newest_fields(s, put);
+  }
+  std::string text;
+  append_base64(text, bytes);
+  return text;
+}
+
+std::optional<copy_extents> parse_extents(std::string_view text) {
+  const auto bytes = from_base64(text);
+  if (!bytes) return std::nullopt;
+  bytes_reader in(*bytes);
+  const auto take = [&in](std::uint64_t& n) { n = in.take_int<std::uint64_t>(); };
+  copy_extents all;
+  while (!in.at_end()) {
+    const auto shard = in.take_int<std::uint32_t>();
+    copy_extent extent;
+    stretch_fields(extent.ids, take);
+    const partition where{window_of(extent.ids.min), shard};
+    bool sound = lies_in_window(extent.ids, where.window);
+    extent.newest.resize(in.take_int<std::uint8_t>());
+    for (copy_extent::segment& s : extent.newest) {
+      newest_fields(s, take);
+      sound = sound && lies_in_window(s.ids, where.window);
+    }
+    if (!in.ok() || !sound || !all.emplace(where, std::move(extent)).second) return std::nullopt;
+  }
+  return all;
+}
+
+std::vector<copy_surplus> surplus_of(const std::vector<known_copy>& copies, bool labels) {
+  std::map<partition, std::size_t> fullest;
+  for (std::size_t n = 0; n < copies.size(); ++n) {
+    std::size_t& best = fullest.try_emplace(copies[n].where, n).first->second;
+    if (copies[n].digests.records.count > copies[best].digests.records.count) best = n;
+  }
+  std::vector<copy_surplus> all(copies.size());
+  for (std::size_t n = 0; n < copies.size(); ++n) {
+    all[n].fullest = fullest[copies[n].where];
+    if (all[n].fullest != n) all[n].ids = surplus_over(copies[n], copies[all[n].fullest], labels);
+  }
+  return all;
+}
+
+std::vector<count_part> cut_for_count(const id_stretch& range, id_stretches queued,
+                                      const std::vector<copy_surplus>& surplus,
+                                      std::size_t stores) {
+  for (id_stretch& s : queued) s = s.within(range);
+  const std::size_t most = std::min(hashed_parts_max, hashed_requests_max / (stores + 1));
+  id_stretches hashed = join_stretches(queued, std::max<std::size_t>(most, 1));
+  if (most == 0 && !hashed.empty()) hashed.back().max = ulid_max;
+  for (auto s = surplus.rbegin(); s != surplus.rend(); ++s) {
+    if (!s->ids.meets(range)) continue;
+    id_stretches more = hashed;
+    more.push_back(s->ids);
+    more = join_stretches(std::move(more), hashed.size() + 1);
+    if (more.size() <= most) hashed = std::move(more);
+  }
+  std::vector<count_part> parts;
+  std::uint64_t next_ms = 0;
+  const auto cut_before = [&](std::uint64_t ms) {
+    if (ms == next_ms) return;
+    const id_stretch ids = id_stretch::of_ms(std::exchange(next_ms, ms), ms - 1).within(range);
+    const auto meets = [&ids](const id_stretch& s) { return s.meets(ids); };
+    if (!ids.empty()) parts.push_back({ids, std::ranges::any_of(queued, meets)});
+  };
+  for (const id_stretch& s : hashed) {
+    cut_before(s.min.ms());
+    cut_before(s.max.ms() + 1);
+  }
+  cut_before(ulid::ms_max + 1);
+  return parts;
+}
+
+}  // namespace oklog
