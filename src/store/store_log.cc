@@ -12,6 +12,7 @@
 #include "oklog/store/erasure_checks.h"
 #include "oklog/store/quarantine.h"
 #include "oklog/store/release.h"
+#include "oklog/store/slices.h"
 #include "store/summary/summarize.h"
 #include "store/write/column_maker.h"
 
@@ -189,6 +190,7 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
   if (job.maker_ && writes_by_service_) job.sorting_.emplace(config_.compact);
   job.rules_ = rules_;
+  job.slices_ = slices_;
   job.erasures_ = erasures_->in_force();
   // Without rules for topics, ingesters have already refused what is too old.
   if (!rules_.topics().empty()) job.old_by_ = old_by();
@@ -1001,7 +1003,7 @@ bool gains_labels(const compacted& done) {
 
 }  // namespace
 
-// Nobody writes to it any more, as far as can be seen from here: its window is over or an ingester
+// Nobody writes to it any more, as far as can be seen from here: its time is over or an ingester
 // has gone on to a higher shard of its class, and nothing came in for a while.
 bool store_log::at_rest(const partition& where, const partition_state& state) const {
   if (clock_->boot() - state.changed < config_.compact.quiet) return false;
@@ -1010,6 +1012,7 @@ bool store_log::at_rest(const partition& where, const partition_state& state) co
   // Of one that is to begin only in an hour or later the clock was wrong: its end is not waited
   // for.
   if (now_ms >= end_ms || end_ms - now_ms > 2 * static_cast<std::int64_t>(window_ms)) return true;
+  if (const auto end = slice_end_ms(where)) return now_ms >= static_cast<std::int64_t>(*end);
   const auto next = partitions_.upper_bound(where);
   return next != partitions_.end() && next->first.window == where.window &&
          class_of(next->first) == class_of(where);

@@ -38,6 +38,7 @@
 namespace oklog {
 
 class column_maker;
+class slice_plan;
 
 // A claimed segment as fetched: the bytes of its file.
 struct consume_input {
@@ -104,6 +105,7 @@ class consume_job {
   wall_time old_by_{};
   result<consumed> done_ = fail(errc::cancelled, "consume: not run");
   std::vector<std::shared_ptr<const store_segment>> opened_;
+  std::shared_ptr<const slice_plan> slices_;  // null: the ingester's shard holds
 };
 
 }  // namespace oklog

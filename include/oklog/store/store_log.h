@@ -117,6 +117,8 @@ class store_log {
   // Success: the new file is live. The old one is deleted by the next segment_list_job (rule E9).
   result<> end_rewrite(rewrite_job job);
 
+  // Decides the shards of what is consumed from now on (rule L9). Null: the ingesters' stamps do.
+  void set_slices(std::shared_ptr<const slice_plan> plan) { slices_ = std::move(plan); }
   // Any number at once. REQUIRES: inputs of one shard. Without a placement all is ours alone.
   // `in_a_hurry`: much is waiting, so making columns is left to compaction.
   consume_job begin_consume(std::vector<consume_input> inputs);
@@ -379,6 +381,7 @@ class store_log {
   // Between jobs, so that they remember what they learned of each topic.
   std::shared_ptr<column_maker> consume_maker_;
   std::shared_ptr<column_maker> compact_maker_;
+  std::shared_ptr<const slice_plan> slices_;
 };
 
 }  // namespace oklog

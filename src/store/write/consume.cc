@@ -12,6 +12,7 @@
 #include "oklog/record/merge.h"
 #include "oklog/store/removal_plan.h"
 #include "oklog/store/segment_erasure.h"
+#include "oklog/store/slices.h"
 #include "store/write/piece_writer.h"
 #include "store/write/service_census.h"
 
@@ -89,10 +90,18 @@ struct source_block {
 struct topic_terms {
   std::uint32_t shard = 0;   // with its class
   std::uint64_t oldest = 0;  // window; older lines are not stored
+  const slice_plan* slices = nullptr;
+
+  partition place(const ulid& id) const {
+    const partition stamped{window_of(id), shard};
+    if (slices == nullptr) return stamped;
+    const std::uint32_t planned = slices->shard_of(id, shard_in_class(shard, 0));
+    return {stamped.window, shard_in_class(planned, class_of(stamped))};
+  }
 };
 
 partition partition_of(const merge_ref& ref, const std::vector<topic_terms>& terms) {
-  return {window_of(ref.id), terms[ref.topic].shard};
+  return terms[ref.topic].place(ref.id);
 }
 
 // Records are written in this order.
@@ -143,6 +152,7 @@ class consume_run {
     sorting_ = sizes;
     census_.emplace(labels_, maker);
   }
+  void slice_by(const slice_plan* plan) { slices_ = plan; }
 
  private:
   void find_lonely_blocks();
@@ -183,6 +193,7 @@ class consume_run {
   std::string buffer_;
   std::string spare_text_;  // memory for the next block's
   std::optional<std::uint32_t> shard_;
+  const slice_plan* slices_ = nullptr;
 };
 
 result<> consume_run::take(consume_input& input) {
@@ -256,8 +267,8 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
   const auto ids = decode_columns(bytes);
   if (!ids || !is_in_store_order(from.ref, *ids)) return false;
   const topic_terms terms = terms_of(ids->topics.front());
-  const partition where{window_of(from.ref.min), terms.shard};
-  if (where.window < terms.oldest) return false;
+  const partition where = terms.place(ref.min);
+  if (where.window < terms.oldest || where != terms.place(ref.max)) return false;
   copied_block copy{{std::string(bytes), {}}, ids->topics.front(), from.input, where};
   TRY_LET(copy.block.header,
           read_block_header(bytes.substr(0, from.ref.header_frame_bytes), from.ref.offset));
@@ -286,7 +297,7 @@ result<std::optional<batch>> consume_run::decode(std::string_view bytes, std::si
 
 topic_terms consume_run::terms_of(std::string_view topic) const {
   return {shard_in_class(shard_.value_or(0), rules_.class_for(topic)),
-          oldest_window(old_by_, rules_.of(topic).longest())};
+          oldest_window(old_by_, rules_.of(topic).longest()), slices_};
 }
 
 void consume_run::drop_too_old(merged& m, const std::vector<topic_terms>& terms) {
@@ -475,6 +486,7 @@ void consume_job::run() {
                   *erasures_);
   const auto all = [&]() -> result<> {
     if (sorting_) run.allow_sorting(*sorting_, *maker_);
+    run.slice_by(slices_.get());
     for (consume_input& input : inputs_) {
       TRY(run.take(input));
     }
