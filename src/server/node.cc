@@ -110,6 +110,7 @@ env::awaitable<result<>> process::impl::open() {
   documents_->add_saved_kinds(
       [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
   CO_TRY(co_await open_lists(home));
+  if (storer_) slices_ = std::make_unique<slice_keeper>(core(home));
   features_.emplace(core(home));
   for (const auto& f : *features_) {
     CO_TRY(co_await f->open());
@@ -155,7 +156,10 @@ env::awaitable<void> process::impl::open_columns() {
   if (!storer_ || !cluster::keeps_up(config_.reads, cluster::columns_format)) co_return;
   columns_ = std::make_unique<column_switch>(env_, members_, *storer_, *formats_, registry_);
   forecast_ = std::make_unique<column_forecast>(env_, members_, *storer_);
-  storer_->on_merge([this] { return columns_->before_merge(); });
+  storer_->on_merge([this] {
+    slices_->apply();
+    return columns_->before_merge();
+  });
   co_await columns_->open();
 }
 
@@ -309,6 +313,7 @@ env::awaitable<result<>> process::impl::start() {
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
+  if (slices_) loops_.spawn(slices_->run());
   loops_.spawn(queries_->local.holdings().run());
   if (ingester_) ingester_->start(loops_);
   if (clock_) loops_.spawn(clock_->run());

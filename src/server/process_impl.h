@@ -31,6 +31,7 @@
 #include "oklog/http/server.h"
 #include "server/feature_set.h"
 #include "server/node.h"
+#include "server/slice_keeper.h"
 #include "server/status.h"
 
 namespace oklog::node {
@@ -148,6 +149,7 @@ class process::impl {
   std::unique_ptr<column_forecast> forecast_;  // likewise
   std::unique_ptr<list_shelf> lists_;          // null if it acts as an older version
   std::unique_ptr<document_keeper> documents_;
+  std::unique_ptr<slice_keeper> slices_;  // where there is a store
   std::unique_ptr<query_services> queries_;
   std::optional<feature_set> features_;
   std::unique_ptr<replicas> replicas_;

@@ -51,6 +51,8 @@ struct store_options {
   store_config log;
   consumer_config consume;
   std::uint8_t replication_factor = 2;               // copies of what is consumed
+  std::uint8_t first_slice_bits = 0;                 // tests: k until the plan has an entry
+  std::uint32_t slice_bytes = 512U << 20;            // of files in a slice, roughly (rule L9)
   duration repair_every = std::chrono::seconds(10);  // stores compare what they hold
   duration repair_after = std::chrono::minutes(10);  // a store's copies are made anew elsewhere
   // Between the yes of others and the end of a copy that is let go of (rule K13). The same in all

@@ -257,6 +257,21 @@ env::awaitable<result<>> document_keeper::amend(std::string kind, amendment rewr
   co_return result<>{};
 }
 
+env::awaitable<result<>> document_keeper::write_own(document::title of, std::string text) {
+  document::edition next;
+  next.author = "oklog";
+  next.written_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+  next.text = std::move(text);
+  const ulid fresh{ulid::lowest(next.written_ms).hi, env_.random.next()};
+  const auto put = [&](document::shelf& all) -> result<bool> {
+    if (const document::edition* const now = all.find(of)) next.before = now->at;
+    TRY(all.write(of, next, fresh));
+    return true;
+  };
+  CO_TRY(co_await change(put));
+  co_return result<>{};
+}
+
 // A node that has just started may have missed changes, which its next write would undo. The wait
 // is limited, since the others may never come.
 env::awaitable<void> document_keeper::wait_until_caught_up() {

@@ -82,6 +82,8 @@ class document_keeper final : public api::document_service,
   // Rewrites documents of a kind in the name of the node. All nodes make the same versions, and a
   // concurrent change by a person wins over them. Errors: io, no_space, cancelled.
   env::awaitable<result<>> amend(std::string kind, amendment rewrite);
+  // Writes one in the name of the node, and does not wait for other nodes. The same errors.
+  env::awaitable<result<>> write_own(document::title of, std::string text);
 
   // Notified at each change, wherever it was written; version() goes up with it.
   env::event& changed() { return changed_; }
