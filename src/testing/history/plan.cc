@@ -188,6 +188,9 @@ constexpr std::uint64_t first_erasing = 8'000'000;
 // From this one on whole topics are erased too, as closed ranges.
 constexpr std::uint64_t first_closing = 8'500'000;
 
+// From this one on two of three clusters cut their hours into slices (rule L9).
+constexpr std::uint64_t first_sliced = 8'750'000;
+
 // Nobody dies or is taken for dead of these.
 constexpr fault harmless[] = {fault::stop,           fault::join,    fault::skew,
                               fault::forwarder_kill, fault::factors, fault::forwarder_crash,
@@ -379,6 +382,9 @@ plan draw_plan(const plan_options& o) {
   p.late = agents.chance(1, 3);
   p.managed = p.seed >= first_managed && p.seed < first_columns;
   if (p.managed) p.agents = static_cast<unsigned>(2 + agents.below(3));
+  if (p.seed >= first_sliced) {
+    p.settings.st.first_slice_bits = static_cast<std::uint8_t>(one_of(search, {0, 2, 8}));
+  }
   draw_weather(p);
   draw_factors(p);
   draw_peers(p);
@@ -422,6 +428,8 @@ std::string describe(const plan& p) {
   }
   if (p.bucket_returns_last) add_line(out, "after the trouble", "the bucket is away");
   if (p.erases) add_line(out, "erase delay", format_duration(p.settings.st.erase_delay));
+  const unsigned slices = 1U << p.settings.st.first_slice_bits;
+  if (slices > 1) add_line(out, "slices of an hour", std::to_string(slices));
   if (p.fire) add_line(out, "in the end", "all nodes burn");
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));
