@@ -53,6 +53,10 @@ else()
            COMMAND simulate cluster --no-progress --jobs 2 --seed 8500025 --count 476 --minutes 10)
   set_tests_properties(cluster.topics PROPERTIES PROCESSORS 4 COST 25)
   set_tests_properties(cluster.topics.more PROPERTIES PROCESSORS 4 COST 450 TIMEOUT 1500 LABELS long)
+  # From this one on hours are cut into slices.
+  add_test(NAME cluster.slices
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 8750001 --count 20 --minutes 1)
+  set_tests_properties(cluster.slices PROPERTIES PROCESSORS 4 COST 25)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/testing/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")
