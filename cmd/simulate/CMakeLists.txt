@@ -33,6 +33,14 @@ else()
            COMMAND simulate cluster --no-progress --jobs 2 --seed 6000001 --count 12 --nodes 3 --seconds 60 --minutes 1)
   set_tests_properties(cluster.columns PROPERTIES PROCESSORS 4 COST 20
                        FAIL_REGULAR_EXPRESSION "columnar blocks on the disks: 0")
+  # From this one on many services write into one topic.
+  add_test(NAME cluster.services
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9000001 --count 20 --minutes 1)
+  add_test(NAME cluster.services.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9000021 --count 480 --minutes 15)
+  set_tests_properties(cluster.services cluster.services.more PROPERTIES PROCESSORS 4 COST 40 TIMEOUT 1500
+                       FAIL_REGULAR_EXPRESSION "with overlapping blocks: 0")
+  set_tests_properties(cluster.services.more PROPERTIES COST 600 LABELS long)
   # From this one on topics have rules, and most clusters have a bucket.
   add_test(NAME cluster.bucket
            COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 40 --minutes 3)

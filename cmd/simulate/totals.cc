@@ -10,15 +10,31 @@ namespace {
 
 using history::outcome;
 
-constexpr std::uint64_t outcome::*counters[] = {
-    &outcome::hash,           &outcome::events,          &outcome::lines_sent,
-    &outcome::lines_kept,     &outcome::lines_released,  &outcome::records_found,
-    &outcome::commits,        &outcome::pieces_repaired, &outcome::full,
-    &outcome::degraded,       &outcome::partial,         &outcome::none,
-    &outcome::streams,        &outcome::refusals,        &outcome::given,
-    &outcome::given_again,    &outcome::given_elsewhere, &outcome::claims,
-    &outcome::orders_written, &outcome::orders_followed, &outcome::column_histories,
-    &outcome::columnar_blocks};
+constexpr std::uint64_t outcome::*counters[] = {&outcome::hash,
+                                                &outcome::events,
+                                                &outcome::lines_sent,
+                                                &outcome::lines_kept,
+                                                &outcome::lines_released,
+                                                &outcome::records_found,
+                                                &outcome::commits,
+                                                &outcome::pieces_repaired,
+                                                &outcome::full,
+                                                &outcome::degraded,
+                                                &outcome::partial,
+                                                &outcome::none,
+                                                &outcome::streams,
+                                                &outcome::refusals,
+                                                &outcome::given,
+                                                &outcome::given_again,
+                                                &outcome::given_elsewhere,
+                                                &outcome::claims,
+                                                &outcome::orders_written,
+                                                &outcome::orders_followed,
+                                                &outcome::column_histories,
+                                                &outcome::columnar_blocks,
+                                                &outcome::service_histories,
+                                                &outcome::service_files,
+                                                &outcome::overlapping_files};
 
 using history::keeping_figures;
 
@@ -157,6 +173,10 @@ void totals::print(double real) const {
   }
   if (s.column_histories > 0) {
     std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
+  }
+  if (s.service_histories > 0) {
+    std::printf("  files by service: %" PRIu64 "; with overlapping blocks: %" PRIu64 "\n",
+                s.service_files, s.overlapping_files);
   }
   print_figures(keeping_counters, s.keeping, s.erasing.histories == 0);
   print_figures(erasing_counters, s.erasing, true);

@@ -94,10 +94,16 @@ bool answer_claim::must_hide(const sent_line::record& r, duration asked) const {
   });
 }
 
+std::size_t record_end(std::string_view body, std::size_t from) {
+  std::size_t end = body.find('\n', from);
+  while (end != body.npos && end > 0 && body[end - 1] == ':') end = body.find('\n', end + 1);
+  return end;
+}
+
 result<std::vector<answer_line>> read_lines(std::string_view body) {
   std::vector<answer_line> lines;
   while (!body.empty()) {
-    const std::size_t end = body.find('\n');
+    const std::size_t end = record_end(body);
     if (end == body.npos) return wrong("the answer ends in the middle of a line");
     const std::string_view line = body.substr(0, end);
     body.remove_prefix(end + 1);

@@ -51,6 +51,9 @@ struct answer_line {
   std::string_view text;
   bool context = false;
 };
+// Where the record at `from` has its last line feed; npos if that has not come. In a stack trace,
+// and only there, each line but the last ends with a colon.
+std::size_t record_end(std::string_view body, std::size_t from = 0);
 // The lines of an answer in text form; they borrow from `body`.
 result<std::vector<answer_line>> read_lines(std::string_view body);
 

@@ -74,6 +74,19 @@ void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_
   check_directory_uses(i, name, "columns");
 }
 
+void disk_judge::note_services(std::size_t i, const std::string& name,
+                               const file_content& content) {
+  ++service_files_;
+  overlapping_files_ += content.overlapping ? 1 : 0;
+  check_directory_uses(i, name, "services");
+  std::set<ulid> ids;
+  for (const file_record& r : content.records) {
+    if (ids.insert(r.id).second) continue;
+    wrong_("L1: " + name + " of " + text_of(i) + " has " + format(r.id) + " twice");
+    return;
+  }
+}
+
 // Format 3 stands for columns; later ones list what they use.
 void disk_judge::check_directory_uses(std::size_t i, const std::string& name,
                                       const std::string& what) {
@@ -127,6 +140,7 @@ disk_judge::holdings& disk_judge::refresh(std::size_t i) {
     const auto content = read_store_file(name, *d.synced_contents(store_dir + "/" + name));
     if (!content) continue;
     if (content->columnar_blocks > 0) note_columns(i, name, content->columnar_blocks);
+    if (content->by_service) note_services(i, name, *content);
     stored_file& file = h.files[name];
     file.where = content->where;
     file.topics = content->topics;

@@ -28,6 +28,7 @@
 #include "testing/history/erasure_judge.h"
 #include "testing/history/fleet.h"
 #include "testing/history/ledger.h"
+#include "testing/history/segment_files.h"
 
 namespace oklog::history {
 
@@ -122,6 +123,8 @@ class disk_judge {
   std::uint64_t files_written() const { return files_written_; }  // segments, by stores
   std::uint64_t commits() const { return commits_; }
   std::uint64_t columnar_blocks() const { return columnar_blocks_; }
+  std::uint64_t service_files() const { return service_files_; }
+  std::uint64_t overlapping_files() const { return overlapping_files_; }
   // Files in which a bit had flipped, that the store's present process has put aside.
   std::size_t replaced(std::size_t i) const {
     const auto at = replaced_.find({i, nodes_.starts(i)});
@@ -143,6 +146,7 @@ class disk_judge {
     std::set<ulid> expired;  // records that it has moved to the trash for their age
   };
   void drop_file(holdings& h, const std::string& name);
+  void note_services(std::size_t i, const std::string& name, const file_content& content);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
   void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
   void check_new_file(std::size_t i, const std::string& name);
@@ -212,6 +216,8 @@ class disk_judge {
   std::uint64_t commits_ = 0;
   std::uint64_t files_written_ = 0;
   std::uint64_t columnar_blocks_ = 0;
+  std::uint64_t service_files_ = 0;
+  std::uint64_t overlapping_files_ = 0;
   std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
 };
 

@@ -81,8 +81,8 @@ node::config fleet::config_of(std::size_t i) {
     client.keys = {sim::s3_server::key_id, sim::s3_server::secret, ""};
   }
   if (older(i)) {
-    const cluster::formats newer =
-        cluster::classes_format | cluster::bucket_format | cluster::erasure_format;
+    const cluster::formats newer = cluster::classes_format | cluster::bucket_format |
+                                   cluster::erasure_format | cluster::services_format;
     c.reads = plan_.keeps ? c.reads & ~newer : cluster::labels_format;
   } else if (plan_.columns && c.store) {
     c.st.columns = columns_flag(i);

@@ -193,6 +193,7 @@ void history::begin() {
 void history::go_wrong() {
   for (unsigned i = 0; i < plan_.senders; ++i) senders_.spawn(load_.send_for_ever(i));
   if (plan_.late) senders_.spawn(late_.send_for_ever());
+  if (plan_.services) senders_.spawn(late_.send_services());
   env::task_group& asking = plan_.closed || plan_.fire ? curious_ : people_;
   asking.spawn(questions_.ask_for_ever());
   asking.spawn(questions_.stream_for_ever());
@@ -455,6 +456,9 @@ outcome history::summary() {
   out_.orders_followed = managers_.figures().followed;
   out_.column_histories = plan_.columns ? 1 : 0;
   out_.columnar_blocks = disks_.columnar_blocks();
+  out_.service_histories = plan_.services ? 1 : 0;
+  out_.service_files = disks_.service_files();
+  out_.overlapping_files = disks_.overlapping_files();
   out_.keeping.histories = plan_.keeps ? 1 : 0;
   out_.erasing.histories = plan_.erases ? 1 : 0;
   out_.keeping.searched = a.from_bucket;

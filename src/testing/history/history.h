@@ -72,6 +72,9 @@ struct outcome {
   std::uint64_t orders_followed = 0;   // of these, by some agent
   std::uint64_t column_histories = 0;  // 1 if the plan has columns
   std::uint64_t columnar_blocks = 0;   // that the judge has read on the stores' disks
+  std::uint64_t service_histories = 0;
+  std::uint64_t service_files = 0;      // that the judge has read
+  std::uint64_t overlapping_files = 0;  // of these: blocks of one topic overlap in time
   keeping_figures keeping;
   erasing_figures erasing;
   std::map<fault, std::uint64_t> faults;

@@ -10,6 +10,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr duration session_patience = 45s;
+constexpr std::uint64_t simulated_services = 12;
+// A line that ends with a colon goes on (answers.h).
+constexpr std::string_view stack_frames = " has failed:\n\tat shop.Cart.pay:\n\tat shop.Main.run";
 
 // Feeds the client until `done` holds. Fails if the peer closes, refuses or breaks the protocol.
 template <class Done>
@@ -54,6 +57,7 @@ result<batch> late_lines::records_of(const late_block& b, std::size_t ingester, 
       book_.sent(n, ingester, static_cast<std::int64_t>(ms));
       TRY(book_.seen(n, id));
     }
+    ms += b.step_ms;
   }
   return records;
 }
@@ -74,6 +78,7 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester, late_block
   const sent_line& first = book_[b.lines.front()];
   std::vector<label> labels;
   labels.push_back({std::string(host_label), first.host});
+  labels.push_back({"app", b.service});
   out.clear();
   talk.announce(out, b.stream, {first.topic, std::make_shared<const label_set>(labels)});
   talk.begin_block(out, block.size(), b.again);
@@ -97,12 +102,14 @@ std::uint64_t late_lines::draw_age_ms(prng& random) {
   return age_ms;
 }
 
+late_lines::late_block late_lines::draw_repeat(prng& random) const {
+  late_block old = acknowledged_[random.below(acknowledged_.size())];
+  old.again = true;
+  return old;
+}
+
 late_lines::late_block late_lines::draw_block(prng& random) {
-  if (!acknowledged_.empty() && random.chance(1, 4)) {
-    late_block old = acknowledged_[random.below(acknowledged_.size())];
-    old.again = true;
-    return old;
-  }
+  if (!acknowledged_.empty() && random.chance(1, 4)) return draw_repeat(random);
   std::string topic = plan_.topics ? "t1" : "default";
   if (plan_.keeps) topic = "t" + std::to_string(random.below(3));
   late_block b;
@@ -128,16 +135,54 @@ env::awaitable<void> late_lines::send_for_ever() {
     if (stopped || stopping_) break;
     const auto ingester = some_ingester(random);
     if (!ingester) continue;
-    const late_block block = draw_block(random);
-    auto sending = send_block(*ingester, block);
-    const auto done =
-        co_await env::with_timeout(world_.loop(), session_patience, "sending", std::move(sending));
-    if (!done || block.again) continue;
-    if (plan_.erases) acknowledged_.push_back(block);
-    const bool heard = disks_.heard(*ingester);
-    for (const std::uint64_t n : block.lines)
-      book_.kept(n, promise::on_disk, world_.elapsed(), heard);
+    co_await deliver(*ingester, draw_block(random));
   }
+}
+
+// The first services write most. Each has one form: JSON, logfmt or plain.
+late_lines::late_block late_lines::draw_service_block(prng& random) {
+  if (!acknowledged_.empty() && random.chance(1, 10)) return draw_repeat(random);
+  const std::uint64_t service = random.below(1 + random.below(simulated_services));
+  const std::string topic = plan_.topics ? "t1" : "default";
+  late_block b;
+  b.service = load::word(service);
+  b.stream = random.next() & ulid::stream_max;
+  for (std::uint64_t n = random.chance(1, 30) ? 250 : 1 + random.below(12); n > 0; --n) {
+    const bool trace = random.chance(1, 25);
+    const std::string plain = load::word(random.next()) + std::string(trace ? stack_frames : "");
+    b.lines.push_back(trace || service % 3 == 2
+                          ? book_.add(b.stream, topic, plain)
+                          : load::add_structured(book_, b.stream, topic, service % 3 == 1, random));
+    book_.label(b.lines.back(), host(service));
+  }
+  b.age_ms = random.below(8000);
+  b.step_ms = b.age_ms / b.lines.size();
+  if (plan_.late && random.chance(1, plan_.keeps ? 2 : 8)) b.age_ms += draw_age_ms(random);
+  return b;
+}
+
+env::awaitable<void> late_lines::send_services() {
+  prng random(plan_.seed * 65'537 + 2);
+  while (!stopping_) {
+    const std::uint64_t pause_ms = 1 + random.below(plan_.keeps ? 4000 : 1000);
+    co_await world_.loop().sleep(std::chrono::milliseconds(pause_ms));
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped || stopping_) break;
+    const auto ingester = some_ingester(random);
+    if (!ingester) continue;
+    co_await deliver(*ingester, draw_service_block(random));
+  }
+}
+
+env::awaitable<void> late_lines::deliver(std::size_t ingester, late_block block) {
+  auto sending = send_block(ingester, block);
+  const auto done =
+      co_await env::with_timeout(world_.loop(), session_patience, "sending", std::move(sending));
+  if (!done || block.again) co_return;
+  if (plan_.erases || plan_.services) acknowledged_.push_back(block);
+  const bool heard = disks_.heard(ingester);
+  for (const std::uint64_t n : block.lines)
+    book_.kept(n, promise::on_disk, world_.elapsed(), heard);
 }
 
 }  // namespace oklog::history

@@ -2,6 +2,8 @@
 // They send blocks with their own ids over acknowledged sessions. If an ingester dies with such
 // lines, answers about those days must report it as missing. Where lines are erased, they have a
 // field and a label, and old blocks are sent again, as by a queue that is read twice.
+//
+// Services send in the same way. Most of their blocks cover the last few seconds, so they overlap.
 #pragma once
 
 #include "testing/history/disk_judge.h"
@@ -23,6 +25,7 @@ class late_lines {
   static std::string host(std::uint64_t which) { return "late" + std::to_string(which % 4); }
 
   env::awaitable<void> send_for_ever();
+  env::awaitable<void> send_services();
   void stop() { stopping_ = true; }
 
  private:
@@ -30,10 +33,15 @@ class late_lines {
     std::vector<std::uint64_t> lines;
     std::uint64_t stream = 0;
     std::uint64_t age_ms = 0;
-    bool again = false;  // it was acknowledged before
+    bool again = false;         // it was acknowledged before
+    std::uint64_t step_ms = 0;  // between its lines
+    std::string service;        // may be empty
   };
   std::optional<std::size_t> some_ingester(prng& random) const;
+  late_block draw_repeat(prng& random) const;
   late_block draw_block(prng& random);
+  late_block draw_service_block(prng& random);
+  env::awaitable<void> deliver(std::size_t ingester, late_block block);
   result<batch> records_of(const late_block& b, std::size_t ingester, std::uint64_t ms);
   env::awaitable<result<>> send_block(std::size_t ingester, late_block b);
   std::uint64_t draw_age_ms(prng& random);

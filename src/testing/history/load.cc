@@ -44,9 +44,8 @@ load::load(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, le
   if (p.has(fault::jump)) clocks_jump_by_ = clocks_jump_by;
 }
 
-// Mostly JSON, and some batches of logfmt.
-std::uint64_t load::add_structured(std::uint64_t batch, const std::string& topic, prng& random) {
-  const bool logfmt = batch % 5 == 0;
+std::uint64_t load::add_structured(ledger& book, std::uint64_t batch, const std::string& topic,
+                                   bool logfmt, prng& random) {
   std::string rest = logfmt ? "" : "\"";
   const auto add = [&](const std::string& name, const std::string& value, bool quoted) {
     const std::string text = quoted ? '"' + value + '"' : value;
@@ -58,8 +57,8 @@ std::uint64_t load::add_structured(std::uint64_t batch, const std::string& topic
   add("duration_ms", std::to_string(random.below(2000)), false);
   add("trace", trace_id(random), !logfmt);
   add("msg", "the request for " + word(random.next()) + " has been answered", true);
-  if (logfmt) return book_.add(batch, topic, "line=n", rest);
-  return book_.add(batch, topic, "{\"line\":\"", rest + "}");
+  if (logfmt) return book.add(batch, topic, "line=n", rest);
+  return book.add(batch, topic, "{\"line\":\"", rest + "}");
 }
 
 std::vector<std::uint64_t> load::new_batch(std::size_t lines, prng& random) {
@@ -68,7 +67,7 @@ std::vector<std::uint64_t> load::new_batch(std::size_t lines, prng& random) {
   std::vector<std::uint64_t> numbers;
   for (std::size_t i = 0; i < lines; ++i) {
     if (plan_.columns ? !random.chance(1, 50) : plan_.erases && random.chance(1, 2)) {
-      numbers.push_back(add_structured(batch, topic, random));
+      numbers.push_back(add_structured(book_, batch, topic, batch % 5 == 0, random));
       continue;
     }
     std::string text;

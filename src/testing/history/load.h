@@ -24,11 +24,12 @@ class load {
   std::vector<std::uint64_t> new_batch(std::size_t lines, prng& random);
 
   static const std::string& word(std::uint64_t which);
+  static std::uint64_t add_structured(ledger& book, std::uint64_t batch, const std::string& topic,
+                                      bool logfmt, prng& random);
 
  private:
   env::awaitable<result<>> send_lines(std::size_t ingester, std::vector<std::uint64_t> lines,
                                       promise wanted, prng& random);
-  std::uint64_t add_structured(std::uint64_t batch, const std::string& topic, prng& random);
   std::optional<std::size_t> some_ingester(prng& random) const;
   std::string wire(std::uint64_t line) const;
 

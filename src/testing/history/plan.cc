@@ -226,8 +226,12 @@ void draw_older(prng& random, plan& p) {
   }
 }
 
+// From this seed on many services write, and half of the histories have erasures.
+constexpr std::uint64_t first_services = 9'000'000;
+
 void draw_columns(plan& p) {
-  if (p.keeps || (p.erases && p.seed % 4 != 0)) return;
+  if (!p.services) p.settings.reads &= ~cluster::services_format;
+  if (p.keeps || (p.erases && !p.services && p.seed % 4 != 0)) return;
   p.columns = p.seed >= first_columns;
   if (!p.columns) {
     p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
@@ -245,7 +249,7 @@ void draw_keeping(plan& p) {
   p.bucket = random.chance(5, 6);
   p.bucket_returns_last = random.chance(1, 4) && p.bucket && p.faults.contains(fault::bucket_away);
   p.fire = random.chance(1, 5) && p.bucket;
-  p.columns = random.chance(1, 8);
+  p.columns = random.chance(1, 8) || p.services;
   p.late = true;
   p.agents = 0;
   p.senders = 2;
@@ -361,9 +365,10 @@ plan draw_plan(const plan_options& o) {
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
-  p.erases = p.seed >= first_erasing;
-  p.keeps = p.erases ? p.seed % 5 == 0 : p.seed >= first_keeping;
-  p.loses_last_copy = p.seed >= first_losing && !p.erases;
+  p.services = p.seed >= first_services;
+  p.erases = p.services ? p.seed % 2 == 0 : p.seed >= first_erasing;
+  p.keeps = p.seed >= first_erasing ? p.seed % 5 == 0 : p.seed >= first_keeping;
+  p.loses_last_copy = p.seed >= first_losing && p.seed < first_erasing;
   draw_standing(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
@@ -420,6 +425,7 @@ std::string describe(const plan& p) {
   std::string older;
   for (const std::size_t i : p.older) older += " n" + std::to_string(i);
   if (!older.empty()) add_line(out, "of an older version at first", older.substr(1));
+  if (p.services) add_line(out, "services", "many, with stack traces");
   if (p.columns) add_line(out, "columns", "switched on and off");
   if (p.bucket) {
     const bucket::options& b = p.settings.st.bucket;

@@ -99,6 +99,9 @@ question questions::draw_question() {
     q.field = "user";
     q.needle = "u-" + load::word(random_.next());
   }
+  // Damage may make labels unknown (rule K28).
+  const bool labelled = plan_.services && !plan_.has(fault::flip) && !plan_.has(fault::flip_queue);
+  if (labelled && random_.chance(1, 3)) q.host = late_lines::host(random_.next());
   return q;
 }
 
@@ -343,7 +346,8 @@ env::awaitable<result<>> questions::read_stream_into(std::size_t node, std::stri
     CO_TRY_LET(const auto piece, co_await answer.next());
     if (!piece) co_return result<>{};
     pending += *piece;
-    const std::size_t end = pending.rfind('\n') + 1;
+    std::size_t end = 0;
+    while (record_end(pending, end) != pending.npos) end = record_end(pending, end) + 1;
     CO_TRY_LET(const auto lines, read_lines(std::string_view(pending).substr(0, end)));
     answer_claim says;
     says.knew = disks_.erasures().known_to(node, asked);

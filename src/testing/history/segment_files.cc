@@ -1,5 +1,8 @@
 #include "testing/history/segment_files.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
 #include "oklog/segment/ingest_segment.h"
@@ -27,6 +30,14 @@ void add_records(const std::vector<block_ref>& blocks, file_content& out) {
   }
 }
 
+bool any_blocks_overlap(std::vector<block_ref> blocks) {
+  std::ranges::sort(blocks, {}, [](const block_ref& b) { return std::tie(b.topic, b.min); });
+  const auto meet = [](const block_ref& a, const block_ref& b) {
+    return a.topic == b.topic && b.min <= a.max;
+  };
+  return std::ranges::adjacent_find(blocks, meet) != blocks.end();
+}
+
 }  // namespace
 
 std::optional<file_content> read_store_file(const std::string& name, std::string bytes) {
@@ -37,7 +48,10 @@ std::optional<file_content> read_store_file(const std::string& name, std::string
   file_content out;
   out.where = segment->footer.partition;
   out.topics = segment->footer.topics;
-  add_records(segment->blocks(ulid_min, ulid_max), out);
+  const std::vector<block_ref> blocks = segment->blocks(ulid_min, ulid_max);
+  out.by_service = segment->footer.by_service;
+  out.overlapping = out.by_service && any_blocks_overlap(blocks);
+  add_records(blocks, out);
   return out;
 }
 

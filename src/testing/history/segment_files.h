@@ -22,6 +22,8 @@ struct file_content {
   std::vector<std::string> topics;   // of a store's
   std::vector<file_record> records;  // that somebody sent: without the audit
   bool damaged = false;
+  bool by_service = false;
+  bool overlapping = false;  // some blocks of one topic are
   std::size_t columnar_blocks = 0;
 };
 std::optional<file_content> read_store_file(const std::string& name, std::string bytes);
