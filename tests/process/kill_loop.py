@@ -15,7 +15,8 @@ import oklog
 
 NODES = 3
 # Claims of a consumer that was killed are free again soon; and no round waits for long.
-FLAGS = ("-ingest.segment-pending-timeout", "5s")
+# With small files, few lines give a service blocks of its own.
+FLAGS = ("-ingest.segment-pending-timeout", "5s", "-store.segment-target-size", "1048576")
 EVERYTHING = ("-from", "168h", "-q", "")
 SHARE_WAITED_FOR = 0.3  # of the rounds: until an answer is complete
 DOWN_MOST = 2.0         # seconds that a node stays away, at most
@@ -30,7 +31,8 @@ class KillLoop:
         self.seed = seed
         self.random = random.Random(seed)
         self.account = numbered.Account()
-        self.producers = [numbered.Producer(f"p{i}", nodes, self.account, seed) for i in range(2)]
+        self.producers = [numbered.Producer("p0", nodes, self.account, seed),
+                          numbered.ServiceProducer("p1", nodes, self.account, seed)]
         self.askers = [numbered.Asker(f"q{i}", nodes, self.account, seed) for i in range(2)]
         self.kills = 0
         self.begun = time.monotonic()
@@ -46,6 +48,7 @@ class KillLoop:
                 if time.monotonic() - last > SHOWN_EVERY:
                     last = time.monotonic()
                     progress(self.summary())
+            oklog.until(lambda: numbered.sort_by_service(self.nodes), "files by service")
 
     def round(self):
         chosen = self.random.sample(self.nodes, 2 if self.random.random() < 0.15 else 1)

@@ -6,6 +6,8 @@ its lines is found exactly once. Any other line is found at most once for each t
 import collections
 import contextlib
 import datetime
+import glob
+import json
 import os
 import random
 import socket
@@ -16,6 +18,8 @@ import oklog
 
 MARGIN = 2.0  # seconds between our clock's word and a record's place in a window
 SHOWN = 5     # wrong lines that are printed
+SERVICES = 12
+SERVICES_FORMAT = 7  # of a directory that may hold files by service
 
 
 def structured(name: str, count: int) -> list[bytes]:
@@ -165,8 +169,18 @@ class Producer(Worker):
         self.size, self.tries, self.patience = size, tries, patience
         self.number = 0
 
+    def line(self, number):
+        return b"%s %08d GET /tea/%d" % (self.name.encode(), number, self.random.randrange(1000))
+
+    def deliver(self, s, lines):
+        """Raises OSError unless they are acknowledged."""
+        s.sendall(b"".join(line + b"\n" for line in lines))
+        s.shutdown(socket.SHUT_WR)
+        if s.recv(1) != b"":
+            raise AssertionError("the durable port talks")
+
     def turn(self):
-        lines = [b"%s %08d GET /tea/%d" % (self.name.encode(), self.number + i, self.random.randrange(1000)) for i in range(self.size)]
+        lines = [self.line(self.number + i) for i in range(self.size)]
         self.number += self.size
         batch = self.account.open(lines)
         for _ in range(self.tries):
@@ -178,14 +192,39 @@ class Producer(Worker):
         try:
             with node.there(), socket.create_connection(oklog.place(node.durable), timeout=self.patience) as s:
                 self.account.sending(batch)
-                s.sendall(b"".join(line + b"\n" for line in batch.lines))
-                s.shutdown(socket.SHUT_WR)
-                if s.recv(1) != b"":
-                    raise AssertionError("the durable port talks")
+                self.deliver(s, batch.lines)
         except OSError:
             return False
         self.account.acknowledged(batch, node.api)
         return True
+
+
+class ServiceProducer(Producer):
+    """Sends JSON, each batch in a session of one of many services."""
+
+    def line(self, number):
+        return b'{"from":"%s","n":%d,"level":"info","path":"/tea/%d"}' % (self.name.encode(), number, self.random.randrange(1000))
+
+    def deliver(self, s, lines):
+        service = self.random.randrange(1 + self.random.randrange(SERVICES))
+        s.sendall(b"OKLOG/2 ack=durable label.app=service-%d\n" % service + b"".join(line + b"\n" for line in lines))
+        s.shutdown(socket.SHUT_WR)
+        with s.makefile("rb") as replies:
+            if b"ACK %d\n" % len(lines) not in list(replies):
+                raise ConnectionError("the session has ended early")
+
+
+def data_format(node, half):
+    with open(os.path.join(node.where, half, "oklog.json"), encoding="utf-8") as f:
+        return json.load(f)["format"]
+
+
+def sort_by_service(nodes):
+    """Whether that format is in force on all stores, and some file has it."""
+    if any(data_format(node, "store") < SERVICES_FORMAT for node in nodes):
+        return False
+    files = [file for node in nodes for file in glob.glob(os.path.join(node.where, "store", "*.flushed"))]
+    return b"by service" in oklog.run("segment", *files).stdout
 
 
 class Answer:

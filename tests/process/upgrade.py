@@ -6,16 +6,18 @@ Forwarders of both versions send to nodes of both. What was acknowledged is ther
 
 If the older version knows no labels, they come into force once the last node is upgraded, and not before; from then on the older
 binary is refused its former directory, and gets nothing where it joins with an empty one. A version that knows them keeps them,
-and the cluster's alerts, through every mixture of versions, and can be put back, also after -store.columns off.
+and the cluster's alerts, through every mixture of versions, and can be put back until a newer format is in force.
 
 If it knows no columns, one node is started with -store.columns on at the end. Columns come into force on all, and the older
 binary is kept out. A version that knows them also knows rules of retention, erasures and cases: those that either version makes
-hold on every node, in every mixture, and the upgrade leaves the format of the directories as it was.
+hold on every node, in every mixture.
+
+Many services send lines. Files by service come into force under that load, once all nodes are upgraded and write columns. Until
+then the directories keep their format; from then on the older binary is kept out.
 """
 import argparse
 import collections
 import json
-import os
 import subprocess
 import sys
 import tempfile
@@ -64,10 +66,15 @@ class Upgrade(member.Case):
             self.keep_and_erase(self.released, "older", nodes[-1], nodes, account)
         expected_formats = {ERASURES if self.columns else LABELS}
         producers = [numbered.Producer(f"p{i}", nodes, account, self.seed) for i in range(2)]
+        if self.labels:
+            producers[1] = numbered.ServiceProducer("p1", nodes, account, self.seed)
         askers = [numbered.Asker(f"q{i}", nodes, account, self.seed) for i in range(2)]
         with numbered.at_work(producers + askers):
             time.sleep(MIXED)
             for number, node in enumerate(nodes, 1):
+                if self.columns and number == NODES:
+                    self.assertEqual(self.formats(nodes), expected_formats)
+                    self.go_back(nodes, newer, account)
                 self.replace(node, newer)
                 self.forward(nodes, newer, account, number)
                 print(f"{number} of {NODES} nodes upgraded, {account.acknowledged_lines()} lines acknowledged", flush=True)
@@ -80,8 +87,11 @@ class Upgrade(member.Case):
                 time.sleep(MIXED)
                 for worker in producers + askers:
                     worker.check()
-            oklog.until(lambda: self.formats(nodes) == expected_formats, "labels to come into force")
-            print("labels are in force on all nodes", flush=True)
+            if self.columns:
+                self.await_services(nodes)
+            else:
+                oklog.until(lambda: self.formats(nodes) == expected_formats, "labels to come into force")
+                print("labels are in force on all nodes", flush=True)
             if not self.labels:
                 self.join_in_vain(nodes)
             time.sleep(MIXED)
@@ -93,13 +103,9 @@ class Upgrade(member.Case):
             self.keeps_the_rest(nodes, newer)
             self.choose_columns(nodes[0], "off")
             self.send_structured(nodes, account, "off")
+        if self.labels and not self.columns:
             self.assertEqual(self.formats(nodes), expected_formats)
-            self.replace(nodes[0], self.released)
-            print("the older binary goes on with what the newer one has written", flush=True)
-            self.settle(nodes, account)
-            if self.columns:
-                self.all_keep_and_erase(nodes)
-            self.replace(nodes[0], newer)
+            self.go_back(nodes, newer, account)
             self.keeps_the_rest(nodes, newer)
         else:
             self.refuse_released(nodes[0])
@@ -113,6 +119,21 @@ class Upgrade(member.Case):
         node.binary = newer
         node.start()
         oklog.until(lambda: numbered.ask(node, "-from", "1s", "-c").coverage == "full", f"a full answer of {node.api}")
+
+    def go_back(self, nodes: list, newer: str, account: numbered.Account) -> None:
+        """One node runs the older binary again, for a while."""
+        self.replace(nodes[0], self.released)
+        least = account.least(0, time.time())
+        account.check(oklog.until(lambda: self.complete(nodes[0]), "a complete answer").lines, least, "the older binary")
+        if self.columns:
+            self.all_keep_and_erase(nodes)
+        print("the older binary goes on with what the newer one has written", flush=True)
+        self.replace(nodes[0], newer)
+
+    @staticmethod
+    def await_services(nodes: list) -> None:
+        oklog.until(lambda: numbered.sort_by_service(nodes), "files by service")
+        print("files by service are in force on all stores", flush=True)
 
     def choose_columns(self, node: member.Member, choice: str) -> None:
         """With the flag for one start."""
@@ -132,9 +153,12 @@ class Upgrade(member.Case):
             return sum(node.metric("oklog_store_columnar_text_bytes_total") for node in nodes)
 
         self.assertEqual(encoded(), 0)
-        self.choose_columns(nodes[0], "on")
-        oklog.until(lambda: all(node.metric("oklog_store_writes_columns") for node in nodes), "all stores to write columns")
-        oklog.until(lambda: self.formats(nodes) == {COLUMNS}, "columns to come into force")
+        load = [kind(kind.__name__, nodes, account, self.seed) for kind in (numbered.ServiceProducer, numbered.Asker)]
+        with numbered.at_work(load):
+            self.choose_columns(nodes[0], "on")
+            oklog.until(lambda: all(node.metric("oklog_store_writes_columns") for node in nodes), "all stores to write columns")
+            oklog.until(lambda: min(self.formats(nodes)) >= COLUMNS, "columns to come into force")
+            self.await_services(nodes)
         self.send_structured(nodes, account, "on")
         oklog.until(encoded, "columnar blocks")
         print("columns are in force on all nodes", flush=True)
@@ -211,12 +235,7 @@ class Upgrade(member.Case):
     @staticmethod
     def formats(nodes: list) -> set:
         """Of all their directories."""
-        found = set()
-        for node in nodes:
-            for half in ("ingest", "store"):
-                with open(os.path.join(node.where, half, "oklog.json"), encoding="utf-8") as f:
-                    found.add(json.load(f)["format"])
-        return found
+        return {numbered.data_format(node, half) for node in nodes for half in ("ingest", "store")}
 
     def waits_for_others(self, nodes: list, upgraded: int) -> None:
         """Nothing is written yet that those could not read, and the status names them."""
