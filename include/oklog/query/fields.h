@@ -136,6 +136,10 @@ class field_reader {
   // labels only and those are not known. A derived label is unknown only if it needs the topic.
   field_values find(const field_name& name, const record_origin& origin);
   field_values find(const field_name& name, const record_origin& origin, std::string_view text);
+  // The step between those two, without the name's fallback. REQUIRES: it asks the text, and labels
+  // do not decide. Consecutive calls for one text share `parsed`, at first false, to parse it once.
+  field_values find_in_text(const field_name& name, const record_origin& origin,
+                            std::string_view text, bool& parsed);
   // What a line that lacks the name gets from a line that it wraps. REQUIRES: it is not the level.
   field_values find_wrapped(const field_name& name, const wrapped_line& wrapped);
   // Whether the name is a column of the stream, and the text its header or a comment.

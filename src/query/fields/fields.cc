@@ -245,7 +245,15 @@ field_values field_reader::find_stated(const field_name& name, const record_orig
                                        std::string_view text) {
   const field_values known = find(name, origin);
   if (known.there != truth::unknown || !name.asks_text()) return known;
+  bool parsed = false;
+  return find_in_text(name, origin, text, parsed);
+}
+
+field_values field_reader::find_in_text(const field_name& name, const record_origin& origin,
+                                        std::string_view text, bool& parsed) {
+  b_->values.clear();
   if (name.is_pattern()) {
+    parsed = false;
     b_->find_shape(text, name.shape_form());
     return {truth::yes, b_->values};
   }
@@ -256,6 +264,7 @@ field_values field_reader::find_stated(const field_name& name, const record_orig
   }
   const bool is_row = name.asks_labels() && b_->columns.read(origin.labels);
   if (is_row) {
+    parsed = false;
     b_->texts.clear();
     if (const auto value = b_->columns.find(name.name(), text, b_->texts)) {
       b_->values.push_back(name.is_level() ? as_level(*value) : *value);
@@ -263,7 +272,8 @@ field_values field_reader::find_stated(const field_name& name, const record_orig
     }
   }
   if (name.may_be_in(text)) {
-    b_->read(text);
+    if (!parsed) b_->read(text);
+    parsed = true;
     if (b_->find(name, text, is_row)) return {truth::yes, b_->values};
   }
   // The level is never unknown: without labels the text decides.
