@@ -64,7 +64,8 @@ TEST_CASE("K22: who may find something in a batch is concerned, and no other by 
   std::size_t found = 0;
   for (int round = 0; round < 2000; ++round) {
     const batch records = random_batch(random);
-    const std::vector<std::uint64_t> may = node::concerned(who, records);
+    std::vector<std::uint64_t> may;
+    for (const auto& watcher : node::concerned(who, records)) may.push_back(watcher.number);
     CHECK(std::is_sorted(may.begin(), may.end()));
     woken += may.size();
     for (std::size_t i = 0; i < asked.size(); ++i) {
@@ -110,4 +111,31 @@ TEST_CASE("stream: each of many sees what it asked for, once and in order, as it
     CHECK(seen == expected[i]);
   }
   CHECK(slowest < 100ms);
+}
+
+TEST_CASE("stream: many with conditions each see their own lines of a batch, from any node",
+          "[node]") {
+  some_nodes c(2);
+  std::vector<std::shared_ptr<std::vector<seen_line>>> all(12);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i] = c.watch(i % 2, "format=raw&where=status%3D" + std::to_string(i));
+  }
+  c.world.run_for(1s);
+  std::vector<std::string> expected(20);
+  for (std::size_t round = 0; round < 20; ++round) {
+    std::string lines;
+    for (int n = 0; n < 30; ++n) {
+      const auto of = c.world.random().below(expected.size());
+      const std::string line = "status=" + std::to_string(of) + " n=" + std::to_string(n) + "\n";
+      expected[of] += line;
+      lines += line;
+    }
+    c.send(round % 2, lines);
+    c.world.run_for(100ms);
+  }
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    std::string seen;
+    for (std::size_t n = 1; n < all[i]->size(); ++n) seen += (*all[i])[n].line + "\n";
+    CHECK(seen == expected[i]);
+  }
 }

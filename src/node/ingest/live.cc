@@ -31,19 +31,20 @@ std::uint64_t live_watcher::looked_before_ms(wall_time now, boot_time boot) cons
 }
 
 void live_watcher::push(std::shared_ptr<const batch> b) {
-  push(std::move(b), own_bytes_, queue_bytes_max_);
+  push(std::move(b), own_bytes_, queue_bytes_max_, std::nullopt);
 }
 
-void live_watcher::push_shared(const std::shared_ptr<const batch>& b) {
-  push(b, shared_bytes_, feed_.shared_max_);
+void live_watcher::push_shared(const std::shared_ptr<const batch>& b, batch_candidates among) {
+  push(b, shared_bytes_, feed_.shared_max_, std::move(among));
 }
 
-void live_watcher::push(std::shared_ptr<const batch> b, std::size_t& waiting, std::size_t most) {
+void live_watcher::push(std::shared_ptr<const batch> b, std::size_t& waiting, std::size_t most,
+                        batch_candidates among) {
   if (overrun_ || b->empty()) return;
   // One batch is always taken, so that a single large one does not cut off a client that keeps up.
   if (queue_.empty() || waiting + b->bytes() <= most) {
     waiting += b->bytes();
-    queue_.push_back({std::move(b), waiting});
+    queue_.push_back({std::move(b), waiting, std::move(among)});
     news_.notify();
   } else if (miss_when_full_ || missed_) {
     ulid from = b->min();
@@ -77,6 +78,7 @@ std::shared_ptr<const batch> live_watcher::take() {
   if (overrun_ || queue_.empty()) return nullptr;
   std::shared_ptr<const batch> b = std::move(queue_.front().lines);
   queue_.front().bytes -= b->bytes();
+  candidates_ = std::move(queue_.front().among);
   queue_.pop_front();
   return b;
 }
@@ -98,9 +100,9 @@ void live_feed::publish(const std::shared_ptr<const batch>& b, wall_time now, bo
   published_at_ = boot;
   published_min_ms_ = fresh->min().ms();
   const auto to = audience();
-  const bool screened = work_ != nullptr && to->choosy >= screened_from;
+  const bool screened = work_ != nullptr && std::max(to->choosy, to->asking) >= screened_from;
   if (!screened && unscreened_.empty()) {
-    for (live_watcher* w : watchers_) w->push_shared(fresh);
+    for (live_watcher* w : watchers_) w->push_shared(fresh, std::nullopt);
     return;
   }
   unscreened_bytes_ += fresh->bytes();
@@ -118,12 +120,12 @@ std::shared_ptr<const live_audience> live_feed::audience() {
 }
 
 // Both ascend; some may have left since.
-void live_feed::give(const unscreened& what, const std::vector<std::uint64_t>& to) {
+void live_feed::give(const unscreened& what, std::vector<concerned_watcher> to) {
   auto next = to.begin();
   for (live_watcher* w : watchers_) {
-    while (next != to.end() && *next < w->number_) ++next;
+    while (next != to.end() && next->number < w->number_) ++next;
     if (next == to.end()) return;
-    if (*next == w->number_) w->push_shared(what.lines);
+    if (next->number == w->number_) w->push_shared(what.lines, std::move(next->among));
   }
 }
 
@@ -131,9 +133,9 @@ void live_feed::give_all_unscreened() {
   ++given_up_;
   unscreened_bytes_ = 0;
   for (const unscreened& u : std::exchange(unscreened_, {})) {
-    std::vector<std::uint64_t> all;
-    for (const live_audience::member& m : u.to->all) all.push_back(m.number);
-    give(u, all);
+    std::vector<concerned_watcher> all;
+    for (const live_audience::member& m : u.to->all) all.push_back({m.number});
+    give(u, std::move(all));
   }
 }
 
@@ -149,13 +151,13 @@ env::awaitable<void> live_feed::screen(env::scheduler& loop) {
     }
     const unscreened next = unscreened_.front();
     const std::uint64_t before = given_up_;
-    std::vector<std::uint64_t> to;
+    std::vector<concerned_watcher> to;
     const auto look = [&] { to = concerned(*next.to, *next.lines); };
     co_await env::offload(loop, look);
     if (given_up_ != before) continue;  // it has gone to everybody meanwhile
     unscreened_bytes_ -= next.lines->bytes();
     unscreened_.pop_front();
-    give(next, to);
+    give(next, std::move(to));
   }
   work_ = nullptr;
   give_all_unscreened();

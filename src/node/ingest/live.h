@@ -41,6 +41,8 @@ class live_watcher {
   // Waits for the next batch. nullptr where none has come within `limit`, when cancelled, when the
   // queue has run over, and when something was missed.
   env::awaitable<std::shared_ptr<const batch>> next_within(duration limit);
+  // Of the batch that it returned last.
+  const batch_candidates& candidates() const { return candidates_; }
   bool overrun() const { return overrun_; }
   // Whether a full queue is emptied, and what was in it missed.
   void miss_when_full(bool yes) { miss_when_full_ = yes; }
@@ -65,8 +67,9 @@ class live_watcher {
  private:
   friend class live_feed;
   // `waiting`: of its kind.
-  void push(std::shared_ptr<const batch> b, std::size_t& waiting, std::size_t most);
-  void push_shared(const std::shared_ptr<const batch>& b);
+  void push(std::shared_ptr<const batch> b, std::size_t& waiting, std::size_t most,
+            batch_candidates among);
+  void push_shared(const std::shared_ptr<const batch>& b, batch_candidates among);
   std::shared_ptr<const batch> take();
   void clear();
 
@@ -77,6 +80,7 @@ class live_watcher {
   struct waiting {
     std::shared_ptr<const batch> lines;
     std::size_t& bytes;  // where it is counted
+    batch_candidates among;
   };
   std::deque<waiting> queue_;
   std::size_t own_bytes_ = 0;
@@ -87,6 +91,7 @@ class live_watcher {
   std::optional<ulid> missed_;
   std::uint64_t late_ = 0;
   std::function<void()> on_overrun_;
+  batch_candidates candidates_;
 };
 
 // What was written longer ago is no news: an agent that reads a file of yesterday would bury what
@@ -116,7 +121,7 @@ class live_feed {
     std::shared_ptr<const live_audience> to;
   };
   std::shared_ptr<const live_audience> audience();
-  void give(const unscreened& what, const std::vector<std::uint64_t>& to);
+  void give(const unscreened& what, std::vector<concerned_watcher> to);
   void give_all_unscreened();
 
   std::size_t shared_max_ = stream_shared_max;

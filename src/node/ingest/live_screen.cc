@@ -40,17 +40,29 @@ bool live_need::wants_any(const std::vector<std::string>& topics) const {
                      [this](const std::string& topic) { return q_.wants_topic(topic); });
 }
 
-std::vector<std::uint64_t> concerned(const live_audience& who, const batch& records) {
+std::vector<concerned_watcher> concerned(const live_audience& who, const batch& records) {
   std::optional<batch_screen> screen;
-  if (who.choosy >= screened_from) screen.emplace(records);
-  std::vector<std::uint64_t> numbers;
+  const text_screen may_have = [&](const needed& literals) {
+    if (literals.everything()) return true;
+    if (!screen) screen.emplace(records);
+    return screen->may_match(literals);
+  };
+  std::vector<concerned_watcher> found;
+  std::vector<const where_clause*> clauses;
+  std::vector<std::size_t> owners;  // of the clauses, in `found`
   for (const live_audience::member& m : who.all) {
-    const bool may =
-        !m.need || (m.need->wants_any(records.topics()) &&
-                    (!screen || m.need->everything() || screen->may_match(m.need->literals())));
-    if (may) numbers.push_back(m.number);
+    if (m.need && !m.need->wants_any(records.topics())) continue;
+    if (m.need && who.choosy >= screened_from && !may_have(m.need->literals())) continue;
+    found.push_back({m.number});
+    if (!m.need || !m.need->where().asks_records()) continue;
+    clauses.push_back(&m.need->where());
+    owners.push_back(found.size() - 1);
   }
-  return numbers;
+  if (clauses.size() < screened_from) return found;
+  std::vector<batch_candidates> sifted = sift_batch(clauses, records, may_have);
+  for (std::size_t i = 0; i < owners.size(); ++i) found[owners[i]].among = std::move(sifted[i]);
+  std::erase_if(found, [](const concerned_watcher& w) { return w.among && w.among->empty(); });
+  return found;
 }
 
 }  // namespace oklog::node

@@ -1,12 +1,14 @@
 // Finds the watchers that a new batch may match, once for all of them. The literals that each query
 // needs are tested against one n-gram filter of the batch. The filter is built only if there are
-// enough watchers to make it cheaper than their searches. Pure; runs on the pool.
+// enough watchers to make it cheaper than their searches. Likewise their conditions share one
+// reading of the fields (batch_sieve.h). Pure; runs on the pool.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <vector>
 
+#include "oklog/query/batch_sieve.h"
 #include "oklog/query/needed.h"
 #include "oklog/query/query.h"
 #include "oklog/record/batch.h"
@@ -22,6 +24,7 @@ class live_need {
   explicit live_need(const query& q) : q_(q), literals_(needed::of(*q.match)) {}
   bool everything() const { return literals_.everything(); }
   const needed& literals() const { return literals_; }
+  const where_clause& where() const { return q_.where; }
   bool wants_any(const std::vector<std::string>& topics) const;
 
  private:
@@ -36,14 +39,21 @@ struct live_audience {
   };
   std::vector<member> all;  // ascending
   std::size_t choosy = 0;   // members that need some literal
+  std::size_t asking = 0;   // members with conditions on records
 
   void add(std::uint64_t number, std::shared_ptr<const live_need> need) {
     if (need && !need->everything()) ++choosy;
+    if (need && need->where().asks_records()) ++asking;
     all.push_back({number, std::move(need)});
   }
 };
 
-// The numbers of the watchers that may find something in the batch, ascending.
-std::vector<std::uint64_t> concerned(const live_audience& who, const batch& records);
+struct concerned_watcher {
+  std::uint64_t number;
+  batch_candidates among = {};
+};
+
+// The watchers that may find something in the batch, ascending.
+std::vector<concerned_watcher> concerned(const live_audience& who, const batch& records);
 
 }  // namespace oklog::node

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/query/live_match.h"
 #include "node/query/old_hours.h"
 #include "node/query/send_matches.h"
+#include "oklog/query/batch_sieve.h"
 
 namespace oklog::node {
 
@@ -153,7 +153,8 @@ env::awaitable<result<>> live_stream::catch_up(std::size_t memory) {
 std::string live_stream::pack_matches(const batch& records, const erased_ptr& erased,
                                       record_packer& packer) {
   std::string piece;
-  const bool all_known = for_matches(q_, erased, records, [&](const record_view& r) {
+  const batch_candidates& among = watcher_.candidates();
+  const bool all_known = for_matches(q_, erased, records, among, [&](const record_view& r) {
     if (is_fresh(r)) packer.pack(piece, r);
   });
   packer.finish(piece);

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "node/query/data_searcher.h"
-#include "node/query/live_match.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/batch_sieve.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 #include "oklog/store/context.h"
@@ -142,9 +142,9 @@ env::awaitable<void> part_writer::give_up() {
   out_.abort();
 }
 
-batch matching(const query& q, const batch& records) {
+batch matching(const query& q, const batch& records, const batch_candidates& among) {
   batch found;
-  (void)for_matches(q, q.erased, records, [&](record_view r) {
+  (void)for_matches(q, q.erased, records, among, [&](record_view r) {
     if (!q.labels) r.labels = nullptr;  // labels are sent only on request
     found.add(r);
   });
@@ -378,7 +378,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
     batch found;
     if (records) {
       what.q.erased = local_.erasures().listed();
-      const auto match = [&] { found = matching(what.q, *records); };
+      const auto match = [&] { found = matching(what.q, *records, watcher.candidates()); };
       co_await env::offload(env_.loop, match);
     }
     if (!found.empty()) sent = co_await to.put(std::move(found));
