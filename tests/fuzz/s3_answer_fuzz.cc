@@ -13,6 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto page = bucket::parse_versions(text)) {
     for (const bucket::object_version& version : page->found) ASSERT(!version.id.empty(), "an id");
   }
+  if (const auto id = bucket::parse_upload_id(text)) {
+    ASSERT(!id->empty() && !bucket::says_parts_joined(text), "an upload that has only begun");
+  }
   const bucket::access_keys keys{"KEY-ID", "hush-hush", ""};
   const std::string said = read_refusal(bucket::operation::get, 400, {}, text, {}, keys).why.what;
   ASSERT(said.find(keys.secret) == said.npos && said.find('\n') == said.npos,

@@ -5,6 +5,9 @@ target_compile_features(sick_disk PRIVATE cxx_std_20)
 target_link_libraries(sick_disk PRIVATE ${CMAKE_DL_LIBS})
 add_executable(session_bytes session_bytes.cc)
 target_link_libraries(session_bytes PRIVATE oklog_session)
+add_executable(put_in_parts put_in_parts.cc)
+target_include_directories(put_in_parts PRIVATE ${CMAKE_SOURCE_DIR}/src)
+target_link_libraries(put_in_parts PRIVATE oklog_bucket)
 
 # The release tree runs all of them. The debug tree (scripts/test --all) leaves out those about time
 # or load, and those that only look at scripts, documents, flags and output: sanitizers find nothing
@@ -58,7 +61,7 @@ foreach(file ${files})
   endif()
   add_test(NAME process.${build}.${name} COMMAND ${command})
   set_tests_properties(process.${build}.${name} PROPERTIES
-    ENVIRONMENT "OKLOG_BIN=$<TARGET_FILE:oklog>;SICK_DISK_LIBRARY=$<TARGET_FILE:sick_disk>;SESSION_BYTES=$<TARGET_FILE:session_bytes>;PYTHONDONTWRITEBYTECODE=1")
+    ENVIRONMENT "OKLOG_BIN=$<TARGET_FILE:oklog>;SICK_DISK_LIBRARY=$<TARGET_FILE:sick_disk>;SESSION_BYTES=$<TARGET_FILE:session_bytes>;PUT_IN_PARTS=$<TARGET_FILE:put_in_parts>;PYTHONDONTWRITEBYTECODE=1")
   if(name IN_LIST long)
     set_tests_properties(process.${build}.${name} PROPERTIES LABELS long)
   endif()

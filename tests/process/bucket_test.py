@@ -9,6 +9,7 @@ import hashlib
 import http.server
 import json
 import os
+import random
 import select
 import socket
 import subprocess
@@ -107,6 +108,22 @@ class WholeWay(WithServer):
         self.status_says(heir, old_id.encode())
         oklog.until(lambda: oklog.run("bucket", "adopt", "-store", heir.api, old_id).returncode == 0, "the adoption")
         self.finds_all(heir)
+
+    def test_an_object_in_parts_appears_whole_or_not_at_all(self):
+        part = 5 << 20  # the smallest that S3 takes
+        body = random.Random(1).randbytes(2 * part + 1001)
+        with open(os.path.join(self.where, "large"), "wb") as file:
+            file.write(body)
+
+        def put(size):
+            return subprocess.run([os.environ["PUT_IN_PARTS"], self.server.endpoint, self.server.key_id, self.server.secret,
+                                   file.name, str(size), str(part)], capture_output=True, timeout=oklog.PATIENCE, check=False)
+        self.server.start()
+        self.assertIn(b"part 3: the file to upload is shorter", put(len(body) + 1).stderr)
+        self.assertEqual(self.server.request("GET", "/parts")[0], 404)
+        done = put(len(body))
+        self.assertEqual((done.returncode, done.stdout), (0, b"5 requests\n"), done.stderr)
+        self.assertTrue(self.server.get("parts") == body)
 
     def test_a_lost_object_makes_answers_about_its_day_partial(self):
         self.server.start()

@@ -58,6 +58,10 @@ std::string hex_digits_of(std::string_view bytes) {
   return out;
 }
 
+std::string tag_of_part(std::string_view bytes) {
+  return '"' + hex_digits_of(digest_of(bytes, EVP_md5())) + '"';
+}
+
 std::optional<s3_answer> check_hashes(const http::request& in) {
   const auto md5 = in.header("Content-MD5");
   if (md5 && from_base64(*md5) != digest_of(in.body, EVP_md5())) {
@@ -128,6 +132,10 @@ s3_answer s3_bucket::answer(http::request in) {
   const auto [bucket, key] = split_s3_path(in.path);
   if (bucket != s3_server::bucket) {
     return s3_error(404, "NoSuchBucket", "The specified bucket does not exist");
+  }
+  if (in.method == http::method::post && in.param("uploads")) return begin_upload();
+  if (const std::string id(in.param("uploadId").value_or("")); !id.empty()) {
+    return continue_upload(key, id, std::move(in));
   }
   if (in.method == http::method::get && in.param("versions")) return list_versions(in);
   if (const auto id = in.param("versionId"); id && in.method == http::method::del) {
@@ -215,16 +223,63 @@ s3_answer s3_bucket::put(const std::string& key, http::request in) {
                       "At least one of the pre-conditions you specified did not hold");
     }
   }
-  if (happens(faults.half_stored)) in.body.resize(in.body.size() / 2);
+  return store(key, std::move(in.body));
+}
+
+s3_answer s3_bucket::store(const std::string& key, std::string bytes) {
+  if (happens(faults.half_stored)) bytes.resize(bytes.size() / 2);
   note_change(key);
   const std::string version = faults.versioning ? retire(key) : "null";
   s3_object& object = objects[key];
   object.version = version;
-  object.bytes = std::move(in.body);
+  object.bytes = std::move(bytes);
   object.modified = env_.clock.now();
   object.archived = false;
   s3_answer out{.lost = happens(faults.answer_lost)};
   if (faults.versioning) out.headers.push_back({"x-amz-version-id", version});
+  return out;
+}
+
+s3_answer s3_bucket::begin_upload() {
+  if (faults.read_only) return access_denied();
+  const std::string id = std::string(token_mark) + std::to_string(++uploads_begun_);
+  uploads.try_emplace(id);
+  return xml_answer(200, "<InitiateMultipartUploadResult>" + xml_element("UploadId", id) +
+                             "</InitiateMultipartUploadResult>");
+}
+
+s3_answer s3_bucket::continue_upload(const std::string& key, const std::string& id,
+                                     http::request in) {
+  if (faults.read_only) return access_denied();
+  if (!uploads.contains(id)) return s3_error(404, "NoSuchUpload", "The upload does not exist.");
+  if (in.header("x-amz-server-side-encryption")) {
+    return s3_error(400, "InvalidArgument", "The header is not supported for this operation.");
+  }
+  if (auto refusal = check_hashes(in); refusal && !faults.deaf) return std::move(*refusal);
+  if (in.method == http::method::post) return join_parts(key, id, in.body);
+  if (in.method == http::method::del) {
+    uploads.erase(id);
+    return {.status = 204};
+  }
+  const unsigned number = parse_number<unsigned>(in.param("partNumber").value_or("")).value_or(0);
+  if (number < 1 || number > 10'000) return s3_error(400, "InvalidArgument", "Bad part number.");
+  const std::string& part = uploads[id][number] = std::move(in.body);
+  return {.headers = {{"ETag", tag_of_part(part)}}, .lost = happens(faults.answer_lost)};
+}
+
+s3_answer s3_bucket::join_parts(const std::string& key, const std::string& id,
+                                std::string_view list) {
+  if (faults.join_fails) return s3_error(200, "InternalError", "Please try again.");
+  std::string bytes, expected;
+  for (const auto& [number, part] : uploads[id]) {
+    expected.append("<Part>").append(xml_element("PartNumber", std::to_string(number)));
+    expected.append(xml_element("ETag", tag_of_part(part))).append("</Part>");
+    bytes += part;
+  }
+  if (list.find(expected) == list.npos) return s3_error(400, "InvalidPart", "A part differs.");
+  uploads.erase(id);
+  s3_answer out = store(key, std::move(bytes));
+  out.body = "  " + std::string(xml_prolog) + "<CompleteMultipartUploadResult/>";
   return out;
 }
 

@@ -29,6 +29,8 @@ class s3_bucket {
   s3_faults faults;
   std::map<std::string, s3_object> objects;
   std::map<std::string, std::vector<s3_version>> old_versions;
+  using upload_parts = std::map<unsigned, std::string>;
+  std::map<std::string, upload_parts> uploads;  // by id
 
  private:
   struct listed {
@@ -46,6 +48,10 @@ class s3_bucket {
   std::optional<s3_answer> check_authorization(const http::request& in) const;
   s3_answer get(const std::string& key, const http::request& in) const;
   s3_answer put(const std::string& key, http::request in);
+  s3_answer store(const std::string& key, std::string bytes);
+  s3_answer begin_upload();
+  s3_answer continue_upload(const std::string& key, const std::string& id, http::request in);
+  s3_answer join_parts(const std::string& key, const std::string& id, std::string_view list);
   s3_answer remove(const std::string& key);
   s3_answer remove_version(const std::string& key, std::string_view id);
   s3_answer list_versions(const http::request& in) const;
@@ -60,6 +66,7 @@ class s3_bucket {
   env::environment env_;
   std::vector<change> changes_;  // oldest first
   std::uint64_t versions_made_ = 0;
+  std::uint64_t uploads_begun_ = 0;
 };
 
 }  // namespace oklog::sim

@@ -160,6 +160,9 @@ std::map<std::string, s3_object>& s3_server::objects() {
 std::map<std::string, std::vector<s3_version>>& s3_server::old_versions() {
   return impl_->contents.old_versions;
 }
+std::size_t s3_server::open_uploads() const {
+  return impl_->contents.uploads.size();
+}
 std::vector<s3_request>& s3_server::requests() {
   return impl_->requests;
 }

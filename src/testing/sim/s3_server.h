@@ -31,7 +31,7 @@ struct s3_version {
 };
 
 struct s3_request {
-  std::string method;     // "GET", "PUT", "DELETE", "LIST", "VERSIONS" or "PURGE" (of a version)
+  std::string method;     // "GET", "PUT", "POST", "DELETE", "LIST", "VERSIONS", "PURGE" (a version)
   std::string key;        // of a listing: its prefix
   std::string range;      // the header; may be empty
   std::string from = {};  // the client's IP
@@ -57,6 +57,7 @@ struct s3_faults {
   duration listing_lag{};  // listings show what was there so long ago
   std::size_t page_keys = 1000;
   std::string region = "us-east-1";  // requests that are signed for another one are refused
+  bool join_fails = false;           // joining the parts of an upload fails, behind a 200
 };
 
 class s3_server {
@@ -77,6 +78,8 @@ class s3_server {
   std::map<std::string, s3_object>& objects();
   // By their whole key, the oldest first. The present version is in objects().
   std::map<std::string, std::vector<s3_version>>& old_versions();
+  // Uploads in parts that are neither finished nor aborted.
+  std::size_t open_uploads() const;
   // All that arrived, oldest first. A test may clear it.
   std::vector<s3_request>& requests();
   // Called when the head of a request has arrived, before it is carried out.

@@ -35,6 +35,22 @@ struct filled_client_bench : client_bench {
   filled_client_bench() { server.objects()["prod/a"].bytes = "0123456789"; }
 };
 
+struct parts_bench : client_bench {
+  parts_bench() {
+    for (char& c : text) c = static_cast<char>(world.random().next());
+    write_file("big", text);
+  }
+  result<> put() {
+    const auto file = host.env().fs.open_read("/big").value();
+    return world.run(client->put_in_parts("big", *file, text.size(), 300'000));
+  }
+  bool stored() {
+    return server.objects().contains("prod/big") && server.objects()["prod/big"].bytes == text;
+  }
+
+  std::string text = std::string(900'001, ' ');
+};
+
 }  // namespace
 
 TEST_CASE_METHOD(client_bench, "client: an object is written, read and removed below the prefix") {
@@ -217,4 +233,41 @@ TEST_CASE_METHOD(filled_client_bench,
   reconnect();
   CHECK_THAT(get("a").error().what, Catch::Contains("metadata service"));
   CHECK(world.elapsed() < 1500ms);
+}
+
+TEST_CASE_METHOD(parts_bench, "B1: of an upload in parts, only the step that failed is repeated") {
+  options.sse = "AES256";
+  reconnect();
+  server.on_request([this](const auto&) {
+    CHECK(server.objects().empty());
+    server.faults().answer_lost = server.requests().size() == 3 ? 1 : 0;
+    server.faults().join_fails = server.requests().size() == 7;
+  });
+  REQUIRE(put());
+  CHECK(stored());
+  CHECK(server.requests().size() == 8);  // the beginning, four parts, the end, and two repeats
+}
+
+TEST_CASE_METHOD(parts_bench, "B1: an error behind a 200 fails the upload, which is aborted") {
+  server.faults().join_fails = true;
+  CHECK_THAT(put().error().what, Catch::Contains("InternalError"));
+  CHECK(server.objects().empty());
+  CHECK(server.open_uploads() == 0);
+}
+
+TEST_CASE_METHOD(parts_bench, "client: parts that an outage has left go before the next upload") {
+  server.on_request([this](const auto&) { server.faults().away = server.requests().size() == 3; });
+  CHECK(put().error().code == errc::unavailable);
+  CHECK(server.open_uploads() == 1);
+  server.faults().away = false;
+  REQUIRE(put());
+  CHECK(stored());
+  CHECK(server.open_uploads() == 0);
+}
+
+TEST_CASE_METHOD(parts_bench, "client: if the last answer is lost, the abort spares the object") {
+  server.on_request(
+      [this](const auto& r) { server.faults().answer_lost = r.method == "POST" ? 1 : 0; });
+  CHECK_THAT(put().error().what, Catch::Contains("finished or aborted"));
+  CHECK(stored());
 }

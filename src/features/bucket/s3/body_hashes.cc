@@ -66,11 +66,11 @@ body_hashes hash_body(std::string_view body) {
   return hashes.finish();
 }
 
-result<body_hashes> hash_body(env::file& body, std::uint64_t bytes) {
+result<body_hashes> hash_body(env::file& body, std::uint64_t begin, std::uint64_t end) {
   both_hashes hashes;
   std::vector<std::uint64_t> pieces;
-  for (std::uint64_t offset = 0; offset < bytes; offset += body_piece_bytes) {
-    TRY_LET(const std::string piece, read_body_piece(body, offset, bytes));
+  for (std::uint64_t offset = begin; offset < end; offset += body_piece_bytes) {
+    TRY_LET(const std::string piece, read_body_piece(body, offset, end));
     hashes.add(piece);
     pieces.push_back(xxh3_64(piece));
   }

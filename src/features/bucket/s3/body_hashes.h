@@ -19,7 +19,7 @@ struct body_hashes {
 };
 
 body_hashes hash_body(std::string_view body);
-result<body_hashes> hash_body(env::file& body, std::uint64_t bytes);
+result<body_hashes> hash_body(env::file& body, std::uint64_t begin, std::uint64_t end);
 // Reads the piece of the first `bytes` that begins at `offset` once more. Error: io, also if its
 // XXH3 is no longer `hash`.
 result<std::string> reread_body_piece(env::file& body, std::uint64_t offset, std::uint64_t bytes,

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "features/bucket/s3/s3_link.h"
+#include "features/bucket/s3/uploads.h"
 #include "features/bucket/s3/xml_answers.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
@@ -15,6 +16,8 @@ constexpr std::uint64_t listing_page_bytes_max = std::uint64_t{8} << 20;
 constexpr std::size_t listed_keys_max = 2'000'000;
 constexpr std::size_t listing_pages_max = 20'000;
 constexpr std::uint64_t other_answer_bytes_max = std::uint64_t{64} * 1024;
+constexpr std::uint64_t one_put_bytes_max = 5'000'000'000;
+constexpr std::uint64_t upload_part_bytes = std::uint64_t{128} << 20;
 
 // Of "bytes 0-9/443", or "bytes */443".
 struct content_range {
@@ -26,20 +29,6 @@ content_range content_range_of(const s3_answer& answer) {
   take_until(rest, ' ');
   std::string_view range = take_until(rest, '/');
   return {take_number<std::uint64_t>(range), parse_number<std::uint64_t>(rest)};
-}
-
-env::awaitable<result<std::string>> piece_of_text(std::shared_ptr<const std::string> text,
-                                                  std::uint64_t offset) {
-  co_return text->substr(offset, body_piece_bytes);
-}
-
-env::awaitable<result<std::string>> piece_of_file(env::scheduler& loop, env::file& file,
-                                                  std::uint64_t offset, std::uint64_t bytes,
-                                                  std::uint64_t hash) {
-  const auto read = [&] { return reread_body_piece(file, offset, bytes, hash); };
-  auto piece = co_await env::offload(loop, read);
-  if (!piece) co_return fail(errc::io, piece.error().what);
-  co_return piece;
 }
 
 // Moves a page to the end of `all`, without the bucket's prefix. Returns its highest whole key.
@@ -83,7 +72,8 @@ class client::impl {
   impl(env::environment e, client_options options)
       : env(e),
         prefix(options.where.prefix.empty() ? "" : options.where.prefix + "/"),
-        link(e, std::move(options)) {}
+        link(e, std::move(options)),
+        writer(e, link) {}
 
   s3_call call(operation what, const std::string& key, caller* by = nullptr) const {
     s3_call made;
@@ -93,7 +83,6 @@ class client::impl {
     made.by = by;
     return made;
   }
-  env::awaitable<result<>> put(std::string key, http::body_source body, body_hashes hashes);
   env::awaitable<result<listing_page>> list_page(const list_request& what, http::parameter from,
                                                  caller* by);
   env::awaitable<result<s3_answer>> read(s3_call request);
@@ -101,6 +90,7 @@ class client::impl {
   env::environment env;
   const std::string prefix;  // with its slash
   s3_link link;
+  uploads writer;
   std::optional<failed_read> unreadable;
 };
 
@@ -115,15 +105,6 @@ env::awaitable<result<s3_answer>> client::impl::read(s3_call request) {
     unreadable = failed_read{std::move(key), answer.error()};
   }
   co_return std::move(answer);
-}
-
-env::awaitable<result<>> client::impl::put(std::string key, http::body_source body,
-                                           body_hashes hashes) {
-  s3_call request = call(operation::put, key);
-  request.body = std::make_shared<const http::body_source>(std::move(body));
-  request.hashes = std::move(hashes);
-  CO_TRY(co_await link.send(std::move(request)));
-  co_return result<>{};
 }
 
 env::awaitable<result<listing_page>> client::impl::list_page(const list_request& what,
@@ -195,22 +176,24 @@ env::awaitable<result<fetched_range>> client::get(std::string key, byte_range ra
 }
 
 env::awaitable<result<>> client::put(std::string key, std::string body) {
-  const auto text = std::make_shared<const std::string>(std::move(body));
-  body_hashes hashes = co_await env::offload(impl_->env.loop, [&] { return hash_body(*text); });
-  http::body_source source{text->size(),
-                           [text](std::uint64_t at) { return piece_of_text(text, at); }};
-  co_return co_await impl_->put(std::move(key), std::move(source), std::move(hashes));
+  CO_TRY(co_await impl_->writer.send_text(impl_->call(operation::put, key), std::move(body)));
+  co_return result<>{};
 }
 
 env::awaitable<result<>> client::put(std::string key, env::file& body, std::uint64_t bytes) {
-  env::scheduler& loop = impl_->env.loop;
-  const auto hash = [&] { return hash_body(body, bytes); };
-  CO_TRY_LET(body_hashes hashes, co_await env::offload(loop, hash));
-  http::body_source source{bytes, [&loop, &body, bytes, pieces = hashes.pieces](std::uint64_t at) {
-                             return piece_of_file(loop, body, at, bytes,
-                                                  pieces[at / body_piece_bytes]);
-                           }};
-  co_return co_await impl_->put(std::move(key), std::move(source), std::move(hashes));
+  if (bytes > one_put_bytes_max) {
+    co_return co_await put_in_parts(std::move(key), body, bytes, upload_part_bytes);
+  }
+  const byte_range all{0, bytes};
+  CO_TRY(co_await impl_->writer.send_range(impl_->call(operation::put, key), body, all));
+  co_return result<>{};
+}
+
+env::awaitable<result<>> client::put_in_parts(std::string key, env::file& body, std::uint64_t bytes,
+                                              std::uint64_t part_bytes) {
+  ASSERT(bytes > 0, "at least one part");
+  s3_call object = impl_->call(operation::put, key);
+  co_return co_await impl_->writer.send_in_parts(std::move(object), body, bytes, part_bytes);
 }
 
 env::awaitable<result<>> client::remove(std::string key) {

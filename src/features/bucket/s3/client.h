@@ -98,7 +98,12 @@ class client {
                                             caller* by = nullptr);
   env::awaitable<result<>> put(std::string key, std::string body);
   // The first `bytes` of a file that nobody changes. It is read twice, in pieces, on the pool.
+  // What is too large for one PUT goes in parts.
   env::awaitable<result<>> put(std::string key, env::file& body, std::uint64_t bytes);
+  // Each part is retried by itself. After a failure the upload is aborted, at once or before the
+  // next one. Parts grow if there would be over 10,000. REQUIRES: bytes > 0.
+  env::awaitable<result<>> put_in_parts(std::string key, env::file& body, std::uint64_t bytes,
+                                        std::uint64_t part_bytes);
   // Succeeds if there is no such object.
   env::awaitable<result<>> remove(std::string key);
 

@@ -23,6 +23,7 @@ struct known_refusal {
 constexpr auto known_refusals = std::to_array<known_refusal>({
     {"NoSuchKey", errc::not_found, remedy::none, "there is no such object"},
     {"NoSuchVersion", errc::not_found, remedy::none, "there is no such version"},
+    {"NoSuchUpload", errc::not_found, remedy::none, "the upload was finished or aborted before"},
     {"NoSuchBucket", errc::invalid, remedy::none,
      "there is no such bucket: create it, or check its name and -bucket.endpoint"},
     {"InvalidAccessKeyId", errc::invalid, remedy::new_keys,
@@ -48,7 +49,12 @@ std::string_view denied(operation what) {
     case operation::get:
       return "the key may not read the object: it needs s3:GetObject, and s3:ListBucket to learn "
              "that an object is missing";
+    case operation::abort_parts:
+      return "the key may not abort an upload: it needs s3:AbortMultipartUpload";
     case operation::put:
+    case operation::begin_parts:
+    case operation::put_part:
+    case operation::join_parts:
       return "the key may not write, or the bucket is read-only: it needs s3:PutObject";
     case operation::list_versions:
       return "the key may not list versions: it needs s3:ListBucketVersions";

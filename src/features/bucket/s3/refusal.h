@@ -9,7 +9,18 @@
 
 namespace oklog::bucket {
 
-enum class operation : std::uint8_t { list, get, put, remove, list_versions, remove_version };
+enum class operation : std::uint8_t {
+  list,
+  get,
+  put,
+  remove,
+  list_versions,
+  remove_version,
+  begin_parts,
+  put_part,
+  join_parts,
+  abort_parts
+};
 
 enum class remedy : std::uint8_t {
   none,

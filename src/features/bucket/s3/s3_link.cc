@@ -40,8 +40,10 @@ result<http::url> server_of(const client_options& options) {
 }
 
 http::method method_of(operation what) {
-  if (what == operation::put) return http::method::put;
-  const bool removes = what == operation::remove || what == operation::remove_version;
+  if (what == operation::put || what == operation::put_part) return http::method::put;
+  if (what == operation::begin_parts || what == operation::join_parts) return http::method::post;
+  const bool removes = what == operation::remove || what == operation::remove_version ||
+                       what == operation::abort_parts;
   return removes ? http::method::del : http::method::get;
 }
 
@@ -208,6 +210,11 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
   }
   if (const auto fits = check_size(call, *answer); !fits) co_return attempt{fits.error()};
   auto body = co_await read_body(call, *answer);
+  if (body && call.what == operation::join_parts && !says_parts_joined(*body)) {
+    // S3 sends its 200 before it begins to join them.
+    refusal no = read_refusal(call.what, 500, answer->headers(), *body, options_, keys);
+    co_return attempt{std::move(no.why), no.remedy};
+  }
   if (body) co_return attempt{s3_answer{status, answer->headers(), std::move(*body)}};
   if (body.error().code != errc::invalid) co_return broken(body.error());
   co_return attempt{fail(errc::corruption, body.error().what)};
@@ -242,7 +249,8 @@ http::client_request s3_link::signed_request(const s3_call& call, const access_k
   what.query = call.query;
   what.body_sha256 = call.body ? call.hashes.sha256 : sha256_of_nothing;
   if (!call.hashes.md5.empty()) what.headers.push_back({"Content-MD5", call.hashes.md5});
-  if (call.what == operation::put) add_encryption(what.headers, options_);
+  const bool creates = call.what == operation::put || call.what == operation::begin_parts;
+  if (creates) add_encryption(what.headers, options_);
   if (call.range) {
     const std::uint64_t last = call.range->offset + call.range->size - 1;
     what.headers.push_back(

@@ -13,6 +13,7 @@ namespace oklog::bucket {
 namespace {
 
 constexpr std::size_t element_path_max = 1024;
+constexpr std::size_t upload_id_bytes_max = 2048;
 
 // Calls a function at the end of each element, with its path, such as "/Error/Code", and its text.
 class xml_walk {
@@ -22,6 +23,7 @@ class xml_walk {
 
   // False if the text is not well-formed, is nested too deeply, or has a DOCTYPE.
   bool run(std::string_view xml) {
+    xml = trim_left(xml, " \r\n");  // a busy server sends spaces to keep the connection open
     if (!parser_ || xml.size() > INT_MAX) return false;
     XML_SetUserData(parser_.get(), this);
     XML_SetElementHandler(parser_.get(), on_begin, on_end);
@@ -159,6 +161,23 @@ result<versions_page> parse_versions(std::string_view xml) {
     return fail(errc::corruption, "the answer is not a valid listing of versions");
   }
   return std::move(builder.page());
+}
+
+result<std::string> parse_upload_id(std::string_view xml) {
+  std::string id;
+  xml_walk walk([&id](std::string_view path, std::string_view text) {
+    if (path == "/InitiateMultipartUploadResult/UploadId") id = trim(text);
+  });
+  if (walk.run(xml) && !id.empty() && id.size() <= upload_id_bytes_max) return id;
+  return fail(errc::corruption, "the server has not begun an upload in parts");
+}
+
+bool says_parts_joined(std::string_view xml) {
+  bool joined = false;
+  xml_walk walk([&joined](std::string_view path, std::string_view) {
+    joined = path == "/CompleteMultipartUploadResult";
+  });
+  return walk.run(xml) && joined;
 }
 
 error_document parse_error(std::string_view xml) {

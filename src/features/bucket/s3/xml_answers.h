@@ -25,6 +25,10 @@ struct versions_page {
 // Error: corruption.
 result<versions_page> parse_versions(std::string_view xml);
 
+// Of an upload in parts that has begun. Error: corruption.
+result<std::string> parse_upload_id(std::string_view xml);
+bool says_parts_joined(std::string_view xml);
+
 // All are empty if the text is no such document.
 struct error_document {
   std::string code;
