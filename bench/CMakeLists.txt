@@ -6,6 +6,10 @@ add_executable(make_structured make_structured.cc)
 target_include_directories(make_structured PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(make_structured PRIVATE oklog_base)
 
+add_executable(make_pods make_pods.cc)
+target_include_directories(make_pods PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(make_pods PRIVATE oklog_base)
+
 add_executable(date_lines date_lines.cc)
 target_link_libraries(date_lines PRIVATE oklog_segment)
 
@@ -25,6 +29,9 @@ if(OKLOG_RELEASE)
   add_test(NAME bench.smoke.asked
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000 --quick
             --runs 1 --best-of 1 asked)
+  add_test(NAME bench.smoke.pods
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 8000000 --quick
+            --runs 1 --metadata --traces pods)
   set_tests_properties(bench.smoke PROPERTIES COST 35)
   set_tests_properties(bench.smoke.cluster PROPERTIES RESOURCE_LOCK cluster_under_fire COST 25)
 endif()

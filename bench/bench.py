@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 
+import alerts
 import asked
 import asked_rows
 import bucket
@@ -26,6 +27,7 @@ import latency
 import lines_file
 import lists
 import page
+import pods
 import query
 import quiet
 import report
@@ -36,10 +38,10 @@ import tls
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
-             "bucket": bucket, "erase": erase, "list": lists}
+             "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "list"}
+                "erase", "list", "pods", "alerts"}
 NEED_DATA = {"ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
@@ -64,6 +66,7 @@ def arguments():
     parser.add_argument("--day-bytes", type=int, default=500_000_000, help="bucket: bytes of lines in each")
     parser.add_argument("--kind", choices=["json", "mixed", "plain"], default="json", help="bucket: of these lines")
     parser.add_argument("--json")
+    pods.add_arguments(parser)
     args = parser.parse_args()
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"
     args.data = args.data or args.build / "bench/data"

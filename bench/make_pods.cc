@@ -1,0 +1,259 @@
+// What the pods of a cluster send to Loki's push route. A few services write most lines.
+//
+// Each line of the output is the time at which a body is due (Unix ms), a space, and the body. The
+// last one is "facts" and a JSON object with the right answers to the questions of
+// pods_questions.py. With METADATA the pod and the trace id travel beside each line; with TRACES
+// one plain record in 500 is a stack trace. The same arguments give the same bytes.
+#include <array>
+#include <boost/crc.hpp>
+#include <cstdio>
+#include <deque>
+#include <map>
+#include <optional>
+
+#include "bench/pod_services.h"
+#include "oklog/base/ascii.h"
+#include "oklog/base/json.h"
+#include "oklog/base/text.h"
+#include "oklog/base/time.h"
+
+namespace {
+
+using namespace oklog;
+using bench::pod_line;
+
+constexpr std::uint64_t round_bytes = 4'000'000;  // after which every machine sends a body
+constexpr std::size_t pods_per_machine = 15;
+constexpr std::size_t namespaces = 6;
+constexpr std::size_t json_service = 0;
+constexpr std::size_t logfmt_service = 3;
+constexpr std::size_t last_lines = 100;
+
+struct settings {
+  std::uint64_t bytes, seed, pods, services, from_ms, span_ms, metadata, traces;
+};
+
+std::optional<settings> read_settings(int argc, char** argv) {
+  std::array<std::uint64_t, 8> n{};
+  if (argc != n.size() + 1) return std::nullopt;
+  for (std::size_t i = 0; i < n.size(); ++i) {
+    const auto number = parse_number<std::uint64_t>(argv[i + 1]);
+    if (!number) return std::nullopt;
+    n[i] = *number;
+  }
+  const settings s{n[0], n[1], n[2], n[3], n[4], n[5], n[6], n[7]};
+  if (s.services <= logfmt_service || s.pods < s.services || s.pods > 100'000) return std::nullopt;
+  return s;
+}
+
+struct pod {
+  std::size_t service;
+  std::string name;
+  std::string labels;       // as JSON
+  std::string values = {};  // not sent yet, each with a comma
+};
+
+// The right answers, gathered while the lines are written.
+class answers {
+ public:
+  void count(const char* table, std::string_view key) { ++counts_[table][std::string(key)]; }
+
+  void note_last(const char* table, std::uint64_t ms) {
+    std::deque<std::uint64_t>& times = last_[table];
+    times.push_back(ms);
+    if (times.size() > last_lines) times.pop_front();
+  }
+
+  void note_listed(const char* table, std::uint64_t ms, std::string_view text) {
+    boost::crc_32_type crc;
+    crc.process_bytes(text.data(), text.size());
+    count(table, "lines");
+    counts_[table]["sum"] += ms ^ crc.checksum();
+  }
+
+  void note_duration(const pod_line& line) {
+    durations_[line.path].push_back(std::stod(line.duration));
+  }
+
+  json all() {
+    json out = json::object();
+    for (const auto& [table, counts] : counts_) out[std::string(table)] = counts;
+    for (const auto& [table, times] : last_) out[std::string(table)] = times;
+    for (auto& [path, values] : durations_) {
+      std::ranges::sort(values);
+      // Definitions of a percentile differ by one rank.
+      const std::size_t rank = (values.size() - 1) * 95 / 100;
+      out["p95"][path] = {values[rank], values[std::min(rank + 1, values.size() - 1)]};
+    }
+    return out;
+  }
+
+ private:
+  std::map<std::string_view, std::map<std::string, std::uint64_t>> counts_;
+  std::map<std::string_view, std::deque<std::uint64_t>> last_;
+  std::map<std::string, std::vector<double>> durations_;
+};
+
+void append_escaped(std::string& out, std::string_view text) {
+  for (const char c : text) {
+    if (c == '"' || c < ' ') out += '\\';
+    out += c == '\n' ? 'n' : c == '\t' ? 't' : c;
+  }
+}
+
+class pod_cluster {
+ public:
+  explicit pod_cluster(const settings& s)
+      : s_(s),
+        random_(s.seed),
+        choice_(s.services),
+        pods_of_(s.services),
+        machines_((s.pods + pods_per_machine - 1) / pods_per_machine) {
+    for (std::size_t i = 0; i < s.services; ++i) services_.emplace_back(i, s.traces != 0, random_);
+    for (std::size_t i = 0; i < s.pods; ++i) add_pod(i % s.services);
+    for (std::string& id : trace_ids_) id = new_id();
+  }
+
+  void write_all() {
+    while (written_ < s_.bytes) {
+      const std::uint64_t end = std::min(s_.bytes, written_ + round_bytes);
+      while (written_ < end) write_line();
+      for (const std::vector<pod*>& machine : machines_) send(machine);
+    }
+    json facts = answers_.all();
+    facts["names"] = {{"trace", sought_id_},
+                      {"quiet", quiet_pod().name},
+                      {"busy", pods_.front().name},
+                      {"json", services_[json_service].name},
+                      {"logfmt", services_[logfmt_service].name}};
+    std::printf("facts %s\n", facts.dump().c_str());
+  }
+
+ private:
+  std::string new_id() { return to_hex(hash128{random_.next(), random_.next()}); }
+  const pod& quiet_pod() const { return *pods_of_.back().front(); }
+
+  std::uint64_t now_us() const {
+    const double done = static_cast<double>(written_) / static_cast<double>(s_.bytes);
+    return s_.from_ms * 1000 +
+           static_cast<std::uint64_t>(done * 1000 * static_cast<double>(s_.span_ms));
+  }
+
+  void add_pod(std::size_t service) {
+    const std::string& app = services_[service].name;
+    const std::string name = app + "-" + new_id().substr(0, 12);
+    const std::size_t machine = random_.below(machines_.size());
+    json labels = {{"namespace", "space-" + std::to_string(service % namespaces)},
+                   {"app", app},
+                   {"container", app},
+                   {"node", "machine-" + std::to_string(machine)},
+                   {"stream", "stdout"}};
+    if (s_.metadata == 0) labels["pod"] = name;
+    pods_.push_back({service, name, labels.dump()});
+    pods_of_[service].push_back(&pods_.back());
+    machines_[machine].push_back(&pods_.back());
+  }
+
+  // Each id is in about four lines. The one that is asked for begins halfway.
+  std::string next_trace_id() {
+    std::string& id = trace_ids_[random_.below(trace_ids_.size())];
+    if (!random_.chance(1, 4)) return id;
+    id = new_id();
+    if (sought_id_.empty() && written_ >= s_.bytes / 2) sought_id_ = id;
+    return id;
+  }
+
+  std::string time_of(std::uint64_t us) {
+    if (second_text_.empty() || us / 1'000'000 != second_) {
+      second_ = us / 1'000'000;
+      second_text_ = format_rfc3339(wall_time(std::chrono::seconds(second_)));
+      second_text_.back() = '.';
+    }
+    return second_text_ + std::to_string(1'000'000 + us % 1'000'000).substr(1) + "Z";
+  }
+
+  void write_line() {
+    const std::vector<pod*>& replicas = pods_of_[choice_.draw(random_)];
+    pod& p = *replicas[random_.below(replicas.size())];
+    bench::pod_service& service = services_[p.service];
+    const std::uint64_t us = now_us();
+    const std::string id = service.has_trace_ids() ? next_trace_id() : "";
+    const pod_line line = service.write(time_of(us), s_.metadata != 0 ? "" : id);
+    p.values.append("[\"").append(std::to_string(us)).append("000\",\"");
+    append_escaped(p.values, line.text);
+    if (s_.metadata != 0) {
+      p.values.append(R"(",{"pod":")").append(p.name);
+      if (!id.empty()) p.values.append(R"(","trace_id":")").append(id);
+    }
+    p.values += s_.metadata != 0 ? "\"}]," : "\"],";
+    written_ += line.text.size() + 1;
+    if (!id.empty() && id == sought_id_) answers_.note_listed("trace", us / 1000, line.text);
+    note(p, line, us / 1000);
+  }
+
+  void note(const pod& p, const pod_line& line, std::uint64_t ms) {
+    const std::string minute = std::to_string(ms / 60'000);
+    const std::string with_level = minute + " " + std::string(line.level);
+    const bool timeout = fold_ascii(line.text).find("timeout") != std::string::npos;
+    answers_.note_last("last", ms);
+    if (line.text.find("deadline") != std::string::npos) answers_.note_last("last word", ms);
+    if (&p == &quiet_pod()) answers_.note_last("last quiet", ms);
+    if (&p == &quiet_pod()) answers_.note_listed("quiet", ms, line.text);
+    if (&p == &pods_.front()) answers_.note_listed("busy", ms, line.text);
+    answers_.count("minutes", minute);
+    answers_.count("levels", with_level);
+    answers_.count("apps", services_[p.service].name);
+    if (line.status == "502") answers_.count("502", "lines");
+    if (!line.path.empty()) answers_.count("paths", line.path);
+    if (timeout) answers_.count("timeouts", minute);
+    if (p.service % namespaces == 0) answers_.count("namespace", line.level);
+    if (p.service == logfmt_service) answers_.count("app levels", with_level);
+    if (p.service != json_service) return;
+    answers_.count("app", "lines");
+    if (timeout) answers_.count("app timeouts", minute);
+    if (!line.path.empty()) answers_.note_duration(line);
+  }
+
+  void send(const std::vector<pod*>& machine) const {
+    std::string streams;
+    for (pod* const p : machine) {
+      if (p->values.empty()) continue;
+      p->values.back() = ']';
+      streams.append(streams.empty() ? "" : ",").append(R"({"stream":)").append(p->labels);
+      streams.append(R"(,"values":[)").append(p->values).append("}");
+      p->values.clear();
+    }
+    if (streams.empty()) return;
+    std::printf("%s {\"streams\":[%s]}\n", std::to_string(now_us() / 1000).c_str(),
+                streams.c_str());
+  }
+
+  const settings s_;
+  prng random_;
+  bench::skewed_choice choice_;
+  std::deque<bench::pod_service> services_;
+  std::deque<pod> pods_;
+  std::vector<std::vector<pod*>> pods_of_;  // each service
+  std::vector<std::vector<pod*>> machines_;
+  std::array<std::string, 64> trace_ids_;  // of the requests under way
+  std::string sought_id_;
+  std::uint64_t written_ = 0;
+  std::uint64_t second_ = 0;
+  std::string second_text_;
+  answers answers_;
+};
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::optional<settings> s = read_settings(argc, argv);
+  if (!s) {
+    std::fputs(
+        "make_pods BYTES SEED PODS SERVICES FROM_MS SPAN_MS METADATA TRACES\n"
+        "All are numbers, the last two 0 or 1; 4 <= SERVICES <= PODS <= 100000.\n",
+        stderr);
+    return 2;
+  }
+  pod_cluster(*s).write_all();
+  return std::fflush(stdout) == 0 && std::ferror(stdout) == 0 ? 0 : 1;
+}

@@ -1,0 +1,122 @@
+"""The servers that `pods` compares, and the lines that it pushes to them."""
+# mypy: allow-untyped-calls
+import argparse
+import contextlib
+import http.client
+import json
+import pathlib
+import socket
+import subprocess
+import time
+import urllib.parse
+from collections.abc import Callable
+
+import cluster
+from api import Api
+from node_under_test import Node
+from pods_questions import LOKI, Facts, Question
+
+
+def until(condition: Callable[[], object], what: str) -> None:
+    limit = time.monotonic() + 600
+    while not condition():
+        if time.monotonic() > limit:
+            raise SystemExit(f"waited in vain for {what}")
+        time.sleep(0.2)
+
+
+class VictoriaNode(Node):
+    def start(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            self.at = {"api": f"127.0.0.1:{free.getsockname()[1]}"}
+        self.process = subprocess.Popen([self.oklog, "-httpListenAddr=" + self.at["api"], f"-storageDataPath={self.dir}/store"],
+                                        stdout=self.log, stderr=self.log)
+        until(self.listens, "VictoriaLogs")
+
+    def listens(self) -> bool:
+        if self.process.poll() is not None:
+            raise SystemExit("VictoriaLogs does not start: " + (self.dir / "log").read_text())
+        with socket.socket() as s:
+            return s.connect_ex(self.address("api")) == 0
+
+    def store_bytes(self) -> int:
+        listed = subprocess.run(["du", "-sb", self.dir / "store"], capture_output=True, check=False)  # merges delete files
+        return int(listed.stdout.split()[0])
+
+
+class Side:
+    """One node of oklog, or several that keep two copies."""
+    push_route = "/loki/api/v1/push"
+
+    def __init__(self, stack: contextlib.ExitStack, program: pathlib.Path, count: int = 1):
+        self.nodes: list[Node] = []
+        self.copies = min(count, cluster.COPIES)
+        for _ in range(count):
+            self.nodes.append(stack.enter_context(self.new_node(program)))
+        until(self.is_ready, "the servers to be ready")
+
+    def new_node(self, program: pathlib.Path) -> Node:
+        peers = [word for node in self.nodes for word in ("-peer", node.at["cluster"])]
+        node = Node(program, "-store.segment-replication-factor", str(self.copies), *peers)
+        node.flags += tuple(word for port in ("api", "cluster") for word in ("-" + port, "tcp://" + node.at[port]))
+        return node
+
+    def is_ready(self) -> bool:
+        def sees_all(node: Node) -> bool:
+            with contextlib.closing(Api(node.address("api"))) as api:
+                return bool(api.get("/store/query?from=1s&limit=1").summary["coverage"] == "full")
+        return len(self.nodes) == 1 or all(cluster.metric(node, "oklog_store_writes_columns") and sees_all(node) for node in self.nodes)
+
+    def restart(self) -> None:
+        for node in self.nodes:
+            node.restart()
+        until(self.is_ready, "the servers to be ready")
+
+    def cpu(self) -> float:
+        return sum(float(node.cpu_clock()) for node in self.nodes)
+
+    def get(self, path: str) -> bytes:
+        with contextlib.closing(Api(self.nodes[0].address("api"))) as api:
+            return bytes(api.get(path).body)
+
+    def lines(self) -> int:
+        return int(self.get("/store/query?from=24h&count=1"))
+
+    def path_of(self, question: Question, begin: str, end: str) -> str:
+        span = {"start": begin, "end": end} if question.route == LOKI else {"from": begin, "to": end}
+        return question.route + "?" + urllib.parse.urlencode({**span, **question.parameters})
+
+    def push(self, args: argparse.Namespace, size: int, begin: float, seconds: float) -> Facts:
+        """Lines that cover so many seconds, to each node in turn. No body is sent before its time."""
+        numbers = (size, args.seed, args.pods, args.services, begin * 1000, seconds * 1000, args.metadata, args.traces)
+        with subprocess.Popen([args.build / "bench/make_pods", *(str(int(n)) for n in numbers)], stdout=subprocess.PIPE) as maker:
+            for number, line in enumerate(maker.stdout or ()):
+                due, _, body = line.partition(b" ")
+                if due == b"facts":
+                    return dict(json.loads(body))
+                time.sleep(max(0.0, int(due) / 1000 - time.time()))
+                self.post(self.nodes[number % len(self.nodes)], body)
+        raise SystemExit("make_pods has failed")
+
+    def post(self, node: Node, body: bytes) -> None:
+        with contextlib.closing(http.client.HTTPConnection(*node.address("api"), timeout=600)) as connection:
+            connection.request("POST", self.push_route, body, {"Content-Type": "application/json"})
+            answer = connection.getresponse()
+            if answer.status >= 300:
+                raise SystemExit(f"a push was refused: {answer.status} {answer.read()!r}")
+
+
+class Victoria(Side):
+    push_route = "/insert/loki/api/v1/push?_msg_field=msg"
+
+    def new_node(self, program: pathlib.Path) -> Node:
+        return VictoriaNode(program)
+
+    def is_ready(self) -> bool:
+        return True
+
+    def lines(self) -> int:
+        return int(json.loads(self.get("/select/logsql/query?query=" + urllib.parse.quote("* | stats count() n")))["n"])
+
+    def path_of(self, question: Question, begin: str, end: str) -> str:
+        return "/select/logsql/query?" + urllib.parse.urlencode({"query": question.logsql, "start": begin, "end": end})
