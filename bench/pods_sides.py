@@ -65,7 +65,9 @@ class Side:
         def sees_all(node: Node) -> bool:
             with contextlib.closing(Api(node.address("api"))) as api:
                 return bool(api.get("/store/query?from=1s&limit=1").summary["coverage"] == "full")
-        return len(self.nodes) == 1 or all(cluster.metric(node, "oklog_store_writes_columns") and sees_all(node) for node in self.nodes)
+        if len(self.nodes) == 1:  # it chooses columns at its first merge
+            return True
+        return all(cluster.metric(node, "oklog_store_writes_columns") and sees_all(node) for node in self.nodes)
 
     def restart(self) -> None:
         for node in self.nodes:

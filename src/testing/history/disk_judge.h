@@ -216,9 +216,9 @@ class disk_judge {
   std::uint64_t commits_ = 0;
   std::uint64_t files_written_ = 0;
   std::uint64_t columnar_blocks_ = 0;
+  std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
   std::uint64_t service_files_ = 0;
   std::uint64_t overlapping_files_ = 0;
-  std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
 };
 
 }  // namespace oklog::history

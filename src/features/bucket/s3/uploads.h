@@ -9,7 +9,7 @@
 
 namespace oklog::bucket {
 
-// In each function `object` is the call of a PUT, without its body.
+// In each function `object` is the request, without its body.
 class uploads {
  public:
   uploads(env::environment env, s3_link& link) : env_(env), link_(link) {}
