@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "oklog/base/bytes.h"
-#include "oklog/record/batch.h"
+#include "oklog/record/added_pairs.h"
 #include "segment/label_sets.h"
 
 namespace oklog {
@@ -77,6 +77,26 @@ result<added_parts> read_added_parts(std::string_view bytes, std::uint32_t recor
   }
   if (parts.empty() || parts.back().empty()) return corrupt_added("the last one is empty");
   return added_parts(std::move(parts));
+}
+
+std::optional<std::string> added_names_column(const batch& records) {
+  std::string column;
+  std::vector<std::string_view> names;
+  std::size_t next = 0;  // most lines have their names in the same order
+  const auto add = [&](std::string_view name, std::string_view, bool) {
+    if (column.size() > added_names_bytes_max) return;
+    if (next == names.size() || names[next] != name) {
+      next = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+    }
+    if (next++ == names.size()) put_text(column, names.emplace_back(name));
+  };
+  bool repeated = false;
+  records.for_each([&](const record_view& r) {
+    repeated = repeated || r.added.repeated != 0;
+    if (!repeated) for_each_added_pair(r.text.substr(r.added.begin, r.added.size), add);
+  });
+  if (repeated || column.size() > added_names_bytes_max) return std::nullopt;
+  return column;
 }
 
 }  // namespace oklog

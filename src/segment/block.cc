@@ -8,6 +8,7 @@
 #include "oklog/record/topic.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
+#include "segment/added_column.h"
 #include "segment/columnar_text.h"
 #include "segment/columns.h"
 #include "segment/compress.h"
@@ -376,6 +377,16 @@ bool records_are_lines(std::string_view bytes) {
 
 bool has_added_parts(std::string_view bytes) {
   return find_column(columns_of(bytes), column_type::added).has_value();
+}
+
+std::optional<std::vector<std::string_view>> decode_added_names(std::string_view bytes) {
+  const auto column = find_column(columns_of(bytes), column_type::added_names);
+  if (!column || column->size() > added_names_bytes_max) return std::nullopt;
+  std::vector<std::string_view> names;
+  for (bytes_reader in(*column); !in.at_end();) {
+    if (names.emplace_back(take_text(in)).empty()) return std::nullopt;
+  }
+  return names;
 }
 
 bool has_labels(std::string_view bytes) {

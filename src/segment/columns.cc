@@ -123,6 +123,7 @@ result<> read_column(block_columns& out, std::uint8_t type, std::string_view byt
       TRY_LET(out.added, read_added_parts(bytes, records));
       return {};
     }
+    case column_type::added_names:
     case column_type::values:
       return {};  // who wants them asks for them
   }
@@ -151,6 +152,9 @@ void put_columns(std::string& out, const batch& records, const stream_labels& la
     end_column(out, begin);
   }
   if (!records.added().empty()) {
+    if (const auto names = added_names_column(records)) {
+      put_column(out, column_type::added_names, *names);
+    }
     begin = begin_column(out, column_type::added);
     put_added_parts(out, records.added());
     end_column(out, begin);

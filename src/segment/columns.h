@@ -25,6 +25,7 @@ enum class column_type : std::uint8_t {
   values = 0x06,
   added = 0x07,
   levels = 0x09,
+  added_names = 0x0a,
 };
 inline constexpr std::uint8_t column_required = 0x80;
 

@@ -1,18 +1,8 @@
 #include "oklog/query/added_fields.h"
 
-#include <algorithm>
+#include "oklog/record/added_pairs.h"
 
 namespace oklog {
-namespace {
-
-// The position of the quote that closes a string; the text's size if there is none.
-std::size_t end_of_added_string(std::string_view text) {
-  std::size_t at = 1;
-  while (at < text.size() && text[at] != '"') at += text[at] == '\\' ? 2 : 1;
-  return std::min(at, text.size());
-}
-
-}  // namespace
 
 std::string_view bare_line(const record_view& r, std::string& room) {
   if (r.added.size == 0 && r.added.line_end == 0) return r.text;
@@ -33,22 +23,10 @@ const std::vector<added_field>& added_fields::of(const record_view& r) {
   return fields_;
 }
 
-// The reverse of intake::append_field(). A text filter may have left words that are no fields.
 void added_fields::read_written(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t name_end = text.find_first_of("= ");
-    if (name_end == text.npos) return;
-    const std::string_view name = text.substr(0, name_end);
-    const bool has_value = text[name_end] == '=';
-    text.remove_prefix(name_end + 1);
-    if (!has_value) continue;
-    const bool quoted = text.starts_with('"');
-    const std::size_t end = quoted ? end_of_added_string(text) : text.find(' ');
-    const std::string_view value =
-        quoted ? texts_.decoded(text.substr(1, end - 1)) : text.substr(0, end);
-    if (!name.empty()) fields_.push_back({name, value});
-    text.remove_prefix(end < text.size() ? end + 1 : text.size());
-  }
+  for_each_added_pair(text, [this](std::string_view name, std::string_view value, bool quoted) {
+    fields_.push_back({name, quoted ? texts_.decoded(value) : value});
+  });
 }
 
 void added_fields::read_repeated(const record_view& r) {
