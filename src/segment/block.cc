@@ -350,6 +350,10 @@ result<std::vector<second_lines>> decode_seconds(std::string_view bytes) {
   return read_packed(bytes, read_packed_seconds);
 }
 
+result<std::vector<std::uint64_t>> decode_times(std::string_view bytes) {
+  return read_packed(bytes, read_packed_times);
+}
+
 result<std::vector<id_run>> decode_stream_sizes(std::string_view bytes) {
   return read_packed(bytes, read_packed_streams);
 }

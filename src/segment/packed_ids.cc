@@ -200,6 +200,22 @@ result<std::vector<second_lines>> read_packed_seconds(std::string_view bytes,
   return seconds;
 }
 
+result<std::vector<std::uint64_t>> read_packed_times(std::string_view bytes,
+                                                     std::uint32_t records) {
+  TRY_LET(const packed_parts parts, split_packed(bytes));
+  TRY_LET(const std::vector<second_lines> seconds, read_packed_seconds(bytes, records));
+  TRY_LET(const record_numbers steps, read_planes(parts.milliseconds, records));
+  std::vector<std::uint64_t> times(records);
+  std::uint32_t i = 0;
+  for (const second_lines& second : seconds) {
+    std::uint64_t ms = second.ms;
+    for (; i < second.end; ++i) times[i] = ms += steps[i];
+    if (ms - second.ms >= second_ms || ms > ulid::ms_max)
+      return corrupt_packed("a time lies outside its second");
+  }
+  return times;
+}
+
 result<std::vector<std::uint32_t>> read_stream_numbers(std::string_view bytes,
                                                        std::uint32_t records) {
   TRY_LET(const packed_parts parts, split_packed(bytes));
@@ -215,29 +231,21 @@ result<std::vector<std::uint32_t>> read_stream_numbers(std::string_view bytes,
 result<std::vector<id_run>> read_packed_ids(std::string_view bytes, std::uint32_t records) {
   TRY_LET(const packed_parts parts, split_packed(bytes));
   TRY_LET(std::vector<id_run> streams, read_packed_streams(bytes, records));
-  TRY_LET(const std::vector<second_lines> seconds, read_packed_seconds(bytes, records));
+  TRY_LET(const std::vector<std::uint64_t> times, read_packed_times(bytes, records));
   TRY_LET(const record_numbers numbers, read_stream_numbers(bytes, records));
-  TRY_LET(const record_numbers milliseconds, read_planes(parts.milliseconds, records));
   TRY_LET(const record_numbers upper, read_planes(parts.upper, records));
   TRY_LET(const record_numbers lower, read_planes(parts.lower, records));
   std::vector<id_run> runs;
   runs.reserve(std::min<std::size_t>(records, bytes.size()));
-  std::uint32_t i = 0;
-  for (const second_lines& second : seconds) {
-    std::uint64_t ms = second.ms;
-    for (; i < second.end; ++i) {
-      id_run& stream = streams[numbers[i]];
-      ms += milliseconds[i];
-      const std::uint64_t seq = sequence_after(stream.seq, upper[i], lower[i], parts.form);
-      if (seq == stream.seq && i > 0 && numbers[i] == numbers[i - 1] && runs.back().ms == ms) {
-        ++runs.back().count;
-      } else {
-        runs.push_back({ms, stream.stream, seq, 0, 1});
-      }
-      stream.seq = seq + 1;
+  for (std::uint32_t i = 0; i < records; ++i) {
+    id_run& stream = streams[numbers[i]];
+    const std::uint64_t seq = sequence_after(stream.seq, upper[i], lower[i], parts.form);
+    if (seq == stream.seq && i > 0 && numbers[i] == numbers[i - 1] && times[i] == times[i - 1]) {
+      ++runs.back().count;
+    } else {
+      runs.push_back({times[i], stream.stream, seq, 0, 1});
     }
-    if (ms - second.ms >= second_ms || ms > ulid::ms_max)
-      return corrupt_packed("a time lies outside its second");
+    stream.seq = seq + 1;
   }
   return runs;
 }

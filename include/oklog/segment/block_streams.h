@@ -20,11 +20,13 @@ struct second_lines {
   std::uint32_t end = 0;
 };
 
-// REQUIRES of these three: bytes whose header was checked. Error: corruption, also if the block has
+// REQUIRES of these four: bytes whose header was checked. Error: corruption, also if the block has
 // no packed ids.
 
 // The seconds that have records, ascending.
 result<std::vector<second_lines>> decode_seconds(std::string_view bytes);
+// The millisecond of each record.
+result<std::vector<std::uint64_t>> decode_times(std::string_view bytes);
 // The runs of decode_streams(), but each counts all records of its stream, and has no time.
 result<std::vector<id_run>> decode_stream_sizes(std::string_view bytes);
 // For each record, the index of its stream in the runs of decode_streams().
