@@ -115,7 +115,8 @@ class lowering_dice {
                                     pattern_stage{"<k_v> "},
                                     drop_stage{{{"__error__"}, {}}},
                                     line_format_stage{"a k_v=one"},
-                                    label_format_stage{{{"k_v", "one"}}}};
+                                    label_format_stage{{{"k_v", "one"}}},
+                                    label_format_stage{{{"k_v", "app", true}}}};
     return others[dice_.below(others.size())];
   }
 
@@ -151,6 +152,21 @@ TEST_CASE("lowering: a condition requires its value in the text, unless the stre
         R"(more & search:(_stream.path=* OR "users") & case:exact)");
   CHECK(lowered_text(R"({app="a"} | json | id="abc" or n>1)") == "more");
   CHECK(lowered_text(R"({app="a"} | label_format id="abc" | id="abc")") == "more");
+}
+
+TEST_CASE("lowering: Grafana's link from a trace requires the id in the text") {
+  const std::string format = R"( | label_format has=`{{ contains "4bf92f" __line__  }}`)";
+  const std::string test = R"( | has="true" or id="4bf92f")";
+  const std::string all = R"({app="a"})";
+  CHECK(
+      lowered_text(all + format + test) ==
+      R"(more & search:((_stream.has=* OR "4bf92f") OR (_stream.id=* OR "4bf92f")) & case:exact)");
+  CHECK(lowered_text(all + format + R"( | has="false")") == "more");
+  CHECK(lowered_text(all + format + " | json has" + test) == "more");
+  CHECK(lowered_text(all + format + " | label_format has=b" + test) == "more");
+  CHECK(lowered_text(all + " | decolorize" + format + test) == "more");
+  CHECK(lowered_text(all + R"( | label_format has=`{{contains "abc" __line__|not}}`)" + test) ==
+        "more");
 }
 
 TEST_CASE("lowering: an id reaches the filters of blocks, also beside a regex") {

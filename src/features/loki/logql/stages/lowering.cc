@@ -1,6 +1,7 @@
 #include "features/loki/logql/stages/lowering.h"
 
 #include <algorithm>
+#include <map>
 
 #include "features/loki/logql/stages/lowered_lines.h"
 #include "features/loki/logql/stages/otlp_names.h"
@@ -43,6 +44,17 @@ std::string_view word_of_value(std::string_view value) {
   return longest.substr(0, word_bytes_max);
 }
 
+// The ID of `{{ contains "ID" __line__ }}`, with which Grafana links a trace to its lines. Empty
+// for any other template.
+std::string_view id_sought_by(std::string_view text) {
+  if (!text.starts_with("{{") || !text.ends_with("}}")) return {};
+  text = trim(text.substr(2, text.size() - 4));
+  if (trim(take_until(text, '"')) != "contains") return {};
+  const std::string_view id = take_until(text, '"');
+  const bool plain = std::ranges::all_of(id, [](char c) { return is_alphanumeric(c) || c == '-'; });
+  return plain && trim(text) == "__line__" ? id : std::string_view();
+}
+
 // Turns conditions into searches: a label has a value only if the stream has that label, or if the
 // text has the value.
 class lowered_conditions {
@@ -60,6 +72,17 @@ class lowered_conditions {
     return joined.empty() ? joined : joined + ")";
   }
 
+  // `line_changed`: before this stage, which must outlive the object.
+  void pass(const stage& s, bool line_changed) {
+    if (is_parser(s)) {
+      for (auto& label : formatted_) label.second = {};  // it may overwrite them
+    } else if (const auto* const format = std::get_if<label_format_stage>(&s)) {
+      for (const label_format_stage::assignment& a : format->assignments) {
+        formatted_[a.name] = a.renames || line_changed ? "" : id_sought_by(a.source);
+      }
+    }
+  }
+
  private:
   std::string search_for_value(const condition& c) {
     constexpr std::size_t word_bytes_min = 3;
@@ -68,7 +91,10 @@ class lowered_conditions {
           severity_number_field, observed_time_field}) {
       if (c.name == computed) return {};
     }
-    const std::string_view word = word_of_value(c.text);
+    const auto formatted = formatted_.find(c.name);
+    const bool is_formatted = formatted != formatted_.end();
+    if (is_formatted && c.text != "true") return {};
+    const std::string_view word = word_of_value(is_formatted ? formatted->second : c.text);
     if (c.match != match_op::equal || word.size() < word_bytes_min || room_ == 0) return {};
     --room_;
     std::string search = "(";
@@ -79,6 +105,8 @@ class lowered_conditions {
   }
 
   std::size_t room_ = 8;
+  // The labels that label_format has set, each with a text that the line has if it is "true".
+  std::map<std::string_view, std::string_view> formatted_;
 };
 
 bool only_drops_errors(const stage& s) {
@@ -95,7 +123,8 @@ void lower_conditions(const std::vector<stage>& stages, parameters& out) {
   bool line_changed = false;
   for (const stage& s : stages) {
     // From here on, values need not come from the stored text.
-    if (is_stage_of<label_format_stage>(s) || (line_changed && is_parser(s))) break;
+    if (line_changed && is_parser(s)) break;
+    conditions.pass(s, line_changed);
     line_changed = line_changed || changes_line(s);
     const auto* const c = std::get_if<condition>(&s);
     std::string search = c != nullptr ? conditions.search_for(*c) : "";
