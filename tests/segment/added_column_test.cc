@@ -86,6 +86,22 @@ TEST_CASE("added parts: the column is as docs/format.md says, and optional", "[s
   CHECK(columns.ends_with("\x07\x0a\0\0\0"s + "\0\0\x14\x17\x02\x01\0\x0e\0\x06"s));
 }
 
+TEST_CASE("added parts: a block lists all names of its metadata, or none", "[segment]") {
+  batch b;
+  const std::uint32_t topic = b.topic_index("t");
+  b.add(ulid::make(1, 1, 1), topic, R"(x=1 id="a b=\" c=" word pod=)", false, {3, 25});
+  b.add(ulid::make(1, 1, 2), topic, "pod=7 n=1 y=2", false, {0, 10});
+  CHECK(decode_added_names(encode_block(b, 1).bytes) ==
+        std::vector<std::string_view>{"id", "pod", "n"});
+  SECTION("one stands only in the message") {
+    b.add(ulid::make(1, 1, 3), topic, R"({"a":1})", false, {0, 0, 1});
+  }
+  SECTION("they are too long") {
+    b.add(ulid::make(1, 1, 3), topic, std::string(3000, 'k') + "=1", false, {0, 3002});
+  }
+  CHECK_FALSE(decode_added_names(encode_block(b, 1).bytes));
+}
+
 TEST_CASE("K24: added parts that are malformed or lie outside their record are refused",
           "[segment]") {
   for (const std::string& entries :

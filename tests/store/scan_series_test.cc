@@ -2,6 +2,7 @@
 // makes of the text.
 #include <bit>
 #include <catch2/catch.hpp>
+#include <set>
 #include <sstream>
 
 #include "columns/lines.h"
@@ -15,6 +16,7 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/series_reader.h"
+#include "oklog/segment/block_streams.h"
 #include "store/scan_files.h"
 #include "store/write/column_rules.h"
 
@@ -50,10 +52,12 @@ stream_labels labels_of_series_streams() {
   all.add(1, series_labels({{"app", "shop"}, {"host", "h2"}, {"level", "notice"}}));
   all.add(2, series_labels({{"app", "pay"}, {"status", "7"}, {"a", "5"}, {"duration_ms", "2"}}));
   all.add(3, series_labels({{"app", "pay"}, {"a.b", "x"}, {"severity", "err"}}));
+  all.add(5, series_labels({{"app", "shop"}, {"host", "h1"}, {"service.name", "shop"}}));
   return all;
 }
 
-series_blocks store_series_blocks(const std::vector<std::vector<series_row>>& blocks) {
+series_blocks store_series_blocks(const std::vector<std::vector<series_row>>& blocks,
+                                  bool by_service = false) {
   series_blocks stored{.rows = {}, .labels = labels_of_series_streams(), .text = {}, .columns = {}};
   std::vector<block_ref> refs;
   refs.reserve(blocks.size());
@@ -67,18 +71,25 @@ series_blocks store_series_blocks(const std::vector<std::vector<series_row>>& bl
     stored.rows.insert(stored.rows.end(), rows.begin(), rows.end());
     block_ref& ref = refs.emplace_back(ref_of(records));
     ref.sorted = true;
+    std::set<std::uint64_t> streams;
+    for (const id_run& run : records.runs()) streams.insert(run.stream);
+    if (by_service) ref.streams = std::make_shared<stream_list>(streams.begin(), streams.end());
     ref.memory = std::make_shared<const batch>(std::move(records));
     ref.labels = std::make_shared<fixed_labels>(stored.labels);
   }
   column_rules rules;
   columns::encoder encoder(rules, 1);
-  stored.text = to_file(refs).blocks;
-  stored.columns = to_file(refs, [&](const batch& records) {
-                     std::string frames;
-                     const bool encoded =
-                         encoder.encode(records.text(), frames) == columns::outcome::encoded;
-                     return encoded ? encode_columnar_block(frames, records) : as_text(records);
-                   }).blocks;
+  const auto with_ids = [by_service](encoded_block block) {
+    REQUIRE(set_packed_ids(block, by_service));
+    return block;
+  };
+  stored.text = to_file(refs, [&](const batch& b) { return with_ids(as_text(b)); }).blocks;
+  const auto encode = [&](const batch& records) {
+    std::string frames;
+    const bool encoded = encoder.encode(records.text(), frames) == columns::outcome::encoded;
+    return with_ids(encoded ? encode_columnar_block(frames, records) : as_text(records));
+  };
+  stored.columns = to_file(refs, encode).blocks;
   return stored;
 }
 
@@ -235,6 +246,7 @@ class random_metric_queries {
 
   std::string name() {
     if (random_.chance(1, 6)) return "detected_level";
+    if (random_.chance(1, 4)) return pick({"pod", "k8s_n", "severity_text", "severity_number"});
     if (random_.chance(1, 2)) {
       return pick({"a", "b", "c", "a_b", "b_c", "a_a", "x_y", "_t", "k1", "s", "pid", "a_extracted",
                    "__error__"});
@@ -263,7 +275,7 @@ class random_metric_queries {
   }
 
   std::string parser() {
-    if (random_.chance(5, 6)) return pick({" | json", " | json", " | logfmt", " | logfmt", ""});
+    if (random_.chance(5, 6)) return pick({" | json", " | json", " | logfmt", " | logfmt", "", ""});
     return pick({R"( | json c="a.b", s="a[0]")", " | json a, status", R"( | json b="res")",
                  R"( | logfmt c="a.b", user)", " | logfmt --strict", " | decolorize"});
   }
@@ -298,6 +310,33 @@ std::string confusing_lines(test::line_maker& maker, prng& random) {
   return text;
 }
 
+// Where the intake puts it: before a JSON object, or else behind the line.
+void add_series_metadata(series_row& r, const std::string& pairs) {
+  std::string& text = r.record.text;
+  const std::size_t object = text.ends_with('}') ? find_object(text) : text.npos;
+  r.added.begin = static_cast<std::uint32_t>(std::min(object, text.size()));
+  r.added.size = static_cast<std::uint32_t>(pairs.size() + 1);
+  text.insert(r.added.begin, object == text.npos ? ' ' + pairs : pairs + ' ');
+}
+
+void add_random_metadata(std::vector<series_row>& rows, test::line_maker& maker, prng& random) {
+  const std::vector<std::string_view> forms{
+      "pod=p-%1",      "pod=%W k8s.n=%d",      R"(k8s.n="%Q" pod=)",
+      "level=%l a=%1", "LVL=%l host=h%1 word", "detected_level=%l status=%c",
+      "pod=%1 pod=%f"};
+  const std::size_t first = random.below(forms.size());
+  const bool repeats = random.chance(1, 3);
+  for (series_row& r : rows) {
+    if (repeats && random.chance(1, 3)) r.added.set_repeated(random.chance(1, 2) ? 3 : 0xfc);
+    if (random.chance(1, 5)) continue;
+    add_series_metadata(r, maker.fill(forms[(first + random.below(2)) % forms.size()]));
+    if (random.chance(1, 20)) r.added.set_line_end("\r");
+    if (random.chance(1, 50)) r.added.cut = 1;
+    if (random.chance(1, 20))
+      r.added.size -= static_cast<std::uint32_t>(random.below(r.added.size));
+  }
+}
+
 series_blocks random_series_blocks(prng& random) {
   test::line_maker maker(random.next());
   std::vector<std::string> texts;
@@ -306,14 +345,11 @@ series_blocks random_series_blocks(prng& random) {
   texts.push_back(test::with_ballast(maker.text(line_style::hostile, 5000)));
   texts.push_back(test::with_ballast(confusing_lines(maker, random)));
   texts.push_back(maker.text(styles[random.below(styles.size())], 30'000));
-  auto blocks = series_rows_of(texts, 5);
-  for (series_row& r : blocks[random.below(blocks.size())]) {
-    if (!random.chance(1, 3)) continue;
-    const std::string added = maker.fill("level=%l a=%1 ");
-    r.record.text.insert(0, added);
-    r.added = {.begin = 0, .size = static_cast<std::uint32_t>(added.size())};
+  auto blocks = series_rows_of(texts, 6);
+  for (std::vector<series_row>& rows : blocks) {
+    if (random.chance(1, 2)) add_random_metadata(rows, maker, random);
   }
-  return store_series_blocks(blocks);
+  return store_series_blocks(blocks, random.chance(1, 2));
 }
 
 }  // namespace
@@ -369,6 +405,31 @@ TEST_CASE("series: usual questions run the pipeline for few of the lines", "[sto
       CHECK(found.counts.series()->table().cells() > 0);
       CHECK(found.calls < stored.rows.size() / 20);
     }
+  }
+}
+
+TEST_CASE("series: lines with metadata run the pipeline as seldom as others", "[store]") {
+  test::line_maker maker(7);
+  for (const line_style style : {line_style::json, line_style::logfmt}) {
+    auto blocks = series_rows_of({maker.text(style, 900'000)}, 2);
+    for (series_row& r : blocks.front()) add_series_metadata(r, maker.fill("pod=%s n=%d lvl=%l"));
+    const series_blocks stored = store_series_blocks(blocks, true);
+    for (
+        const char* text :
+        {R"(sum by (detected_level) (rate({app="shop"} [1s])))",
+         R"(sum by (n) (rate({app="shop"} [1s])))",
+         R"(sum by (pod) (rate({app="shop"} |= "declined" != "pod=" [1s])))",
+         R"(sum by (path) (rate({app="shop"} | pod=~".*a.*" | json | logfmt | drop __error__ [1s])))",
+         R"(max_over_time({app="shop"} | unwrap n [1s]) by (pod))"}) {
+      CAPTURE(text, style);
+      const logql::sample_question asked = sample_question_of(text);
+      const scanned_series found = scan_series(asked, stored.columns);
+      CHECK(found.contents() == sampled_one_by_one(asked, stored));
+      CHECK(found.counts.series()->table().cells() > 0);
+      CHECK(found.calls < stored.rows.size() / 10);
+    }
+    const auto by_host = sample_question_of(R"(sum by (host) (rate({app="shop"} [1s])))");
+    CHECK(scan_series(by_host, stored.text).stats.bytes_read == stored.text[0].header_frame_bytes);
   }
 }
 

@@ -14,7 +14,7 @@ inline constexpr std::size_t read_word_bytes_max = 63;
 struct line_reading {
   bool whole_text = false;  // any byte may matter, so the other members say nothing
   bool level = false;
-  bool metadata = false;  // names in its added part may matter
+  bool all_metadata = false;  // every value in its added part may matter
 
   // Whether the line contains each of these. None is empty.
   std::vector<std::string> words = {};
@@ -23,8 +23,8 @@ struct line_reading {
   // The line is parsed as a JSON object, and as logfmt that skips broken pairs.
   bool json = false;
   bool logfmt = false;
-  // The labels that matter of what the parsers find. A key may give a label if both have the same
-  // letters and digits.
+  // The labels that matter of its metadata and of what the parsers find. A key may give a label if
+  // both have the same letters and digits.
   std::vector<std::string> names = {};
   // Members of JSON that matter with all that is in them, with dots between nested names.
   std::vector<std::string> json_paths = {};
@@ -32,6 +32,8 @@ struct line_reading {
   // becomes the sample's value, or else is copied into its key.
   std::string passed = {};
   bool passes_number = false;
+  // Further names that matter only in metadata, since other labels are derived from them.
+  std::vector<std::string> metadata_names = {};
 
   bool parses() const { return json || logfmt; }
   bool reads_text() const { return whole_text || parses() || !words.empty(); }

@@ -112,6 +112,7 @@ class block_searcher {
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
   result<bool> count_by_shapes(const block_ref& ref);
   result<std::optional<scan_found>> sample_without_text(const scan_block& block);
+  result<bool> find_sampled_runs(const scan_block& block);
   result<bool> sample_runs(const block_ref& ref, column_search* search);
   result<bool> find_levels(const block_ref& ref, std::vector<line_level>& out);
   std::optional<where_clause::condition_bits> open_for_all_runs() const;

@@ -1,20 +1,36 @@
 #include "store/scan/series/block_outlines.h"
 
+#include <type_traits>
+
 #include "oklog/base/bytes.h"
 
 namespace oklog {
 
 using columns::form_piece;
 
-result<bool> block_outlines::read(columns::reader& block, std::uint64_t code_limit) {
+namespace {
+
+// So far `added` has reckoned with one byte for this value.
+void append_to_outline(std::string_view value, std::string& outline, added_part& added) {
+  if (outline.size() < std::size_t{added.begin} + added.size) {
+    std::uint32_t& grown = outline.size() < added.begin ? added.begin : added.size;
+    grown = static_cast<std::uint32_t>(grown + value.size() - 1);
+  }
+  outline += value;
+}
+
+}  // namespace
+
+result<bool> block_outlines::read(columns::reader& block, const added_parts& added,
+                                  std::uint64_t code_limit) {
   // Each form costs about as much as reading this many lines as text.
   constexpr std::size_t lines_per_form = 4;
   constexpr std::size_t forms_always_read = 16;
-  TRY_LET(const bool few, block.forms(forms_always_read + block.lines() / lines_per_form, lines_));
+  const std::size_t forms_max = forms_always_read + block.lines() / lines_per_form;
+  TRY_LET(const bool few, read_added_forms(block, added, forms_max, lines_));
   if (!few) return false;
   forms_.clear();
-  for (const std::vector<form_piece>& pieces : lines_.all)
-    forms_.push_back(find_form(pieces, block));
+  while (forms_.size() < lines_.all.size()) forms_.push_back(find_form(forms_.size(), block));
   TRY(read_columns(block));
   next_value_.assign(block.columns().size(), 0);
   next_line_ = 0;
@@ -22,9 +38,12 @@ result<bool> block_outlines::read(columns::reader& block, std::uint64_t code_lim
   return true;
 }
 
-block_outlines::block_form block_outlines::find_form(std::span<const form_piece> pieces,
+block_outlines::block_form block_outlines::find_form(std::size_t form,
                                                      const columns::reader& block) {
-  form_key_.clear();
+  const std::vector<form_piece>& pieces = lines_.all[form];
+  const added_part& added = lines_.added[form];
+  static_assert(std::has_unique_object_representations_v<added_part>);
+  form_key_.assign(reinterpret_cast<const char*>(&added), sizeof added);
   for (const form_piece& piece : pieces) {
     put_text(form_key_, piece.literal);
     if (piece.column == form_piece::no_column) break;
@@ -34,7 +53,7 @@ block_outlines::block_form block_outlines::find_form(std::span<const form_piece>
   }
   const std::uint32_t number = known_forms_.add(form_key_);
   if (number == plans_.size()) {
-    plans_.push_back(planner_.plan(pieces, block.columns()));
+    plans_.push_back(planner_.plan(pieces, block.columns(), added));
     plan_bytes_ += form_key_.size() + pieces.size() * sizeof(form_plan::place);
   }
   return {number, plans_[number] ? &*plans_[number] : nullptr};
@@ -127,21 +146,24 @@ void block_outlines::append_key(std::string& out, bool passes_text) {
   }
 }
 
-std::string block_outlines::write(std::string& out, bool passes_text, bool second_variant) {
+std::string block_outlines::write(std::string& out, added_part& added, bool passes_text,
+                                  bool second_variant) {
   const block_form& form = forms_[form_];
   const std::vector<form_piece>& pieces = lines_.all[form_];
   auto watched = form.watched.begin();
   std::string passed;
   out.clear();
+  added = lines_.added[form_];
   for (std::size_t place = 0; place < pieces.size(); ++place) {
     out += pieces[place].literal;
     if (pieces[place].column == form_piece::no_column) break;
     const std::array<char, 2>& digits = form.plan->places[place].digits;
     const bool is_watched = watched != form.watched.end() && watched->place == place;
     if (is_watched && is_kept(*watched, passes_text)) {
-      out += watched->values->text(watched->value);
+      append_to_outline(watched->values->text(watched->value), out, added);
     } else if (form.plan->passed == place) {
-      out += passed = second_variant ? std::string(2, digits[1]) : std::string(1, digits[0]);
+      passed = second_variant ? std::string(2, digits[1]) : std::string(1, digits[0]);
+      append_to_outline(passed, out, added);
     } else {
       out += digits[0];
     }

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "oklog/columns/line_forms.h"
 #include "oklog/query/value_dictionary.h"
+#include "store/scan/series/added_forms.h"
 #include "store/scan/series/form_planner.h"
 #include "store/scan/series/judged_column.h"
 
@@ -26,7 +26,7 @@ class block_outlines {
 
   // Turns to a block, which must stay open. All codes will be below `code_limit`. False if it has
   // too many forms. Errors are those of the block.
-  result<bool> read(columns::reader& block, std::uint64_t code_limit);
+  result<bool> read(columns::reader& block, const added_parts& added, std::uint64_t code_limit);
 
   // Lines of the block with equal codes have equal outlines. REQUIRES: ascending lines.
   std::uint64_t move_to(std::uint32_t line);
@@ -38,10 +38,11 @@ class block_outlines {
   std::optional<std::string_view> passed_text();  // valid until the next call of any function
   // What tells its outline from those of all blocks.
   void append_key(std::string& out, bool passes_text);
-  // Replaces `out`. Returns what stands in the place of a passed value, which differs in its digit
-  // and in its length between the two variants.
-  std::string write(std::string& out, bool passes_text, bool second_variant);
+  // Replaces `out` and its added part. Returns what stands in the place of a passed value, which
+  // differs in its digit and in its length between the two variants.
+  std::string write(std::string& out, added_part& added, bool passes_text, bool second_variant);
 
+  const read_names& names() const { return judge_.names(); }
   std::size_t bytes() const { return plan_bytes_; }  // of what it has learned, roughly
 
  private:
@@ -59,7 +60,7 @@ class block_outlines {
     const watched_place* passed = nullptr;
   };
 
-  block_form find_form(std::span<const columns::form_piece> pieces, const columns::reader& block);
+  block_form find_form(std::size_t form, const columns::reader& block);
   bool is_kept(const watched_place& w, bool passes_text) const;
   result<> read_columns(columns::reader& block);
   void watch(std::size_t form, std::uint64_t code_limit);
@@ -73,7 +74,7 @@ class block_outlines {
   std::string form_key_;
 
   // Of the current block:
-  columns::line_forms lines_;
+  added_forms lines_;
   std::vector<block_form> forms_;
   std::deque<judged_column> judged_;       // some may be spare
   std::vector<judged_column*> of_column_;  // null: it is ignored

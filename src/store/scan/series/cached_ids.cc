@@ -20,7 +20,7 @@ struct compact_run {
 
 bool ids_are_worth_caching(const block_ref& ref, const block_columns& columns) {
   constexpr std::size_t runs_min = 256;
-  return ref.file->texts && !ref.topic.empty() && columns.runs.size() >= runs_min &&
+  return ref.file->texts && !ref.streams && !ref.topic.empty() && columns.runs.size() >= runs_min &&
          ref.records <= std::numeric_limits<std::uint16_t>::max() && columns.lengths.empty() &&
          columns.continuations.empty() && columns.labels.empty() && columns.added.empty();
 }
@@ -28,7 +28,7 @@ bool ids_are_worth_caching(const block_ref& ref, const block_columns& columns) {
 }  // namespace
 
 std::optional<block_columns> find_cached_ids(const block_ref& ref) {
-  if (!ref.file->texts) return std::nullopt;
+  if (!ref.file->texts || ref.streams) return std::nullopt;
   const auto entry = ref.file->texts->find_ids(ref.offset);
   if (!entry) return std::nullopt;
   std::vector<std::uint64_t> streams(entry->head.size() / sizeof(std::uint64_t));

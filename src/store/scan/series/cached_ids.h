@@ -10,7 +10,8 @@ namespace oklog {
 
 // Nothing if they are not cached.
 std::optional<block_columns> find_cached_ids(const block_ref& ref);
-// Does nothing unless the block has many runs, and `columns` has nothing but ids and one topic.
+// Does nothing unless the block has many runs that are not packed, and `columns` has nothing but
+// ids and one topic.
 void cache_ids(const block_ref& ref, const block_columns& columns);
 
 }  // namespace oklog

@@ -11,23 +11,19 @@ using columns::form_piece;
 using columns::value_kind;
 
 std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
-                                            std::span<const columns::column_info> columns) {
+                                            std::span<const columns::column_info> columns,
+                                            const added_part& added) {
   pieces_ = pieces;
   columns_ = columns;
-  outline_.clear();
-  offsets_.clear();
+  added_ = added;
   passed_.clear();
+  plan_ = {};
   for (const form_piece& piece : pieces) {
-    outline_ += piece.literal;
     if (piece.column == form_piece::no_column) break;
     if (columns[piece.column].kind == value_kind::line) return std::nullopt;
-    offsets_.push_back(outline_.size());
-    outline_ += '0';
+    plan_.places.emplace_back();
   }
-  plan_ = {std::vector<form_plan::place>(offsets_.size())};
-  if (!add_words() || (reading_.json && !add_json()) || (reading_.logfmt && !add_logfmt())) {
-    return std::nullopt;
-  }
+  if (added.cut != 0 || !add_bare_line() || !add_metadata()) return std::nullopt;
   choose_passed();
   if (!choose_digits()) return std::nullopt;
   if (plan_.passed) {
@@ -36,6 +32,45 @@ std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
     (reading_.passes_number ? rule.is_number : rule.matters) = true;
   }
   return std::move(plan_);
+}
+
+void form_planner::turn_to(side wanted) {
+  outline_.clear();
+  offsets_.clear();
+  places_.clear();
+  gives_metadata_ = wanted == side::metadata || added_.repeated != 0;
+  std::size_t at = 0;
+  const auto takes_next = [&] {
+    const bool added = at >= added_.begin && at - added_.begin < added_.size;
+    ++at;
+    return added == (wanted == side::metadata);
+  };
+  for (std::size_t place = 0; place < pieces_.size(); ++place) {
+    for (const char c : pieces_[place].literal) {
+      if (takes_next()) outline_ += c;
+    }
+    if (pieces_[place].column == form_piece::no_column || !takes_next()) continue;
+    places_.push_back(place);
+    offsets_.push_back(outline_.size());
+    outline_ += '0';
+  }
+  if (wanted == side::bare_line) added_.append_line_end(outline_);
+}
+
+std::string_view form_planner::literal_before(std::size_t i) const {
+  const std::size_t end = i < offsets_.size() ? offsets_[i] : outline_.size();
+  return std::string_view(outline_).substr(0, end).substr(i > 0 ? offsets_[i - 1] + 1 : 0);
+}
+
+bool form_planner::add_bare_line() {
+  turn_to(side::bare_line);
+  const bool json = reading_.json || gives_metadata_;
+  return add_words() && (!json || add_json()) && (!reading_.logfmt || add_logfmt());
+}
+
+bool form_planner::add_metadata() {
+  turn_to(side::metadata);
+  return add_pairs();
 }
 
 void form_planner::choose_passed() {
@@ -47,10 +82,9 @@ void form_planner::choose_passed() {
 }
 
 bool form_planner::add_words() {
-  for (std::size_t i = 0; i < plan_.places.size(); ++i) {
-    const std::string_view after = i + 1 < pieces_.size() ? pieces_[i + 1].literal : "";
-    judge_.add_crossings(plan_.places[i].rule,
-                         {pieces_[i].literal, after, i == 0, i + 1 == plan_.places.size()});
+  for (std::size_t i = 0; i < places_.size(); ++i) {
+    judge_.add_crossings(
+        rule_at(i), {literal_before(i), literal_before(i + 1), i == 0, i + 1 == places_.size()});
   }
   return !judge_.folds_oddly(outline_);
 }
@@ -58,14 +92,15 @@ bool form_planner::add_words() {
 // A line is either no JSON from its first byte on, or one object whose members are the columns.
 bool form_planner::add_json() {
   if (begins_without_json(outline_)) {
-    if (pieces_.front().literal.empty()) plan_.places.front().rule.must_be |= form_not_json;
-    return true;
+    if (literal_before(0).empty()) rule_at(0).must_be |= form_not_json;
+    return !gives_metadata_;
   }
+  if (added_.begin > 0) return false;
   if (!outline_.starts_with("{\"") || !json_.read(trim_right(outline_))) return false;
-  for (std::size_t i = 0; i < plan_.places.size(); ++i) {
-    const columns::column_info& column = columns_[pieces_[i].column];
+  for (std::size_t i = 0; i < places_.size(); ++i) {
+    const columns::column_info& column = columns_[pieces_[places_[i]].column];
     if (column.kind != value_kind::quoted && column.kind != value_kind::bare) return false;
-    value_rule& rule = plan_.places[i].rule;
+    value_rule& rule = rule_at(i);
     rule.must_be |= column.kind == value_kind::quoted ? form_in_quotes : form_json_literal;
     rule.matters = rule.matters || judge_.names().has_member(column.name);
     add_named(i, column.name, true);
@@ -75,13 +110,14 @@ bool form_planner::add_json() {
 
 // Either no key that matters can be in the line, or it must be well-formed logfmt.
 bool form_planner::add_logfmt() {
-  const auto has_pair = [this](const form_piece& piece) {
-    return judge_.names().may_have_pair(piece.literal, &piece == pieces_.data());
-  };
-  if (std::ranges::none_of(pieces_, has_pair)) {
-    for (form_plan::place& place : plan_.places) place.rule.must_be |= form_without_pair;
-    return true;
+  for (std::size_t i = 0; i <= places_.size(); ++i) {
+    if (judge_.names().may_have_pair(literal_before(i), i == 0)) return add_pairs();
   }
+  for (std::size_t i = 0; i < places_.size(); ++i) rule_at(i).must_be |= form_without_pair;
+  return true;
+}
+
+bool form_planner::add_pairs() {
   const auto is_unusual = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\\'; };
   if (std::ranges::any_of(outline_, is_unusual)) return false;
   for (std::size_t at = 0; at < outline_.size(); ++at) {
@@ -113,17 +149,18 @@ bool form_planner::add_pair(std::size_t& at) {
   if (at < line.size() && line[at] != ' ') return false;
   const auto [first, last] = places_between(begin, end);
   for (std::size_t i = first; i < last; ++i) {
-    plan_.places[i].rule.must_be |= quoted ? form_in_quotes : form_logfmt_word;
+    rule_at(i).must_be |= quoted ? form_in_quotes : form_logfmt_word;
     if (!key.empty()) add_named(i, key, end - begin == 1);
   }
   return true;
 }
 
-void form_planner::add_named(std::size_t place, std::string_view key, bool whole_value) {
-  value_rule& rule = plan_.places[place].rule;
-  rule.matters = rule.matters || judge_.names().has_key(key);
-  if (!judge_.names().may_be_passed(key)) return;
-  passed_.push_back(place);
+void form_planner::add_named(std::size_t i, std::string_view key, bool whole_value) {
+  const read_names& names = judge_.names();
+  value_rule& rule = rule_at(i);
+  rule.matters = rule.matters || (gives_metadata_ ? names.has_metadata(key) : names.has_key(key));
+  if (!names.may_be_passed(key)) return;
+  passed_.push_back(places_[i]);
   rule.matters = rule.matters || !whole_value;
 }
 

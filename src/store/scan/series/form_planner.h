@@ -11,6 +11,7 @@
 #include "oklog/columns/column.h"
 #include "oklog/columns/line_forms.h"
 #include "oklog/query/json_object.h"
+#include "oklog/record/added_part.h"
 #include "store/scan/series/value_judge.h"
 
 namespace oklog {
@@ -35,16 +36,27 @@ class form_planner {
   form_planner(const line_reading& reading, value_judge& judge)
       : reading_(reading), judge_(judge) {}
 
-  // Nothing if lines of this form have no outline.
+  // Nothing if lines of this form have no outline. `added` is as in added_forms.h.
   std::optional<form_plan> plan(std::span<const columns::form_piece> pieces,
-                                std::span<const columns::column_info> columns);
+                                std::span<const columns::column_info> columns,
+                                const added_part& added);
 
  private:
+  enum class side : std::uint8_t { bare_line, metadata };
+
+  void turn_to(side wanted);
+  // These count only the places of the current side. There is one more literal than places.
+  value_rule& rule_at(std::size_t i) { return plan_.places[places_[i]].rule; }
+  std::string_view literal_before(std::size_t i) const;
+
+  bool add_bare_line();
+  bool add_metadata();
   bool add_words();
   bool add_json();
   bool add_logfmt();
+  bool add_pairs();
   bool add_pair(std::size_t& at);
-  void add_named(std::size_t place, std::string_view key, bool whole_value);
+  void add_named(std::size_t i, std::string_view key, bool whole_value);
   void choose_passed();
   bool choose_digits();
   // The places from that byte of the outline up to, but not including, the other.
@@ -56,10 +68,14 @@ class form_planner {
   // Of the current form:
   std::span<const columns::form_piece> pieces_;
   std::span<const columns::column_info> columns_;
+  added_part added_;
+  std::vector<std::size_t> passed_;  // the places that may give line_reading::passed
+  form_plan plan_;
+  // Of its current side:
   std::string outline_;               // with a digit for every value
   std::vector<std::size_t> offsets_;  // of those digits
-  std::vector<std::size_t> passed_;   // the places that may give line_reading::passed
-  form_plan plan_;
+  std::vector<std::size_t> places_;   // of those values, in the form
+  bool gives_metadata_ = false;
 };
 
 }  // namespace oklog

@@ -47,6 +47,7 @@ result<> judged_column::read(columns::reader& block, std::uint32_t column, const
   codes_.clear();
   code_limit_ = 1;
   integers_ = {};
+  if (judge.ignores(rule)) return {};
   const column_type type = block.columns()[column].type;
   if (has_dictionary(type)) return read_dictionary(block, column, rule, judge);
   const std::optional<value_range> range = range_of_values(block, column);

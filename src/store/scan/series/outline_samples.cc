@@ -32,8 +32,10 @@ outline_samples::known_sample outline_samples::ask(record_view line, line_level 
   using kind = outline_sample::kind;
   std::string passed;
   const auto sample_variant = [&](bool second) {
-    if (outlines != nullptr) passed = outlines->write(text_, passes_text, second);
-    line.text = text_;
+    if (outlines != nullptr) {
+      passed = outlines->write(text_, line.added, passes_text, second);
+      line.text = text_;
+    }
     return counts_.sampler().sample_of(line, level);
   };
   const auto is_passed = [&](double value) { return parse_number<int>(passed) == value; };

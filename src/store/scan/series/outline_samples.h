@@ -29,8 +29,8 @@ class outline_samples {
   // `counts` outlives it, and gets the series.
   explicit outline_samples(series_counts& counts) : counts_(counts) {}
 
-  // Of the current line of `outlines`, which is null if the question reads no text. `line` is that
-  // record without its text.
+  // Of the current line of `outlines`, which is null if neither text nor metadata matters. `line`
+  // has its topic and labels.
   outline_sample of(record_view line, std::uint32_t stream_class, line_level level,
                     block_outlines* outlines);
 

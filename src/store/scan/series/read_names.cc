@@ -17,10 +17,12 @@ std::string letters_and_digits(std::string_view text) {
 
 }  // namespace
 
-read_names::read_names(const line_reading& reading) : has_passed_(!reading.passed.empty()) {
+read_names::read_names(const line_reading& reading)
+    : all_metadata_(reading.all_metadata), has_passed_(!reading.passed.empty()) {
   std::ranges::transform(reading.names, std::back_inserter(names_), name_of);
   if (has_passed_) names_.push_back(name_of(reading.passed));
   std::ranges::transform(reading.json_paths, std::back_inserter(paths_), letters_and_digits);
+  std::ranges::transform(reading.metadata_names, std::back_inserter(metadata_), name_of);
 }
 
 read_names::name read_names::name_of(std::string_view label) {
@@ -41,6 +43,11 @@ bool read_names::has_member(std::string_view dotted_name) const {
   const std::string letters = letters_and_digits(dotted_name);
   return has_key(dotted_name) ||
          std::ranges::any_of(paths_, [&](const std::string& p) { return letters.starts_with(p); });
+}
+
+bool read_names::has_metadata(std::string_view key) const {
+  return all_metadata_ || has_key(key) ||
+         std::ranges::any_of(metadata_, [&](const name& n) { return fits(n, key); });
 }
 
 bool read_names::may_be_passed(std::string_view key) const {

@@ -18,8 +18,10 @@ class read_names {
   // Not counting line_reading::passed.
   bool has_key(std::string_view key) const;
   bool has_member(std::string_view dotted_name) const;
+  bool has_metadata(std::string_view key) const;
   // Whether a key may give that label.
   bool may_be_passed(std::string_view key) const;
+  bool ignores_metadata() const { return names_.empty() && metadata_.empty() && !all_metadata_; }
 
   // Whether `text` has an equals sign that may follow one of all those keys. Any text may stand
   // before it, unless it `begins_line`.
@@ -36,6 +38,8 @@ class read_names {
 
   std::vector<name> names_;  // the passed one is the last, if there is one
   std::vector<std::string> paths_;
+  std::vector<name> metadata_;
+  bool all_metadata_;
   bool has_passed_;
 };
 

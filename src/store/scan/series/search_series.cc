@@ -6,32 +6,28 @@
 #include "store/scan/series/series_counter.h"
 
 namespace oklog {
+namespace {
+
+// Parts of ids leave so few lines that it is faster to assemble them.
+bool may_have_outlines(const block_ref& ref) {
+  return ref.columnar && !ref.id_parts;
+}
+
+}  // namespace
 
 bool scan_task::may_sample_without_text(const scan_block& block) const {
   if (counts.series() == nullptr || !block.alone_in_topic || block.ref.memory) return false;
   const line_reading& reading = counts.series()->question().reading();
-  // Parts of ids leave so few lines that it is faster to assemble them.
-  const bool has_columns = block.ref.columnar && !block.ref.id_parts;
-  return !reading.reads_text() || (has_columns && !reading.whole_text);
+  return !reading.reads_text() || (may_have_outlines(block.ref) && !reading.whole_text);
 }
 
 // Nothing if the text is needed.
 result<std::optional<scan_found>> block_searcher::sample_without_text(const scan_block& block) {
   const block_ref& ref = block.ref;
   series_counter& counter = *counter_.series();
-  const line_reading& reading = counts_.series()->question().reading();
-  const std::optional<block_columns> cached = find_cached_ids(ref);
-  if (!cached) {
-    TRY(read_columns(ref));
-    cache_ids(ref, *columns_);
-  }
-  const block_columns& ids = cached ? *cached : *columns_;
-  if (!ref.sorted && !strictly_ascending(ids)) return std::optional<scan_found>();
-  if (!ids.added.empty() && (reading.metadata || reading.reads_text())) {
-    return std::optional<scan_found>();
-  }
+  TRY_LET(const bool found, find_sampled_runs(block));
+  if (!found) return std::optional<scan_found>();
   const scan_timer timed(task_.clock, stats_.search_time);
-  if (!counter.runs().find(ids, wanted_)) return std::optional<scan_found>();
   TRY_LET(const block_choice choice, chooser_.choose(ref, counter.runs().examples()));
   if (!counter.choose_streams(choice)) return std::optional<scan_found>();
   if (!counter.runs().runs().empty()) {
@@ -45,11 +41,32 @@ result<std::optional<scan_found>> block_searcher::sample_without_text(const scan
   return std::optional(scan_found{{}, true, choice.unlabelled});
 }
 
+// False if the text is needed.
+result<bool> block_searcher::find_sampled_runs(const scan_block& block) {
+  const block_ref& ref = block.ref;
+  series_counter& counter = *counter_.series();
+  std::optional<block_columns> cached = find_cached_ids(ref);
+  const bool is_cached = cached.has_value();
+  if (!is_cached) {
+    TRY(read_head(ref));
+  }
+  counter.turn_to(head_, std::move(cached));
+  if (counter.needs_outlines() && !may_have_outlines(ref)) return false;
+  const scan_timer timed(task_.clock, stats_.merge_time);
+  if (ref.streams && wanted_.holds(block.first) && wanted_.holds(block.last)) {
+    TRY(counter.runs().find_packed(head_, ref));
+    return true;
+  }
+  TRY_LET(const block_columns* const ids, counter.ids());
+  if (!is_cached) cache_ids(ref, *ids);
+  return (ref.sorted || strictly_ascending(*ids)) && counter.runs().find(*ids, wanted_);
+}
+
 // `search` is null for a block of text. False if the text is needed.
 result<bool> block_searcher::sample_runs(const block_ref& ref, column_search* search) {
   series_counter& counter = *counter_.series();
   const bool needs_levels = counter.needs_levels();
-  if (search != nullptr && (needs_levels || counts_.series()->question().reading().reads_text())) {
+  if (search != nullptr && (needs_levels || counter.needs_outlines())) {
     TRY_LET(columns::reader* const reader, search->block().open_fields());
     if (reader == nullptr) return false;
     if (needs_levels) {

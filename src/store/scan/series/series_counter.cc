@@ -5,6 +5,24 @@
 #include "oklog/base/text.h"
 
 namespace oklog {
+namespace {
+
+// Gives the ids of ascending lines.
+class line_id_cursor {
+ public:
+  explicit line_id_cursor(const id_run* first) : run_(first) {}
+
+  ulid id_of(std::uint32_t line) {
+    while (line - begin_ >= run_->count) begin_ += (run_++)->count;
+    return ulid::make(run_->ms, run_->stream, run_->seq + (line - begin_));
+  }
+
+ private:
+  const id_run* run_;
+  std::uint32_t begin_ = 0;  // its first line
+};
+
+}  // namespace
 
 series_counter::learned::learned(series_counts& counts)
     : classes(counts.question()), outlines(counts.question().reading()), samples(counts) {}
@@ -14,6 +32,29 @@ series_counter::series_counter(series_counts& counts)
       question_(counts.question()),
       learned_(std::make_unique<learned>(counts)),
       runs_(question_.axis()) {}
+
+void series_counter::turn_to(std::string_view head, std::optional<block_columns> ids) {
+  head_ = head;
+  ids_ = std::move(ids);
+  has_added_ = !head.empty() && has_added_parts(head);
+  needs_outlines_ = question_.reading().reads_text() || (has_added_ && metadata_matters());
+}
+
+bool series_counter::metadata_matters() const {
+  const read_names& read = learned_->outlines.names();
+  const auto names = decode_added_names(head_);
+  if (!names) return !read.ignores_metadata();
+  return std::ranges::any_of(*names, [&read](std::string_view name) {
+    return read.has_metadata(name) || read.may_be_passed(name);
+  });
+}
+
+result<const block_columns*> series_counter::ids() {
+  if (!ids_) {
+    TRY_LET(ids_, decode_columns(head_));
+  }
+  return &*ids_;
+}
 
 bool series_counter::choose_streams(const block_choice& choice) {
   constexpr std::size_t learned_bytes_max = std::size_t{4} * 1024 * 1024;
@@ -33,77 +74,99 @@ bool series_counter::needs_levels() const {
 }
 
 result<bool> series_counter::count(column_search* columns) {
-  const std::uint64_t stream_codes = std::uint64_t{learned_->classes.size()} * line_levels;
-  block_outlines* const outlines = question_.reading().reads_text() ? &learned_->outlines : nullptr;
-  if (outlines != nullptr) {
-    TRY_LET(columns::reader* const reader, columns->block().open());
-    TRY_LET(const bool read, outlines->read(*reader, block_outlines::no_outline / stream_codes));
+  stream_codes_ = std::uint64_t{learned_->classes.size()} * line_levels;
+  if (needs_outlines_) {
+    TRY_LET(const bool read, read_outlines(*columns, block_outlines::no_outline / stream_codes_));
     if (!read) return false;
   }
-  find_samples(outlines, stream_codes);
+  find_samples();
   if (!singles_.empty()) {
     // The search of the whole text skips lines faster than the question does.
     if (columns == nullptr || singles_.size() > by_line_.size() / 2) return false;
+    TRY_LET(const block_columns* const all, ids());
     TRY_LET(const std::string_view text, columns->assemble(single_numbers_, {}));
-    add_single_lines(text);
+    add_single_lines(text, *all);
   }
-  add_samples();
+  const block_columns* timed = nullptr;
+  if (question_.needs().ends || question_.needs().times) {
+    TRY_LET(timed, ids());
+  }
+  add_samples(timed);
   counts_.charge();
   return true;
 }
 
-void series_counter::find_samples(block_outlines* outlines, std::uint64_t stream_codes) {
+result<bool> series_counter::read_outlines(column_search& columns, std::uint64_t code_limit) {
+  TRY_LET(columns::reader* const reader, columns.block().open());
+  if (!has_added_) return learned_->outlines.read(*reader, {}, code_limit);
+  TRY_LET(const block_columns* const all, ids());
+  return learned_->outlines.read(*reader, all->added, code_limit);
+}
+
+// In by_code_.
+inline std::uint32_t series_counter::sample_number(const wanted_runs::run& run, std::uint32_t line,
+                                                   std::uint64_t outline) {
+  const std::uint32_t stream = runs_.streams()[run.stream].kind->number;
+  const line_level level = levels_.empty() ? line_level::none : levels_[line];
+  const std::uint32_t number =
+      codes_.add(outline * stream_codes_ + stream * line_levels + static_cast<std::size_t>(level));
+  if (number == by_code_.size()) {
+    block_outlines* const outlines = needs_outlines_ ? &learned_->outlines : nullptr;
+    by_code_.push_back(learned_->samples.of(runs_.record_of(run), stream, level, outlines));
+  }
+  return number;
+}
+
+void series_counter::find_samples() {
   using kind = outline_sample::kind;
   by_line_.resize(runs_.lines());
   codes_.clear();
-  by_code_.clear();
+  const std::uint32_t single = codes_.add(block_outlines::no_outline);
+  by_code_.assign(1, {kind::needs_text});
+  numbers_.clear();
   singles_.clear();
   single_numbers_.clear();
-  outline_sample* out = by_line_.data();
+  std::uint32_t* out = by_line_.data();
   for (const wanted_runs::run& run : runs_.runs()) {
-    const std::uint32_t stream = runs_.streams()[run.stream].kind->number;
-    for (std::uint32_t offset = 0; offset < run.ids->count; ++offset, ++out) {
-      const std::uint32_t line = run.first_line + offset;
-      const std::uint64_t outline = outlines != nullptr ? outlines->move_to(line) : 0;
-      *out = {kind::needs_text};
-      if (outline != block_outlines::no_outline) {
-        const line_level level = levels_.empty() ? line_level::none : levels_[line];
-        const std::uint32_t code = codes_.add(outline * stream_codes + stream * line_levels +
-                                              static_cast<std::size_t>(level));
-        if (code == by_code_.size()) {
-          const record_view record = runs_.record_of(run, offset, {});
-          by_code_.push_back(learned_->samples.of(record, stream, level, outlines));
-        }
-        *out = by_code_[code];
-      }
-      if (out->is == kind::number) out->value = *outlines->passed_number();
-      if (out->is != kind::needs_text) continue;
-      singles_.push_back({&run, offset});
+    for (std::uint32_t line = run.first_line; line < run.first_line + run.count; ++line) {
+      const std::uint64_t outline = needs_outlines_ ? learned_->outlines.move_to(line) : 0;
+      *out = outline == block_outlines::no_outline ? single : sample_number(run, line, outline);
+      const kind is = by_code_[*out++].is;
+      if (is == kind::number) numbers_.push_back(*learned_->outlines.passed_number());
+      if (is != kind::needs_text) continue;
+      singles_.push_back(&run);
       single_numbers_.push_back(line);
     }
   }
 }
 
-void series_counter::add_samples() {
+// `timed`: the block's ids, if the table needs the time of each sample.
+void series_counter::add_samples(const block_columns* timed) {
+  using kind = outline_sample::kind;
   series_table& table = counts_.table();
-  const bool timed = table.needs().ends || table.needs().times;
-  const outline_sample* sample = by_line_.data();
+  line_id_cursor cursor(timed != nullptr ? timed->runs.data() : nullptr);
+  const std::uint32_t* code = by_line_.data();
+  const double* number = numbers_.data();
   for (const wanted_runs::run& run : runs_.runs()) {
-    for (std::uint32_t offset = 0; offset < run.ids->count; ++offset, ++sample) {
-      if (sample->is == outline_sample::kind::none) continue;
-      if (sample->is == outline_sample::kind::needs_text) continue;
+    for (std::uint32_t line = run.first_line; line < run.first_line + run.count; ++line) {
+      const outline_sample& sample = by_code_[*code++];
+      if (sample.is == kind::none || sample.is == kind::needs_text) continue;
       if (runs_.streams()[run.stream].labels == nullptr) counts_.note_unlabelled();
-      const std::int64_t time_ns =
-          timed ? question_.time_ns(runs_.record_of(run, offset, {}).id) : 0;
-      table.add(sample->series, run.span, time_ns, sample->value);
+      const std::int64_t time_ns = timed != nullptr ? question_.time_ns(cursor.id_of(line)) : 0;
+      table.add(sample.series, run.span, time_ns,
+                sample.is == kind::number ? *number++ : sample.value);
     }
   }
 }
 
-void series_counter::add_single_lines(std::string_view text) {
-  for (const single_line& single : singles_) {
-    const record_view record = runs_.record_of(*single.run, single.offset, take_until(text, '\n'));
-    const std::uint32_t line = single.run->first_line + single.offset;
+void series_counter::add_single_lines(std::string_view text, const block_columns& all) {
+  line_id_cursor cursor(all.runs.data());
+  for (std::size_t i = 0; i < singles_.size(); ++i) {
+    const std::uint32_t line = single_numbers_[i];
+    record_view record = runs_.record_of(*singles_[i]);
+    record.id = cursor.id_of(line);
+    record.text = take_until(text, '\n');
+    record.added = all.added.of(line, record.text.size());
     counts_.add(record, levels_.empty() ? std::nullopt : std::optional(levels_[line]));
   }
 }

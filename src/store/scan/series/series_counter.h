@@ -2,11 +2,12 @@
 // apart have the same sample: those of one class of streams, with one level and one outline. What
 // it learns carries over to the next block, so it is meant to live for many of them.
 //
-//   runs().find(...), then choose_streams(...), then count(...)
+//   turn_to(...), runs().find(...), choose_streams(...), then count(...)
 #pragma once
 
 #include <memory>
-#include <span>
+#include <optional>
+#include <string_view>
 #include <vector>
 
 #include "oklog/query/series_counts.h"
@@ -22,6 +23,14 @@ class series_counter {
   // `counts` outlives it.
   explicit series_counter(series_counts& counts);
 
+  // Begins a block. `head`: its checked header frame, which must stay valid. It may be empty if the
+  // block has no added parts, and `ids` are given.
+  void turn_to(std::string_view head, std::optional<block_columns> ids = {});
+  // Decodes them on the first call. Errors are those of decode_columns().
+  result<const block_columns*> ids();
+  // Whether the text or the metadata of its lines may change their samples.
+  bool needs_outlines() const { return needs_outlines_; }
+
   wanted_runs& runs() { return runs_; }
   // As wanted_runs::keep_chosen().
   bool choose_streams(const block_choice& choice);
@@ -31,7 +40,7 @@ class series_counter {
 
   // `columns` uses the block, or is null for a block of text. Returns false if the block's whole
   // text is needed. Then, and after an error of the block, nothing was counted. REQUIRES:
-  // `columns`, with our rules of fields, if the question reads text.
+  // `columns`, with our rules of fields, if it needs outlines.
   result<bool> count(column_search* columns);
 
  private:
@@ -42,26 +51,32 @@ class series_counter {
     block_outlines outlines;
     outline_samples samples;
   };
-  // A line that has to be sampled by itself.
-  struct single_line {
-    const wanted_runs::run* run;
-    std::uint32_t offset;
-  };
 
-  void find_samples(block_outlines* outlines, std::uint64_t stream_codes);
-  void add_samples();
-  void add_single_lines(std::string_view text);
+  bool metadata_matters() const;
+  result<bool> read_outlines(column_search& columns, std::uint64_t code_limit);
+  std::uint32_t sample_number(const wanted_runs::run& run, std::uint32_t line,
+                              std::uint64_t outline);
+  void find_samples();
+  void add_samples(const block_columns* timed);
+  void add_single_lines(std::string_view text, const block_columns& all);
 
   series_counts& counts_;
   const series_question& question_;
   std::unique_ptr<learned> learned_;
+  // Of the current block:
+  std::string_view head_;
+  std::optional<block_columns> ids_;
+  bool has_added_ = false;
+  bool needs_outlines_ = false;
+  std::uint64_t stream_codes_ = 0;  // combinations of a class and a level
   wanted_runs runs_;
   std::vector<line_level> levels_;  // of each line of the block; empty if they do not matter
   key_numbers codes_;
   std::vector<outline_sample> by_code_;
-  std::vector<outline_sample> by_line_;  // of each wanted line
-  std::vector<single_line> singles_;
-  std::vector<std::uint32_t> single_numbers_;  // in the block
+  std::vector<std::uint32_t> by_line_;            // for each wanted line, an index into that
+  std::vector<double> numbers_;                   // of the lines that pass one
+  std::vector<const wanted_runs::run*> singles_;  // of each line that has to be sampled by itself
+  std::vector<std::uint32_t> single_numbers_;     // in the block
 };
 
 }  // namespace oklog

@@ -1,19 +1,30 @@
 #include "store/scan/series/stream_classes.h"
 
+#include "oklog/base/hash.h"
+
 namespace oklog {
 
+std::size_t stream_classes::by_content::operator()(const origin& o) const {
+  std::uint64_t hash = xxh3_64(o.first);
+  if (!o.second) return hash;
+  for (const label& l : o.second->all()) hash = xxh3_64(l.value, xxh3_64(l.name, hash));
+  return hash;
+}
+
+bool stream_classes::by_content::operator()(const origin& a, const origin& b) const {
+  return a.first == b.first &&
+         (a.second == b.second || (a.second && b.second && *a.second == *b.second));
+}
+
 std::optional<stream_class> stream_classes::of(std::string_view topic, const labels_ptr* labels) {
-  constexpr std::size_t known_sets_max = 1024;
+  constexpr std::size_t known_sets_max = 8192;
   if (known_.size() >= known_sets_max) known_.clear();
-  const label_set* const set = labels != nullptr ? labels->get() : nullptr;
-  const auto [at, fresh] = known_.try_emplace(set);
-  known_set& known = at->second;
-  if (!fresh && known.topic == topic) return known.found;
-  known = {labels != nullptr ? *labels : nullptr, std::string(topic), std::nullopt};
-  if (const std::optional<stream_traits> traits = question_.traits_of({topic, set})) {
-    known.found = stream_class{signatures_.add(traits->signature), traits->has_level};
+  const auto [at, fresh] = known_.try_emplace(origin(topic, labels != nullptr ? *labels : nullptr));
+  if (!fresh) return at->second;
+  if (const auto traits = question_.traits_of({topic, at->first.second.get()})) {
+    at->second = stream_class{signatures_.add(traits->signature), traits->has_level};
   }
-  return known.found;
+  return at->second;
 }
 
 }  // namespace oklog

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 #include "oklog/query/series_question.h"
 #include "oklog/query/value_dictionary.h"
@@ -30,15 +31,16 @@ class stream_classes {
   std::size_t bytes() const { return signatures_.text_bytes(); }  // roughly
 
  private:
-  struct known_set {
-    labels_ptr labels;  // keeps its address from being used again
-    std::string topic;
-    std::optional<stream_class> found;
+  // Each file has its own copy of a set, so sets are compared by their content.
+  using origin = std::pair<std::string, labels_ptr>;
+  struct by_content {
+    std::size_t operator()(const origin& o) const;
+    bool operator()(const origin& a, const origin& b) const;
   };
 
   const series_question& question_;
   value_dictionary signatures_;
-  std::unordered_map<const label_set*, known_set> known_;
+  std::unordered_map<origin, std::optional<stream_class>, by_content, by_content> known_;
 };
 
 }  // namespace oklog

@@ -60,6 +60,10 @@ class value_judge {
   // Whether a word might match letters outside ASCII in this text.
   bool folds_oddly(std::string_view text) const;
 
+  // Whether any value at all would be replaced.
+  bool ignores(const value_rule& rule) const {
+    return !rule.matters && !rule.is_number && rule.must_be == 0 && words_.empty();
+  }
   value_use judge(const value_rule& rule, std::string_view value);
   // Whether it could be replaced, and every parser makes a label of it just as it is written.
   bool can_pass(const value_rule& rule, std::string_view value);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/segment/block_streams.h"
+
 namespace oklog {
 
 bool wanted_runs::find(const block_columns& ids, const key_range& range) {
@@ -26,10 +28,37 @@ bool wanted_runs::find(const block_columns& ids, const key_range& range) {
     if (span == span_cursor::no_span) continue;
     const std::uint32_t number = numbers_.add(std::uint64_t{r.topic} << stream_bits | r.stream);
     if (number == examples_.runs.size()) examples_.runs.push_back(r);
-    *out++ = {&r, first_line, span, number};
+    *out++ = {first_line, r.count, span, number};
   }
   size_ = static_cast<std::size_t>(out - runs_.data());
   return true;
+}
+
+// Seconds would not do: a window includes its end, so a span begins a millisecond after a second.
+result<> wanted_runs::find_packed(std::string_view head, const block_ref& ref) {
+  constexpr std::uint32_t unseen = ~0U;
+  TRY_LET(examples_, decode_streams(head));
+  TRY_LET(const std::vector<std::uint32_t> of_line, decode_stream_numbers(head));
+  TRY_LET(const std::vector<std::uint64_t> times, decode_times(head));
+  if (times.size() != ref.records || times.front() < ref.min.ms() || times.back() > ref.max.ms()) {
+    return fail(errc::corruption, "its ids differ from the index");
+  }
+  const std::vector<id_run> all = std::exchange(examples_.runs, {});
+  std::vector<std::uint32_t> numbers(all.size(), unseen);
+  runs_.resize(std::max(runs_.size(), times.size()));
+  run* out = runs_.data();
+  for (std::uint32_t line = 0; line < times.size(); ++line) {
+    const std::uint32_t span = spans_.span_of(times[line]);
+    if (span == span_cursor::no_span) continue;
+    std::uint32_t& number = numbers[of_line[line]];
+    if (number == unseen) {
+      number = static_cast<std::uint32_t>(examples_.runs.size());
+      examples_.runs.emplace_back(all[of_line[line]]).ms = times[line];
+    }
+    *out++ = {line, 1, span, number};
+  }
+  size_ = static_cast<std::size_t>(out - runs_.data());
+  return {};
 }
 
 bool wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classes) {
@@ -50,14 +79,13 @@ bool wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classe
   }
   size_ = kept;
   lines_ = 0;
-  for (const run& r : runs()) lines_ += r.ids->count;
+  for (const run& r : runs()) lines_ += r.count;
   return true;
 }
 
-record_view wanted_runs::record_of(const run& r, std::uint32_t offset,
-                                   std::string_view text) const {
+record_view wanted_runs::record_of(const run& r) const {
   const stream& s = streams_[r.stream];
-  record_view record{ulid::make(r.ids->ms, r.ids->stream, r.ids->seq + offset), s.topic, text};
+  record_view record{{}, s.topic, {}};
   record.labels = s.labels;
   return record;
 }

@@ -17,8 +17,8 @@ namespace oklog {
 class wanted_runs {
  public:
   struct run {
-    const id_run* ids;
     std::uint32_t first_line;
+    std::uint32_t count;
     std::uint32_t span;
     std::uint32_t stream;  // in streams()
   };
@@ -31,9 +31,11 @@ class wanted_runs {
   // `axis` outlives it.
   explicit wanted_runs(const series_axis& axis) : spans_(axis) {}
 
-  // Finds those that lie in `range` and in a span. False if the range ends within a run. `ids` must
-  // stay valid.
+  // Finds those that lie in `range` and in a span. False if the range ends within a run.
   bool find(const block_columns& ids, const key_range& range);
+  // The same for a block with packed ids, all of which lie in the range. It makes no ids. REQUIRES:
+  // `head` is its checked header frame. Error: corruption.
+  result<> find_packed(std::string_view head, const block_ref& ref);
   // One of these runs for each stream, for a stream_chooser.
   const block_columns& examples() const { return examples_; }
   // Drops the runs of other streams. False if only the text can tell whether some would be wanted,
@@ -43,7 +45,8 @@ class wanted_runs {
   std::span<const run> runs() const { return {runs_.data(), size_}; }
   std::span<const stream> streams() const { return streams_; }
   std::size_t lines() const { return lines_; }  // of all runs
-  record_view record_of(const run& r, std::uint32_t offset, std::string_view text) const;
+  // With its topic and labels alone.
+  record_view record_of(const run& r) const;
 
  private:
   span_cursor spans_;

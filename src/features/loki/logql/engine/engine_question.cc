@@ -54,6 +54,7 @@ class engine_question final : public series_question {
     const std::string_view level = reading_.level ? detected_level_of_stream(stream.labels) : "";
     traits.has_level = !level.empty();
     put_text(traits.signature, level);
+    traits.signature += stream.may_be_otlp ? 'o' : 'l';
     for (const auto* labels : {&stream.labels, &stream.metadata}) {
       for (const label& l : *labels) {
         if (!matters(l.name)) continue;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "features/loki/logql/stages/detected_level.h"
 #include "oklog/base/text.h"
 #include "oklog/query/otlp_severity.h"
 
@@ -96,7 +97,7 @@ class reading_finder {
   void add_sample(const std::optional<std::vector<std::string>>& key,
                   const std::optional<unwrapping>& unwrap) {
     if (!key) {
-      found_.level = found_.metadata = true;
+      found_.level = found_.all_metadata = true;
       if (found_.parses()) found_.whole_text = true;
     }
     if (!unwrap && key && key->size() == 1) return add_passed(key->front());
@@ -113,11 +114,13 @@ class reading_finder {
       if (name != found_.passed) add_name(name);
     }
     found_.level = found_.level || has(detected_level_label);
-    found_.metadata = found_.metadata || !found_.names.empty() || !found_.passed.empty();
+    if (found_.level || reads(severity_text_field) || reads(severity_number_field)) {
+      found_.metadata_names.assign(level_label_names.begin(), level_label_names.end());
+    }
     // The details of an error may quote the line.
     if (has(error_details_label)) found_.whole_text = true;
     // This one may come from the line's id.
-    if (has(observed_time_field) || found_.passed == observed_time_field) found_.whole_text = true;
+    if (reads(observed_time_field)) found_.whole_text = true;
     return std::move(found_);
   }
 
@@ -129,6 +132,7 @@ class reading_finder {
   bool has(std::string_view name) const {
     return std::ranges::find(found_.names, name) != found_.names.end();
   }
+  bool reads(std::string_view name) const { return has(name) || name == found_.passed; }
 
   // The label `x_extracted` comes from the key `x`, if the stream has a label `x`.
   void add_name(std::string_view name) {

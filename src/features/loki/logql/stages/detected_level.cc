@@ -1,15 +1,10 @@
 #include "features/loki/logql/stages/detected_level.h"
 
-#include <array>
-
 #include "features/loki/logql/stages/pipeline.h"
 #include "oklog/base/ascii.h"
 
 namespace oklog::logql {
 namespace {
-
-constexpr auto level_label_names = std::to_array<std::string_view>(
-    {"level", "LEVEL", "Level", "severity", "SEVERITY", "Severity", "lvl", "LVL", "Lvl"});
 
 // The canonical name of a known level; any other value as it is.
 template <class Labels>
