@@ -35,46 +35,35 @@ inline std::uint64_t rough_bits(std::uint64_t value) {
 const encoded_column& column_encoder::encode(const std::string& name, value_kind kind,
                                              std::span<const std::string_view> values) {
   values_ = values;
-  if (kind == value_kind::line || kind == value_kind::level) {
-    encode_as(kind == value_kind::line ? column_type::text : column_type::few);
-    return out_;
-  }
-  if (hints_.size() == hints_max) hints_.clear();
-  hint& h = hints_[{name, kind}];
-  if (h.blocks_left > 0 && encode_as(h.type)) {
-    --h.blocks_left;
-    return out_;
-  }
-  choose_type();
-  // Few values are cheap to notice, and say little about the next block.
-  h = {out_.type(), out_.type() <= column_type::few ? 0 : hint_blocks};
-  return out_;
-}
-
-bool column_encoder::encode_as(column_type type) {
-  if (type == column_type::time) return write_times();
-  if (type == column_type::number) return write_numbers();
-  if (has_hex_digits(type)) return write_hex();
-  if (type == column_type::text) {
+  if (kind == value_kind::line) {
     write_texts();
-    return true;
+    return out_;
   }
-  const std::size_t worth = std::min(values_.size() * 3 / 4, many_entries_max);
-  if (!collect_entries(type == column_type::many ? worth : few_entries_max)) return false;
-  write_dictionary();
-  return true;
-}
-
-void column_encoder::choose_type() {
   const bool few = collect_entries(few_entries_max);
   // In a short column even random ids are few.
   const bool repeated = few && (entries_.size() == 1 || entries_.size() <= values_.size() / 2);
-  if (!repeated && (write_times() || write_numbers() || write_hex())) return;
-  if (few) return write_dictionary();
-  if (!encode_as(column_type::many)) return write_texts();
+  const bool typed = !repeated && kind != value_kind::level;
+  if (typed && (write_times() || write_numbers() || write_hex())) return out_;
+  if (few) {
+    write_dictionary();
+  } else {
+    if (hints_.size() == hints_max) hints_.clear();
+    write_many_texts(hints_[{name, kind}]);
+  }
+  return out_;
+}
+
+void column_encoder::write_many_texts(hint& last) {
+  const bool known = last.blocks_left > 0;
+  last = known ? hint{last.dictionary, last.blocks_left - 1} : hint{false, hint_blocks};
+  const std::size_t worth = std::min(values_.size() * 3 / 4, many_entries_max);
+  if ((known && !last.dictionary) || !collect_entries(worth)) return write_texts();
+  write_dictionary();
+  if (known) return;
   const std::size_t with_dictionary = packed_size();
   write_texts();
-  if (with_dictionary < packed_size()) write_dictionary();
+  last.dictionary = with_dictionary < packed_size();
+  if (last.dictionary) write_dictionary();
 }
 
 std::size_t column_encoder::packed_size() {
@@ -192,7 +181,7 @@ bool column_encoder::write_hex() {
   }
   out_.begin(uuid ? column_type::uuid : column_type::hex);
   const std::size_t bytes = stored_size(out_.type(), size);
-  char* at = out_.add_stream(bytes * values_.size(), stream_content::numbers);
+  char* at = out_.add_stream(bytes * values_.size(), stream_content::ids);
   for (const std::string_view value : values_) {
     if (!(uuid ? read_uuid(value.data(), at) : read_hex(value.data(), bytes, at))) return false;
     at += bytes;

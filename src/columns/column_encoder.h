@@ -25,14 +25,14 @@ class column_encoder {
                                std::span<const std::string_view> values);
 
  private:
-  // The type that a column had, which is tried first in the next blocks.
+  // Whether a dictionary paid for a column of many texts, which is slow to find out. Nothing else
+  // is remembered: the next block may be of another service, which uses the name in another way.
   struct hint {
-    column_type type = column_type::text;
+    bool dictionary = false;
     int blocks_left = 0;
   };
 
-  bool encode_as(column_type type);
-  void choose_type();
+  void write_many_texts(hint& last);
   std::size_t packed_size();
 
   bool collect_entries(std::size_t most);

@@ -38,8 +38,8 @@ std::size_t packer::compress(std::string_view raw, stream_content content) {
   checked(ZSTD_CCtx_reset(c, ZSTD_reset_session_and_parameters));
   checked(ZSTD_CCtx_setParameter(c, ZSTD_c_compressionLevel, 1));
   checked(ZSTD_CCtx_setParameter(c, ZSTD_c_contentSizeFlag, 0));
-  if (content == stream_content::numbers) {
-    checked(ZSTD_CCtx_setParameter(c, ZSTD_c_hashLog, 10));
+  if (content != stream_content::text) {
+    checked(ZSTD_CCtx_setParameter(c, ZSTD_c_hashLog, content == stream_content::ids ? 15 : 10));
     checked(ZSTD_CCtx_setParameter(c, ZSTD_c_minMatch, 7));
   }
   return checked(ZSTD_compress2(c, &packed_[1], packed_.size() - 1, raw.data(), raw.size()));

@@ -10,8 +10,9 @@ struct ZSTD_CCtx_s;
 
 namespace oklog::columns {
 
-// Long repetitions are not searched for in `numbers`: they are seldom there.
-enum class stream_content : std::uint8_t { text, numbers };
+// Long repetitions are not searched for in `numbers`: they are seldom there. `ids` are random,
+// but the lines of one request or user repeat them.
+enum class stream_content : std::uint8_t { text, numbers, ids };
 
 class packer {
  public:

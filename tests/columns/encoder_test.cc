@@ -91,6 +91,24 @@ TEST_CASE("A column gets the type that fits all its values") {
   CHECK(type_of_values([&](int) { return maker.fill("%h"); }, 20) == column_type::hex);
 }
 
+TEST_CASE("Ids that come again take little room, whatever their column held before") {
+  const auto line = [](const std::string& value) { return R"({"v":")" + value + "\"}"; };
+  line_maker maker(1);
+  std::vector<std::string> ids(2000);
+  for (std::string& id : ids) id = maker.fill("%h");
+  column_rules rules;
+  columns::encoder encoder(rules, 1);
+  std::string frames;
+  const std::string prose = numbered_lines(600, [&](int) { return line(maker.fill("%m %h")); });
+  REQUIRE(encoder.encode(prose, frames) == outcome::encoded);
+  prng random(1);
+  const std::string text = numbered_lines(
+      8000, [&](int i) { return line(ids[random.below(static_cast<std::uint64_t>(i) / 4 + 1)]); });
+  REQUIRE(encoder.encode(text, frames) == outcome::encoded);
+  CHECK(encoder.ids().size() == 8000);
+  CHECK(frames.size() < std::size_t{8000} * 7);
+}
+
 TEST_CASE("A value that would come back otherwise does not fit a type") {
   for (const char* const odd :
        {"-0", "0000007", "1e3", "1.0", "+5", "-", "5.", "1234567890123456789"}) {
@@ -145,7 +163,6 @@ TEST_CASE("A column's type is tried again when its values change") {
   CHECK(next_type("%u") == column_type::number);
   CHECK(next_type("%h") == column_type::hex);
   CHECK(next_type("%s%h") == column_type::text);
-  for (int i = 0; i < 16; ++i) CHECK(next_type("%u") == column_type::text);
   CHECK(next_type("%u") == column_type::number);
 }
 

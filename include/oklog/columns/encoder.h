@@ -27,7 +27,7 @@ enum class outcome : std::uint8_t {
   mismatch,    // the columns did not decode to the same text: a bug, or a faulty machine
 };
 
-// For one thread at a time. It keeps its buffers, and remembers the types of columns.
+// For one thread at a time. It keeps its buffers, and remembers where dictionaries paid.
 class encoder {
  public:
   // `rules` outlives it. `seed` is for hash tables; the output does not depend on it.
