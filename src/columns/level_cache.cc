@@ -17,9 +17,11 @@ void level_cache::find_levels(const cut_text& cut, const piece_table& pieces,
   out.clear();
   out.reserve(cut.lines.size());
   for (const cut_line& line : cut.lines) {
-    const piece& first = pieces[cut.path[line.first_piece]];
-    out.push_back(first.object_begin == 0 ? level_of_object(cut, pieces, line)
-                                          : rules_.level(cut.view(line.text)));
+    const std::string_view text = cut.view(line.text);
+    const bool has_object = pieces[cut.path_of(line).back()].in_object;
+    out.push_back(has_object && rules_.object_decides_level(text)
+                      ? level_of_object(cut, pieces, line)
+                      : rules_.level(text));
   }
 }
 
@@ -44,6 +46,7 @@ std::string_view level_cache::level_of_object(const cut_text& cut, const piece_t
   key_.clear();
   for (std::size_t i = 0; i < path.size(); ++i) {
     const piece& p = pieces[path[i]];
+    if (!p.in_object) continue;
     has_message |= p.role == level_role::message;
     if (p.role == level_role::none && !p.has_level_container) continue;
     put_varint(key_, path[i]);
@@ -51,7 +54,9 @@ std::string_view level_cache::level_of_object(const cut_text& cut, const piece_t
   }
   const std::string_view by_keys =
       remembered([&] { return level_without_messages(cut, pieces, line); });
-  if (!by_keys.empty() || !has_message) return by_keys;
+  if (!by_keys.empty()) return by_keys;
+  if (pieces[path.front()].object_begin != 0) return rules_.level(cut.view(line.text));
+  if (!has_message) return {};
   for (std::size_t i = 0; i < path.size(); ++i) {
     if (pieces[path[i]].role != level_role::message) continue;
     put_varint(key_, pieces_max + path[i]);
@@ -60,13 +65,18 @@ std::string_view level_cache::level_of_object(const cut_text& cut, const piece_t
   return remembered([&] { return rules_.level(cut.view(line.text)); });
 }
 
+// Of the object alone.
 std::string_view level_cache::level_without_messages(const cut_text& cut, const piece_table& pieces,
                                                      const cut_line& line) {
   const text_span* value = cut.values.data() + line.first_value;
   emptied_.clear();
   for (const piece_number number : cut.path_of(line)) {
     const piece& p = pieces[number];
-    emptied_ += p.literal;
+    if (p.object_begin != piece_key::nowhere) {
+      emptied_ = p.literal.substr(p.object_begin);
+    } else {
+      emptied_ += p.literal;
+    }
     if (!p.has_value) break;
     if (p.role != level_role::message || p.kind != value_kind::quoted) emptied_ += cut.view(*value);
     ++value;

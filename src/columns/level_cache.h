@@ -1,4 +1,4 @@
-// Finds the level of each line. For lines that are one JSON object it asks the rules only once for
+// Finds the level of each line. For lines that end in a JSON object it asks the rules only once for
 // each combination of the values that may decide.
 #pragma once
 

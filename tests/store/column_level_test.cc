@@ -52,6 +52,8 @@ TEST_CASE("Columns have the levels of common loggers") {
 
 TEST_CASE("Columns have the level of the text, whichever members decide") {
   const auto values = split(R"(1 3 50 "2" "WARN" "ERROR:" "" null)", ' ');
+  const std::vector<std::string_view> fronts{"",           "",           "pod=a ",     "lvl=debug ",
+                                             "lvl=fatal ", "<11>pod=a ", "<15>pod=a ", "WARN "};
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     INFO("seed " << seed);
     prng random(seed);
@@ -59,7 +61,7 @@ TEST_CASE("Columns have the level of the text, whichever members decide") {
     std::string form;
     for (std::string& line : lines) {
       if (form.empty() || random.chance(1, 4)) form = random_level_form(random, 0);
-      line = form;
+      line = std::string(fronts[random.below(fronts.size())]) + form;
       while (line.find('%') != line.npos) {
         line.replace(line.find('%'), 1, values[random.below(values.size())]);
       }

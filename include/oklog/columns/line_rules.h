@@ -24,7 +24,7 @@ struct line_value {
   value_kind kind = value_kind::bare;
 };
 
-// What a value in a line that is one JSON object can mean for the line's level.
+// What a value in a line's JSON object can mean for the object's level.
 enum class level_role : std::uint8_t {
   none,
   key,      // it may decide
@@ -57,6 +57,9 @@ class line_rules {
   // Whether some of the quoted values of this column may be lines with fields of their own.
   virtual bool wraps_fields(std::string_view column,
                             std::span<const std::string_view> values) const = 0;
+
+  // Whether a level that the keys of the line's object give counts, whatever stands before that.
+  virtual bool object_decides_level(std::string_view line) const = 0;
 };
 
 }  // namespace oklog::columns

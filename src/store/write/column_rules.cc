@@ -122,6 +122,11 @@ std::string_view column_rules::implied_level(std::string_view line) {
   return name(reader_.implied_level(line));
 }
 
+// Only a syslog priority comes first.
+bool column_rules::object_decides_level(std::string_view line) const {
+  return !line.starts_with('<');
+}
+
 bool column_rules::wraps_fields(std::string_view column,
                                 std::span<const std::string_view> values) const {
   return is_wrapper(column) && std::ranges::any_of(values, may_wrap_fields);

@@ -27,6 +27,7 @@ class column_rules : public columns::line_rules {
   std::string_view implied_level(std::string_view line) override;
   bool wraps_fields(std::string_view column,
                     std::span<const std::string_view> values) const override;
+  bool object_decides_level(std::string_view line) const override;
 
  private:
   bool add_heads(std::string_view text, std::vector<columns::line_value>& out);
