@@ -70,9 +70,15 @@ result<added_parts> read_added_parts(std::string_view bytes, std::uint32_t recor
   if (!table) return with_context("added parts", table.error());
   std::vector<added_part> parts;
   parts.reserve(std::min<std::size_t>(records, table->size()));
-  for (bytes_reader in(*table); !in.at_end();) {
+  std::string_view entry;  // most are like the one before
+  added_part part;
+  for (std::string_view rest = *table; !rest.empty(); rest.remove_prefix(entry.size())) {
     if (parts.size() == records) return corrupt_added("more than records");
-    TRY_LET(const added_part part, take_added_part(in));
+    if (entry.empty() || std::ranges::mismatch(entry, rest).in1 != entry.end()) {
+      bytes_reader in(rest);
+      TRY_LET(part, take_added_part(in));
+      entry = rest.substr(0, rest.size() - in.left());
+    }
     parts.push_back(part);
   }
   if (parts.empty() || parts.back().empty()) return corrupt_added("the last one is empty");

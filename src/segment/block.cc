@@ -350,8 +350,11 @@ result<std::vector<second_lines>> decode_seconds(std::string_view bytes) {
   return read_packed(bytes, read_packed_seconds);
 }
 
-result<std::vector<std::uint64_t>> decode_times(std::string_view bytes) {
-  return read_packed(bytes, read_packed_times);
+result<std::vector<std::uint32_t>> decode_lines_before(std::string_view bytes,
+                                                       std::span<const std::uint64_t> times) {
+  return read_packed(bytes, [times](std::string_view column, std::uint32_t records) {
+    return read_lines_before(column, records, times);
+  });
 }
 
 result<std::vector<id_run>> decode_stream_sizes(std::string_view bytes) {
@@ -381,6 +384,12 @@ bool records_are_lines(std::string_view bytes) {
 
 bool has_added_parts(std::string_view bytes) {
   return find_column(columns_of(bytes), column_type::added).has_value();
+}
+
+result<added_parts> decode_added_parts(std::string_view bytes) {
+  const auto column = find_column(columns_of(bytes), column_type::added);
+  if (!column) return added_parts();
+  return read_added_parts(*column, get_int<std::uint32_t>(bytes.data() + at_records));
 }
 
 std::optional<std::vector<std::string_view>> decode_added_names(std::string_view bytes) {

@@ -41,16 +41,27 @@ std::string planes_of(const record_numbers& numbers) {
   return out;
 }
 
-result<record_numbers> read_planes(std::string_view bytes, std::uint32_t records) {
-  record_numbers numbers(records);
-  bytes_reader in(bytes);
-  for (unsigned shift = 0; !in.at_end(); shift += 8) {
-    const auto plane = unpack(take_text(in), records);
-    if (!plane || plane->size() != records || shift == 8 * id_planes_max)
+// The highest first.
+result<std::vector<std::string>> unpack_planes(std::string_view bytes, std::uint32_t records) {
+  std::vector<std::string> planes;
+  for (bytes_reader in(bytes); !in.at_end();) {
+    auto plane = unpack(take_text(in), records);
+    if (!plane || plane->size() != records || planes.size() == id_planes_max)
       return corrupt_packed("a plane is damaged");
-    std::ranges::transform(numbers, *plane, numbers.begin(), [shift](std::uint32_t n, char byte) {
-      return n | std::uint32_t{static_cast<std::uint8_t>(byte)} << shift;
-    });
+    planes.insert(planes.begin(), std::move(*plane));
+  }
+  return planes;
+}
+
+constexpr auto with_lower_byte = [](std::uint32_t number, char byte) {
+  return number << 8 | static_cast<std::uint8_t>(byte);
+};
+
+result<record_numbers> read_planes(std::string_view bytes, std::uint32_t records) {
+  TRY_LET(const std::vector<std::string> planes, unpack_planes(bytes, records));
+  record_numbers numbers(records);
+  for (const std::string& plane : planes) {
+    std::ranges::transform(numbers, plane, numbers.begin(), with_lower_byte);
   }
   return numbers;
 }
@@ -200,20 +211,29 @@ result<std::vector<second_lines>> read_packed_seconds(std::string_view bytes,
   return seconds;
 }
 
-result<std::vector<std::uint64_t>> read_packed_times(std::string_view bytes,
-                                                     std::uint32_t records) {
+result<std::vector<std::uint32_t>> read_lines_before(std::string_view bytes, std::uint32_t records,
+                                                     std::span<const std::uint64_t> times) {
+  std::vector<std::uint32_t> before;
+  if (times.empty()) return before;
   TRY_LET(const packed_parts parts, split_packed(bytes));
   TRY_LET(const std::vector<second_lines> seconds, read_packed_seconds(bytes, records));
-  TRY_LET(const record_numbers steps, read_planes(parts.milliseconds, records));
-  std::vector<std::uint64_t> times(records);
-  std::uint32_t i = 0;
+  TRY_LET(const std::vector<std::string> planes, unpack_planes(parts.milliseconds, records));
+  std::uint32_t line = 0;
   for (const second_lines& second : seconds) {
     std::uint64_t ms = second.ms;
-    for (; i < second.end; ++i) times[i] = ms += steps[i];
-    if (ms - second.ms >= second_ms || ms > ulid::ms_max)
-      return corrupt_packed("a time lies outside its second");
+    for (; line < second.end && times[before.size()] < second.ms + second_ms; ++line) {
+      std::uint32_t step = 0;
+      for (const std::string& plane : planes) step = with_lower_byte(step, plane[line]);
+      ms += step;
+      while (times[before.size()] <= ms) {
+        before.push_back(line);
+        if (before.size() == times.size()) return before;
+      }
+    }
+    line = second.end;
   }
-  return times;
+  before.resize(times.size(), records);
+  return before;
 }
 
 result<std::vector<std::uint32_t>> read_stream_numbers(std::string_view bytes,
@@ -231,21 +251,29 @@ result<std::vector<std::uint32_t>> read_stream_numbers(std::string_view bytes,
 result<std::vector<id_run>> read_packed_ids(std::string_view bytes, std::uint32_t records) {
   TRY_LET(const packed_parts parts, split_packed(bytes));
   TRY_LET(std::vector<id_run> streams, read_packed_streams(bytes, records));
-  TRY_LET(const std::vector<std::uint64_t> times, read_packed_times(bytes, records));
+  TRY_LET(const std::vector<second_lines> seconds, read_packed_seconds(bytes, records));
   TRY_LET(const record_numbers numbers, read_stream_numbers(bytes, records));
+  TRY_LET(const record_numbers milliseconds, read_planes(parts.milliseconds, records));
   TRY_LET(const record_numbers upper, read_planes(parts.upper, records));
   TRY_LET(const record_numbers lower, read_planes(parts.lower, records));
   std::vector<id_run> runs;
   runs.reserve(std::min<std::size_t>(records, bytes.size()));
-  for (std::uint32_t i = 0; i < records; ++i) {
-    id_run& stream = streams[numbers[i]];
-    const std::uint64_t seq = sequence_after(stream.seq, upper[i], lower[i], parts.form);
-    if (seq == stream.seq && i > 0 && numbers[i] == numbers[i - 1] && times[i] == times[i - 1]) {
-      ++runs.back().count;
-    } else {
-      runs.push_back({times[i], stream.stream, seq, 0, 1});
+  std::uint32_t i = 0;
+  for (const second_lines& second : seconds) {
+    std::uint64_t ms = second.ms;
+    for (; i < second.end; ++i) {
+      id_run& stream = streams[numbers[i]];
+      ms += milliseconds[i];
+      const std::uint64_t seq = sequence_after(stream.seq, upper[i], lower[i], parts.form);
+      if (seq == stream.seq && i > 0 && numbers[i] == numbers[i - 1] && runs.back().ms == ms) {
+        ++runs.back().count;
+      } else {
+        runs.push_back({ms, stream.stream, seq, 0, 1});
+      }
+      stream.seq = seq + 1;
     }
-    stream.seq = seq + 1;
+    if (ms - second.ms >= second_ms || ms > ulid::ms_max)
+      return corrupt_packed("a time lies outside its second");
   }
   return runs;
 }

@@ -19,7 +19,8 @@ result<std::vector<id_run>> read_packed_ids(std::string_view bytes, std::uint32_
 result<std::vector<id_run>> read_packed_streams(std::string_view bytes, std::uint32_t records);
 result<std::vector<second_lines>> read_packed_seconds(std::string_view bytes,
                                                       std::uint32_t records);
-result<std::vector<std::uint64_t>> read_packed_times(std::string_view bytes, std::uint32_t records);
+result<std::vector<std::uint32_t>> read_lines_before(std::string_view bytes, std::uint32_t records,
+                                                     std::span<const std::uint64_t> times);
 result<std::vector<std::uint32_t>> read_stream_numbers(std::string_view bytes,
                                                        std::uint32_t records);
 

@@ -136,6 +136,8 @@ bool records_are_lines(std::string_view bytes);
 // Whether any record has an added part (docs/format.md, "Added parts"). REQUIRES: bytes whose
 // header was checked.
 bool has_added_parts(std::string_view bytes);
+// Likewise, those parts. Error: corruption.
+result<added_parts> decode_added_parts(std::string_view bytes);
 // Likewise, all names in their metadata, as views into `bytes`. Nothing if the block does not say.
 std::optional<std::vector<std::string_view>> decode_added_names(std::string_view bytes);
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -25,8 +26,9 @@ struct second_lines {
 
 // The seconds that have records, ascending.
 result<std::vector<second_lines>> decode_seconds(std::string_view bytes);
-// The millisecond of each record.
-result<std::vector<std::uint64_t>> decode_times(std::string_view bytes);
+// For each of these ascending milliseconds, how many records are earlier.
+result<std::vector<std::uint32_t>> decode_lines_before(std::string_view bytes,
+                                                       std::span<const std::uint64_t> times);
 // The runs of decode_streams(), but each counts all records of its stream, and has no time.
 result<std::vector<id_run>> decode_stream_sizes(std::string_view bytes);
 // For each record, the index of its stream in the runs of decode_streams().
