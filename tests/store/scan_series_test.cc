@@ -433,6 +433,30 @@ TEST_CASE("series: lines with metadata run the pipeline as seldom as others", "[
   }
 }
 
+TEST_CASE("series: with packed ids a window has the lines at its end, and not at its start",
+          "[store]") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    prng random(seed);
+    const std::string text = test::line_maker(seed).text(line_style::json, 20'000);
+    auto blocks = series_rows_of({text, text}, 1);
+    std::uint64_t ms = 9000;
+    for (std::vector<series_row>& rows : blocks) {
+      for (series_row& r : rows) {
+        ms += random.chance(1, 12) ? 1999 - ms % 1000 : 1 + random.below(2) * random.below(2) * 98;
+        r.record.id = ulid::make(ms, random.below(1 + seed % 6), ms);
+      }
+    }
+    const series_blocks stored = store_series_blocks(blocks, true);
+    for (const char* one : {R"(sum(rate({topic="web"} [1s])))",
+                            R"(sum by (detected_level) (rate({app="shop"} [1ms])))",
+                            R"(sum(rate({app="shop"} | app > 1 [99ms] offset 1ms)))"}) {
+      CAPTURE(seed, one);
+      const auto asked = sample_question_of(one);
+      CHECK(scan_series(asked, stored.columns).contents() == sampled_one_by_one(asked, stored));
+    }
+  }
+}
+
 TEST_CASE("series: a word in any case also matches the Kelvin sign", "[store]") {
   std::string text;
   for (int i = 0; i < 100; ++i) {

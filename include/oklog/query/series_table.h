@@ -86,6 +86,10 @@ class series_table {
     ++cells_[at].count;
     if (keeps_values_) add_value(at, {time_ns, value});
   }
+  // REQUIRES: needs().only_counts().
+  void add_lines(std::uint32_t series, std::uint32_t span, std::uint32_t lines) {
+    if (const std::uint32_t at = cell_of(series, span); at != no_cell) cells_[at].count += lines;
+  }
   // The earliest one is kept.
   void add_failure(std::int64_t time_ns, std::string_view key);
   // REQUIRES: the same question.

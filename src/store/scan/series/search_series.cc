@@ -29,7 +29,8 @@ result<std::optional<scan_found>> block_searcher::sample_without_text(const scan
   if (!found) return std::optional<scan_found>();
   const scan_timer timed(task_.clock, stats_.search_time);
   TRY_LET(const block_choice choice, chooser_.choose(ref, counter.runs().examples()));
-  if (!counter.choose_streams(choice)) return std::optional<scan_found>();
+  TRY_LET(const bool chosen, counter.choose_streams(choice));
+  if (!chosen) return std::optional<scan_found>();
   if (!counter.runs().runs().empty()) {
     column_search* const search = ref.columnar ? &column_search::of_this_thread() : nullptr;
     if (search != nullptr) search->block().use(ref);

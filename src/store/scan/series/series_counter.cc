@@ -36,8 +36,8 @@ series_counter::series_counter(series_counts& counts)
 void series_counter::turn_to(std::string_view head, std::optional<block_columns> ids) {
   head_ = head;
   ids_ = std::move(ids);
-  has_added_ = !head.empty() && has_added_parts(head);
-  needs_outlines_ = question_.reading().reads_text() || (has_added_ && metadata_matters());
+  const bool has_added = !head.empty() && has_added_parts(head);
+  needs_outlines_ = question_.reading().reads_text() || (has_added && metadata_matters());
 }
 
 bool series_counter::metadata_matters() const {
@@ -56,7 +56,7 @@ result<const block_columns*> series_counter::ids() {
   return &*ids_;
 }
 
-bool series_counter::choose_streams(const block_choice& choice) {
+result<bool> series_counter::choose_streams(const block_choice& choice) {
   constexpr std::size_t learned_bytes_max = std::size_t{4} * 1024 * 1024;
   const learned& l = *learned_;
   if (l.classes.bytes() + l.outlines.bytes() + l.samples.bytes() > learned_bytes_max) {
@@ -79,6 +79,10 @@ result<bool> series_counter::count(column_search* columns) {
     TRY_LET(const bool read, read_outlines(*columns, block_outlines::no_outline / stream_codes_));
     if (!read) return false;
   }
+  codes_.clear();
+  codes_.add(block_outlines::no_outline);
+  by_code_.assign(1, {outline_sample::kind::needs_text});
+  if (!needs_outlines_ && question_.needs().only_counts() && count_groups()) return true;
   find_samples();
   if (!singles_.empty()) {
     // The search of the whole text skips lines faster than the question does.
@@ -98,16 +102,15 @@ result<bool> series_counter::count(column_search* columns) {
 
 result<bool> series_counter::read_outlines(column_search& columns, std::uint64_t code_limit) {
   TRY_LET(columns::reader* const reader, columns.block().open());
-  if (!has_added_) return learned_->outlines.read(*reader, {}, code_limit);
-  TRY_LET(const block_columns* const all, ids());
-  return learned_->outlines.read(*reader, all->added, code_limit);
+  if (ids_) return learned_->outlines.read(*reader, ids_->added, code_limit);
+  TRY_LET(const added_parts added, decode_added_parts(head_));
+  return learned_->outlines.read(*reader, added, code_limit);
 }
 
 // In by_code_.
-inline std::uint32_t series_counter::sample_number(const wanted_runs::run& run, std::uint32_t line,
+inline std::uint32_t series_counter::sample_number(const wanted_runs::run& run, line_level level,
                                                    std::uint64_t outline) {
   const std::uint32_t stream = runs_.streams()[run.stream].kind->number;
-  const line_level level = levels_.empty() ? line_level::none : levels_[line];
   const std::uint32_t number =
       codes_.add(outline * stream_codes_ + stream * line_levels + static_cast<std::size_t>(level));
   if (number == by_code_.size()) {
@@ -117,12 +120,47 @@ inline std::uint32_t series_counter::sample_number(const wanted_runs::run& run, 
   return number;
 }
 
+void series_counter::find_groups() {
+  struct open_group {
+    std::uint32_t span = span_cursor::no_span;
+    std::uint32_t number = 0;
+  };
+  std::vector<open_group> open(runs_.streams().size() * line_levels);
+  groups_.clear();
+  for (const wanted_runs::run& run : runs_.runs()) {
+    const std::uint32_t step = levels_.empty() ? run.count : 1;
+    const std::uint32_t end = run.first_line + run.count;
+    open_group* const by_level = &open[run.stream * line_levels];
+    for (std::uint32_t line = run.first_line; line < end; line += step) {
+      open_group& group = by_level[static_cast<std::size_t>(level_of(line))];
+      if (group.span != run.span) [[unlikely]] {
+        group = {run.span, static_cast<std::uint32_t>(groups_.size())};
+        groups_.push_back({&run, sample_number(run, level_of(line), 0)});
+      }
+      groups_[group.number].lines += step;
+    }
+  }
+}
+
+// False, and nothing is counted, if some lines have to be sampled by themselves.
+bool series_counter::count_groups() {
+  using kind = outline_sample::kind;
+  find_groups();
+  if (std::ranges::count(by_code_, kind::needs_text, &outline_sample::is) > 1) return false;
+  for (const line_group& group : groups_) {
+    const outline_sample& sample = by_code_[group.sample];
+    if (sample.is == kind::none) continue;
+    if (runs_.streams()[group.run->stream].labels == nullptr) counts_.note_unlabelled();
+    counts_.table().add_lines(sample.series, group.run->span, group.lines);
+  }
+  counts_.charge();
+  return true;
+}
+
 void series_counter::find_samples() {
   using kind = outline_sample::kind;
   by_line_.resize(runs_.lines());
-  codes_.clear();
   const std::uint32_t single = codes_.add(block_outlines::no_outline);
-  by_code_.assign(1, {kind::needs_text});
   numbers_.clear();
   singles_.clear();
   single_numbers_.clear();
@@ -130,7 +168,8 @@ void series_counter::find_samples() {
   for (const wanted_runs::run& run : runs_.runs()) {
     for (std::uint32_t line = run.first_line; line < run.first_line + run.count; ++line) {
       const std::uint64_t outline = needs_outlines_ ? learned_->outlines.move_to(line) : 0;
-      *out = outline == block_outlines::no_outline ? single : sample_number(run, line, outline);
+      *out = outline == block_outlines::no_outline ? single
+                                                   : sample_number(run, level_of(line), outline);
       const kind is = by_code_[*out++].is;
       if (is == kind::number) numbers_.push_back(*learned_->outlines.passed_number());
       if (is != kind::needs_text) continue;
@@ -163,8 +202,7 @@ void series_counter::add_single_lines(std::string_view text, const block_columns
   line_id_cursor cursor(all.runs.data());
   for (std::size_t i = 0; i < singles_.size(); ++i) {
     const std::uint32_t line = single_numbers_[i];
-    record_view record = runs_.record_of(*singles_[i]);
-    record.id = cursor.id_of(line);
+    record_view record = runs_.record_of(*singles_[i], cursor.id_of(line));
     record.text = take_until(text, '\n');
     record.added = all.added.of(line, record.text.size());
     counts_.add(record, levels_.empty() ? std::nullopt : std::optional(levels_[line]));

@@ -33,7 +33,7 @@ class series_counter {
 
   wanted_runs& runs() { return runs_; }
   // As wanted_runs::keep_chosen().
-  bool choose_streams(const block_choice& choice);
+  result<bool> choose_streams(const block_choice& choice);
   // If so, the caller fills levels() before count().
   bool needs_levels() const;
   std::vector<line_level>& levels() { return levels_; }
@@ -51,11 +51,21 @@ class series_counter {
     block_outlines outlines;
     outline_samples samples;
   };
+  // The lines of one span, stream and level.
+  struct line_group {
+    const wanted_runs::run* run;  // that has the first of them
+    std::uint32_t sample;         // in by_code_
+    std::uint32_t lines = 0;
+  };
 
   bool metadata_matters() const;
   result<bool> read_outlines(column_search& columns, std::uint64_t code_limit);
-  std::uint32_t sample_number(const wanted_runs::run& run, std::uint32_t line,
-                              std::uint64_t outline);
+  std::uint32_t sample_number(const wanted_runs::run& run, line_level level, std::uint64_t outline);
+  line_level level_of(std::uint32_t line) const {
+    return levels_.empty() ? line_level::none : levels_[line];
+  }
+  void find_groups();
+  bool count_groups();
   void find_samples();
   void add_samples(const block_columns* timed);
   void add_single_lines(std::string_view text, const block_columns& all);
@@ -66,13 +76,13 @@ class series_counter {
   // Of the current block:
   std::string_view head_;
   std::optional<block_columns> ids_;
-  bool has_added_ = false;
   bool needs_outlines_ = false;
   std::uint64_t stream_codes_ = 0;  // combinations of a class and a level
   wanted_runs runs_;
   std::vector<line_level> levels_;  // of each line of the block; empty if they do not matter
   key_numbers codes_;
-  std::vector<outline_sample> by_code_;
+  std::vector<outline_sample> by_code_;  // the first is for lines without an outline
+  std::vector<line_group> groups_;
   std::vector<std::uint32_t> by_line_;            // for each wanted line, an index into that
   std::vector<double> numbers_;                   // of the lines that pass one
   std::vector<const wanted_runs::run*> singles_;  // of each line that has to be sampled by itself

@@ -9,6 +9,7 @@ namespace oklog {
 
 bool wanted_runs::find(const block_columns& ids, const key_range& range) {
   constexpr unsigned stream_bits = 40;
+  packed_head_ = {};
   examples_.topics = ids.topics;
   examples_.labels = ids.labels;
   examples_.runs.clear();
@@ -34,34 +35,46 @@ bool wanted_runs::find(const block_columns& ids, const key_range& range) {
   return true;
 }
 
-// Seconds would not do: a window includes its end, so a span begins a millisecond after a second.
 result<> wanted_runs::find_packed(std::string_view head, const block_ref& ref) {
-  constexpr std::uint32_t unseen = ~0U;
+  packed_head_ = head;
   TRY_LET(examples_, decode_streams(head));
-  TRY_LET(const std::vector<std::uint32_t> of_line, decode_stream_numbers(head));
-  TRY_LET(const std::vector<std::uint64_t> times, decode_times(head));
-  if (times.size() != ref.records || times.front() < ref.min.ms() || times.back() > ref.max.ms()) {
-    return fail(errc::corruption, "its ids differ from the index");
+  const auto edge_after = [this](const ulid& id) {
+    return std::ranges::upper_bound(axis_.edges, static_cast<std::int64_t>(id.ms()));
+  };
+  const std::vector<std::uint64_t> edges(edge_after(ref.min), edge_after(ref.max));
+  TRY_LET(std::vector<std::uint32_t> ends, decode_lines_before(head, edges));
+  ends.push_back(ref.records);
+  runs_.resize(std::max<std::size_t>(runs_.size(), ref.records));
+  size_ = 0;
+  for (std::size_t i = 0; i < ends.size(); ++i) {
+    const std::uint32_t begin = i > 0 ? ends[i - 1] : 0;
+    const std::uint32_t span = spans_.span_of(i > 0 ? edges[i - 1] : ref.min.ms());
+    if (span != span_cursor::no_span && begin < ends[i])
+      runs_[size_++] = {begin, ends[i] - begin, span, 0};
   }
-  const std::vector<id_run> all = std::exchange(examples_.runs, {});
-  std::vector<std::uint32_t> numbers(all.size(), unseen);
-  runs_.resize(std::max(runs_.size(), times.size()));
+  return {};
+}
+
+// If the question cannot tell the streams apart, the first one stands for all.
+result<> wanted_runs::split_by_stream() {
+  const auto differ = [](const stream& a, const stream& b) {
+    if (!a.kind || !b.kind) return a.kind || b.kind;
+    return a.kind->number != b.kind->number || (a.labels == nullptr) != (b.labels == nullptr);
+  };
+  if (std::ranges::adjacent_find(streams_, differ) == streams_.end()) return {};
+  TRY_LET(const std::vector<std::uint32_t> of_line, decode_stream_numbers(packed_head_));
   run* out = runs_.data();
-  for (std::uint32_t line = 0; line < times.size(); ++line) {
-    const std::uint32_t span = spans_.span_of(times[line]);
-    if (span == span_cursor::no_span) continue;
-    std::uint32_t& number = numbers[of_line[line]];
-    if (number == unseen) {
-      number = static_cast<std::uint32_t>(examples_.runs.size());
-      examples_.runs.emplace_back(all[of_line[line]]).ms = times[line];
+  for (const run& r : std::vector<run>(out, out + size_)) {
+    for (std::uint32_t line = r.first_line; line < r.first_line + r.count; ++line) {
+      *out++ = {line, 1, r.span, of_line[line]};
     }
-    *out++ = {line, 1, span, number};
   }
   size_ = static_cast<std::size_t>(out - runs_.data());
   return {};
 }
 
-bool wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classes) {
+result<bool> wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classes) {
+  labels_ = choice.labels.get();
   streams_.assign(examples_.runs.size(), {});
   for (std::size_t i = 0; i < streams_.size(); ++i) {
     if (!choice.runs[i]) continue;
@@ -70,6 +83,9 @@ bool wanted_runs::keep_chosen(const block_choice& choice, stream_classes& classe
     s.topic = examples_.topics[examples_.runs[i].topic];
     if (choice.labels) s.labels = choice.labels->find(examples_.runs[i].stream);
     s.kind = classes.of(s.topic, s.labels);
+  }
+  if (!packed_head_.empty()) {
+    TRY(split_by_stream());
   }
   // Without a branch, since wanted streams take turns with others at random.
   std::size_t kept = 0;
@@ -87,6 +103,12 @@ record_view wanted_runs::record_of(const run& r) const {
   const stream& s = streams_[r.stream];
   record_view record{{}, s.topic, {}};
   record.labels = s.labels;
+  return record;
+}
+
+record_view wanted_runs::record_of(const run& r, const ulid& id) const {
+  record_view record{id, streams_[r.stream].topic, {}};
+  if (labels_ != nullptr) record.labels = labels_->find(id.stream());
   return record;
 }
 
