@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <numeric>
 #include <string_view>
 
 #include "base/vector_kernels.h"
@@ -14,8 +16,8 @@ namespace oklog {
 // Where in a text two bytes stand at a given distance: the vector part of byte_finder.
 struct rare_pair {
   std::size_t place[2];  // in the needle, ascending
-  char byte[2];          // in lower case where either case will do
-  bool letter[2];        // either case will do
+  char byte[2];          // with the bits of its mask
+  char mask[2];          // the bits that do not count
 };
 
 class pair_search {
@@ -74,6 +76,10 @@ constexpr std::size_t npos = std::string_view::npos;
 
 bool is_folded_letter(char folded) {
   return folded >= 'a' && folded <= 'z';
+}
+
+char case_bit(char folded, bool fold) {
+  return fold && is_folded_letter(folded) ? 0x20 : 0;
 }
 
 // Of a byte that is searched for in both cases.
@@ -144,10 +150,9 @@ std::size_t byte_finder::find(std::string_view text, std::size_t from) const {
     return at == nullptr ? npos
                          : static_cast<std::size_t>(static_cast<const char*>(at) - text.data());
   }
-  const rare_pair pair{
-      {rare_[0], rare_[1]},
-      {needle_[rare_[0]], needle_[rare_[1]]},
-      {fold_ && is_folded_letter(needle_[rare_[0]]), fold_ && is_folded_letter(needle_[rare_[1]])}};
+  const rare_pair pair{{rare_[0], rare_[1]},
+                       {needle_[rare_[0]], needle_[rare_[1]]},
+                       {case_bit(needle_[rare_[0]], fold_), case_bit(needle_[rare_[1]], fold_)}};
   pair_search search(text, from, needle_.size(), pair);
   // What false candidates may cost: about as much as the search itself.
   std::size_t spent = 0;
@@ -184,13 +189,59 @@ std::size_t byte_finder::find_folded_plainly(std::string_view text, std::size_t 
   return npos;
 }
 
-namespace {
-
-char either_case(bool letter) {
-  return letter ? 0x20 : 0;
+word_finder::word_finder(std::vector<std::string> spellings, bool fold)
+    : spellings_(std::move(spellings)), first_(spellings_.front(), fold) {
+  for (std::string& one : spellings_) {
+    if (fold) one = fold_ascii(std::string_view(one));
+  }
+  if (spellings_.size() == 1) return;
+  const std::string& word = spellings_.front();
+  for (std::size_t i = 0; i < word.size(); ++i) {
+    char bits = case_bit(word[i], fold);
+    for (const std::string& other : spellings_)
+      bits = static_cast<char>(bits | (word[i] ^ other[i]));
+    varying_ += bits;
+  }
+  std::vector<std::size_t> places(word.size());
+  std::iota(places.begin(), places.end(), 0);
+  std::ranges::stable_sort(places, {}, [&](std::size_t i) {
+    const auto bits = static_cast<unsigned>(std::popcount(static_cast<unsigned char>(varying_[i])));
+    return rank(word[i], fold) + 3 * bits;
+  });
+  // Neighbours often come together, so the third best place is preferred to the second.
+  const std::size_t other =
+      places[word.size() >= 6 ? 2 : std::min<std::size_t>(1, word.size() - 1)];
+  rare_ = {std::min(places[0], other), std::max(places[0], other)};
 }
 
-}  // namespace
+std::size_t word_finder::find_spelled(std::string_view text, std::size_t from) const {
+  const auto byte = [&](std::size_t i) {
+    return static_cast<char>(spellings_[0][i] | varying_[i]);
+  };
+  const rare_pair pair{{rare_[0], rare_[1]},
+                       {byte(rare_[0]), byte(rare_[1])},
+                       {varying_[rare_[0]], varying_[rare_[1]]}};
+  pair_search search(text, from, size(), pair);
+  std::size_t at = search.next();
+  while (at != npos && !stands_at(text.data() + at)) at = search.next();
+  return at;
+}
+
+bool word_finder::stands_at(const char* at) const {
+  const std::string& word = spellings_.front();
+  for (std::size_t i = 0; i < word.size(); ++i) {
+    if (((at[i] ^ word[i]) & ~varying_[i]) != 0) return false;
+  }
+  for (std::size_t i = 0; i < word.size(); ++i) {
+    const auto bytes =
+        static_cast<std::size_t>(std::countl_one(static_cast<unsigned char>(word[i])));
+    const auto has_it = [&](const std::string& one) {
+      return std::memcmp(at + i, &one[i], bytes) == 0;
+    };
+    if (bytes > 1 && std::ranges::none_of(spellings_, has_it)) return false;
+  }
+  return true;
+}
 
 pair_search::pair_search(std::string_view text, std::size_t from, std::size_t needle_size,
                          const rare_pair& pair)
@@ -202,9 +253,8 @@ pair_search::pair_search(std::string_view text, std::size_t from, std::size_t ne
 // False at the end. REQUIRES: bits_ is 0.
 bool pair_search::refill() {
   if (at_ >= end_) return false;
-  const pair_bytes bytes{
-      text_ + pair_.place[0], text_ + pair_.place[1],       pair_.byte[0],
-      pair_.byte[1],          either_case(pair_.letter[0]), either_case(pair_.letter[1])};
+  const pair_bytes bytes{text_ + pair_.place[0], text_ + pair_.place[1], pair_.byte[0],
+                         pair_.byte[1],          pair_.mask[0],          pair_.mask[1]};
   // A chunk of candidates reads no byte behind the last one's needle.
   if (end_ - at_ >= chunk_bytes) {
     const std::size_t chunks = (end_ - at_) / chunk_bytes;
@@ -220,13 +270,11 @@ bool pair_search::refill() {
 }
 
 std::uint64_t pair_search::compare_tail() {
-  const char mask0 = either_case(pair_.letter[0]);
-  const char mask1 = either_case(pair_.letter[1]);
   std::uint64_t bits = 0;
   for (std::size_t i = 0; at_ + i < end_; ++i) {
     const char* const at = text_ + at_ + i;
-    if (static_cast<char>(at[pair_.place[0]] | mask0) == pair_.byte[0] &&
-        static_cast<char>(at[pair_.place[1]] | mask1) == pair_.byte[1]) {
+    if (static_cast<char>(at[pair_.place[0]] | pair_.mask[0]) == pair_.byte[0] &&
+        static_cast<char>(at[pair_.place[1]] | pair_.mask[1]) == pair_.byte[1]) {
       bits |= std::uint64_t{1} << i;
     }
   }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "oklog/base/ascii.h"
 
@@ -46,6 +47,34 @@ class byte_finder {
   bool fold_;
   std::array<std::size_t, 2> rare_{};  // places in the needle, ascending; equal for one byte
   unsigned commonness_ = 0;
+};
+
+// The same for a word whose characters may have several cases. Immutable and thread-safe.
+class word_finder {
+ public:
+  // Of a word with several spellings. It bounds what a false candidate costs.
+  static constexpr std::size_t spelled_bytes_max = 63;
+
+  // Each character may be that of any spelling. REQUIRES: if there are several, they are UTF-8,
+  // differ only in characters beyond ASCII of equal sizes, and have at most spelled_bytes_max
+  // bytes.
+  word_finder(std::vector<std::string> spellings, bool fold);
+
+  std::size_t find(std::string_view text, std::size_t from = 0) const {
+    return spellings_.size() == 1 ? first_.find(text, from) : find_spelled(text, from);
+  }
+  const std::vector<std::string>& spellings() const { return spellings_; }  // folded where folding
+  const byte_finder& first() const { return first_; }
+  std::size_t size() const { return first_.needle().size(); }
+
+ private:
+  std::size_t find_spelled(std::string_view text, std::size_t from) const;
+  bool stands_at(const char* at) const;
+
+  std::vector<std::string> spellings_;
+  byte_finder first_;
+  std::string varying_;  // for each byte, the bits in which its cases differ
+  std::array<std::size_t, 2> rare_{};
 };
 
 }  // namespace oklog

@@ -19,16 +19,23 @@ bool holds_letter(std::string_view text, char lower) {
   return std::any_of(text.begin(), text.end(), [&](char c) { return fold_ascii(c) == lower; });
 }
 
+void add_proposing_once(std::string_view bytes, std::vector<line_finder>& out) {
+  const auto has_them = [&](const line_finder& f) { return f.bytes.first().needle() == bytes; };
+  if (std::ranges::any_of(out, has_them)) return;
+  out.emplace_back(line_finder::kind::proposing, std::string(bytes), false);
+}
+
 // The two characters beyond ASCII that fold to a letter of `text` propose their lines.
 void add_folding_to_ascii(std::string_view text, std::vector<line_finder>& out) {
-  const auto add = [&](std::string_view character) {
-    for (const line_finder& f : out) {
-      if (f.bytes.needle() == character) return;
-    }
-    out.emplace_back(line_finder::kind::proposing, std::string(character), false);
-  };
-  if (holds_letter(text, 's')) add(long_s);
-  if (holds_letter(text, 'k')) add(kelvin_sign);
+  if (holds_letter(text, 's')) add_proposing_once(long_s, out);
+  if (holds_letter(text, 'k')) add_proposing_once(kelvin_sign, out);
+}
+
+void add_cased_word(line_finder::kind is, cased_word word, std::vector<line_finder>& out) {
+  add_folding_to_ascii(word.spellings.front(), out);
+  // All odd cases of Cyrillic begin with the same two bytes, so one search finds them.
+  for (const std::string_view odd : word.odd_cases) add_proposing_once(odd.substr(0, 2), out);
+  out.emplace_back(is, word_finder(std::move(word.spellings), true));
 }
 
 // The run of ASCII that is rarest, of two bytes at least.
@@ -47,6 +54,12 @@ std::optional<std::string> best_run(std::string_view text) {
 // A finder that proposes each line in which `text` stands, folded by Unicode; false without one.
 bool add_proposing(std::string_view text, std::vector<line_finder>& out) {
   const std::optional<std::string> run = best_run(text);
+  cased_word word = leading_cased_word(text);
+  const std::string& beginning = word.spellings.front();
+  if (!all_ascii(beginning) && (!run || run->size() < beginning.size())) {
+    add_cased_word(line_finder::kind::proposing, std::move(word), out);
+    return true;
+  }
   if (!run) return false;
   out.emplace_back(line_finder::kind::proposing, *run, true);
   add_folding_to_ascii(*run, out);
@@ -116,13 +129,15 @@ void plan_folded(const std::string& literal, line_plan& plan, std::vector<std::s
     plan.finders.emplace_back(line_finder::kind::exact, literal, true);
     if (!holds_letter(literal, 's') && !holds_letter(literal, 'k')) return;
     add_folding_to_ascii(literal, plan.finders);
+  } else if (cased_word word = leading_cased_word(literal); word.spellings.front() == literal) {
+    add_cased_word(line_finder::kind::exact, std::move(word), plan.finders);
   } else if (!add_proposing(literal, plan.finders)) {
     plan.finders_suffice = false;
   }
   asked.push_back(literal);
 }
 
-// Usually a plain search is enough: only letters beyond ASCII that have a case need RE2.
+// Usually a plain search is enough: only letters beyond ASCII that have a case need more.
 void plan_simply_folded(const std::string& literal, line_plan& plan,
                         std::vector<std::string>& asked) {
   const bool plain = !valid_utf8(literal) ||
@@ -190,22 +205,30 @@ result<line_plan> plan_regexes(const std::vector<std::string>& patterns, const r
 }  // namespace
 
 line_finder::line_finder(kind k, std::string needle, bool fold)
-    : bytes(std::move(needle), fold),
+    : line_finder(k, word_finder({std::move(needle)}, fold)) {}
+
+line_finder::line_finder(kind k, word_finder word)
+    : bytes(std::move(word)),
       exact(k == kind::exact),
-      beyond_ascii(!all_ascii(bytes.needle())),
-      crosses_lines(bytes.needle().find('\n') != std::string::npos) {}
+      beyond_ascii(!all_ascii(bytes.first().needle())),
+      crosses_lines(bytes.first().needle().find('\n') != std::string::npos) {}
 
 bool line_plan::matches(std::string_view record) const {
-  const bool found = std::any_of(finders.begin(), finders.end(), [&](const line_finder& f) {
-    return f.exact && f.bytes.find(record) != std::string_view::npos;
-  });
-  return found || ask.match(record);
+  // Beside exact finders the others are for rare letters, and spare nearly every line the regexes.
+  if (std::ranges::none_of(finders, &line_finder::exact)) return ask.match(record);
+  bool proposed = !finders_suffice;
+  for (const line_finder& f : finders) {
+    if (f.bytes.find(record) == std::string_view::npos) continue;
+    if (f.exact) return true;
+    proposed = true;
+  }
+  return proposed && ask.match(record);
 }
 
 int line_plan::commonness() const {
   if (!finders_suffice || finders.empty()) return std::numeric_limits<int>::max();
   int most = std::numeric_limits<int>::min();
-  for (const line_finder& f : finders) most = std::max(most, badness(f.bytes));
+  for (const line_finder& f : finders) most = std::max(most, badness(f.bytes.first()));
   return most;
 }
 

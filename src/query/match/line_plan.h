@@ -15,8 +15,9 @@ namespace oklog {
 struct line_finder {
   enum class kind { exact, proposing };
   line_finder(kind k, std::string needle, bool fold);
+  line_finder(kind k, word_finder word);
 
-  byte_finder bytes;
+  word_finder bytes;
   bool exact;          // a record that holds it matches; else it proposes the record
   bool beyond_ascii;   // stands in no text that is all ASCII
   bool crosses_lines;  // stands in no single line

@@ -3,46 +3,76 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <unordered_map>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/find_bytes.h"
 #include "oklog/base/utf8.h"
 
 namespace oklog {
 
-// RE2 has the tables, but shows them only through the range of what a regex matches.
-bool has_other_case(std::string_view character) {
-  const char32_t code = first_character(character).code;
-  const bool east_asian = code >= 0x2e00 && code < 0xa640;  // common, and certainly without
-  if (code < 0x80 || east_asian || character == long_s || character == kelvin_sign) return false;
-  const re2::RE2 folded("(?i)" + std::string(character));
+namespace {
+
+constexpr std::size_t remembered_cases_max = 1024;
+
+// RE2 has the tables, but shows them only through what a regex matches.
+std::vector<std::string> look_up_cases(std::string_view character) {
+  std::vector<std::string> all{std::string(character)};
+  const re2::RE2 folded("(?i)(" + all.front() + ")");
   std::string least;
   std::string most;
-  return !folded.PossibleMatchRange(&least, &most, 8) || least != most;
+  if (!folded.PossibleMatchRange(&least, &most, 8) || least == most) return all;
+  std::string between;
+  const char32_t last = first_character(most).code;
+  for (char32_t code = first_character(least).code; code <= last; ++code)
+    append_utf8(between, code);
+  re2::StringPiece rest(between);
+  for (std::string one; re2::RE2::FindAndConsume(&rest, folded, &one);) {
+    if (one != character) all.push_back(one);
+  }
+  return all;
+}
+
+}  // namespace
+
+bool has_other_case(std::string_view character) {
+  return cases_of(character).size() > 1;
 }
 
 std::string_view character_at(std::string_view text, std::size_t at) {
   return text.substr(at, std::max<std::size_t>(1, first_character(text.substr(at)).size));
 }
 
-// The range gives the first and the last. A third case, as of sigma, is near the first.
 std::vector<std::string> cases_of(std::string_view character) {
-  std::vector<std::string> all{std::string(character)};
-  if (!has_other_case(character)) return all;
-  const re2::RE2 folded("(?i)" + all.front());
-  const auto add = [&](const std::string& one) {
-    if (std::ranges::count(all, one) == 0 && re2::RE2::FullMatch(one, folded)) all.push_back(one);
-  };
-  std::string least;
-  std::string most;
-  if (!folded.PossibleMatchRange(&least, &most, 8)) return all;
-  constexpr char32_t reach = 64;
-  for (char32_t step = 0; step < reach; ++step) {
-    std::string near;
-    append_utf8(near, first_character(least).code + step);
-    add(near);
+  const char32_t code = first_character(character).code;
+  const bool east_asian = code >= 0x2e00 && code < 0xa640;  // common, and certainly without
+  if (code < 0x80 || east_asian || character == long_s || character == kelvin_sign) {
+    return {std::string(character)};
   }
-  add(most);
-  return all;
+  thread_local std::unordered_map<char32_t, std::vector<std::string>> known;
+  if (known.size() == remembered_cases_max) known.clear();
+  const auto [at, fresh] = known.try_emplace(code);
+  if (fresh) at->second = look_up_cases(character);
+  return at->second;
+}
+
+cased_word leading_cased_word(std::string_view text) {
+  cased_word word{{""}, {}};
+  for (std::size_t at = 0; at < text.size();) {
+    const std::string_view c = character_at(text, at);
+    at += c.size();
+    const bool special =
+        !valid_utf8(c) || c == replacement_character || c == long_s || c == kelvin_sign;
+    if (special || at > word_finder::spelled_bytes_max) break;
+    std::vector<std::string> alike;
+    for (std::string& one : cases_of(c)) {
+      (one.size() == c.size() ? alike : word.odd_cases).push_back(std::move(one));
+    }
+    while (word.spellings.size() < alike.size()) word.spellings.push_back(word.spellings.front());
+    for (std::size_t i = 0; i < word.spellings.size(); ++i)
+      word.spellings[i] += alike[i % alike.size()];
+  }
+  return word;
 }
 
 std::string with_simple_case(std::string_view regex) {

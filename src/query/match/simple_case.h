@@ -17,6 +17,14 @@ std::string_view character_at(std::string_view text, std::size_t at);
 bool has_other_case(std::string_view character);
 std::vector<std::string> cases_of(std::string_view character);
 
+struct cased_word {
+  std::vector<std::string> spellings;  // for a word_finder
+  // Cases with more or fewer bytes than their character, such as the Ohm sign for an omega.
+  std::vector<std::string> odd_cases;
+};
+// As much of the text's beginning as a word_finder can take, which may be nothing.
+cased_word leading_cased_word(std::string_view text);
+
 // For use under (?i). REQUIRES: the regex has no letters but those that it searches for.
 std::string with_simple_case(std::string_view regex);
 
