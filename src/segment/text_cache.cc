@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "oklog/base/hash.h"
 #include "oklog/env/guarded.h"
 #include "segment/s3_fifo.h"
 
@@ -15,6 +16,11 @@ constexpr std::uint64_t behind_block_begin = 1;
 constexpr std::uint64_t shapes_behind_block_begin = 2;
 constexpr std::uint64_t levels_behind_block_begin = 3;
 constexpr std::uint64_t ids_behind_block_begin = 4;
+
+// Beyond the end of any file. One question never has the same place for two blocks.
+std::uint64_t place_of_answer(std::uint64_t offset, std::string_view question) {
+  return (offset + xxh3_64(question)) | std::uint64_t{1} << 63;
+}
 
 std::size_t kept_bytes(const block_text& b) {
   return b.head.capacity() + b.text.capacity() + kept_overhead_bytes;
@@ -112,6 +118,17 @@ std::shared_ptr<const block_text> file_texts::find_ids(std::uint64_t offset) {
 
 void file_texts::keep_ids(std::uint64_t offset, std::shared_ptr<const block_text> ids) {
   keep(offset + ids_behind_block_begin, std::move(ids));
+}
+
+std::shared_ptr<const block_text> file_texts::find_answer(std::uint64_t offset,
+                                                          std::string_view question) {
+  auto found = look_up(place_of_answer(offset, question));
+  return found && found->head == question ? found : nullptr;
+}
+
+void file_texts::keep_answer(std::uint64_t offset, std::string_view question, std::string answer) {
+  keep(place_of_answer(offset, question),
+       std::make_shared<block_text>(block_text{{}, std::string(question), std::move(answer)}));
 }
 
 void file_texts::distrust() {

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "oklog/base/metrics.h"
 #include "oklog/segment/block.h"
@@ -65,6 +66,7 @@ class file_texts {
 
   // Null if it is not cached.
   std::shared_ptr<const block_text> find(std::uint64_t offset);
+  bool has(std::uint64_t offset) { return look_up(offset) != nullptr; }
   void keep(std::uint64_t offset, std::shared_ptr<const block_text> what);
   // The same for a block's column of values (block_values.h), which the block itself may lack.
   // Empty if it is not cached.
@@ -79,6 +81,9 @@ class file_texts {
   // The same for their ids, in `head` and `text`.
   std::shared_ptr<const block_text> find_ids(std::uint64_t offset);
   void keep_ids(std::uint64_t offset, std::shared_ptr<const block_text> ids);
+  // The same for what was found in a block, in `text`. `question` says all that this depends on.
+  std::shared_ptr<const block_text> find_answer(std::uint64_t offset, std::string_view question);
+  void keep_answer(std::uint64_t offset, std::string_view question, std::string answer);
   // For a damaged or removed file: drops its entries, and caches nothing until trust().
   void distrust();
   void trust() { trusted_ = true; }
