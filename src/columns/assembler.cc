@@ -47,6 +47,7 @@ result<> assembler::begin(std::string& out, std::vector<text_span>* ids) {
   cursors_.assign(block_.contents().columns.size(), {});
   programs_.assign(paths_.graph().runs().size(), {});
   skipped_.assign(programs_.size(), 0);
+  skipped_runs_.resize(programs_.size() + 1);
   memory_.clear();
   constant_bytes_ = 0;
   out_ = &out;
@@ -94,12 +95,13 @@ result<> assembler::write(std::span<const std::uint16_t> runs) {
 }
 
 void assembler::skip(std::span<const std::uint16_t> runs) {
-  skipped_runs_.clear();
+  std::size_t different = 0;
   for (const std::uint16_t run : runs) {
-    if (skipped_[run]++ == 0) skipped_runs_.push_back(run);
+    skipped_runs_[different] = run;
+    different += skipped_[run]++ == 0 ? 1 : 0;
   }
   const piece_graph& graph = paths_.graph();
-  for (const std::uint16_t run : skipped_runs_) {
+  for (const std::uint16_t run : std::span(skipped_runs_).first(different)) {
     for (const piece_graph::piece& piece : graph.pieces_of(graph.runs()[run])) {
       if (piece.column != piece_graph::no_column) cursors_[piece.column].next += skipped_[run];
     }

@@ -68,12 +68,15 @@ result<> column_decoder::join_planes(std::uint32_t first_stream, std::uint32_t p
   return {};
 }
 
+result<std::string_view> column_decoder::text_bytes(std::uint32_t column) {
+  const column_layout& l = layout(column);
+  if (has_dictionary(info(column).type) && !l.entries_apart) return l.listed;
+  return block_.stream(l.first_stream);
+}
+
 result<std::span<const dictionary_entry>> column_decoder::dictionary(std::uint32_t column) {
   if (!decoded_[column].dictionary.empty()) return decoded_[column].dictionary;
-  std::string_view listed = layout(column).listed;
-  if (layout(column).entries_apart) {
-    TRY_LET(listed, block_.stream(layout(column).first_stream));
-  }
+  TRY_LET(const std::string_view listed, text_bytes(column));
   const auto entries = block_.memory().take<dictionary_entry>(layout(column).entries);
   bytes_reader in(listed);
   std::uint64_t left = info(column).values;

@@ -23,6 +23,8 @@ class column_decoder {
   result<std::span<const std::string_view>> texts(std::uint32_t column);
   // The stored bytes of all values. REQUIRES: has_hex_digits(type).
   result<std::string_view> hex_bytes(std::uint32_t column);
+  // Bytes among which all values stand. REQUIRES: it has a dictionary, or the type text.
+  result<std::string_view> text_bytes(std::uint32_t column);
 
  private:
   // Each is empty until it is decoded.

@@ -23,12 +23,19 @@ inline std::size_t take_step(std::string_view& steps) {
 
 }  // namespace
 
+result<> line_paths::load_graph() {
+  if (has_graph_) return {};
+  TRY_LET(const std::string_view pieces, block_.stream(pieces_stream));
+  TRY(graph_.parse(pieces, block_.contents()));
+  has_graph_ = true;
+  return {};
+}
+
 result<> line_paths::load() {
   if (loaded_) return {};
-  TRY_LET(const std::string_view pieces, block_.stream(pieces_stream));
+  TRY(load_graph());
   TRY_LET(const std::string_view first_steps, block_.stream(first_steps_stream));
   TRY_LET(const std::string_view other_steps, block_.stream(other_steps_stream));
-  TRY(graph_.parse(pieces, block_.contents()));
   if (!walk(first_steps, other_steps)) return damaged("the steps do not fit the pieces");
   if (!uses_all_values()) return damaged("the lines do not fit the sizes of the columns");
   loaded_ = true;
@@ -124,14 +131,10 @@ void line_paths::occurrences(std::span<const std::uint32_t> wanted, std::vector<
     found_begins_.push_back(static_cast<std::uint32_t>(found_.size()));
   }
   out.resize(count);
-  std::size_t next = 0;
-  for (std::uint32_t line = 0; next < count; ++line) {
-    for (const std::size_t run : runs(line, line + 1)) {
-      for (std::uint32_t i = found_begins_[run]; i < found_begins_[run + 1]; ++i) {
-        out[next++] = {line, found_[i]};
-      }
-    }
-  }
+  occurrence* next = out.data();
+  for_each_use(found_begins_, [&](std::uint32_t line, std::uint32_t i) {
+    *next++ = {line, found_[i]};
+  });
 }
 
 bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
@@ -165,7 +168,10 @@ bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
 
 std::vector<form_piece> line_paths::pieces_of(std::span<const std::uint16_t> path) const {
   static_assert(form_piece::no_column == piece_graph::no_column);
+  std::size_t count = 0;
+  for (const std::uint16_t run : path) count += graph_.runs()[run].pieces.size;
   std::vector<form_piece> pieces;
+  pieces.reserve(count);
   for (const std::uint16_t run : path) {
     for (const piece_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
       pieces.push_back({piece.literal, piece.column});

@@ -2,6 +2,8 @@
 // every column exactly as often as it has values.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -16,15 +18,20 @@ class line_paths {
  public:
   explicit line_paths(open_block& block) : block_(block) {}
   // Call after a block was opened.
-  void reset() { loaded_ = false; }
+  void reset() { has_graph_ = loaded_ = false; }
+  result<> load_graph();
+  const piece_graph& graph() const { return graph_; }
+  // The graph, too. All that follows requires it.
   result<> load();
 
-  // All that follows requires a successful load().
-  const piece_graph& graph() const { return graph_; }
   // The runs of the lines [first, end).
   std::span<const std::uint16_t> runs(std::uint32_t first, std::uint32_t end) const {
     return {path_.data() + line_begins_[first], path_.data() + line_begins_[end]};
   }
+  // For a list in which the items of run r are [begins[r], begins[r + 1]): calls fn(line, item)
+  // for each use of one, in the order of the text.
+  template <class Fn>
+  void for_each_use(std::span<const std::uint32_t> begins, Fn&& fn) const;
   void occurrences(std::span<const std::uint32_t> wanted, std::vector<occurrence>& out);
   bool forms(std::size_t forms_max, line_forms& out) const;
 
@@ -44,6 +51,7 @@ class line_paths {
 
   open_block& block_;
   bool loaded_ = false;
+  bool has_graph_ = false;
   piece_graph graph_;
   std::vector<link> links_;
   std::vector<std::uint16_t> path_;         // may be longer than needed
@@ -54,5 +62,32 @@ class line_paths {
   std::vector<std::uint32_t> found_;         // the wanted columns of each run
   std::vector<std::uint32_t> found_begins_;  // one more than there are runs
 };
+
+// Which run comes next is hard to predict, so those with items are picked without a branch.
+template <class Fn>
+void line_paths::for_each_use(std::span<const std::uint32_t> begins, Fn&& fn) const {
+  std::vector<std::uint8_t> flags(graph_.runs().size());  // 1: it has items; 2: it ends a line
+  for (std::size_t run = 0; run < flags.size(); ++run) {
+    flags[run] = static_cast<std::uint8_t>((begins[run] < begins[run + 1] ? 1 : 0) |
+                                           (graph_.runs()[run].followers.size == 0 ? 2 : 0));
+  }
+  std::array<std::pair<std::uint32_t, std::uint32_t>, 512> picked;
+  std::uint32_t line = 0;
+  for (auto rest = runs(0, block_.contents().lines); !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), picked.size()));
+    rest = rest.subspan(some.size());
+    std::size_t count = 0;
+    for (const std::uint16_t run : some) {
+      const unsigned is = flags[run];
+      picked[count] = {line, run};
+      count += is & 1;
+      line += is >> 1;
+    }
+    for (const auto& [in_line, run] : std::span(picked).first(count)) {
+      const std::uint32_t end = begins[run + 1];
+      for (std::uint32_t item = begins[run]; item < end; ++item) fn(in_line, item);
+    }
+  }
+}
 
 }  // namespace oklog::columns

@@ -7,6 +7,7 @@
 #include "columns/id_search.h"
 #include "columns/line_paths.h"
 #include "columns/open_block.h"
+#include "columns/word_search.h"
 #include "oklog/base/assert.h"
 
 namespace oklog::columns {
@@ -73,6 +74,18 @@ result<> reader::lines_with_id_part(std::string_view part, std::vector<std::uint
   }
   std::sort(out.begin(), out.end());
   out.erase(std::unique(out.begin(), out.end()), out.end());
+  return {};
+}
+
+result<> reader::find_word(const word_finder& word, std::vector<word_mark>& out) {
+  static_assert(word_finder::spelled_bytes_max <= word_overlap::bytes_max);
+  if (word.size() <= word_overlap::bytes_max) {
+    return word_search(state_->block, state_->decoder, state_->paths, word).find(out);
+  }
+  const byte_finder& whole = word.first();
+  TRY(find_word(word_finder({whole.needle().substr(0, word_overlap::bytes_max)}, whole.folds()),
+                out));
+  std::ranges::replace(out, word_mark::yes, word_mark::maybe);
   return {};
 }
 

@@ -104,6 +104,9 @@ class thorough_reader {
   void read_columns() {
     std::vector<std::uint32_t> lines;
     (void)block_.lines_with_id_part("a1", lines);
+    std::vector<columns::word_mark> marks;
+    for (const char* word : {"e", "1\",\""})
+      (void)block_.find_word(word_finder({word}, true), marks);
     (void)block_.optional_bytes(1);
     for (std::uint32_t i = 0; i < std::min<std::size_t>(block_.columns().size(), 32); ++i) {
       const columns::column_info& column = block_.columns()[i];

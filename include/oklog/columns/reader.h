@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/find_bytes.h"
 #include "oklog/base/result.h"
 #include "oklog/columns/byte_source.h"
 #include "oklog/columns/column.h"
@@ -18,6 +19,10 @@
 namespace oklog::columns {
 
 struct line_forms;
+
+// Whether a line has a word. Only its text can tell for a word of more than 63 bytes, and where one
+// with several spellings crosses the end of a value.
+enum class word_mark : std::uint8_t { no, maybe, yes };
 
 // For one thread at a time; keeps its buffers. It trusts nothing that it reads. Errors: corruption;
 // invalid for a newer version.
@@ -44,6 +49,9 @@ class reader {
   result<> some_lines(std::span<const std::uint32_t> numbers, std::string& out);
   // Replaces `out` by the lines in which an id contains `part`, ascending. Ids are in lower case.
   result<> lines_with_id_part(std::string_view part, std::vector<std::uint32_t>& out);
+  // Replaces `out` by a mark for each line; it may be empty if all are no. REQUIRES: the word is
+  // not empty.
+  result<> find_word(const word_finder& word, std::vector<word_mark>& out);
 
   // Below, a `column` is an index into this list. All views are valid until the next open(), and
   // values are as written in the text. store/scan/columns/column_field.h reads them as fields.
