@@ -91,18 +91,16 @@ void value_rule::add(const value_rule& other) {
   }
 }
 
-// Words are compared in lower case even if their case matters, which only keeps a few more values.
+// Words are compared in any case even if their case matters, which only keeps a few more values.
 value_judge::value_judge(const line_reading& reading)
     : names_(reading), any_case_(reading.any_case) {
   words_.reserve(reading.words.size());
-  for (const std::string& word : reading.words) words_.emplace_back(fold_ascii(word));
+  for (const std::string& word : reading.words) words_.emplace_back(word_finder({word}, true));
 }
 
 void value_judge::add_crossings(value_rule& rule, const value_neighbours& beside) const {
-  const std::string before = fold_ascii(beside.before);
-  const std::string after = fold_ascii(beside.after);
   for (std::size_t i = 0; i < words_.size(); ++i) {
-    rule.crossings[i] = words_[i].crossings({before, after, beside.begins_line, beside.ends_line});
+    rule.crossings[i] = words_[i].crossings(beside);
   }
 }
 
@@ -140,17 +138,13 @@ value_use value_judge::judge(const value_rule& rule, std::string_view value, std
   if (rule.is_number && (value.size() > number_bytes_max || !is_plain_decimal(value))) {
     return value_use::keep;
   }
-  if (words_.empty()) return value_use::replace;
-  folded_.resize(value.size());
-  std::ranges::transform(value, folded_.begin(), [](char c) { return fold_ascii(c); });
   for (std::size_t i = 0; i < words_.size(); ++i) {
-    if (words_[i].touches(rule.crossings[i], folded_)) return value_use::keep;
+    if (words_[i].touches(rule.crossings[i], value)) return value_use::keep;
   }
   return value_use::replace;
 }
 
 bool value_judge::are_alike(const value_rule& rule, const value_range& range) const {
-  byte_set folded;
   for (std::size_t byte = 0; byte < range.bytes.size(); ++byte) {
     if (!range.bytes[byte]) continue;
     const auto c = static_cast<char>(byte);
@@ -159,12 +153,11 @@ bool value_judge::are_alike(const value_rule& rule, const value_range& range) co
               : !is_visible_ascii(c) || c == '"' || c == '\\' || c == '=') {
       return false;
     }
-    folded.set(static_cast<unsigned char>(fold_ascii(c)));
   }
   if ((rule.must_be & form_json_literal) != 0 && !range.plain_numbers) return false;
   if (rule.matters) return true;
   for (std::size_t i = 0; i < words_.size(); ++i) {
-    if (words_[i].may_touch(rule.crossings[i], folded)) return false;
+    if (words_[i].may_touch(rule.crossings[i], range.bytes)) return false;
   }
   return !rule.is_number || range.plain_numbers;
 }

@@ -10,11 +10,14 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/columns/word_overlap.h"
 #include "oklog/query/line_reading.h"
 #include "store/scan/series/read_names.h"
-#include "store/scan/series/word_overlap.h"
 
 namespace oklog {
+
+using columns::byte_set;
+using columns::value_neighbours;
 
 enum class value_use : std::uint8_t {
   replace,     // the outline has a digit in its place
@@ -35,7 +38,7 @@ struct value_rule {
   bool matters = false;    // it may be in a label that the question reads
   bool is_number = false;  // it may be the sample's value, and is replaced if it is a plain decimal
   value_forms must_be = 0;
-  std::array<word_crossings, read_words_max> crossings = {};
+  std::array<columns::word_crossings, read_words_max> crossings = {};
 
   // Makes it a rule for both places.
   void add(const value_rule& other);
@@ -76,9 +79,8 @@ class value_judge {
   bool has_forms(value_forms forms, std::string_view value, std::uint8_t kinds) const;
 
   read_names names_;
-  std::vector<word_overlap> words_;
+  std::vector<columns::word_overlap> words_;
   bool any_case_;
-  std::string folded_;
 };
 
 // Whether a line that begins with this text certainly is no JSON.
