@@ -3,9 +3,11 @@
 
 #include "columns/lines.h"
 #include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
 #include "oklog/columns/encoder.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/histogram.h"
+#include "oklog/query/pattern_list.h"
 #include "oklog/query/search.h"
 #include "oklog/segment/summaries.h"
 #include "oklog/store/context.h"
@@ -86,6 +88,7 @@ struct question_for_twins {
   std::size_t memory = scan_pending_bytes_max;
   erased_ptr erased = {};
   std::optional<histogram_axis> axis = {};  // in place of equal spans
+  bool patterns = false;
 };
 
 answered answer_with_context(const query& q, const std::vector<block_ref>& blocks) {
@@ -111,8 +114,9 @@ answered ask_blocks(const question_for_twins& asked, const std::vector<block_ref
   if (q.context.wanted()) return answer_with_context(q, blocks);
   if (asked.spans == 0) return answer(scan(q, blocks, memory_of(asked.memory)));
   q.labels = true;
-  const auto question = count_question::make(asked.by, q.extracted, asked.calc);
+  auto question = count_question::make(asked.by, q.extracted, asked.calc);
   REQUIRE(question);
+  if (asked.patterns) *question = {std::make_shared<const grouping>(grouping::by_shapes())};
   const auto axis = asked.axis.value_or(
       histogram_axis::over(ulid::lowest(1000), ulid::highest(1900), asked.spans));
   scan s(q, blocks, time_histogram(axis, *question), memory_of(asked.memory));
@@ -200,7 +204,46 @@ class question_maker {
     return asked;
   }
 
+  // Asks for parts of lines, in all the ways that there are.
+  question_for_twins make_with_words() {
+    question_for_twins asked = make();
+    parameters& p = asked.params;
+    const bool with_conditions = random_.chance(1, 4);
+    std::erase_if(p, [&](const auto& one) {
+      return one.first == "q" || one.first == "search" ||
+             (one.first == "where" && !with_conditions);
+    });
+    if (random_.chance(1, 2)) {
+      std::string text = pick({"", "", "-"}) + phrase();
+      if (random_.chance(1, 2))
+        text.append(pick({" OR ", " ", " OR -"}))
+            .append(random_.chance(1, 2) ? phrase() : search_term_text());
+      if (parse_search(text)) p.emplace_back("search", text);
+      return asked;
+    }
+    const bool regex = random_.chance(1, 4);
+    if (regex) p.emplace_back("regex", "1");
+    for (const char* name : {"q", "q", "and", "not"}) {
+      if (random_.chance(1, 2))
+        p.emplace_back(name, regex ? escape_regex(part_of_a_line()) + "\\w" : part_of_a_line());
+    }
+    return asked;
+  }
+
  private:
+  std::string part_of_a_line() {
+    const std::string& line = any_row().text;
+    const std::size_t size = 1 + random_.below(14);
+    const std::string part = line.substr(random_.below(line.size() + 1), size);
+    return part.empty() || !valid_utf8(part) ? "ZOË" : part;
+  }
+  std::string phrase() {
+    if (random_.chance(1, 4)) return pick({"ZOË", "😀", "e*or", "/5\\d2/", R"("\"level\":")"});
+    std::string out = "\"";
+    for (const char c : part_of_a_line()) out.append(c == '"' || c == '\\' ? "\\" : "") += c;
+    return out + '"';
+  }
+
   std::string pick(const std::vector<std::string>& from) {
     return from[random_.below(from.size())];
   }
@@ -273,6 +316,11 @@ std::string describe(const question_for_twins& asked) {
   return text;
 }
 
+void give_empty_cache(const filed& in) {
+  in.blocks.front().file->texts =
+      std::make_unique<file_texts>(std::make_shared<text_cache>(10'000'000));
+}
+
 std::uint64_t stored_bytes(const filed& in) {
   return in.file->bytes_.size();
 }
@@ -335,6 +383,42 @@ TEST_CASE("columns: random questions get the answers that the text gives", "[sto
   CHECK(questions == 2400);
   CHECK(with_matches > questions / 2);
   CHECK(spared_text > questions / 4);
+}
+
+TEST_CASE("columns: words and patterns get the answers that the text gives", "[store]") {
+  prng random(54);
+  std::size_t with_matches = 0;
+  for (std::size_t round = 0; round < 48; ++round) {
+    const twin_files twins = random_twins(
+        random, round % 3 == 0 ? test::structured_styles[round / 3 % 8] : line_style::hostile);
+    question_maker maker(random, twins.rows);
+    for (int i = 0; i < 30 && twins.columnar > 0; ++i) {
+      question_for_twins asked =
+          i == 0 ? question_for_twins{{}, {}, {}, 5} : maker.make_with_words();
+      asked.patterns = i % 4 == 0;
+      INFO("round " << round << ", " << i << ": " << describe(asked));
+      const answered by_text = ask_blocks(asked, twins.text.blocks);
+      give_empty_cache(twins.columns);
+      for (int again = 0; again < 2; ++again)
+        REQUIRE(ask_blocks(asked, twins.columns.blocks).text == by_text.text);
+      with_matches += by_text.stats.records_matched > 0 ? 1 : 0;
+    }
+  }
+  CHECK(with_matches > 500);
+}
+
+TEST_CASE("columns: a repeated search for a word reads only the heads of blocks", "[store]") {
+  const twin_files twins = json_blocks(2, 100'000);
+  give_empty_cache(twins.columns);
+  std::uint64_t heads = 0;
+  for (const block_ref& ref : twins.columns.blocks) heads += ref.header_frame_bytes;
+  for (const parameters& params : std::vector<parameters>{
+           {{"q", "Declined"}}, {{"q", "Declined"}, {"i", "1"}}, {{"q", "refreshed"}}}) {
+    CHECK(ask_blocks({params}, twins.columns.blocks).stats.bytes_read > heads);
+    const answered again = ask_blocks({params}, twins.columns.blocks);
+    CHECK(again.stats.bytes_read <= heads);
+    CHECK(again.text == ask_blocks({params}, twins.text.blocks).text);
+  }
 }
 
 TEST_CASE("columns: units, lists, long integers and combined fields count as in the text",
@@ -429,7 +513,9 @@ TEST_CASE("columns: only the lines that are shown are assembled", "[store]") {
   CHECK(within(assembled({{"where", "duration_ms>990"}}), 12'000));
   CHECK(within(assembled({{"order", "desc"}, {"limit", "10"}}), 5000));
   CHECK(within(assembled({{"from", format(wanted.id)}, {"to", format(wanted.id)}}), 250));
-  CHECK(assembled({{"q", part}}) >= 600'000);
+  CHECK(within(assembled({{"q", part}}), 250));
+  CHECK(within(assembled({{"q", "declined"}, {"limit", "10"}}), 5000));
+  CHECK(assembled({{"search", "DECLINED OR u77"}, {"count", "1"}}) == 0);
   for (block_ref& ref : twins.columns.blocks) {
     ref.id_parts = std::make_shared<const std::vector<std::string>>(1, part);
   }

@@ -23,6 +23,7 @@
 namespace oklog {
 
 class entry_list;
+struct word_formula;
 
 inline constexpr std::size_t patterns_max = 100;
 inline constexpr std::size_t pattern_bytes_max = 64 * 1024;  // of all patterns together
@@ -83,6 +84,8 @@ class matcher {
 
   // Of any batch, with record numbers. Appends, ascending.
   void find(const batch& records, std::vector<text_hit>& out) const;
+
+  word_formula formula() const;
 
   const std::vector<std::string>& patterns() const { return patterns_; }
   const match_options& options() const { return options_; }

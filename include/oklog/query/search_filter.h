@@ -38,6 +38,8 @@ class search_filter {
   const field_condition* condition(std::size_t test) const;
   // What a block must contain for a text to be in it. Null for a condition.
   const needed* needed_by_text(std::size_t test) const;
+  // Of a text; that of a condition has no words.
+  word_formula formula(std::size_t test) const;
 
   // `labels` is null if they are unknown.
   search_state by_labels(const label_set* labels) const;

@@ -34,6 +34,17 @@ std::string shown_shape(std::string_view shape, std::string_view between = " ←
 // The same with "[error] " in front, unless the level is below warn or a word of the shape.
 std::string shown_shape_with_level(std::string_view shape);
 
+// For readers that have the values of a line, but not its text.
+// Whether a text under this key of JSON can be the line's message.
+bool names_message(std::string_view key);
+// "err", "exception.type", "errorMessage", "stack_trace"; but not "error_count".
+bool names_failure(std::string_view name);
+// The message in a member of JSON or in a quoted pair of logfmt, or the path of a request.
+enum class shaped_part : std::uint8_t { member, pair, path };
+// Parts with equal shapes give equal shapes to lines that are otherwise alike. Nothing if that
+// cannot be promised. Valid until the thread's next call. REQUIRES: a path begins with a slash.
+std::optional<std::string_view> shape_of_part(shaped_part part, std::string_view written);
+
 // One bit for each of the first 64 words of a shape.
 using word_bits = std::uint64_t;
 

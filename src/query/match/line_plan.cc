@@ -225,6 +225,16 @@ bool line_plan::matches(std::string_view record) const {
   return proposed && ask.match(record);
 }
 
+word_formula line_plan::formula() const {
+  if (!finders_suffice) return {};
+  word_formula any{word_formula::kind::any};
+  for (const line_finder& f : finders) {
+    const word_formula word = word_formula::of(f.bytes);
+    any.children.push_back(f.exact ? word : word_formula::only_if(word));
+  }
+  return any;
+}
+
 int line_plan::commonness() const {
   if (!finders_suffice || finders.empty()) return std::numeric_limits<int>::max();
   int most = std::numeric_limits<int>::min();

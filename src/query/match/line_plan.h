@@ -8,6 +8,7 @@
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/query/matcher.h"
+#include "oklog/query/word_formula.h"
 #include "query/match/regexes.h"
 
 namespace oklog {
@@ -33,6 +34,7 @@ struct line_plan {
   std::vector<line_finder> odd_ends;
 
   bool matches(std::string_view record) const;
+  word_formula formula() const;
   // How much of a text the search for it proposes, roughly: for choosing among several.
   int commonness() const;
 };

@@ -137,6 +137,18 @@ bool matcher::patterns_hold(std::string_view record) const {
   return plan_->first.matches(record) == (asks_ == asks::found) && plan_->others_hold(record);
 }
 
+word_formula matcher::formula() const {
+  if (asks_ == asks::too_much) return {word_formula::kind::any};
+  std::vector<word_formula> all;
+  all.reserve(plan_->also.size() + 3);
+  if (asks_ == asks::found) all.push_back(plan_->first.formula());
+  if (asks_ == asks::not_found) all.push_back(word_formula::opposite(plan_->first.formula()));
+  for (const line_plan& p : plan_->also) all.push_back(p.formula());
+  for (const line_plan& p : plan_->never) all.push_back(word_formula::opposite(p.formula()));
+  if (options_.list) all.emplace_back();
+  return {word_formula::kind::all, std::move(all)};
+}
+
 // fn(from, at, end): a line where what is searched for is; it begins at or behind `from`, byte `at`
 // and the line feed `end` are in it. REQUIRES: something is searched for.
 template <class Fn>

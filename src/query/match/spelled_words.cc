@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/utf8.h"
+#include "oklog/query/word_formula.h"
 #include "query/fields/field_escapes.h"
 #include "query/match/json_escapes.h"
 #include "query/match/simple_case.h"
@@ -103,6 +104,16 @@ bool spelled_words::occur_in(std::string_view line) const {
   if (words_.matches(line)) return true;
   return traces_ && line.find('\\') != line.npos && traces_->matches(line) &&
          matches_unescaped(words_, line);
+}
+
+word_formula spelled_words::formula() const {
+  if (!traces_) return words_.formula();
+  static const word_finder any_escape({"\\"}, false);
+  static const word_finder code({"\\u"}, false);
+  const bool letters = std::ranges::any_of(words_.patterns(), has_escape_letter);
+  const word_formula escaped{word_formula::kind::all,
+                             {word_formula::of(letters ? any_escape : code), traces_->formula()}};
+  return {word_formula::kind::any, {words_.formula(), word_formula::only_if(escaped)}};
 }
 
 std::vector<std::string> spelled_words::clues() const {

@@ -19,6 +19,7 @@ class spelled_words {
   static result<spelled_words> make(std::vector<std::string> words, const match_options& options);
 
   bool occur_in(std::string_view line) const;
+  word_formula formula() const;
   // What a block has in every spelling (rule K22).
   needed needed_in_block() const { return needed::of(traces_ ? *traces_ : words_); }
   // Texts of which each such line has one verbatim. Empty if any line may match.

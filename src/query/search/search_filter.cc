@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "oklog/query/spellings.h"
+#include "oklog/query/word_formula.h"
 #include "query/match/spelled_words.h"
 #include "query/search/syntax.h"
 
@@ -254,6 +255,12 @@ const field_condition* search_filter::condition(std::size_t test) const {
 
 const needed* search_filter::needed_by_text(std::size_t test) const {
   return tests_[test].literals ? &*tests_[test].literals : nullptr;
+}
+
+word_formula search_filter::formula(std::size_t test) const {
+  const one_test& one = tests_[test];
+  if (!one.spelled) return one.regex ? one.regex->formula() : word_formula();
+  return one.regex ? word_formula::only_if(one.spelled->formula()) : one.spelled->formula();
 }
 
 search_state search_filter::by_labels(const label_set* labels) const {

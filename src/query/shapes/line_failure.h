@@ -5,6 +5,7 @@
 
 #include "oklog/query/field_texts.h"
 #include "oklog/query/json_object.h"
+#include "oklog/query/shape.h"
 
 namespace oklog {
 
@@ -24,8 +25,5 @@ line_failure failure_in_members(const json_object& json, field_texts& texts);
 line_failure failure_in_pairs(std::string_view text, field_texts& texts);
 // In the lines after the first.
 line_failure failure_below(std::string_view message);
-
-// "err", "exception.type", "errorMessage", "stack_trace"; but not "error_count".
-bool names_failure(std::string_view name);
 
 }  // namespace oklog

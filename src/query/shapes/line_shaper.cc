@@ -72,6 +72,28 @@ std::string_view line_shaper::old_shape(std::string_view text) {
   return out_.shape();
 }
 
+std::optional<std::string_view> line_shaper::part_shape(shaped_part part,
+                                                        std::string_view written) {
+  begin(false);
+  if (part == shaped_part::path) {
+    access_line request;
+    request.path = written;
+    add_request(request);
+  } else if (part == shaped_part::pair) {
+    add_text(texts_.decoded(written));
+  } else {
+    add_message(texts_.decoded(written), 0);
+  }
+  if (out_.full() || !failure_.empty() || written.empty()) return std::nullopt;
+  if (is_bare_template(written)) out_.begin_failure();  // as a mark: it ranks below other messages
+  return out_.shape();
+}
+
+std::optional<std::string_view> shape_of_part(shaped_part part, std::string_view written) {
+  thread_local line_shaper shaper;
+  return shaper.part_shape(part, written);
+}
+
 void line_shaper::begin(bool old_rules) {
   old_rules_ = old_rules;
   out_.clear(old_rules);

@@ -1,4 +1,5 @@
 // Finds the message of a line and what went wrong, whatever its format, and makes a shape of them.
+// store/scan/columns/shape_plan.cc must know each value that it reads.
 #pragma once
 
 #include <string_view>
@@ -18,6 +19,8 @@ class line_shaper {
   std::string_view shape(std::string_view text, const field_line& parsed, line_level level);
   // By old_shape_rules: the message alone, which is found in fewer places.
   std::string_view old_shape(std::string_view text);
+  // See shape_of_part().
+  std::optional<std::string_view> part_shape(shaped_part part, std::string_view written);
 
  private:
   void begin(bool old_rules);

@@ -36,11 +36,6 @@ constexpr word_table message_names(std::array{
   return other ? nested_rank_max : no_message_rank;
 }
 
-// "{Message}" says nothing.
-bool is_bare_template(std::string_view text) {
-  return text.starts_with('{') && text.find('}') == text.size() - 1;
-}
-
 struct ranked_message {
   int rank = no_message_rank;
   std::string_view text;
@@ -73,6 +68,10 @@ ranked_message best_message(const json_object& json, std::size_t begin, std::siz
 }
 
 }  // namespace
+
+bool names_message(std::string_view key) {
+  return rank_of_message_name(key) != no_message_rank;
+}
 
 std::optional<std::string_view> message_member(const json_object& json) {
   const std::string_view text = best_message(json, 0, json.end(), 0).text;

@@ -1,11 +1,11 @@
 #include "store/scan/block_shapes.h"
 
 #include <algorithm>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include "oklog/query/shape_table.h"
-#include "oklog/query/value_dictionary.h"
 
 namespace oklog {
 namespace {
@@ -19,35 +19,41 @@ bool is_open(where_clause::condition_bits open, std::size_t number) {
 
 }  // namespace
 
-std::string block_shapes::encode(const batch& records) {
-  field_reader reader;
-  value_dictionary keys;
-  std::vector<std::string_view> last_lines;
-  std::string key;
-  std::string lines;
-  records.for_each([&](const record_view& r) {
-    const line_shape shape = reader.shape(r.text);
-    const bool unknown = shape.level == line_level::none && r.text.find("level") != r.text.npos;
-    key = shape.text;
-    put_int(key, unknown ? unknown_level_name : static_cast<std::uint8_t>(shape.level));
-    const std::uint32_t number = keys.add(key);
-    last_lines.resize(keys.size());
-    last_lines[number] = r.text;
-    put_varint(lines, number);
-  });
+std::uint32_t block_shapes::encoder::kind_of(std::string_view line, bool for_others) {
+  const line_shape shape = reader_.shape(line);
+  const bool unknown =
+      shape.level == line_level::none && (for_others || line.find("level") != line.npos);
+  key_ = shape.text;
+  put_int(key_, unknown ? unknown_level_name : static_cast<std::uint8_t>(shape.level));
+  const std::uint32_t number = keys_.add(key_);
+  last_lines_.resize(keys_.size());
+  last_lines_[number] = line;
+  return number + 1;
+}
+
+std::string block_shapes::encoder::finish(std::span<const std::uint32_t> kinds) const {
   std::string out;
-  put_varint(out, keys.size());
-  for (std::uint32_t i = 0; i < keys.size(); ++i) {
-    put_text(out, keys[i]);
-    put_text(out, cut_value(last_lines[i], example_bytes_max));
+  put_varint(out, keys_.size());
+  for (std::uint32_t i = 0; i < keys_.size(); ++i) {
+    put_text(out, keys_[i]);
+    put_text(out, cut_value(last_lines_[i], example_bytes_max));
   }
-  out.append(lines).shrink_to_fit();
+  for (const std::uint32_t number : kinds) put_varint(out, number);
+  out.shrink_to_fit();
   return out;
 }
 
+std::string block_shapes::encode(const batch& records) {
+  encoder shapes;
+  std::vector<std::uint32_t> kinds;
+  records.for_each([&](const record_view& r) { kinds.push_back(shapes.kind_of(r.text, false)); });
+  return shapes.finish(kinds);
+}
+
 block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
-  kinds_.resize(lines_.take_varint());
-  for (kind& k : kinds_) {
+  kinds_.resize(lines_.take_varint() + 1);
+  kinds_.front().wanted = false;
+  for (kind& k : std::span(kinds_).subspan(1)) {
     k.shape.text = lines_.take(lines_.take_varint() - 1);
     const auto level = lines_.take_int<std::uint8_t>();
     k.may_name_level = level == unknown_level_name;
@@ -105,8 +111,12 @@ std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_r
   const histogram_axis& axis = counts.axis();
   const bool labelled = labels != nullptr && counts.shapes() != nullptr;
   std::unordered_map<std::uint64_t, std::optional<line_level>> stream_levels;
-  const auto level_of = [&](std::uint64_t stream) {
-    const auto [at, fresh] = stream_levels.try_emplace(stream);
+  auto at = stream_levels.end();
+  const auto level_of = [&](std::uint64_t stream) -> std::optional<line_level> {
+    if (!labelled) return std::nullopt;
+    if (at != stream_levels.end() && at->first == stream) return at->second;
+    bool fresh = false;
+    std::tie(at, fresh) = stream_levels.try_emplace(stream);
     const labels_ptr* const known = fresh ? labels->find(stream) : nullptr;
     if (known != nullptr) at->second = counts.level_of_stream({topic, known->get()});
     return at->second;
@@ -117,12 +127,13 @@ std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_r
     if (const std::uint32_t next = axis.bucket_of(run.ms); next != span) {
       lines += flush(topic, std::exchange(span, next), counts);
     }
-    note_run(run, labelled ? level_of(run.stream) : std::nullopt);
+    note_run(run, level_of);
   }
   return lines + flush(topic, span, counts);
 }
 
-void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stream) {
+template <class LevelOf>
+void block_shapes::note_run(const id_run& run, const LevelOf& level_of_stream) {
   for (std::uint32_t i = 0; i < run.count; ++i) {
     kind& k = kinds_[lines_.take_varint()];
     const bool erased = !erased_.empty() && erased_.front().number == next_line_;
@@ -131,7 +142,7 @@ void block_shapes::note_run(const id_run& run, std::optional<line_level> of_stre
     if (erased || !k.wanted) continue;
     k.last = ulid::make(run.ms, run.stream, run.seq + i);
     if (k.lines++ == 0) k.first = k.last;
-    k.level = std::max(k.level, of_stream.value_or(k.shape.level));
+    k.level = std::max(k.level, level_of_stream(run.stream).value_or(k.shape.level));
   }
 }
 

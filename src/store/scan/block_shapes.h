@@ -11,6 +11,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/query/histogram.h"
+#include "oklog/query/value_dictionary.h"
 #include "oklog/query/where.h"
 #include "oklog/record/batch.h"
 #include "oklog/segment/erased_memo.h"
@@ -19,8 +20,23 @@ namespace oklog {
 
 class block_shapes {
  public:
+  class encoder {
+   public:
+    // Kinds are numbered from 1. The last line of each is its example, and must outlive this.
+    // `for_others`: it stands for lines with other texts, too.
+    std::uint32_t kind_of(std::string_view line, bool for_others);
+    // With the kind of each line of the block; 0 leaves one out.
+    std::string finish(std::span<const std::uint32_t> kinds) const;
+
+   private:
+    field_reader reader_;
+    value_dictionary keys_;
+    std::vector<std::string_view> last_lines_;
+    std::string key_;
+  };
+
   static std::string encode(const batch& records);
-  // REQUIRES: `encoded` came from encode(), and outlives this.
+  // REQUIRES: `encoded` came from one of these, and outlives this.
   explicit block_shapes(std::string_view encoded);
 
   // Whether shape and level are all that these conditions ask about.
@@ -51,7 +67,8 @@ class block_shapes {
     line_level level = line_level::none;
   };
 
-  void note_run(const id_run& run, std::optional<line_level> of_stream);
+  template <class LevelOf>
+  void note_run(const id_run& run, const LevelOf& level_of_stream);
   std::uint64_t flush(std::string_view topic, std::uint32_t span, time_histogram& counts);
 
   std::vector<kind> kinds_;

@@ -12,20 +12,31 @@ column_search& column_search::of_this_thread() {
 }
 
 result<line_selection> column_search::select(const block_ref& ref, const block_columns& ids,
-                                             const block_choice& choice, const where_clause& where,
+                                             const block_choice& choice, const query& q,
                                              const key_range& wanted, const erased_lines& erased) {
-  return selector_.select(block_, ref, ids.runs, choice, where, wanted, erased);
+  by_words_ = !q.match->everything() || q.where.search() != nullptr;
+  return selector_.select(block_, ref, ids.runs, choice, q, wanted, erased);
 }
 
 result<std::string_view> column_search::assemble(std::span<const std::uint32_t> lines,
                                                  std::span<const std::uint32_t> unknown) {
   assembled_.resize(lines.size() + unknown.size());
   std::ranges::merge(lines, unknown, assembled_.begin());
+  const block_ref& ref = block_.ref();
+  file_texts* const cache = by_words_ ? ref.file->texts.get() : nullptr;
+  std::string question = "lines";
+  if (cache != nullptr) {
+    question.append(reinterpret_cast<const char*>(assembled_.data()),
+                    std::span(assembled_).size_bytes());
+    cached_ = cache->find_answer(ref.offset, question);
+    if (cached_) return std::string_view(cached_->text);
+  }
   TRY_LET(columns::reader* const reader, block_.open());
   TRY(reader->some_lines(assembled_, text_));
   if (count_line_feeds(text_) != assembled_.size() || !text_.ends_with('\n')) {
     return fail(errc::corruption, "a block's number of lines differs from its number of records");
   }
+  if (cache != nullptr) cache->keep_answer(ref.offset, question, text_);
   return std::string_view(text_);
 }
 

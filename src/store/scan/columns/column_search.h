@@ -21,11 +21,12 @@ class column_search {
 
   // See line_selector. REQUIRES: block() uses `ref`.
   result<line_selection> select(const block_ref& ref, const block_columns& ids,
-                                const block_choice& choice, const where_clause& where,
-                                const key_range& wanted, const erased_lines& erased);
+                                const block_choice& choice, const query& q, const key_range& wanted,
+                                const erased_lines& erased);
   columnar_block& block() { return block_; }
 
-  // Assembles these lines, and those of unknown labels, which the selection has.
+  // Assembles these lines, and those of unknown labels, which the selection has. Those of a search
+  // for words stay in the file's cache, in place of the whole text.
   result<std::string_view> assemble(std::span<const std::uint32_t> lines,
                                     std::span<const std::uint32_t> unknown);
   // For hits that are numbered within the assembled text: gives them their numbers in the block.
@@ -36,6 +37,8 @@ class column_search {
   line_selector selector_;
   std::vector<std::uint32_t> assembled_;
   std::string text_;
+  bool by_words_ = false;                     // the query has some
+  std::shared_ptr<const block_text> cached_;  // in place of text_
 };
 
 }  // namespace oklog

@@ -19,6 +19,7 @@ class columnar_block final : private columns::byte_source {
     opened_ = false;
   }
   bool uses(const block_ref& ref) const { return ref_ == &ref; }
+  const block_ref& ref() const { return *ref_; }
 
   // Reads the directory on the first call. Errors: io, corruption, invalid (a newer format).
   result<columns::reader*> open();

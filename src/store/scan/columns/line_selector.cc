@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "oklog/query/search_filter.h"
+#include "store/scan/columns/column_words.h"
 
 namespace oklog {
 namespace {
@@ -39,10 +40,6 @@ void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
   }
 }
 
-line_verdict opposite_verdict(line_verdict v) {
-  return static_cast<line_verdict>(static_cast<int>(line_verdict::yes) - static_cast<int>(v));
-}
-
 // `condition` is null for a test of the text.
 bool has_columns_for(const field_condition* condition, const label_set* labels) {
   return condition != nullptr && condition->name().asks_text() &&
@@ -67,8 +64,9 @@ bool needs_text(const field_name& name, const label_set* labels) {
 
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
                                              const std::vector<id_run>& runs,
-                                             const block_choice& choice, const where_clause& where,
+                                             const block_choice& choice, const query& q,
                                              const key_range& ids, const erased_lines& erased) {
+  const where_clause& where = q.where;
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
   choose_runs(runs, choice);
@@ -79,11 +77,14 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   }
   line_selection found;
   for (std::size_t i = 0; i < where.size() && !open_.empty(); ++i) {
-    if (!has(line_verdict::yes) && !has(line_verdict::unknown)) break;
+    if (!has_any()) break;
     TRY_LET(const bool tested, keep_meeting(block, where, i));
     found.exact = found.exact && tested;
   }
-  if (where.search() != nullptr && (has(line_verdict::yes) || has(line_verdict::unknown))) {
+  if (!q.match->everything() && has_any()) {
+    TRY_LET(found.matched, keep_matching(block, *q.match));
+  }
+  if (where.search() != nullptr && has_any()) {
     TRY_LET(const bool tested, keep_searched(block, *where.search()));
     found.exact = found.exact && tested;
   }
@@ -180,23 +181,56 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
   return all_tested;
 }
 
+// Returns false if some of the remaining lines may not match.
+result<bool> line_selector::keep_matching(columnar_block& block, const matcher& match) {
+  if (block.ref().id_parts) return false;  // these have left very few
+  TRY_LET(std::vector<line_verdict> found, judge_words(block, match.formula()));
+  const auto unless_no = [](auto own, auto other) { return other == 0 ? other : own; };
+  change_verdicts(verdicts_, found.data(), unless_no);
+  change_verdicts(found, verdicts_.data(), unless_no);
+  return !has_verdict(found, line_verdict::unknown);
+}
+
+// Fills by_words_, and returns the tests that their words decide for every line.
+result<test_bits> line_selector::judge_texts(columnar_block& block, const search_filter& search) {
+  by_words_.assign(search.size(), {});
+  test_bits decided = 0;
+  for (std::size_t test = 0; test < search.size(); ++test) {
+    const auto asks = [&](const open_lines& l) { return l.searched && !l.tests.decides(test); };
+    const word_formula formula = search.formula(test);
+    if (!formula.has_words() || std::ranges::none_of(open_, asks)) continue;
+    TRY_LET(by_words_[test], judge_words(block, formula));
+    if (!has_verdict(by_words_[test], line_verdict::unknown)) decided |= test_bits{1} << test;
+  }
+  return decided;
+}
+
 // Returns false if some lines can only be tested on their text. Tests that need the text count as
 // unknown, so the columns may still rule lines out.
 result<bool> line_selector::keep_searched(columnar_block& block, const search_filter& search) {
+  for (open_lines& some : open_) some.searched = search.holds(some.tests) == truth::unknown;
+  TRY_LET(const test_bits decided, judge_texts(block, search));
+  test_bits judged = 0;
+  bool asks_fields = false;
+  for (std::size_t test = 0; test < search.size(); ++test) {
+    if (!by_words_[test].empty()) judged |= test_bits{1} << test;
+    asks_fields = asks_fields || search.condition(test) != nullptr;
+  }
   bool all_tested = true;
   bool pays = false;
-  for (open_lines& some : open_) {
-    some.searched = search.holds(some.tests) == truth::unknown;
+  for (const open_lines& some : open_) {
     if (!some.searched) continue;
-    const test_bits skipped = tests_needing_text(search, some.tests, some.labels);
+    const test_bits skipped = tests_needing_text(search, some.tests, some.labels) & ~decided;
     all_tested = all_tested && skipped == 0;
-    pays = pays || skipped == 0 || search.can_fail(some.tests, skipped);
+    pays = pays || skipped == 0 || search.can_fail(some.tests, skipped & ~judged);
   }
   if (!pays) return all_tested;
-  TRY_LET(columns::reader* const reader, block.open_fields());
-  if (reader == nullptr) return false;
+  if (asks_fields) {
+    TRY_LET(const columns::reader* const reader, block.open_fields());
+    if (reader == nullptr) return false;
+  }
   std::vector<line_verdict> found;
-  TRY(judge(*reader, search, search.root(), found));
+  TRY(judge(block, search, search.root(), found));
   for (const open_lines& some : open_) {
     for (std::uint32_t line = some.begin; some.searched && line < some.end; ++line) {
       if (all_tested || found[line] == line_verdict::no) {
@@ -208,7 +242,7 @@ result<bool> line_selector::keep_searched(columnar_block& block, const search_fi
 }
 
 // The verdict of one node of the search on each line.
-result<> line_selector::judge(columns::reader& block, const search_filter& search,
+result<> line_selector::judge(columnar_block& block, const search_filter& search,
                               const search_node& node, std::vector<line_verdict>& out) {
   const bool any = node.is == search_node::kind::any;
   out.assign(verdicts_.size(), any ? line_verdict::no : line_verdict::yes);
@@ -218,16 +252,14 @@ result<> line_selector::judge(columns::reader& block, const search_filter& searc
   std::vector<line_verdict> of_child;
   for (const search_node& child : node.children) {
     TRY(judge(block, search, child, of_child));
-    std::ranges::transform(out, of_child, out.begin(), [any](line_verdict a, line_verdict b) {
-      return any ? std::max(a, b) : std::min(a, b);
-    });
+    (any ? or_verdicts : and_verdicts)(out, of_child.data());
   }
-  if (node.negated) std::ranges::transform(out, out.begin(), opposite_verdict);
+  if (node.negated) negate_verdicts(out);
   return {};
 }
 
 // REQUIRES: `out` is all yes.
-result<> line_selector::judge_test(columns::reader& block, const search_filter& search,
+result<> line_selector::judge_test(columnar_block& block, const search_filter& search,
                                    std::size_t test, std::vector<line_verdict>& out) {
   const field_condition* const condition = search.condition(test);
   std::span<const field_fit> fits;
@@ -236,6 +268,8 @@ result<> line_selector::judge_test(columns::reader& block, const search_filter& 
     const auto lines = std::span(out).subspan(some.begin, some.end - some.begin);
     if (some.tests.decides(test)) {
       if ((some.tests.met >> test & 1) == 0) std::ranges::fill(lines, line_verdict::no);
+    } else if (!by_words_[test].empty()) {
+      std::copy_n(&by_words_[test][some.begin], lines.size(), lines.begin());
     } else if (!has_columns_for(condition, some.labels)) {
       std::ranges::fill(lines, line_verdict::unknown);
     } else {
@@ -243,17 +277,14 @@ result<> line_selector::judge_test(columns::reader& block, const search_filter& 
         const auto unlabelled = [](const open_lines& l) { return l.labels == nullptr; };
         const bool absence_matters =
             condition->name().is_service() || std::ranges::any_of(open_, unlabelled);
-        TRY_LET(fits, conditions_.test(block, *condition, absence_matters));
+        TRY_LET(columns::reader* const reader, block.open());
+        TRY_LET(fits, conditions_.test(*reader, *condition, absence_matters));
       }
       const bool unwritten = (some.tests.by_text >> test & 1) == 0;
       apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels, unwritten));
     }
   }
   return {};
-}
-
-bool line_selector::has(line_verdict verdict) const {
-  return std::memchr(verdicts_.data(), static_cast<int>(verdict), verdicts_.size()) != nullptr;
 }
 
 std::span<const std::uint32_t> line_selector::lines_with(line_verdict verdict,

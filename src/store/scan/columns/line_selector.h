@@ -1,5 +1,5 @@
 // Finds the lines of a columnar block that a query may want, without their text: by topic, labels
-// and time, by conditions on fields, and by parts of ids. Patterns are left to the caller.
+// and time, by conditions on fields, by words, and by parts of ids.
 #pragma once
 
 #include <array>
@@ -12,6 +12,7 @@
 #include "oklog/segment/erased_memo.h"
 #include "store/scan/columns/column_condition.h"
 #include "store/scan/columns/columnar_block.h"
+#include "store/scan/columns/line_verdicts.h"
 #include "store/scan/scan_labels.h"
 #include "store/scan/scan_run.h"
 
@@ -19,14 +20,12 @@ namespace oklog {
 
 struct search_node;
 
-// In this order, "and" is the minimum.
-enum class line_verdict : std::uint8_t { no, unknown, yes };
-
 struct line_selection {
   std::span<const line_verdict> verdicts;  // of each line of the block
   std::span<const std::uint32_t> lines;    // those whose verdict is yes, ascending
   std::span<const std::uint32_t> unknown;  // those that only unknown labels could decide (K28)
   bool exact = true;                       // false: some conditions need the text
+  bool matched = true;                     // false: the patterns do
 };
 
 // Whether no column can tell what this field is in a stream with these labels, which may be null.
@@ -39,8 +38,7 @@ class line_selector {
   // the next call. Errors are those of the block.
   result<line_selection> select(columnar_block& block, const block_ref& ref,
                                 const std::vector<id_run>& runs, const block_choice& choice,
-                                const where_clause& where, const key_range& ids,
-                                const erased_lines& erased);
+                                const query& q, const key_range& ids, const erased_lines& erased);
 
  private:
   // Consecutive lines whose labels leave the same conditions open.
@@ -59,15 +57,18 @@ class line_selector {
   void keep_range(const std::vector<id_run>& runs, const key_range& ids);
   result<> keep_id_parts(columnar_block& block, const std::vector<std::string>& parts);
   result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
+  result<bool> keep_matching(columnar_block& block, const matcher& match);
+  result<test_bits> judge_texts(columnar_block& block, const search_filter& search);
   result<bool> keep_searched(columnar_block& block, const search_filter& search);
-  result<> judge(columns::reader& block, const search_filter& search, const search_node& node,
+  result<> judge(columnar_block& block, const search_filter& search, const search_node& node,
                  std::vector<line_verdict>& out);
-  result<> judge_test(columns::reader& block, const search_filter& search, std::size_t test,
+  result<> judge_test(columnar_block& block, const search_filter& search, std::size_t test,
                       std::vector<line_verdict>& out);
   std::array<line_verdict, 3> verdicts_for(const field_condition& condition,
                                            const label_set* labels, bool unwritten);
   std::span<const std::uint32_t> lines_with(line_verdict verdict, std::vector<std::uint32_t>& out);
-  bool has(line_verdict verdict) const;
+  bool has(line_verdict verdict) const { return has_verdict(verdicts_, verdict); }
+  bool has_any() const { return has(line_verdict::yes) || has(line_verdict::unknown); }
 
   std::vector<line_verdict> verdicts_;
   std::vector<open_lines> open_;
@@ -76,6 +77,7 @@ class line_selector {
   std::vector<std::uint32_t> all_lines_;  // 0, 1, 2, ...
   column_condition conditions_;
   field_reader reader_;
+  std::vector<std::vector<line_verdict>> by_words_;  // for each test of the search; may be empty
 };
 
 }  // namespace oklog

@@ -1,0 +1,123 @@
+#include "store/scan/columns/column_shapes.h"
+
+#include <algorithm>
+#include <array>
+
+#include "oklog/base/text.h"
+#include "oklog/query/value_dictionary.h"
+#include "store/scan/block_shapes.h"
+#include "store/scan/columns/shape_plan.h"
+#include "store/scan/series/block_levels.h"
+
+namespace oklog {
+namespace {
+
+constexpr std::size_t shaped_forms_max = 1024;
+
+class shape_grouper {
+ public:
+  // False if the block has too many forms.
+  result<bool> read(columns::reader& block);
+  // Groups are numbered from 0 up. REQUIRES: lines ascend.
+  std::uint32_t group_of(std::uint32_t line);
+  std::uint32_t groups() const { return groups_.size(); }
+
+ private:
+  struct known_parts {
+    value_dictionary written;
+    std::vector<std::uint32_t> numbers;
+  };
+
+  std::uint32_t number_of(std::optional<shaped_part> part, std::string_view value);
+
+  columns::line_forms forms_;
+  std::vector<shape_plan> plans_;  // of each form; only with columns that decide in some form
+  std::vector<line_level> levels_;
+  std::vector<const std::string_view*> next_;  // of each such column
+  std::vector<std::string_view> objects_;      // their names
+  std::uint32_t next_line_ = 0;
+  std::array<known_parts, 3> parts_;
+  value_dictionary texts_;  // values, and shapes of parts
+  value_dictionary groups_;
+  std::vector<std::uint32_t> key_;
+};
+
+result<bool> shape_grouper::read(columns::reader& block) {
+  TRY_LET(const bool few, block.forms(shaped_forms_max, forms_));
+  if (!few) return false;
+  TRY(read_levels(block, levels_));
+  next_.resize(block.columns().size());
+  for (const std::vector<columns::form_piece>& form : forms_.all) {
+    for (const shaping_value& value :
+         plans_.emplace_back(plan_shapes(form, block.columns())).values) {
+      if (!value.decides) continue;
+      TRY_LET(const auto texts, block.texts(value.column));
+      next_[value.column] = texts.data();
+    }
+  }
+  for (shape_plan& plan : plans_) {
+    std::erase_if(plan.values, [&](const shaping_value& v) { return next_[v.column] == nullptr; });
+  }
+  for (const columns::column_info& column : block.columns()) {
+    if (column.kind == columns::value_kind::container) objects_.push_back(column.name);
+  }
+  return true;
+}
+
+std::uint32_t shape_grouper::group_of(std::uint32_t line) {
+  for (; next_line_ < line; ++next_line_) {
+    for (const shaping_value& value : plans_[forms_.of_line[next_line_]].values)
+      ++next_[value.column];
+  }
+  ++next_line_;
+  const std::uint32_t form = forms_.of_line[line];
+  bool alone = plans_[form].needs_text;
+  key_.clear();
+  key_.push_back(form << 8 | static_cast<std::uint32_t>(levels_[line]));
+  for (const shaping_value& value : plans_[form].values) {
+    const std::string_view text = *next_[value.column]++;
+    if (!value.decides) continue;
+    alone = alone || !value.allows(text);
+    if (!alone) key_.push_back(number_of(value.part, text));
+  }
+  if (alone) return groups_.append({});
+  return groups_.add({reinterpret_cast<const char*>(key_.data()), std::span(key_).size_bytes()});
+}
+
+// Equal for values that have the same effect on a shape.
+std::uint32_t shape_grouper::number_of(std::optional<shaped_part> part, std::string_view value) {
+  if (!part) return 2 * texts_.add(value);
+  known_parts& known = parts_[static_cast<std::size_t>(*part)];
+  const std::uint32_t index = known.written.add(value);
+  if (index < known.numbers.size()) return known.numbers[index];
+  // A message may name the object that has the real one.
+  const auto is_named = [&](std::string_view object) { return object.ends_with(value); };
+  const auto shape =
+      std::ranges::any_of(objects_, is_named) ? std::nullopt : shape_of_part(*part, value);
+  return known.numbers.emplace_back(shape ? 2 * texts_.add(*shape) + 1 : 2 * texts_.add(value));
+}
+
+}  // namespace
+
+result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
+                                                        std::span<const std::uint32_t> lines) {
+  shape_grouper grouper;
+  TRY_LET(const bool few_forms, grouper.read(block));
+  if (!few_forms) return std::optional<std::string>();
+  std::vector<std::uint32_t> of_line(block.lines());  // its group at first, then its kind
+  for (const std::uint32_t line : lines) of_line[line] = grouper.group_of(line);
+  std::vector<std::uint32_t> last_lines(grouper.groups());
+  for (const std::uint32_t line : lines) last_lines[of_line[line]] = line;
+  std::ranges::sort(last_lines);
+  std::string text;
+  TRY(block.some_lines(last_lines, text));
+  block_shapes::encoder encoder;
+  std::vector<std::uint32_t> kinds(last_lines.size());
+  std::string_view rest = text;
+  for (const std::uint32_t line : last_lines)
+    kinds[of_line[line]] = encoder.kind_of(take_until(rest, '\n'), true);
+  for (const std::uint32_t line : lines) of_line[line] = kinds[of_line[line]];
+  return std::optional(encoder.finish(of_line));
+}
+
+}  // namespace oklog

@@ -1,0 +1,88 @@
+// Lines that columns put into one group have one shape.
+#include "store/scan/columns/column_shapes.h"
+
+#include <catch2/catch.hpp>
+#include <numeric>
+
+#include "columns/encoded.h"
+#include "columns/lines.h"
+#include "oklog/base/bytes.h"
+#include "oklog/base/text.h"
+#include "store/scan/columns/shape_plan.h"
+
+using namespace oklog;
+
+namespace {
+
+// False if the text does not become columns.
+bool compare_column_shapes(std::string_view given) {
+  const std::string all = test::with_ballast(given);
+  std::string_view text = all;
+  if (test::outcome_of(text) != columns::outcome::encoded) return false;
+  test::encoded stored(text);
+  std::vector<std::uint32_t> lines(stored.block.lines());
+  std::iota(lines.begin(), lines.end(), 0U);
+  const std::string encoded = encode_column_shapes(stored.block, lines).value().value();
+  bytes_reader in(encoded);
+  std::vector<std::string_view> shapes(in.take_varint());
+  for (std::string_view& shape : shapes) {
+    shape = take_text(in);
+    shape.remove_suffix(1);
+    take_text(in);
+  }
+  while (!text.empty()) {
+    const std::string_view line = take_until(text, '\n');
+    const std::string_view shape = shapes.at(in.take_varint() - 1);
+    if (shape != shape_of(line)) FAIL(line << " got the shape " << shape);
+  }
+  return true;
+}
+
+}  // namespace
+
+TEST_CASE("patterns: columns give random lines the shapes of their text", "[store]") {
+  test::line_maker maker(54);
+  std::size_t blocks = 0;
+  for (std::size_t round = 0; round < 400; ++round) {
+    const auto style = round < 8 ? test::structured_styles[round] : test::line_style::hostile;
+    blocks += compare_column_shapes(maker.text(style, round < 8 ? 100'000 : 12'000)) ? 1 : 0;
+  }
+  CHECK(blocks > 150);
+}
+
+TEST_CASE("patterns: columns find each value that decides a shape", "[store]") {
+  test::line_maker maker(54);
+  const std::string long_message = R"({"msg":")" + std::string(500, ';') + R"( err=%s"})";
+  for (const std::string_view form : std::initializer_list<std::string_view>{
+           R"(pod=%s trace_id=%h {"level":"%l","msg":"%Q","error":"%m %1"})",
+           R"(msg="%m" {"a":{"log":"%s"}})", R"({"msg":"r%1","r1":{"message":"%m"}})",
+           R"({"@mt":"{a%1}%Q","message":"%m"})",
+           R"({"errors":[{"type":"%s","cause":{"reason":"%m"}}],"event":%B})",
+           R"({"data":{"exception.type":"%s","errorCode":"%M"},"fields.message":"%m"})",
+           R"({"log":"{\"msg\":\"%m %u\",\"err\":\"%Q\"}","error":"%M"})",
+           R"({"message":"%m\n%sError: %u\n\tat x"})", R"(ts=%T msg="%Q" message="%m" err=%s)",
+           R"(a=%s msg=%W b=%M)", R"(a="x %s=1" msg="%m";err=%M)", R"(%T a=%s msg="%m")",
+           R"(%i - - [%A +0000] "%M /%s/%u?a HTTP/1.1" %c %b "-" "%a" pod=%s)",
+           R"(%i - - [%A +0000] "GET %s HTTP/1.1" 200 %b "-" "%a")", long_message}) {
+    CAPTURE(form);
+    CHECK(compare_column_shapes(test::numbered_lines(600, [&](int) { return maker.fill(form); })));
+  }
+}
+
+TEST_CASE("patterns: few values decide the shapes of usual lines", "[store]") {
+  const auto deciding = [](std::string_view form) {
+    test::line_maker maker(1);
+    test::encoded stored(test::numbered_lines(20, [&](int) { return maker.fill(form); }));
+    columns::line_forms forms;
+    REQUIRE(stored.block.forms(1, forms).value());
+    std::string names;
+    for (const shaping_value& v : plan_shapes(forms.all[0], stored.block.columns()).values) {
+      if (v.decides) names.append(stored.block.columns()[v.column].name) += ' ';
+    }
+    return names;
+  };
+  CHECK(deciding(R"(pod=%s {"ts":"%T","msg":"%m","n":%u,"error":"%m"})") == "msg error ");
+  CHECK(deciding(R"(ts=%T msg="%m" err="%m" pod=%s)") == "msg err ");
+  CHECK(deciding(R"(%i - - [%A +0000] "%M %p HTTP/1.1" %c %d "-" "x" pod=%s)") ==
+        "method path status ");
+}
