@@ -11,6 +11,7 @@
 #include "store/scan/alike_streams.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/coarse_runs.h"
+#include "store/scan/columns/column_words.h"
 #include "store/scan/scan_ids.h"
 #include "store/scan/stream_counts.h"
 
@@ -237,7 +238,7 @@ result<std::optional<scan_found>> block_searcher::search_without_ids(const scan_
   const block_ref& ref = block.ref;
   const bool many_runs = ref.header_frame_bytes > ref.records / 8;
   const bool whole = wanted_.holds(block.first) && wanted_.holds(block.last);
-  const bool may_find_none = many_runs && (q_.where.asks_text() || ref.id_parts);
+  const bool may_find_none = many_runs && (q_.where.asks_text() || !q_.match->everything());
   if (!whole || !may_find_none || task_.may_use_coarse_runs(block, wanted_))
     return std::optional<scan_found>();
   TRY_LET(columns_, decode_streams(head_));
@@ -259,7 +260,7 @@ result<line_selection> block_searcher::select_lines(const block_ref& ref, column
   const ulid first = task_.order.id(wanted_.first);
   const ulid last = task_.order.id(wanted_.last);
   const key_range ids{std::min(first, last), std::max(first, last)};
-  return search.select(ref, *columns_, *choice_, q_.where, ids, hidden_);
+  return search.select(ref, *columns_, *choice_, q_, ids, hidden_);
 }
 
 // False if their text is needed.
@@ -288,11 +289,12 @@ result<std::optional<scan_found>> block_searcher::search_selected(const scan_blo
   line_selection& selected = *selected_;
   if (selected.exact) verdicts_ = selected.verdicts;
   bool done = false;
-  if (selected.exact && q_.match->everything()) {  // these are the matches
+  if (selected.exact && selected.matched) {  // these are the matches
     choice_->unlabelled = choice_->unlabelled || !selected.unknown.empty();
     selected.unknown = {};
     if (task_.counting && can_count_here(block, *columns_)) {
-      TRY_LET(done, count_selected(search, selected));
+      TRY_LET(done, counts_.shapes() != nullptr ? count_selected_shapes(search, selected)
+                                                : count_selected(search, selected));
     }
     if (!task_.counting && selected.lines.size() > q_.limit && strictly_ascending(*columns_)) {
       const bool down = task_.order.descending();
@@ -426,8 +428,9 @@ bool scan_task::may_use_columns(const scan_block& block, const key_range& wanted
   const bool whole = wanted.holds(block.first) && wanted.holds(block.last);
   if (!counting && block.ref.streams && (!whole || q.where.asks_records())) return true;
   if (q.where.asks_text() || block.ref.id_parts) return true;
+  if (!q.match->everything()) return prefers_column_words(block.ref, *q.match);
   const bool cut = !wanted.holds(block.first) || !wanted.holds(block.last);
-  return q.match->everything() && (counting || cut || q.limit < block.ref.records);
+  return counting || cut || q.limit < block.ref.records;
 }
 
 bool scan_task::may_use_shapes(const scan_block& block, const key_range& wanted) const {
@@ -447,7 +450,11 @@ std::size_t scan_task::work_bytes(const scan_block& block) const {
   const bool shapes =
       q.where.asks_patterns() || (counts.by_fields() && counts.fields()->asks_patterns());
   const bool by_columns = counting && block.ref.columnar && block.alone_in_topic && !shapes &&
-                          q.match->everything() && q.extracted.patterns().empty();
+                          q.extracted.patterns().empty();
+  if (!q.match->everything()) {
+    constexpr std::size_t words_faster_by = 4;
+    return block.ref.raw_bytes / (by_columns && !q.regex && !q.list ? words_faster_by : 1);
+  }
   return block.ref.raw_bytes / (by_columns ? columns_faster_by : 1);
 }
 
@@ -683,7 +690,8 @@ bool block_searcher::count_values(const scan_block& block) {
 
 // False where the lines have to be looked at one by one.
 result<bool> block_searcher::count_by_shapes(const block_ref& ref) {
-  TRY(read_columns(ref));
+  TRY(read_head(ref));
+  TRY_LET(columns_, decode_streams(head_));
   TRY_LET(choice_, chooser_.choose(ref, *columns_));  // `shapes` leaves out erased lines
   const auto open = open_for_all_runs();
   if (!open || !block_shapes::can_decide(q_.where, *open)) return false;
@@ -696,17 +704,14 @@ result<bool> block_searcher::count_by_shapes(const block_ref& ref) {
     for (std::size_t i = 0; i < q_.where.size(); ++i) {
       if ((*open >> i & 1) != 0 && q_.where[i].name().is_level()) return false;
     }
-    TRY(read_text(ref));
-    TRY_LET(const batch records, block_.records());
-    const scan_timer timed(task_.clock, stats_.search_time);
-    stats_.text_bytes += records.bytes();
-    fresh = block_shapes::encode(records);
+    TRY_LET(fresh, find_shapes(ref));
     ref.file->texts->keep_shapes(ref.offset, fresh);
   }
   const scan_timer timed(task_.clock, stats_.merge_time);
   block_shapes shapes(cached ? cached->text : fresh);
   if (!shapes.keep_meeting(q_.where, *open) || !shapes.leave_out(hidden_)) return false;
-  stats_.records_matched += shapes.count(ref.topic, columns_->runs, choice_->labels.get(), counts_);
+  TRY_LET(const block_columns ids, decode_columns(head_));
+  stats_.records_matched += shapes.count(ref.topic, ids.runs, choice_->labels.get(), counts_);
   return true;
 }
 

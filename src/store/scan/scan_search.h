@@ -111,6 +111,8 @@ class block_searcher {
   result<bool> read_runs(const scan_block& block);
   result<std::optional<scan_found>> count_without_text(const scan_block& block);
   result<bool> count_by_shapes(const block_ref& ref);
+  result<std::string> find_shapes(const block_ref& ref);
+  result<bool> count_selected_shapes(column_search& search, const line_selection& selected);
   result<std::optional<scan_found>> sample_without_text(const scan_block& block);
   result<bool> find_sampled_runs(const scan_block& block);
   result<bool> sample_runs(const block_ref& ref, column_search* search);
