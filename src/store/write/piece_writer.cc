@@ -4,6 +4,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/query/fields.h"
+#include "store/summary/summarize.h"
 #include "store/write/column_maker.h"
 
 namespace oklog {
@@ -161,6 +162,7 @@ result<> piece_writer::append(encoded_block block, const batch& records,
   set_digest digest;
   records.for_each([&digest](const record_view& r) { digest.add(r); });
   block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
+  TRY_LET(const block_summary summary, sorter_ ? summarize(block, records) : block_summary());
   const std::size_t size = block.bytes.size() + filter.bytes();
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
     TRY(open(where_));
@@ -168,7 +170,9 @@ result<> piece_writer::append(encoded_block block, const batch& records,
   if (shapes_) shapes_->add(records);
   std::vector<stream_share> shares;
   if (!labels_->empty()) shares = shares_of(records);
-  return writer_->append(std::move(block), topic, digest, std::move(filter), shares);
+  TRY(writer_->append(std::move(block), topic, digest, std::move(filter), shares));
+  writer_->keep_summary(summary);
+  return {};
 }
 
 result<> piece_writer::open(const partition& where) {
