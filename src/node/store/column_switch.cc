@@ -128,6 +128,7 @@ void column_switch::switch_store() {
   store_log& log = store_.log();
   const bool on = wants_columns(choice_) && all_want_columns(store_.roster().roster()) &&
                   log.directory().columns_in_force();
+  log.write_by_service(formats_.may_sort_by_service());
   if (on == log.writes_columns()) return;
   log.write_columns(on);
   writing_.set(on ? 1 : 0);
