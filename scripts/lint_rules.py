@@ -5,8 +5,8 @@ import re
 import sys
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
-ID = re.compile(r"\b[BEKCRD]\d{1,2}\b")
-ROW = re.compile(r"^\| ([BEKCRD]\d{1,2}) \| (.*)", re.M)
+ID = re.compile(r"\b[BEKLCRD]\d{1,2}\b")
+ROW = re.compile(r"^\| ([BEKLCRD]\d{1,2}) \| (.*)", re.M)
 NO_RULES = {"B0", "C0"}  # part of a URL; control characters
 LATER = "(sessions)"  # what a rule speaks of does not exist yet
 
