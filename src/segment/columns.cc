@@ -124,6 +124,7 @@ result<> read_column(block_columns& out, std::uint8_t type, std::string_view byt
       return {};
     }
     case column_type::added_names:
+    case column_type::levels:
     case column_type::values:
       return {};  // who wants them asks for them
   }
