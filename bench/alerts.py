@@ -42,7 +42,7 @@ def cost(args: argparse.Namespace, rules: list[list[str]], fire: int) -> float:
         wait_until_merged(node, 2)
         spent = side.cpu() - before
         report.check(sum(firing(node)) == fire, f"alerts: {sum(firing(node)):.0f} rules fire instead of {fire}")
-        return spent
+    return spent
 
 
 def run(args: argparse.Namespace, _file: object) -> None:

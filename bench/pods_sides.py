@@ -101,7 +101,7 @@ class Side:
         raise SystemExit("make_pods has failed")
 
     def post(self, node: Node, body: bytes) -> None:
-        with contextlib.closing(http.client.HTTPConnection(*node.address("api"), timeout=600)) as connection:
+        with contextlib.closing(http.client.HTTPConnection(node.at["api"], timeout=600)) as connection:
             connection.request("POST", self.push_route, body, {"Content-Type": "application/json"})
             answer = connection.getresponse()
             if answer.status >= 300:
