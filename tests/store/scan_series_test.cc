@@ -414,13 +414,12 @@ TEST_CASE("series: lines with metadata run the pipeline as seldom as others", "[
     auto blocks = series_rows_of({maker.text(style, 900'000)}, 2);
     for (series_row& r : blocks.front()) add_series_metadata(r, maker.fill("pod=%s n=%d lvl=%l"));
     const series_blocks stored = store_series_blocks(blocks, true);
-    for (
-        const char* text :
-        {R"(sum by (detected_level) (rate({app="shop"} [1s])))",
-         R"(sum by (n) (rate({app="shop"} [1s])))",
-         R"(sum by (pod) (rate({app="shop"} |= "declined" != "pod=" [1s])))",
-         R"(sum by (path) (rate({app="shop"} | pod=~".*a.*" | json | logfmt | drop __error__ [1s])))",
-         R"(max_over_time({app="shop"} | unwrap n [1s]) by (pod))"}) {
+    for (const char* text : {R"(sum by (detected_level) (rate({app="shop"} [1s])))",
+                             R"(sum by (n) (rate({app="shop"} [1s])))",
+                             R"(sum by (pod) (rate({app="shop"} |= "declined" != "pod=" [1s])))",
+                             R"(sum by (path) (rate({app="shop"} | pod=~".*a.*" | json | logfmt
+                | drop __error__ [1s])))",
+                             R"(max_over_time({app="shop"} | unwrap n [1s]) by (pod))"}) {
       CAPTURE(text, style);
       const logql::sample_question asked = sample_question_of(text);
       const scanned_series found = scan_series(asked, stored.columns);
