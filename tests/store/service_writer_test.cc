@@ -77,14 +77,14 @@ struct sorting_store : erasing_store {
     clock.pass(3h);
     return merge_to_the_end();
   }
-  // For each block C or t, and its number of services; sorted.
+  // For each block c or t, and its number of services; sorted.
   std::string layout() {
     std::multiset<std::string> all;
     for (const block_ref& b : log().snapshot(ulid_min, ulid_max).blocks(ulid_min, ulid_max)) {
       if (!b.streams) return "by time";
       std::set<std::uint64_t> services;
       for (const std::uint64_t stream : *b.streams) services.insert(stream / 10);
-      all.insert((b.columnar ? "C" : "t") + std::to_string(services.size()));
+      all.insert((b.columnar ? "c" : "t") + std::to_string(services.size()));
     }
     std::string text;
     for (const std::string& one : all) text += (text.empty() ? "" : " ") + one;
@@ -131,7 +131,7 @@ TEST_CASE("L2: large services get blocks of their own, and small ones share with
   plain_records all = replica_lines(0, 7500, 3);
   std::ranges::copy(replica_lines(0, 1500, 30, 3), std::back_inserter(all));
   store.take(all);
-  CHECK(store.layout() == "C1 C1 C20 t1 t10");
+  CHECK(store.layout() == "c1 c1 c20 t1 t10");
   store.check_records();
 }
 
@@ -142,7 +142,7 @@ TEST_CASE("L3: the format rises with the first topic that has several services",
   CHECK(store.layout() == "by time");
   CHECK_FALSE(store.log().directory().in_force(uses_services));
   store.settle();
-  CHECK(store.layout() == "C1 C1");
+  CHECK(store.layout() == "c1 c1");
   CHECK_THAT(*store.disk.synced_contents("/store/oklog.json"), Catch::Contains(R"("format":7)"));
   store.check_records();
 }
@@ -170,10 +170,10 @@ TEST_CASE("L4: stack traces do not keep the other lines of a stream from becomin
     all[7].text += "\n  at main";
     store.take(all, {});
   }
-  CHECK(store.layout() == (by_consumer && !prose ? "C1 C1 t1 t1" : "by time"));
+  CHECK(store.layout() == (by_consumer && !prose ? "c1 c1 t1 t1" : "by time"));
   store.log().write_by_service(true);
   store.settle();
-  CHECK(store.layout() == (prose ? "by time" : "C1 t1"));
+  CHECK(store.layout() == (prose ? "by time" : "c1 t1"));
   store.check_records();
 }
 

@@ -31,7 +31,7 @@ TEST_CASE("K23: time is cut at hours, into parts that have few blocks and leave 
   const std::vector<segment_ptr> all = {in_hour(100, 3), in_hour(100, 2), in_hour(101, 4),
                                         in_hour(103, 9), in_hour(104, 1), in_hour(105, 1)};
   const auto down = output_order::descending;
-  const auto parts = cut_time(over(ulid_min, ulid_max), all, 6);
+  const auto parts = divide_time(over(ulid_min, ulid_max), all, 6);
   REQUIRE(parts.size() == 4);
   CHECK(parts.front().from == ulid_min);
   CHECK(parts.back().to == ulid_max);
@@ -48,17 +48,17 @@ TEST_CASE("K23: time is cut at hours, into parts that have few blocks and leave 
     }
   }
   CHECK(segments == all.size());
-  const auto back = cut_time(over(ulid_min, ulid_max, down), all, 6);
+  const auto back = divide_time(over(ulid_min, ulid_max, down), all, 6);
   REQUIRE(back.size() == 4);
   for (std::size_t i = 0; i < back.size(); ++i) CHECK(back[i].from == parts[3 - i].from);
 }
 
 TEST_CASE("K23: what is short is not cut, nor a time outside of which the blocks lie", "[store]") {
   const std::vector<segment_ptr> all = {in_hour(100, 5), in_hour(101, 5), in_hour(102, 5)};
-  CHECK(cut_time(over(ulid_min, ulid_max), all, 15).size() == 1);
-  CHECK(cut_time(over(ulid_min, ulid_max), {}, 1).size() == 1);
+  CHECK(divide_time(over(ulid_min, ulid_max), all, 15).size() == 1);
+  CHECK(divide_time(over(ulid_min, ulid_max), {}, 1).size() == 1);
   const ulid noon = ulid::lowest(101 * window_ms + 5);
-  const auto parts = cut_time(over(noon, ulid::highest(noon.ms() + 9)), all, 1);
+  const auto parts = divide_time(over(noon, ulid::highest(noon.ms() + 9)), all, 1);
   REQUIRE(parts.size() == 1);
   CHECK(parts[0].from == noon);
   CHECK(parts[0].segments.size() == 3);

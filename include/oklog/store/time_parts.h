@@ -18,7 +18,7 @@ struct time_part {
 
 // In the query's order; one behind the other they are its whole time. Of `blocks_max` blocks at
 // most, but for an hour that has more. There is always one.
-std::vector<time_part> cut_time(const query& q, const std::vector<segment_ptr>& segments,
-                                std::size_t blocks_max);
+std::vector<time_part> divide_time(const query& q, const std::vector<segment_ptr>& segments,
+                                   std::size_t blocks_max);
 
 }  // namespace oklog

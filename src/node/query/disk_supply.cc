@@ -78,7 +78,7 @@ disk_supply::disk_supply(env::environment env, const query& q, const pinned_data
       pinned_(p),
       sink_(sink),
       on_damaged_filters_(std::move(on_damaged_filters)),
-      parts_(cut_time(q, p.stored.segments, blocks_at_once)) {}
+      parts_(divide_time(q, p.stored.segments, blocks_at_once)) {}
 
 env::awaitable<std::optional<span_supply::span>> disk_supply::next() {
   const time_part& part = parts_[next_++];

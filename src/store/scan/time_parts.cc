@@ -30,8 +30,8 @@ std::vector<std::uint64_t> cuts_of(const query& q, const std::vector<segment_ptr
 
 }  // namespace
 
-std::vector<time_part> cut_time(const query& q, const std::vector<segment_ptr>& segments,
-                                std::size_t blocks_max) {
+std::vector<time_part> divide_time(const query& q, const std::vector<segment_ptr>& segments,
+                                   std::size_t blocks_max) {
   const std::vector<std::uint64_t> cuts = cuts_of(q, segments, blocks_max);
   std::vector<time_part> parts(cuts.size() + 1);
   parts.front().from = q.from;
