@@ -1,8 +1,8 @@
 #include "columns/line_paths.h"
 
 #include <algorithm>
+#include <bit>
 #include <numeric>
-#include <unordered_map>
 
 #include "columns/format.h"
 
@@ -19,6 +19,12 @@ inline std::size_t take_step(std::string_view& steps) {
     if (byte != long_step) return step;
   }
   return SIZE_MAX;
+}
+
+std::size_t hash_of_path(std::span<const std::uint16_t> path) {
+  std::uint64_t hash = 0;
+  for (const std::uint16_t run : path) hash = (hash + run) * 0x9e3779b97f4a7c15;
+  return hash >> 40;
 }
 
 }  // namespace
@@ -140,8 +146,9 @@ void line_paths::occurrences(std::span<const std::uint32_t> wanted, std::vector<
 bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
   constexpr std::uint16_t unknown = UINT16_MAX;
   forms_max = std::min<std::size_t>(forms_max, unknown);
-  std::vector<std::uint16_t> by_run(graph_.runs().size(), unknown);  // for paths of one run
-  std::unordered_map<std::string_view, std::uint16_t> by_path;
+  std::vector<std::uint16_t> slots(std::bit_ceil(2 * forms_max + 2),
+                                   unknown);          // by hash of the path
+  std::vector<std::span<const std::uint16_t>> paths;  // of each form
   out.all.clear();
   out.of_line.assign(block_.contents().lines, 0);
   const bool all_alike = !out.of_line.empty() && runs(0, 1).size() == 1 &&
@@ -153,13 +160,15 @@ bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
   }
   for (std::uint32_t line = 0; line < out.of_line.size(); ++line) {
     const std::span<const std::uint16_t> path = runs(line, line + 1);
-    const std::string_view bytes(reinterpret_cast<const char*>(path.data()), path.size_bytes());
-    std::uint16_t& form =
-        path.size() == 1 ? by_run[path[0]] : by_path.try_emplace(bytes, unknown).first->second;
+    std::size_t at = hash_of_path(path) & (slots.size() - 1);
+    while (slots[at] != unknown && !std::ranges::equal(paths[slots[at]], path))
+      at = (at + 1) & (slots.size() - 1);
+    std::uint16_t& form = slots[at];
     if (form == unknown) {
       if (out.all.size() == forms_max) return false;
       form = static_cast<std::uint16_t>(out.all.size());
       out.all.push_back(pieces_of(path));
+      paths.push_back(path);
     }
     out.of_line[line] = form;
   }

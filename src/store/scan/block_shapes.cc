@@ -1,11 +1,10 @@
 #include "store/scan/block_shapes.h"
 
 #include <algorithm>
-#include <tuple>
-#include <unordered_map>
 #include <utility>
 
 #include "oklog/query/shape_table.h"
+#include "store/scan/columns/integer_cache.h"
 
 namespace oklog {
 namespace {
@@ -110,21 +109,24 @@ std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_r
                                   const stream_labels* labels, time_histogram& counts) {
   const histogram_axis& axis = counts.axis();
   const bool labelled = labels != nullptr && counts.shapes() != nullptr;
-  std::unordered_map<std::uint64_t, std::optional<line_level>> stream_levels;
-  auto at = stream_levels.end();
+  constexpr std::size_t streams_max = 1024;
+  integer_cache stream_levels;
+  stream_levels.reserve(labelled ? std::min(streams_max, 8 * labels->size()) : 1);
   const auto level_of = [&](std::uint64_t stream) -> std::optional<line_level> {
     if (!labelled) return std::nullopt;
-    if (at != stream_levels.end() && at->first == stream) return at->second;
-    bool fresh = false;
-    std::tie(at, fresh) = stream_levels.try_emplace(stream);
-    const labels_ptr* const known = fresh ? labels->find(stream) : nullptr;
-    if (known != nullptr) at->second = counts.level_of_stream({topic, known->get()});
-    return at->second;
+    const std::uint32_t level = stream_levels.get(0, static_cast<std::int64_t>(stream), [&] {
+      const labels_ptr* const known = labels->find(stream);
+      const auto found =
+          known != nullptr ? counts.level_of_stream({topic, known->get()}) : std::nullopt;
+      return found ? static_cast<std::uint32_t>(*found) : std::uint32_t{line_levels};
+    });
+    return level == line_levels ? std::nullopt : std::optional(static_cast<line_level>(level));
   };
   std::uint64_t lines = 0;
   std::uint32_t span = 0;
   for (const id_run& run : runs) {
-    if (const std::uint32_t next = axis.bucket_of(run.ms); next != span) {
+    const bool same = run.ms - axis.begin_of(span) < axis.width_of(span);  // spares a division
+    if (const std::uint32_t next = same ? span : axis.bucket_of(run.ms); next != span) {
       lines += flush(topic, std::exchange(span, next), counts);
     }
     note_run(run, level_of);

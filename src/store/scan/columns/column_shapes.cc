@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/value_dictionary.h"
 #include "store/scan/block_shapes.h"
+#include "store/scan/columns/integer_cache.h"
 #include "store/scan/columns/shape_plan.h"
 #include "store/scan/series/block_levels.h"
 
@@ -13,6 +15,26 @@ namespace oklog {
 namespace {
 
 constexpr std::size_t shaped_forms_max = 1024;
+
+constexpr std::size_t remembered_groups = 512;
+
+// Sets `out` to a text of prose with zeros for the numbers that begin its words. False if it has
+// none, or if it may be a line of some format, in which a time or a status could matter.
+bool blank_numbers(std::string_view text, std::string& out) {
+  out = text;
+  bool any = false;
+  bool in_number = false;
+  char before = 0;
+  for (char& c : out) {
+    if (c == '"' || c == '\\' || c == '{' || c == '[' || (c == ':' && is_digit(before)))
+      return false;
+    in_number = is_digit(c) && (in_number || before == ' ' || before == '=');
+    before = c;
+    c = in_number ? '0' : c;
+    any = any || in_number;
+  }
+  return any && (is_letter(text.front()) || text.front() == '/');
+}
 
 class shape_grouper {
  public:
@@ -23,12 +45,17 @@ class shape_grouper {
   std::uint32_t groups() const { return groups_.size(); }
 
  private:
+  struct known_part {
+    std::uint32_t number = 0;
+    bool masks_digits = false;  // all of them
+  };
   struct known_parts {
     value_dictionary written;
-    std::vector<std::uint32_t> numbers;
+    std::vector<known_part> all;
   };
 
   std::uint32_t number_of(std::optional<shaped_part> part, std::string_view value);
+  known_part look_up(shaped_part part, std::string_view value);
 
   columns::line_forms forms_;
   std::vector<shape_plan> plans_;  // of each form; only with columns that decide in some form
@@ -40,6 +67,9 @@ class shape_grouper {
   value_dictionary texts_;  // values, and shapes of parts
   value_dictionary groups_;
   std::vector<std::uint32_t> key_;
+  integer_cache short_keys_;  // their groups
+  bool may_blank_ = true;     // no object has a digit in its name
+  std::string blanked_;
 };
 
 result<bool> shape_grouper::read(columns::reader& block) {
@@ -61,6 +91,9 @@ result<bool> shape_grouper::read(columns::reader& block) {
   for (const columns::column_info& column : block.columns()) {
     if (column.kind == columns::value_kind::container) objects_.push_back(column.name);
   }
+  for (const std::string_view name : objects_)
+    may_blank_ = may_blank_ && std::ranges::none_of(name, is_digit);
+  short_keys_.reserve(remembered_groups);
   return true;
 }
 
@@ -72,8 +105,9 @@ std::uint32_t shape_grouper::group_of(std::uint32_t line) {
   ++next_line_;
   const std::uint32_t form = forms_.of_line[line];
   bool alone = plans_[form].needs_text;
+  static_assert(line_levels <= 8);
   key_.clear();
-  key_.push_back(form << 8 | static_cast<std::uint32_t>(levels_[line]));
+  key_.push_back(form << 3 | static_cast<std::uint32_t>(levels_[line]));
   for (const shaping_value& value : plans_[form].values) {
     const std::string_view text = *next_[value.column]++;
     if (!value.decides) continue;
@@ -81,20 +115,35 @@ std::uint32_t shape_grouper::group_of(std::uint32_t line) {
     if (!alone) key_.push_back(number_of(value.part, text));
   }
   if (alone) return groups_.append({});
-  return groups_.add({reinterpret_cast<const char*>(key_.data()), std::span(key_).size_bytes()});
+  const auto add = [this] {
+    return groups_.add({reinterpret_cast<const char*>(key_.data()), std::span(key_).size_bytes()});
+  };
+  return key_.size() == 2 ? short_keys_.get(key_[0], key_[1], add) : add();
 }
 
 // Equal for values that have the same effect on a shape.
 std::uint32_t shape_grouper::number_of(std::optional<shaped_part> part, std::string_view value) {
   if (!part) return 2 * texts_.add(value);
-  known_parts& known = parts_[static_cast<std::size_t>(*part)];
+  const known_parts& known = parts_[static_cast<std::size_t>(*part)];
+  if (const auto index = known.written.find(value)) return known.all[*index].number;
+  if (may_blank_ && blank_numbers(value, blanked_)) {
+    const known_part like = look_up(*part, blanked_);
+    if (like.masks_digits) return like.number;
+  }
+  return look_up(*part, value).number;
+}
+
+shape_grouper::known_part shape_grouper::look_up(shaped_part part, std::string_view value) {
+  known_parts& known = parts_[static_cast<std::size_t>(part)];
   const std::uint32_t index = known.written.add(value);
-  if (index < known.numbers.size()) return known.numbers[index];
+  if (index < known.all.size()) return known.all[index];
   // A message may name the object that has the real one.
   const auto is_named = [&](std::string_view object) { return object.ends_with(value); };
   const auto shape =
-      std::ranges::any_of(objects_, is_named) ? std::nullopt : shape_of_part(*part, value);
-  return known.numbers.emplace_back(shape ? 2 * texts_.add(*shape) + 1 : 2 * texts_.add(value));
+      std::ranges::any_of(objects_, is_named) ? std::nullopt : shape_of_part(part, value);
+  known.all.push_back({shape ? 2 * texts_.add(*shape) + 1 : 2 * texts_.add(value),
+                       shape && std::ranges::none_of(*shape, is_digit)});
+  return known.all.back();
 }
 
 }  // namespace
