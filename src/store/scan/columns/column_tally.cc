@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "oklog/query/tally.h"
+
 namespace oklog {
 
 void column_tally::add(std::span<const column_values> fields, std::span<const std::uint32_t> lines,
@@ -39,9 +41,17 @@ void column_tally::add_pairs(std::span<const column_values> fields,
 }
 
 void column_tally::flush(std::span<const column_values> fields, time_histogram& to) {
+  constexpr std::size_t one_value_head = 3;  // append_values() writes their number, and its size
+  tally* const by = fields.size() == 1 ? to.by() : nullptr;
   for (const std::uint32_t group : counted_) {
     const value_dictionary& groups = fields.size() > 1 ? pairs_ : fields[0].encoded();
-    to.add_groups(groups[group], span_, std::exchange(lines_[group], 0));
+    const std::string_view encoded = groups[group];
+    const std::uint64_t lines = std::exchange(lines_[group], 0);
+    if (by != nullptr && encoded.front() == 1) {
+      by->add_known(encoded.substr(one_value_head), span_, lines);
+    } else {
+      to.add_groups(encoded, span_, lines);
+    }
   }
   counted_.clear();
 }

@@ -17,6 +17,15 @@ bool divides_exactly(const columns::integer_form& form) {
          form.highest <= exact_max;
 }
 
+// Whether there are many, and none of the first repeats.
+bool look_unique(std::span<const std::string_view> texts) {
+  constexpr std::size_t sampled = 128;
+  if (texts.size() < 4 * sampled) return false;
+  value_dictionary seen;
+  for (const std::string_view text : texts.first(sampled)) seen.add(text);
+  return seen.size() == sampled;
+}
+
 }  // namespace
 
 column_values::column_values(const grouping& by, std::size_t name, bool with_amounts)
@@ -175,11 +184,15 @@ std::uint32_t column_values::tag_of(const columns::integer_form& form) {
 
 void column_values::read_texts(std::span<const std::string_view> texts, line_list lines,
                                const line_selection& selected) {
+  // The table that gets them looks each up anyway, and a second lookup would mostly miss.
+  const bool seldom_repeat =
+      by_->asked().size() == 1 && by_->names().size() == 1 && look_unique(texts);
   for (std::size_t begin = 0, end = 0; begin < texts.size(); begin = end) {
     const std::uint32_t line = lines[begin];
     while (end < texts.size() && lines[end] == line) ++end;
     if (selected.verdicts[line] != line_verdict::yes) continue;
-    numbers_[line] = number_of(texts.subspan(begin, end - begin));
+    const std::string_view values = encode(texts.subspan(begin, end - begin));
+    numbers_[line] = seldom_repeat ? encoded_.append(values) : encoded_.add(values);
   }
 }
 
