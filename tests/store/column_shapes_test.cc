@@ -63,7 +63,11 @@ TEST_CASE("patterns: columns find each value that decides a shape", "[store]") {
            R"({"message":"%m\n%sError: %u\n\tat x"})", R"(ts=%T msg="%Q" message="%m" err=%s)",
            R"(a=%s msg=%W b=%M)", R"(a="x %s=1" msg="%m";err=%M)", R"(%T a=%s msg="%m")",
            R"(%i - - [%A +0000] "%M /%s/%u?a HTTP/1.1" %c %b "-" "%a" pod=%s)",
-           R"(%i - - [%A +0000] "GET %s HTTP/1.1" 200 %b "-" "%a")", long_message}) {
+           R"(%i - - [%A +0000] "GET %s HTTP/1.1" 200 %b "-" "%a")",
+           R"({"msg":"order %u failed after %ums: code=%c, %1Error, err=%c"})",
+           R"({"msg":"Dec %1%1 %1%1:00:00 web app: up %u"})",
+           R"({"msg":"r %1","r 1":{"message":"%m"}})",
+           R"({"msg":"web - - [%A +0000] \"GET /a?n=%u HTTP/1.1\" %c %u"})", long_message}) {
     CAPTURE(form);
     CHECK(compare_column_shapes(test::numbered_lines(600, [&](int) { return maker.fill(form); })));
   }

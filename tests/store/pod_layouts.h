@@ -151,6 +151,8 @@ class layout {
     return chosen;
   }
 
+  const std::vector<segment_ptr>& segments() const { return segments_; }
+
  private:
   void keep(store_segment segment) {
     if (cache_) segment.file->texts = std::make_unique<file_texts>(cache_);

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "oklog/segment/block_streams.h"
+#include "oklog/store/count_warmer.h"
 #include "store/pod_layouts.h"
 #include "store/scan/overlaps/overlap_check.h"
 
@@ -87,6 +88,20 @@ TEST_CASE("L8: files that share no id are counted in place, and compared only on
     CHECK(repeated.text == "600\n");
     CHECK(repeated.stats.blocks_read == 2);
   }
+}
+
+TEST_CASE("L8: after the warmer, the first count reads no ids", "[store]") {
+  layout held({});
+  count_warmer warmer;
+  for (std::uint64_t files = 1; files <= 3; ++files) {
+    held.add_by_service(steady_lines(1, 3, 100, files), 50, true);
+    for (warmer.take(held.segments()); !warmer.done();) warmer.step();
+    const answered got = ask_overlapping(held, {{"count", "1"}});
+    CHECK(got.text == std::to_string(300 * files) + "\n");
+    CHECK(got.stats.bytes_read == 0);
+  }
+  warmer.take(held.segments());
+  CHECK(warmer.done());
 }
 
 TEST_CASE("L8: the ids of files with different streams are not read", "[store]") {

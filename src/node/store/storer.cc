@@ -6,6 +6,7 @@
 #include "node/erasures/erasure_source.h"
 #include "node/store/cache_room.h"
 #include "oklog/env/repeat.h"
+#include "oklog/store/count_warmer.h"
 #include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
@@ -29,6 +30,25 @@ void describe_retention(const store_log& log, cluster::store_entry& e) {
   e.floor = std::max(e.floor, log.removed().off_disk.lowest());
   if (log.floors_come_first()) e.removed = log.removed();
   if (log.sizes().cuts().floors.highest() > 0) e.cuts = log.sizes().cuts();
+}
+
+env::awaitable<void> keep_counts_warm(env::environment e, const store_log& log) {
+  constexpr auto recent = std::chrono::hours(3);
+  count_warmer warmer;
+  const auto step = [&warmer] { warmer.step(); };
+  std::uint64_t seen_bytes = 0;
+  while (true) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    if (!warmer.done()) {
+      co_await env::offload(e.loop, step, env::lane::search);
+    } else if (std::exchange(seen_bytes, log.bytes()) != log.bytes()) {
+      const std::int64_t since = std::max<std::int64_t>(unix_ms(e.clock.now() - recent), 0);
+      warmer.take(log.snapshot(ulid::lowest(static_cast<std::uint64_t>(since)), ulid_max).segments);
+    } else {
+      co_await e.loop.sleep(compact_every);
+    }
+  }
 }
 
 }  // namespace
@@ -115,6 +135,7 @@ void storer::start(env::task_group& tasks, std::string own) {
   tasks.spawn(renew_loop());
   tasks.spawn(compact_loop());
   tasks.spawn(retention_loop());
+  tasks.spawn(keep_counts_warm(env_, *log_));
   if (log_->cache()) tasks.spawn(keep_room_for_others(env_, log_->cache()));
 }
 
