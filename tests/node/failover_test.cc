@@ -114,7 +114,10 @@ bool some_lines_of(std::string_view body, std::string_view whole) {
 
 // False if the store fell silent before its pin, or in the middle of it.
 bool had_pinned(const std::string& summary) {
-  return !has(summary, "no answer within") && !has(summary, "sent nothing for 5s");
+  // One that has pinned is replaced, so it never makes the answer partial.
+  const bool cut_short =
+      has(summary, "sent nothing for 5s") && has(summary, R"("coverage":"partial")");
+  return !has(summary, "no answer within") && !cut_short;
 }
 
 std::uint64_t blocks_bytes(const answer& a) {
