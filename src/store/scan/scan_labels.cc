@@ -1,6 +1,7 @@
 #include "store/scan/scan_labels.h"
 
 #include "oklog/query/csv_columns.h"
+#include "store/scan/columns/integer_cache.h"
 
 namespace oklog {
 namespace {
@@ -57,15 +58,18 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const bool searched = q_.where.search() != nullptr;
   bool open = false;
   where_clause::condition_bits by_text = ~where_clause::condition_bits{0};
-  std::unordered_map<std::uint64_t, where_clause::choice> narrowed;
+  constexpr std::size_t origins_max = 1024;
+  integer_cache first_runs;  // of each stream and topic
+  first_runs.reserve(asked ? std::min(columns.runs.size(), origins_max) : 1);
   for (const id_run& run : columns.runs) {
     where_clause::choice of{topics[run.topic] ? wanted::yes : wanted::no};
     if (asked && of.is == wanted::yes) {
-      const auto [at, fresh] = narrowed.try_emplace(origin_key(run));
-      if (fresh)
-        at->second = q_.where.narrow(decide(run.stream, &columns.labels), columns.topics[run.topic],
-                                     ref.absent_tests);
-      of = at->second;
+      const auto number = static_cast<std::uint32_t>(choice.asked.size());
+      const std::uint32_t first = first_runs.get(run.topic, static_cast<std::int64_t>(run.stream),
+                                                 [number] { return number; });
+      of = first < number ? choice.asked[first]
+                          : q_.where.narrow(decide(run.stream, &columns.labels),
+                                            columns.topics[run.topic], ref.absent_tests);
     }
     const bool some = of.is == wanted::yes || of.open != 0;
     choice.runs.push_back(some);

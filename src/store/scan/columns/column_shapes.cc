@@ -21,17 +21,24 @@ constexpr std::size_t remembered_groups = 512;
 // Sets `out` to a text of prose with zeros for the numbers that begin its words. False if it has
 // none, or if it may be a line of some format, in which a time or a status could matter.
 bool blank_numbers(std::string_view text, std::string& out) {
+  static constexpr auto matters = [] {
+    std::array<bool, 256> is{};
+    for (const char c : std::string_view(R"(0123456789"\{[)"))
+      is[static_cast<unsigned char>(c)] = true;
+    return is;
+  }();
   out = text;
   bool any = false;
-  bool in_number = false;
-  char before = 0;
-  for (char& c : out) {
-    if (c == '"' || c == '\\' || c == '{' || c == '[' || (c == ':' && is_digit(before)))
-      return false;
-    in_number = is_digit(c) && (in_number || before == ' ' || before == '=');
-    before = c;
-    c = in_number ? '0' : c;
-    any = any || in_number;
+  char* const bytes = out.data();
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    const char c = text[i];
+    if (!matters[static_cast<unsigned char>(c)]) continue;
+    if (!is_digit(c)) return false;
+    const bool begins_word = text[i - 1] == ' ' || text[i - 1] == '=';
+    for (; i < text.size() && is_digit(text[i]); ++i) bytes[i] = begins_word ? '0' : text[i];
+    if (i < text.size() && text[i] == ':') return false;
+    any = any || begins_word;
+    --i;
   }
   return any && (is_letter(text.front()) || text.front() == '/');
 }
