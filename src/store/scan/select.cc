@@ -88,9 +88,9 @@ void skip_other_topics(const streams_look& streams, const store_footer& footer, 
 }
 
 // In a file by service, removes the blocks that their streams or their summaries rule out.
-void skip_by_summaries(const query& q, const store_segment& segment, block_set& blocks,
+void skip_by_summaries(summary_judge& judge, const store_segment& segment, block_set& blocks,
                        query_stats& stats) {
-  summary_judge judge(q, nullptr, segment.block(0));
+  judge.set_file(segment.block(0));
   blocks.for_each([&](std::size_t i) {
     const store_block& b = segment.footer.blocks[i];
     judge.set_topic(segment.footer.topics[b.topic]);
@@ -149,8 +149,8 @@ result<std::vector<test_bits>> narrow_by_search(const search_filter* search,
   return absent;
 }
 
-void select_from(const segment_ptr& segment, const query& q, const needed& literals,
-                 const id_parts& parts, selection& out) {
+void select_from(const segment_ptr& segment, const query& q, summary_judge& judge,
+                 const needed& literals, const id_parts& parts, selection& out) {
   const store_footer& f = segment->footer;
   if (f.max < q.from || q.to < f.min) {
     out.stats.blocks_skipped_time += f.blocks.size();
@@ -169,7 +169,7 @@ void select_from(const segment_ptr& segment, const query& q, const needed& liter
     return;
   }
   skip_other_topics(streams, f, met, out.stats);
-  if (ask && f.by_service) skip_by_summaries(q, *segment, met, out.stats);
+  if (ask && f.by_service) skip_by_summaries(judge, *segment, met, out.stats);
   block_set candidates = met;
   filter_reader reader(*segment);
   filter_question filters(reader);
@@ -235,7 +235,8 @@ selection select_blocks(const query& q, const needed& literals,
                         const std::vector<segment_ptr>& segments) {
   selection s;
   const id_parts parts = id_parts_of(literals);
-  for (const segment_ptr& segment : segments) select_from(segment, q, literals, parts, s);
+  summary_judge judge(q, nullptr);
+  for (const segment_ptr& segment : segments) select_from(segment, q, judge, literals, parts, s);
   s.stats.blocks = s.stats.blocks_skipped_time + s.stats.blocks_skipped_topic +
                    s.stats.blocks_skipped_label + s.stats.blocks_skipped_filter;
   return s;

@@ -14,8 +14,10 @@ namespace {
 // values go together, so rows differ either in their streams or in one field.
 class summary_counter {
  public:
-  summary_counter(const query& q, time_histogram& counts, const block_ref& any)
-      : counts_(counts), by_(counts.fields().get()), judge_(q, by_, any) {}
+  summary_counter(const query& q, time_histogram& counts)
+      : counts_(counts), by_(counts.fields().get()), judge_(q, by_) {}
+
+  void set_file(const block_ref& any) { judge_.set_file(any); }
 
   // The number of matches. Nothing if the block has to be opened.
   std::optional<std::uint64_t> count(const block_ref& ref) {
@@ -133,10 +135,11 @@ std::vector<std::size_t> count_by_summaries(const scan_task& task,
     const auto [at, fresh] = numbers.try_emplace(block.ref.file.get(), files.size());
     (fresh ? files.emplace_back() : files[at->second]).push_back(&block);
   }
+  summary_counter counter(task.q, counts);
   for (std::vector<const scan_block*>& file : files) {
     if (task.stop || counts.bytes() > table_bytes_max) break;
     std::ranges::sort(file, {}, [](const scan_block* b) { return b->ref.number; });
-    summary_counter counter(task.q, counts, file.front()->ref);
+    counter.set_file(file.front()->ref);
     for (const scan_block* block : file) {
       const std::optional<std::uint64_t> matches = counter.count(block->ref);
       if (!matches) continue;

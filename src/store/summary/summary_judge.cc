@@ -61,13 +61,24 @@ std::optional<std::uint32_t> judged_lines::value_on(const summary_page* asked) c
   return entry.shares.front().value;
 }
 
-summary_judge::summary_judge(const query& q, const grouping* by, const block_ref& any)
-    : q_(q), by_(by), summaries_(any.summaries) {
-  if (any.labels && q.needs_labels()) labels_ = any.labels->get();
+summary_judge::summary_judge(const query& q, const grouping* by) : q_(q), by_(by) {
   for (std::size_t i = 0; i < q.where.size(); ++i) tests_.push_back({&q.where[i]});
   const search_filter* const search = q.where.search();
   for (std::size_t i = 0; search != nullptr && i < search->size(); ++i)
     tests_.push_back({search->condition(i)});
+}
+
+void summary_judge::set_file(const block_ref& any) {
+  constexpr std::size_t remembered_max = 16'384;
+  summaries_ = any.summaries;
+  labels_ = any.labels && q_.needs_labels() ? any.labels->get() : labels_table();
+  for (test& t : tests_) t = {t.condition};
+  by_name_.clear();
+  pages_.clear();
+  of_lists_.clear();
+  if (of_labels_.size() + kinds_.size() < remembered_max) return;
+  of_labels_.clear();
+  kinds_.clear();
 }
 
 const summary_page* summary_judge::page_of(const field_name& name) {
@@ -108,7 +119,8 @@ const stream_kind& summary_judge::kind_of(std::uint64_t stream) {
   const label_set* only = nullptr;
   const auto is_second = [&](const label_set& set) { return std::exchange(only, &set) != nullptr; };
   if (*labels_ && (*labels_)->any_of(stream, is_second)) return classify(stream, true);
-  const stream_kind*& known = of_labels_[only];
+  const stream_kind*& known =
+      only != nullptr ? of_labels_[*(*labels_)->find(stream)] : of_labels_[nullptr];
   if (known == nullptr) known = &classify(stream, false);
   return *known;
 }

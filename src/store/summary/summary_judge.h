@@ -46,13 +46,17 @@ struct judged_lines {
 // For one thread. Blocking.
 class summary_judge {
  public:
-  // `q` and `by` outlive it; `by` may be null. `any` is one of the file's blocks.
-  summary_judge(const query& q, const grouping* by, const block_ref& any);
+  // `q` and `by` outlive it; `by` may be null.
+  summary_judge(const query& q, const grouping* by);
+
+  // Turns to the file of this block; precedes all else. What it has decided about sets of labels
+  // carries over, since files share them.
+  void set_file(const block_ref& any);
 
   // Precedes the next two. It forgets the streams of the topic before.
   void set_topic(const std::string& topic);
   const stream_kind& kind_of(std::uint64_t stream);
-  // Each once. The list outlives the judge.
+  // Each once. The list stays valid until the next file.
   const std::vector<const stream_kind*>& kinds_of(const stream_list& streams);
 
   // Yes: all of these lines that are of this kind meet the conditions. No: none does.
@@ -87,7 +91,7 @@ class summary_judge {
   std::vector<const summary_page*> pages_;
   std::string topic_;
   std::unordered_map<std::string, stream_kind> kinds_;
-  std::unordered_map<const label_set*, const stream_kind*> of_labels_;
+  std::unordered_map<labels_ptr, const stream_kind*> of_labels_;
   std::unordered_map<const stream_list*, std::vector<const stream_kind*>> of_lists_;
   field_reader reader_;
 };
