@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "oklog/query/tally.h"
 #include "store/scan/series/series_counter.h"
 
 namespace oklog {
@@ -45,7 +46,10 @@ result<bool> column_counter::count(columnar_block& block, const block_columns& i
     if (counts_.calc() != nullptr && !counts_.fields()->combines()) {
       calc_.add(fields_, lines, some.span, *counts_.calc());
     } else {
-      tally_.add(fields_, lines, some.span, counts_);
+      const std::span<const std::string_view> loose = fields_.front().loose();
+      for (const std::string_view value : loose)
+        counts_.by()->add_known(cut_value(value), some.span, 1);
+      tally_.add(fields_, lines.first(lines.size() - loose.size()), some.span, counts_);
     }
   }
   return true;
@@ -107,7 +111,7 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
     if (reader == nullptr) return false;
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
                            !asked.is_service() && selected.lines.size() == selected.verdicts.size();
-    TRY(field.read(*reader, selected, any_order));
+    TRY(field.read(*reader, selected, any_order, counts_.by() != nullptr));
   }
   if (decided == 0 && !asked.is_service()) return true;
   struct known_value {

@@ -17,15 +17,6 @@ bool divides_exactly(const columns::integer_form& form) {
          form.highest <= exact_max;
 }
 
-// Whether there are many, and none of the first repeats.
-bool look_unique(std::span<const std::string_view> texts) {
-  constexpr std::size_t sampled = 128;
-  if (texts.size() < 4 * sampled) return false;
-  value_dictionary seen;
-  for (const std::string_view text : texts.first(sampled)) seen.add(text);
-  return seen.size() == sampled;
-}
-
 }  // namespace
 
 column_values::column_values(const grouping& by, std::size_t name, bool with_amounts)
@@ -48,6 +39,7 @@ void column_values::clear(std::uint32_t lines) {
   static_assert(none == 0);
   numbers_.clear();
   numbers_.resize(lines);
+  loose_ = {};
   any_array_ = false;
   any_cut_ = false;
   only_amounts_ = false;
@@ -66,8 +58,8 @@ void column_values::set_missing(std::uint32_t begin, std::uint32_t end, std::uin
   std::replace(numbers_.begin() + begin, numbers_.begin() + end, none, number);
 }
 
-result<> column_values::read(columns::reader& block, const line_selection& selected,
-                             bool any_order) {
+result<> column_values::read(columns::reader& block, const line_selection& selected, bool any_order,
+                             bool loose) {
   thread_local column_field field;
   TRY(field.read(block, by_->asked()[name_]));
   std::size_t items = 0;
@@ -79,6 +71,10 @@ result<> column_values::read(columns::reader& block, const line_selection& selec
   std::size_t placed = 0;
   for (const field_part& part : field.parts()) {
     if (part.shape == field_shape::no_value) continue;
+    if (any_order && loose && part.shape == field_shape::texts && loose_.empty()) {
+      loose_ = field.texts(part);
+      continue;
+    }
     line_list lines;
     if (any_order || part.every_line) {
       lines = std::span(all_lines_).subspan(placed, part.size);
@@ -184,15 +180,11 @@ std::uint32_t column_values::tag_of(const columns::integer_form& form) {
 
 void column_values::read_texts(std::span<const std::string_view> texts, line_list lines,
                                const line_selection& selected) {
-  // The table that gets them looks each up anyway, and a second lookup would mostly miss.
-  const bool seldom_repeat =
-      by_->asked().size() == 1 && by_->names().size() == 1 && look_unique(texts);
   for (std::size_t begin = 0, end = 0; begin < texts.size(); begin = end) {
     const std::uint32_t line = lines[begin];
     while (end < texts.size() && lines[end] == line) ++end;
     if (selected.verdicts[line] != line_verdict::yes) continue;
-    const std::string_view values = encode(texts.subspan(begin, end - begin));
-    numbers_[line] = seldom_repeat ? encoded_.append(values) : encoded_.add(values);
+    numbers_[line] = number_of(texts.subspan(begin, end - begin));
   }
 }
 

@@ -34,7 +34,10 @@ class column_values {
   void clear(std::uint32_t lines);
   // Reads the values of the selected lines. With `any_order` they may end up at other lines than
   // their own, which saves reading; that REQUIRES that all lines are selected.
-  result<> read(columns::reader& block, const line_selection& selected, bool any_order);
+  result<> read(columns::reader& block, const line_selection& selected, bool any_order, bool loose);
+  // With `any_order` and `loose`, the values of a column of texts get no numbers, and their lines
+  // are left over at the end. They seldom repeat, so a number would only cost a second lookup.
+  std::span<const std::string_view> loose() const { return loose_; }
   void set(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
   void set_missing(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
 
@@ -76,6 +79,7 @@ class column_values {
   std::vector<std::uint32_t> of_entries_;
   std::vector<std::uint32_t> all_lines_;  // 0, 1, 2, ...
   std::string buffer_;
+  std::span<const std::string_view> loose_;  // valid until the thread reads another field
 };
 
 }  // namespace oklog
