@@ -34,8 +34,9 @@ inline store_segment write(env::filesystem& fs, const std::string& dir,
     block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
     set_digest digest;
     records.for_each([&digest](const record_view& r) { digest.add(r); });
-    REQUIRE((*writer)->append(std::move(block), records.topics().front(), digest, std::move(filter),
-                              shares_of(records)));
+    const result<> appended = (*writer)->append(std::move(block), records.topics().front(), digest,
+                                                std::move(filter), shares_of(records));
+    REQUIRE(appended);
     (*writer)->keep_summary(*summary);
   }
   const auto published = (*writer)->publish();
