@@ -45,8 +45,10 @@ TEST_CASE("words: any part of a text is found in the lines that have it", "[colu
       std::string part = text.substr(text.size() - 1 - random.below(12'000), size);
       if (i % 7 == 0 && part.size() > 1) part.erase(random.below(part.size()), 1);
       CAPTURE(round, part);
-      REQUIRE(first_misjudged_line(stored.block, text, word_finder({part}, i % 2 == 0)) ==
-              std::string());
+      const auto misjudged =
+          first_misjudged_line(stored.block, text, word_finder({part}, i % 2 == 0));
+      CAPTURE(misjudged);
+      REQUIRE(misjudged.empty());
     }
   }
   CHECK(blocks > 30);
