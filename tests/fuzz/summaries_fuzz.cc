@@ -21,7 +21,7 @@ result<loaded_summaries> load(const std::string& frame, store_footer footer) {
   sim::disk disk;
   must(disk.make_dirs("/s") && (*disk.create("/s/f"))->append(frame));
   const auto file = std::make_shared<data_file>();
-  file->file = std::move(*disk.open_read("/s/f"));
+  file->file = *disk.open_read("/s/f");
   footer.summaries.offset = 0;
   return file_summaries(file, footer).load();
 }

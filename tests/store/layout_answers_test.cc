@@ -292,7 +292,8 @@ TEST_CASE("L1: random questions get the same answers by time, by service and fro
          {std::pair("by time", &by_time), {"by service", &by_service}, {"mixture", &mixture}}) {
       INFO("round " << round << ", question " << i << ", " << kind << ":" << asked.described);
       const scan_world::answered got = ask_layout(*held, asked);
-      REQUIRE(got.covered.missing == std::vector<std::string>());
+      CAPTURE(got.covered.missing);
+      REQUIRE(got.covered.missing.empty());
       const std::string difference = difference_of_answers(got.text, right.text);
       if (!difference.empty()) FAIL(difference);
       // A search that stops early need not meet the lines whose labels are unknown.

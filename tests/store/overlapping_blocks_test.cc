@@ -30,7 +30,9 @@ record_key key_of_plain(const plain_record& r) {
 
 // Also checks the file, and that each filter has the text of its block.
 plain_records verified_lines(const store_segment& s) {
-  CHECK(find_damage(s).value() == std::vector<std::string>());
+  const std::vector<std::string> damage = find_damage(s).value();
+  CAPTURE(damage);
+  CHECK(damage.empty());
   plain_records all;
   for (const block_ref& ref : s.blocks(ulid_min, ulid_max)) {
     load_block(ref).value().for_each([&all](const record_view& r) {
