@@ -44,11 +44,20 @@ inline constexpr formats exact_pushes_format = 2048;
 inline constexpr formats services_format = 4096;
 // Shards that are slices of an hour (rule L9).
 inline constexpr formats slices_format = 8192;
+// Topics from labels in pushes. Never in force.
+inline constexpr formats topic_templates_format = 1U << 14;
+// Rules that drop lines. Never in force: an older ingester keeps every line.
+inline constexpr formats drop_format = 1U << 15;
+// Copies are placed by site.
+inline constexpr formats sites_format = 1U << 16;
+// Sign-on, and groups and the right `alert` in the access file. Never in force.
+inline constexpr formats teams_format = 1U << 17;
 // Those that this version reads.
 inline constexpr formats all_formats =
     labels_format | columns_format | search_format | documents_v2_format | classes_format |
     bucket_format | erasure_format | lists_format | cases_format | closed_ranges_format |
-    exact_pushes_format | reading_format | services_format | slices_format;
+    exact_pushes_format | reading_format | services_format | slices_format |
+    topic_templates_format | drop_format | sites_format | teams_format;
 
 struct abilities {
   formats reads = 0;     // 0: an older version

@@ -43,6 +43,7 @@ struct ingest_options {
   bool tls_alone = false;               // as tls_options::require, for ports that speak first
   std::vector<syslog_listen> syslog;    // and GELF
   std::string machine;                  // this one's name, for what its programs say
+  std::string topic_template;  // for pushes that name no topic, such as "{namespace}"; or empty
   std::string path = "data/ingest";
   ingest::ingest_config log;
 };
@@ -91,6 +92,14 @@ struct gossip_options {
   duration alone_after = std::chrono::minutes(10);
 };
 
+// Sign-on: who signs the tokens of people.
+struct oidc_options {
+  std::string issuer;  // a URL; empty: there is no sign-on
+  std::string audience;
+  std::string groups_claim = "groups";
+  std::string ca_file;  // for the issuer's certificate; empty: the system's authorities
+};
+
 struct config {
   bool ingest = false;
   bool store = false;
@@ -102,8 +111,10 @@ struct config {
   duration drain_timeout = std::chrono::seconds(10);
   std::uint64_t disk_reserve = 0;                 // bytes kept free; 0: min(5 % of the disk, 1 GiB)
   cluster::formats reads = cluster::all_formats;  // tests act as an older version with fewer
+  std::string site;  // what may fail as a whole, such as a zone; or empty
   gossip_options gossip;
   access_options access;
+  oidc_options oidc;
   tls_options tls;
   ingest_options in;
   store_options st;
