@@ -105,6 +105,7 @@ env::awaitable<result<>> agent::start() {
   // With a fleet, changed flags do not mean another cluster: that takes `oklog agents adopt`.
   if (config_.output.empty() && !config_.fleet.nodes.empty()) named = {"fleet"};
   home_ = std::make_unique<home_cluster>(noted, std::move(named));
+  for (const auto& [id, at] : home_->ingesters()) learn_ingester({id, at.address, at.tls});
   const spool_damage& d = spool_->damage();
   if (d.blocks + d.bytes > 0) {
     env_.log.error("the spool is damaged: unreadable lines are lost, the rest will be sent",
@@ -197,23 +198,29 @@ result<> agent::admit(const session::welcome& host, const ingester_target& targe
   return {};
 }
 
+// False if its address cannot be read.
+bool agent::learn_ingester(const session::peer& p) {
+  auto at = env::parse_address(p.address, ingester_port());
+  if (!at) return false;
+  if (env_.self != nullptr) env_.self->hear_of_tls(*at, p.tls);
+  at->tls = only_tls_;
+  if (only_tls_ && !p.tls) {
+    learned_.erase(p.id);
+  } else if (learned_.size() < learned_max || learned_.contains(p.id)) {
+    learned_.insert_or_assign(p.id, ingester_target{*at, p.id});
+  }
+  return true;
+}
+
 // The part of a welcome that changes during a session. Its time is ignored, since an update may
 // have been on its way for long.
 void agent::learn_cluster(const session::welcome& host) {
   std::vector<ulid> ids;
+  std::map<ulid, home_cluster::ingester> named;
   for (const session::peer& p : host.ingesters) {
-    auto at = env::parse_address(p.address, ingester_port());
-    if (!at) continue;
+    if (!learn_ingester(p)) continue;
     ids.push_back(p.id);
-    if (env_.self != nullptr) env_.self->hear_of_tls(*at, p.tls);
-    at->tls = only_tls_;
-    if (only_tls_ && !p.tls) {
-      learned_.erase(p.id);
-      continue;
-    }
-    if (learned_.size() < learned_max || learned_.contains(p.id)) {
-      learned_.insert_or_assign(p.id, ingester_target{*at, p.id});
-    }
+    named[p.id] = {p.address, p.tls};
   }
   // The list names all ingesters in service, unless it was cut to fit the line.
   const bool names_all = !ids.empty() && ids.size() < greeting_names_max;
@@ -223,6 +230,8 @@ void agent::learn_cluster(const session::welcome& host) {
   if (names_all) std::erase_if(learned_, is_gone);
   if (home_->admits(host.cluster, host.node)) {
     home_changed_ = home_->learn(host.cluster, host.node, ids) || home_changed_;
+    // A fleet saves its ingesters with its orders.
+    if (config_.fleet.nodes.empty() && home_->set_ingesters(std::move(named))) home_changed_ = true;
   }
   sink_->learn_kept_times(host);
   news_.notify();

@@ -99,6 +99,7 @@ class agent {
 
   result<> admit(const session::welcome& host, const ingester_target& target);
   void learn(const session::welcome& host, const ingester_target& target);
+  bool learn_ingester(const session::peer& p);
   void learn_cluster(const session::welcome& host);
   env::awaitable<void> ask_older_ingester();
   std::uint16_t ingester_port() const;

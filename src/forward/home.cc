@@ -15,16 +15,19 @@ home_cluster::home_cluster(std::string_view noted, std::vector<std::string> addr
     const std::string_view line = take_until(noted, '\n');
     const std::size_t space = line.find(' ');
     if (space == line.npos) continue;
-    const std::string_view value = line.substr(space + 1);
+    std::string_view value = line.substr(space + 1);
     if (line.starts_with("address ")) then.emplace_back(value);
     if (line.starts_with("cluster ")) id_ = value;
     if (line.starts_with("member ")) {
       if (const auto id = parse_ulid(value)) members_.insert(*id);
     }
+    if (line.starts_with("ingester ")) {
+      const auto id = parse_ulid(take_until(value, ' '));
+      const std::string address(take_until(value, ' '));
+      if (id) ingesters_[*id] = {address, value == "tls"};
+    }
   }
-  if (then == addresses_) return;
-  id_.clear();
-  members_.clear();
+  if (then != addresses_) forget();
 }
 
 bool home_cluster::admits(std::string_view cluster, const ulid& node) const {
@@ -44,7 +47,14 @@ bool home_cluster::learn(std::string_view cluster, const ulid& node,
   return changed;
 }
 
+bool home_cluster::set_ingesters(std::map<ulid, ingester> all) {
+  if (id_.empty() || all.empty() || all == ingesters_) return false;
+  ingesters_ = std::move(all);
+  return true;
+}
+
 void home_cluster::forget() {
+  ingesters_.clear();
   id_.clear();
   members_.clear();
 }
@@ -53,6 +63,8 @@ std::string home_cluster::text() const {
   std::string out = "cluster " + id_ + "\n";
   for (const std::string& a : addresses_) out += "address " + a + "\n";
   for (const ulid& id : members_) out += "member " + format(id) + "\n";
+  for (const auto& [id, at] : ingesters_)
+    out += "ingester " + format(id) + " " + at.address + (at.tls ? " tls\n" : "\n");
   return out;
 }
 

@@ -164,3 +164,15 @@ TEST_CASE("home: a cluster keeps what is its own, whatever its id becomes", "[fo
   const home_cluster elsewhere(first.text(), {"m1:7651"});
   CHECK(elsewhere.admits("B", stranger));
 }
+
+TEST_CASE("home: ingesters are remembered until the configured addresses change", "[forward]") {
+  const ulid one = ulid::make(1, 1, 1);
+  const std::map<ulid, home_cluster::ingester> all{{one, {"n1:7652", false}},
+                                                   {ulid::make(1, 1, 2), {"[::1]:7652", true}}};
+  home_cluster first("", {"n1:7652"});
+  CHECK(first.learn("A", one, {}));
+  CHECK(first.set_ingesters(all));
+  CHECK_FALSE(first.set_ingesters(all));
+  CHECK(home_cluster(first.text(), {"n1:7652"}).ingesters() == all);
+  CHECK(home_cluster(first.text(), {"m1:7652"}).ingesters().empty());
+}

@@ -2,6 +2,7 @@
 // another cluster that has taken over an ingester's address.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,6 +30,16 @@ class home_cluster {
   // Call after admits(). True if the file must be saved again.
   bool learn(std::string_view cluster, const ulid& node, const std::vector<ulid>& others);
 
+  // Where its ingesters were last heard of. After a restart the configured ones may all be gone.
+  struct ingester {
+    std::string address;
+    bool tls = false;
+    friend bool operator==(const ingester&, const ingester&) = default;
+  };
+  const std::map<ulid, ingester>& ingesters() const { return ingesters_; }
+  // True if the file must be saved again.
+  bool set_ingesters(std::map<ulid, ingester> all);
+
   // The next cluster that answers is the new home.
   void forget();
 
@@ -41,6 +52,7 @@ class home_cluster {
   std::vector<std::string> addresses_;  // sorted
   std::string id_;
   std::set<ulid> members_;
+  std::map<ulid, ingester> ingesters_;
 };
 
 }  // namespace oklog
