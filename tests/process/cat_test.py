@@ -132,8 +132,10 @@ class ByService(WithData):
         lines = self.output("cat", self.path)
         self.assertEqual(sorted(map(int, re.findall(rb'"n":(\d+)', lines))), list(range(700)))
         self.assertEqual(lines.count(b"\n"), 800)
-        self.assertEqual(self.output("grep", "", self.path), lines)
-        self.assertEqual(self.output("query", "-q", "", "-files", self.path), lines)
+        for command in (("grep", ""), ("query", "-q", "", "-files")):
+            found = self.output(*command, self.path)
+            self.assertCountEqual(found.splitlines(), lines.splitlines())
+            self.assertEqual(list(map(int, re.findall(rb'"n":(\d+)', found))), list(range(700)))
         self.assertRegex(self.output("segment", "-verify", self.path), rb"(?s)by service.*summaries.*every checksum holds")
 
     def test_a_directory_is_answered_in_order_of_time(self):

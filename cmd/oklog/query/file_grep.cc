@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "cmd/oklog/query/pipe_input.h"
+#include "cmd/oklog/query/sorted_segment.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/grep/text_source.h"
@@ -23,6 +24,10 @@ result<grep::text_pieces> open_pieces(const env::environment& env, const named_f
     return grep::text_pieces::open(std::move(input));
   }
   TRY_LET(auto file, env.fs.open_read(f.path));
+  TRY_LET(const std::uint64_t bytes, file->size());
+  // Some files in /proc, which have no size, can be read only once.
+  if (auto sorted = bytes > 0 ? open_sorted_segment(env.fs, f.path) : nullptr)
+    return grep::text_pieces::open(std::move(sorted));
   return grep::text_pieces::open(std::move(file));
 }
 
