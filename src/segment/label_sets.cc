@@ -1,5 +1,8 @@
 #include "segment/label_sets.h"
 
+#include <array>
+#include <mutex>
+
 #include "oklog/segment/block.h"
 #include "segment/compress.h"
 
@@ -9,12 +12,26 @@ namespace {
 enum class packing : std::uint8_t { none = 0, zstd = 1 };
 constexpr std::size_t worth_packing_bytes = 256;
 
-// The files of an hour have mostly the same sets. One that is still in use is not made again.
-std::weak_ptr<const label_set>& recent_label_set(std::string_view bytes) {
-  constexpr std::size_t slots = 8192;
-  thread_local std::vector<std::weak_ptr<const label_set>> recent(slots);
-  return recent[xxh3_64(bytes) % slots];
-}
+// The files of an hour have mostly the same sets. One that is still in use is not made again, on
+// any thread, so that a query decides about it once.
+class recent_label_set {
+ public:
+  explicit recent_label_set(std::string_view bytes) : slot_(xxh3_64(bytes) % slots) {}
+  labels_ptr get() const {
+    const std::lock_guard lock(locks_[slot_ % locks_.size()]);
+    return sets_[slot_].lock();
+  }
+  void set(const labels_ptr& labels) const {
+    const std::lock_guard lock(locks_[slot_ % locks_.size()]);
+    sets_[slot_] = labels;
+  }
+
+ private:
+  static constexpr std::size_t slots = 131'072;
+  static inline std::array<std::mutex, 64> locks_;
+  static inline std::array<std::weak_ptr<const label_set>, slots> sets_;
+  std::size_t slot_;
+};
 
 bool is_written_as(const label_set& set, bytes_reader in) {
   const auto is_next = [&in](const label& l) {
@@ -31,14 +48,14 @@ result<labels_ptr> read_set(bytes_reader& in) {
   if (!in.ok()) return corrupt_labels("a set is cut short");
   const std::string_view bytes = begin.take(begin.left() - in.left());
   bytes_reader texts(bytes);
-  std::weak_ptr<const label_set>& recent = recent_label_set(bytes);
-  if (labels_ptr known = recent.lock(); known && is_written_as(*known, texts)) return known;
+  const recent_label_set recent(bytes);
+  if (labels_ptr known = recent.get(); known && is_written_as(*known, texts)) return known;
   std::vector<label> labels(count);
   for (label& l : labels) l = {std::string(take_text(texts)), std::string(take_text(texts))};
   label_cuts cuts;
   auto set = std::make_shared<const label_set>(std::move(labels), &cuts);
   if (cuts.any() || set->all().size() != count) return corrupt_labels("invalid set");
-  recent = set;
+  recent.set(set);
   return labels_ptr(std::move(set));
 }
 
