@@ -60,8 +60,12 @@ receiver::receiver(receiver_options options, ingest_metrics& metrics)
       open_(std::make_unique<batch>()) {}
 receiver::~receiver() = default;
 
+bool receiver::reserve_topic(std::string_view topic, std::uint64_t ms) {
+  return topics_->admits(topic, ms / window_ms);
+}
+
 bool receiver::admits_topic(std::string_view topic, std::uint64_t ms) {
-  if (topics_->admits(topic, ms / window_ms)) return true;
+  if (reserve_topic(topic, ms)) return true;
   metrics_->surplus_topics.add();
   return false;
 }

@@ -122,6 +122,8 @@ class receiver {
   void count_line_without_topic() { metrics_->lines_without_topic.add(); }
   // Whether a line of that moment may have it. False, counted: too many others came in that hour.
   bool admits_topic(std::string_view topic, std::uint64_t ms);
+  // The same for a line that is refused otherwise, and so is not counted.
+  bool reserve_topic(std::string_view topic, std::uint64_t ms);
 
  private:
   void begin_record(modality how, boot_time now);
