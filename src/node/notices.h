@@ -69,6 +69,16 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"only_copy_damaged",
      "{n} {n|segment is|segments are} damaged; this is the only store, so lost lines cannot be "
      "restored. The readable part is kept until it is past retention"},
+    // Topics from labels
+    {"topic_forbidden",
+     "lines that {sender} pushes are refused, because it may not write to their topics, such as "
+     "{topic}; add these to its line of the access file, or stop sending them"},
+    {"too_many_topics",
+     "this node has reached its limit of {n} topics in an hour, and told {sender} to retry lines "
+     "for new ones, such as {topic}; make topics from a label with fewer values"},
+    {"topics_need_upgrade",
+     "these nodes cannot make topics from labels, so they refuse such pushes or put them into one "
+     "topic; upgrade them: {nodes}"},
     // Replication
     {"too_few_stores",
      "nothing is consumed: {alive} {alive|store accepts|stores accept} copies, {wanted} are "
