@@ -52,8 +52,8 @@ def until(condition, what, patience=PATIENCE):
 
 
 def environment(more=None):
-    """Ours without OKLOG_* settings of the machine, and with `more`."""
-    env = {k: v for k, v in os.environ.items() if not k.startswith("OKLOG_")}
+    """Ours without OKLOG_* and AWS_* settings of the machine, and with `more`."""
+    env = {k: v for k, v in os.environ.items() if not k.startswith(("OKLOG_", "AWS_"))}
     return {**env, "TZ": "UTC", **(more or {})}
 
 
