@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "features/bucket/s3/key_file.h"
+#include "features/bucket/s3/pod_role.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
@@ -105,7 +106,8 @@ void bucket_flags::declare(flags& f) {
         "with -bucket.endpoint)");
   f.add("bucket.keys", keys_,
         "file with the bucket's keys in AWS's format, or \"instance\" to ask this machine's "
-        "metadata service (default: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN)");
+        "metadata service (default: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, "
+        "or else the role of the pod or task)");
   f.add("bucket.ca", ca_,
         "file with the certificate of a private authority, which is trusted only for the bucket's "
         "server (default: -tls.ca)");
@@ -175,11 +177,24 @@ std::optional<int> bucket_flags::read_keys(const flags& f, bucket::client_option
   to.keys = {aws_variable("AWS_ACCESS_KEY_ID"), aws_variable("AWS_SECRET_ACCESS_KEY"),
              aws_variable("AWS_SESSION_TOKEN")};
   if (!to.keys.id.empty() && !to.keys.secret.empty()) return std::nullopt;
-  return say(f.verb().c_str(),
-             "the bucket needs keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a "
-             "file with -bucket.keys, such as ~/.aws/credentials. On EC2, -bucket.keys instance "
-             "uses the machine's role",
-             exit_usage);
+  if (to.keys.id.empty() && to.keys.secret.empty()) {
+    const auto role =
+        bucket::find_pod_role([](const char* name) { return aws_variable(name); }, to.region);
+    if (role) {
+      to.role = *role;
+      return std::nullopt;
+    }
+    if (role.error().code != errc::not_found) {
+      return say(f.verb().c_str(), role.error().what, exit_usage);
+    }
+  }
+  return say(
+      f.verb().c_str(),
+      "the bucket needs keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a "
+      "file with -bucket.keys, such as ~/.aws/credentials. Without either variable, the role of a "
+      "pod or task is used if it has one. On EC2, -bucket.keys instance uses the machine's role. "
+      "For a profile with SSO, see `aws configure export-credentials --format env`",
+      exit_usage);
 }
 
 std::optional<int> bucket_flags::refuse_unused(const flags& f, const std::string& needs) {

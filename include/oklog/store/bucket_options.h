@@ -26,6 +26,16 @@ struct access_keys {
   std::string token;  // of a session; may be empty
 };
 
+// Where a pod or a task gets the keys of its role.
+struct pod_role {
+  std::string url;  // of STS, or of the container's credentials; empty: there is no role
+  std::string arn;  // these two only for web identity
+  std::string session;
+  std::string token_file;  // read for each request, since it is rotated; empty: `token`
+  std::string token;
+  bool is_web_identity() const { return !arn.empty(); }
+};
+
 // An HTTP proxy that takes CONNECT.
 struct proxy_address {
   std::string host;  // empty: there is no proxy
@@ -41,13 +51,14 @@ struct client_options {
   bool host_style = true;  // the bucket is part of the host name, not of the path
   std::string ca;          // a file with authorities that are trusted beside the system's
   std::string ca_flag = "-bucket.ca";  // the flag that named it
-  proxy_address proxy;                 // for the bucket's server alone
+  proxy_address proxy;                 // for the bucket's server and STS alone
   std::string sse;  // how the server encrypts new objects: "AES256", "aws:kms"; empty: its default
   std::string sse_key;                                  // the KMS key; empty: the account's default
   std::string keys_from;                                // a file, or "instance"; empty: `keys`
   std::string profile = "default";                      // of that file
   access_keys keys;                                     // from the environment
   std::string metadata_url = "http://169.254.169.254";  // asked only with "instance"
+  pod_role role;                                        // only if no other keys are given
 };
 
 inline constexpr std::uint64_t windows_in_day = 24;

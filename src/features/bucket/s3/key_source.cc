@@ -1,7 +1,6 @@
 #include "features/bucket/s3/key_source.h"
 
 #include "features/bucket/s3/key_file.h"
-#include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
@@ -12,6 +11,8 @@ namespace {
 constexpr duration keys_kept = std::chrono::minutes(4);  // AWS offers new ones 5 minutes early
 constexpr duration doubted_keys_kept = std::chrono::seconds(1);
 constexpr duration metadata_wait = std::chrono::seconds(1);
+constexpr duration role_wait = std::chrono::seconds(10);
+constexpr duration role_renewal_wait = std::chrono::seconds(3);  // a search gives up after four
 constexpr std::uint64_t metadata_bytes_max = std::uint64_t{64} * 1024;
 
 env::awaitable<result<std::string>> ask_metadata(http::client& by, http::client_request what) {
@@ -27,49 +28,90 @@ env::awaitable<result<std::string>> ask_metadata(http::client& by, http::client_
 }  // namespace
 
 env::awaitable<result<access_keys>> key_source::get() {
-  if (options_.keys_from.empty()) co_return options_.keys;
-  while (reading_ && (doubted_ || !last_)) {
+  if (options_.keys_from.empty() && options_.role.url.empty()) co_return options_.keys;
+  while (reading_ && (doubted_ || !usable())) {
     co_await read_.wait();
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return fail(errc::cancelled, "stopped");
   }
-  const duration kept = doubted_ || !last_ ? doubted_keys_kept : keys_kept;
+  const duration kept = doubted_ || !usable() ? doubted_keys_kept : kept_;
   if (reading_ || (read_at_ && env_.clock.boot() - *read_at_ < kept)) co_return last_;
   reading_ = true;
   auto fresh = co_await read();
   reading_ = false;
   read_.notify();
-  if (!fresh && fresh.error().code == errc::cancelled) co_return fresh;
+  if (!fresh && fresh.error().code == errc::cancelled) co_return fresh.error();
+  note(std::move(fresh));
+  co_return last_;
+}
+
+bool key_source::usable() const {
+  return last_ && (!expires_ || env_.clock.now() < *expires_);
+}
+
+void key_source::note(result<expiring_keys> fresh) {
   read_at_ = env_.clock.boot();
   doubted_ = false;
-  if (fresh || !last_) {
-    last_ = std::move(fresh);
-  } else {
+  if (fresh) {
+    last_ = std::move(fresh->keys);
+    expires_ = fresh->expires;
+  } else if (usable()) {
     env_.log.warn("cannot read the bucket's keys again: the last ones stay in use",
                   {{"err", fresh.error().what}});
+  } else {
+    last_ = fresh.error();
   }
-  co_return last_;
+  kept_ = keys_kept;
+  if (!expires_ || !usable()) return;
+  kept_ = std::clamp<duration>((*expires_ - env_.clock.now()) / 2, doubted_keys_kept, keys_kept);
 }
 
 void key_source::doubt() {
   doubted_ = true;
 }
 
-env::awaitable<result<access_keys>> key_source::read() {
-  if (options_.keys_from != instance_keys) {
+env::awaitable<result<expiring_keys>> key_source::read() {
+  const bool of_role = options_.keys_from.empty();
+  if (!of_role && options_.keys_from != instance_keys) {
     const auto read_file = [this] {
       return read_key_file(env_.fs, options_.keys_from, options_.profile);
     };
-    co_return co_await env::offload(env_.loop, read_file);
+    CO_TRY_LET(access_keys in_file, co_await env::offload(env_.loop, read_file));
+    co_return expiring_keys{std::move(in_file)};
   }
-  auto keys = co_await env::with_timeout(env_.loop, metadata_wait, "the answer", ask_instance());
+  duration wait = metadata_wait;
+  std::string from = "this machine's metadata service";
+  if (of_role) {
+    wait = usable() ? role_renewal_wait : role_wait;
+    // The path of a container's address is a secret.
+    from = options_.role.is_web_identity() ? "STS for " + options_.role.arn
+                                           : "the container's credentials service";
+  }
+  auto asking = of_role ? ask_role() : ask_instance();
+  auto keys = co_await env::with_timeout(env_.loop, wait, "the answer", std::move(asking));
   if (keys || keys.error().code == errc::cancelled) co_return keys;
-  co_return fail(errc::unavailable,
-                 "cannot get keys from this machine's metadata service: " + keys.error().what);
+  co_return fail(errc::unavailable, "cannot get keys from " + from + ": " + keys.error().what);
+}
+
+env::awaitable<result<expiring_keys>> key_source::ask_role() {
+  const pod_role& role = options_.role;
+  std::string token = role.token;
+  if (!role.token_file.empty()) {
+    // Not read_secret_file(): Kubernetes lets every user of a pod read its tokens.
+    const auto read_file = [&] {
+      return env::read_given_file(env_.fs, role.token_file, metadata_bytes_max);
+    };
+    CO_TRY_LET(token, co_await env::offload(env_.loop, read_file));
+  }
+  CO_TRY_LET(http::client_request what, role_request(role, trim(token)));
+  http::client by(env_);
+  CO_TRY_LET(auto answer, co_await by.send(std::move(what)));
+  CO_TRY_LET(const std::string body, co_await answer.read_all(metadata_bytes_max));
+  co_return read_role_answer(role, trim(token), answer.status(), body);
 }
 
 // Version 2 of EC2's protocol: a token, the name of the role, its keys.
-env::awaitable<result<access_keys>> key_source::ask_instance() {
+env::awaitable<result<expiring_keys>> key_source::ask_instance() {
   http::client by(env_);
   http::client_request what;
   what.method = http::method::put;
@@ -82,10 +124,8 @@ env::awaitable<result<access_keys>> key_source::ask_instance() {
   CO_TRY_LET(const std::string roles, co_await ask_metadata(by, what));
   what.url += http::percent_encode(trim(roles.substr(0, roles.find('\n'))), "+=,@");
   CO_TRY_LET(const std::string text, co_await ask_metadata(by, what));
-  const json said = parse_json(text);
-  access_keys keys{text_in(said, "AccessKeyId"), text_in(said, "SecretAccessKey"),
-                   text_in(said, "Token")};
-  if (keys.id.empty() || keys.secret.empty()) co_return fail(errc::invalid, "its answer has none");
+  CO_TRY_LET(expiring_keys keys, parse_json_keys(text));
+  keys.expires.reset();  // during an outage, AWS accepts them beyond their date
   co_return keys;
 }
 

@@ -66,6 +66,14 @@ std::string_view denied(operation what) {
   return "the object may not be deleted: it is locked, or the key lacks s3:DeleteObject";
 }
 
+// Whether the message says no more than the status 403 does.
+bool is_bare_denial(const error_document& said) {
+  const std::string message = fold_ascii(trim_right(said.message, "."));
+  return message.empty() || message == "access denied" || message == "forbidden";
+}
+
+}  // namespace
+
 std::string without_keys(std::string text, const access_keys& keys) {
   for (const std::string* secret : {&keys.token, &keys.secret, &keys.id}) {
     if (secret->empty()) continue;
@@ -75,14 +83,6 @@ std::string without_keys(std::string text, const access_keys& keys) {
   }
   return excerpt(text, server_message_bytes_max);
 }
-
-// Whether the message says no more than the status 403 does.
-bool is_bare_denial(const error_document& said) {
-  const std::string message = fold_ascii(trim_right(said.message, "."));
-  return message.empty() || message == "access denied" || message == "forbidden";
-}
-
-}  // namespace
 
 refusal read_refusal(operation what, unsigned status, const http::header_list& headers,
                      std::string_view body, const client_options& options,

@@ -39,4 +39,7 @@ struct refusal {
 refusal read_refusal(operation what, unsigned status, const http::header_list& headers,
                      std::string_view body, const client_options& options, const access_keys& keys);
 
+// A server's message, made safe to show.
+std::string without_keys(std::string text, const access_keys& keys);
+
 }  // namespace oklog::bucket

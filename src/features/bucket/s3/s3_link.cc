@@ -2,6 +2,7 @@
 
 #include "features/bucket/s3/signer.h"
 #include "features/bucket/s3/xml_answers.h"
+#include "oklog/base/ascii.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
@@ -92,7 +93,7 @@ s3_link::s3_link(env::environment env, client_options options)
       proxy_(env, options_.proxy),
       env_(with_caller(env, trust_)),
       http_(options_.proxy.host.empty() ? env_ : with_network(env_, proxy_), s3_limits()),
-      keys_(env_, options_),
+      keys_(options_.role.is_web_identity() ? http_.environment() : env_, options_),
       turns_(env_),
       silence_(env.loop) {}
 
@@ -148,7 +149,7 @@ env::awaitable<error> s3_link::look_up(const s3_call& call, error refusal) {
 
 env::awaitable<result<s3_answer>> s3_link::keep_trying(const s3_call& call) {
   if (!server_) co_return with_context("-bucket.endpoint", server_.error());
-  if (server_->tls) {
+  if (server_->tls || fold_ascii(options_.role.url).starts_with("https:")) {
     const result<> trusted = co_await trust_.open(env_, options_.ca);
     if (!trusted) co_return with_context(options_.ca_flag, trusted.error());
   }

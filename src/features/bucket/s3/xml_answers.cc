@@ -180,11 +180,24 @@ bool says_parts_joined(std::string_view xml) {
   return walk.run(xml) && joined;
 }
 
+assumed_role parse_assumed_role(std::string_view xml) {
+  assumed_role said;
+  xml_walk walk([&said](std::string_view path, std::string_view text) {
+    if (path.ends_with("/Credentials/AccessKeyId")) said.keys.id = trim(text);
+    if (path.ends_with("/Credentials/SecretAccessKey")) said.keys.secret = trim(text);
+    if (path.ends_with("/Credentials/SessionToken")) said.keys.token = trim(text);
+    if (path.ends_with("/Credentials/Expiration")) said.expiration = trim(text);
+  });
+  return walk.run(xml) ? said : assumed_role{};
+}
+
 error_document parse_error(std::string_view xml) {
   error_document said;
   xml_walk walk([&said](std::string_view path, std::string_view text) {
-    if (path == "/Error/Code") said.code = trim(text);
-    if (path == "/Error/Message") said.message = trim(text);
+    if (path == "/Error/Code" || path == "/ErrorResponse/Error/Code") said.code = trim(text);
+    if (path == "/Error/Message" || path == "/ErrorResponse/Error/Message") {
+      said.message = trim(text);
+    }
     if (path == "/Error/Region") said.region = trim(text);
   });
   return walk.run(xml) ? said : error_document{};

@@ -1,4 +1,4 @@
-// The kinds of XML that an S3 server answers with. Pure.
+// The kinds of XML that an S3 server and STS answer with. Pure.
 #pragma once
 
 #include <string>
@@ -28,6 +28,13 @@ result<versions_page> parse_versions(std::string_view xml);
 // Of an upload in parts that has begun. Error: corruption.
 result<std::string> parse_upload_id(std::string_view xml);
 bool says_parts_joined(std::string_view xml);
+
+// Empty if the text is no answer to AssumeRoleWithWebIdentity.
+struct assumed_role {
+  access_keys keys;
+  std::string expiration;
+};
+assumed_role parse_assumed_role(std::string_view xml);
 
 // All are empty if the text is no such document.
 struct error_document {
