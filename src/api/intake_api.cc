@@ -125,18 +125,22 @@ env::awaitable<result<>> handle_lines(intake_service& service, const http::reque
 
 using intake::delivery;
 
-// "2 entries cannot be read, the others are stored. Entry 7: no text". REQUIRES: not empty.
-std::string faults_text(const std::vector<intake::fault>& faults) {
+// "2 entries cannot be read, the others are stored. Entry 7: no text". Empty if all are stored.
+std::string faults_text(const intake_answer& taken) {
+  const std::vector<intake::fault>& faults = taken.faults;
+  const std::uint64_t n = faults.size() + taken.forbidden;
+  if (n == 0) return {};
+  const std::string entries = std::to_string(n) + (n == 1 ? " entry" : " entries");
+  if (taken.forbidden > 0) return entries + " refused, the others are stored: " + taken.why;
   const intake::fault& first = faults.front();
-  return std::to_string(faults.size()) + (faults.size() == 1 ? " entry" : " entries") +
-         " cannot be read, the others are stored. Entry " + std::to_string(first.entry) + ": " +
-         first.why;
+  return entries + " cannot be read, the others are stored. Entry " + std::to_string(first.entry) +
+         ": " + first.why;
 }
 
 intake::decoder loki_decoder(const http::request& r) {
   const bool unpacked = fold_ascii(r.header("Content-Encoding").value_or("")) == "snappy";
   std::string type(r.header("Content-Type").value_or(""));
-  std::string tenant(r.header("X-Scope-OrgID").value_or(""));
+  std::string tenant(r.header(tenant_header).value_or(""));
   return [unpacked, type = std::move(type), tenant = std::move(tenant)](std::string_view body,
                                                                         delivery& to) {
     const auto format = intake::loki_format_of(type, body, unpacked);
@@ -147,11 +151,13 @@ intake::decoder loki_decoder(const http::request& r) {
 env::awaitable<result<>> handle_loki_push(intake_service& service, const http::request& r,
                                           http::responder& out) {
   intake::decoder decode = loki_decoder(r);
-  auto taking = service.take(r, "loki", std::move(decode));
+  auto taking = service.take(r, loki_input, std::move(decode));
   const intake_answer taken = co_await std::move(taking);
   if (taken.status != 200) co_return co_await out.send_error(taken.status, taken.why);
-  // As Loki does it: the client drops what it sent, and logs this.
-  if (!taken.faults.empty()) co_return fail(errc::invalid, faults_text(taken.faults));
+  // As Loki does it: the client drops what it sent, and logs this. After a 403, Fluent Bit
+  // would send the stored entries again.
+  const std::string faults = faults_text(taken);
+  if (!faults.empty()) co_return fail(errc::invalid, faults);
   co_return co_await out.send(204, "");
 }
 
@@ -168,7 +174,7 @@ env::awaitable<result<>> handle_otlp_logs(intake_service& service, const http::r
   intake::decoder decode = [format](std::string_view body, intake::delivery& to) {
     return intake::decode_otlp(format, body, to);
   };
-  auto taking = service.take(r, "otlp", std::move(decode));
+  auto taking = service.take(r, otlp_input, std::move(decode));
   const intake_answer taken = co_await std::move(taking);
   out.set("Content-Type",
           format == otlp_format::json ? "application/json" : "application/x-protobuf");
@@ -176,8 +182,8 @@ env::awaitable<result<>> handle_otlp_logs(intake_service& service, const http::r
     const std::string why = intake::otlp_refusal(format, taken.status, taken.why);
     co_return co_await out.send(taken.status, why);
   }
-  const std::string faults = taken.faults.empty() ? std::string() : faults_text(taken.faults);
-  const std::string said = intake::otlp_success(format, taken.faults.size(), faults);
+  const std::uint64_t rejected = taken.faults.size() + taken.forbidden;
+  const std::string said = intake::otlp_success(format, rejected, faults_text(taken));
   co_return co_await out.send(200, said);
 }
 

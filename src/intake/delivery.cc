@@ -5,6 +5,7 @@
 
 #include "intake/timed_sequences.h"
 #include "oklog/base/hash.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::intake {
 namespace {
@@ -13,6 +14,14 @@ void append_part(std::string& to, std::string_view part) {
   to += std::to_string(part.size());
   to += ':';
   to += part;
+}
+
+// One template serves Loki's clients and OpenTelemetry's: {service_name} also means service.name,
+// and {namespace} k8s.namespace.name.
+bool label_stands_for(std::string_view name, const std::string& wanted) {
+  const auto same = [](char a, char b) { return a == b || (a == '.' && b == '_'); };
+  return std::ranges::equal(name, wanted, same) ||
+         (name.starts_with("k8s.") && name == "k8s." + wanted + ".name");
 }
 
 }  // namespace
@@ -31,6 +40,25 @@ void delivery::go_on_in(std::uint32_t stream) {
   last_labels_.reset();
 }
 
+bool delivery::decides_topic(std::string_view label_name) const {
+  const auto is_it = [&](const std::string& name) { return label_stands_for(label_name, name); };
+  return terms_.topics && std::ranges::any_of(terms_.topics->label_names(), is_it);
+}
+
+std::string delivery::topic_of(const std::vector<label>& labels) const {
+  if (!terms_.topics) return terms_.topic;
+  std::vector<label> values;  // the last one counts, so other spellings go first
+  for (const std::string& name : terms_.topics->label_names()) {
+    for (const bool exact_name : {false, true}) {
+      for (const label& l : labels) {
+        const bool meant = exact_name ? l.name == name : label_stands_for(l.name, name);
+        if (meant && !l.value.empty()) values.push_back({name, l.value});
+      }
+    }
+  }
+  return values.empty() && !terms_.topic.empty() ? terms_.topic : terms_.topics->expand(values);
+}
+
 std::uint32_t delivery::open_stream(std::vector<label> labels) {
   std::vector<label> all = terms_.labels;
   std::move(labels.begin(), labels.end(), std::back_inserter(all));
@@ -38,25 +66,30 @@ std::uint32_t delivery::open_stream(std::vector<label> labels) {
     std::erase_if(all, [](const label& l) { return l.name == sender_label; });
     if (!terms_.signature->empty()) all.push_back({std::string(sender_label), *terms_.signature});
   }
-  label_set set(std::move(all));
-  const auto known = by_labels_.find(set);
+  if (!terms_.tenant.empty() && decides_topic(tenant_label)) {
+    all.push_back({std::string(tenant_label), terms_.tenant});
+  }
+  stream s;
+  s.topic = topic_of(all);
+  std::pair identity(label_set(std::move(all)), s.topic);
+  const label_set& set = identity.first;
+  const auto known = by_labels_.find(identity);
   if (known != by_labels_.end()) return known->second;
   std::string name;
   append_part(name, terms_.sender);
   const std::size_t sender_size = name.size();
-  append_part(name, terms_.topic);
+  append_part(name, s.topic);
   for (const label& l : set.all()) {
     append_part(name, l.name);
     append_part(name, l.value);
   }
-  stream s;
   s.keyed = xxh3_64(name) & ulid::stream_max;
   s.any_sender = xxh3_64(std::string_view(name).substr(sender_size)) & ulid::stream_max;
   s.sequential = xxh3_64(name, terms_.salt) & ulid::stream_max;
   s.labels = std::make_shared<const label_set>(set);
   const auto n = static_cast<std::uint32_t>(streams_.size());
   streams_.push_back(std::move(s));
-  by_labels_.emplace(std::move(set), n);
+  by_labels_.emplace(std::move(identity), n);
   return n;
 }
 
@@ -92,12 +125,31 @@ void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id,
   fine_ = fine_ || ns % ns_per_second != 0;
   text_ += text;
   bytes_ += text.size();
+  ++streams_[e.stream].entries;
+  streams_[e.stream].bytes += text.size();
   taken_.push_back(e);
 }
 
 void delivery::refuse(std::string why) {
   if (!too_many_faults()) faults_.push_back({entries_, std::move(why)});
   ++entries_;
+}
+
+withheld_entries delivery::keep_topics(const std::function<bool(std::string_view)>& wanted) {
+  withheld_entries out;
+  for (stream& s : streams_) {
+    if (s.entries == 0 || wanted(s.topic)) continue;
+    out.topic = s.topic;
+    out.entries += std::exchange(s.entries, 0);
+    bytes_ -= s.bytes;
+  }
+  withheld_ += out.entries;
+  return out;
+}
+
+bool delivery::is_repeatable() const {
+  const auto has_own_date = [](const entry& e) { return e.ms == e.ns / ns_per_ms; };
+  return key() && std::ranges::all_of(taken_, has_own_date);
 }
 
 // No key if equal requests may be different events.
@@ -153,6 +205,7 @@ void delivery::finish() {
       seq = !fine.empty() && e.ms == e.ns / ns_per_ms ? fine[index] : next;
       next += records_of(e);
     }
+    if (from.entries == 0) continue;
     bool goes_on = false;
     do {  // an empty text is a record, too
       const std::string_view piece = text.substr(0, terms_.line_bytes_max);
@@ -168,7 +221,7 @@ void delivery::finish() {
         if (!out.empty()) next_one.reserve_like(out.back());
         out.push_back(std::move(next_one));
       }
-      out.back().add(r.id, out.back().topic_index(terms_.topic), piece, goes_on, part);
+      out.back().add(r.id, out.back().topic_index(from.topic), piece, goes_on, part);
       out.back().label(id, from.labels);
       goes_on = true;
     } while (!text.empty());

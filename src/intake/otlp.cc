@@ -45,9 +45,11 @@ int rank_of(const label& l) {
   return std::any_of(last.begin(), last.end(), begins) ? 2 : 1;
 }
 
-void leave_what_fits(std::vector<label>& labels) {
+void leave_what_fits(std::vector<label>& labels, const delivery& to) {
   std::stable_sort(labels.begin(), labels.end(),
                    [](const label& a, const label& b) { return rank_of(a) < rank_of(b); });
+  std::stable_partition(labels.begin(), labels.end(),
+                        [&to](const label& l) { return to.decides_topic(l.name); });
   std::size_t bytes = 0;
   std::size_t kept = 0;
   while (kept < std::min(labels.size(), resource_labels_max)) {
@@ -110,7 +112,7 @@ std::string format_double(double number) {
 
 void otlp_lines::begin_resource(std::vector<label> attributes) {
   resource_ = std::move(attributes);
-  leave_what_fits(resource_);
+  leave_what_fits(resource_, to_);
   if (to_.exact()) mark_as_sent(resource_);
   claim_known_as(resource_, host_label, {"host.name", "k8s.node.name", "host.id"});
   claim_known_as(resource_, source_label, {"log.file.path", "log.file.name"});

@@ -71,7 +71,8 @@ env::awaitable<result<>> process::impl::open() {
     authorizer_.audit().write_to(
         [this](const std::string& line) { return ingester_->write_audit(line); });
     CO_TRY(co_await ingester_->open());
-    inlet_ = std::make_unique<inlet>(*ingester_, authorizer_, room.pushed);
+    inlet_ =
+        std::make_unique<inlet>(*ingester_, authorizer_, room.pushed, config_.in.topic_template);
     authorizer_.on_refused_lines(
         [this](const std::string& path, std::string_view ip, std::string_view why) {
           ingester_->book().note_refused("POST " + path, ip, why);
@@ -472,6 +473,7 @@ void process::impl::make_upkeep() {
   parts.disk = &disk_;
   parts.tls = &tls_.files();
   parts.in = ingester_.get();
+  if (inlet_) parts.topics = &inlet_->topics();
   parts.ingest_path = config_.in.path;
   parts.not_ready = [this] { return not_ready(); };
   parts.clocks = &clocks();

@@ -10,6 +10,7 @@
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/prediction.h"
 #include "node/ingest/label_gate.h"
+#include "node/intake/label_topics.h"
 #include "node/notices.h"
 #include "node/query/old_hours.h"
 #include "oklog/env/repeat.h"
@@ -236,6 +237,7 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
   if (of_.formats != nullptr) {
     add_notices(s.attention, "old_node_excluded", of_.formats->shut_out());
     add_notices(s.notes, "upgrade_incomplete", of_.formats->holds_up());
+    if (of_.topics != nullptr) add_notices(s.attention, of_.topics->attention(*of_.formats));
   }
   if (const std::string wait = of_.in != nullptr ? of_.in->labels().report() : ""; !wait.empty()) {
     auto& list = of_.in->labels().has_affected_senders() ? s.attention : s.notes;

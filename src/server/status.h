@@ -25,6 +25,7 @@
 namespace oklog::node {
 
 class feature_set;
+class label_topics;
 class old_hours;
 class own_agent;
 
@@ -61,6 +62,7 @@ class status_reporter final : public api::status_service {
     const tls_files* tls = nullptr;
     const peer_clocks* clocks = nullptr;
     ingester* in = nullptr;
+    const label_topics* topics = nullptr;
     storer* st = nullptr;
     const repairer* repair = nullptr;
     const new_formats* formats = nullptr;

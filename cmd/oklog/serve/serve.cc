@@ -26,6 +26,7 @@
 #include "oklog/node/access_options.h"
 #include "oklog/record/splitter.h"
 #include "oklog/record/topic.h"
+#include "oklog/record/topic_template.h"
 #include "server/node.h"
 
 namespace oklog::cmd {
@@ -146,7 +147,9 @@ void declare_ingest(serve_flags& s) {
   const std::string dot = s.config.store ? "ingest." : "";
   s.topic_flag = dot + "topic";
   s.topic_mode_flag = dot + "topic-mode";
-  s.f.add(s.topic_flag, in.log.receive.topic, "topic of lines that do not name one");
+  s.f.add(s.topic_flag, in.log.receive.topic,
+          "topic of lines that do not name one; with {LABEL}, such as {namespace} or {tenant}, "
+          "Loki's and OTLP's lines get theirs from that label, and all others get \"default\"");
   s.f.add(s.topic_mode_flag, s.topic_mode,
           "static: all lines get that topic; dynamic: the first word is the topic");
   declare_masks(s.f, s.masks);
@@ -231,6 +234,12 @@ std::optional<int> check_values(serve_flags& s) {
   }
   if (!s.config.ingest) return std::nullopt;
   ingest::receiver_options& lines = s.config.in.log.receive;
+  if (is_topic_template(lines.topic)) {
+    const auto parsed = topic_template::parse(lines.topic);
+    if (!parsed) return s.f.wrong(s.topic_flag, parsed.error().what);
+    s.config.in.topic_template = lines.topic;
+    lines.topic = default_topic;
+  }
   if (!valid_topic(lines.topic))
     return s.f.wrong(s.topic_flag, "topic name \"" + lines.topic + "\" invalid");
   if (s.topic_mode != "static" && s.topic_mode != "dynamic" && s.topic_mode != "prefix") {

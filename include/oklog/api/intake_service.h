@@ -14,6 +14,11 @@ namespace oklog::api {
 
 inline constexpr std::uint64_t pushed_bytes_max = 32ULL * 1024 * 1024;  // of a body, as it is sent
 
+// The inputs whose topics may come from labels.
+inline constexpr const char* loki_input = "loki";
+inline constexpr const char* otlp_input = "otlp";
+inline constexpr const char* tenant_header = "X-Scope-OrgID";
+
 struct intake_answer {
   // 200: every valid entry is stored as safely as was asked for. Any other status refuses the whole
   // request; after 429 and 503 the client should retry.
@@ -22,6 +27,7 @@ struct intake_answer {
   std::uint64_t entries = 0;
   std::vector<intake::fault> faults;  // invalid entries, in order
   std::string warning;                // about entries that were stored all the same; may be empty
+  std::uint64_t forbidden = 0;        // entries left out because of their topics; `why` names one
 };
 
 class intake_service {

@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "oklog/base/result.h"
@@ -25,6 +26,7 @@
 #include "oklog/record/labels.h"
 #include "oklog/record/splitter.h"
 #include "oklog/record/text_filter.h"
+#include "oklog/record/topic_template.h"
 
 namespace oklog::intake {
 
@@ -54,6 +56,15 @@ struct delivery_terms {
   // so ids, labels and texts must be those that it makes.
   bool exact = false;
   const text_filter* filter = nullptr;  // null: text stays as it came; outlives the delivery
+  // Gives each stream its topic. Then `topic`, unless empty, is for those with none of its labels.
+  std::optional<topic_template> topics;
+  std::string tenant;  // replaces the label `tenant`, if `topics` uses that; may be empty
+};
+
+// Entries that are left out because of their topics, and one of these.
+struct withheld_entries {
+  std::uint64_t entries = 0;
+  std::string topic;
 };
 
 // An entry that can never be read: its position, from 0, and the reason. The reason quotes nothing
@@ -96,9 +107,17 @@ class delivery {
   // The next entry gets its time of arrival because its date, such as 03/04/2026, is ambiguous.
   void count_ambiguous_date() { ++ambiguous_dates_; }
 
+  // Whether topics depend on that label, so that a decoder must not drop it.
+  bool decides_topic(std::string_view label_name) const;
+  // Leaves out the streams of all other topics. The rest keep the ids that they would have had.
+  withheld_entries keep_topics(const std::function<bool(std::string_view)>& wanted);
+  // Whether a retry would give the same records. Only before finish().
+  bool is_repeatable() const;
+
   bool exact() const { return terms_.exact; }
   std::uint64_t now_ms() const { return terms_.now_ms; }
   std::uint64_t entries() const { return entries_; }
+  std::uint64_t accepted() const { return entries_ - faults_.size() - withheld_; }
   const std::vector<fault>& faults() const { return faults_; }
   bool too_many_faults() const { return faults_.size() >= faults_max; }
   // Records whose dates were out of range.
@@ -118,6 +137,9 @@ class delivery {
     std::uint64_t keyed = 0;       // for records with an id or a request key
     std::uint64_t any_sender = 0;  // for records whose id does not depend on the sender
     std::uint64_t sequential = 0;  // for records that are numbered as they arrive
+    std::string topic;
+    std::uint64_t entries = 0;  // 0 once it is withheld
+    std::uint64_t bytes = 0;
   };
   struct entry {
     std::size_t begin = 0;  // in text_
@@ -129,6 +151,7 @@ class delivery {
     bool any_sender = false;
   };
 
+  std::string topic_of(const std::vector<label>& labels) const;
   std::uint64_t date(std::uint64_t ns);
   std::optional<std::uint64_t> key() const;
   std::uint32_t records_of(const entry& e) const;
@@ -142,15 +165,17 @@ class delivery {
   std::optional<std::vector<label>> last_labels_;  // unset after go_on_in()
   std::optional<std::uint32_t> stream_;
   std::vector<stream> streams_;
-  std::map<label_set, std::uint32_t> by_labels_;
+  // With the topic, which may come from a label that the set has no room for.
+  std::map<std::pair<label_set, std::string>, std::uint32_t> by_labels_;
   std::string text_;
   std::string room_;         // the filter's buffer
-  std::uint64_t bytes_ = 0;  // size of text_; still valid after finish()
+  std::uint64_t bytes_ = 0;  // of the texts that are kept; still valid after finish()
   std::vector<entry> taken_;
   added_parts added_;  // by index into taken_
   std::vector<batch> records_;
   std::vector<fault> faults_;
   std::uint64_t entries_ = 0;
+  std::uint64_t withheld_ = 0;
   std::uint64_t redated_ = 0;
   std::uint64_t ambiguous_dates_ = 0;
   bool keeps_fine_times_ = false;

@@ -6,7 +6,6 @@
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_terms.h"
 #include "oklog/intake/unpack.h"
-#include "oklog/record/topic.h"
 
 namespace oklog::node {
 namespace {
@@ -38,9 +37,13 @@ unsigned status_of(errc code) {
   return code == errc::invalid ? 400 : 503;
 }
 
+std::string tenant_named_by(const http::request& r) {
+  return std::string(r.header(api::tenant_header).value_or(""));
+}
+
 // Together with its body, this identifies a request.
 std::string name_of(const http::request& r, const push_source& by) {
-  return by.name + "\n" + by.ip + "\n" + r.target;
+  return by.name + "\n" + by.ip + "\n" + r.target + "\n" + tenant_named_by(r);
 }
 
 // A sender that may write to only one topic need not name it.
@@ -55,7 +58,7 @@ promise promise_of(const http::request& r) {
 
 }  // namespace
 
-// A decoded request body. Created and destroyed on the loop; run() is for the pool.
+// A decoded request body. Created and destroyed on the loop; its functions are for the pool.
 struct inlet::decoded {
   decoded(intake::delivery_terms t, std::atomic<std::uint64_t>& all_texts, std::uint64_t most)
       : terms(std::move(t)), room(all_texts, most) {}
@@ -66,18 +69,23 @@ struct inlet::decoded {
   result<> outcome;
 
   void run(const http::request& r, const intake::decoder& decode) { outcome = read(r, decode); }
+  // run() leaves this to the caller if topics come from labels.
+  void finish() {
+    all->finish();
+    std::string().swap(unpacked_);
+  }
 
  private:
   result<> read(const http::request& r, const intake::decoder& decode) {
     std::string_view body = r.body;
-    std::string unpacked;
     const std::string packing =
         intake::packing_of(r.header("Content-Encoding").value_or(""), r.body);
     if (!packing.empty()) {
-      TRY_LET(unpacked, intake::unpack(packing, body, intake::unpacked_bytes_max, &room));
-      body = unpacked;
+      TRY_LET(unpacked_, intake::unpack(packing, body, intake::unpacked_bytes_max, &room));
+      body = unpacked_;
     }
     if (!room.grow_to(body.size())) return fail(errc::busy, std::string(busy));
+    const bool one_topic = !terms.topics;
     all.emplace(std::move(terms), body);
     TRY(decode(body, *all));
     if (all->too_many_faults()) {
@@ -85,21 +93,25 @@ struct inlet::decoded {
                                      " entries cannot be read: " + all->faults().front().why);
     }
     if (!room.grow_to(all->bytes())) return fail(errc::busy, std::string(busy));
-    all->finish();
+    if (one_topic) finish();
     return {};
   }
+
+  std::string unpacked_;
 };
 
-inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max)
+inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max, std::string topics)
     : in_(in),
       authorizer_(auth),
       salt_(in.environment().random.next()),
-      text_bytes_max_(text_max) {}
+      text_bytes_max_(text_max),
+      topics_(in, std::move(topics)) {}
 
 intake::delivery_terms inlet::terms_of(const push_source& by, const line_sender& who) {
   const dates may_have = dates_now(in_, false);
   intake::delivery_terms t;
   t.topic = by.topic;
+  t.topics = by.topics;
   t.sender = by.name + "\n" + by.ip;
   t.labels = {{std::string(host_label), by.ip}};
   t.signature = who.signature();
@@ -119,9 +131,17 @@ std::variant<push_source, inlet::refusal> inlet::admit(const http::request& r,
                                                        std::string input) const {
   push_source by{std::move(input), r.who->name, authorizer_.ip_of(r),
                  topic_for(*r.who, in_.receive_options().topic)};
-  if (const auto asked = r.param("topic")) by.topic = *asked;
-  if (!valid_topic(by.topic)) {
-    return refusal{400, "topic: a name of letters, digits, - and _ was expected"};
+  const bool has_streams = by.input == api::loki_input || by.input == api::otlp_input;
+  if (has_streams && !topics_.usual().empty()) by.topic = topics_.usual();
+  const auto asked = r.param("topic");
+  if (asked) by.topic = *asked;
+  auto parsed = topic_template::parse(by.topic);
+  if (!parsed) return refusal{400, "topic: " + parsed.error().what};
+  if (is_topic_template(by.topic)) {
+    if (!has_streams) return refusal{400, "topic: only Loki's and OTLP's routes take {LABEL}"};
+    by.topics = std::move(*parsed);
+    by.topic = asked ? "" : topic_for(*r.who, "");
+    return by;
   }
   if (!who.may_write(by.topic)) {
     return refusal{403, "you may not write to topic " + by.topic + "; ?topic= names another"};
@@ -211,6 +231,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   }
   decoded body(terms_of(by, who), text_bytes_, text_bytes_max_);
   body.terms.exact = exact_ && exact_();
+  body.terms.tenant = tenant_named_by(r);
   co_await env::offload(env.loop, [&] { body.run(r, decode); });
   who.note(body.all ? body.all->bytes() : r.body.size());
   if (!body.outcome) {
@@ -218,6 +239,12 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
     co_return refuse(by, {status_of(why.code), why.what});
   }
   api::intake_answer answer;
+  if (by.topics) {
+    answer = topics_.screen(*body.all, who, by.known_as());
+    const std::uint64_t refused = std::max<std::uint64_t>(answer.forbidden, 1);
+    if (!answer.why.empty()) book().note_refused(by.input, by.known_as(), answer.why, refused);
+    co_await env::offload(env.loop, [&] { body.finish(); });
+  }
   answer.entries = body.all->entries();
   answer.faults = body.all->faults();
   answer.warning = ambiguous_date_warning(body.all->ambiguous_dates());
@@ -272,8 +299,7 @@ void inlet::log_ambiguous_dates(const push_source& by, std::uint64_t lines) {
 
 kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   kept_mark mark = mark_now(as);
-  const std::uint64_t lines = all.entries() - all.faults().size();
-  book().note(by.input, by.known_as(), lines, all.bytes());
+  book().note(by.input, by.known_as(), all.accepted(), all.bytes());
   if (all.ambiguous_dates() > 0) log_ambiguous_dates(by, all.ambiguous_dates());
   for (batch& b : all.take_records()) add(std::move(b), mark);
   return mark;
@@ -287,7 +313,7 @@ env::awaitable<result<>> inlet::until_safe(kept_mark mark) {
 
 void inlet::note_grpc(const env::endpoint& client) {
   constexpr std::string_view why = "this is gRPC; use otlp_http (otlphttp before collector 0.144)";
-  book().note_refused("otlp", client.ip, why);
+  book().note_refused(api::otlp_input, client.ip, why);
   const env::environment& env = in_.environment();
   if (const auto times = grpc_.note(env.clock.boot())) {
     env.log.warn("refused a client of the API",

@@ -14,6 +14,7 @@
 
 #include "node/access/line_sender.h"
 #include "node/ingest/ingester.h"
+#include "node/intake/label_topics.h"
 #include "oklog/api/intake_service.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/seldom.h"
@@ -67,6 +68,7 @@ struct push_source {
   std::string name;   // from the access file; may be empty
   std::string ip;
   std::string topic;
+  std::optional<topic_template> topics = {};  // both as in delivery_terms
   const std::string& known_as() const { return name.empty() ? ip : name; }
 };
 
@@ -87,7 +89,8 @@ struct kept_mark {
 class inlet final : public api::intake_service {
  public:
   // Both outlive it. `text_max`: the limit on the bytes of all requests in progress.
-  inlet(ingester& in, authorizer& auth, std::size_t text_max);
+  // `topics`: the template of -ingest.topic, or empty.
+  inlet(ingester& in, authorizer& auth, std::size_t text_max, std::string topics);
 
   env::awaitable<api::intake_answer> take(const http::request& r, std::string input,
                                           intake::decoder decode) override;
@@ -111,6 +114,7 @@ class inlet final : public api::intake_service {
   // Waits until it is stored as promised. Errors: cancelled.
   env::awaitable<result<>> until_safe(kept_mark mark);
 
+  const label_topics& topics() const { return topics_; }
   input_stats& book() { return in_.book(); }
   void watch(connection_slots& of) { in_.watch(of); }
   const env::environment& environment() const { return in_.environment(); }
@@ -154,6 +158,7 @@ class inlet final : public api::intake_service {
   seldom grpc_;  // limits the warnings
   seldom ambiguous_dates_{std::chrono::minutes(1)};
   std::function<bool()> exact_;
+  label_topics topics_;
 };
 
 }  // namespace oklog::node

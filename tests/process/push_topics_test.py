@@ -1,0 +1,89 @@
+"""Topics from the labels of Loki's and OTLP's pushes."""
+import gzip
+import json
+import time
+import unittest
+
+import documented
+import elastic_test
+import npm_clients
+import oklog
+
+LOKI, OTLP = "/loki/api/v1/push", "/v1/logs"
+
+
+def body(route: str, streams: dict[str, dict[str, str]]) -> bytes:
+    """`streams`: lines, each with its labels."""
+    ns = str(time.time_ns() - 10**9)
+    if route.startswith(LOKI):
+        return json.dumps({"streams": [{"stream": labels, "values": [[ns, line]]} for line, labels in streams.items()]}).encode()
+    return json.dumps({"resourceLogs": [
+        {"resource": {"attributes": [{"key": k, "value": {"stringValue": v}} for k, v in labels.items()]},
+         "scopeLogs": [{"logRecords": [{"timeUnixNano": ns, "body": {"stringValue": line}}]}]}
+        for line, labels in streams.items()]}).encode()
+
+
+class Topics(elastic_test.Node):
+    def setUp(self) -> None:
+        oklog.Case.setUp(self)
+        access = self.private_file("access")
+        self.admin = self.make_token(access, "ops", "-may", "admin")
+        self.shop = self.make_token(access, "shipper", "-may", "write", "-topics", "shop")
+        self.n = self.node("-access", access, "-ingest.topic", "{namespace}", *oklog.QUICK).start()
+
+    def push(self, route: str, streams: dict[str, dict[str, str]], token: str = "", **headers: str) -> tuple[int, bytes]:
+        return self.ask("POST", route, gzip.compress(body(route, streams)), Content_Type="application/json",
+                        Content_Encoding="gzip", Authorization="Bearer " + (token or self.admin), **headers)[::2]
+
+    def topics(self) -> dict[str, str]:
+        """Of each line."""
+        found = self.n.query("-from", "1h", "-o", "json", env={"OKLOG_TOKEN": self.admin})
+        return {r["line"]: r["topic"] for r in map(json.loads, found.stdout.splitlines())}
+
+    def test_the_flag_serves_both_routes_unless_the_address_names_a_topic(self) -> None:
+        self.assertEqual(self.push(LOKI, {"1": {"namespace": "shop"}, "2": {"namespace": "default"}, "3": {}})[0], 204)
+        self.assertEqual(self.push(OTLP, {"4": {"k8s.namespace.name": "cart"}}), (200, b"{}"))
+        self.push(LOKI + "?topic=fixed", {"5": {"namespace": "shop"}})
+        self.push(OTLP + "?topic=%7Bservice_name%7D", {"6": {"service.name": "a.b"}})
+        self.push(LOKI + "?topic={tenant}", {"7": {"tenant": "claimed"}}, X_Scope_OrgID="red")
+        self.push(OTLP + "?topic={tenant}", {"8": {"tenant": "claimed"}}, X_Scope_OrgID="blue")
+        self.ask("POST", "/ingest/lines?label.namespace=shop", b"9", Authorization="Bearer " + self.admin)
+        self.assertEqual(self.topics(), {"1": "shop", "2": "default", "3": "no__label", "4": "cart", "5": "fixed",
+                                         "6": "a__2eb", "7": "red", "8": "blue", "9": "default"})
+
+    def test_labels_beyond_the_limits_still_keep_teams_apart(self) -> None:
+        many = {f"k8s.{n}": "x" for n in range(40)}
+        for route in (LOKI, OTLP):
+            self.push(route, {route + team: {**many, "namespace": route + "x" * 1100 + team} for team in "ab"})
+        self.assertEqual(len(set(self.topics().values())), 4)
+
+    def test_a_forbidden_stream_is_named_and_the_others_are_stored(self) -> None:
+        own, other = {"namespace": "shop"}, {"namespace": "bank"}
+        status, said = self.push(LOKI, {"1": other, "2": own, "3": {}}, self.shop)
+        self.assertEqual(status, 400)
+        self.assertIn(b"the others are stored: you may not write to topic bank", said)
+        status, said = self.push(OTLP, {"4": other, "5": own}, self.shop)
+        self.assertEqual((status, json.loads(said)["partialSuccess"]["rejectedLogRecords"]), (200, "1"))
+        self.assertEqual(self.push(LOKI, {"6": other}, self.shop)[0], 403)
+        self.assertEqual(self.topics(), dict.fromkeys("235", "shop"))
+        shown = oklog.run("status", "-store", self.n.api, env={"OKLOG_TOKEN": self.admin}).stdout
+        self.assertRegex(b" ".join(shown.split()), rb"lines that shipper pushes are refused.*such as bank")
+
+    def test_a_template_that_cannot_work_is_refused(self) -> None:
+        for route in (LOKI + "?topic={a}{b}", "/ingest/lines?topic={host}"):
+            status, said = self.push(route, {"1": {}})
+            self.assertEqual((status, b"topic: " in said), (400, True))
+        done = oklog.run("ingeststore", "-ingest.topic", "{namespace")
+        self.assertEqual((done.returncode, b"in braces" in done.stderr), (2, True))
+
+
+class Shipper(oklog.Case):
+    def test_one_batch_of_pino_goes_to_several_topics(self) -> None:
+        node = self.node("-ingest.topic", "{app}_{level}").start()
+        program = documented.settings("pino-loki", node.api) + 'logger.info("a"); logger.error("b"); transport.end();'
+        npm_clients.run(self.private_file("log.js", program), env={"NODE_PATH": str(npm_clients.HOME / "node_modules")})
+        self.assertEqual([json.loads(node.lines("-topic", topic))["msg"] for topic in ("shop_info", "shop_error")], ["a", "b"])
+
+
+if __name__ == "__main__":
+    unittest.main()
