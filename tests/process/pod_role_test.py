@@ -3,11 +3,13 @@ import datetime
 import http.server
 import json
 import os
+import ssl
 import threading
 import time
 import unittest
 import urllib.parse
 
+import bucket_test
 import oklog
 
 ARN = "arn:aws:iam::1:role/logs+more"
@@ -70,13 +72,16 @@ class Roles(oklog.Case):
     def setUp(self) -> None:
         super().setUp()
         self.cloud = Cloud()
-        threading.Thread(target=self.cloud.serve_forever, daemon=True).start()
-        self.addCleanup(self.cloud.server_close)
-        self.addCleanup(self.cloud.shutdown)
+        self.serve(self.cloud)
         self.token = self.private_file("token", "hush+first\n")
         self.web = {"AWS_WEB_IDENTITY_TOKEN_FILE": self.token, "AWS_ROLE_ARN": ARN, "AWS_ENDPOINT_URL_STS": self.cloud.url}
         self.container = {"AWS_CONTAINER_CREDENTIALS_FULL_URI": self.cloud.url + "/credentials",
                           "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": self.token}
+
+    def serve(self, cloud: Cloud) -> None:
+        threading.Thread(target=cloud.serve_forever, daemon=True).start()
+        self.addCleanup(cloud.server_close)
+        self.addCleanup(cloud.shutdown)
 
     def renewing_node(self, env: dict[str, str]) -> oklog.Node:
         node: oklog.Node = self.node("-bucket", "s3://logs", "-bucket.endpoint", self.cloud.url, "-bucket.hold", "2s", "-debug",
@@ -100,6 +105,27 @@ class Roles(oklog.Case):
         self.assertNotIn("hush", node.log() + node.get("/-/status")[2].decode())
         self.cloud.refusing = False
         oklog.until(lambda: b"STS for" not in node.get("/-/status")[2], "the bucket to work again")
+
+    def test_the_buckets_proxy_leads_to_sts_but_not_to_a_containers_credentials(self) -> None:
+        proxy = bucket_test.start_mock(self, bucket_test.Proxy)  # it refuses clients without a password
+        query = ("query", "-files", "s3://logs", "-bucket.endpoint", self.cloud.url, "-bucket.proxy", proxy.address, "x")
+        self.assertRegex(oklog.run(*query, env=self.web).stderr, rb"STS for .*407")
+        oklog.run(*query, env=self.container)
+        self.assertTrue(self.cloud.issued)
+
+    def test_sts_over_tls_needs_a_trusted_certificate(self) -> None:
+        certs = os.path.join(self.where, "certs")
+        oklog.run("tls", certs, "localhost")
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(f"{certs}/localhost.crt", f"{certs}/localhost.key")
+        sts = Cloud()
+        sts.socket = tls.wrap_socket(sts.socket, server_side=True)
+        self.serve(sts)
+        env = {**self.web, "AWS_ENDPOINT_URL_STS": f"https://localhost:{sts.server_port}"}
+        query = ("query", "-files", "s3://logs", "-bucket.endpoint", self.cloud.url)
+        self.assertRegex(oklog.run(*query, "x", env=env).stderr, rb"STS for .*certificate")
+        oklog.run(*query, "-tls.ca", f"{certs}/ca.crt", "x", env=env)
+        self.assertIn("id0 hush0", self.cloud.used)
 
     def test_other_keys_come_first(self) -> None:
         query = ("query", "-files", "s3://logs", "-bucket.endpoint", self.cloud.url)
