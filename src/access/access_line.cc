@@ -70,13 +70,13 @@ bool take_prefix(std::string_view& word, std::string_view prefix) {
 
 result<role> read_role(std::string_view word) {
   const std::string folded = fold_ascii(word);
-  for (const role r : {role::watch, role::read, role::write, role::admin}) {
+  for (const role r : line_roles) {
     if (folded == name(r)) return r;
   }
   if (folded == name(role::node)) {
     return expected("no line for nodes: they authenticate with -cluster.keyring");
   }
-  return expected("watch, read, write or admin in the second column");
+  return expected("watch, read, alert, write or admin in the second column");
 }
 
 // A line that is being read, word by word.

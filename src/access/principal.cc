@@ -1,6 +1,7 @@
 #include "oklog/access/principal.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace oklog::access {
 
@@ -20,6 +21,8 @@ std::string_view name(proof_kind k) {
       return "node";
     case proof_kind::page:
       return "page";
+    case proof_kind::sign_on:
+      return "sign-on";
   }
   return "?";
 }
@@ -29,6 +32,14 @@ bool principal::may(scope s) const {
   if (s == scope::internal && by == proof_kind::address) return false;
   if (read_only && !access::may(access::role::read, s)) return false;
   return access::may(role, s);
+}
+
+topic_limit principal::topics_for(scope s) const {
+  if (!may(s)) return {};
+  if (grants.empty()) return topics;
+  topic_limit all;
+  for (const principal_ptr& grant : grants) all.add(grant->topics_for(s));
+  return all;
 }
 
 const principal_ptr& anybody() {
@@ -45,6 +56,13 @@ topic_limit topic_limit::all() {
   topic_limit every;
   every.every_ = true;
   return every;
+}
+
+void topic_limit::add(const topic_limit& more) {
+  std::vector<std::string> both;
+  every_ = every_ || more.every_;
+  if (!every_) std::ranges::set_union(names_, more.names_, std::back_inserter(both));
+  names_ = std::move(both);
 }
 
 bool topic_limit::allows(std::string_view topic) const {

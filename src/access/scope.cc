@@ -18,6 +18,8 @@ std::string_view name(scope s) {
       return "admin";
     case scope::save:
       return "save";
+    case scope::alert:
+      return "alert";
   }
   return "?";
 }
@@ -34,6 +36,8 @@ std::string_view name(role r) {
       return "admin";
     case role::node:
       return "node";
+    case role::alert:
+      return "alert";
   }
   return "?";
 }
@@ -45,10 +49,12 @@ bool may(role r, scope s) {
       return s == scope::watch;
     case role::read:
       return s == scope::watch || s == scope::read || s == scope::save;
+    case role::alert:
+      return s == scope::alert || may(role::read, s);
     case role::write:
       return s == scope::write;
     case role::node:
-      return s != scope::admin;
+      return s != scope::admin && s != scope::alert;
     case role::admin:
       return true;
   }

@@ -26,6 +26,19 @@ TEST_CASE("a page's session only reads, whatever its owner may") {
   CHECK_FALSE(admin.may(scope::internal));
 }
 
+TEST_CASE("the role alert reads and manages alerts, but not by a page's session") {
+  principal team{.name = "shop", .role = role::alert, .topics = topic_limit({"shop"})};
+  for (const scope s : {scope::watch, scope::read, scope::save, scope::alert}) {
+    CHECK(team.topics_for(s) == team.topics);
+  }
+  for (const scope s : {scope::write, scope::internal, scope::admin}) CHECK_FALSE(team.may(s));
+  for (const role r : {role::watch, role::read, role::write, role::node}) {
+    CHECK_FALSE(may(r, scope::alert));
+  }
+  team.read_only = true;
+  CHECK(team.topics_for(scope::alert).none());
+}
+
 TEST_CASE("no topic is not every topic") {
   const topic_limit none;
   CHECK(none.none());

@@ -212,7 +212,7 @@ TEST_CASE("errors of an access file name the line and what was expected, and rep
       {token(1) + " read web " + hash, "the token itself"},
       {"grafana read web " + token(1), "the token itself"},
       {"grafana read web sha256:" + token(1), "the token itself"},
-      {"grafana reads web " + hash, "watch, read, write or admin"},
+      {"grafana reads web " + hash, "watch, read, alert, write or admin"},
       {"n1 node * " + hash, "-cluster.keyring"},
       {"grafana read - " + hash, "topics"},
       {"grafana read web/db " + hash, "topics"},

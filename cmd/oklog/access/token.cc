@@ -24,7 +24,7 @@ struct token_flags {
   flags f{"token",
           "Creates an access token, shows it once, and prints its line for the nodes' access file\n"
           "(-access). That file holds only the token's SHA-256, never the token.",
-          "NAME -may watch|read|write|admin [flags]"};
+          "NAME -may watch|read|alert|write|admin [flags]"};
   std::vector<std::string> names;
   std::string may;
   std::vector<std::string> topics;
@@ -33,7 +33,9 @@ struct token_flags {
   std::string add;
 
   token_flags() {
-    f.add("may", may, "watch (metrics and health), read, write or admin (everything)");
+    f.add("may", may,
+          "watch (metrics and health), read, alert (read, and manage alerts about its topics), "
+          "write or admin (everything)");
     f.add_names("topics", topics, "only these topics, such as web,db (default: all)");
     f.add("until", until, "last day on which it is valid, such as 2027-06-30, or 90d from now");
     f.add("limit", limit, "rate limit for sending, such as 50MB/s");
@@ -74,10 +76,8 @@ std::optional<int> check_flags(const token_flags& t) {
     return say("token", "a name has up to 64 letters, digits and . _ - @ +", exit_usage);
   }
   const auto is_may = [&t](access::role r) { return fold_ascii(t.may) == name(r); };
-  const auto roles = {access::role::watch, access::role::read, access::role::write,
-                      access::role::admin};
-  if (std::none_of(roles.begin(), roles.end(), is_may)) {
-    return t.f.wrong("may", "expected a role: watch, read, write or admin");
+  if (std::ranges::none_of(access::line_roles, is_may)) {
+    return t.f.wrong("may", "expected a role: watch, read, alert, write or admin");
   }
   const bool all = t.topics == std::vector<std::string>{"*"};
   if (!all && !std::all_of(t.topics.begin(), t.topics.end(), valid_topic)) {

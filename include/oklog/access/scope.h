@@ -1,6 +1,7 @@
 // The permission that a route or port requires, and the roles that grant it.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 
@@ -15,12 +16,16 @@ enum class scope : std::uint8_t {
   internal,  // requests between nodes
   admin,     // operate the cluster
   save,      // write saved searches and boards
+  alert,     // see, test and change alert rules
 };
 std::string_view name(scope s);
 
-// The role in a line of the access file. admin includes everything, and read includes watch and
-// save.
-enum class role : std::uint8_t { watch, read, write, admin, node };
+// The role in a line of the access file. admin includes everything, alert includes read, and read
+// includes watch and save.
+enum class role : std::uint8_t { watch, read, write, admin, node, alert };
+// Those that a line may have.
+inline constexpr std::array line_roles{role::watch, role::read, role::alert, role::write,
+                                       role::admin};
 std::string_view name(role r);
 bool may(role r, scope s);
 

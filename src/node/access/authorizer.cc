@@ -34,6 +34,8 @@ refusal refusal_for(scope needed) {
     case scope::read:
     case scope::save:
       return denied::needs_read;
+    case scope::alert:
+      return denied::needs_alert;
     case scope::write:
       return denied::needs_write;
     case scope::internal:
@@ -58,7 +60,7 @@ refusal refusal_for(access::rules::denial why) {
 
 // What a page may do only with a token.
 bool changes(scope s) {
-  return s == scope::write || s == scope::internal || s == scope::admin;
+  return s == scope::write || s == scope::internal || s == scope::admin || s == scope::alert;
 }
 
 // Browsers send Origin with every write, and the server has refused those of other sites by now.
@@ -217,16 +219,12 @@ authorizer::verdict authorizer::admit_by_rules(const access::attempt& a, std::st
 
 void authorizer::audit_request(const http::request& r, const http::route& to) {
   const bool reads = to.needs == scope::read;
-  if (!reads && to.needs != scope::admin) return;
+  if (!reads && to.needs != scope::admin && to.needs != scope::alert) return;
   // Nodes read for standing queries, whose documents are audited already. Auditing each read would
   // fill the topic endlessly.
   if (reads && r.who->by == access::proof_kind::node) return;
-  audit_event d{reads ? "read" : "admin",
-                reads ? r.path : r.target,
-                r.who->name,
-                std::string(access::name(r.who->by)),
-                addresses_->of(r).ip,
-                {}};
+  audit_event d{std::string(access::name(to.needs)),  reads ? r.path : r.target, r.who->name,
+                std::string(access::name(r.who->by)), addresses_->of(r).ip,      {}};
   // Other routes ignore the parameter, so it says nothing about what they read.
   const bool takes_topics = r.path.starts_with("/store/");
   for (const http::parameter& p : r.query) {

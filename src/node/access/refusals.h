@@ -25,6 +25,9 @@ inline constexpr http::refusal needs_watch{
     "needs_watch"};
 inline constexpr http::refusal needs_read{
     403, "your line of the access file does not allow this: it needs read or admin", "needs_read"};
+inline constexpr http::refusal needs_alert{
+    403, "your line of the access file does not allow this: it needs alert or admin",
+    "needs_alert"};
 inline constexpr http::refusal needs_write{
     403, "your line of the access file does not allow this: it needs write or admin",
     "needs_write"};
@@ -41,8 +44,8 @@ inline constexpr http::refusal body_not_signed{
     403, "the request body does not match the node's proof", "body_not_signed"};
 
 inline constexpr std::array all{
-    token_missing,    token_unknown, token_malformed, token_expired,        too_many_attempts,
-    needs_watch,      needs_read,    needs_write,     needs_admin,          nodes_only,
-    page_needs_token, clock_skew,    body_not_signed, page_needs_known_host};
+    token_missing,    token_unknown, token_malformed, token_expired,         too_many_attempts,
+    needs_watch,      needs_read,    needs_write,     needs_admin,           nodes_only,
+    page_needs_token, clock_skew,    body_not_signed, page_needs_known_host, needs_alert};
 
 }  // namespace oklog::node::denied

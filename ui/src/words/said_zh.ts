@@ -284,6 +284,7 @@ export const saidZh: Record<string, string> = {
   "too many attempts with this invalid token: wait a minute": "令牌错误，且尝试次数过多：请等待一分钟",
   "your line of the access file does not allow this: it needs watch, read or admin": "权限不足：需要 watch、read 或 admin",
   "your line of the access file does not allow this: it needs read or admin": "权限不足：需要 read 或 admin",
+  "your line of the access file does not allow this: it needs alert or admin": "权限不足：需要 alert 或 admin",
   "your line of the access file does not allow this: it needs write or admin": "权限不足：需要 write 或 admin",
   "your line of the access file does not allow this: it needs admin": "权限不足：需要 admin",
   "only nodes of the cluster, and admins with a token, may do this": "仅集群节点和持有令牌的管理员可以执行此操作",
