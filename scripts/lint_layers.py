@@ -71,7 +71,7 @@ ONLY = {
     r"<re2/": lambda f: f.startswith(("src/query/", "src/features/loki/logql/")),
     r"<zstd": lambda f: f.startswith(("src/columns/", "src/segment/", "src/grep/", "src/output/", "src/features/bucket/")),
     r"<openssl/": lambda f: f.startswith(("src/cluster/", "src/access/", "src/env/tls", "src/testing/sim/", "src/features/bucket/",
-                                          "src/http/websocket.cc")),
+                                          "src/features/signon/key_set.cc", "src/http/websocket.cc")),
     r"<librdkafka/": lambda f: f.startswith(("src/input/kafka/", "include/oklog/input/kafka_", "src/output/kafka")),
     r"<amqp": lambda f: f.startswith("src/input/amqp"),
     r"<systemd/": lambda f: f.startswith("src/input/journal"),

@@ -14,7 +14,6 @@ namespace oklog::cmd {
 namespace {
 
 constexpr const char* token_variable = "OKLOG_TOKEN";
-constexpr std::uint64_t token_bytes_max = 4096;
 constexpr std::uint64_t authorities_bytes_max = std::uint64_t{4} * 1024 * 1024;
 
 // Accepts only what fits into a header or a session's greeting. Errors never quote the text.
@@ -27,7 +26,7 @@ result<std::string> read_token(std::string_view text, const std::string& source)
 }
 
 result<std::string> read_token_file(env::filesystem& fs, const std::string& path) {
-  auto text = env::read_secret_file(fs, path, token_bytes_max);
+  auto text = env::read_secret_file(fs, path, access::authorization_bytes_max);
   if (!text) return fail(text.error().code, "cannot read the token: " + text.error().what);
   return read_token(*text, excerpt(path));
 }
@@ -146,8 +145,9 @@ std::string command_caller::why_refused(unsigned status) const {
            "tls://), or allow it with -token.plain";
   }
   if (status == 403) return "the token in " + known_.source + " does not allow that";
+  const bool whole = access::is_token(known_.token) || access::is_signed_token(known_.token);
   return "the token in " + known_.source + " was refused" +
-         (access::is_token(known_.token) ? "" : ": it is mistyped or incomplete");
+         (whole ? "" : ": it is mistyped or incomplete");
 }
 
 env::awaitable<std::string> command_caller::refused(unsigned status) {

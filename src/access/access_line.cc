@@ -15,6 +15,7 @@
 #include "oklog/base/byte_count.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/date_text.h"
+#include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/record/topic.h"
@@ -94,7 +95,8 @@ class line_reader {
     }
     if (words_.size() < 4) {
       return expected(
-          "four columns: a name, what it may do, its topics, and sha256:, from:, cert: or open");
+          "four columns: a name, what it may do, its topics, and sha256:, from:, cert:, group: or "
+          "open");
     }
     if (!valid_name(words_[0])) {
       return expected("a name of up to 64 letters, digits and . _ - @ + in the first column");
@@ -106,7 +108,10 @@ class line_reader {
     while (at_ < words_.size()) {
       TRY(read_term(words_[at_++]));
     }
-    if (who_.by == proof_kind::none) return expected("sha256:, from:, cert: or open");
+    if (who_.by == proof_kind::none) return expected("sha256:, from:, cert:, group: or open");
+    if (who_.by == proof_kind::sign_on && who_.bytes_per_second > 0) {
+      return expected("no limit= for a group: give the sender a token of its own");
+    }
     return finish();
   }
 
@@ -160,7 +165,8 @@ class line_reader {
     }
     if (who_.by != proof_kind::none) {
       return expected(
-          "one of sha256:, from:, cert: and open, then limit= or until= (put a second credential "
+          "one of sha256:, from:, cert:, group: and open, then limit= or until= (put a second "
+          "credential "
           "on its own line)");
     }
     return read_proof(word);
@@ -187,7 +193,16 @@ class line_reader {
       line_.certificate = fold_ascii(word);
       return {};
     }
-    if (fold_ascii(word) != "open") return expected("sha256:, from:, cert: or open");
+    if (take_prefix(word, "group:")) {
+      who_.by = proof_kind::sign_on;
+      auto group = percent_decode(word);
+      if (!group || word.empty() || word.starts_with('"')) {
+        return expected("a name after group:, without quotes, with %20 for a space and %25 for %");
+      }
+      line_.group = std::move(*group);
+      return {};
+    }
+    if (fold_ascii(word) != "open") return expected("sha256:, from:, cert:, group: or open");
     who_.by = proof_kind::open_line;
     return {};
   }
@@ -213,7 +228,7 @@ class line_reader {
     for (const std::string& topic : who_.topics.names()) text += topic + ",";
     text += '\n';
     text += name(who_.by);
-    text += to_hex(line_.token) + line_.certificate + '\n';
+    text += to_hex(line_.token) + line_.certificate + line_.group + '\n';
     text.append(line_.from.ip.begin(), line_.from.ip.end());
     text += std::to_string(line_.from.bits);
     const bytes32 hash = sha256(text);

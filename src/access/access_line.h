@@ -15,10 +15,11 @@
 namespace oklog::access {
 
 struct access_line {
-  principal_ptr who;  // principal::by says which of the next three fields applies
+  principal_ptr who;  // principal::by says which of the next four fields applies
   bytes32 token{};
   std::string certificate;  // in lower case
   network from;
+  std::string group;
   std::optional<wall_time> until;  // when it expires
 
   bool is_over(wall_time now) const { return until && now >= *until; }

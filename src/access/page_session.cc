@@ -1,9 +1,11 @@
 #include "oklog/access/page_session.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "oklog/access/digest.h"
 #include "oklog/base/assert.h"
+#include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 
 namespace oklog::access {
@@ -25,15 +27,22 @@ std::optional<std::string_view> take_field(std::string_view& text) {
 page_keys::page_keys(std::vector<bytes32> cluster_keys)
     : keys_(std::move(cluster_keys), "oklog: session of a page, 1") {}
 
-// version.signature.until.line.name: a name may hold dots.
+wall_time page_session_end(const principal& who, wall_time now) {
+  return std::min<wall_time>(now + page_session_age, who.until);
+}
+
+// version.signature.until.line.name: a name may hold dots. A person's line is 0-GRANT-GRANT...,
+// which older versions refuse, and their name is percent-encoded.
 std::string begin_page_session(const page_keys& keys, const principal& who, wall_time now) {
-  ASSERT(who.line != 0, "a session belongs to a line of the access file");
-  const wall_time end = now + page_session_age;
+  ASSERT(who.line != 0 || !who.grants.empty(), "a session belongs to a line of the access file");
+  const wall_time end = page_session_end(who, now);
   std::string text = std::to_string(unix_ms(end) / 1000);
   text += '.';
   text += std::to_string(who.line);
+  for (const principal_ptr& grant : who.grants)
+    text.append("-").append(std::to_string(grant->line));
   text += '.';
-  text += who.name;
+  text += who.grants.empty() ? who.name : percent_encode(who.name);
   std::string out(cookie_version);
   out += '.';
   out += to_hex(keys.signing().sign(text));
@@ -49,9 +58,14 @@ result<page_session> read_page_session(const page_keys& keys, std::string_view c
   if (!version || *version != cookie_version || !signature) return wrong;
   if (!keys.signing().is_right(cookie, *signature)) return wrong;
   const auto until_s = parse_number<std::int64_t>(take_field(cookie).value_or(""));
-  const auto line = parse_number<std::uint64_t>(take_field(cookie).value_or(""));
-  if (!until_s || *until_s < 0 || *until_s > until_s_max || !line) return wrong;
-  page_session out{std::string(cookie), *line, wall_time(std::chrono::seconds(*until_s))};
+  std::string_view lines = take_field(cookie).value_or("");
+  const auto line = parse_number<std::uint64_t>(take_until(lines, '-'));
+  const auto name = percent_decode(cookie);
+  if (!until_s || *until_s < 0 || *until_s > until_s_max || !line || !name) return wrong;
+  page_session out{*name, *line, wall_time(std::chrono::seconds(*until_s))};
+  while (!lines.empty()) {
+    out.grants.insert(parse_number<std::uint64_t>(take_until(lines, '-')).value_or(0));
+  }
   if (now >= out.until) return fail(errc::invalid, "the page's session has expired");
   return out;
 }

@@ -29,7 +29,9 @@ std::string_view name(proof_kind k) {
 
 bool principal::may(scope s) const {
   // An address is not enough for the routes between nodes: a foreign page could send the request.
-  if (s == scope::internal && by == proof_kind::address) return false;
+  // Nor is a person's token, which a proxy adds to all requests of their browser.
+  if (s == scope::internal && (by == proof_kind::address || by == proof_kind::sign_on))
+    return false;
   if (read_only && !access::may(access::role::read, s)) return false;
   return access::may(role, s);
 }

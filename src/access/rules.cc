@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <tuple>
 
 #include "access/access_line.h"
@@ -57,6 +58,42 @@ unsigned weight(const access_line& line) {
   }
 }
 
+// Joins the valid lines of groups that are `theirs`, if there are any.
+template <class Predicate>
+std::optional<principal> of_person(const std::vector<access_line>& lines, Predicate theirs,
+                                   scope needs, wall_time now) {
+  principal who;
+  who.by = proof_kind::sign_on;
+  for (const access_line& line : lines) {
+    if (!line.group.empty() && !line.is_over(now) && theirs(line)) who.grants.push_back(line.who);
+  }
+  const auto rank = [needs](const principal_ptr& grant) {
+    return std::tuple(grant->may(needs), std::ranges::find(line_roles, grant->role));
+  };
+  if (who.grants.empty()) return std::nullopt;
+  who.role = std::ranges::max(who.grants, {}, rank)->role;
+  who.topics = who.topics_for(needs);
+  return who;
+}
+
+// Null if no line names one of their groups.
+principal_ptr by_groups(const std::vector<access_line>& lines, const attempt& a, wall_time now) {
+  if (a.signed_on == nullptr) return nullptr;
+  const std::set<std::string_view> groups(a.signed_on->groups.begin(), a.signed_on->groups.end());
+  const auto theirs = [&groups](const access_line& line) { return groups.contains(line.group); };
+  auto who = of_person(lines, theirs, a.needs, now);
+  if (!who) return nullptr;
+  who->name = a.signed_on->name;
+  who->until = a.signed_on->until;
+  return std::make_shared<const principal>(std::move(*who));
+}
+
+principal_ptr as_page(principal who) {
+  who.by = proof_kind::page;
+  who.read_only = true;
+  return std::make_shared<const principal>(std::move(who));
+}
+
 }  // namespace
 
 rules::rules(std::vector<access_line> lines)
@@ -68,6 +105,8 @@ result<rules> rules::parse(std::string_view text) {
 }
 
 std::variant<principal_ptr, rules::denial> rules::who(const attempt& a, wall_time now) const {
+  const principal_ptr member = by_groups(*lines_, a, now);
+  if (member && member->may(a.needs)) return member;
   const shown s = read_attempt(a);
   const access_line* best = nullptr;
   bool expired = false;
@@ -86,6 +125,8 @@ std::variant<principal_ptr, rules::denial> rules::who(const attempt& a, wall_tim
   // help.
   const bool own_line = best != nullptr && weight(*best) >= own_proof;
   if (own_line || (best != nullptr && best->who->may(a.needs))) return best->who;
+  if (member) return member;
+  if (a.signed_on != nullptr) return denial::no_group;
   if (expired) return denial::expired;
   if (a.token.empty()) return denial::no_proof;
   return s.is_token ? denial::unknown_token : denial::not_a_token;
@@ -93,21 +134,27 @@ std::variant<principal_ptr, rules::denial> rules::who(const attempt& a, wall_tim
 
 std::variant<principal_ptr, rules::denial> rules::reader(const page_session& s,
                                                          wall_time now) const {
+  const auto theirs = [&s](const access_line& line) { return s.grants.contains(line.who->line); };
+  if (auto who = of_person(*lines_, theirs, scope::watch, now)) {
+    who->name = s.name;
+    who->until = s.until;
+    return as_page(std::move(*who));
+  }
   const auto at = std::find_if(lines_->begin(), lines_->end(), [&s](const access_line& line) {
     return line.who->line == s.line && line.who->name == s.name;
   });
   if (at == lines_->end()) return denial::no_proof;
   if (at->is_over(now)) return denial::expired;
-  principal who = *at->who;
-  who.by = proof_kind::page;
-  who.read_only = true;
-  return std::make_shared<const principal>(std::move(who));
+  return as_page(*at->who);
 }
 
 bool rules::still(const principal& g, wall_time now) const {
-  return std::any_of(lines_->begin(), lines_->end(), [&g, now](const access_line& line) {
-    return line.who->line == g.line && !line.is_over(now);
-  });
+  const auto is_valid = [this, now](const auto& who) {
+    return std::ranges::any_of(*lines_, [&who, now](const access_line& line) {
+      return line.who->line == who->line && !line.is_over(now);
+    });
+  };
+  return g.grants.empty() ? is_valid(&g) : now < g.until && std::ranges::all_of(g.grants, is_valid);
 }
 
 bool rules::has_open_line(wall_time now) const {
@@ -115,6 +162,14 @@ bool rules::has_open_line(wall_time now) const {
     const principal& who = *line.who;
     return who.by == proof_kind::open_line && who.role == role::admin && !line.is_over(now);
   });
+}
+
+bool rules::has_groups() const {
+  return std::ranges::any_of(*lines_, [](const access_line& line) { return !line.group.empty(); });
+}
+
+bool rules::has_role(role r) const {
+  return std::ranges::any_of(*lines_, [r](const access_line& line) { return line.who->role == r; });
 }
 
 std::size_t rules::size() const {

@@ -1,5 +1,7 @@
 #include "oklog/access/token.h"
 
+#include <algorithm>
+
 #include "oklog/access/digest.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/base64.h"
@@ -59,6 +61,10 @@ bool is_token(std::string_view text) {
   if (text.size() != token_size || !text.starts_with(token_prefix)) return false;
   const std::size_t body = token_size - checksum_size;
   return text.substr(body) == checksum(text.substr(0, body));
+}
+
+bool is_signed_token(std::string_view text) {
+  return text.starts_with('e') && std::ranges::count(text, '.') == 2;
 }
 
 std::string token_hash(std::string_view token) {

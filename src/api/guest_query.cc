@@ -63,7 +63,8 @@ env::awaitable<result<query>> read_listed_query(const http::request& r, question
 }
 
 bool sees_totals(const access::principal& who) {
-  return who.topics.every() || who.role == access::role::watch;
+  const auto watches = [](const auto& grant) { return grant->role == access::role::watch; };
+  return who.topics.every() || watches(&who) || std::ranges::any_of(who.grants, watches);
 }
 
 }  // namespace oklog::api

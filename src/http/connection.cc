@@ -200,6 +200,7 @@ env::awaitable<bool> connection::serve_one() {
       req.certified_name = stream_->certified_name();
       method_label = name(req.method);
       match = routes_.find(req.method, req.path);
+      if (state_.keeper != nullptr) co_await state_.keeper->prepare(req);
       refused = refuse_match(req, match);
       if (refused) match.found = nullptr;
       // After others nobody knows where the next request begins.

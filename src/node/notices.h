@@ -374,6 +374,20 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"labels_waiting", "{detail}"},
     {"old_node_excluded", "{detail}"},
     {"upgrade_incomplete", "{detail}"},
+    // Sign-on
+    {"groups_without_issuer",
+     "the group: lines of the access file admit nobody here; start the node with -oidc.issuer and "
+     "-oidc.audience"},
+    {"issuer_without_groups",
+     "-oidc.issuer admits nobody until the access file has a line such as 'shop read shop "
+     "group:shop-devs'"},
+    {"issuer_keys_missing",
+     "nobody can sign on, because the keys of {issuer} are not known: {reason}"},
+    {"issuer_away",
+     "the keys of {issuer} cannot be renewed, so only tokens of known keys work: {reason}"},
+    {"sign_on_old_node",
+     "{node} runs an older version, which has no sign-on, and does not start with group: or alert "
+     "in its access file; upgrade it"},
 });
 
 // A code that is not in the table does not compile.

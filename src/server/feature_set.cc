@@ -8,6 +8,7 @@
 #include "features/loki/logql/engine/engine_question.h"
 #include "features/loki/node/loki_feature.h"
 #include "features/mcp/node/mcp_feature.h"
+#include "features/signon/node/signon_feature.h"
 #include "features/standing/node/standing_feature.h"
 
 namespace oklog::node {
@@ -28,6 +29,7 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
   add<keep_feature>(core_, bucket, standing.reports());
   if (has_store) add<loki_feature>(core_.common_time, core_.queries);
   add<mcp_feature>(core_);
+  if (core_.knows(cluster::teams_format)) add<signon_feature>(core_);
 }
 
 // Each goes before those that it uses.

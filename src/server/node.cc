@@ -298,6 +298,8 @@ env::awaitable<result<>> process::impl::start() {
   make_upkeep();
   for (const auto& f : *features_) f->start(loops_);
   add_routes();
+  // A proxy sends a person's groups three times: in the token, in its own cookie, and in a header.
+  if (!config_.oidc.issuer.empty()) limits_.head_bytes = access::authorization_bytes_max;
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
                                            authorizer_.guards() ? &authorizer_ : nullptr);
   if (inlet_) server_->on_http2([this](const env::endpoint& from) { inlet_->note_grpc(from); });

@@ -14,6 +14,7 @@
 #include "cmd/oklog/machine_name.h"
 #include "cmd/oklog/mask_flags.h"
 #include "cmd/oklog/serve/node_bucket_flags.h"
+#include "cmd/oklog/serve/oidc_flags.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/access/network.h"
 #include "oklog/base/byte_count.h"
@@ -359,12 +360,14 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   if (s.config.ingest) declare_ingest(s);
   if (s.config.store) declare_store(s);
   declare_access(s.f, s.config.access);
+  declare_oidc(s.f, s.config.oidc);
   declare_tls(s.f, s.config.tls);
   if (s.local) s.local->declare(s.f);
   const auto given = with_config(args, s.f, s.local.has_value());
   if (!given) return say(s.f.verb().c_str(), given.error().what, exit_usage);
   if (auto code = s.f.parse(given->args)) return *code;
   if (auto code = check_access(s.f, s.config.access)) return *code;
+  if (auto code = check_oidc(s.f, s.config)) return *code;
   if (auto code = check_tls(s.f, s.config.tls)) return *code;
   if (auto code = read_masks(s.f, s.masks, s.config.in.log.receive.filter)) return *code;
   if (auto code = check_values(s)) return *code;

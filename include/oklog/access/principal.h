@@ -65,6 +65,7 @@ struct principal {
   std::vector<principal_ptr> grants{};
   wall_time until = wall_time::max();
 
+  bool by_token() const { return by == proof_kind::token || by == proof_kind::sign_on; }
   bool may(scope s) const;
   // A person has each line's right only for that line's topics. None unless may(s).
   topic_limit topics_for(scope s) const;

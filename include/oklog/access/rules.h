@@ -6,6 +6,7 @@
 //   probe     watch  -       cert:probe.example.com
 //   ops       admin  *       sha256:<...>      until=2027-06-30
 //   old       write  legacy  from:10.1.0.0/16
+//   shop      alert  shop    group:shop-devs
 //   everyone  admin  *       open
 //
 // Lines with the same name may differ only in their credential and until=, so that a token can be
@@ -14,6 +15,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -27,6 +29,13 @@ namespace oklog::access {
 struct access_line;
 struct page_session;
 
+// What a token of the sign-on says, once it has been checked.
+struct person {
+  std::string name;
+  std::vector<std::string> groups;
+  wall_time until;
+};
+
 // The credentials that a client presents, and what it wants to do.
 struct attempt {
   std::string_view token{};        // as it came; empty: none
@@ -35,6 +44,7 @@ struct attempt {
   // Among matching lines, one that allows this is preferred. So while there is an `open` line,
   // nobody is refused because their own line allows too little.
   scope needs = scope::open;
+  const person* signed_on = nullptr;  // whose `token` it is
 };
 
 class rules {
@@ -51,10 +61,11 @@ class rules {
     not_a_token,  // mistyped, cut off, or from another system
     expired,
     no_proof,
+    no_group,  // no line names a group of this person
   };
   // The best matching line: token, certificate, narrowest network, `open`. The line of a token or
   // certificate may allow less than is needed, so check principal::may(). Tokens are compared with
-  // every line, in constant time.
+  // every line, in constant time. A person gets the lines of all their groups together.
   std::variant<principal_ptr, denial> who(const attempt& a, wall_time now) const;
   // The read-only principal of a page session, as long as its line exists.
   std::variant<principal_ptr, denial> reader(const page_session& s, wall_time now) const;
@@ -64,6 +75,8 @@ class rules {
   // Whether there is a line like "everyone admin * open". If `now` is given, expired ones do not
   // count.
   bool has_open_line(wall_time now = {}) const;
+  bool has_groups() const;
+  bool has_role(role r) const;
   std::size_t size() const;
 
  private:

@@ -23,7 +23,7 @@ std::string_view name(scope s);
 // The role in a line of the access file. admin includes everything, alert includes read, and read
 // includes watch and save.
 enum class role : std::uint8_t { watch, read, write, admin, node, alert };
-// Those that a line may have.
+// Those that a line may have. Each comes after those that it includes.
 inline constexpr std::array line_roles{role::watch, role::read, role::alert, role::write,
                                        role::admin};
 std::string_view name(role r);

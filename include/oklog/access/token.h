@@ -19,10 +19,12 @@ using token_seed = std::array<std::uint8_t, 20>;
 std::string make_token(const token_seed& random);
 // Checks the format and the checksum, which catches mistyped and truncated tokens.
 bool is_token(std::string_view text);
+// Whether it has the form of a person's token, a JWT: JSON in base64, and two more parts.
+bool is_signed_token(std::string_view text);
 // "sha256:" and 64 digits, as a line of the access file has it.
 std::string token_hash(std::string_view token);
 
-inline constexpr std::size_t authorization_bytes_max = 4096;
+inline constexpr std::size_t authorization_bytes_max = 64 << 10;
 
 // Extracts the token from an Authorization header, without validating it. Nothing if there is none.
 //   Bearer TOKEN

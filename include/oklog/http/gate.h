@@ -26,6 +26,8 @@ class gate {
   virtual std::optional<refusal> admit_body(const request& r) = 0;
   // Called periodically during a long answer; false ends it.
   virtual bool may_stay(const request& r) = 0;
+  // Called before admit(), to wait briefly for what that needs.
+  virtual env::awaitable<void> prepare(const request& /*r*/) { co_return; }
 };
 
 }  // namespace oklog::http

@@ -53,6 +53,8 @@ refusal refusal_for(access::rules::denial why) {
       return denied::token_malformed;
     case access::rules::denial::expired:
       return denied::token_expired;
+    case access::rules::denial::no_group:
+      return denied::needs_group;
     default:
       return denied::token_missing;
   }
@@ -189,24 +191,46 @@ principal_ptr authorizer::resume_page(const http::request& r) const {
   if (!cookie) return nullptr;
   const wall_time now = env_.clock.now();
   const auto session = access::read_page_session(keys_.pages(), *cookie, now);
-  if (!session) return nullptr;
+  if (!session || (!session->grants.empty() && sign_on_ == nullptr)) return nullptr;
   auto who = file_->rules().reader(*session, now);
   auto* found = std::get_if<principal_ptr>(&who);
   return found != nullptr ? std::move(*found) : nullptr;
 }
 
-authorizer::verdict authorizer::admit_by_rules(const access::attempt& a, std::string_view ip,
+// Grafana sends its user's ID token beside an access token, which often only the issuer can read.
+std::string authorizer::token_in(const http::request& r) const {
+  std::string token = access::token_of(r.header("Authorization").value_or("")).value_or("");
+  if (sign_on_ == nullptr || access::is_token(token)) return token;
+  return std::string(r.header("X-ID-Token").value_or(token));
+}
+
+env::awaitable<void> authorizer::prepare(const http::request& r) {
+  if (sign_on_ == nullptr) co_return;
+  const std::string token = token_in(r);
+  if (access::is_signed_token(token)) co_await sign_on_->find_key(token);
+}
+
+// Nothing unless it looks like a person's token.
+std::optional<sign_on::verdict> authorizer::identify(std::string_view token) const {
+  if (!access::is_signed_token(token)) return std::nullopt;
+  return sign_on_ != nullptr ? sign_on_->identify(token) : denied::no_sign_on;
+}
+
+authorizer::verdict authorizer::admit_by_rules(access::attempt a, std::string_view ip,
                                                bool encrypted) {
   const boot_time now = env_.clock.boot();
+  const auto person = identify(a.token);
+  if (person) a.signed_on = std::get_if<access::person>(&*person);
   auto who = file_->rules().who(a, env_.clock.now());
   const std::string_view what = purpose(a.needs);
   if (const auto* no = std::get_if<access::rules::denial>(&who)) {
-    const bool slow = !a.token.empty() && !failed_tokens_.may_try(ip, a.token, now);
+    if (person && a.signed_on == nullptr) return refuse(std::get<refusal>(*person), ip, what);
+    const bool slow = !person && !a.token.empty() && !failed_tokens_.may_try(ip, a.token, now);
     return refuse(slow ? denied::too_many_attempts : refusal_for(*no), ip, what);
   }
   principal_ptr g = std::get<principal_ptr>(std::move(who));
   if (!g->may(a.needs)) return refuse(refusal_for(a.needs), ip, what);
-  if (g->by == proof_kind::token && !encrypted) {
+  if (g->by_token() && !encrypted) {
     auto here = in_clear_.note({g->name, std::string(ip), std::string(what)}, now);
     return with_presence(std::move(g), std::move(here));
   }
@@ -256,8 +280,7 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
     }
     skewed = !node && node.error().code == errc::timeout;
   }
-  const auto authorization = r.header("Authorization");
-  if (!authorization && cookie_counts(r, to.needs)) {
+  if (!r.header("Authorization") && cookie_counts(r, to.needs)) {
     const principal_ptr reader = resume_page(r);
     if (reader && reader->may(to.needs)) {
       r.who = reader;
@@ -265,9 +288,9 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
     }
   }
   const client_addresses::place from = addresses_->of(r);
-  const auto token = authorization ? access::token_of(*authorization) : std::nullopt;
+  const std::string token = token_in(r);
   access::attempt a;
-  if (token) a.token = *token;
+  a.token = token;
   // A foreign page can make a browser send requests from an address that has rights.
   if (from.proves && !(changes(to.needs) && r.header("Origin"))) a.ip = from.ip;
   // Browsers present their certificate for any page's requests, and an <img> sends no Origin.
@@ -276,7 +299,7 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
   verdict found = admit_by_rules(a, from.ip, from.encrypted);
   if (const auto* no = std::get_if<refusal>(&found)) return skewed ? denied::clock_skew : *no;
   r.who = std::get<principal_ptr>(std::move(found));
-  if (changes(to.needs) && r.header("Origin") && r.who->by != proof_kind::token) {
+  if (changes(to.needs) && r.header("Origin") && !r.who->by_token()) {
     return refuse(denied::page_needs_token, from.ip, r.path);
   }
   return std::nullopt;
@@ -291,6 +314,11 @@ std::optional<refusal> authorizer::admit_body(const http::request& r) {
 
 std::string authorizer::begin_page(const principal& who) const {
   return access::begin_page_session(keys_.pages(), who, env_.clock.now());
+}
+
+duration authorizer::page_age(const principal& who) const {
+  const wall_time now = env_.clock.now();
+  return access::page_session_end(who, now) - now;
 }
 
 void authorizer::expect_own_agent(const std::string& secret) {

@@ -22,6 +22,7 @@
 #include "node/access/client_addresses.h"
 #include "node/access/cluster_keys.h"
 #include "node/access/sender_pace.h"
+#include "node/access/sign_on.h"
 #include "node/cluster/membership.h"
 #include "oklog/access/node_proof.h"
 #include "oklog/api/status_api.h"
@@ -150,8 +151,13 @@ class authorizer final : public http::gate {
 
   // False: everybody may do everything.
   bool guards() const { return file_ != nullptr; }
+  // REQUIRES: guards().
+  const access::rules& rules() const { return file_->rules(); }
+  // `people` lives for as long as clients are admitted.
+  void use_sign_on(sign_on& people) { sign_on_ = &people; }
 
   // --- http::gate
+  env::awaitable<void> prepare(const http::request& r) override;
   std::optional<http::refusal> admit(http::request& r, const http::route& to) override;
   std::optional<http::refusal> admit_body(const http::request& r) override;
   bool may_stay(const http::request& r) override { return may_stay(*r.who); }
@@ -175,6 +181,7 @@ class authorizer final : public http::gate {
 
   // The session cookie's value, for a client that authenticated with a token.
   std::string begin_page(const access::principal& who) const;
+  duration page_age(const access::principal& who) const;
   bool came_by_tls(const http::request& r) const { return r.secure || addresses_->of(r).by_tls; }
   // The client's address, also behind trusted proxies.
   std::string ip_of(const http::request& r) const { return addresses_->of(r).ip; }
@@ -196,7 +203,9 @@ class authorizer final : public http::gate {
   result<access::principal_ptr> prove(std::string_view header, const http::request& r);
   void note_skewed(const std::string& ip, std::string why);
   access::principal_ptr resume_page(const http::request& r) const;
-  verdict admit_by_rules(const access::attempt& a, std::string_view ip, bool encrypted);
+  std::string token_in(const http::request& r) const;
+  std::optional<sign_on::verdict> identify(std::string_view token) const;
+  verdict admit_by_rules(access::attempt a, std::string_view ip, bool encrypted);
   http::refusal refuse(const http::refusal& why, std::string_view ip, std::string_view what);
   void note_node(const ulid& id);
   void audit_request(const http::request& r, const http::route& to);
@@ -224,6 +233,7 @@ class authorizer final : public http::gate {
   counter refused_;
   seldom refusals_;  // limits logging
   seldom bad_proofs_;
+  sign_on* sign_on_ = nullptr;
 };
 
 }  // namespace oklog::node

@@ -25,9 +25,9 @@ env::awaitable<result<>> say(http::responder& out, std::string text) {
 
 env::awaitable<result<>> log_in(authorizer& auth, const http::request& r, http::responder& out) {
   // By a token alone: whoever comes in by an address or a line for everybody needs no session.
-  if (auth.guards() && r.who->by == access::proof_kind::token) {
-    out.set("Set-Cookie", leave_page_cookie(auth.begin_page(*r.who), access::page_session_age,
-                                            auth.came_by_tls(r)));
+  if (auth.guards() && r.who->by_token()) {
+    out.set("Set-Cookie",
+            leave_page_cookie(auth.begin_page(*r.who), auth.page_age(*r.who), auth.came_by_tls(r)));
   }
   return say(out, describe(*r.who, auth.guards()));
 }

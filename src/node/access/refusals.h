@@ -43,9 +43,30 @@ inline constexpr http::refusal clock_skew{
 inline constexpr http::refusal body_not_signed{
     403, "the request body does not match the node's proof", "body_not_signed"};
 
+// Sign-on
+inline constexpr http::refusal no_sign_on{
+    401, "this node has no sign-on: it was started without -oidc.issuer", "no_sign_on"};
+inline constexpr http::refusal token_too_long{
+    401, "the token is longer than 16 KiB: have its issuer list fewer groups", "token_too_long"};
+inline constexpr http::refusal token_algorithm{
+    401, "the token is not signed with plain RS256 or ES256", "token_algorithm"};
+inline constexpr http::refusal token_issuer{401, "the token's issuer is not that of -oidc.issuer",
+                                            "token_issuer"};
+inline constexpr http::refusal token_audience{
+    401, "the token's audience is not that of -oidc.audience", "token_audience"};
+inline constexpr http::refusal token_early{
+    401, "the token is not valid yet: compare the clocks of the node and the issuer",
+    "token_early"};
+inline constexpr http::refusal token_signature{
+    401, "the token is not signed by a known key of the issuer", "token_signature"};
+inline constexpr http::refusal needs_group{
+    403, "none of the groups in your token is in the access file", "needs_group"};
+
 inline constexpr std::array all{
-    token_missing,    token_unknown, token_malformed, token_expired,         too_many_attempts,
-    needs_watch,      needs_read,    needs_write,     needs_admin,           nodes_only,
-    page_needs_token, clock_skew,    body_not_signed, page_needs_known_host, needs_alert};
+    token_missing,    token_unknown,   token_malformed, token_expired,         too_many_attempts,
+    needs_watch,      needs_read,      needs_write,     needs_admin,           nodes_only,
+    page_needs_token, clock_skew,      body_not_signed, page_needs_known_host, needs_alert,
+    no_sign_on,       token_too_long,  token_algorithm, token_issuer,          token_audience,
+    token_early,      token_signature, needs_group};
 
 }  // namespace oklog::node::denied

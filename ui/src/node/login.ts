@@ -4,8 +4,8 @@
 import { list, part, text, texts } from "./json.ts";
 
 export interface Guest {
-  name: string; // of the line in the access file
-  may: string; // watch, read, admin
+  name: string; // of the line in the access file, or of a person
+  may: string; // watch, read, alert, admin
   topics: readonly string[] | "*";
 }
 
@@ -68,6 +68,7 @@ const notWhole = "This token is incomplete. Copy all of it, starting with “okl
 
 export function whyNot(status: number, code: string): string {
   if (status === 429) return "Too many failed attempts. Try again in a minute.";
+  if (code === "needs_group") return "None of your groups has access here.";
   if (status === 403) return "This token may send lines, but not read them.";
   if (status === 401 && code === "token_expired") return "This token has expired. Ask for a new one.";
   if (status === 401 && code === "token_malformed") return notWhole;

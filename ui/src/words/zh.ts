@@ -277,6 +277,7 @@ export const zh: Record<string, string> = {
   "This token has expired. Ask for a new one.": "此令牌已过期。请向管理员索取新的令牌。",
   "Unknown token. It may have been replaced.":
     "此处没有这个令牌。它可能已被新的令牌取代。",
+  "None of your groups has access here.": "你所在的组都没有访问权限。",
   "This token may send lines, but not read them.": "此令牌只能发送日志，不能读取。",
   "This token can view the cluster status, but not lines.": "此令牌只能查看集群状态，不能查看日志。",
   "Too many failed attempts. Try again in a minute.": "令牌错误，且尝试次数过多。请等待一分钟。",

@@ -1,0 +1,85 @@
+#include "features/signon/node/signed_token.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "node/access/refusals.h"
+#include "oklog/base/base64.h"
+#include "oklog/base/json.h"
+#include "oklog/base/text.h"
+
+namespace oklog::signon {
+namespace {
+
+namespace denied = node::denied;
+
+// The issuer's clock may be so far ahead. The end of a token has no such allowance.
+constexpr duration issuer_ahead_max = std::chrono::minutes(1);
+constexpr std::size_t person_name_bytes_max = 255;
+constexpr double claim_seconds_max = 9e9;  // a wall_time ends in 2262
+
+// 1970 if there is none.
+wall_time time_claim(const json& claims, std::string_view name) {
+  const double seconds = std::clamp(number_in(claims, name), 0.0, claim_seconds_max);
+  return wall_time(std::chrono::seconds(static_cast<std::int64_t>(seconds)));
+}
+
+// One text, or a list. If no claim has the whole name, its dots lead into objects.
+std::vector<std::string> list_claim(const json& claims, std::string_view name) {
+  const json* in = &claims;
+  while (member_in(*in, name).is_null() && name.find('.') != name.npos) {
+    in = &member_in(*in, take_until(name, '.'));
+  }
+  if (member_in(*in, name).is_string()) return {text_in(*in, name)};
+  return texts_in(*in, name);
+}
+
+// Empty if the token names nobody.
+std::string person_name(const json& claims) {
+  const bool unverified =
+      member_in(claims, "email_verified") == false || text_in(claims, "email_verified") == "false";
+  const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
+  for (const std::string_view claim : {"email", "preferred_username", "sub"}) {
+    if (claim == "email" && unverified) continue;
+    std::string name = text_in(claims, claim);
+    const bool fits = !name.empty() && name.size() <= person_name_bytes_max;
+    if (fits && std::ranges::none_of(name, is_control)) return name;
+  }
+  return {};
+}
+
+std::optional<http::refusal> check_claims(const json& claims, const node::oidc_options& expected,
+                                          wall_time now) {
+  if (text_in(claims, "iss") != expected.issuer) return denied::token_issuer;
+  const std::vector<std::string> audiences = list_claim(claims, "aud");
+  const auto is_named = [&audiences](std::string_view ours) {
+    return std::ranges::find(audiences, trim(ours)) != audiences.end();
+  };
+  if (std::ranges::none_of(split(expected.audience, ','), is_named)) return denied::token_audience;
+  if (now >= time_claim(claims, "exp")) return denied::token_expired;
+  if (now + issuer_ahead_max < time_claim(claims, "nbf")) return denied::token_early;
+  return std::nullopt;
+}
+
+}  // namespace
+
+node::sign_on::verdict check_token(std::string_view token, const key_set& keys,
+                                   const node::oidc_options& expected, wall_time now) {
+  if (token.size() > signed_token_bytes_max) return denied::token_too_long;
+  std::string_view rest = token;
+  const json header = parse_json(from_base64(take_until(rest, '.')).value_or(""));
+  const json claims = parse_json(from_base64(take_until(rest, '.')).value_or(""));
+  std::string name = person_name(claims);
+  if (!header.is_object() || name.empty()) return denied::token_malformed;
+  // Keys and addresses in the header (jwk, jku, x5c, x5u) are never read.
+  const signature s{text_in(header, "alg"), text_in(header, "kid"), from_base64(rest).value_or("")};
+  if ((s.algorithm != rs256 && s.algorithm != es256) || header.contains("crit")) {
+    return denied::token_algorithm;
+  }
+  if (const auto no = check_claims(claims, expected, now)) return *no;
+  if (!keys.has_signed(token.substr(0, token.rfind('.')), s)) return denied::token_signature;
+  return access::person{std::move(name), list_claim(claims, expected.groups_claim),
+                        time_claim(claims, "exp")};
+}
+
+}  // namespace oklog::signon

@@ -1,0 +1,28 @@
+// Sign-on in a node: tells the authorizer whose token it has, and the status what is in the way.
+#pragma once
+
+#include "features/signon/issuer_keys.h"
+#include "node/access/sign_on.h"
+#include "node/feature.h"
+
+namespace oklog::node {
+
+class signon_feature final : public feature, private sign_on {
+ public:
+  explicit signon_feature(const node_core& core);
+
+  env::awaitable<result<>> open() override;
+  void start(env::task_group& tasks) override;
+  void add_routes(http::router& /*routes*/) override {}
+  void add_status(api::node_status& s) const override;
+
+ private:
+  env::awaitable<void> find_key(std::string_view token) override;
+  verdict identify(std::string_view token) const override;
+  bool has_issuer() const { return !core_.settings.oidc.issuer.empty(); }
+
+  const node_core& core_;
+  signon::issuer_keys keys_;
+};
+
+}  // namespace oklog::node

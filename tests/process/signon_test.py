@@ -1,0 +1,167 @@
+"""K39: people come in by the tokens of an issuer, with the rights of their groups."""
+import functools
+import hmac
+import json
+import os
+import ssl
+import time
+import unittest
+import urllib.parse
+import urllib.request
+from typing import Any
+
+import cluster
+import issuer
+import oklog
+from issuer import bearer, jwt
+
+ANA = "ana@example.com"
+ACCESS = """shop alert shop group:shop-devs
+cart read cart group:Cart%20Readers
+mail write mail group:mailers
+sre admin * group:sre
+"""
+
+
+class SignOn(cluster.ClusterCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.sso = issuer.Issuer(self)
+        self.file = self.private_file("access", ACCESS)
+        self.ops = self.make_token(self.file, "ops", "-may", "admin")
+        self.closed = ("-access", self.file)
+
+    def who(self, node: oklog.Node, token: str) -> str:
+        """The name, or the code of the refusal."""
+        status, headers, body = node.get("/-/login", bearer(token))
+        return str(json.loads(body)["name"] if status == 200 else headers["X-Oklog-Refusal"])
+
+    def run_as(self, token: str, node: oklog.Node, *args: str) -> str:
+        done = oklog.run(*args, "-store", node.api, env={"OKLOG_TOKEN": token})
+        return str((done.stdout + done.stderr).decode())
+
+    def warns(self, node: oklog.Node, words: str) -> None:
+        oklog.until(lambda: words in " ".join(self.run_as(self.ops, node, "status").split()), "the status to say: " + words)
+
+    def send(self, node: oklog.Node, topic: str, line: str) -> None:
+        done = oklog.run("forward", "-topic", topic, "tcp://" + node.fast, stdin=line.encode() + b"\n",
+                         env={"OKLOG_TOKEN": self.ops})
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def open(self, node: oklog.Node, target: str, headers: dict[str, str], body: Any = None) -> Any:
+        request = urllib.request.Request(f"http://{node.api}{target}", body and json.dumps(body).encode(),
+                                         headers | {"Content-Type": "application/json"})
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        return self.enterContext(direct.open(request, timeout=oklog.PATIENCE))
+
+    def test_only_valid_tokens_of_the_issuer_count(self) -> None:
+        rsa, short = issuer.Key(self.where, "rsa", 2048), issuer.Key(self.where, "short", 1024)
+        sealing = issuer.Key(self.where, "sealing")
+        self.sso.published += [rsa.jwk, short.jwk, sealing.jwk | {"use": "enc"}, {"kty": "oct", "kid": "oct", "k": "c2VjcmV0"}]
+        other = issuer.Issuer(self)
+        n = self.node(*self.closed, "-oidc.issuer", self.sso.url, "-oidc.audience", "grafana,oklog").start()
+        token = functools.partial(self.sso.token, ANA, ["shop-devs"])
+        claims, key, now = self.sso.claims(ANA, ["shop-devs"]), self.sso.key, int(time.time())
+
+        def by_hmac(kid: str, secret: bytes) -> str:
+            return jwt({"alg": "HS256", "kid": kid}, claims, lambda text: hmac.digest(secret, text, "sha256"))
+
+        def with_groups(count: int) -> str:
+            return self.sso.token(ANA, [f"{i:036}" for i in range(count)] + ["shop-devs"])
+        expected = {
+            ANA: [token(), jwt(rsa.header, claims, rsa.sign), jwt({"alg": "RS256"}, claims, rsa.sign), with_groups(290),
+                  token(aud=["mail", "oklog"]), token(aud="grafana"), token(nbf=now + 30), token(exp=1e30)],
+            "00u1": [token(email_verified=False), self.sso.token("ana\nops", ["sre"])],
+            "ana": [token(email_verified=False, preferred_username="ana")],
+            "token_algorithm": [jwt({"alg": "none"}, claims, lambda _: b""), jwt({}, claims, key.sign),
+                                by_hmac("rsa", rsa.public("PEM")), by_hmac("rsa", rsa.public("DER")), by_hmac("oct", b"secret"),
+                                jwt({**key.header, "crit": ["b64"]}, claims, key.sign)],
+            "token_audience": [token(aud="mail"), token(aud=["oklog2"]), token(aud=None)],
+            "token_issuer": [token(iss=other.url), token(iss=None), other.token(ANA, ["sre"])],
+            "token_expired": [token(exp=now - 1), token(exp=None), token(exp="never")],
+            "token_early": [token(nbf=now + 3000)],
+            "token_too_long": [with_groups(320)],
+            "token_signature": [
+                jwt({**other.key.header, "jwk": other.key.jwk}, claims, other.key.sign),
+                jwt({**other.key.header, "jku": other.url + "/keys", "x5u": other.url + "/keys"}, claims, other.key.sign),
+                jwt(key.header, claims, other.key.sign), jwt(key.header, claims, lambda _: bytes(64)),
+                jwt(rsa.header, claims, lambda _: b""), jwt(rsa.header | {"alg": "ES256"}, claims, rsa.sign),
+                jwt(short.header, claims, short.sign), jwt(sealing.header, claims, sealing.sign),
+                self.sso.token(ANA, ["sre"]).rpartition(".")[0] + "." + token().rpartition(".")[2]],
+            "token_malformed": ["e30.e30.", token() + ".", "e30." + issuer.encode(b"[" * 5000 + b"]" * 5000) + "."],
+            "needs_group": [self.sso.token(ANA, groups) for groups in ([], [""], ["SRE"], ["shop"])],
+        }
+        for answer, tokens in expected.items():
+            self.assertEqual([self.who(n, t) for t in tokens], [answer] * len(tokens))
+        self.assertEqual(other.asked, [])
+        self.assertNotIn("eyJ", n.log())
+        self.assertEqual(n.get("/-/login", bearer(with_groups(290)) | {"Cookie": "proxy=" + "x" * 30000})[0], 200)
+        self.assertEqual(n.query("-token.file", self.private_file("token", with_groups(290))).returncode, 1)
+
+    def test_a_person_sees_the_topics_of_their_groups_on_every_way(self) -> None:
+        keyring = ("-cluster.keyring", self.private_file("keyring", issuer.openssl("rand", "-base64", "32").decode()))
+        a, b, c = self.three(*["ingeststore"] * 3, flags=(*self.closed, *keyring, *self.sso.flags))
+        oklog.until(lambda: all(self.run_as(self.ops, n, "members").count("alive") == 3 for n in (a, b, c)), "three members")
+        ana = self.sso.token(ANA, ["shop-devs", "Cart Readers", "mailers"])
+        live = self.open(b, "/store/stream?q=tea", bearer(ana))
+        for topic in ("billing", "mail", "cart", "shop"):
+            self.send(a, topic, "tea-of-" + topic)
+        cookie = {"Cookie": a.request("POST", "/-/login", bearer(ana))[1]["Set-Cookie"].split(";")[0]}
+        loki = "/loki/api/v1/query_range?query=" + urllib.parse.quote('{topic=~".+"}')
+        call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "search_lines", "arguments": {}}}
+        lines = (line for line in live if b"tea" in line)
+        for seen in (self.run_as(ana, c, "query").encode(), next(lines) + next(lines), c.get("/store/query?from=1h", cookie)[2],
+                     c.get(loki, bearer("opaque") | {"X-ID-Token": ana})[2], self.open(c, "/mcp", bearer(ana), call).read()):
+            self.assertEqual([t for t in (b"billing", b"mail", b"cart", b"shop") if b"tea-of-" + t in seen], [b"cart", b"shop"])
+        self.assertEqual(c.request("POST", "/-/drain", bearer(ana))[0], 403)
+        sre = self.sso.token("sam@example.com", ["sre"])
+        self.assertEqual(c.get("/store/_roster", bearer(sre))[0], 403)
+        for by in ("sign-on", "page"):
+            audited = f'"who":"{ANA}","by":"{by}","from":"127.0.0.1","topics":["cart","shop"]'
+            oklog.until(lambda: audited in self.run_as(sre, b, "query", "-topic", "oklog-audit"), "the audit to name her")
+
+    def test_saved_keys_work_while_their_issuer_is_away(self) -> None:
+        ana = self.sso.token(ANA, [], realm={"roles": "sre"})
+        n = self.node(*self.closed, *self.sso.flags, "-oidc.groups-claim", "realm.roles").start()
+        self.assertEqual(self.who(n, ana), ANA)
+        self.sso.stop()
+        n.stop()
+        self.assertEqual(self.who(n.start(), ana), ANA)
+        self.warns(n, f"the keys of {self.sso.url} cannot be renewed")
+        self.assertNotIn("unknown file", n.log())
+        n.stop()
+        n = self.node(*self.closed, "-oidc.issuer", self.sso.url + "/2", "-oidc.audience", "oklog").start()
+        self.assertEqual(self.who(n, self.sso.token(ANA, ["sre"], iss=self.sso.url + "/2")), "token_signature")
+        self.warns(n, "nobody can sign on")
+
+    def test_keys_come_only_over_a_trusted_connection(self) -> None:
+        certs = os.path.join(self.where, "certs")
+        self.assertEqual(oklog.run("tls", certs, "localhost").returncode, 0)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certs + "/localhost.crt", certs + "/localhost.key")
+        sso = issuer.Issuer(self, tls)
+        trusting = (*self.closed, *sso.flags, "-oidc.ca", certs + "/ca.crt")
+        self.assertEqual(self.who(self.member("a", *trusting).start(), sso.token(ANA, ["sre"])), ANA)
+        self.warns(self.member("b", *self.closed, *sso.flags).start(), "-oidc.ca")
+        sso.pages[issuer.DISCOVERY]["jwks_uri"] = self.sso.url + "/keys"
+        self.warns(self.member("c", *trusting).start(), "not an address with https")
+        sso.pages[issuer.DISCOVERY]["issuer"] = self.sso.url
+        self.warns(self.member("d", *trusting).start(), f'calls itself "{self.sso.url}"')
+        self.assertEqual(self.sso.asked, [])
+
+    def test_settings_without_effect_are_refused_or_named(self) -> None:
+        for flags, words in ((self.sso.flags, "without -access"), (self.sso.flags[2:], "without -oidc.issuer"),
+                             (self.closed + self.sso.flags[:2], "-oidc.audience"),
+                             (self.closed + self.sso.flags + ("-oidc.ca", "ca.crt"), "https://")):
+            with self.assertRaisesRegex(AssertionError, "ended with 2:\n.*" + words):
+                self.node(*flags).start()
+            os.remove(os.path.join(self.where, "node.log"))
+        n = self.member("a", *self.closed).start()
+        self.warns(n, "the group: lines of the access file admit nobody here")
+        self.assertEqual(self.who(n, self.sso.token(ANA, ["sre"])), "no_sign_on")
+        without_groups = self.private_file("open", "everyone admin * open\n")
+        self.warns(self.member("b", "-access", without_groups, *self.sso.flags).start(), "-oidc.issuer admits nobody")
+
+
+if __name__ == "__main__":
+    unittest.main()
