@@ -120,6 +120,14 @@ class SignOn(cluster.ClusterCase):
             audited = f'"who":"{ANA}","by":"{by}","from":"127.0.0.1","topics":["cart","shop"]'
             oklog.until(lambda: audited in self.run_as(sre, b, "query", "-topic", "oklog-audit"), "the audit to name her")
 
+    def test_reading_one_topic_and_alerting_on_another_does_not_mix(self) -> None:
+        n = self.node(*self.closed, *self.sso.flags).start()
+        ana = self.sso.token(ANA, ["shop-devs", "Cart Readers"])
+        for topic in ("shop", "cart"):
+            self.run_as(ana, n, "alert", "add", "of-" + topic, "-topic", topic, "-q", "tea", "-over", "5m", "-more-than", "0")
+        found = [n.get("/documents/alert/of-" + topic, bearer(self.ops))[0] for topic in ("shop", "cart")]
+        self.assertEqual(found, [200, 404])
+
     def test_saved_keys_work_while_their_issuer_is_away(self) -> None:
         ana = self.sso.token(ANA, [], realm={"roles": "sre"})
         n = self.node(*self.closed, *self.sso.flags, "-oidc.groups-claim", "realm.roles").start()
