@@ -29,9 +29,7 @@ std::string_view name(proof_kind k) {
 
 bool principal::may(scope s) const {
   // An address is not enough for the routes between nodes: a foreign page could send the request.
-  // Nor is a person's token, which a proxy adds to all requests of their browser.
-  if (s == scope::internal && (by == proof_kind::address || by == proof_kind::sign_on))
-    return false;
+  if (s == scope::internal && by == proof_kind::address) return false;
   if (read_only && !access::may(access::role::read, s)) return false;
   return access::may(role, s);
 }

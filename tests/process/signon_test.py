@@ -115,7 +115,8 @@ class SignOn(cluster.ClusterCase):
             self.assertEqual([t for t in (b"billing", b"mail", b"cart", b"shop") if b"tea-of-" + t in seen], [b"cart", b"shop"])
         self.assertEqual(c.request("POST", "/-/drain", bearer(ana))[0], 403)
         sre = self.sso.token("sam@example.com", ["sre"])
-        self.assertEqual(c.get("/store/_roster", bearer(sre))[0], 403)
+        self.assertEqual(c.get("/store/_roster", bearer(sre))[0], 200)
+        self.assertEqual(c.get("/store/_roster", bearer(sre) | {"User-Agent": "Mozilla/5.0"})[0], 403)
         for by in ("sign-on", "page"):
             audited = f'"who":"{ANA}","by":"{by}","from":"127.0.0.1","topics":["cart","shop"]'
             oklog.until(lambda: audited in self.run_as(sre, b, "query", "-topic", "oklog-audit"), "the audit to name her")

@@ -70,6 +70,11 @@ bool cookie_counts(const http::request& r, scope needed) {
   return needed == scope::save ? r.header("Origin").has_value() : !changes(needed);
 }
 
+bool is_of_browser(const http::request& r) {
+  return r.header("Cookie") || r.header("Sec-Fetch-Site") ||
+         r.header("User-Agent").value_or("").starts_with("Mozilla/");
+}
+
 std::uint64_t seed_of(const access::bytes32& key) {
   return xxh3_64({reinterpret_cast<const char*>(key.data()), key.size()}, 1);
 }
@@ -301,6 +306,10 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
   r.who = std::get<principal_ptr>(std::move(found));
   if (changes(to.needs) && r.header("Origin") && !r.who->by_token()) {
     return refuse(denied::page_needs_token, from.ip, r.path);
+  }
+  // A proxy adds a person's token to the requests that any page makes in their browser.
+  if (to.needs == scope::internal && r.who->by == proof_kind::sign_on && is_of_browser(r)) {
+    return refuse(denied::nodes_only, from.ip, r.path);
   }
   return std::nullopt;
 }
