@@ -48,6 +48,7 @@ class ConfigFile(oklog.Case):
                 "ingest.topic": "tea", "mask": r"['secret=(\S+)']", "proxy": "[10.1.0.0/16, 10.2.0.0/16]", "store.cache": "64MiB",
                 "tls.ca": certificates + "/ca.crt", "tls.cert": certificates + "/localhost.crt",
                 "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off",
+                "oidc.issuer": "https://127.0.0.1:1", "oidc.audience": "oklog", "oidc.ca": certificates + "/ca.crt",
                 "bucket": "s3://logs/tea", "bucket.endpoint": "https://127.0.0.1:1", "bucket.region": "eu-west-1",
                 "bucket.style": "path", "bucket.ca": certificates + "/ca.crt", "bucket.proxy": "http://127.0.0.1:1",
                 "bucket.sse": "aws:kms", "bucket.sse-key": "alias/tea"}
