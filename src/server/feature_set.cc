@@ -2,6 +2,7 @@
 
 #include "features/bucket/node/bucket_feature.h"
 #include "features/cases/node/cases_feature.h"
+#include "features/drop/node/drop_feature.h"
 #include "features/erase/node/erase_feature.h"
 #include "features/fleet/node/fleet_feature.h"
 #include "features/keep/node/keep_feature.h"
@@ -27,6 +28,7 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
   if (has_store && core_.knows(cluster::cases_format)) cases = &add<cases_feature>(core_);
   add<erase_feature>(core_, bucket, standing, cases);
   add<keep_feature>(core_, bucket, standing.reports());
+  if (core_.knows(cluster::drop_format)) add<drop_feature>(core_);
   if (has_store) add<loki_feature>(core_.common_time, core_.queries);
   add<mcp_feature>(core_);
   if (core_.knows(cluster::teams_format)) add<signon_feature>(core_);

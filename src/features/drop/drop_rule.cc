@@ -1,0 +1,182 @@
+#include "features/drop/drop_rule.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include "oklog/base/byte_count.h"
+#include "oklog/base/json_fields.h"
+#include "oklog/document/document.h"
+#include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::drop {
+namespace {
+
+constexpr std::size_t periods_max = 100;
+constexpr std::uint32_t ppm_per_percent = million / 100;
+
+constexpr json_struct stored_period_json([](auto& f, auto& p) {
+  f("from_ms", p.from_ms);
+  f("to_ms", p.to_ms);
+  f.optional("author", p.author);
+  f.optional("topics", p.what.topics);
+  f.optional("search", p.what.search);
+  f.optional("keep_ppm", p.what.keep_ppm);
+  f.optional("by", p.what.by);
+  f.optional("above", p.what.above);
+});
+constexpr json_struct stored_rule_json([](auto& f, auto& r) {
+  f("periods", r.periods, stored_period_json);
+  f.optional("traces", r.traces, stored_period_json);
+});
+
+void sort_topics(std::vector<std::string>& topics) {
+  std::sort(topics.begin(), topics.end());
+  topics.erase(std::unique(topics.begin(), topics.end()), topics.end());
+}
+
+result<std::uint32_t> read_kept_share(std::string_view text) {
+  if (text.empty()) return 0U;
+  double percent = 0;
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), percent).ptr;
+  const double ppm = std::round(percent * ppm_per_percent);
+  if (end == &text.back() && *end == '%' && ppm >= 1 && ppm < million) {
+    return static_cast<std::uint32_t>(ppm);
+  }
+  return fail(errc::invalid, "keep: expected a share from 0.0001% to below 100%, such as 1%");
+}
+
+result<std::uint64_t> read_kept_rate(std::string_view text) {
+  if (text.empty()) return std::uint64_t{0};
+  if (text.ends_with("/s")) {
+    const auto bytes = parse_bytes(text.substr(0, text.size() - 2));
+    if (bytes && *bytes > 0) return *bytes;
+  }
+  return fail(errc::invalid, "above: expected a rate such as 5MB/s");
+}
+
+result<> check_drop_terms(const terms& what) {
+  if (what.topics.size() > rule_topics_max) {
+    return fail(errc::invalid, "topic: a rule names at most " + std::to_string(rule_topics_max));
+  }
+  for (const std::string& topic : what.topics) {
+    if (!valid_topic(topic)) return fail(errc::invalid, "topic: invalid name " + excerpt(topic));
+    if (topic == audit_topic) return fail(errc::invalid, "topic: the audit is never dropped");
+  }
+  if (!what.by.empty() && what.keep_ppm == 0) {
+    return fail(errc::invalid, "by: it chooses the lines that stay, so it needs keep");
+  }
+  if (what.by.size() > field_name_bytes_max) return fail(errc::invalid, "by: the name is too long");
+  if (what.keep_ppm > 0 && what.above > 0) {
+    return fail(errc::invalid, "keep and above do not go together: add a rule for each");
+  }
+  TRY(parse_query(question_of(what), wall_time{}));
+  return {};
+}
+
+// The oldest periods become one trace.
+void fit_into_document(rule& r) {
+  while (r.periods.size() > periods_max ||
+         (r.periods.size() > 1 && rule_text(r).size() > document::text_bytes_max)) {
+    const period& oldest = r.periods.front();
+    if (r.traces.empty()) r.traces.push_back({{oldest.what.topics}, oldest.from_ms, oldest.to_ms});
+    widen(r.traces.front(), oldest);
+    r.periods.erase(r.periods.begin());
+  }
+}
+
+}  // namespace
+
+bool terms::covers(std::string_view topic) const {
+  if (topics.empty()) return topic != audit_topic;
+  return std::binary_search(topics.begin(), topics.end(), topic);
+}
+
+const period* rule::current() const {
+  return !periods.empty() && periods.back().to_ms == open_end ? &periods.back() : nullptr;
+}
+
+std::vector<period> rule::bearing_on(const query& q) const {
+  const auto bears = [&q](const period& p) {
+    if (std::max(p.from_ms, q.from.ms()) >= std::min(p.to_ms, q.to.ms() + 1)) return false;
+    const std::vector<std::string>& named = p.what.topics.empty() ? q.topics : p.what.topics;
+    return named.empty() || std::ranges::any_of(named, [&](const std::string& topic) {
+             return p.what.covers(topic) && q.wants_topic(topic);
+           });
+  };
+  std::vector<period> found;
+  std::ranges::copy_if(traces, std::back_inserter(found), bears);
+  std::ranges::copy_if(periods, std::back_inserter(found), bears);
+  return found;
+}
+
+result<terms> read_terms(std::vector<std::string> topics, std::string search, std::string_view keep,
+                         std::string by, std::string_view above) {
+  sort_topics(topics);
+  terms what{std::move(topics), std::move(search), 0, std::move(by)};
+  TRY_LET(what.keep_ppm, read_kept_share(keep));
+  TRY_LET(what.above, read_kept_rate(above));
+  TRY(check_drop_terms(what));
+  return what;
+}
+
+std::string keep_text(std::uint32_t keep_ppm) {
+  std::string part = std::to_string(ppm_per_percent + keep_ppm % ppm_per_percent).substr(1);
+  part.erase(part.find_last_not_of('0') + 1);
+  return std::to_string(keep_ppm / ppm_per_percent) + (part.empty() ? "" : ".") + part + "%";
+}
+
+parameters question_of(const terms& what) {
+  parameters params{{"audit", "no"}};
+  for (const std::string& topic : what.topics) params.emplace_back("topic", topic);
+  if (!what.search.empty()) params.emplace_back("search", what.search);
+  return params;
+}
+
+rule with_terms(rule before, terms what, std::string author, std::uint64_t now_ms) {
+  if (before.current() != nullptr && before.current()->what == what) return before;
+  rule r = removed(std::move(before), now_ms);
+  const std::uint64_t free_ms = r.periods.empty() ? 0 : r.periods.back().to_ms;
+  r.periods.push_back(
+      {std::move(what), std::max(now_ms + lead_ms, free_ms), open_end, std::move(author)});
+  fit_into_document(r);
+  return r;
+}
+
+rule removed(rule before, std::uint64_t now_ms) {
+  if (before.current() != nullptr) {
+    period& last = before.periods.back();
+    last.to_ms = std::max(last.from_ms, now_ms + lead_ms);
+  }
+  return before;
+}
+
+void widen(period& trace, const period& more) {
+  trace.from_ms = std::min(trace.from_ms, more.from_ms);
+  trace.to_ms = std::max(trace.to_ms, more.to_ms);
+  std::vector<std::string>& topics = trace.what.topics;
+  const bool all = topics.empty() || more.what.topics.empty();
+  topics.insert(topics.end(), more.what.topics.begin(), more.what.topics.end());
+  sort_topics(topics);
+  if (all || topics.size() > rule_topics_max) topics.clear();
+}
+
+std::string rule_text(const rule& r) {
+  return json_text(stored_rule_json.write(r));
+}
+
+result<rule> parse_rule(std::string_view text) {
+  rule r;
+  const json written = parse_json(text);
+  // An unknown member may spare lines, so a rule is followed completely or not at all.
+  if (!stored_rule_json.read(written, r) || parse_json(rule_text(r)) != written) {
+    return fail(errc::invalid, "it has settings that this version does not know");
+  }
+  for (const period& p : r.periods) {
+    TRY(check_drop_terms(p.what));
+  }
+  return r;
+}
+
+}  // namespace oklog::drop
