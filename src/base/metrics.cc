@@ -11,6 +11,7 @@ namespace oklog {
 struct metrics_registry::impl {
   prometheus::Registry registry{prometheus::Registry::InsertBehavior::Merge};
   std::map<std::string, std::string> old_names;  // by the name in use
+  std::vector<std::function<prometheus::MetricFamily()>> read_families;
 };
 
 metrics_registry::metrics_registry() : impl_(std::make_unique<impl>()) {}
@@ -54,6 +55,20 @@ histogram metrics_registry::make_histogram(const std::string& name, const std::s
   return histogram(&family.Add(labels, buckets));
 }
 
+void metrics_registry::add_counters(std::string name, std::string help, std::string label,
+                                    std::function<counts()> read) {
+  impl_->read_families.emplace_back([name = std::move(name), help = std::move(help),
+                                     label = std::move(label), read = std::move(read)] {
+    prometheus::MetricFamily family{name, help, prometheus::MetricType::Counter, {}};
+    for (const auto& [value, count] : read()) {
+      prometheus::ClientMetric& metric = family.metric.emplace_back();
+      metric.label.push_back({label, value});
+      metric.counter.value = static_cast<double>(count);
+    }
+    return family;
+  });
+}
+
 void metrics_registry::alias_untyped(const std::string& name, const std::string& old_name) {
   impl_->old_names[name] = old_name;
 }
@@ -72,6 +87,7 @@ std::string metrics_registry::text() const {
     old.push_back(std::move(copy));
   }
   families.insert(families.end(), old.begin(), old.end());
+  for (const auto& read : impl_->read_families) families.push_back(read());
   return prometheus::TextSerializer().Serialize(families);
 }
 

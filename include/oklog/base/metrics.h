@@ -6,6 +6,8 @@
 // nowhere, so tests need no registry. All are thread-safe (prometheus-cpp).
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <memory>
@@ -66,6 +68,10 @@ class metrics_registry {
   gauge make_gauge(const std::string& name, const std::string& help, const metric_labels& = {});
   histogram make_histogram(const std::string& name, const std::string& help,
                            const std::vector<double>& buckets, const metric_labels& = {});
+  // Counters with one label, whose values come and go. text() calls `read`.
+  using counts = std::map<std::string, std::uint64_t>;
+  void add_counters(std::string name, std::string help, std::string label,
+                    std::function<counts()> read);
   // Serves the counter `name` once more, untyped, under the name that Go's OK Log used for it.
   void alias_untyped(const std::string& name, const std::string& old_name);
 
