@@ -281,7 +281,7 @@ void inlet::add(batch records, kept_mark& to) {
   const auto how = durable ? ingest::modality::grouped : ingest::modality::fast;
   to.oldest_ms = std::min(to.oldest_ms, records.min().ms());
   const boot_time now = in_.environment().clock.boot();
-  to.serial = in_.log().inbox().add_block(std::move(records), {}, how, now);
+  to.serial = std::max(to.serial, in_.log().inbox().add_block(std::move(records), {}, how, now));
   in_.received();
 }
 
