@@ -388,6 +388,17 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"sign_on_old_node",
      "{node} runs an older version, which has no sign-on, and does not start with group: or alert "
      "in its access file; upgrade it"},
+    // Rules that drop lines
+    {"drop_rules_in_force", "lines are dropped by these rules of `oklog drop`: {names}"},
+    {"drop_cap_reached",
+     "the rule {name} of `oklog drop` has dropped lines above {rate} in the last 5 minutes; `oklog "
+     "labels` shows who sends most"},
+    {"drop_needs_upgrade",
+     "these nodes run an older version, which keeps all lines and does not name the rules of "
+     "`oklog drop` in its answers: {nodes}"},
+    {"drop_rule_unreadable",
+     "this version cannot read the rule {name} of `oklog drop`, and keeps its lines; upgrade this "
+     "node"},
 });
 
 // A code that is not in the table does not compile.

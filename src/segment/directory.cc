@@ -83,13 +83,14 @@ struct manifest {
   unsigned uses = 0;
 };
 
-constexpr std::array<std::pair<unsigned, const char*>, 7> use_names{{{uses_columns, "columns"},
-                                                                     {uses_classes, "classes"},
-                                                                     {uses_bucket, "bucket"},
-                                                                     {uses_erasure, "erasure"},
-                                                                     {uses_cases, "cases"},
-                                                                     {uses_closed_ranges, "closed"},
-                                                                     {uses_services, "services"}}};
+constexpr std::array<std::pair<unsigned, const char*>, 7> use_names{
+    {{uses_columns, "columns"},
+     {uses_classes, "classes"},
+     {uses_bucket, "bucket"},
+     {uses_erasure, "erasure"},
+     {uses_cases, "cases", "dropped.json"},
+     {uses_closed_ranges, "closed"},
+     {uses_services, "services"}}};
 
 // Nothing if the list is missing, or names something unknown.
 std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {

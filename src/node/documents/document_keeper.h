@@ -90,6 +90,8 @@ class document_keeper final : public api::document_service,
   std::uint64_t version() const { return file_.version(); }
   // False while this node may have missed changes that others know.
   bool caught_up() const;
+  // Whether that node is known to have all that this one has.
+  bool shared_with(const ulid& peer) const { return file_.confirmed().contains(peer); }
 
   // --- api::document_service
   const document::shelf& shelf() const override { return kept_->all; }
