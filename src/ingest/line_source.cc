@@ -57,9 +57,11 @@ line_source::verdict line_source::feed(std::string_view bytes, wall_time now, bo
     const std::string_view before = bytes;
     const bool any = splitter_.next(bytes, piece);
     count_lines(before.substr(0, before.size() - bytes.size()), any ? &piece : nullptr);
-    if (!any) return verdict::lines;
+    if (!any) break;
     take(piece, boot);
   }
+  pass_screened(boot);
+  return verdict::lines;
 }
 
 // Pieces of whole lines are counted when they are taken; they are the whole of what was used up.
@@ -73,6 +75,7 @@ void line_source::finish(wall_time now, boot_time boot) {
   tick(now);
   line_piece piece;
   if (splitter_.finish(piece)) take(piece, boot);
+  pass_screened(boot);
   if (std::exchange(within_line_, false)) ++lines_;
 }
 
@@ -111,7 +114,12 @@ void line_source::take_lines(std::string_view lines, boot_time boot) {
   lines_ += count;
   const text_filter* const filter = into_->options().filter.get();
   if (filter != nullptr) lines = apply_to_lines(*filter, lines, filtered_);
-  last_serial_ = into_->add_lines(next_ids(count), fixed_topic_, lines, count, terms_, boot);
+  const ulid id = next_ids(count);
+  if (batch* const b = screened_batch(id, lines.size(), boot)) {
+    b->add_lines(id.ms(), id.stream(), id.seq(), b->topic_index(fixed_topic_), lines, count);
+  } else {
+    last_serial_ = into_->add_lines(id, fixed_topic_, lines, count, terms_, boot);
+  }
 }
 
 void line_source::take_topic_lines(std::string_view lines, boot_time boot) {
@@ -155,7 +163,29 @@ void line_source::take_record(std::string_view text, bool continuation, boot_tim
   const std::string_view topic = dynamic ? topic_ : fixed_topic_;
   const text_filter* const filter = into_->options().filter.get();
   if (filter != nullptr) text = filter->apply(text, filtered_);
-  last_serial_ = into_->add_record(next_ids(1), topic, text, continuation, terms_, boot);
+  const ulid id = next_ids(1);
+  if (batch* const b = screened_batch(id, text.size() + 1, boot)) {
+    b->add(id, b->topic_index(topic), text, continuation);
+  } else {
+    last_serial_ = into_->add_record(id, topic, text, continuation, terms_, boot);
+  }
+}
+
+// One with room for these records. Null if they need not be screened, which saves a copy.
+batch* line_source::screened_batch(const ulid& first, std::size_t bytes, boot_time boot) {
+  if (screened_ && (screened_->full() || bytes > block_bytes_target)) pass_screened(boot);
+  if (!screened_) {
+    if (!into_->screens(first)) return nullptr;
+    screened_ = std::make_unique<batch>();
+  }
+  if (terms_.labels) screened_->label(first.stream(), terms_.labels);
+  return screened_.get();
+}
+
+void line_source::pass_screened(boot_time boot) {
+  if (const std::unique_ptr<batch> b = std::move(screened_)) {
+    last_serial_ = std::max(last_serial_, into_->add_block(std::move(*b), {}, terms_.how, boot));
+  }
 }
 
 void line_source::tick(wall_time now) {

@@ -12,6 +12,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/window.h"
+#include "oklog/ingest/line_screen.h"
 
 namespace oklog::ingest {
 
@@ -80,6 +81,7 @@ void receiver::push_sealed(batch_ptr records, bool durable,
   sealed_bytes_ += weight(sealed_.back());
   if (durable) ++sealed_durable_;
   ++open_serial_;
+  if (screen_ != nullptr) screen_->note_kept(*sealed_.back().records);
   if (watch_) watch_(sealed_.back().records);
 }
 
@@ -176,9 +178,18 @@ std::uint64_t receiver::add_record(const ulid& id, std::string_view topic, std::
   return serial;
 }
 
+bool receiver::screens(const ulid& first) const {
+  return screen_ != nullptr && screen_->concerns(first);
+}
+
 std::uint64_t receiver::add_block(batch records, std::string text_frame, modality how,
-                                  boot_time now) {
+                                  boot_time now, bool again) {
   ASSERT(!records.empty(), "a block of records");
+  if (auto rest = screen_ != nullptr ? screen_->apply(records, again) : std::nullopt) {
+    if (rest->empty()) return 0;
+    records = std::move(*rest);
+    text_frame.clear();
+  }
   const bool whole = records.bytes() >= whole_block_bytes_min;
   if (whole || open_->bytes() + records.bytes() > block_bytes_target) seal();
   const std::uint64_t serial = open_serial_;

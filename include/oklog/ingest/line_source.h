@@ -66,6 +66,8 @@ class line_source {
   void take_record(std::string_view text, bool continuation, boot_time boot);
   // False: the topic is not for them.
   bool choose_topic(std::string_view& text);
+  batch* screened_batch(const ulid& first, std::size_t bytes, boot_time boot);
+  void pass_screened(boot_time boot);
   void tick(wall_time now);
   ulid next_ids(std::uint32_t count);
   void change_stream();
@@ -85,8 +87,9 @@ class line_source {
   std::uint64_t seq_ = 1;
   std::uint64_t last_serial_ = 0;
   std::uint64_t lines_ = 0;
-  bool within_line_ = false;  // the last byte did not end one
-  std::string filtered_;      // room of the receiver's filter
+  bool within_line_ = false;         // the last byte did not end one
+  std::string filtered_;             // room of the receiver's filter
+  std::unique_ptr<batch> screened_;  // gathers the lines of one call for the receiver's screen
 };
 
 }  // namespace oklog::ingest

@@ -50,6 +50,7 @@ struct receiver_options {
   std::shared_ptr<const text_filter> filter;
 };
 
+class line_screen;
 class topic_quota;
 using batch_ptr = std::shared_ptr<const batch>;
 
@@ -106,15 +107,21 @@ class receiver {
   // Told of every batch when it is sealed: live streams. Called on the loop, must not block.
   void on_sealed(std::function<void(const batch_ptr&)> watch) { watch_ = std::move(watch); }
 
+  // It sees what add_block() is given, and must stay until it is replaced. May be null.
+  void set_screen(line_screen* screen) { screen_ = screen; }
+  // Whether the records from this one on have to come by add_block().
+  bool screens(const ulid& first) const;
+
   // For line_source. Ids go up from `first`; each returns the serial that holds the last record.
   std::uint64_t add_lines(const ulid& first, std::string_view topic, std::string_view lines,
                           std::uint32_t count, const sender_terms& from, boot_time now);
   std::uint64_t add_record(const ulid& id, std::string_view topic, std::string_view text,
                            bool continuation, const sender_terms& from, boot_time now);
   // Records that have their ids, and labels, already; `text_frame` is their text, compressed, or
-  // empty where that is still to be done.
+  // empty where that is still to be done. `again`: they were sent before. 0: the screen kept none.
   // REQUIRES: not empty.
-  std::uint64_t add_block(batch records, std::string text_frame, modality how, boot_time now);
+  std::uint64_t add_block(batch records, std::string text_frame, modality how, boot_time now,
+                          bool again = false);
 
   void count_split_line() { metrics_->split_lines.add(); }
   void count_cut_line() { metrics_->cut_lines.add(); }
@@ -136,10 +143,11 @@ class receiver {
   std::unique_ptr<batch> open_;
   std::uint64_t open_serial_ = 1;
   bool open_durable_ = false;
+  std::uint32_t sealed_durable_ = 0;
   boot_time open_since_{};
   boot_time open_sync_due_{};  // where it is durable
   std::deque<sealed_batch> sealed_;
-  std::size_t sealed_durable_ = 0;
+  line_screen* screen_ = nullptr;
   std::uint64_t sealed_bytes_ = 0;
   std::function<void(const batch_ptr&)> watch_;
 };

@@ -147,7 +147,7 @@ class open_session {
   // A pending answer to a block, or to the lines of one read.
   struct owed {
     std::uint64_t n = 0;       // its number, or that of the last line
-    std::uint64_t serial = 0;  // 0: it was refused
+    std::uint64_t serial = 0;  // 0: nothing of it is stored
     std::uint64_t bytes = 0;
     std::uint64_t oldest_ms = ulid::ms_max;
     boot_time since{};
@@ -478,7 +478,7 @@ void open_session::take(const block& b, session::checked_block checked) {
   const auto how =
       promise_ == promise::durable ? ingest::modality::grouped : ingest::modality::fast;
   what.serial = in_.log().inbox().add_block(std::move(checked.records),
-                                            std::move(checked.text_frame), how, now());
+                                            std::move(checked.text_frame), how, now(), b.again);
   in_.received();
   owe(what);
 }

@@ -31,4 +31,9 @@ void drop_feature::add_status(api::node_status& s) const {
   follower_->add_status(s);
 }
 
+env::awaitable<void> drop_feature::drain() {
+  follower_->drain();
+  co_return;
+}
+
 }  // namespace oklog::node

@@ -25,6 +25,7 @@ class drop_feature final : public feature {
   void start(env::task_group& tasks) override;
   void add_routes(http::router& routes) override;
   void add_status(api::node_status& s) const override;
+  env::awaitable<void> drain() override;
 
  private:
   const node_core& core_;

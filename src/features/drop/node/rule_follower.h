@@ -1,38 +1,56 @@
-// Reads the rules from the documents. Loop thread only.
+// Makes this node's ingester, if it has one, follow the rules in the documents, and keeps account
+// of what it drops. Loop thread only.
 #pragma once
 
-#include "features/drop/drop_rule.h"
-#include "node/documents/document_keeper.h"
+#include "features/drop/dropper.h"
+#include "features/drop/topic_bytes.h"
 #include "node/feature.h"
+#include "oklog/base/seldom.h"
+#include "oklog/ingest/line_screen.h"
 
 namespace oklog::node {
 
-class rule_follower {
+class rule_follower final : private ingest::line_screen {
  public:
-  explicit rule_follower(const node_core& core) : core_(core) {
-    core.documents.add_private_kind(std::string(drop::drop_kind));
-  }
+  explicit rule_follower(const node_core& core);  // it outlives this
+  ~rule_follower() override;
 
-  const drop::rules& rules() {
-    if (std::exchange(version_, core_.documents.version()) == core_.documents.version()) {
-      return rules_;
-    }
-    rules_.clear();
-    for (const auto& [name, is] : core_.documents.shelf().all(drop::drop_kind)) {
-      if (auto read = drop::parse_rule(is->text)) rules_[name] = std::move(*read);
-    }
-    return rules_;
-  }
-  std::map<std::string, drop::taken> counts() const { return {}; }
-
-  env::awaitable<result<>> open() { co_return result<>{}; }
-  void start(env::task_group& /*tasks*/) {}
-  void add_status(api::node_status& /*s*/) {}
+  // These are as in drop_feature.
+  const drop::rules& rules();
+  std::map<std::string, drop::taken> counts() const;
+  env::awaitable<result<>> open();
+  void start(env::task_group& tasks);
+  void add_status(api::node_status& s);
+  void drain();
 
  private:
+  bool concerns(const ulid& id) override;
+  std::optional<batch> apply(const batch& records, bool again) override;
+  void note_kept(const batch& records) override { topics_.add(records); }
+
+  void add_metrics();
+  void refresh();
+  void read_rules();
+  env::awaitable<void> run();
+  void note_informed();
+  void write_markers();
+  env::awaitable<void> report_traces();
+  env::awaitable<void> save();
+  void log_failure(const error& why);
+
   const node_core& core_;
-  std::optional<std::uint64_t> version_;
+  std::optional<std::uint64_t> documents_version_;
+  std::string read_versions_;  // of rules and traces
   drop::rules rules_;
+  std::vector<std::string> unreadable_;
+  bool traces_due_ = false;
+  drop::takings book_;
+  std::string saved_;
+  seldom save_failures_;
+  drop::dropper dropper_;
+  bool marking_ = false;  // no rule takes the markers
+  drop::topic_bytes topics_;
+  std::map<std::string, boot_time> capped_at_;  // by rule
 };
 
 }  // namespace oklog::node

@@ -1,0 +1,151 @@
+#include "features/drop/dropper.h"
+
+#include <algorithm>
+
+#include "oklog/base/size_text.h"
+
+namespace oklog::drop {
+namespace {
+
+std::string marker_date(std::uint64_t ms) {
+  return format_rfc3339(from_unix_ms(static_cast<std::int64_t>(ms)));
+}
+
+}  // namespace
+
+void dropper::follow(const rules& all) {
+  std::map<std::pair<std::string, std::uint64_t>, std::shared_ptr<taker>> before;
+  for (const auto& t : std::exchange(takers_, {})) before[{t->name, t->when.from_ms}] = t;
+  end_ms_ = 0;
+  for (const auto& [name, r] : all) {
+    for (const period& p : r.periods) {
+      std::shared_ptr<taker> t = std::move(before[{name, p.from_ms}]);
+      if (!t || t->when.what != p.what) t = std::make_shared<taker>();
+      t->name = name;
+      t->when = p;
+      if (!p.what.by.empty()) t->by.emplace(p.what.by);
+      takers_.push_back(std::move(t));
+      end_ms_ = std::max(end_ms_, p.to_ms);
+    }
+  }
+  // What another rule drops does not count towards a rate.
+  std::stable_partition(takers_.begin(), takers_.end(),
+                        [](const auto& t) { return t->when.what.above == 0; });
+}
+
+bool dropper::concerns(const ulid& id) const {
+  return id.ms() < end_ms_ || next_parts_.has({id.stream(), id.seq()});
+}
+
+std::optional<batch> dropper::apply(const batch& records, bool again) {
+  std::vector<taker*> active;
+  std::vector<selector*> selectors;
+  for (const auto& t : takers_) {
+    if (records.max().ms() < t->when.from_ms || records.min().ms() >= t->when.to_ms) continue;
+    if (!t->lines) t->lines.emplace(t->when.what);
+    active.push_back(t.get());
+    selectors.push_back(&*t->lines);
+  }
+  if (active.empty() && records.continuations().empty()) return std::nullopt;
+  const batch_rows in(records);
+  selector::look(selectors, in);
+  fates of(in.rows.size());
+  for (taker* const t : active) judge(*t, in, again, of);
+  const auto earlier = join_parts(in, of);
+  if (std::ranges::count(of, nullptr) == std::ssize(of)) return std::nullopt;
+  batch rest;
+  for (std::size_t row = 0; row < of.size(); ++row) {
+    if (of[row] == nullptr) {
+      rest.add(in.rows[row]);
+    } else {
+      count(*of[row], in.rows[row]);
+    }
+  }
+  return rest;
+}
+
+// Somebody may have seen a line that comes again. So it goes only if every ingester would have
+// dropped it the first time, which is never certain of a rate.
+void dropper::judge(taker& t, const batch_rows& in, bool again, fates& of) {
+  const std::uint64_t above = t.when.what.above;
+  if (above > 0 && (again || !capping_)) return;
+  for (const text_hit& hit : t.lines->candidates()) {
+    const record_view& r = in.rows[hit.record];
+    if (of[hit.record] != nullptr || !t.when.has(r.id.ms())) continue;
+    if (again && r.id.ms() < book_.agreed_ms) continue;
+    if (!t.lines->selects(in, hit.record) || is_sampled(t, r)) continue;
+    if (above > 0) {
+      std::uint64_t& bytes = t.bytes_by_second[r.id.ms() / 1000];
+      if (std::exchange(bytes, bytes + r.text.size() + 1) < above) continue;
+    }
+    of[hit.record] = &t;
+  }
+}
+
+// All nodes, rules and versions must agree on this.
+bool dropper::is_sampled(const taker& t, const record_view& r) {
+  if (t.when.what.keep_ppm == 0) return false;
+  const field_values found = t.by ? fields_.find(*t.by, origin_of(r), r.text) : field_values{};
+  const bool by_value = !found.values.empty() && !found.values.front().empty();
+  const std::uint64_t hash =
+      by_value ? xxh3_64(found.values.front()) : xxh3_64(r.text, xxh3_64(format(r.id)));
+  return hash % million < t.when.what.keep_ppm;
+}
+
+// Gives each further part of a line the fate of the first; it stays if that is unknown. The result
+// keeps the takers of earlier batches alive.
+std::vector<std::shared_ptr<dropper::taker>> dropper::join_parts(const batch_rows& in, fates& of) {
+  std::vector<std::shared_ptr<taker>> earlier;
+  std::vector<std::optional<std::size_t>> previous(in.last_row.size());
+  for (std::size_t row = 0; row < of.size(); ++row) {
+    const auto before = std::exchange(previous[in.source_of[row]], row);
+    if (!in.rows[row].continuation) continue;
+    const std::pair part(in.rows[row].id.stream(), in.rows[row].id.seq());
+    if (before && in.rows[*before].id.seq() + 1 == part.second) {
+      of[row] = of[*before];
+    } else {
+      of[row] = next_parts_.has(part) ? earlier.emplace_back(next_parts_[part]).get() : nullptr;
+    }
+  }
+  for (const std::uint32_t row : in.last_row) {
+    const std::pair next(in.rows[row].id.stream(), in.rows[row].id.seq() + 1);
+    if (of[row] != nullptr) {
+      next_parts_[next] = of[row]->shared_from_this();
+    } else if (next_parts_.has(next)) {
+      next_parts_[next] = nullptr;
+    }
+  }
+  return earlier;
+}
+
+void dropper::count(const taker& t, const record_view& r) {
+  book_.add(t.name, t.when, r);
+  if (t.when.what.above == 0) return;
+  gap& g = gaps_[t.name][std::string(r.topic)];
+  add_to(g.size, r);
+  g.above = t.when.what.above;
+  g.last_ms = std::max(g.last_ms, r.id.ms());
+  if (g.first < r.id) return;
+  g.first = r.id;
+  g.labels = r.labels != nullptr ? *r.labels : nullptr;
+}
+
+std::map<std::string, std::vector<batch>> dropper::take_markers() {
+  std::map<std::string, std::vector<batch>> all;
+  for (const auto& [name, topics] : std::exchange(gaps_, {})) {
+    for (const auto& [topic, g] : topics) {
+      if (g.size.lines == 0) continue;
+      const std::string text = "oklog: " + std::to_string(g.size.lines) +
+                               (g.size.lines == 1 ? " line is" : " lines are") +
+                               " missing from here to " + marker_date(g.last_ms) + ": the rule " +
+                               name + " dropped " + bytes_text(g.size.bytes) + " above " +
+                               bytes_text(g.above) + "/s";
+      const std::uint64_t stream = xxh3_64(topic, salt_ ^ g.first.stream()) & ulid::stream_max;
+      const ulid id = ulid::make(g.first.ms(), stream, ++markers_);
+      all[name].emplace_back().add({id, topic, text, false, g.labels ? &g.labels : nullptr});
+    }
+  }
+  return all;
+}
+
+}  // namespace oklog::drop

@@ -1,0 +1,87 @@
+#include "features/drop/selector.h"
+
+#include <algorithm>
+
+#include "oklog/query/batch_sieve.h"
+#include "oklog/query/search_filter.h"
+
+namespace oklog::drop {
+
+batch_rows::batch_rows(const batch& of) : records(of) {
+  rows.reserve(of.records());
+  of.for_each([this](const record_view& r) { rows.push_back(r); });
+  std::map<std::pair<std::uint64_t, std::uint32_t>, std::uint32_t> numbers;
+  for (const id_run& run : of.runs()) {
+    const auto next = static_cast<std::uint32_t>(numbers.size());
+    const std::uint32_t source = numbers.try_emplace({run.stream, run.topic}, next).first->second;
+    source_of.insert(source_of.end(), run.count, source);
+    last_row.resize(numbers.size());
+    last_row[source] = static_cast<std::uint32_t>(source_of.size() - 1);
+  }
+}
+
+selector::selector(const terms& what) : q_(*parse_query(question_of(what), wall_time{})) {}
+
+// Returns what all sources that are not ruled out leave to the text; nothing if there are none.
+std::optional<selector::choice> selector::choose_sources(const batch_rows& in) {
+  sources_.assign(in.last_row.size(), {wanted::no});
+  std::optional<choice> common;
+  std::optional<std::uint64_t> stream;
+  choice of_stream;
+  for (std::size_t i = 0; i < sources_.size(); ++i) {
+    const record_view& r = in.rows[in.last_row[i]];
+    if (!q_.wants_topic(r.topic)) continue;
+    if (std::exchange(stream, r.id.stream()) != r.id.stream() && q_.where.asks_records()) {
+      of_stream = q_.where.decide(r.id.stream(), &in.records.labels(), nullptr);
+    }
+    const choice c = q_.where.narrow(of_stream, r.topic);
+    if (c.is != wanted::yes) continue;
+    sources_[i] = c;
+    if (!common) common = c;
+    common->open &= c.by_words();
+    common->tests = common->tests.common(c.tests);
+  }
+  return common;
+}
+
+const matcher& selector::finder(const choice& common) {
+  if (!q_.match->everything()) return *q_.match;
+  const std::pair now(common.open, common.tests);
+  if (std::exchange(words_for_, now) != now) {
+    const search_filter* const search = q_.where.search();
+    words_ = search != nullptr ? search->finder(common.tests) : std::nullopt;
+    if (!words_) words_ = q_.where.finder(common.open);
+  }
+  return words_ ? *words_ : *q_.match;
+}
+
+void selector::look(std::span<selector* const> all, const batch_rows& in) {
+  // Those that would have to parse most lines.
+  std::vector<selector*> parsing;
+  std::vector<const where_clause*> clauses;
+  for (selector* const s : all) {
+    s->candidates_.clear();
+    const std::optional<choice> common = s->choose_sources(in);
+    if (!common) continue;
+    s->finder(*common).find(in.records, s->candidates_);
+    const auto open = [&](const text_hit& h) {
+      return s->sources_[in.source_of[h.record]].open != 0;
+    };
+    if (s->q_.match->everything() &&
+        2 * std::ranges::count_if(s->candidates_, open) > std::ssize(in.rows)) {
+      parsing.push_back(s);
+      clauses.push_back(&s->q_.where);
+    }
+  }
+  if (parsing.size() < 2) return;
+  auto sifted = sift_batch(clauses, in.records, [](const needed&) { return true; });
+  for (std::size_t i = 0; i < parsing.size(); ++i) {
+    if (sifted[i]) parsing[i]->candidates_ = std::move(*sifted[i]);
+  }
+}
+
+bool selector::selects(const batch_rows& in, std::uint32_t row) const {
+  return q_.where.decide(sources_[in.source_of[row]], in.rows[row].text) == wanted::yes;
+}
+
+}  // namespace oklog::drop
