@@ -83,14 +83,13 @@ struct manifest {
   unsigned uses = 0;
 };
 
-constexpr std::array<std::pair<unsigned, const char*>, 7> use_names{
-    {{uses_columns, "columns"},
-     {uses_classes, "classes"},
-     {uses_bucket, "bucket"},
-     {uses_erasure, "erasure"},
-     {uses_cases, "cases", "dropped.json"},
-     {uses_closed_ranges, "closed"},
-     {uses_services, "services"}}};
+constexpr std::array<std::pair<unsigned, const char*>, 7> use_names{{{uses_columns, "columns"},
+                                                                     {uses_classes, "classes"},
+                                                                     {uses_bucket, "bucket"},
+                                                                     {uses_erasure, "erasure"},
+                                                                     {uses_cases, "cases"},
+                                                                     {uses_closed_ranges, "closed"},
+                                                                     {uses_services, "services"}}};
 
 // Nothing if the list is missing, or names something unknown.
 std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
@@ -231,19 +230,20 @@ result<std::unique_ptr<data_directory>> data_directory::open(env::filesystem& fs
 }
 
 bool data_directory::is_housekeeping(const std::string& name) {
-  for (const char* ours : {manifest_name,     lock_name,
-                           quarantine_name,   starts_name,
-                           "roster.json",     "compared.json",
-                           "releasing.json",  "clock-jumped",
-                           "met-stores",      "segments",
-                           "erasure-checks",  "cluster.json",
-                           "documents.json",  "documents.json.damaged",
-                           "agents.txt",      "standing",
-                           "refused",         "columns.json",
-                           "keep.json",       "bucket-cache",
-                           "sweep",           "erasures",
-                           "lists",           "cases",
-                           "issuer-keys.json"}) {
+  for (const char* ours : {manifest_name,    lock_name,
+                           quarantine_name,  starts_name,
+                           "roster.json",    "compared.json",
+                           "releasing.json", "clock-jumped",
+                           "met-stores",     "segments",
+                           "erasure-checks", "cluster.json",
+                           "documents.json", "documents.json.damaged",
+                           "agents.txt",     "standing",
+                           "refused",        "columns.json",
+                           "keep.json",      "bucket-cache",
+                           "sweep",          "erasures",
+                           "lists",          "cases",
+                           "issuer-keys.json",
+                           "dropped.json"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
