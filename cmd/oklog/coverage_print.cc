@@ -1,5 +1,6 @@
 #include "cmd/oklog/coverage_print.h"
 
+#include <algorithm>
 #include <string>
 
 #include "cmd/oklog/flags.h"
@@ -29,8 +30,16 @@ coverage_state state_named(std::string_view text) {
   return coverage_state::partial;
 }
 
+void say_given_up(const char* verb, const coverage& c) {
+  static std::vector<std::string> said;
+  for (const std::string& s : c.given_up) {
+    if (std::ranges::count(said, s) == 0) (void)say(verb, printable(s), exit_done);
+  }
+  said = c.given_up;
+}
+
 void say_coverage(const coverage& c) {
-  for (const std::string& s : c.given_up) (void)say("query", printable(s), exit_error);
+  say_given_up("query", c);
   if (c.since) (void)say("query", c.since_sentence(), exit_error);
   if (c.state == coverage_state::degraded) {
     list("the answer is complete, though some members did not respond", c.missing);

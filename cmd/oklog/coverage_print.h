@@ -17,6 +17,8 @@ std::string listed(std::string text, const std::vector<std::string>& sentences);
 
 // Nothing where it is full.
 void say_coverage(const coverage& c);
+// Only what was given up or dropped. Streams repeat that, so what the last call said is left out.
+void say_given_up(const char* verb, const coverage& c);
 // For an answer from the disks alone. Removes `since` if it says no more than that.
 void say_bucket_left_out(const char* verb, coverage& c, std::string_view advice = "");
 // Up to when it has what was written: for people, and where some hosts still hold lines.

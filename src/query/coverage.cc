@@ -148,7 +148,7 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
   ordered_json j;
   j["coverage"] = name(c.state);
   j["missing"] = list_of(c.missing, sentences_max);
-  if (!c.given_up.empty()) j["given_up"] = list_of(c.given_up, sentences_max / 2);
+  if (!c.given_up.empty()) j["given_up"] = list_of(c.given_up, sentences_max);
   if (c.since) j["since"] = format_rfc3339(*c.since);
   if (c.cut_by_size()) j["cut_by_size"] = true;
   if (c.on_disks_since) j["on_disks_since"] = format_rfc3339(*c.on_disks_since);

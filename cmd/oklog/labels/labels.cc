@@ -62,6 +62,7 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
   }
   coverage covered = said->covered;
   if (o.disks_only) say_bucket_left_out("labels", covered, "-from includes them");
+  say_given_up("labels", covered);
   if (covered.state == coverage_state::partial) {
     say_coverage(covered);
     co_return exit_partial;

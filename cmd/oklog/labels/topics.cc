@@ -78,6 +78,7 @@ env::awaitable<int> list_topics(env::environment env, std::string base,
   const auto answer = said->json.find("answer");
   auto summary = parse_summary(answer == said->json.end() ? "" : answer->dump());
   if (summary && disks_only) say_bucket_left_out("topics", summary->covered, "-from includes them");
+  if (summary) say_given_up("topics", summary->covered);
   if (summary && summary->covered.state == coverage_state::partial) {
     say_coverage(summary->covered);
     co_return exit_partial;

@@ -10,6 +10,7 @@ bool stream_status::take(std::string_view line) {
   if (!line.empty() && (line.front() != '{' || line.starts_with("{\"ulid\""))) return false;
   const auto now = parse_summary(line);
   if (!now) return true;
+  say_given_up(verb_.c_str(), now->covered);
   const std::vector<std::string>& missing = now->covered.missing;
   if (now->covered.state != coverage_state::partial) {
     say_whole();

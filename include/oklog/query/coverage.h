@@ -51,7 +51,7 @@ std::string_view name(coverage_state s);
 struct coverage {
   coverage_state state = coverage_state::full;
   std::vector<std::string> missing;        // sentences for people: which source, why
-  std::vector<std::string> given_up;       // by hand, and no longer missed: sentences
+  std::vector<std::string> given_up;       // by hand or by a rule, and so not missed: sentences
   std::optional<wall_time> since;          // complete from here on: the retention floor
   std::optional<source_coverage> sources;  // none: nothing is claimed of those who write
   // Set if the range begins earlier, and the node has a bucket: older lines are read from there.

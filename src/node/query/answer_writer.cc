@@ -50,7 +50,7 @@ class lines_writer final : public answer_writer {
 env::awaitable<result<>> lines_writer::begin(const coverage& covered, const query_stats& stats,
                                              duration took) {
   // The headers have no room for who is missing, so the first heartbeat has to say that.
-  reported_ = covered.missing.empty() ? coverage_line(covered) : "";
+  reported_ = covered.missing.empty() && covered.given_up.empty() ? coverage_line(covered) : "";
   due_ = clock_.boot() + stream_heartbeat_every;
   for (const auto& [name, value] : response_headers(q_, stats, covered, took))
     out().set(name, value);

@@ -318,6 +318,7 @@ bool cluster_answer::unlabelled() const {
 coverage cluster_answer::covered() const {
   coverage c = answered();
   c.sources = written_;
+  own_.add_notes(q_, c);
   for (const source_ptr& s : sources_) {
     if (s->lacks_added && (s->gave || q_.context.wanted())) c.add_without_added_parts(s->who);
   }

@@ -53,6 +53,7 @@ env::awaitable<said_costs> cost_round::run() {
   accounting who = account_now(in_.peers.environment(), in_.members, stores_.roster(), what_.q);
   if (in_.bucket != nullptr) in_.bucket->add_to(who);
   all.covered = verdict(in_.tally, who);
+  in_.own.add_notes(what_.q, all.covered);
   if (what_.streams) {
     all.streams = std::make_shared<stream_costs>();
     const auto merge = [&] {

@@ -76,6 +76,10 @@ void local_data::add_doubt(coverage& covered) const {
   if (!members_.doubt().empty()) covered.add_missing(members_.doubt());
 }
 
+void local_data::add_notes(const query& q, coverage& to) const {
+  if (notes_) std::ranges::move(notes_(q), std::back_inserter(to.given_up));
+}
+
 void local_data::add_ingester(ulid from, ulid to, pinned_data& p) const {
   if (!in_) return;
   p.unconsumed = in_->log().snapshot(from, to);
@@ -116,23 +120,31 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
     note_floor(p.covered, from, highest_floor(on_disk, &q));
     p.covered.size_floor = size_floor_of(roster(), &q);
   }
-  if (b == api::breadth::cluster) add_doubt(p.covered);
+  if (b == api::breadth::cluster) {
+    add_doubt(p.covered);
+    add_notes(q, p.covered);
+  }
   if (std::string why = erasures_.doubt(); !why.empty()) p.covered.add_missing(std::move(why));
   if (bucket_) p.covered.add(bucket_->note_for_disks(q));
   return p;
 }
 
 coverage local_data::expected_coverage_from(const query& q) const {
+  const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   if (!q.from_given || st_ == nullptr) {
     coverage c;
     add_doubt(c);
+    query live = q;
+    live.from = ulid::lowest(now_ms);
+    add_notes(live, c);
     return c;
   }
-  const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   accounting who = account_now(env_, members_, roster(), q);
   who.to_ms = now_ms;
   if (bucket_) bucket_->predict(who);
-  return expected_coverage(who, members_, *st_, in_);
+  coverage c = expected_coverage(who, members_, *st_, in_);
+  add_notes(q, c);
+  return c;
 }
 
 // --- matches for a client of this node

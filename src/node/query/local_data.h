@@ -49,6 +49,7 @@ class local_data final : public own_parts {
   env::awaitable<source_coverage> sources(query q) override;
   old_hours* bucket() const override { return bucket_.get(); }
   known_erasures erasures() const override { return erasures_; }
+  void add_notes(const query& q, coverage& to) const override;
 
   // From now on answers of the cluster also read that bucket.
   void use_bucket(std::shared_ptr<old_hours> b) { bucket_ = std::move(b); }
@@ -56,6 +57,9 @@ class local_data final : public own_parts {
   void read_only(pinned_data p) { only_ = std::move(p); }
   // From now on no answer has their records. `source` outlives it.
   void use_erasures(erasure_source& source) { erasures_ = known_erasures(source); }
+  // From now on answers have its sentences in coverage::given_up.
+  using note_source = std::function<std::vector<std::string>(const query&)>;
+  void use_notes(note_source notes) { notes_ = std::move(notes); }
   data_searcher& searcher() { return *searcher_; }
   // REQUIRES: the node has a store.
   storer& store() { return *st_; }
@@ -78,6 +82,7 @@ class local_data final : public own_parts {
   std::shared_ptr<old_hours> bucket_;
   known_erasures erasures_;
   std::optional<pinned_data> only_;
+  note_source notes_;
 };
 
 }  // namespace oklog::node

@@ -73,6 +73,8 @@ class own_parts {
   // Null if this node has no bucket.
   virtual old_hours* bucket() const = 0;
   virtual known_erasures erasures() const { return {}; }
+  // Says which lines of the question's range and topics were left out on purpose.
+  virtual void add_notes(const query& /*q*/, coverage& /*to*/) const {}
 };
 
 }  // namespace oklog::node
