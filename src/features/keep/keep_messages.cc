@@ -1,5 +1,6 @@
 // The JSON of keep_api.h.
 #include "features/keep/keep_api.h"
+#include "oklog/api/notice_json.h"
 #include "oklog/base/json_fields.h"
 
 namespace oklog::api {
@@ -14,12 +15,6 @@ constexpr json_struct pending_time_json([](auto& f, auto& p) {
   f("where", p.where);
   f("to_s", p.to, in_whole_seconds);
   f("in_s", p.in, in_whole_seconds);
-});
-
-constexpr json_struct keep_notice_json([](auto& f, auto& n) {
-  f("code", n.code);
-  f("values", n.values);
-  f("text", n.text);
 });
 
 constexpr json_struct kept_topic_json([](auto& f, auto& t) {
@@ -60,9 +55,9 @@ constexpr json_struct keep_plan_json([](auto& f, auto& p) {
   f("before", p.before, keep_time_json);
   f("after", p.after, keep_time_json);
   f("removes", p.removes);
-  f("refusal", p.refusal, keep_notice_json);
-  f("objections", p.objections, keep_notice_json);
-  f("notes", p.notes, keep_notice_json);
+  f("refusal", p.refusal, whole_notice_json);
+  f("objections", p.objections, whole_notice_json);
+  f("notes", p.notes, whole_notice_json);
   f("bytes_a_day", p.bytes_a_day);
   f("measured_s", p.measured, in_whole_seconds);
   f("disk_bytes_before", p.cost_before.disk_bytes);
