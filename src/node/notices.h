@@ -399,6 +399,19 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drop_rule_unreadable",
      "this version cannot read the rule {name} of `oklog drop`, and keeps its lines; upgrade this "
      "node"},
+    // The preview of a drop rule
+    {"drop_takes_everything", "the rule could take every line of its topics"},
+    {"drop_alert_needs", "the alert {name} needs lines that the rule selects"},
+    {"drop_transfer_needs", "the standing query {name} needs lines that the rule selects"},
+    {"drop_alert_may_need",
+     "the alert {name} could need such lines, though it matches none of the newest"},
+    {"drop_transfer_may_need",
+     "the standing query {name} could need such lines, though it matches none of the newest"},
+    {"drop_preview_partial",
+     "only a part of the hour could be searched, so the rule may take more"},
+    {"drop_cap_for_each",
+     "each ingester allows this rate, so less is dropped if lines arrive at several"},
+    {"drop_replaces", "it replaces the rule of this name: {flags}"},
 });
 
 // A code that is not in the table does not compile.

@@ -128,6 +128,14 @@ export const noticesZh: Record<string, string> = {
   keep_no_bucket: "集群没有存储桶：请用 -bucket 启动存储节点，或只设置磁盘期限",
   keep_bucket_too_short: "存储桶期限（{bucket}）短于磁盘期限（{disk}）；两者都从日志写入时算起",
   keep_too_many_rules: "规则已达上限（{max}）；请先删除一条",
+  drop_takes_everything: "此规则可能丢弃其主题的全部日志",
+  drop_alert_needs: "告警 {name} 需要此规则选中的日志",
+  drop_transfer_needs: "转发 {name} 需要此规则选中的日志",
+  drop_alert_may_need: "告警 {name} 可能需要这类日志，但最新的日志中没有匹配",
+  drop_transfer_may_need: "转发 {name} 可能需要这类日志，但最新的日志中没有匹配",
+  drop_preview_partial: "只搜索了这一小时的一部分，实际可能丢弃更多",
+  drop_cap_for_each: "速率按每个接收节点计算，日志分散到多个节点时丢弃更少",
+  drop_replaces: "将替换同名规则：{flags}",
   keep_alert_needs: "告警 {name} 需要最近 {time} 的日志",
   keep_transfer_behind: "持续发送 {name} 尚未发送最近 {time} 的日志",
   keep_transfer_stopped: "持续发送 {name} 未运行，可能还需要更早的日志",
@@ -163,6 +171,9 @@ export const refusalsZh: Record<string, string> = {
 // By their English: sentences that come without a code, and all that older nodes send, so none of these
 // may be removed. The first match counts: of two that begin alike, put the longer one first.
 export const saidZh: Record<string, string> = {
+  "the drop rule {name} has taken lines since {from}: {flags}": "丢弃规则 {name} 自 {from} 起生效：{flags}",
+  "the drop rule {name} took lines from {from} to {to}: {flags}": "丢弃规则 {name} 在 {from} 至 {to} 生效：{flags}",
+  "the drop rules that apply include {names}": "生效的丢弃规则包括 {names}",
   "answers may lack records: {who}": "搜索结果可能缺少日志：{who}",
   "answers are complete without {who}": "搜索结果仍完整，但缺少{who}",
   "{id} did not answer: {why}; if it is down, start it again": "{id} 未响应：{why}；如已停止，请重新启动",
