@@ -115,6 +115,7 @@ export class Mock {
   labels: Record<string, string[]> = { host: ["web1"], source: ["/var/log/syslog"] };
   readonly parsed = new Map<string, object>(); // by typed text; any other is taken as plain text
   knowsSearch = true; // false: it ignores the parameter, as released versions do
+  readonly others = new Map<string, Answer>(); // by path
   readonly tokens = new Tokens();
   readonly documents = new Documents();
   readonly agents = new Agents(this.documents);
@@ -158,6 +159,7 @@ export class Mock {
     if (url.pathname.startsWith("/ui/"))
       return this.page(url.pathname.slice(4) || "index.html", res);
     if (!this.tokens.admit(url.pathname, req, res)) return;
+    if (this.others.has(url.pathname)) return this.others.get(url.pathname)!(url.searchParams, res, req);
     if (url.pathname === "/-/status") return json(res, this.status);
     if (url.pathname === "/standing") return json(res, this.documents.standing());
     if (/^\/agents(\/|$)/.test(url.pathname)) return this.agents.answer(url.pathname, url, req, res);

@@ -22,6 +22,7 @@ export interface Coverage {
   state: string; // full, degraded, partial; empty where the node did not say
   missing: string[];
   givenUp?: string[]; // by hand: what only these held is not here
+  dropRules?: string[]; // that bear on its range and topics, as sentences
   since?: number; // complete from here on (ms): older records are past their retention
   cutBySize?: boolean; // they were deleted early instead, by a store's size limit
   onDisksSince?: number; // older records are only in a bucket (ms)
@@ -64,8 +65,11 @@ function lineOf(j: unknown): unknown {
 }
 
 export function readCoverage(j: unknown): Coverage {
-  const [givenUp, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
+  const [all, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
+  const dropRules = all.filter((sentence) => sentence.startsWith("the drop rule"));
+  const givenUp = all.filter((sentence) => !dropRules.includes(sentence));
+  if (dropRules.length > 0) coverage.dropRules = dropRules;
   if (givenUp.length > 0) coverage.givenUp = givenUp;
   if (!Number.isNaN(since)) coverage.since = since;
   if (part(j, "cut_by_size") === true) coverage.cutBySize = true;

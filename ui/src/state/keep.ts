@@ -2,7 +2,7 @@
 
 import { sleep } from "../base/wait.ts";
 import type { SaveResult } from "../node/documents.ts";
-import { askKeeping, askPlan, saveKeeping, type Change, type Keeping, type Plan } from "../node/keep.ts";
+import { askKeeping, askPlan, saveKeeping, type Change, type Keeping } from "../node/keep.ts";
 import type { Notice } from "../node/said.ts";
 import { changes, withAdminToken } from "./changes.ts";
 import { useLoaded } from "./loaded.ts";
@@ -24,12 +24,18 @@ export function useKeeping(): { keeping?: Keeping } | undefined {
   return useLoaded(watch, [changes.value]);
 }
 
+export const usePlan = (change: Change, again: unknown) => usePlanned(askPlan, change, again);
+
 // Undefined until the node has answered for this very change.
-export function usePlan(change: Change, again: unknown): { plan?: Plan; why?: Notice } | undefined {
+export function usePlanned<C, P extends { notes: Notice[] }>(
+  ask: (change: C, stale: AbortSignal) => Promise<P | Notice | undefined>,
+  change: C,
+  again: unknown,
+): { plan?: P; why?: Notice } | undefined {
   const asked = JSON.stringify(change);
   const load = async (stale: AbortSignal) => {
     await sleep(typingMs, stale);
-    const said = stale.aborted ? undefined : await askPlan(change, stale);
+    const said = stale.aborted ? undefined : await ask(change, stale);
     return { asked, ...(said && "notes" in said ? { plan: said } : { why: said }) };
   };
   const last = useLoaded(load, [asked, again]);

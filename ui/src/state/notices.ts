@@ -45,11 +45,19 @@ export function deletedBefore(since: number, { cutBySize }: Coverage): string {
   return t("Records older than {time} have been deleted (past retention).", { time });
 }
 
+// The rules of all parts of one search add up.
+export function sayDropRules({ dropRules }: Coverage): void {
+  if (!dropRules) return;
+  const details = [...new Set([...(notices.value.find((n) => n.about === "drop")?.details ?? []), ...dropRules])];
+  showNotice({ about: "drop", level: "note", text: t("Drop rules apply to this time and these topics."), details });
+}
+
 // `asked` is the beginning of the time that was asked for (ms).
 export function sayCoverage(c: Coverage, asked: number): void {
   if (c.since !== undefined && asked < c.since) {
     showNotice({ about: "since", level: "warning", text: deletedBefore(c.since, c) });
   }
+  sayDropRules(c);
   const gone = c.givenUp ?? [];
   if (gone.length === 0) hideNotice("given-up");
   else {

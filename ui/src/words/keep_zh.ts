@@ -1,4 +1,4 @@
-// 简体中文: retention and the bucket.
+// 简体中文: retention, drop rules and the bucket.
 
 export const keepZh: Record<string, string> = {
   "Retention": "保留期限",
@@ -25,4 +25,18 @@ export const keepZh: Record<string, string> = {
   "Then {size} go to the trash.": "届时 {size} 将移入回收区。",
   "{size} of older lines share their hours with other topics, and stay until {time}.": "{size} 的旧日志与其他主题存放在一起，会保留到 {time}。",
   "Nothing on the disks since {time}. Search the bucket": "磁盘上自 {time} 起没有匹配。搜索存储桶",
+  "Drop rules": "丢弃规则",
+  "New drop rule": "新建丢弃规则",
+  "Rule": "规则",
+  "Lines dropped": "已丢弃行数",
+  "Drop these …": "丢弃这类日志…",
+  "Drop {what}": "丢弃 {what}",
+  "Keep a sample": "抽样保留",
+  "none; or 1%": "不保留；或 1%",
+  "Sample by field": "抽样字段",
+  "Only above": "仅限超出",
+  "any rate; or 5MB/s": "任意速率；或 5MB/s",
+  "In the last hour it would have dropped {some} of {all} lines ({size}).": "按最近一小时计算，{all} 行中会丢弃 {some} 行（{size}）。",
+  "Stored lines stay. Dropped lines cannot be brought back.": "已存储的日志不受影响。丢弃的日志无法恢复。",
+  "Drop rules apply to this time and these topics.": "这段时间和这些主题受丢弃规则影响。",
 };

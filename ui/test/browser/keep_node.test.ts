@@ -41,3 +41,23 @@ test("retention at a node: a shorter time shows what it saves, waits for an hour
   assert.doesNotMatch(oklog("status"), /oklog keep debug/);
   await w.close(/status of 400/);
 });
+
+test("drop rules at a node: a pattern is dropped from a phone, in Chinese", { skip }, async (t) => {
+  const node = await Oklog.start(program!);
+  t.after(() => node.stop());
+  const browser = await launch();
+  t.after(() => browser.close());
+  const lines = "web probe 1 is healthy\nweb probe 2 is healthy\nweb sold some tea\n";
+  await node.forward(lines);
+  const w = await Watched.open(browser, node.page + "?q=&tab=patterns&topic=web", { locale: "zh-CN", viewport: { width: 390, height: 800 } });
+  await w.page.getByRole("button", { name: /^丢弃 probe/ }).click();
+  await w.text("dialog .preview", /3 行中会丢弃 2 行/);
+  await button(w, "保存").click();
+  await w.text("dialog form tbody tr", /-topic web -search _pattern=/);
+  await w.screenshot("drop-phone");
+  await node.forward(lines);
+  await w.page.reload();
+  await w.text("#notices", /丢弃规则 pattern-\S+ 自 .+ 起生效/);
+  assert.equal(execFileSync(program!, ["query", "-store", node.api, "-c"], { encoding: "utf8", stdio: "pipe" }), "4\n");
+  await w.close();
+});

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import type { Tile } from "../../node/saved.ts";
+import { said } from "../../node/said.ts";
 import { moment } from "../../search/clock.ts";
 import { fromAddress, type Search } from "../../search/search.ts";
 import type { Counter } from "../../state/counted.ts";
@@ -34,6 +35,7 @@ function refreshing<T>(counter: Counter<T>, draw: (value: T, search: Search) => 
     return (
       <>
         {problem && <p class="shortcoming" role="status">{problem} {known.asOf && `(${t("as of {time}", { time: moment(known.asOf) })})`}</p>}
+        {known.coverage?.dropRules?.map((rule) => <small class="quiet">{said(rule)}</small>)}
         {known.value !== undefined ? draw(known.value, search) : !problem && <p>{t("counting …")}</p>}
       </>
     );

@@ -40,6 +40,7 @@ const Standing = later(async () => (await import("../standing/panel.tsx")).Stand
 const Saved = later(async () => (await import("../saved/panel.tsx")).SavedPanel);
 const Pin = later(async () => (await import("../boards/pin.tsx")).PinPanel);
 const Keep = later(async () => (await import("../keep/panel.tsx")).KeepPanel);
+const Drop = later(async () => (await import("../keep/drop.tsx")).DropForm);
 
 const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   cluster: [text("Cluster"), Health],
@@ -48,6 +49,7 @@ const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
   boards: [text("Boards and saved searches"), Saved],
   pin: [text("Pin to a board"), Pin],
   keep: [text("Retention by topic"), Keep],
+  drop: [text("New drop rule"), Drop],
   settings: [text("Settings"), Settings],
   keys: [text("Keys"), Keys],
 };

@@ -9,6 +9,7 @@ import { dollars, lasting } from "../../words/quantities.ts";
 import { joined, t } from "../../words/words.ts";
 import { sizeSince } from "../cluster/storage.tsx";
 import { Button, Cell, Table } from "../controls.tsx";
+import { DropRules } from "./drop.tsx";
 import { KeepForm } from "./form.tsx";
 import "../standing/standing.css";
 
@@ -42,6 +43,7 @@ function Topics({ keeping, edit }: { keeping: Keeping; edit: Edit }): JSX.Elemen
       <Table name={t("Retention")} columns={columns}>
         {topics.map((topic) => <TopicRow key={topic.topic} of={topic} hasBucket={hasBucket} edit={edit} />)}
       </Table>
+      <DropRules />
     </>
   );
 }

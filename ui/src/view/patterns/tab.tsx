@@ -6,6 +6,7 @@ import type { Pattern, Patterns } from "../../node/patterns.ts";
 import { leftOutPatterns } from "../../search/pattern_condition.ts";
 import { rankings, type Ranking } from "../../search/view.ts";
 import { useCounted } from "../../state/counted.ts";
+import { draftDropRule, ruleForPattern } from "../../state/drop.ts";
 import { summarise } from "../../state/fields.ts";
 import { results } from "../../state/page.ts";
 import { countPatterns, leaveOut, showLinesOf } from "../../state/patterns.ts";
@@ -33,7 +34,12 @@ export function PatternsTab(): JSX.Element {
   const patterns = (last.current = answer.value ?? (counting ? last.current : undefined));
   const leftOut = leftOutPatterns(conditions);
   const shown = patterns?.shown.filter((p) => !leftOut.includes(p.id)) ?? [];
-  const buttons = (p: Pattern) => <OnlyOrWithout what={p.text} narrow={(not) => (not ? leaveOut(p) : showLinesOf(p, patterns?.since))} />;
+  const buttons = (p: Pattern) => (
+    <>
+      <OnlyOrWithout what={p.text} narrow={(not) => (not ? leaveOut(p) : showLinesOf(p, patterns?.since))} />
+      <Button aria-label={t("Drop {what}", { what: p.text })} title={t("Drop these …")} onClick={() => draftDropRule(ruleForPattern(of.search, p.id))}>⊘</Button>
+    </>
+  );
   return (
     <>
       <div class="options">

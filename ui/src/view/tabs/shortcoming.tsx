@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Counted } from "../../node/counted.ts";
 import { said } from "../../node/said.ts";
+import { sayDropRules } from "../../state/notices.ts";
 import type { Results } from "../../state/results.ts";
 import { t } from "../../words/words.ts";
 
@@ -24,6 +25,7 @@ export function Failure({ of, counted }: { of: Results; counted: Counted<unknown
   const { coverage } = counted;
   useEffect(() => {
     if (coverage && coverage.state !== "full") of.coverage(coverage);
+    else if (coverage) sayDropRules(coverage);
   }, [coverage]);
   const why = failure(counted);
   return why ? <p class="shortcoming" role="alert">{why}</p> : null;

@@ -1,0 +1,99 @@
+// The rules that drop lines, and the form for a new one. What it would take is shown before it can be saved.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { SaveResult } from "../../node/documents.ts";
+import type { DropDraft, DropPlan } from "../../node/drop.ts";
+import { said } from "../../node/said.ts";
+import { dateAndTime } from "../../search/clock.ts";
+import { changeDropRule, draftDropRule, dropDraft, useDropPlan, useDropRules } from "../../state/drop.ts";
+import { closePanel, panel } from "../../state/panel.ts";
+import { bytes } from "../../words/quantities.ts";
+import { number, t } from "../../words/words.ts";
+import { Button, Cell, Form, Table, TextInput } from "../controls.tsx";
+import { Refusal } from "../standing/token.tsx";
+
+export function DropRules(): JSX.Element | null {
+  const all = useDropRules();
+  const [removing, setRemoving] = useState("");
+  const [written, setWritten] = useState<SaveResult>();
+  if (!all) return null;
+  return (
+    <Form submit={async () => setWritten(await changeDropRule("DELETE", { name: removing }))}>
+      <h3>{t("Drop rules")}</h3>
+      {all.missing.length > 0 && <ul class="attention warning">{all.missing.map((sentence) => <li>{said(sentence)}</li>)}</ul>}
+      {all.rules.length > 0 && (
+        <Table name={t("Drop rules")} columns={[t("Name"), t("Rule"), t("Lines dropped"), ""]}>
+          {all.rules.map((rule) => (
+            <tr role="row" key={rule.name}>
+              <td role="cell">{rule.name}</td>
+              <Cell name={t("Rule")}>{rule.flags}<small>{t("since {time}", { time: dateAndTime(rule.since) })}</small></Cell>
+              <Cell name={t("Lines dropped")}>{rule.took ? <>{number(rule.took.lines)}<small>{bytes(rule.took.bytes)}</small></> : "–"}</Cell>
+              <td role="cell">
+                <Button aria-label={t("Remove {name}", { name: rule.name })} onClick={() => setRemoving(rule.name)}>{t("Remove …")}</Button>
+              </td>
+            </tr>
+          ))}
+        </Table>
+      )}
+      <div class="decide">
+        <Refusal written={written} />
+        {all.rules.some((rule) => rule.name === removing) && <button type="submit" class="grave">{t("Delete {what}", { what: removing })}</button>}
+        <Button onClick={() => draftDropRule({})}>{t("New drop rule")}</Button>
+      </div>
+    </Form>
+  );
+}
+
+export function DropForm(): JSX.Element {
+  const rule = dropDraft.value;
+  const [written, setWritten] = useState<SaveResult>();
+  const answer = useDropPlan(rule, written?.kind === "conflict" && written);
+  const plan = answer?.plan;
+  const anyway = Boolean(plan?.objections.length);
+  const field = (key: keyof DropDraft, label: string, placeholder?: string) => (
+    <>
+      <label for={`drop-${key}`}>{label}</label>
+      <TextInput id={`drop-${key}`} required={key === "name"} placeholder={placeholder} value={rule[key] ?? ""} set={(to) => draftDropRule({ ...rule, [key]: to })} />
+    </>
+  );
+  const save = async () => {
+    const done = await changeDropRule("PUT", rule, anyway);
+    if (done.kind === "done") panel.value = "keep";
+    else setWritten(done);
+  };
+  return (
+    <Form class="health standing standing-form" submit={save}>
+      {field("name", t("Name"))}
+      {field("topic", t("Topic"), t("all topics"))}
+      {field("search", t("Search"), t("all lines"))}
+      {field("keep", t("Keep a sample"), t("none; or 1%"))}
+      {(rule.keep || rule.by) && field("by", t("Sample by field"), "trace_id")}
+      {field("above", t("Only above"), t("any rate; or 5MB/s"))}
+      <div class="preview" role="status">
+        {!answer && t("counting …")}
+        {plan && <Effects {...plan} />}
+        {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
+      </div>
+      <div class="decide">
+        <Refusal written={written} />
+        <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan}>
+          {anyway ? t("Save anyway") : t("Save")}
+        </button>
+        <Button onClick={closePanel}>{t("Cancel")}</Button>
+      </div>
+    </Form>
+  );
+}
+
+function Effects(plan: DropPlan): JSX.Element {
+  return (
+    <>
+      <p>{t("In the last hour it would have dropped {some} of {all} lines ({size}).", { some: number(plan.lines), all: number(plan.ofLines), size: bytes(plan.bytes) })}</p>
+      {plan.examples.map((line) => <small>{line}</small>)}
+      <p>{t("Stored lines stay. Dropped lines cannot be brought back.")}</p>
+      {plan.notes.map((note) => <p>{said(note)}</p>)}
+      {plan.objections.map((objection) => <p class="error">{said(objection)}</p>)}
+    </>
+  );
+}
