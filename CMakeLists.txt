@@ -51,7 +51,7 @@ oklog_module(features/erase         USES bucket_node cases standing_node)
 oklog_module(features/keep          WITHOUT node USES api)
 oklog_module(features/keep/node     USES keep bucket_node standing)
 oklog_module(features/drop          WITHOUT node USES api)
-oklog_module(features/drop/node     USES drop node)
+oklog_module(features/drop/node     USES drop node standing)
 
 oklog_module(agent  USES node fleet sender output)
 oklog_module(server USES agent bucket_node fleet_node standing_node loki mcp erase keep_node drop_node cases signon)

@@ -139,6 +139,13 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog keep web -disk 90d -bucket 1y -dry-run   what would that cost?
   oklog keep debug -remove                       like all other topics again
 )"},
+    {"drop",
+     R"(  oklog drop add health -topic web -search '"GET /healthz" status=200'
+  oklog drop add debug -search level=debug -keep 1% -by trace_id
+  oklog drop add cap -topic shop -above 5MB/s
+  oklog drop                  each rule, and what it has dropped
+  oklog drop remove health
+)"},
     {"erase",
      R"(  oklog erase -where user=1042 -dry-run       what would go, by topic and day?
   oklog erase -where user=1042                the same, then it asks

@@ -227,6 +227,9 @@ class Readme(unittest.TestCase):
         self.assertIsNone(self.shell.run("export OKLOG_BUCKET_HOLD=4s", lambda _: True))
         self.follow("docs/keeping.md")
 
+    def test_lines_are_dropped_as_it_says(self):
+        self.follow("docs/dropping.md", 8)
+
     def test_lines_are_erased_as_it_says(self):
         self.assertIsNone(self.shell.run("export OKLOG_STORE_ERASE_DELAY=1s", lambda _: True))
         self.follow("docs/erasing.md")

@@ -48,7 +48,7 @@ class Tokens(oklog.Case):
         self.assertEqual(self.forward(b"GET /tea 200\n", OKLOG_TOKEN=self.right).returncode, 0)
         commands = ("query tea", "query -f -m 1 tea", "query -top level", "grep tea", "tail", "logs tea", "stream -m 1", "topics",
                     "labels", "status", "members", "verify -fast", "drain -cancel 01AB", "forget 01AB", "agents", "alert list",
-                    "standing list", "keep", "bucket", "erase list")
+                    "standing list", "keep", "drop", "bucket", "erase list")
         for command in map(str.split, commands):
             with self.subTest(command):
                 missing = self.ask(*command)

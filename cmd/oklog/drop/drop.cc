@@ -1,0 +1,210 @@
+// oklog drop: rules that keep lines from being stored.
+#include <algorithm>
+#include <array>
+
+#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/coverage_print.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/human.h"
+#include "cmd/oklog/local_node.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "cmd/oklog/yes_or_no.h"
+#include "features/drop/drop_api.h"
+#include "features/drop/rule_notes.h"
+#include "oklog/api/call.h"
+#include "oklog/env/real.h"
+#include "oklog/http/url.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr std::uint64_t drop_answer_bytes_max = std::uint64_t{16} << 20;
+constexpr duration drop_answer_wait = std::chrono::seconds(60);
+constexpr std::array<api::refusal_rule, 2> drop_refusals{
+    {{400, errc::invalid}, {404, errc::invalid}}};
+
+struct drop_options {
+  std::string store = "localhost:7650";
+  std::string topics;
+  std::vector<std::string> searches;
+  std::string keep;
+  std::string by;
+  std::string above;
+  bool dry_run = false;
+  bool yes = false;
+  bool anyway = false;
+  bool json = false;
+  std::vector<std::string> words;  // the action, and the rule's name
+};
+
+// Error: invalid, if the node has refused.
+env::awaitable<result<std::string>> ask_about_drops(env::environment env, http::method how,
+                                                    std::string url) {
+  http::client_request what = api::get_request(std::move(url));
+  what.method = how;
+  const api::call_terms terms{.bytes_max = drop_answer_bytes_max,
+                              .also = 409,
+                              .rules = drop_refusals,
+                              .unknown_route = errc::unavailable,
+                              .feature = "drop rules",
+                              .unanswered = about_usual_node};
+  return api::call(http::client(env, api::peer_timeouts(drop_answer_wait)), std::move(what), terms);
+}
+
+std::string drop_parameters(const drop_options& o) {
+  std::vector<http::parameter> all{{"name", o.words.back()}, {"topic", o.topics},
+                                   {"keep", o.keep},         {"by", o.by},
+                                   {"above", o.above},       {"anyway", o.anyway ? "1" : ""}};
+  if (!o.searches.empty()) all.push_back({"search", o.searches.front()});
+  std::erase_if(all, [](const http::parameter& p) { return p.value.empty(); });
+  return http::format_query(all);
+}
+
+std::string drop_list_screen(const drop::rule_list& list) {
+  if (list.rules.empty()) return "No rule drops lines.\n";
+  std::vector<std::vector<std::string>> rows{{"NAME", "DROPPED", "SIZE", "SINCE", "RULE"}};
+  for (const drop::listed_rule& r : list.rules) {
+    rows.push_back({printable(r.name), r.took ? with_commas(r.took->lines) : "-",
+                    r.took ? bytes_text(r.took->bytes) : "-", hour_text(r.since),
+                    printable(drop::flags_of(r.what))});
+  }
+  std::string out = columns(rows);
+  for (const std::string& why : list.missing) out += wrapped(printable(why), "! not counted: ");
+  return out;
+}
+
+std::string drop_plan_screen(const drop::plan& plan, const drop_options& o) {
+  std::string out = "In the last hour it would have dropped ";
+  if (plan.would_take.lines != plan.selected_lines) out += "about ";
+  out += with_commas(plan.would_take.lines) + " of " + with_commas(plan.of_lines) + " lines (" +
+         bytes_text(plan.would_take.bytes) + ").";
+  out += plan.examples.empty() ? "\n" : " It selects lines such as:\n";
+  for (const std::string& line : plan.examples) out += "  " + printable(line) + "\n";
+  for (const api::notice& note : plan.notes) out += wrapped(printable(note.text), "note: ");
+  for (const api::notice& objection : plan.objections) {
+    if (o.anyway) out += wrapped(printable(objection.text), "! ");
+  }
+  return out;
+}
+
+// Error: also invalid, for objections without -anyway.
+env::awaitable<result<>> send_drop_rule(env::environment env, const drop_options& o, bool saves) {
+  const std::string url = o.store + (saves ? "/-/drop?" : "/-/drop/plan?") + drop_parameters(o);
+  const http::method how = saves ? http::method::put : http::method::get;
+  CO_TRY_LET(const std::string body, co_await ask_about_drops(env, how, url));
+  CO_TRY_LET(const drop::plan plan, drop::parse_plan(body));
+  if (o.json) (void)write_out(body);
+  if (!o.json && (o.yes || !saves)) (void)write_out(drop_plan_screen(plan, o));
+  if (o.anyway || plan.objections.empty()) co_return result<>{};
+  std::vector<std::string> why(plan.objections.size());
+  std::ranges::transform(plan.objections, why.begin(), &api::notice::text);
+  co_return fail(errc::invalid, listed("nothing was changed; this rule needs -anyway", why));
+}
+
+env::awaitable<result<>> add_drop_rule(env::environment env, const drop_options& o) {
+  if (!o.yes) {
+    CO_TRY(co_await send_drop_rule(env, o, false));
+    if (o.dry_run) co_return result<>{};
+    if (!can_ask_person()) {
+      co_return fail(errc::invalid,
+                     "nothing was changed: there is no terminal to ask on; add -yes");
+    }
+    const bool agreed = co_await person_agrees(
+        env.loop, "Drop such lines from now on? They cannot be brought back.");
+    if (!agreed) co_return fail(errc::invalid, "nothing was changed");
+  }
+  co_return co_await send_drop_rule(env, o, true);
+}
+
+env::awaitable<result<int>> do_drop_action(env::environment env, const drop_options& o) {
+  const std::string url = o.store + "/-/drop";
+  if (o.words.front() == "list") {
+    CO_TRY_LET(const std::string body, co_await ask_about_drops(env, http::method::get, url));
+    CO_TRY_LET(const drop::rule_list list, drop::parse_rule_list(body));
+    (void)write_out(o.json ? body : drop_list_screen(list));
+    co_return list.missing.empty() ? exit_done : exit_partial;
+  }
+  const std::string rule = "The rule " + printable(o.words.back());
+  if (o.words.front() == "remove") {
+    const std::string named = url + "?" + drop_parameters(o);
+    CO_TRY_LET(const std::string body, co_await ask_about_drops(env, http::method::del, named));
+    (void)write_out(o.json ? body : rule + " is removed: lines dated from now on are kept.\n");
+    co_return exit_done;
+  }
+  CO_TRY(co_await add_drop_rule(env, o));
+  if (o.json) co_return exit_done;
+  (void)write_out(o.dry_run ? "Nothing was changed: this was a dry run.\n"
+                            : rule + " drops lines dated from now on. Stored lines stay.\n");
+  co_return exit_done;
+}
+
+env::awaitable<int> drop_exit_code(env::environment env, drop_options o) {
+  const result<int> code = co_await do_drop_action(env, o);
+  if (code) co_return *code;
+  const error why = code.error();
+  co_return say("drop", why.what, why.code == errc::invalid ? exit_failed : exit_error);
+}
+
+std::optional<int> check_drop_usage(const flags& f, const drop_options& o) {
+  const std::string& action = o.words.front();
+  const bool changes = action == "add" || action == "remove";
+  if (o.words.size() != (changes ? 2U : 1U) || (!changes && action != "list")) {
+    return say("drop", "expected `add NAME`, `remove NAME` or `list`", exit_usage);
+  }
+  for (const char* name : {"topic", "search", "keep", "by", "above", "dry-run", "yes", "anyway"}) {
+    if (action != "add" && f.typed(name)) return f.wrong(name, "is only for `oklog drop add`");
+  }
+  // An unset variable in a script must not widen the rule.
+  for (const auto& [name, value] :
+       {std::pair{"topic", o.topics}, {"keep", o.keep}, {"above", o.above}}) {
+    if (f.typed(name) && value.empty()) return f.wrong(name, "is empty");
+  }
+  if (o.searches.size() > 1) return f.wrong("search", "a rule has one: put all terms into it");
+  if (o.yes && o.dry_run) return f.wrong("yes", "has no effect with -dry-run");
+  if (action == "add" && o.json && !o.yes && !o.dry_run) {
+    return f.wrong("json", "needs -yes or -dry-run");
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+int run_drop(const std::vector<std::string>& args) {
+  drop_options o;
+  credentials who;
+  flags f("drop",
+          "Lists, adds or removes the rules that drop lines before they are stored. `add` shows\n"
+          "what the rule would have taken of the last hour, and asks. Exit code: 0 done, 1\n"
+          "refused, 2 error, 3 an ingester is not counted in the list.",
+          "[flags] [list | add NAME | remove NAME]");
+  f.add("store", o.store, "address of any store");
+  declare(f, who);
+  f.own_variables();
+  f.add_joined("topic", o.topics, "drop only lines of this topic; may be repeated");
+  f.add("search", o.searches, "drop only lines that this search finds, as in `oklog query`");
+  f.add("keep", o.keep, "keep this share of them, such as 1%");
+  f.add("by", o.by, "with -keep: lines with the same value of this field stay or go together");
+  f.add("above", o.above, "drop only what exceeds this rate on an ingester, such as 5MB/s");
+  f.add("dry-run", o.dry_run, "only show what the rule would have taken");
+  f.add("yes", o.yes, "do not ask");
+  f.add("anyway", o.anyway,
+        "go ahead although the rule could take every line, or lines that an alert or a standing "
+        "query needs");
+  f.add("json", o.json, "print JSON");
+  f.add_positional(o.words);
+  if (auto code = f.parse(args)) return *code;
+  if (o.words.empty()) o.words.emplace_back("list");
+  if (auto code = check_drop_usage(f, o)) return *code;
+  const auto base = store_url(o.store);
+  if (!base) return f.wrong("store", base.error().what);
+  o.store = *base;
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), who);
+  if (auto code = self.begin(f, *base)) return *code;
+  return world.run(drop_exit_code(self.env(), std::move(o)), [](int) { std::_Exit(exit_error); });
+}
+
+}  // namespace oklog::cmd

@@ -1,0 +1,84 @@
+#include "features/drop/node/drop_guards.h"
+
+#include "features/drop/rule_notes.h"
+#include "features/standing/transfer_rule.h"
+#include "node/notices.h"
+#include "oklog/api/saved_question.h"
+#include "oklog/base/json.h"
+
+namespace oklog::node {
+namespace {
+
+// Fewer lines may all be of one kind by chance.
+constexpr std::uint64_t telling_lines_least = 1000;
+
+bool question_selects(const query& q, const record_view& r) {
+  return q.wants_topic(r.topic) && q.match->matches(r.text) && q.where.decide(r) == wanted::yes;
+}
+
+// Whether `a` asks for a value that `b` refuses, as status=200 and status>=500 do.
+bool asks_refused_value(const where_clause& a, const where_clause& b) {
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    const condition_text one = split_condition(a[i].text());
+    if (one.op != "=" || one.negated || one.name == pattern_field) continue;
+    for (std::size_t k = 0; k < b.size(); ++k) {
+      if (split_condition(b[k].text()).name != one.name) continue;
+      if (a[i].fits(one.value) && b[k].fits(one.value) == b[k].negated()) return true;
+    }
+  }
+  return false;
+}
+
+bool rule_spares(const query& rule, const query& job) {
+  return asks_refused_value(rule.where, job.where) ||
+         (!job.ignore_case && asks_refused_value(job.where, rule.where));
+}
+
+}  // namespace
+
+drop_guards::drop_guards(drop::terms what, query selects, const document::shelf& all)
+    : what_(std::move(what)), selects_(std::move(selects)) {
+  for (const std::string_view kind : {"alert", "transfer"}) {
+    for (const auto& [name, is] : all.all(kind)) {
+      job one{name, kind == "alert", std::nullopt};
+      const auto q = api::parse_question(text_in(parse_json(is->text), "question"));
+      if (q) one.reads = standing::without_own_audit(*q);
+      if (!one.reads || drop::shown_to(*one.reads, what_)) jobs_.push_back(std::move(one));
+    }
+  }
+}
+
+void drop_guards::see(const record_view& r) {
+  for (job& one : jobs_)
+    one.matched = one.matched || (one.reads && question_selects(*one.reads, r));
+}
+
+// A sample or a cap of named topics is meant to select all of their lines.
+bool drop_guards::takes_everything(const drop::plan& measured) const {
+  if (!what_.topics.empty() && (what_.keep_ppm > 0 || what_.above > 0)) return false;
+  if (selects_.match->everything() && !selects_.where.asks_records()) return true;
+  if (measured.selected_lines >= std::max(measured.of_lines, telling_lines_least)) return true;
+  // Only a search that asks for nothing in particular, such as -error or /./, selects this.
+  const labels_ptr none = std::make_shared<const label_set>();
+  const std::string topic = what_.topics.empty() ? "default" : what_.topics.front();
+  return question_selects(selects_, {ulid_min, topic, "\x7f", false, &none});
+}
+
+// An alert is usually for lines that are rare, so an hour without them proves nothing.
+std::vector<api::notice> drop_guards::objections(const drop::plan& measured) const {
+  std::vector<api::notice> found;
+  if (takes_everything(measured)) found.push_back(make_notice("drop_takes_everything"));
+  for (const job& one : jobs_) {
+    const api::notice::value_map name{{"name", one.name}};
+    if (one.matched) {
+      found.push_back(one.is_alert ? make_notice("drop_alert_needs", name)
+                                   : make_notice("drop_transfer_needs", name));
+    } else if (!one.reads || !rule_spares(selects_, *one.reads)) {
+      found.push_back(one.is_alert ? make_notice("drop_alert_may_need", name)
+                                   : make_notice("drop_transfer_may_need", name));
+    }
+  }
+  return found;
+}
+
+}  // namespace oklog::node

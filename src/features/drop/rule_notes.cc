@@ -1,0 +1,83 @@
+#include "features/drop/rule_notes.h"
+
+#include <algorithm>
+
+#include "oklog/base/shell_word.h"
+#include "oklog/query/record_writer.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::drop {
+namespace {
+
+// Trailers and the answers to assistants have little room, so further rules are only named.
+constexpr std::size_t described_periods_max = 3;
+constexpr std::size_t note_part_bytes_max = 160;
+
+std::string exact_rate_text(std::uint64_t bytes) {
+  if (bytes % million == 0) return std::to_string(bytes / million) + "MB/s";
+  return bytes % 1000 == 0 ? std::to_string(bytes / 1000) + "KB/s" : std::to_string(bytes) + "B/s";
+}
+
+std::string period_sentence(const std::string& name, const period& p, const terms& shown) {
+  const auto time = [](std::uint64_t ms) { return format_ulid_time(ulid::lowest(ms)); };
+  const std::string when = p.to_ms == open_end
+                               ? " has taken lines since " + time(p.from_ms)
+                               : " took lines from " + time(p.from_ms) + " to " + time(p.to_ms);
+  return "the drop rule " + name + when + ": " + excerpt(flags_of(shown), note_part_bytes_max);
+}
+
+void add_rule_name(std::vector<std::string>& sentences, const std::string& name) {
+  if (sentences.empty() || sentences.back().size() > note_part_bytes_max) {
+    sentences.push_back("the drop rules that apply include " + name);
+  } else {
+    sentences.back().append(", ").append(name);
+  }
+}
+
+}  // namespace
+
+std::string flags_of(const terms& what) {
+  std::string text;
+  for (const std::string& topic : what.topics) text += (text.empty() ? " -topic " : ",") + topic;
+  if (!what.search.empty()) text += " -search " + shell_word(what.search);
+  if (what.keep_ppm > 0) text += " -keep " + keep_text(what.keep_ppm);
+  if (!what.by.empty()) text += " -by " + shell_word(what.by);
+  if (what.above > 0) text += " -above " + exact_rate_text(what.above);
+  return text.empty() ? "every line" : text.substr(1);
+}
+
+std::optional<terms> shown_to(const query& q, terms what) {
+  std::vector<std::string> common = what.topics.empty() ? q.topics : what.topics;
+  if (common.empty()) return what;
+  std::erase_if(common, [&](const std::string& t) { return !what.covers(t) || !q.wants_topic(t); });
+  if (what.search.find("topic") != std::string::npos) {  // a search can name topics, too
+    const auto own = parse_query(question_of(what), wall_time{});
+    std::erase_if(common, [&](const std::string& t) { return own && !own->wants_topic(t); });
+    if (q.without_totals) what.search = "...";
+  }
+  if (common.empty()) return std::nullopt;
+  if (q.without_totals) what.topics = std::move(common);
+  return what;
+}
+
+std::vector<std::string> notes_for(const query& q, const rules& all) {
+  std::vector<std::string> notes;
+  std::vector<std::string> names;
+  for (const auto& [name, one] : all) {
+    bool undescribed = false;
+    for (const period& p : one.bearing_on(q)) {
+      const std::optional<terms> shown = shown_to(q, p.what);
+      if (!shown) continue;
+      if (notes.size() == described_periods_max || std::ranges::count(one.traces, p) > 0) {
+        undescribed = true;
+      } else {
+        notes.push_back(period_sentence(name, p, *shown));
+      }
+    }
+    if (undescribed) add_rule_name(names, name);
+  }
+  notes.insert(notes.end(), names.begin(), names.end());
+  return notes;
+}
+
+}  // namespace oklog::drop
