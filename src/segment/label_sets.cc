@@ -16,21 +16,32 @@ constexpr std::size_t worth_packing_bytes = 256;
 // any thread, so that a query decides about it once.
 class recent_label_set {
  public:
-  explicit recent_label_set(std::string_view bytes) : slot_(xxh3_64(bytes) % slots) {}
+  explicit recent_label_set(std::string_view bytes) : hash_(xxh3_64(bytes)) {}
   labels_ptr get() const {
-    const std::lock_guard lock(locks_[slot_ % locks_.size()]);
-    return sets_[slot_].lock();
+    const std::lock_guard lock(own().mutex);
+    return slot().lock();
   }
   void set(const labels_ptr& labels) const {
-    const std::lock_guard lock(locks_[slot_ % locks_.size()]);
-    sets_[slot_] = labels;
+    const std::lock_guard lock(own().mutex);
+    slot() = labels;
   }
 
  private:
-  static constexpr std::size_t slots = 131'072;
-  static inline std::array<std::mutex, 64> locks_;
-  static inline std::array<std::weak_ptr<const label_set>, slots> sets_;
-  std::size_t slot_;
+  struct stripe {
+    std::mutex mutex;
+    std::vector<std::weak_ptr<const label_set>> sets;
+  };
+  stripe& own() const {
+    static auto* const all = new std::array<stripe, 64>();  // pool threads may outlive main()
+    return (*all)[(hash_ >> 32) % all->size()];
+  }
+  std::weak_ptr<const label_set>& slot() const {
+    constexpr std::size_t slots = 2048;
+    own().sets.resize(slots);
+    return own().sets[hash_ % slots];
+  }
+
+  std::uint64_t hash_;
 };
 
 bool is_written_as(const label_set& set, bytes_reader in) {
