@@ -19,6 +19,8 @@ def coded(text: str) -> str:
 class Etcd:
     """One member on loopback, whose data outlives it."""
 
+    program = "etcd"
+
     def __init__(self, case: oklog.Case, certs: str = ""):
         """`certs`: a directory as `oklog tls` writes it, for 127.0.0.1."""
         self.certs = certs
@@ -34,7 +36,7 @@ class Etcd:
         flags = ["--cert-file", own + ".crt", "--key-file", own + ".key"] if self.certs else []
         with open(self.where + ".log", "ab") as log:
             self.process = subprocess.Popen(
-                ["etcd", "--data-dir", self.where, "--listen-client-urls", here, "--advertise-client-urls", here,
+                [self.program, "--data-dir", self.where, "--listen-client-urls", here, "--advertise-client-urls", here,
                  "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers, "--initial-cluster", "default=" + peers,
                  *flags],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
