@@ -87,8 +87,9 @@ export async function sendChange<K extends DocumentKind = Kind>(
     const response = await fetch(url, { ...how, headers, signal, cache: "no-store" });
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
     if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };
-    // Without a token the page may only read, whoever has signed in.
-    if (response.status === 403 && token === "" && (await whoAsks())) return { kind: "token", shown: false };
+    // Without a token the page may only read, whoever has signed in. A coded problem is about the document itself.
+    const forbidden = response.status === 403 && response.headers.get("Content-Type") !== problemJson;
+    if (forbidden && token === "" && (await whoAsks())) return { kind: "token", shown: false };
     const said = await response.text();
     if (response.status === 409) return { kind: "conflict", other: read(parseJson(said)) };
     if (response.status === 404 && how.method === "DELETE") return { kind: "done" }; // somebody else deleted it

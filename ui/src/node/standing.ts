@@ -3,7 +3,7 @@
 import { count, isObject, list, part, text, texts, time } from "./json.ts";
 
 export type Kind = "alert" | "transfer";
-export type DocumentKind = Kind | "input" | "agent" | "search" | "board";
+export type DocumentKind = Kind | "receiver" | "input" | "agent" | "search" | "board";
 
 // An alert that is firing, or whose lines cannot be counted. A rule with `by` has one for each value.
 export interface Fired {

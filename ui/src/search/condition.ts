@@ -1,5 +1,7 @@
 // Conditions narrow a search. Each is a chip in the bar, and a parameter of the request.
 
+import { escapeRegex } from "./params.ts";
+
 export interface Condition {
   // where: a field or label (host=web1); and, not: another word; search: a typed term that was switched off
   kind: "where" | "and" | "not" | "search";
@@ -13,6 +15,10 @@ export function where(text: string): Condition {
 
 export function topicIs(topic: string): Condition {
   return where(`topic=${topic}`);
+}
+
+function topicAmong(topics: readonly string[]): Condition {
+  return topics.length === 1 ? topicIs(topics[0]!) : where(`topic~^(${topics.map(escapeRegex).join("|")})$`);
 }
 
 // The condition that a field or label has this value, or with `not` that it does not. Undefined if the name
@@ -44,12 +50,13 @@ export function withCondition(all: readonly Condition[], one: Condition): Condit
     : [...all, one];
 }
 
-// In the order of the URL. Nodes accept `topic=` too.
+// In the order of the URL. Nodes accept `topic=` too; several of these are alternatives.
 export function conditionsOf(p: URLSearchParams): Condition[] {
   const out: Condition[] = [];
+  const topics = p.getAll("topic").filter((topic) => topic !== "");
   for (const [name, value] of p) {
     if (name === "where" || name === "and" || name === "not") out.push({ kind: name, text: value });
-    else if (name === "topic" && value !== "") out.push(topicIs(value));
+    else if (name === "topic" && topics.length > 0) out.push(topicAmong(topics.splice(0)));
     else if (name === "off") {
       const m = /^(where|and|not|search) (.*)$/s.exec(value);
       if (m) out.push({ kind: m[1] as Condition["kind"], text: m[2]!, off: true });

@@ -26,6 +26,11 @@ export function useStandingDocument(kind: Kind, name: string, version?: string):
   return { seen, isGone: all !== undefined && !seen };
 }
 
+// The names that an alert may notify instead of an address.
+export function useReceivers(): string[] {
+  return useLoaded(() => readDocuments("receiver"), [])?.map((d) => d.name) ?? [];
+}
+
 // The newest last.
 export function useLatestLines(search: Search, from: string, limit: number): LogRecord[] {
   const load = async (stale: AbortSignal) => {

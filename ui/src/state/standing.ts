@@ -1,5 +1,6 @@
 // The status of alerts and standing queries. Polled while the page is visible, and more often while their
-// panel is open. They are hidden if the node refuses: it is older, or the user may read only some topics.
+// panel is open. They are hidden if the node refuses: it is older, or the user may read only some topics
+// and lacks the right `alert`.
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { getJson, missingAccess } from "../node/ask.ts";

@@ -74,6 +74,8 @@ export const standingZh: Record<string, string> = {
   "Theirs": "对方的版本",
   "Overwrite with yours": "用您的版本覆盖",
   "Keep theirs": "改用对方的版本",
+  "(A token with the right “alert” works too.)": "（也可使用具有 alert 权限的令牌。）",
+  "Listed receivers: {names}. Empty: shown on this page only": "可用的接收方：{names}。留空则仅在本页显示",
   "This token cannot make this change. Enter an admin token:": "此令牌无权修改。需要管理员的令牌：",
   "Enter an admin token. It is forgotten when you close the page.":
     "修改需要管理员的令牌。关闭页面后不会保留。",

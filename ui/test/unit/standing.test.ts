@@ -89,3 +89,17 @@ test("standing: a change names the version that it replaces", async (t) => {
   assert.deepEqual(sent, [["7.A", null], [null, "*"], ["7.A", null]]);
   assert.deepEqual(results.map((r) => r.kind === "conflict" && r.other?.version), ["8.B", "8.B", "8.B"]);
 });
+
+test("a question with several topics shows the lines of any of them", () => {
+  const conditions = (question: string) => searchOf(question).conditions.map((c) => c.text);
+  assert.deepEqual(conditions("topic=cart&topic=shop&where=a%3Db"), ["topic~^(cart|shop)$", "a=b"]);
+  assert.deepEqual(conditions("topic=shop"), ["topic=shop"]);
+});
+
+test("a refusal of a team's alert is shown, instead of asking for a token", async (t) => {
+  const headers = { "Content-Type": "application/problem+json", "X-Oklog-Refusal": "alert_of_other_topics" };
+  const answer = (url: string) =>
+    url.endsWith("login") ? new Response('{"needs_token":true}') : new Response("{}", { status: 403, headers });
+  t.mock.method(globalThis, "fetch", (url: string) => Promise.resolve(answer(url)));
+  assert.equal((await writeDocument({ kind: "alert", name: "a", document: {} }, "", "")).kind, "refused");
+});

@@ -122,7 +122,7 @@ function StandingActions({ seen }: { seen: DocumentVersion }): JSX.Element {
           <Button onClick={() => setRemoving(true)}>{t("Remove …")}</Button>
         </>
       )}
-      <Refusal written={written} />
+      <Refusal written={written} of={seen.kind} />
       {written?.kind === "token" && <button type="submit">{t("Continue")}</button>}
       {written?.kind === "conflict" && (
         <ErrorText>

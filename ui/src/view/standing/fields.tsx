@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { moment } from "../../search/clock.ts";
 import type { Typed } from "../../standing/typed.ts";
 import { fields as fieldsOfLines } from "../../state/fields.ts";
+import { useReceivers } from "../../state/loaded_panels.ts";
 import { t, text } from "../../words/words.ts";
 import { namePattern, Select, TextArea, TextInput } from "../controls.tsx";
 
@@ -35,6 +36,7 @@ export function NameField({ bind }: Fields): JSX.Element {
 
 export function Threshold({ bind }: Fields): JSX.Element {
   const counts = bind("than").value !== "new";
+  const names = useReceivers().join(", ");
   return (
     <>
       <label for={counts ? "standing-lines" : "standing-unseen"}>{t("When there are")}</label>
@@ -46,7 +48,11 @@ export function Threshold({ bind }: Fields): JSX.Element {
       <label for="standing-notify">{t("Notify")}</label>
       <TextArea
         id="standing-notify"
-        placeholder={t("Webhook (https://…) or alertmanager://HOST. Empty: shown on this page only")}
+        placeholder={
+          names
+            ? t("Listed receivers: {names}. Empty: shown on this page only", { names })
+            : t("Webhook (https://…) or alertmanager://HOST. Empty: shown on this page only")
+        }
         {...bind("notify")}
       />
       <OtherSettings bind={bind} />

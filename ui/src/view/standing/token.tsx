@@ -9,18 +9,18 @@ import type { DocumentKind } from "../../node/standing.ts";
 import { asksToken, typedToken } from "../../state/changes.ts";
 import { t } from "../../words/words.ts";
 
-export function Refusal({ written }: { written?: SaveResult<DocumentKind> }): JSX.Element {
+export function Refusal({ written, of }: { written?: SaveResult<DocumentKind>; of?: DocumentKind }): JSX.Element {
   return (
     <div class="refusal" role="alert">
       {written?.kind === "refused" && (
         <p class="error">{written.why ? said(written.why) : t("Cannot connect to the node. Check that it is running.")}</p>
       )}
-      {written?.kind === "token" && asksToken.value && <AdminToken again={written.shown} />}
+      {written?.kind === "token" && asksToken.value && <AdminToken again={written.shown} forAlert={of === "alert"} />}
     </div>
   );
 }
 
-function AdminToken({ again }: { again: boolean }): JSX.Element {
+function AdminToken({ again, forAlert }: { again: boolean; forAlert: boolean }): JSX.Element {
   const field = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
     field.current!.value = "";
@@ -32,6 +32,7 @@ function AdminToken({ again }: { again: boolean }): JSX.Element {
         {again
           ? t("This token cannot make this change. Enter an admin token:")
           : t("Enter an admin token. It is forgotten when you close the page.")}
+        {forAlert && ` ${t("(A token with the right “alert” works too.)")}`}
       </label>
       <input
         id="admin"
