@@ -23,6 +23,8 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog alert add unusual -where level=error -new 7d -notify https://hook/...
   oklog alert list
   oklog alert test oom                     send a test notification
+  oklog alert allow chat -topic shop -notify https://hook/...
+  oklog alert receivers                    whom the right `alert` may name in -notify
 )"},
     {"forward",
      R"(  journalctl -fo with-unit | oklog forward localhost:7652

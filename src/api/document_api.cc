@@ -73,29 +73,49 @@ env::awaitable<result<>> send_document(responder& out, unsigned status, const or
   return out.send_json(status, json_text(j) + "\n", http::json_headers::utf8_no_store);
 }
 
-// Other kinds than saved searches and boards are shown only to clients that have all topics. A
-// deletion is as visible as the version that it deleted.
-bool is_shown(const request& r, const document::shelf& all, const title& of, const edition& e) {
-  if (r.who->topics.every()) return true;
-  if (!e.deleted) return may_see_saved(r.who->topics, e.text);
-  return std::ranges::any_of(all.history(of), [&](const edition& old) {
-    return old.at == e.before && may_see_saved(r.who->topics, old.text);
-  });
+// Other kinds than saved searches and boards are shown only to clients that have all topics.
+document_view view_of_saved(const access::principal& who, std::string_view kind) {
+  if (!document::is_saved_kind(kind)) return nullptr;
+  return [topics = who.topics](std::string_view text) {
+    return may_see_saved(topics, text) ? std::optional<std::string>(text) : std::nullopt;
+  };
 }
 
-ordered_json current_json(const request& r, const std::string& name, const edition& e) {
-  ordered_json j = edition_json(name, e);
-  if (!e.deleted && !may_change_saved(r.who->topics, e.text)) j["read_only"] = true;
+document_view view_of_client(const request& r, const document_viewer& viewer,
+                             const std::optional<title>& of) {
+  if (!r.who->topics.every()) return of ? viewer(*r.who, of->kind) : nullptr;
+  return [](std::string_view text) { return std::optional<std::string>(text); };
+}
+
+// Nothing if it is hidden. A deletion is as visible as the version that it deleted.
+std::optional<edition> as_shown(const document_view& view, const document::shelf& all,
+                                const title& of, edition e) {
+  if (e.deleted) {
+    const std::vector<edition> history = all.history(of);
+    const auto old = std::ranges::find(history, e.before, &edition::at);
+    return view(old != history.end() ? old->text : "") ? std::optional(e) : std::nullopt;
+  }
+  std::optional<std::string> text = view(e.text);
+  if (!text) return std::nullopt;
+  e.text = std::move(*text);
+  return e;
+}
+
+ordered_json current_json(const request& r, const title& of, const edition& e) {
+  ordered_json j = edition_json(of.name, e);
+  const bool saved = !e.deleted && document::is_saved_kind(of.kind);
+  if (saved && !may_change_saved(r.who->topics, e.text)) j["read_only"] = true;
   return j;
 }
 
-ordered_json history_of(const request& r, const document::shelf& all, const title& of) {
+ordered_json history_of(const document_view& view, const document::shelf& all, const title& of) {
   const std::vector<edition> history = all.history(of);
   const std::vector<version> overruled = document::overruled(history);
   ordered_json versions = ordered_json::array();
   for (const edition& e : history) {
-    if (!is_shown(r, all, of, e)) continue;
-    ordered_json one = edition_json(of.name, e);
+    const std::optional<edition> shown = as_shown(view, all, of, e);
+    if (!shown) continue;
+    ordered_json one = edition_json(of.name, *shown);
     one.erase("name");
     const bool lost = std::find(overruled.begin(), overruled.end(), e.at) != overruled.end();
     if (lost) one["overruled"] = true;
@@ -104,38 +124,43 @@ ordered_json history_of(const request& r, const document::shelf& all, const titl
   return {{"name", of.name}, {"versions", std::move(versions)}};
 }
 
-ordered_json documents_of_kind(const request& r, const document::shelf& all, const title& of) {
+ordered_json documents_of_kind(const request& r, const document_view& view,
+                               const document::shelf& all, const title& of) {
   ordered_json list = ordered_json::array();
   for (const auto& [name, is] : all.all(of.kind)) {
-    if (is_shown(r, all, {of.kind, name}, *is)) list.push_back(current_json(r, name, *is));
+    const title one{of.kind, name};
+    if (const auto shown = as_shown(view, all, one, *is))
+      list.push_back(current_json(r, one, *shown));
   }
   return {{"documents", std::move(list)}};
 }
 
-// The newest version, which may be a deletion. Null if there is none, or if it is hidden.
-const edition* newest_shown(const request& r, const document::shelf& all, const title& of) {
+// The newest version, which may be a deletion. Nothing if there is none, or if it is hidden.
+std::optional<edition> newest_shown(const document_view& view, const document::shelf& all,
+                                    const title& of) {
   const edition* const is = all.newest(of);
-  return is != nullptr && is_shown(r, all, of, *is) ? is : nullptr;
+  return is != nullptr && view ? as_shown(view, all, of, *is) : std::nullopt;
 }
 
-env::awaitable<result<>> handle_read_document(const document_service& service, const request& r,
+env::awaitable<result<>> handle_read_document(const document_service& service,
+                                              const document_viewer& viewer, const request& r,
                                               responder& out) {
   const auto of = title_of(service, r);
-  if (!r.who->topics.every() && !(of && document::is_saved_kind(of->kind))) {
-    co_return co_await out.send_error(403, needs_all_topics);
-  }
-  if (of && of->name.empty()) {
-    const ordered_json answer = documents_of_kind(r, service.shelf(), *of);
+  const document_view view = view_of_client(r, viewer, of);
+  if (!view) co_return co_await out.send_error(403, needs_all_topics);
+  if (!of) co_return fail(errc::not_found, "there is no such document");
+  if (of->name.empty()) {
+    const ordered_json answer = documents_of_kind(r, view, service.shelf(), *of);
     co_return co_await send_document(out, 200, answer);
   }
-  const edition* const is = of ? newest_shown(r, service.shelf(), *of) : nullptr;
-  if (is != nullptr && r.param("history").value_or("") == "1") {
-    const ordered_json answer = history_of(r, service.shelf(), *of);
+  const std::optional<edition> is = newest_shown(view, service.shelf(), *of);
+  if (is && r.param("history").value_or("") == "1") {
+    const ordered_json answer = history_of(view, service.shelf(), *of);
     co_return co_await send_document(out, 200, answer);
   }
-  if (is == nullptr || is->deleted) co_return fail(errc::not_found, "there is no such document");
+  if (!is || is->deleted) co_return fail(errc::not_found, "there is no such document");
   out.set("ETag", "\"" + format(is->at) + "\"");
-  const ordered_json answer = current_json(r, of->name, *is);
+  const ordered_json answer = current_json(r, *of, *is);
   co_return co_await send_document(out, 200, answer);
 }
 
@@ -191,7 +216,8 @@ env::awaitable<result<>> send_coded_refusal(const request& r, responder& out,
   co_return co_await out.send(coded.status, body);
 }
 
-env::awaitable<result<>> handle_write_document(document_service& service, const request& r,
+env::awaitable<result<>> handle_write_document(document_service& service,
+                                               const document_viewer& viewer, const request& r,
                                                responder& out) {
   const auto of = title_of(service, r);
   if (!of || of->name.empty()) {
@@ -208,9 +234,9 @@ env::awaitable<result<>> handle_write_document(document_service& service, const 
     const ordered_json answer = edition_json(of->name, *done);
     co_return co_await send_document(out, 200, answer);
   }
-  const edition* const now = newest_shown(r, service.shelf(), *of);
-  if (done.error().code == errc::conflict && now != nullptr) {
-    const ordered_json answer = current_json(r, of->name, *now);
+  const auto now = newest_shown(view_of_client(r, viewer, of), service.shelf(), *of);
+  if (done.error().code == errc::conflict && now) {
+    const ordered_json answer = current_json(r, *of, *now);
     co_return co_await send_document(out, 409, answer);
   }
   if (const auto coded = document::identify_refusal(done.error())) {
@@ -278,13 +304,19 @@ result<named_edition> read_one(const std::string& body, const std::string& name)
 
 }  // namespace
 
-void add_document_routes(http::router& routes, document_service& service) {
+void add_document_routes(http::router& routes, std::string_view path, document_service& service,
+                         const document_viewer& viewer) {
   using http::method;
+  add_route(routes, method::get, path, handle_read_document, std::ref(service), viewer);
+  if (!path.ends_with('*')) return;
+  // Above the limit, so that a document that is too long gets the precise reason.
+  add_route(routes, method::put, path, handle_write_document, std::ref(service), viewer)
+      .body_bytes_max = 2 * document::text_bytes_max;
+}
+
+void add_document_routes(http::router& routes, document_service& service) {
   for (const char* path : {"/documents/*", "/documents/search/*", "/documents/board/*"}) {
-    add_route(routes, method::get, path, handle_read_document, std::ref(service));
-    // Above the limit, so that a document that is too long gets the precise reason.
-    add_route(routes, method::put, path, handle_write_document, std::ref(service)).body_bytes_max =
-        2 * document::text_bytes_max;
+    add_document_routes(routes, path, service, view_of_saved);
   }
 }
 

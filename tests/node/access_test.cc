@@ -83,13 +83,17 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/documents/search/", scope::save},
     {"/documents/board/", scope::read},
     {"/documents/board/", scope::save},
+    {"/documents/alert", scope::read},
+    {"/documents/alert/", scope::read},
+    {"/documents/alert/", scope::alert},
+    {"/documents/receiver", scope::read},
     {"/documents/_reach", scope::read},
     {"/documents/_exchange", scope::internal},
     {"/standing", scope::read},
     {"/standing/_own", scope::internal},
     {"/standing/_end", scope::internal},
     {"/standing/_notes", scope::internal},
-    {"/standing/alert/_test", scope::admin},
+    {"/standing/alert/_test", scope::alert},
     {"/standing/_notes/read", scope::internal},
     {"/store/records", scope::read},
     {"/store/records/follow", scope::read},
@@ -220,7 +224,7 @@ TEST_CASE("access: every route lets in whom its scope names, by each kind of pro
 
     http::request by_node = d.request(to, {});
     by_node.headers = {{"Oklog-Proof", d.proof(by_node, 1)}};
-    CHECK(d.status(by_node, to) == (s == scope::admin ? 401 : 0));
+    CHECK(d.status(by_node, to) == (s == scope::admin || s == scope::alert ? 401 : 0));
     CHECK(d.status(by_node, to) == refused);  // the same proof once more
     http::request by_stranger = d.request(to, {});
     by_stranger.headers = {{"Oklog-Proof", d.proof(by_stranger, 2)}};

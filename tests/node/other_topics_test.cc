@@ -13,13 +13,13 @@ namespace {
 
 // It is in the other topic's name, lines, fields and documents, and in the bucket's address.
 constexpr std::string_view secret_mark = "zzmark";
-constexpr std::uint8_t full_admin = 1, web_reader = 2, web_writer = 3;
+constexpr std::uint8_t full_admin = 1, web_reader = 2, web_writer = 3, web_team = 4;
 
 struct marked_cluster : bucket_cluster {
   marked_cluster() : bucket_cluster(2) {
-    const std::string rights = by_token("ops admin *", full_admin) +
-                               by_token("ana read web", web_reader) +
-                               by_token("agents write web", web_writer) + open_line;
+    const std::string rights =
+        by_token("ops admin *", full_admin) + by_token("ana read web", web_reader) +
+        by_token("team alert web", web_team) + by_token("agents write web", web_writer) + open_line;
     for (std::size_t i = 0; i < config.size(); ++i) {
       config[i].access.file = "access";
       config[i].st.bucket.client.where.prefix = secret_mark;
@@ -34,6 +34,10 @@ struct marked_cluster : bucket_cluster {
          R"({"title":"zzmark","panels":[{"kind":"list","query":"?topic=zzmark"}]})");
     make("PUT /documents/alert/zzmark",
          R"({"question":"topic=zzmark","over":"1m","more_than":0,"notify":[]})");
+    make("PUT /documents/alert/one", R"({"question":"topic=web&topic=zzmark","more_than":0})");
+    make("PUT /documents/receiver/zzmark", R"({"notify":["http://client/"],"topics":["zzmark"]})");
+    make("PUT /documents/receiver/one",
+         R"({"notify":["http://client/"],"topics":["web","zzmark"]})");
     make("PUT /documents/input/zzmark",
          R"({"path":["/var/log/zzmark.log"],"topic":"zzmark","tags":["web"]})");
     make("POST /agents/zzmark", report_of("zzmark"));
@@ -69,6 +73,7 @@ std::vector<std::string> paths_of(std::string_view route) {
       {"/documents/*", {"alert", "transfer", "input", "agent", "keep", "search", "board"}},
       {"/documents/search/*", {"by-topic", "by-label"}},
       {"/documents/board/*", {"one"}},
+      {"/documents/alert/*", {"one"}},
       {"/agents/*", {"web1"}},
       {"/store/lists/*", {std::string(64, '0')}}};
   if (!route.ends_with("*")) return {std::string(route)};
@@ -175,6 +180,7 @@ TEST_CASE("access: a token for one topic learns nothing of another on any route"
       const route_findings found = probe_route(c, route, writes ? web_writer : web_reader);
       CHECK(found.revealed.empty());
       if (!found.revealed.empty()) WARN(found.revealed);
+      if (!writes) CHECK(probe_route(c, route, web_team).revealed.empty());
       // If this fails for a new route, teach questions_for() what it needs.
       const bool needs_list = route.path == "/store/sightings" || route.path == "/store/lists/*";
       if (route.needs == http::scope::read && !needs_list) CHECK(found.understood);
@@ -202,6 +208,9 @@ TEST_CASE("access: a token for one topic learns nothing of another on any route"
                                       "/documents/*",
                                       "/documents/search/*",
                                       "/documents/board/*",
+                                      "/documents/alert",
+                                      "/documents/alert/*",
+                                      "/documents/receiver",
                                       "/documents/_reach",
                                       "/standing",
                                       "/agents",

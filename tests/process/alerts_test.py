@@ -146,7 +146,8 @@ class Alerts(AlertCase):
                 (("-q", "x"), "-more-than: say how many lines are too many"),
                 (("-q", "x", "-more-than", "1", "-fewer-than", "1"), "not both"),
                 (("-q", "x", "-more-than", "1", "-over", "soon"), "-over: "),
-                (("-q", "x", "-more-than", "1", "-notify", "me"), "-notify: me cannot receive alerts"),
+                (("-q", "x", "-more-than", "1", "-notify", "me"), "me cannot receive alerts"),
+                (("-q", "x", "-more-than", "1", "-notify", "ftp://me"), "-notify: ftp://me cannot receive alerts"),
                 (("-q", "x", "-more-than", "1", "-notify", "ops@example.com"), "oklog does not send mail"),
                 (("-q", "x", "-more-than", "1", "-expect", "a"), "-expect: "),
                 (("-q", "(", "-regex", "-more-than", "1"), "-q: ")):

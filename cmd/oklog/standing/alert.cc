@@ -14,6 +14,7 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/list_flags.h"
 #include "cmd/oklog/printer.h"
+#include "cmd/oklog/standing/receivers.h"
 #include "cmd/oklog/standing/standing_flags.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
@@ -187,11 +188,38 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   // Validate it as a node will.
   auto read = standing::parse_alert(standing::to_json(rule));
   if (!read) return say_wrong_rule(f, read.error().what);
+  std::erase_if(rule.notify, document::valid_name);  // receivers, which only the node knows
   const auto told = output::check_notifiers(rule.notify, rule.settings, rule.body_template);
   if (!told)
     return f.wrong(told.error().what.starts_with("template") ? "template" : "notify",
                    told.error().what);
   return std::move(*read);
+}
+
+// Builds a receiver from the flags. On a mistake, prints it and returns the exit code.
+std::optional<int> read_receiver(const flags& f, const alert_options& o, standing::receiver& to) {
+  for (const char* name :
+       {"q", "and", "not", "regex", "i", "invert", "where", "search", "list", "over", "more-than",
+        "fewer-than", "new", "by", "for", "delay", "expect", "template"}) {
+    if (f.typed(name)) return f.wrong(name, "a receiver has only -notify, -set and -topic");
+  }
+  if (auto code = check_settings(f, o.asked.set)) return code;
+  to.notify = o.notify;
+  to.settings = settings_of(o.asked);
+  if (!o.asked.pattern.topics.empty()) to.topics = access::topic_limit(o.asked.pattern.topics);
+  const auto read = standing::parse_receiver(standing::to_json(to));
+  if (!read) return say_wrong_rule(f, read.error().what);
+  return std::nullopt;
+}
+
+// The topics that the node has written into a team's question; empty if it has changed nothing.
+std::string topics_added(const std::string& sent, const std::string& saved) {
+  const auto q = api::parse_question(saved);
+  if (!q || saved == sent) return "";
+  std::string text;
+  for (const std::string& topic : q->topics)
+    text.append(text.empty() ? "; topics: " : ", ") += topic;
+  return text;
 }
 
 // Saves the rule, prints a summary, and warns if the condition is already true.
@@ -220,7 +248,10 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
     co_return say_alert(written.error().what, refused ? exit_usage : exit_error);
   }
   const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
-  (void)write_out(name + ": " + rule.condition() + by_field + "; " + whom_of(rule) + "\n");
+  const std::string saved = text_in(parse_json(written->is.text), "question");
+  const std::string topics = topics_added(rule.question, saved);
+  rule.question = saved;
+  (void)write_out(name + ": " + rule.condition() + by_field + topics + "; " + whom_of(rule) + "\n");
   if (rule.of_shapes()) {
     co_return say_alert(
         "it first learns the stored patterns, and begins once there is a day of lines", exit_done);
@@ -234,7 +265,8 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
 
 constexpr const char* what_to_do =
     "say what to do: add, list, show, test, pause, resume or remove, and the alert's name, as in\n"
-    "oklog alert add oom -q OutOfMemory -over 5m -more-than 3 -notify https://...";
+    "oklog alert add oom -q OutOfMemory -over 5m -more-than 3 -notify https://...\n"
+    "allow, disallow and receivers are about whom the alerts of teams may notify";
 
 int say_why(const error& e) {
   if (e.code == errc::not_found) return say_alert("there is no such alert", exit_failed);
@@ -394,6 +426,9 @@ env::awaitable<int> remove_alert(http::client by, std::string node, std::string 
 }
 
 env::awaitable<int> act(http::client by, std::string node, std::string what, std::string name) {
+  if (what == "list") co_return co_await list_alerts(by, node);
+  if (what == "receivers") co_return co_await list_receivers(by, node);
+  if (what == "disallow") co_return co_await disallow_receiver(by, node, name);
   if (what == "show") co_return co_await show_alert(by, node, name);
   if (what == "test") co_return co_await test_alert(by, node, name);
   if (what == "remove") co_return co_await remove_alert(by, node, name);
@@ -422,24 +457,25 @@ void declare(flags& f, alert_options& o) {
       "expect", o.expect,
       "with -fewer-than and -by: a value that must appear, even if it was never seen (repeatable)");
   f.add("notify", o.notify,
-        "where to send notifications: https://... (a webhook, such as a chat's) or\n"
-        "alertmanager://HOST:9093 (repeatable)");
+        "where to send notifications: https://... (a webhook, such as a chat's),\n"
+        "alertmanager://HOST:9093, or the name of a receiver (repeatable)");
   f.add("template", o.body_template, "file with the body for the webhook; {{names}} are replaced");
-  f.add("replace", o.replace, "replace the alert with this name, if it exists");
+  f.add("replace", o.replace, "replace the alert or receiver with this name, if it exists");
   f.add_positional(o.words);
 }
 
 std::optional<int> check_words(const alert_options& o) {
-  static constexpr std::string_view known[] = {"add",   "list",   "show",  "test",
-                                               "pause", "resume", "remove"};
+  static constexpr std::string_view known[] = {
+      "add", "list", "show", "test", "pause", "resume", "remove", "allow", "disallow", "receivers"};
   if (o.words.empty()) return say_alert(what_to_do, exit_usage);
   const std::string& what = o.words.front();
   if (std::find(std::begin(known), std::end(known), what) == std::end(known)) {
     return say_alert("there is no \"" + excerpt(what) + "\": " + what_to_do, exit_usage);
   }
-  if (what == "list" && o.words.size() == 1) return std::nullopt;
+  if ((what == "list" || what == "receivers") && o.words.size() == 1) return std::nullopt;
+  const std::string thing = what.ends_with("allow") ? "receiver" : "alert";
   if (o.words.size() != 2) {
-    return say_alert(o.words.size() < 2 ? "name the alert: oklog alert " + what + " NAME"
+    return say_alert(o.words.size() < 2 ? "name the " + thing + ": oklog alert " + what + " NAME"
                                         : "unexpected argument \"" + excerpt(o.words[2]) +
                                               "\"; words to look for are given by -q",
                      exit_usage);
@@ -458,7 +494,7 @@ int run_alert(const std::vector<std::string>& args) {
       "Notifies you when there are too many matching lines, too few, or new kinds of them. Rules "
       "are\nstored in the cluster, and one node evaluates each. Exit code: 0 done, 1 refused, 2 "
       "error, 3\nsome nodes did not answer.",
-      "add|list|show|test|pause|resume|remove [NAME] [flags]");
+      "add|list|show|test|pause|resume|remove|allow|disallow|receivers [NAME] [flags]");
   declare(f, o);
   if (auto code = f.parse(args)) return *code;
   if (auto code = check_words(o)) return *code;
@@ -472,12 +508,16 @@ int run_alert(const std::vector<std::string>& args) {
     if (const int* code = std::get_if<int>(&read)) return *code;
     rule = std::move(std::get<standing::alert_rule>(read));
   }
+  standing::receiver to;
+  if (what == "allow") {
+    if (auto code = read_receiver(f, o, to)) return *code;
+  }
   command_caller self(world.env(), o.who);
   if (auto code = self.begin(f, *base)) return *code;
   const http::client by(self.env());
   auto work = rule ? add_alert(by, *base, o.words[1], std::move(*rule), o.entries, o.replace)
-              : what == "list" ? list_alerts(by, *base)
-                               : act(by, *base, what, o.words[1]);
+              : what == "allow" ? allow_receiver(by, *base, o.words[1], to, o.replace)
+                                : act(by, *base, what, o.words.back());
   return world.run(std::move(work), [](int signal) { end_by(signal); });
 }
 

@@ -17,10 +17,12 @@
 //
 // Reading needs access to all topics; changing needs the admin role. Saved searches and boards are
 // the exception (saved_documents.h): hidden ones are left out or answer 404, and one that the
-// client may not change has "read_only":true. For the exchange between nodes see
-// document_exchange_api.h.
+// client may not change has "read_only":true. A feature may give its kinds routes with other
+// rights. For the exchange between nodes see document_exchange_api.h.
 #pragma once
 
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,6 +48,15 @@ class document_service {
 
 // `service` outlives the router.
 void add_document_routes(http::router& routes, document_service& service);
+
+// The text of a document as one client sees it; nothing if it is hidden.
+using document_view = std::function<std::optional<std::string>(std::string_view text)>;
+// For a client that has only some topics. Null if it may not read this kind.
+using document_viewer =
+    std::function<document_view(const access::principal& who, std::string_view kind)>;
+// The routes of one path: it is read and, if it ends with "*", written.
+void add_document_routes(http::router& routes, std::string_view path, document_service& service,
+                         const document_viewer& viewer);
 
 struct named_edition {
   std::string name;

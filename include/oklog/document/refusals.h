@@ -68,10 +68,31 @@ inline constexpr refusal_template saved_needs_upgrade{
     "upgraded",
     503};
 
+// Of the alerts of teams.
+inline constexpr refusal_template alert_of_other_topics{
+    "alert_of_other_topics", "this alert is about topics for which you do not have the right alert",
+    403};
+inline constexpr refusal_template alert_needs_admin{
+    "alert_needs_admin", "only an admin may use {what} in an alert", 403};
+inline constexpr refusal_template receiver_not_listed{
+    "receiver_not_listed",
+    "the receiver {address} is not listed for every topic of this alert (listed: {listed}): an "
+    "admin adds one with oklog alert allow"};
+inline constexpr refusal_template team_alert_too_long{
+    "team_alert_too_long", "a team's alert may have {max} bytes, including its template"};
+inline constexpr refusal_template topic_alerts_full{
+    "topic_alerts_full", "the topic {topic} has {max} alerts, which is the limit: remove one first",
+    507};
+inline constexpr refusal_template team_alerts_full{
+    "team_alerts_full",
+    "the remaining room for alerts is kept for admins: remove an alert, and reuse its name", 507};
+
 inline constexpr std::array refusal_templates{
-    invalid_tag,         invalid_host,      share_cannot_grow,   invalid_title, query_too_long,
-    too_many_panels,     topic_not_allowed, saved_read_only,     name_taken,    saved_limit,
-    saved_needs_upgrade, new_needs_upgrade, search_needs_upgrade};
+    invalid_tag,          invalid_host,          share_cannot_grow,   invalid_title,
+    query_too_long,       too_many_panels,       topic_not_allowed,   saved_read_only,
+    name_taken,           saved_limit,           saved_needs_upgrade, new_needs_upgrade,
+    search_needs_upgrade, alert_of_other_topics, alert_needs_admin,   receiver_not_listed,
+    team_alert_too_long,  topic_alerts_full,     team_alerts_full};
 
 struct coded_refusal {
   std::string_view code;

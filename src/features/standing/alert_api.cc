@@ -4,6 +4,7 @@
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/document/document.h"
+#include "oklog/document/refusals.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -23,8 +24,12 @@ constexpr json_struct alert_tests_json([](auto& f, auto& all) { f("told", all, a
 env::awaitable<result<>> handle_alert_test(const may_test_alert& may, const test_alert& test,
                                            const http::request& r, http::responder& out) {
   const auto allowed = may(r);
-  if (!allowed) co_return bad_request(allowed.error().what);
-  const auto sent = co_await test(r.body);
+  if (!allowed) {
+    const auto coded = document::identify_refusal(allowed.error());
+    if (!coded) co_return bad_request(allowed.error().what);
+    co_return co_await out.send_error(coded->status, allowed.error().what);
+  }
+  const auto sent = co_await test(*allowed);
   if (!sent) co_return bad_request(sent.error().what);
   std::string text = json_text(alert_tests_json.write(*sent)) + "\n";
   co_return co_await out.send_json(200, std::move(text), http::json_headers::utf8);

@@ -22,8 +22,8 @@ struct alert_test {
 // `test` lives as long as the router. Its error: invalid.
 using test_alert =
     std::function<env::awaitable<result<std::vector<alert_test>>>(std::string document)>;
-// Whether the sender of `by` may use the alert in its body. Error: invalid.
-using may_test_alert = std::function<result<>(const http::request& by)>;
+// The alert in the body of `by`, completed, if its sender may use it. Error: invalid.
+using may_test_alert = std::function<result<std::string>(const http::request& by)>;
 void add_alert_route(http::router& routes, may_test_alert may, test_alert test);
 
 // Errors: invalid (with the node's reason), not_found (an older version), unavailable, timeout.

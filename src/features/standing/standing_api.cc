@@ -2,6 +2,7 @@
 
 #include "api/guest_query.h"
 #include "api/json_codecs.h"
+#include "features/standing/team_alerts.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/terminal.h"
@@ -69,10 +70,13 @@ result<std::vector<title>> parse_titles(std::string_view text) {
   return all;
 }
 
-env::awaitable<result<>> handle_standing(standing_service& service, const request& r,
+env::awaitable<result<>> handle_standing(standing_service& service,
+                                         const document_service& documents, const request& r,
                                          responder& out) {
-  if (!r.who->topics.every()) co_return co_await out.send_error(403, needs_all_topics);
-  const standing_report all = co_await service.report();
+  const access::topic_limit team = standing::topics_of_visible_alerts(*r.who);
+  if (team.none()) co_return co_await out.send_error(403, needs_all_topics);
+  standing_report all = co_await service.report();
+  if (!team.every()) standing::keep_alerts_of(team, documents.shelf(), all);
   co_return co_await out.send_json(200, to_json(all), http::json_headers::utf8_no_store);
 }
 
@@ -110,9 +114,11 @@ result<standing_report> parse_standing(std::string_view text) {
   return r;
 }
 
-void add_standing_routes(http::router& routes, standing_service& service) {
+void add_standing_routes(http::router& routes, standing_service& service,
+                         const document_service& documents) {
   using http::method;
-  add_route(routes, method::get, "/standing", handle_standing, std::ref(service));
+  add_route(routes, method::get, "/standing", handle_standing, std::ref(service),
+            std::cref(documents));
   add_route(routes, method::get, "/standing/_own", handle_own_standing, std::ref(service));
   add_route(routes, method::post, "/standing/_end", handle_hand_over, std::ref(service))
       .body_bytes_max = titles_bytes_max;

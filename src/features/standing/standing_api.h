@@ -19,7 +19,7 @@
 // any, with "begins":RFC 3339 once there is a first line. What it has reported in the last hour is
 // one entry of "alerts": "count" is the number of shapes, and "shapes" has the latest 20.
 //
-// It needs access to all topics. Between nodes:
+// It needs access to all topics; the right `alert` shows the alerts within its own. Between nodes:
 //
 //   GET /standing/_own               the same, only for what the receiver runs
 //   POST /standing/_end?for=ULID     {"duties":[{"kind":...,"name":...} ...]}: the node `for` takes
@@ -32,6 +32,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/api/document_api.h"
 #include "oklog/base/time.h"
 #include "oklog/document/document.h"
 #include "oklog/http/client.h"
@@ -89,8 +90,9 @@ class standing_service {
       ulid taker, std::vector<document::title> which) = 0;
 };
 
-// `service` outlives the router.
-void add_standing_routes(http::router& routes, standing_service& service);
+// Both outlive the router.
+void add_standing_routes(http::router& routes, standing_service& service,
+                         const document_service& documents);
 
 // For commands. `node` is the base URL. Errors: not_found (an older version), invalid (with the
 // node's reason), unavailable, timeout, corruption.

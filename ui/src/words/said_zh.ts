@@ -164,6 +164,12 @@ export const refusalsZh: Record<string, string> = {
   topic_not_allowed: "其中包含您无权读取的主题 {topic}",
   saved_read_only: "它搜索所有主题，而您只能读取部分主题：请另存一份副本",
   name_taken: "该名称已被您无权查看的内容占用，请换一个",
+  alert_of_other_topics: "此告警涉及的主题不在您的 alert 权限范围内",
+  alert_needs_admin: "只有管理员可以在告警中使用 {what}",
+  receiver_not_listed: "接收方 {address} 未获准用于此告警的全部主题（可用：{listed}）：管理员可用 oklog alert allow 添加",
+  team_alert_too_long: "团队的告警（含模板）最多 {max} 字节",
+  topic_alerts_full: "主题 {topic} 的告警已达上限 {max} 条：请先删除一条",
+  team_alerts_full: "剩余的告警名额留给管理员：请先删除一条告警，并沿用其名称",
   saved_limit: "保存的搜索和看板最多 1,000 个、共 4 MiB，名称（含已删除的）最多 10,000 个：请先删除一个，必要时沿用其名称",
   saved_needs_upgrade: "历史版本已满：所有节点升级后才能再修改搜索和看板",
 };

@@ -28,7 +28,8 @@ result<> check_nodes_combine(std::string_view text, const new_formats& formats) 
 standing_feature::standing_feature(const node_core& core)
     : core_(core),
       scheduler_(core.env, core.members, core.documents, core.registry),
-      round_(core.env, core.members, core.documents, scheduler_) {
+      round_(core.env, core.members, core.documents, scheduler_),
+      alerts_(core.env.loop, core.documents, core.queries.slots.limits().rules) {
   add_document_kinds();
   if (core.store != nullptr) make_journals();
 }
@@ -82,12 +83,11 @@ void standing_feature::start(env::task_group& tasks) {
 }
 
 void standing_feature::add_routes(http::router& routes) {
-  api::add_standing_routes(routes, round_);
+  api::add_standing_routes(routes, round_, core_.documents);
+  alerts_.add_routes(routes);
   if (core_.store == nullptr) return;
   api::add_journal_routes(routes, *journals_);
-  const auto may_test = [this](const http::request& by) {
-    return core_.documents.may_reach_machine(by, {"alert", ""}, by.body);
-  };
+  const auto may_test = [this](const http::request& by) { return alerts_.rule_to_test(by); };
   api::add_alert_route(routes, may_test, alert_tester(core_.env, setup_of_alerts()));
 }
 

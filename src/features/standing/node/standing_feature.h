@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "features/standing/node/alert_documents.h"
 #include "features/standing/node/alert_job.h"
 #include "features/standing/node/job_scrubber.h"
 #include "features/standing/node/standing_round.h"
@@ -36,6 +37,7 @@ class standing_feature final : public feature {
   std::unique_ptr<job_scrubber> scrubber_;
   job_scheduler scheduler_;
   standing_round round_;
+  alert_documents alerts_;
 };
 
 }  // namespace oklog::node

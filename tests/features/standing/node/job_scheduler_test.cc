@@ -111,7 +111,7 @@ job_nodes::part::part(sim::host& at, std::size_t number, numbers_given& numbers,
   if (knows > 0) {
     api::add_document_routes(routes, documents);
     api::add_document_exchange_routes(routes, documents);
-    api::add_standing_routes(routes, standing);
+    api::add_standing_routes(routes, standing, documents);
   }
   api = env.net.listen({"0.0.0.0", 7650}).value();
   server = std::make_unique<http::server>(env, *api, routes, limits, http_metrics);

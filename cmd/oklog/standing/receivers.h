@@ -1,0 +1,17 @@
+// oklog alert allow, disallow and receivers: where the alerts of teams may send their messages.
+// Each prints its result, and returns the exit code. `node` is the base URL.
+#pragma once
+
+#include <string>
+
+#include "features/standing/receiver.h"
+#include "oklog/http/client.h"
+
+namespace oklog::cmd {
+
+env::awaitable<int> allow_receiver(http::client by, std::string node, std::string name,
+                                   standing::receiver to, bool replace);
+env::awaitable<int> disallow_receiver(http::client by, std::string node, std::string name);
+env::awaitable<int> list_receivers(http::client by, std::string node);
+
+}  // namespace oklog::cmd

@@ -1,0 +1,116 @@
+#include "features/standing/receiver.h"
+
+#include <algorithm>
+
+#include "features/standing/rule_reader.h"
+#include "oklog/document/refusals.h"
+#include "oklog/record/topic.h"
+
+namespace oklog::standing {
+namespace {
+
+constexpr std::size_t receiver_topics_max = 1000;
+
+// The name of a setting that is neither a label nor the receiver's own. Null if there is none.
+const std::string* setting_beyond(const alert_rule& rule, const receiver& to) {
+  for (const auto& [name, value] : rule.settings) {
+    const auto own = to.settings.find(name);
+    if (own == to.settings.end() ? !name.starts_with("label.") : own->second != value) return &name;
+  }
+  return nullptr;
+}
+
+result<> check_listed_settings(const alert_rule& rule, const receiver& to) {
+  const std::string* const name = setting_beyond(rule, to);
+  if (name == nullptr) return {};
+  return document::alert_needs_admin.with({{"what", excerpt(*name)}});
+}
+
+result<> check_listed_address(const alert_rule& rule, const std::string& address,
+                              const receivers& listed) {
+  std::string names;
+  for (const auto& one : listed) names.append(names.empty() ? "" : ", ").append(one.first);
+  result<> verdict = document::receiver_not_listed.with(
+      {{"address", excerpt(address)}, {"listed", names.empty() ? "-" : names}});
+  for (const auto& [name, to] : listed) {
+    if (std::ranges::count(to.notify, address) == 0) continue;
+    if (!std::ranges::includes(rule.settings, to.settings)) continue;
+    verdict = check_listed_settings(rule, to);
+    if (verdict) break;
+  }
+  return verdict;
+}
+
+}  // namespace
+
+result<receiver> parse_receiver(std::string_view text) {
+  const ordered_json from = parse_ordered_json(text);
+  if (!from.is_object()) return fail(errc::invalid, "a receiver is a JSON object");
+  for (const auto& [name, value] : from.items()) {
+    if (name == "notify" || name == "settings" || name == "topics") continue;
+    return wrong_part(excerpt(name), "unknown member: use notify, settings and topics");
+  }
+  receiver r;
+  std::vector<std::string> topics;
+  rule_reader read(from);
+  read.texts("notify", r.notify, alert_targets_max);
+  read.settings("settings", r.settings);
+  read.texts("topics", topics, receiver_topics_max);
+  if (const auto& wrong = read.wrong()) return *wrong;
+  if (r.notify.empty()) return wrong_part("notify", "a receiver needs an address");
+  for (const std::string& topic : topics) {
+    if (!valid_topic(topic)) return wrong_part("topics", excerpt(topic) + " is not a topic's name");
+  }
+  if (!topics.empty()) r.topics = access::topic_limit(std::move(topics));
+  return r;
+}
+
+std::string to_json(const receiver& r) {
+  ordered_json j;
+  j["notify"] = r.notify;
+  j["settings"] = r.settings;
+  j["topics"] = r.topics.names();
+  return json_text(j);
+}
+
+receivers receivers_in(const document::shelf& all) {
+  receivers found;
+  for (const auto& [name, is] : all.all("receiver")) {
+    if (auto r = parse_receiver(is->text)) found.emplace(name, std::move(*r));
+  }
+  return found;
+}
+
+result<bool> resolve_receivers(alert_rule& rule, const receivers& listed) {
+  std::vector<std::string> addresses;
+  const receiver* last = nullptr;
+  for (const std::string& given : rule.notify) {
+    const auto named = listed.find(given);
+    if (named == listed.end()) {
+      addresses.push_back(given);
+      continue;
+    }
+    if (last != nullptr && last->settings != named->second.settings) {
+      return wrong_part("notify", "these receivers have different settings: make a rule for each");
+    }
+    last = &named->second;
+    addresses.insert(addresses.end(), last->notify.begin(), last->notify.end());
+  }
+  if (last == nullptr) return false;
+  for (const auto& [name, value] : last->settings) {
+    if (rule.settings.emplace(name, value).first->second == value) continue;
+    return wrong_part("settings", excerpt(name) + " is set by the receiver");
+  }
+  rule.notify = std::move(addresses);
+  return true;
+}
+
+result<> check_listed(const alert_rule& rule, const receivers& listed) {
+  if (rule.notify.empty()) return check_listed_settings(rule, receiver());
+  for (const std::string& address : rule.notify) {
+    TRY(check_listed_address(rule, address, listed));
+  }
+  return {};
+}
+
+}  // namespace oklog::standing

@@ -1,0 +1,88 @@
+#include "features/standing/team_alerts.h"
+
+#include <catch2/catch.hpp>
+
+#include "oklog/document/refusals.h"
+
+namespace oklog::standing {
+namespace {
+
+access::topic_limit team_with(const std::string& topic) {
+  return access::topic_limit(std::vector<std::string>(1, topic));
+}
+
+struct team_shelf {
+  document::edition rule(const std::string& name, const std::string& topic) const {
+    document::edition next;
+    if (const document::edition* const now = all.find({"alert", name})) next.before = now->at;
+    next.text = R"({"more_than":0,"question":"topic=)" + topic + "\"}";
+    return next;
+  }
+  std::string put(const std::string& name, const std::string& topic) {
+    return format(all.write({"alert", name}, rule(name, topic), ulid{1, ++writes}).value().at);
+  }
+  // The code of the refusal; empty if there is none.
+  std::string refusal(const std::string& name, const std::string& topic, std::size_t most) const {
+    const result<> may = check_team_change(access::topic_limit::all(), all, {"alert", name},
+                                           rule(name, topic), most);
+    return may ? "" : std::string(document::identify_refusal(may.error()).value().code);
+  }
+
+  document::shelf all;
+  std::uint64_t writes = 0;
+};
+
+}  // namespace
+
+TEST_CASE("K40: a team's alerts leave room for other teams and for admins", "[standing]") {
+  team_shelf s;
+  for (std::size_t i = 1; i < team_alerts_max; ++i) s.put(std::to_string(i), "shop");
+  CHECK(s.refusal("last", "shop", 2000).empty());
+  s.put("last", "shop");
+  s.put("other", "bank");
+  CHECK(s.refusal("new", "shop", 2000) == "topic_alerts_full");
+  CHECK(s.refusal("other", "shop", 2000) == "topic_alerts_full");
+  CHECK(s.refusal("new", "bank", 2000).empty());
+  CHECK(s.refusal("new", "bank", 110) == "team_alerts_full");
+  CHECK(s.refusal("last", "shop", 110).empty());
+}
+
+TEST_CASE("K40: a team replaces no version that the node has not seen yet", "[standing]") {
+  team_shelf ahead;
+  ahead.put("a", "bank");
+  CHECK_FALSE(
+      check_team_change(team_with("shop"), {}, {"alert", "a"}, ahead.rule("a", "shop"), 10));
+}
+
+TEST_CASE("K40: a team gets no status of an earlier rule with the same name", "[standing]") {
+  team_shelf s;
+  api::standing_report report;
+  for (const char* topic : {"bank", "shop"}) {
+    api::standing_status& one = report.standing.emplace_back();
+    one.kind = "alert";
+    one.name = "a";
+    one.version = s.put("a", topic);
+    one.error = topic;
+  }
+  keep_alerts_of(team_with("shop"), s.all, report);
+  REQUIRE(report.standing.size() == 1);
+  CHECK(report.standing.front().error == "shop");
+}
+
+TEST_CASE("K40: a person has no alerts in topics that another group only reads", "[standing]") {
+  access::principal person;
+  person.role = access::role::alert;
+  person.topics = {};
+  for (const access::role may : {access::role::read, access::role::alert}) {
+    access::principal line;
+    line.role = may;
+    line.topics = team_with(may == access::role::read ? "bank" : "shop");
+    person.topics.add(line.topics);
+    person.grants.push_back(std::make_shared<const access::principal>(line));
+  }
+  CHECK(topics_of_visible_alerts(person) == team_with("shop"));
+  const std::string text = complete_alert(person, {}, R"({"more_than":0})").value();
+  CHECK(parse_alert(text).value().question == "topic=shop&audit=no");
+}
+
+}  // namespace oklog::standing
