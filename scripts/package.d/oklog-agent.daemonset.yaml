@@ -1,9 +1,27 @@
-# Sends the logs of all containers of a Kubernetes cluster to oklog, with their namespace, pod and container as labels.
+# Sends the logs of all containers of a Kubernetes cluster, and its events, to oklog. Each namespace is a topic.
 # Put in an image that holds the oklog binary, and your ingester; then: kubectl apply -f oklog-agent.daemonset.yaml
 apiVersion: v1
 kind: Namespace
 metadata:
   name: oklog
+---
+# Its status is about all namespaces, and asks for no token. The kubelet's probes pass in any case.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: oklog-agent
+  namespace: oklog
+spec:
+  podSelector:
+    matchLabels: {app: oklog-agent}
+  policyTypes: [Ingress]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: oklog-agent
+  namespace: oklog
+automountServiceAccountToken: true
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -12,13 +30,30 @@ metadata:
   namespace: oklog
 data:
   agent.yaml: |
-    ingesters: [oklog.oklog.svc:7651]
+    ingesters: ["oklog.oklog.svc:7651"]
     inputs:
       - path: /var/log/containers/*.log
         exclude: ["oklog-agent-*"]
         multiline: auto
-      # The node's own services, such as kubelet. The image needs libsystemd0.
-      # - journal: /var/log/journal
+        pod_labels: ["app","app.kubernetes.io/name"]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: oklog:oklog-agent
+rules:
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: oklog:oklog-agent
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: oklog:oklog-agent
+subjects:
+  - {kind: ServiceAccount, name: oklog-agent, namespace: oklog}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -32,24 +67,46 @@ spec:
     metadata:
       labels: {app: oklog-agent}
     spec:
+      serviceAccountName: oklog-agent
       tolerations:
         - operator: Exists
       containers:
         - name: agent
           image: oklog:0.4.0
-          command: [oklog, forward, -config=/etc/oklog/agent.yaml, -spool=/var/lib/oklog-agent, -label=host=$(NODE)]
+          command:
+            - oklog
+            - forward
+            - -config=/etc/oklog/agent.yaml
+            - -spool=/var/lib/oklog-agent
+            - -label=host=$(NODE)
+            - "-topic={namespace}"
+            - -kubernetes.node=$(NODE)
+            - -api=0.0.0.0:7650
           # Logs belong to root and to others, and so does what it notes: it may read all of them, and nothing more.
           securityContext:
             runAsUser: 0
             runAsGroup: 0
             allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
             capabilities: {drop: [ALL], add: [DAC_READ_SEARCH]}
           env:
             - name: NODE
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          ports:
+            - {name: http, containerPort: 7650}
+          readinessProbe:
+            httpGet: {path: /-/ready, port: http}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http}
+            timeoutSeconds: 5
+            failureThreshold: 6
           resources:
-            requests: {cpu: 50m, memory: 64Mi}
-            limits: {memory: 256Mi}
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
           volumeMounts:
             - {name: config, mountPath: /etc/oklog, readOnly: true}
             - {name: logs, mountPath: /var/log, readOnly: true}
@@ -62,3 +119,91 @@ spec:
         - {name: logs, hostPath: {path: /var/log}}
         - {name: docker, hostPath: {path: /var/lib/docker/containers, type: DirectoryOrCreate}}
         - {name: state, hostPath: {path: /var/lib/oklog-agent, type: DirectoryOrCreate}}
+---
+# Its status is about all namespaces, and asks for no token. The kubelet's probes pass in any case.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: oklog-events
+  namespace: oklog
+spec:
+  podSelector:
+    matchLabels: {app: oklog-events}
+  policyTypes: [Ingress]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: oklog-events
+  namespace: oklog
+automountServiceAccountToken: true
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: oklog:oklog-events
+rules:
+  - {apiGroups: [""], resources: [events], verbs: [list, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: oklog:oklog-events
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: oklog:oklog-events
+subjects:
+  - {kind: ServiceAccount, name: oklog-events, namespace: oklog}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: oklog-events
+  namespace: oklog
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {app: oklog-events}
+  template:
+    metadata:
+      labels: {app: oklog-events}
+    spec:
+      serviceAccountName: oklog-events
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
+      containers:
+        - name: events
+          image: oklog:0.4.0
+          command:
+            - oklog
+            - forward
+            - -kubernetes.events
+            - "-topic={namespace}"
+            - -spool=/var/lib/oklog-agent
+            - -api=0.0.0.0:7650
+            - "oklog.oklog.svc:7651"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
+            capabilities: {drop: [ALL]}
+          ports:
+            - {name: http, containerPort: 7650}
+          readinessProbe:
+            httpGet: {path: /-/ready, port: http}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 32Mi
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/oklog-agent}
+      volumes:
+        # A new pod reads the events again, and each is still stored once.
+        - {name: state, emptyDir: {}}
+# Made from the Helm chart by scripts/manifests: 78a71662ad7b8deb

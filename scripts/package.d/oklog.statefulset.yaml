@@ -3,11 +3,30 @@
 #   head -c 32 /dev/urandom | base64 | kubectl -n oklog create secret generic oklog --from-file=keyring=/dev/stdin
 #   kubectl apply -f oklog.statefulset.yaml
 # Send lines to oklog.oklog.svc:7651, search with: kubectl -n oklog exec oklog-0 -- oklog query WORD
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: oklog
+  namespace: oklog
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: oklog}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: oklog
+  namespace: oklog
+automountServiceAccountToken: false
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: oklog
   namespace: oklog
+  labels: {app: oklog}
 spec:
   selector: {app: oklog}
   ports:
@@ -28,16 +47,6 @@ spec:
   ports:
     - {name: gossip, port: 7659}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: oklog
-  namespace: oklog
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: oklog}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -47,6 +56,7 @@ spec:
   serviceName: oklog-nodes
   replicas: 3
   podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
     matchLabels: {app: oklog}
   template:
@@ -54,6 +64,7 @@ spec:
       labels: {app: oklog}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7650"}
     spec:
+      serviceAccountName: oklog
       # A stop hands over what is left to the other nodes.
       terminationGracePeriodSeconds: 90
       securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
@@ -75,26 +86,38 @@ spec:
             - -drain-timeout=60s
             - -ingest.path=/var/lib/oklog/ingest
             - -store.path=/var/lib/oklog/store
+          securityContext:
+            allowPrivilegeEscalation: false
+            seccompProfile: {type: RuntimeDefault}
+            capabilities: {drop: [ALL]}
           ports:
             - {name: http, containerPort: 7650}
             - {name: fast, containerPort: 7651}
             - {name: durable, containerPort: 7652}
             - {name: gossip, containerPort: 7659}
             - {name: gossip-udp, containerPort: 7659, protocol: UDP}
+          # A large store may take minutes to open.
+          startupProbe:
+            httpGet: {path: /-/healthy, port: http}
+            periodSeconds: 5
+            failureThreshold: 360
           readinessProbe:
             httpGet: {path: /-/ready, port: http}
           livenessProbe:
             httpGet: {path: /-/healthy, port: http}
             initialDelaySeconds: 10
           resources:
-            requests: {cpu: 250m, memory: 512Mi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 250m
+              memory: 512Mi
           volumeMounts:
             - {name: data, mountPath: /var/lib/oklog}
             - {name: keyring, mountPath: /etc/oklog, readOnly: true}
       volumes:
         - name: keyring
-          secret: {secretName: oklog, defaultMode: 0440}
+          secret: {secretName: "oklog", defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -102,3 +125,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 100Gi}
+# Made from the Helm chart by scripts/manifests: 192d5a4d1119f669

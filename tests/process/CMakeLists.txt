@@ -17,6 +17,8 @@ set(of_release access_tour affected agents alerts bucket_files bucket bucket_cep
   patterns pod_role proxy push_topics rabbitmq rabbitmq_kill readme released rotation_loop search shell_manual signon_proxy sources syslog tokens transfer transfer_kill where)
 # What looks for rare faults, beside fire_netns and the simulated histories: scripts/test --all.
 set(long bucket_ceph bucket_minio kafka_kill kill_loop rabbitmq_kill rotation_loop signon_proxy)
+list(APPEND of_release chart)
+list(APPEND long chart)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.
 set(waiting alerts bucket etcd gossip_netns kafka logql loki outputs pod_role transfer)
 # Seconds, of the long ones: which ctest begins first.

@@ -7,12 +7,15 @@ import pathlib
 import re
 import shutil
 import subprocess
+import tempfile
 import time
 import unittest
 from typing import Any
 
 import member
 import oklog
+from kube_server import make_certificate, write_account
+from proxy_test import free_address
 
 try:
     import yaml  # clang-tidy's, which scripts/install-dependencies installs
@@ -21,17 +24,36 @@ except ImportError as why:
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 PARTS = TOP / "scripts/package.d"
+RELEASED = TOP / "tests/data/manifests_11d3a88d"
 IMAGE_USER = 65534  # stands for the image's own, who owns nothing here
 ABOVE = 20000  # a port of a pod is here this much higher, where nobody else listens
 Document = dict[str, Any]
 
 
-def read(name: str) -> list[Document]:
-    return list(yaml.safe_load_all((PARTS / name).read_text(encoding="utf-8")))
+def read(name: str, folder: pathlib.Path = PARTS) -> list[Document]:
+    return list(yaml.safe_load_all((folder / name).read_text(encoding="utf-8")))
 
 
 def of_kind(documents: list[Document], kind: str) -> list[Document]:
     return [d for d in documents if d["kind"] == kind]
+
+
+def workloads(documents: list[Document]) -> list[Document]:
+    return [d for d in documents if "template" in d.get("spec", {})]
+
+
+def ties_to_data(document: Document) -> Document:
+    """What must not change, so that an object finds its pods, and they find their files and may read them."""
+    spec = document.get("spec", {})
+    ties = {key: spec.get(key) for key in ("selector", "serviceName", "volumeClaimTemplates", "podManagementPolicy", "replicas")}
+    if "template" not in spec:
+        return ties
+    pod = spec["template"]["spec"]
+    container = pod["containers"][0]
+    rights = pod.get("securityContext", {}) | container.get("securityContext", {})
+    return ties | {"users": [rights.get(key) for key in ("runAsUser", "runAsGroup", "fsGroup")],
+                   "volumes": pod["volumes"], "mounts": container["volumeMounts"],
+                   "paths": [word for word in container.get("command") or container["args"] if "=/" in word]}
 
 
 def image() -> dict[str, Any]:
@@ -52,7 +74,9 @@ class Pod(oklog.Node):
         self.ip = member.address(number)
         self.container = spec["containers"][0]
         self.rights = {**spec.get("securityContext", {}), **self.container.get("securityContext", {})}
-        self.hosts = hosts  # a name within the cluster -> what stands for it here
+        # A name within the cluster -> what stands for it here.
+        self.hosts = hosts | {"0.0.0.0:7650": f"{self.ip}:{ABOVE + 7650}", "$(NODE)": "here"}
+        self.from_kubelet: dict[str, str] = {}
         self.folders = {m["mountPath"]: where + m["mountPath"] for m in self.container["volumeMounts"]}
         self.ports = {p["name"]: p["containerPort"] for p in self.container.get("ports", [])}
         for folder in self.folders.values():
@@ -65,6 +89,11 @@ class Pod(oklog.Node):
         if os.geteuid() == 0:
             os.chown(path, 0, self.rights.get("fsGroup", 0))
         os.chmod(path, mode if "fsGroup" in self.rights else mode & 0o755)
+
+    def reaches_api_server(self, address: str, cert: str, token: str) -> None:
+        write_account(self.where + "/account", cert, token)
+        host, port = oklog.place(address)
+        self.from_kubelet = {"KUBERNETES_SERVICE_HOST": host, "KUBERNETES_SERVICE_PORT": str(port)}
 
     def as_its_user(self) -> list[str]:
         if os.geteuid() != 0:
@@ -86,15 +115,24 @@ class Pod(oklog.Node):
 
     def command(self) -> list[str]:
         args = self.container.get("command") or image()["entrypoint"] + self.container["args"]
-        return self.as_its_user() + [self.binary] + [self.here(a) for a in args[1:]]
+        account = [f"-kubernetes.account={self.where}/account"] if self.from_kubelet else []
+        return self.as_its_user() + [self.binary] + [self.here(a) for a in args[1:]] + account
 
     def spawn(self) -> "Pod":
-        self.env = {"HOME": self.where} | {name: self.here(value) for name, value in image()["env"].items()}
+        self.env = {"HOME": self.where, **self.from_kubelet} | {name: self.here(value) for name, value in image()["env"].items()}
         for flag, port in (("API", "http"), ("INGEST_FAST", "fast"), ("INGEST_DURABLE", "durable"), ("CLUSTER", "gossip")):
             if port in self.ports:
                 self.env["OKLOG_" + flag] = "tcp://" + self.address_of(port)
         super().spawn()
         return self
+
+    def log_of_a_container(self, line: str) -> None:
+        """Writes it where an agent finds it: for the container web of the pod web-1 in the namespace shop."""
+        file = pathlib.Path(self.folders["/var/log"], f"containers/web-1_shop_web-{'0' * 64}.log")
+        file.parent.mkdir()
+        written = time.strftime("%Y-%m-%dT%H:%M:%S.000000000Z", time.gmtime())
+        file.write_text(f"{written} stdout F {line}\n", encoding="utf-8")
+        file.chmod(0o640)
 
     def probe(self, kind: str) -> bool:
         asked = self.container[kind]["httpGet"]
@@ -115,18 +153,34 @@ class Agreement(unittest.TestCase):
     def test_each_document_is_named_and_in_the_same_namespace(self) -> None:
         for d in self.nodes + self.agents:
             self.assertTrue(d["apiVersion"] and d["metadata"]["name"], d)
-            self.assertEqual(d["metadata"].get("namespace", d["metadata"]["name"]), "oklog", d["metadata"])
+            self.assertEqual(d["metadata"].get("namespace", d["metadata"]["name"].split(":")[0]), "oklog", d["metadata"])
+
+    def test_the_manifests_are_made_from_the_chart(self) -> None:
+        def check(top: pathlib.Path) -> int:
+            return subprocess.run([top / "scripts/manifests", "--check"], capture_output=True, check=False).returncode
+        self.assertEqual(check(TOP), 0, "change only the chart, and run scripts/manifests")
+        for changed in ("chart/values.yaml", "oklog.statefulset.yaml", "oklog-agent.daemonset.yaml"):
+            with tempfile.TemporaryDirectory() as copy:
+                file = shutil.copytree(PARTS, pathlib.Path(copy, "scripts/package.d")) / changed
+                shutil.copy(TOP / "scripts/manifests", copy + "/scripts")
+                self.assertEqual(check(pathlib.Path(copy)), 0)
+                file.write_text(file.read_text(encoding="utf-8").replace("Mi", "Gi"), encoding="utf-8")
+                self.assertEqual(check(pathlib.Path(copy)), 1, changed)
+
+    def test_names_selectors_claims_paths_and_users_are_as_released(self) -> None:
+        now = {(d["kind"], d["metadata"]["name"]): d for d in self.nodes + self.agents}
+        for old in read("oklog.statefulset.yaml", RELEASED) + read("oklog-agent.daemonset.yaml", RELEASED):
+            self.assertEqual(ties_to_data(now[old["kind"], old["metadata"]["name"]]), ties_to_data(old))
 
     def test_selectors_find_the_pods(self) -> None:
-        for documents, kind in ((self.nodes, "StatefulSet"), (self.agents, "DaemonSet")):
-            labels = of_kind(documents, kind)[0]["spec"]["template"]["metadata"]["labels"]
-            for d in documents:
-                selector = d.get("spec", {}).get("selector")
-                if selector:
-                    self.assertLessEqual(selector.get("matchLabels", selector).items(), labels.items(), d["metadata"])
+        for d in self.nodes + self.agents:
+            selector = d.get("spec", {}).get("selector")
+            if selector:
+                labels = d["spec"].get("template", self.set["spec"]["template"])["metadata"]["labels"]
+                self.assertLessEqual(selector.get("matchLabels", selector).items(), labels.items(), d["metadata"])
 
     def test_each_mount_has_a_volume_and_each_volume_a_mount(self) -> None:
-        for d in (self.set, *of_kind(self.agents, "DaemonSet")):
+        for d in workloads(self.nodes + self.agents):
             spec = d["spec"]["template"]["spec"]
             volumes = [v["name"] for v in spec["volumes"]]
             volumes += [c["metadata"]["name"] for c in d["spec"].get("volumeClaimTemplates", [])]
@@ -144,7 +198,7 @@ class Agreement(unittest.TestCase):
     def test_the_images_are_of_this_version(self) -> None:
         version = re.search(r"^project\(oklog VERSION ([\d.]+)", (TOP / "CMakeLists.txt").read_text(encoding="utf-8"), re.M)
         assert version
-        for d in (self.set, *of_kind(self.agents, "DaemonSet")):
+        for d in workloads(self.nodes + self.agents):
             self.assertEqual(d["spec"]["template"]["spec"]["containers"][0]["image"], "oklog:" + version.group(1))
         self.assertIn(f"-t oklog:{version.group(1)} ", (PARTS / "Dockerfile").read_text(encoding="utf-8"))
 
@@ -203,6 +257,8 @@ class Pods(oklog.Case):
         found = json.loads(pods[-1].query("-q", "tea", "-o", "json").stdout)
         origin = {"host": "here", "namespace": "shop", "pod": "web-1", "container": "web"}
         self.assertLessEqual(origin.items(), found["labels"].items())
+        self.assertEqual(found["topic"], "shop")
+        self.assertTrue(agent.probe("readinessProbe") and agent.probe("livenessProbe"))
         for pod in pods:
             pod.terminate()
         self.assertEqual([pod.wait() for pod in pods], [0] * len(pods))
@@ -218,15 +274,11 @@ class Pods(oklog.Case):
         where = os.path.join(self.where, "agent")
         os.mkdir(where)
         agent = Pod(where, 9, of_kind(documents, "DaemonSet")[0]["spec"]["template"]["spec"],
-                    {name + "7651": fast, "$(NODE)": "here"})
+                    {name + "7651": fast})
+        agent.reaches_api_server(free_address(), make_certificate(where)[0], "token")  # which is away
         for file, text in of_kind(documents, "ConfigMap")[0]["data"].items():
             pathlib.Path(agent.folders["/etc/oklog"], file).write_text(agent.here(text), encoding="utf-8")
-        logs = pathlib.Path(agent.folders["/var/log"], "containers")
-        logs.mkdir()
-        name = f"web-1_shop_web-{'0' * 64}.log"
-        written = time.strftime("%Y-%m-%dT%H:%M:%S.000000000Z", time.gmtime())
-        (logs / name).write_text(written + " stdout F GET /tea 200\n", encoding="utf-8")
-        (logs / name).chmod(0o640)
+        agent.log_of_a_container("GET /tea 200")
         self.addCleanup(agent.kill)
         return agent.spawn()
 

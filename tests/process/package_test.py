@@ -54,6 +54,7 @@ class Package(unittest.TestCase):
         for path in ("/lib/systemd/system/oklog.service", "/etc/default/oklog", "/usr/share/doc/oklog/README.md",
                      "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright",
                      "/usr/share/doc/oklog/oklog-cat.c", "/usr/share/doc/oklog/grafana/datasources/oklog.yaml",
+                     "/usr/share/doc/oklog/chart/values.schema.json", "/usr/share/doc/oklog/chart/templates/_parts.tpl",
                      "/usr/share/doc/oklog/grafana/dashboards/oklog.yaml",
                      "/usr/share/doc/oklog/grafana/dashboards/oklog/cluster.json"):
             self.assertEqual(self.files[path][0], "-rw-r--r--", path)
@@ -67,7 +68,8 @@ class Package(unittest.TestCase):
         manifest = self.text("/usr/share/doc/oklog/oklog-agent.daemonset.yaml")
         inner = textwrap.dedent(re.search(r"  agent.yaml: \|\n((?:    .*\n)+)", manifest).group(1))
         started = next(line.split()[1:] for line in unit if line.startswith("ExecStart="))
-        in_pod = re.search(r"command: \[oklog, (.*)\]", manifest).group(1).split(", ")
+        in_pod = re.findall(r'- "?([^"\n]+)', re.search(r"command:\n +- oklog\n((?: +- .*\n)+)", manifest).group(1))
+        in_pod = [word.replace("$(NODE)", "here") for word in in_pod] + ["-kubernetes.url=http://127.0.0.1:7"]
         for name, text, command in (("package", self.text("/etc/oklog/agent.yaml"), started), ("manifest", inner, in_pod)):
             config = pathlib.Path(self.where, name + ".yaml")
             config.write_text(text)

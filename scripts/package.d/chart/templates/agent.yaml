@@ -1,0 +1,86 @@
+{{- if .Values.agent.enabled }}
+{{- $resource := ternary "" "pods" (empty .Values.agent.podLabels) }}
+{{ include "oklog.account" (dict "name" "oklog-agent" "namespace" .Release.Namespace "resource" $resource) }}
+---
+{{ include "oklog.senderPolicy" (dict "name" "oklog-agent" "namespace" .Release.Namespace) }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: oklog-agent
+  namespace: {{ .Release.Namespace }}
+data:
+  agent.yaml: |
+    ingesters: [{{ include "oklog.ingester" . | quote }}]
+    inputs:
+      - path: /var/log/containers/*.log
+        exclude: {{ prepend .Values.agent.exclude "oklog-agent-*" | toJson }}
+        multiline: auto
+        {{- with .Values.agent.podLabels }}
+        pod_labels: {{ toJson . }}
+        {{- end }}
+      {{- range .Values.agent.inputs }}
+      - {{ toJson . }}
+      {{- end }}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: oklog-agent
+  namespace: {{ .Release.Namespace }}
+spec:
+  selector:
+    matchLabels: {app: oklog-agent}
+  template:
+    metadata:
+      labels: {app: oklog-agent}
+    spec:
+      serviceAccountName: oklog-agent
+      {{- include "oklog.pullSecrets" . }}
+      tolerations:
+        - operator: Exists
+      containers:
+        - name: agent
+          image: {{ include "oklog.image" . }}
+          command:
+            - oklog
+            - forward
+            - -config=/etc/oklog/agent.yaml
+            - -spool=/var/lib/oklog-agent
+            - -label=host=$(NODE)
+            - {{ print "-topic=" .Values.agent.topic | quote }}
+            {{- if .Values.agent.podLabels }}
+            - -kubernetes.node=$(NODE)
+            {{- end }}
+            {{- include "oklog.senderFlags" . }}
+            {{- range .Values.agent.args }}
+            - {{ quote . }}
+            {{- end }}
+          # Logs belong to root and to others, and so does what it notes: it may read all of them, and nothing more.
+          securityContext:
+            runAsUser: 0
+            runAsGroup: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
+            capabilities: {drop: [ALL], add: [DAC_READ_SEARCH]}
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          {{- include "oklog.senderProbes" . }}
+          resources: {{- toYaml .Values.agent.resources | nindent 12 }}
+          volumeMounts:
+            - {name: config, mountPath: /etc/oklog, readOnly: true}
+            - {name: logs, mountPath: /var/log, readOnly: true}
+            # Where the links of /var/log/containers lead to with Docker.
+            - {name: docker, mountPath: /var/lib/docker/containers, readOnly: true}
+            # What was read and is not acknowledged yet has to outlive the pod.
+            - {name: state, mountPath: /var/lib/oklog-agent}
+            {{- include "oklog.senderMounts" . }}
+      volumes:
+        - {name: config, configMap: {name: oklog-agent}}
+        - {name: logs, hostPath: {path: /var/log}}
+        - {name: docker, hostPath: {path: /var/lib/docker/containers, type: DirectoryOrCreate}}
+        - {name: state, hostPath: {path: /var/lib/oklog-agent, type: DirectoryOrCreate}}
+        {{- include "oklog.senderVolumes" . }}
+{{- end }}

@@ -1,0 +1,28 @@
+{{- /* Refuses values that would have no effect, or lock somebody out. It makes no object. */}}
+{{- with .Values }}
+{{- if ne (empty .oidc.issuer) (empty .oidc.audience) }}
+  {{- fail "sign-on needs both oidc.issuer and oidc.audience" }}
+{{- end }}
+{{- if and (or .oidc.issuer .access.agentSecret .serviceMonitor.tokenSecret) (not .access.secret) }}
+  {{- fail "sign-on and tokens have no effect without access.secret" }}
+{{- end }}
+{{- if and .access.secret (or .agent.enabled .events.enabled) (not .access.agentSecret) }}
+  {{- fail "with access.secret the agents need a token: set access.agentSecret" }}
+{{- end }}
+{{- if and .access.secret .serviceMonitor.enabled (not .serviceMonitor.tokenSecret) }}
+  {{- fail "with access.secret Prometheus needs a token: set serviceMonitor.tokenSecret" }}
+{{- end }}
+{{- if and (or .bucket.region .bucket.endpoint .bucket.keysSecret) (not .bucket.url) }}
+  {{- fail "the values of bucket have no effect without bucket.url" }}
+{{- end }}
+{{- if and .nodes.replicasWithoutZone (not .zones) }}
+  {{- fail "nodes.replicasWithoutZone has no effect without zones" }}
+{{- end }}
+{{- end }}
+
+{{- $sets := include "oklog.sets" . | fromYaml }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if and (eq (toString .spec.serviceName) "oklog-nodes") .spec.replicas (not (hasKey $sets .metadata.name)) }}
+  {{- fail (printf "these zones would strand the disks of the StatefulSet %s: keep it (zones, nodes.replicasWithoutZone) until you have removed its nodes one by one (docs/kubernetes.md)" .metadata.name) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,104 @@
+# Three nodes of oklog on Kubernetes, each with a disk of its own. Put in an image (scripts/package.d/Dockerfile), then:
+#   kubectl create namespace oklog
+#   head -c 32 /dev/urandom | base64 | kubectl -n oklog create secret generic oklog --from-file=keyring=/dev/stdin
+#   kubectl apply -f oklog.statefulset.yaml
+# Send lines to oklog.oklog.svc:7651, search with: kubectl -n oklog exec oklog-0 -- oklog query WORD
+apiVersion: v1
+kind: Service
+metadata:
+  name: oklog
+  namespace: oklog
+spec:
+  selector: {app: oklog}
+  ports:
+    - {name: http, port: 7650}
+    - {name: fast, port: 7651}
+    - {name: durable, port: 7652}
+---
+# By this name the nodes find each other, also before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: oklog-nodes
+  namespace: oklog
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: oklog}
+  ports:
+    - {name: gossip, port: 7659}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: oklog
+  namespace: oklog
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: oklog}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: oklog
+  namespace: oklog
+spec:
+  serviceName: oklog-nodes
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: oklog}
+  template:
+    metadata:
+      labels: {app: oklog}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7650"}
+    spec:
+      # A stop hands over what is left to the other nodes.
+      terminationGracePeriodSeconds: 90
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app: oklog}
+      containers:
+        - name: oklog
+          image: oklog:0.1.0
+          args:
+            - ingeststore
+            - -peer=oklog-nodes.oklog.svc
+            - -cluster.keyring=/etc/oklog/keyring
+            - -drain-timeout=60s
+            - -ingest.path=/var/lib/oklog/ingest
+            - -store.path=/var/lib/oklog/store
+          ports:
+            - {name: http, containerPort: 7650}
+            - {name: fast, containerPort: 7651}
+            - {name: durable, containerPort: 7652}
+            - {name: gossip, containerPort: 7659}
+            - {name: gossip-udp, containerPort: 7659, protocol: UDP}
+          readinessProbe:
+            httpGet: {path: /-/ready, port: http}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http}
+            initialDelaySeconds: 10
+          resources:
+            requests: {cpu: 250m, memory: 512Mi}
+            limits: {memory: 2Gi}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/oklog}
+            - {name: keyring, mountPath: /etc/oklog, readOnly: true}
+      volumes:
+        - name: keyring
+          secret: {secretName: oklog, defaultMode: 0440}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 100Gi}

@@ -1,0 +1,175 @@
+"""The Helm chart, with Helm and a real API server. Its containers are started as processes, as in manifests_test.py."""
+import base64
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import unittest
+
+import commands_test
+import member
+import oklog
+import yaml
+from kube_server import TOOLS, KubeServer
+from manifests_test import ABOVE, PARTS, RELEASED, TOP, Document, Pod, of_kind, ties_to_data, workloads
+
+RELEASE = ("logs", str(PARTS / "chart"), "-n", "oklog")
+MANIFESTS = ("oklog-agent.daemonset.yaml", "oklog.statefulset.yaml")
+MONITORS = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+            "metadata": {"name": "servicemonitors.monitoring.coreos.com"},
+            "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced",
+                     "names": {"kind": "ServiceMonitor", "plural": "servicemonitors"},
+                     "versions": [{"name": "v1", "served": True, "storage": True, "schema": {
+                         "openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}}
+# What the manual's example leaves out.
+OTHER_VALUES = {"image": {"tag": "1", "pullSecrets": ["pull"]}, "events": {"enabled": False}, "zones": ["1"],
+                "bucket": {"url": "s3://logs/a", "endpoint": "https://minio:9000", "keysSecret": "keys"},
+                "agent": {"podLabels": [], "exclude": ["*_dns_*"], "inputs": [{"path": "/var/log/a.log"}], "args": ["-debug"]},
+                "nodes": {"storageClass": "ssd", "env": [{"name": "TZ", "value": "UTC"}], "secrets": ["hook"],
+                          "nodeSelector": {"pool": "logs"}, "tolerations": [{"operator": "Exists"}]}}
+
+
+def values_of_the_manual() -> str:
+    return (TOP / "docs/kubernetes.md").read_text(encoding="utf-8").split("<!-- values -->\n```yaml\n")[1].split("```")[0]
+
+
+class ChartCase(oklog.Case):
+    def render(self, values: str) -> list[Document]:
+        done = subprocess.run([TOOLS + "/helm", "template", *RELEASE, "-f", "-"], input=values, capture_output=True, text=True,
+                              env={"HOME": self.where}, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [d for d in yaml.safe_load_all(done.stdout) if d]
+
+
+class Rendered(ChartCase):
+    def test_the_plain_manifests_are_the_chart_with_its_defaults(self) -> None:
+        subprocess.run([TOP / "scripts/manifests", self.where], check=True)
+        for name in MANIFESTS:
+            self.assertEqual(pathlib.Path(self.where, name).read_bytes(), (PARTS / name).read_bytes())
+        plain = [d for name in MANIFESTS for d in yaml.safe_load_all((PARTS / name).read_bytes()) if d["kind"] != "Namespace"]
+        self.assertCountEqual(plain, self.render(""))
+
+    def test_unknown_values_and_those_without_an_effect_are_refused(self) -> None:
+        for values, why in (("zone: [a]", "'zone' not allowed"), ("nodes: {replica: 2}", "'replica' not allowed"),
+                            ("zones: [a, a]", "zones"), ("oidc: {issuer: a}", "oidc.audience"),
+                            ("oidc: {issuer: a, audience: b}", "without access.secret"),
+                            ("access: {secret: a}", "access.agentSecret"), ("bucket: {region: a}", "bucket.url"),
+                            ("nodes: {replicasWithoutZone: 3}", "without zones")):
+            self.assertRaisesRegex(AssertionError, why, self.render, values)
+
+    def test_each_zone_is_a_site(self) -> None:
+        zones = yaml.safe_load(values_of_the_manual())["zones"]
+        for zone, made in zip(zones, of_kind(self.render(values_of_the_manual()), "StatefulSet"), strict=True):
+            pod = made["spec"]["template"]["spec"]
+            self.assertEqual((made["metadata"]["name"], made["spec"]["replicas"]), ("oklog-" + zone, 2))
+            self.assertEqual(pod["nodeSelector"], {"topology.kubernetes.io/zone": zone})
+            self.assertIn("-site=" + zone, pod["containers"][0]["args"])
+
+    def test_the_program_knows_all_flags(self) -> None:
+        for made in workloads(self.render(values_of_the_manual()) + self.render(json.dumps(OTHER_VALUES))):
+            container = made["spec"]["template"]["spec"]["containers"][0]
+            words = container.get("args") or container["command"][1:]
+            self.assertEqual(commands_test.refusal([re.sub("^-config=.*", "-config=/dev/null", word) for word in words]), "")
+
+
+class Applied(ChartCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.kube = KubeServer(self).start()
+
+    def objects(self, kinds: str) -> list[Document]:
+        return list(json.loads(self.kube.run("kubectl", "get", kinds, "-n", "oklog", "-o", "json"))["items"])
+
+    def ties(self) -> Document:
+        return {d["metadata"]["uid"]: ties_to_data(d) for d in self.objects("statefulsets,daemonsets,services,pdb")}
+
+    def rights(self, account: str) -> list[Document]:
+        """Beyond asking who one is, which everybody may."""
+        with self.kube.request("POST", "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews", {"spec": {"namespace": "oklog"}},
+                               self.kube.token("oklog", account)) as answer:
+            return [r for r in json.load(answer)["status"]["resourceRules"] if not r["resources"][0].startswith("selfsubject")]
+
+    def test_from_the_released_manifests_to_zones_no_disk_is_stranded(self) -> None:
+        run = self.kube.run
+        self.kube.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", MONITORS)
+        run("kubectl", "apply", *(f"--filename={RELEASED / name}" for name in MANIFESTS))
+        released = self.ties()
+        self.assertEqual(len(released), 5)
+        run("kubectl", "apply", *(f"--filename={PARTS / name}" for name in MANIFESTS))
+        self.assertEqual(self.ties(), released)
+        run("helm", "install", *RELEASE, "--take-ownership", "--server-side=false")
+        self.assertEqual(self.ties(), released)
+
+        self.assertEqual(self.rights("oklog"), [])
+        for account, resource in (("oklog-agent", "pods"), ("oklog-events", "events")):
+            self.assertEqual(self.rights(account), [{"verbs": ["list", "watch"], "apiGroups": [""], "resources": [resource]}])
+        run("kubectl", "apply", "--dry-run=server", "-f", "-", stdin=yaml.safe_dump_all(self.render(json.dumps(OTHER_VALUES))))
+
+        def upgrade(*flags: str) -> list[str]:
+            run("helm", "upgrade", *RELEASE, "-f", "-", *flags, stdin=values_of_the_manual())
+            return [d["metadata"]["name"] for d in self.objects("statefulsets")]
+        self.assertRaisesRegex(AssertionError, "would strand the disks of the StatefulSet oklog:", upgrade)
+        self.assertEqual(len(upgrade("--set=nodes.replicasWithoutZone=2")), 4)
+        run("kubectl", "scale", "statefulset/oklog", "--replicas", "0", "-n", "oklog")
+        self.assertNotIn("oklog", upgrade("--set=nodes.updateStrategy=OnDelete"))
+        self.assertEqual(len(self.objects("servicemonitors")), 1)
+
+    def secrets(self) -> dict[str, dict[str, str]]:
+        """Each one's name, with its keys and their texts."""
+        access, certs, host = self.private_file("access"), pathlib.Path(self.where, "certs"), member.address(0)
+        tokens = {may: {"token": self.make_token(access, may, "-may", may)} for may in ("write", "read")}
+        self.assertEqual(oklog.run("tls", str(certs), host).returncode, 0)
+        return {**tokens, "oklog": {"keyring": base64.b64encode(os.urandom(32)).decode()},
+                "access": {"access": pathlib.Path(access).read_text()},
+                "tls": {key: (certs / key.replace("tls", host)).read_text() for key in ("tls.crt", "tls.key", "ca.crt")}}
+
+    def pod(self, number: int, made: Document, files: dict[str, dict[str, str]]) -> Pod:
+        """Does what the kubelet would. Pod 0 stands for the services."""
+        spec, first = made["spec"]["template"]["spec"], member.address(0)
+        pod = Pod(f"{self.where}/{number}", number, spec,
+                  {"oklog-nodes.oklog.svc": f"{first}:{ABOVE + 7659}", "oklog.oklog.svc:7651": f"{first}:{ABOVE + 7651}"})
+        folders = {m["name"]: pod.folders[m["mountPath"]] for m in pod.container["volumeMounts"]}
+        for volume in spec["volumes"]:
+            source = volume.get("secret") or volume.get("configMap")
+            for key, text in files[source.get("secretName") or source["name"]].items() if source else ():
+                path = pathlib.Path(folders[volume["name"]], key)
+                path.write_text(pod.here(text), encoding="utf-8")
+                pod.share(str(path), source["defaultMode"])
+        if made["kind"] != "StatefulSet":
+            pod.reaches_api_server(self.kube.address, self.kube.cert, self.kube.token("oklog", spec["serviceAccountName"]))
+        if made["kind"] == "DaemonSet":
+            pod.log_of_a_container("GET /tea 200")
+        self.addCleanup(pod.kill)
+        pod.spawn()
+        oklog.until(lambda: pod.probe("readinessProbe") or not pod.alive(), "the readiness probe")
+        self.assertTrue(pod.probe("livenessProbe"), pod.log())
+        return pod
+
+    def test_its_pods_store_lines_and_events_with_tokens_and_tls(self) -> None:
+        os.chmod(self.where, 0o755)
+        Pod.binary = shutil.copy(oklog.BIN, self.where)  # where every user may run it
+        self.kube.run("helm", "install", *RELEASE, "--create-namespace",
+                      "--set=zones={a,b},nodes.replicas=1,access.secret=access,access.agentSecret=write,tls.secret=tls")
+        self.kube.run("helm", "upgrade", *RELEASE, "--reuse-values", "--set=nodes.updateStrategy=OnDelete")
+        self.kube.ask("POST", "/api/v1/namespaces", {"metadata": {"name": "shop"}})
+        self.kube.ask("POST", "/api/v1/namespaces/shop/pods", {
+            "metadata": {"name": "web-1", "labels": {"app": "web"}},
+            "spec": {"nodeName": "here", "containers": [{"name": "web", "image": "web"}]}})
+        self.kube.ask("POST", "/api/v1/namespaces/shop/events", {
+            "metadata": {"name": "one"}, "involvedObject": {"kind": "Pod", "namespace": "shop", "name": "web-1"},
+            "type": "Warning", "reason": "BackOff", "message": "no milk"})
+        files = self.secrets() | {d["metadata"]["name"]: d["data"] for d in self.objects("configmaps")}
+        pods = [self.pod(i, made, files) for i, made in enumerate(self.objects("statefulsets,daemonsets,deployments"))]
+
+        def finds(*flags: str) -> bytes:
+            return bytes(pods[1].query("-topic", "shop", *flags, env={"OKLOG_TOKEN": files["read"]["token"]}).stdout)
+        try:
+            oklog.until(lambda: finds("-q", "tea", "-where", "app=web") and finds("-q", "milk"), "the line and the event")
+        except AssertionError as why:
+            self.fail("\n".join([str(why), *(pod.log() for pod in pods)]))
+
+
+if __name__ == "__main__":
+    unittest.main()
