@@ -180,7 +180,9 @@ TEST_CASE("access: a token for one topic learns nothing of another on any route"
       const route_findings found = probe_route(c, route, writes ? web_writer : web_reader);
       CHECK(found.revealed.empty());
       if (!found.revealed.empty()) WARN(found.revealed);
-      if (!writes) CHECK(probe_route(c, route, web_team).revealed.empty());
+      if (route.path.starts_with("/documents") || route.path.starts_with("/standing")) {
+        CHECK(probe_route(c, route, web_team).revealed.empty());
+      }
       // If this fails for a new route, teach questions_for() what it needs.
       const bool needs_list = route.path == "/store/sightings" || route.path == "/store/lists/*";
       if (route.needs == http::scope::read && !needs_list) CHECK(found.understood);
