@@ -49,6 +49,18 @@ bool is_added_label(std::span<const label> labels, std::string_view name) {
   return name == sender_label || name == tenant_label;
 }
 
+bool is_yielding_label(const label_set& labels, std::string_view name) {
+  // No line can say who sent it.
+  return is_listed_in(labels.all(), yielding_names_label, name) && name != sender_label &&
+         name != host_label && labels.find(name) != nullptr;
+}
+
+void mark_as_yielding(std::vector<label>& labels) {
+  std::string names;
+  for (const label& l : labels) names.append(names.empty() ? "" : ",").append(l.name);
+  if (!names.empty()) labels.push_back({std::string(yielding_names_label), std::move(names)});
+}
+
 bool is_scope_label(std::span<const label> labels, std::string_view name) {
   return name.starts_with("otel.scope.") || is_listed_in(labels, scope_attributes_label, name);
 }

@@ -10,34 +10,39 @@ using texts = std::vector<std::string>;
 
 TEST_CASE("logs: what kubectl is asked for is a condition on labels", "[cmd]") {
   log_choice c;
-  CHECK(c.conditions().value().empty());
+  texts searches;
+  CHECK(c.conditions(searches).value().empty());
   c.containers = {"web"};
   c.namespaces = {"shop", "a.b"};
   c.selectors = {"app.kubernetes.io/name==web, tier!=test,!canary"};
-  const texts all = c.conditions().value();
-  CHECK(all == texts{"container=web", R"(namespace~^(shop|a\.b)$)", "app.kubernetes.io_name=web",
-                     "tier!=test", "!canary"});
+  const texts all = c.conditions(searches).value();
+  CHECK(all == texts{R"(namespace~^(shop|a\.b)$)", "!canary"});
+  REQUIRE(searches.size() == 3);
+  CHECK(searches[0] == "(label.container=web OR (-label.container=* container=web))");
+  CHECK(searches[1].starts_with("(label.app.kubernetes.io_name=web OR "));
+  CHECK(searches[2].starts_with("-(label.tier=test OR "));
   CHECK(where_clause::make(all, false));
   c.selectors = {"app in (web, db)"};
-  CHECK(c.conditions().error().what.find("-where") != std::string::npos);
+  CHECK(c.conditions(searches).error().what.find("-where") != std::string::npos);
   c.selectors = {"app=web,"};
-  CHECK_FALSE(c.conditions());
+  CHECK_FALSE(c.conditions(searches));
 }
 
 TEST_CASE("logs: what journalctl is asked for is a condition, too", "[cmd]") {
   log_choice c;
+  texts searches;
   c.units = {"nginx"};
   c.priority = "err";
   c.boot = "b0";
   c.dmesg = true;
-  CHECK(c.conditions().value() ==
+  CHECK(c.conditions(searches).value() ==
         texts{"unit=nginx.service", "level>=error", "boot=b0", "source=kernel"});
   c = {};
   c.units = {"backup-*", "cron"};
   c.priority = "warning..err";
-  const texts all = c.conditions().value();
+  const texts all = c.conditions(searches).value();
   CHECK(all == texts{R"(unit~^(backup-.*|cron\.service)$)", "level>=warn", "level<=error"});
   CHECK(where_clause::make(all, false));
   c.priority = "bad";
-  CHECK(c.conditions().error().what.starts_with("-priority: "));
+  CHECK(c.conditions(searches).error().what.starts_with("-priority: "));
 }

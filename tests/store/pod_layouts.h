@@ -45,7 +45,8 @@ inline batch batch_of_lines(std::span<const pod_line> lines) {
   return records;
 }
 
-// If `awkward`, a stream may have no labels, two sets, some that hide fields, or CSV columns.
+// If `awkward`, a stream may have no labels, two sets, some that hide fields or yield to them, or
+// CSV columns.
 inline stream_labels make_pod_labels(prng& random, std::uint64_t services, bool awkward) {
   const std::vector<label> hiding{{"status", "502"},
                                   {"level", "WARNING"},
@@ -60,6 +61,10 @@ inline stream_labels make_pod_labels(prng& random, std::uint64_t services, bool 
                              {"pod", "p" + std::to_string(pod)},
                              {"env", "e" + std::to_string((pod + n) % 2)}};
       if (awkward && random.chance(1, 5)) set.push_back(hiding[random.below(hiding.size())]);
+      if (awkward && pod % 4 == 1) {
+        set.push_back({"status", "200"});
+        set.push_back({"oklog.added", "app,env,status"});
+      }
       all.add(pod, std::make_shared<const label_set>(std::move(set)));
     }
   }

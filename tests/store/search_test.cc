@@ -24,10 +24,11 @@ struct searched_line {
   const named_values* labels;  // null: unknown
 };
 
-// Stream 3 has a label that hides a field, and nobody knows the labels of stream 4.
+// Stream 2 has a label that yields to a field, 3 one that hides it, and nobody knows the labels of
+// stream 4.
 const std::vector<named_values> labels_by_stream{{{"host", "web1"}},
                                                  {{"host", "web2"}, {"app", "shop"}},
-                                                 {},
+                                                 {{"user", "robert"}, {"oklog.added", "user"}},
                                                  {{"host", "db1"}, {"user", "kiosk-admin"}}};
 const std::vector<std::string> search_users{"annabel", "Annabel", "kiosk-admin", "robert"};
 const std::vector<std::string> search_words{"timeout",   "Gateway",    "kiosksession",
@@ -114,7 +115,8 @@ line_judge naive_condition(const std::string& name,
                            const std::function<bool(const std::string&)>& fits) {
   return [=](const searched_line& l) {
     if (name == "topic") return fits(l.record.topic) ? 2 : 0;
-    const bool label = l.labels != nullptr && l.labels->contains(name);
+    const bool label = l.labels != nullptr && l.labels->contains(name) &&
+                       !(l.labels->contains("oklog.added") && l.fields.contains(name));
     if (label || l.fields.contains(name))
       return fits((label ? *l.labels : l.fields).at(name)) ? 2 : 0;
     return l.labels == nullptr ? 1 : 0;

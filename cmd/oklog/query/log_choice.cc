@@ -5,6 +5,7 @@
 #include "oklog/base/text.h"
 #include "oklog/input/journal.h"
 #include "oklog/input/journal_words.h"
+#include "oklog/query/field_condition.h"
 #include "oklog/query/level.h"
 #include "oklog/query/terminal.h"
 
@@ -76,8 +77,23 @@ result<void> add_priority(std::vector<std::string>& to, const std::string& prior
   return {};
 }
 
+// Docker's names and the labels of pods are such words.
+bool is_container_word(std::string_view text) {
+  return !text.empty() && is_alphanumeric(text.front()) && std::ranges::all_of(text, [](char c) {
+    return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
+  });
+}
+
+// In a condition, a line's own field comes before such a label. Here the label is meant.
+std::string label_first(const std::string& name, const std::vector<std::string>& values) {
+  std::string term = name + "=";
+  for (const std::string& value : values) term += (term.ends_with('=') ? "" : ",") + value;
+  return "(label." + term + " OR (-label." + name + "=* " + term + "))";
+}
+
 // "app=web,tier!=test,!canary".
-result<void> add_selector(std::vector<std::string>& to, const std::string& selector) {
+result<void> add_selector(std::vector<std::string>& to, std::vector<std::string>& searches,
+                          const std::string& selector) {
   if (selector.find('(') != selector.npos) {
     return fail(errc::invalid, "-selector: " + excerpt(selector) +
                                    ": for one of several values use -where 'app~^(web|db)$'");
@@ -90,7 +106,13 @@ result<void> add_selector(std::vector<std::string>& to, const std::string& selec
     const auto name_end =
         term.begin() + static_cast<std::ptrdiff_t>(std::min(term.find('='), term.size()));
     std::replace(term.begin(), name_end, '/', '_');
-    to.push_back(std::move(term));
+    const condition_text c = split_condition(term);
+    if (c.op == "=" && c.name != "topic" && is_container_word(c.name) &&
+        is_container_word(c.value)) {
+      searches.push_back((c.negated ? "-" : "") + label_first(c.name, {c.value}));
+    } else {
+      to.push_back(std::move(term));
+    }
   }
   return {};
 }
@@ -106,12 +128,16 @@ std::string literal_regex(std::string_view text) {
   return out;
 }
 
-result<std::vector<std::string>> log_choice::conditions() const {
+result<std::vector<std::string>> log_choice::conditions(std::vector<std::string>& searches) const {
   std::vector<std::string> all;
-  add_values(all, "container", containers);
+  if (!containers.empty() && std::ranges::all_of(containers, is_container_word)) {
+    searches.push_back(label_first("container", containers));
+  } else {
+    add_values(all, "container", containers);
+  }
   add_values(all, "namespace", namespaces);
   for (const std::string& selector : selectors) {
-    TRY(add_selector(all, selector));
+    TRY(add_selector(all, searches, selector));
   }
   add_units(all, units);
   TRY(add_priority(all, priority));

@@ -18,8 +18,8 @@ struct log_choice {
   std::string boot;  // its id; empty: any
   bool dmesg = false;
 
-  // Error: invalid, naming the flag.
-  result<std::vector<std::string>> conditions() const;
+  // Adds to `searches` what conditions cannot say. Error: invalid, naming the flag.
+  result<std::vector<std::string>> conditions(std::vector<std::string>& searches) const;
 };
 
 // Escapes `text` for RE2.

@@ -45,6 +45,7 @@ env::awaitable<result<>> ask_previous(query_session& s) {
   for (const std::string& condition : s.options.pattern.where) {
     asked.push_back({"where", condition});
   }
+  for (const std::string& search : s.options.pattern.search) asked.push_back({"search", search});
   CO_TRY_LET(const cost_table sources, co_await ask_costs(s.env, s.base, "source", asked));
   std::map<std::string, std::vector<std::string>> starts;
   for (const cost_row& r : sources.rows) {

@@ -129,7 +129,7 @@ int run_logs(const std::vector<std::string>& typed) {
       if (choice.boot.empty()) return given.wrong("boot", "cannot read this machine's boot id");
       if (!given.given("from")) to.from = since_ever;
     }
-    auto conditions = choice.conditions();
+    auto conditions = choice.conditions(to.pattern.search);
     if (!conditions) return say("logs", conditions.error().what, exit_usage);
     to.pattern.where.insert(to.pattern.where.end(), conditions->begin(), conditions->end());
     if (given.typed("c") && stderr_is_terminal()) {

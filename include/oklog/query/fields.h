@@ -1,6 +1,7 @@
 // The fields of a record: the labels and topic of its stream, then what its text holds as CSV,
 // JSON, key=value, access log or syslog, then the fields of a line that it wraps. The text is
-// parsed on demand. The first of these sources that has a name decides.
+// parsed on demand. The first of these sources that has a name decides, except that yielding labels
+// (pushed_labels.h) come last.
 #pragma once
 
 #include <cstdint>
@@ -62,7 +63,8 @@ class field_name {
   pattern_form shape_form() const { return pattern_; }
   void set_shape_form(pattern_form form) { pattern_ = form; }
   bool is_service() const { return name_ == service_name_label && labels_ && text_; }
-  // Whether a line of this stream that lacks the field has the stream's service_name instead.
+  // Whether a line of this stream that lacks the field has the stream's value instead: its
+  // service_name, or a yielding label.
   bool has_fallback(const label_set* labels) const;
   // That value. Nothing if there is none, or if it depends on the topic and that is empty.
   std::optional<std::string_view> fallback(const record_origin& origin) const;

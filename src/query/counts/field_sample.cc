@@ -6,6 +6,7 @@
 #include "oklog/query/grouping.h"
 #include "oklog/query/line_costs.h"
 #include "oklog/query/record_cells.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog {
 namespace {
@@ -64,17 +65,21 @@ void field_sample::add(const record_view& r) {
   for (const std::string_view level : reader_.find(level_, origin, r.text).values) {
     add(level_.name(), level, field_type::text);
   }
+  const std::span<const text_field> fields = reader_.all(r.text, labels);
   if (labels != nullptr) {
     for (const label& l : labels->all()) {
-      if (l.name != level_.name()) add(l.name, l.value, field_type::text);
+      if (l.name == level_.name() || l.name == yielding_names_label) continue;
+      const bool yields = is_yielding_label(*labels, l.name) &&
+                          std::ranges::count(fields, l.name, &text_field::name) > 0;
+      if (!yields) add(l.name, l.value, field_type::text);
     }
   }
-  const std::span<const text_field> fields = reader_.all(r.text, labels);
   const bool wide = fields.size() > usual_line_fields_max;
   for (const text_field& f : fields) {
     if (wide && names_.size() >= sampled_names_max && !names_.contains(f.name)) continue;
     const bool of_stream = f.name == topic_label || f.name == level_.name() ||
-                           (labels != nullptr && labels->find(f.name) != nullptr);
+                           (labels != nullptr && labels->find(f.name) != nullptr &&
+                            !is_yielding_label(*labels, f.name));
     if (!of_stream) add(f.name, f.value, f.type);
   }
 }

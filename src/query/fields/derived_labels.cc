@@ -4,6 +4,7 @@
 #include <array>
 
 #include "oklog/base/text.h"
+#include "oklog/record/pushed_labels.h"
 #include "oklog/record/topic.h"
 
 namespace oklog {
@@ -82,6 +83,11 @@ stream_service service_of(std::string_view topic, const label_set* labels) {
   stream_service service;
   service.space = first_value_of(namespace_labels, labels);
   service.name = derived_label(service_name_label, topic, labels).value_or("");
+  // Compose numbers the containers of a service.
+  if (service.space.empty() && labels != nullptr && is_yielding_label(*labels, "project")) {
+    service.space = *labels->find("project");
+    return service;
+  }
   service.part = first_value_of(container_labels, labels);
   if (service.part.empty())
     service.part = with_masked_numbers(value_by_clean_name(source_label, labels));

@@ -16,6 +16,7 @@
 #include "oklog/query/json_object.h"
 #include "oklog/query/level.h"
 #include "oklog/query/level_members.h"
+#include "oklog/record/pushed_labels.h"
 #include "query/fields/failed_request.h"
 #include "query/fields/field_columns.h"
 #include "query/fields/field_escapes.h"
@@ -126,11 +127,13 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       last_part_(last_part_of(name_)) {}
 
 bool field_name::has_fallback(const label_set* labels) const {
-  return is_service() && labels != nullptr && !has_column(*labels, name_);
+  if (labels == nullptr || !labels_ || !text_ || level_) return false;
+  return (is_service() || is_yielding_label(*labels, name_)) && !has_column(*labels, name_);
 }
 
 std::optional<std::string_view> field_name::fallback(const record_origin& origin) const {
   if (!has_fallback(origin.labels)) return std::nullopt;
+  if (!is_service()) return *origin.labels->find(name_);
   return derived_label(name_, origin.topic, origin.labels);
 }
 
@@ -221,10 +224,14 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
   }
   if (!name.asks_labels() || origin.labels == nullptr) return {truth::unknown, {}};
   if (const std::string* const value = origin.labels->find(name.name())) {
+    if (name.asks_text() && is_yielding_label(*origin.labels, name.name())) {
+      return {truth::unknown, {}};
+    }
     return found(name.is_level() ? as_level(*value) : *value);
   }
   const std::string* const severity = name.is_level() ? origin.labels->find("severity") : nullptr;
-  if (severity != nullptr && level_of_word(*severity) != line_level::none) {
+  if (severity != nullptr && level_of_word(*severity) != line_level::none &&
+      !is_yielding_label(*origin.labels, "severity")) {
     return found(as_level(*severity));
   }
   return {name.asks_text() ? truth::unknown : truth::no, {}};

@@ -8,6 +8,7 @@
 #include "oklog/base/edit_distance.h"
 #include "oklog/base/text.h"
 #include "oklog/query/field_sample.h"
+#include "oklog/record/pushed_labels.h"
 #include "query/fields/quantity.h"
 #include "query/search/syntax.h"
 #include "query/why/repair.h"
@@ -172,7 +173,8 @@ std::optional<repair> repair_of_bound(const search_term& condition, const std::s
 }
 
 bool has_as_label(const probed_line& line, const std::string& name) {
-  return name == "topic" || (line.labels && line.labels->find(name) != nullptr);
+  return name == "topic" || (line.labels && line.labels->find(name) != nullptr &&
+                             !is_yielding_label(*line.labels, name));
 }
 
 }  // namespace

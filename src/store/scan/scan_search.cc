@@ -661,10 +661,12 @@ bool block_searcher::count_values(const scan_block& block) {
   const field_name& asked = counts_.fields()->asked().front();
   if (!asked.asks_text() || asked.is_computed()) return false;
   if (!hidden_.empty() || !task_.lies_in_one_span(block, wanted_)) return false;
+  bool falls_back = false;
   for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
     // Summaries know nothing of labels or CSV.
     const record_origin origin = choice_->origin_of(*columns_, i);
     if (counts_.decided(origin) || has_csv_columns(origin.labels)) return false;
+    falls_back = falls_back || asked.has_fallback(origin.labels);
   }
   const scan_timer timed(task_.clock, stats_.merge_time);
   tally& by = *counts_.by();
@@ -672,7 +674,7 @@ bool block_searcher::count_values(const scan_block& block) {
   if (found == nullptr || (found->lines > 0 && found->values.empty())) return false;
   const std::uint32_t bucket = counts_.axis().bucket_of(block.ref.min.ms());
   std::uint64_t lacking = block.ref.records - found->lines;
-  if (asked.is_service() && lacking > 0) {
+  if (falls_back && lacking > 0) {
     if (found->lines > 0) return false;  // a summary does not say of which streams they are
     for (std::size_t i = 0; i < columns_->runs.size(); ++i) {
       const id_run& run = columns_->runs[i];

@@ -75,7 +75,7 @@ count_needs stream_counter::needs_of(const field_name& name, const label_set* la
     return count_needs::text;
   }
   if (name.is_level()) return count_needs::levels;
-  const bool lacking = labels != nullptr && !name.is_service() && lacks_field(ref_, name);
+  const bool lacking = labels != nullptr && !name.has_fallback(labels) && lacks_field(ref_, name);
   return lacking ? count_needs::streams : count_needs::text;
 }
 

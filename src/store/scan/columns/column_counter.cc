@@ -104,16 +104,18 @@ result<bool> column_counter::read_field(std::size_t name, columnar_block& block,
       return false;
     }
   }
+  const bool falls_back = std::ranges::any_of(
+      origins_, [&asked](const record_origin& o) { return asked.has_fallback(o.labels); });
   column_values& field = fields_[name];
   field.clear(static_cast<std::uint32_t>(selected.verdicts.size()));
   if (decided < origins_.size()) {
     TRY_LET(columns::reader* const reader, block.open_fields());
     if (reader == nullptr) return false;
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
-                           !asked.is_service() && selected.lines.size() == selected.verdicts.size();
+                           !falls_back && selected.lines.size() == selected.verdicts.size();
     TRY(field.read(*reader, selected, any_order, counts_.by() != nullptr));
   }
-  if (decided == 0 && !asked.is_service()) return true;
+  if (decided == 0 && !falls_back) return true;
   struct known_value {
     bool overrides = false;  // else only lines without a value get it
     std::uint32_t number = column_values::none;

@@ -274,9 +274,9 @@ result<> line_selector::judge_test(columnar_block& block, const search_filter& s
       std::ranges::fill(lines, line_verdict::unknown);
     } else {
       if (fits.empty()) {
-        const auto unlabelled = [](const open_lines& l) { return l.labels == nullptr; };
-        const bool absence_matters =
-            condition->name().is_service() || std::ranges::any_of(open_, unlabelled);
+        const bool absence_matters = std::ranges::any_of(open_, [condition](const open_lines& l) {
+          return l.labels == nullptr || condition->name().has_fallback(l.labels);
+        });
         TRY_LET(columns::reader* const reader, block.open());
         TRY_LET(fits, conditions_.test(*reader, *condition, absence_matters));
       }

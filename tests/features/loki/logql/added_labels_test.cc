@@ -18,6 +18,7 @@ TEST_CASE("stream: a line's field wins over a label that its sender did not set"
       {{{"tenant", "blue"}}, "tenant", true},
       {{{"sender", "agents"}}, "sender", true},
       {{{"app", "a"}}, "topic", true},
+      {{{"service", "web"}, {"oklog.added", "image,service"}}, "service", true},
       {{{"host", "web1"}}, "host", false},
       {{{"host", "10.0.0.1"}, {"oklog.sent", "host,tenant"}}, "host", false},
       {{{"source", "docker"}, {"filename", "/a.log"}}, "source", false},
@@ -58,6 +59,10 @@ TEST_CASE("stream: replicas are one service, sidecars and other files are not") 
   CHECK(
       of({{"namespace", "prod"}, {"app", "shop"}, {"container", "envoy"}, {"source", "/0.log"}}) ==
       stream_service{"prod", "shop", "envoy"});
+  CHECK(of({{"container", "shop-db-2"},
+            {"project", "shop"},
+            {"service", "db"},
+            {"oklog.added", "container,project,service"}}) == stream_service{"shop", "db", ""});
   CHECK(of({{"k8s.namespace.name", "prod"}, {"service.name", "shop"}, {"otel.scope.name", "a"}}) ==
         stream_service{"prod", "shop", ""});
   CHECK(of({{"host", "a"}, {"source", "/log/w12-3.log"}}) ==

@@ -13,7 +13,8 @@ label_list stream_of(std::string_view topic, const label_set* labels) {
   if (labels != nullptr) {
     stream.reserve(labels->all().size() + stream.size());
     for (const label& l : labels->all()) {
-      if (l.name != sent_names_label) stream.push_back({clean_name(l.name), {}});
+      if (l.name == sent_names_label || l.name == yielding_names_label) continue;
+      stream.push_back({clean_name(l.name), {}});
     }
   }
   std::ranges::sort(stream);
@@ -34,6 +35,9 @@ staged_stream stage_stream(label_list stream, const label_set* labels) {
     }
     // Unlike Loki's clients, OTLP needs no labels.
     staged.may_be_otlp = staged.added.size() == labels->all().size();
+    for (const label& l : labels->all()) {
+      if (is_yielding_label(*labels, l.name)) staged.added.emplace_back(l.name);
+    }
     if (has_otlp_labels(labels->all())) {
       staged.may_be_otlp = true;
       staged.metadata = otlp_metadata_of(staged.labels, *labels);

@@ -39,7 +39,7 @@ struct staged_stream {
   std::vector<std::string_view> added;  // labels that give way to a line's own field
   bool may_be_otlp = false;
 };
-// `stream` is stream_of() these labels.
+// `stream` is stream_of() these labels, which outlive the result.
 staged_stream stage_stream(label_list stream, const label_set* labels);
 
 // Empty if there is no such label.
