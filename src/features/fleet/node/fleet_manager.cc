@@ -8,6 +8,7 @@
 #include "oklog/base/hash.h"
 #include "oklog/base/json.h"
 #include "oklog/env/repeat.h"
+#include "oklog/record/topic_template.h"
 
 namespace oklog::node {
 namespace {
@@ -38,6 +39,15 @@ std::vector<std::string> inputs_had(const fleet::agent_report& how) {
     if (!i.version.empty() || !i.refused_version.empty()) names.push_back(i.name);
   }
   return names;
+}
+
+// For a template it is enough that one of the token's topics may result. Ingesters check each one.
+bool may_write_some_of(const access::topic_limit& limit, std::string_view topic) {
+  if (!is_topic_template(topic)) return limit.allows(topic);
+  return std::ranges::any_of(limit.names(), [topic](const std::string& name) {
+    return name.starts_with(topic.substr(0, topic.find('{'))) &&
+           name.ends_with(topic.substr(topic.rfind('}') + 1));
+  });
 }
 
 }  // namespace
@@ -203,7 +213,7 @@ void fleet_manager::withhold_other_topics(const access::principal& who, const st
   if (who.topics.every()) return;
   std::erase_if(orders.inputs, [&](const fleet::order& o) {
     const std::string topic = text_in(parse_json(o.input), "topic");
-    if (topic.empty() || who.topics.allows(topic)) return false;
+    if (topic.empty() || may_write_some_of(who.topics, topic)) return false;
     withheld_ = "the agent " + id + " does not get the input " + o.name + ", because " + who.name +
                 " may not write its topic " + topic +
                 ": add the topic to that line of the access file, or change the input";
