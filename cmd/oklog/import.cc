@@ -14,6 +14,7 @@
 #include "oklog/input/go_data.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
+#include "oklog/record/topic_template.h"
 
 namespace oklog::cmd {
 namespace {
@@ -107,6 +108,9 @@ int run_import(const std::vector<std::string>& args) {
   declare(f, who);
   f.add_positional(words);
   if (auto code = f.parse(args)) return *code;
+  if (is_topic_template(what.topic)) {
+    return f.wrong("topic", "imported lines have no labels to make a topic from");
+  }
   if (!what.topic.empty() && !valid_topic(what.topic)) {
     return f.wrong("topic", "must be letters, digits, _ and -, at most 128");
   }

@@ -127,7 +127,8 @@ env::awaitable<result<>> agent::start() {
   if (config_.fail_fast) lane_->fail_fast();
   old_lane_ = std::make_unique<session_lane>(*parts_, old, config_.targets, known);
   balancer_ = std::make_unique<balancer>(*parts_, *lane_, known);
-  retrier_ = std::make_unique<block_retrier>(*parts_, [this] { return everybody(); });
+  retrier_ = std::make_unique<block_retrier>(
+      *parts_, [this] { return everybody(); }, [this] { renew_sessions(); });
   tasks_.spawn(sink_->write_blocks());
   if (config_.output.empty()) {
     begin_lanes();
@@ -572,6 +573,7 @@ std::vector<input::source_status> agent::sources() const {
     all.insert(all.end(), std::make_move_iterator(some.begin()),
                std::make_move_iterator(some.end()));
   }
+  if (sink_) sink_->topics().add_status(all);
   return all;
 }
 
@@ -656,6 +658,10 @@ env::awaitable<void> agent::adopt(std::string note) {
   };
   const auto taken = co_await env::offload(env_.loop, take_note);
   if (!taken) env_.log.error("cannot save the new cluster's id", {{"err", taken.error().what}});
+  renew_sessions();
+}
+
+void agent::renew_sessions() {
   for (session_lane* lane : {lane_.get(), old_lane_.get()}) {
     if (lane->current()) lane->current()->leaving = true;
   }
@@ -736,23 +742,21 @@ std::string agent::status_json() const {
     if (!sink_->disk_error().empty()) s["error"] = sink_->disk_error();
   }
   out["inputs"] = ordered_json::array();
-  for (const auto& source : inputs_) {
-    for (const input::source_status& s : source->status()) {
-      ordered_json one;
-      one["name"] = s.name;
-      if (!s.input.empty()) one["input"] = s.input;
-      one["lines"] = s.lines;
-      one["bytes"] = s.bytes;
-      const auto measured = rates_.find(s.name);
-      one["bytes_a_second"] = measured == rates_.end() ? 0.0 : measured->second.bytes_a_second;
-      one["position"] = s.offset;
-      one["behind"] = s.behind;
-      one["held_back"] = s.held_back;
-      one["dropped"] = s.dropped;
-      if (!s.error.empty()) one["error"] = s.error;
-      if (!s.note.empty()) one["note"] = s.note;
-      out["inputs"].push_back(std::move(one));
-    }
+  for (const input::source_status& s : sources()) {
+    ordered_json one;
+    one["name"] = s.name;
+    if (!s.input.empty()) one["input"] = s.input;
+    one["lines"] = s.lines;
+    one["bytes"] = s.bytes;
+    const auto measured = rates_.find(s.name);
+    one["bytes_a_second"] = measured == rates_.end() ? 0.0 : measured->second.bytes_a_second;
+    one["position"] = s.offset;
+    one["behind"] = s.behind;
+    one["held_back"] = s.held_back;
+    one["dropped"] = s.dropped;
+    if (!s.error.empty()) one["error"] = s.error;
+    if (!s.note.empty()) one["note"] = s.note;
+    out["inputs"].push_back(std::move(one));
   }
   return json_text(out, 2) + "\n";
 }

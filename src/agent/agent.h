@@ -107,6 +107,7 @@ class agent {
   std::vector<ingester_target> everybody() const;
   result<> begin_output();
   void begin_lanes();
+  void renew_sessions();
   env::awaitable<void> begin_fleet();
   env::awaitable<void> wait_for_fleet(bool again);
   fleet::agent_report describe() const;

@@ -9,8 +9,11 @@
 #include "oklog/base/backoff.h"
 #include "oklog/env/task_group.h"
 #include "oklog/forward/restamp.h"
+#include "oklog/forward/split_block.h"
 #include "oklog/input/input.h"
+#include "oklog/input/topics.h"
 #include "oklog/record/text_filter.h"
+#include "oklog/record/topic_template.h"
 
 namespace oklog::node {
 
@@ -46,6 +49,7 @@ constexpr duration note_after = std::chrono::seconds(1);
 // After that, files are read without knowing the limits, and old lines are dated when they are
 // sent.
 constexpr duration limits_wait = std::chrono::seconds(10);
+constexpr duration admission_pause = std::chrono::seconds(10);
 constexpr duration disk_pause = std::chrono::seconds(1);
 // Before a block that was already redated is redated again.
 constexpr backoff redate_pauses(std::chrono::seconds(1), std::chrono::seconds(64));
@@ -71,20 +75,40 @@ agent_sink::agent_sink(env::environment env, settings how, spool& store, outgoin
       batcher_(env.random),
       states_(store.positions()) {}
 
-input::stream_number agent_sink::open(const input::origin& of) {
+input::origin agent_sink::defaults_for(const input::origin& of) const {
   std::vector<label> labels;
   // No host label if other agents may read the same source: all need the same labels.
   if (of.identity.empty()) labels.push_back({std::string(host_label), how_.host});
   labels.insert(labels.end(), how_.labels.begin(), how_.labels.end());
-  // The last value of a name wins, so the source's labels override ours.
-  if (of.labels) labels.insert(labels.end(), of.labels->all().begin(), of.labels->all().end());
-  const std::string& topic = of.topic.empty() ? how_.topic : of.topic;
+  return {how_.topic, std::make_shared<const label_set>(std::move(labels))};
+}
+
+input::stream_number agent_sink::open(const input::origin& of) {
+  const input::origin whole = input::complete_origin(of, defaults_for(of));
   const bool may_drop = of.may_drop && how_.on_full != full_policy::block;
-  const auto set = std::make_shared<const label_set>(std::move(labels));
-  const input::stream_number stream = batcher_.open(topic, set, may_drop, of.identity);
+  const auto stream = batcher_.open(whole.topic, whole.labels, may_drop, of.identity);
   if (may_drop) droppable_.insert(stream);
-  if (is_followed_file(set)) followed_.insert(stream);
+  if (is_followed_file(whole.labels)) followed_.insert(stream);
+  if (is_topic_template(of.topic.empty() ? how_.topic : of.topic)) {
+    not_admitted_.emplace(stream, whole.topic);
+  }
   return stream;
+}
+
+env::awaitable<result<>> agent_sink::until_admitted(input::stream_number stream) {
+  const std::string topic = not_admitted_.at(stream);
+  while (!topics_.admit(topic, env_.clock.boot())) {
+    co_await env_.loop.sleep(admission_pause);
+    const auto stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "the agent is stopping");
+  }
+  not_admitted_.erase(stream);
+  co_return result<>{};
+}
+
+bool agent_sink::is_refused(std::string_view topic) const {
+  if (topic.empty() && !plain_topics_.dynamic) topic = plain_topics_.topic;
+  return topics_.forbidden.contains(topic);
 }
 
 void agent_sink::close(input::stream_number stream) {
@@ -94,6 +118,7 @@ void agent_sink::close(input::stream_number stream) {
     work_.notify();
   }
   followed_.erase(stream);
+  not_admitted_.erase(stream);
   batcher_.close(stream);
 }
 
@@ -152,7 +177,6 @@ env::awaitable<input::date_limits> agent_sink::limits_for(std::string topic) {
     const auto stopped = co_await env::is_cancelled();
     if (stopped) break;
   }
-  if (topic.empty()) topic = how_.topic;
   if (topic.empty() && !plain_topics_.dynamic) topic = plain_topics_.topic;
   co_return kept_dates_.for_reading(topic, now_ms());
 }
@@ -221,6 +245,9 @@ env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
   const measure m = measure_pieces(pieces);
   if (m.bytes > add_bytes_max + 1 && pieces.size() > 1) {
     co_return fail(errc::invalid, "too much text in one write to the spool");
+  }
+  if (!pieces.empty() && not_admitted_.contains(to)) {
+    CO_TRY(co_await until_admitted(to));
   }
   const bool may_drop = droppable_.contains(to);
   // Agents that share a source must agree on dates and topics, so wait for an ingester's.
@@ -362,7 +389,7 @@ env::awaitable<void> agent_sink::write_blocks() {
   while (true) {
     const auto stopped = co_await env::is_cancelled();
     if (stopped) co_return;
-    if (batcher_.empty() && restamped_.empty()) {
+    if (batcher_.empty() && replacements_.empty()) {
       if (!spool_.has_notes()) {
         co_await work_.wait();
         continue;
@@ -378,8 +405,8 @@ env::awaitable<void> agent_sink::write_blocks() {
       if (!told) break;
     }
     gathered what = batcher_.take();
-    for (open_block& b : restamped_) what.blocks.push_back(std::move(b));
-    restamped_.clear();
+    for (open_block& b : replacements_) what.blocks.push_back(std::move(b));
+    replacements_.clear();
     co_await write(std::move(what));
   }
 }
@@ -423,6 +450,8 @@ void agent_sink::take_written(const std::vector<std::uint64_t>& numbers,
   for (std::size_t i = 0; i < numbers.size(); ++i) {
     if (replaced[i].empty()) {
       fresh.push_back(numbers[i]);
+    } else if (i > 0 && replaced[i] == replaced[i - 1]) {
+      out_.add_beside(numbers[i], numbers[i - 1]);
     } else {
       out_.add_instead(numbers[i], replaced[i].front());
     }
@@ -431,6 +460,17 @@ void agent_sink::take_written(const std::vector<std::uint64_t>& numbers,
   kept_ = std::max(kept_, mark);
   sendable_.notify();
   room_.notify();
+}
+
+env::awaitable<result<>> agent_sink::split_block(spooled_block block) {
+  const auto work = [&]() -> result<std::vector<open_block>> {
+    TRY_LET(const auto data, spool_.load(block));
+    return split_by_topic(block, *data);
+  };
+  CO_TRY_LET(auto parts, co_await env::offload(env_.loop, work));
+  for (open_block& part : parts) replacements_.push_back(std::move(part));
+  work_.notify();
+  co_return result<>{};
 }
 
 env::awaitable<void> agent_sink::redate_block(std::uint64_t number, std::uint64_t now_ms,
@@ -469,7 +509,7 @@ env::awaitable<void> agent_sink::redate_block(std::uint64_t number, std::uint64_
   fresh->old = block.old;
   fresh->again = fresh->again && block.again;
   metrics_.redated.add(block.records);
-  restamped_.push_back(std::move(*fresh));
+  replacements_.push_back(std::move(*fresh));
   work_.notify();
 }
 

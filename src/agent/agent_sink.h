@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/agent_topics.h"
 #include "agent/forward.h"
 #include "agent/forward_metrics.h"
 #include "agent/kept_dates.h"
@@ -53,13 +54,16 @@ class agent_sink final : public input::sink {
   }
   env::awaitable<result<>> until_safe(input::mark wanted) override;
   env::awaitable<result<>> until_kept(input::mark wanted) override;
+  input::origin defaults() const override { return defaults_for({}); }
+  bool is_refused(std::string_view topic) const override;
+  agent_topics& topics() { return topics_; }
 
   // Writes what comes in, until stopped.
   env::awaitable<void> write_blocks();
   // The inputs have ended: stop waiting for more lines.
   void finish();
   // Everything that was added is in the spool.
-  bool written() const { return batcher_.empty() && !writing_ && restamped_.empty(); }
+  bool written() const { return batcher_.empty() && !writing_ && replacements_.empty(); }
 
   // From an ingester's answer: its clock, the oldest time it accepts, and its topics for plain
   // lines.
@@ -74,6 +78,8 @@ class agent_sink final : public input::sink {
   // Replaces a block that was refused for its dates by one with new dates.
   env::awaitable<void> redate_block(std::uint64_t number, std::uint64_t now_ms,
                                     std::uint64_t since_ms);
+  // Replaces a block by one for each of its topics. Errors: corruption, io.
+  env::awaitable<result<>> split_block(spooled_block block);
   // By the ingesters' clock, as far as it is known.
   std::uint64_t now_ms() const;
   // Converts a time of this machine's clock to the ingesters' clock.
@@ -95,6 +101,8 @@ class agent_sink final : public input::sink {
     std::uint64_t oldest_ms = 0;  // 0: now
     bool old = false;
   };
+  input::origin defaults_for(const input::origin& of) const;
+  env::awaitable<result<>> until_admitted(input::stream_number stream);
   bool is_followed_file(const labels_ptr& labels) const;
   dates today(input::stream_number of);
   measure measure_pieces(std::span<const input::piece> pieces) const;
@@ -120,7 +128,7 @@ class agent_sink final : public input::sink {
   // Includes positions that are not in the spool yet, so that a restarted input continues after
   // them.
   std::map<std::string, std::string, std::less<>> states_;
-  std::vector<open_block> restamped_;
+  std::vector<open_block> replacements_;
   std::uint64_t mark_ = 0;
   std::uint64_t kept_ = 0;  // the last mark that is in the spool
   std::int64_t clock_offset_ms_ = 0;
@@ -140,6 +148,9 @@ class agent_sink final : public input::sink {
   bool writing_ = false;
   bool met_ingester_ = false;
   std::string disk_error_;
+  agent_topics topics_;
+  // Streams with a topic from labels, until they first have lines.
+  std::map<input::stream_number, std::string> not_admitted_;
 };
 
 }  // namespace oklog::node

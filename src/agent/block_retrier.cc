@@ -1,31 +1,69 @@
 #include "agent/block_retrier.h"
+#include "oklog/env/repeat.h"
+#include "oklog/forward/split_block.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr duration aside_each = std::chrono::hours(1);
 constexpr duration look_for_doubts_each = std::chrono::seconds(5);
+constexpr duration forbidden_each = std::chrono::seconds(5);
 constexpr duration verdict_wait = std::chrono::minutes(1);
 constexpr std::size_t refusals_max = 2;
 
 }  // namespace
 
 env::awaitable<void> block_retrier::run() {
-  tried_again_ = parts_.env.clock.boot();
+  // A restart may have brought another token.
+  for (const auto& [number, b] : parts_.store.blocks()) {
+    if (b.aside) due_.insert(number);
+  }
+  parts_.metrics.aside.set(static_cast<double>(due_.size()));
+  all_due_at_ = parts_.env.clock.boot() + aside_each;
+  parts_.tasks.spawn(
+      env::every(parts_.env.loop, forbidden_each, [this] { return try_set_aside_again(); }));
   while (true) {
     const auto stopped = co_await env::is_cancelled();
     if (stopped) co_return;
     const auto number = parts_.out.next_doubtful();
     if (number) {
-      co_await ask_others(*number);
+      co_await settle(*number);
       continue;
-    }
-    if (parts_.env.clock.boot() - tried_again_ >= aside_each) {
-      co_await try_set_aside_again();
-      tried_again_ = parts_.env.clock.boot();
     }
     (void)co_await parts_.news.wait_for(look_for_doubts_each);
   }
+}
+
+// Empty unless it has exactly one.
+std::string block_retrier::topic_of(std::uint64_t number) const {
+  const spooled_block* const block = parts_.store.find(number);
+  const std::string* const topic = block != nullptr ? only_topic_of(*block) : nullptr;
+  return topic != nullptr ? *topic : std::string();
+}
+
+env::awaitable<void> block_retrier::settle(std::uint64_t number) {
+  const spooled_block* const block = parts_.store.find(number);
+  const std::string topic = topic_of(number);
+  if (block != nullptr && block->streams.size() > 1 && topic.empty()) {
+    const auto split = co_await parts_.sink.split_block(*block);
+    if (split) co_return;
+  }
+  const auto& forbidden = parts_.sink.topics().forbidden;
+  const auto known = forbidden.find(topic);
+  if (known != forbidden.end() && known->second != 0) {
+    co_await set_aside(number);
+  } else {
+    co_await ask_others(number);
+  }
+}
+
+void block_retrier::allow(const std::string& topic) {
+  if (parts_.sink.topics().forbidden.erase(topic) == 0) return;
+  parts_.env.log.info("a topic is no longer refused", {{"topic", topic}});
+  for (const auto& [number, b] : parts_.store.blocks()) {
+    if (b.aside && topic_of(number) == topic) due_.insert(number);
+  }
+  renew_();
 }
 
 env::awaitable<void> block_retrier::ask_others(std::uint64_t number) {
@@ -40,6 +78,7 @@ env::awaitable<void> block_retrier::ask_others(std::uint64_t number) {
       co_return;
     }
     if (said == verdict::taken) {
+      allow(topic_of(number));
       parts_.out.acknowledged(number);
       parts_.sink.notify();
       parts_.news.notify();
@@ -61,6 +100,9 @@ env::awaitable<void> block_retrier::set_aside(std::uint64_t number) {
   const spooled_block* found = parts_.store.find(number);
   if (found == nullptr) co_return;
   const spooled_block block = *found;
+  const std::string topic = topic_of(number);
+  auto& forbidden = parts_.sink.topics().forbidden;
+  const bool for_topic = forbidden.contains(topic);
   const auto write = [&] { return parts_.store.write_aside(block); };
   result<> written;
   if (parts_.store.on_disk()) written = co_await env::offload(parts_.env.loop, write);
@@ -70,8 +112,13 @@ env::awaitable<void> block_retrier::set_aside(std::uint64_t number) {
     parts_.out.doubt(number);
     co_return;
   }
-  parts_.env.log.error("no ingester takes a block: it is set aside, and tried again each hour",
-                       {{"lines", block.records}, {"block", number}});
+  if (!for_topic) {
+    parts_.env.log.error("no ingester takes a block: it is set aside, and tried again each hour",
+                         {{"lines", block.records}, {"block", number}});
+  } else if (std::exchange(forbidden[topic], number) == 0) {
+    parts_.env.log.error("the token may not write a topic: its lines are set aside until it may",
+                         {{"topic", topic}});
+  }
   parts_.store.set_aside(number);
   parts_.out.settled(number);
   parts_.metrics.aside.add(1);
@@ -80,21 +127,51 @@ env::awaitable<void> block_retrier::set_aside(std::uint64_t number) {
 }
 
 env::awaitable<void> block_retrier::try_set_aside_again() {
-  std::vector<std::uint64_t> aside;
-  for (const auto& [number, b] : parts_.store.blocks()) {
-    if (b.aside) aside.push_back(number);
-  }
-  for (const std::uint64_t number : aside) {
-    for (const ingester_target& target : targets_()) {
-      const verdict said = co_await ask(target, number, true);
-      const auto stopped = co_await env::is_cancelled();
-      if (stopped) co_return;
-      if (said != verdict::taken) continue;
-      parts_.out.acknowledged(number);
-      parts_.metrics.aside.add(-1);
-      break;
+  auto& forbidden = parts_.sink.topics().forbidden;
+  if (parts_.env.clock.boot() >= all_due_at_) {
+    all_due_at_ = parts_.env.clock.boot() + aside_each;
+    for (const auto& [number, b] : parts_.store.blocks()) {
+      if (b.aside) due_.insert(number);
     }
   }
+  for (const auto& [topic, number] : forbidden) {
+    if (number != 0) due_.insert(number);
+  }
+  while (!due_.empty()) {
+    const std::uint64_t number = *due_.rbegin();
+    due_.erase(number);
+    const std::string topic = topic_of(number);
+    const auto known = forbidden.find(topic);
+    if (known != forbidden.end() && known->second != number) continue;
+    const verdict said = co_await offer_set_aside(number);
+    const auto stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    if (said == verdict::forbidden && !topic.empty()) forbidden.try_emplace(topic, number);
+    // If it is refused for another reason, such as its age, newer lines have to find out.
+    if (said == verdict::taken || said == verdict::refused) allow(topic);
+    if (said == verdict::unknown || said == verdict::not_now) {
+      due_.insert(number);
+      co_return;
+    }
+  }
+}
+
+env::awaitable<block_retrier::verdict> block_retrier::offer_set_aside(std::uint64_t number) {
+  std::vector<ingester_target> targets = targets_();
+  parts_.env.random.shuffle(targets);
+  verdict best = verdict::unknown;
+  for (const ingester_target& target : targets) {
+    const verdict said = co_await ask(target, number, true);
+    best = std::min(best, said);
+    const auto stopped = co_await env::is_cancelled();
+    if (stopped || said == verdict::taken || said == verdict::forbidden) break;
+  }
+  if (best == verdict::taken) {
+    parts_.out.acknowledged(number);
+    parts_.metrics.aside.add(-1);
+    parts_.sink.notify();
+  }
+  co_return best;
 }
 
 env::awaitable<block_retrier::verdict> block_retrier::ask(ingester_target target,
@@ -106,17 +183,18 @@ env::awaitable<block_retrier::verdict> block_retrier::ask(ingester_target target
   verdict said = verdict::unknown;
   if (!asked_already) said = co_await send(*link, number);
   (*link)->stream->close();
-  if (said == verdict::refused && !anybody) (void)parts_.out.refused(number, node);
+  const bool refused = said == verdict::refused || said == verdict::forbidden;
+  if (refused && !anybody) (void)parts_.out.refused(number, node);
   co_return said;
 }
 
 env::awaitable<block_retrier::verdict> block_retrier::send(session_ptr link, std::uint64_t number) {
   const spooled_block* found = parts_.store.find(number);
-  if (found == nullptr) co_return verdict::unknown;
+  if (found == nullptr) co_return verdict::refused;
   const spooled_block block = *found;
   const auto load = [&] { return parts_.store.load(block); };
   const auto data = co_await env::offload(parts_.env.loop, load);
-  if (!data) co_return verdict::unknown;
+  if (!data) co_return verdict::refused;
   std::string out;
   write_block(out, link->talk, block, **data, true);
   const auto written = co_await link->stream->write(out);
@@ -140,6 +218,9 @@ env::awaitable<result<block_retrier::verdict>> block_retrier::read_verdict(sessi
       continue;
     }
     if (const auto* no = std::get_if<session::nak>(&*reply); no != nullptr) {
+      if (no->code == static_cast<unsigned>(session::reason::forbidden)) {
+        co_return verdict::forbidden;
+      }
       const bool later = no->code == static_cast<unsigned>(session::reason::unavailable);
       const verdict said = later ? verdict::not_now : verdict::refused;
       co_return said;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/forward/restamp.h"
+#include "oklog/forward/split_block.h"
 
 namespace oklog::node {
 namespace {
@@ -335,10 +336,20 @@ void session_lane::refused(session_link& link, const session::nak& no) {
     parts_.news.notify();
     return;
   }
-  parts_.env.log.warn("an ingester refuses a block: trying another one",
-                      {{"address", format(link.place)}, {"err", no.text}});
+  const bool forbidden = no.code == static_cast<unsigned>(session::reason::forbidden);
+  if (!forbidden || note_forbidden(number)) {
+    parts_.env.log.warn("an ingester refuses a block: trying another one",
+                        {{"address", format(link.place)}, {"err", no.text}});
+  }
   (void)parts_.out.refused(number, link.talk.host()->node);
   parts_.out.doubt(number);
+}
+
+// True if that tells of a topic which was not known to be forbidden.
+bool session_lane::note_forbidden(std::uint64_t number) {
+  const spooled_block* const block = parts_.store.find(number);
+  const std::string* const topic = block != nullptr ? only_topic_of(*block) : nullptr;
+  return topic != nullptr && parts_.sink.topics().forbidden.try_emplace(*topic).second;
 }
 
 void session_lane::refused_for_dates(session_link& link, const spooled_block& block,

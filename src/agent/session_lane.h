@@ -76,6 +76,7 @@ class session_lane {
   bool read_replies(session_link& link);
   void answered(session_link& link, const session::ack& a);
   void refused(session_link& link, const session::nak& no);
+  bool note_forbidden(std::uint64_t number);
   void refused_for_dates(session_link& link, const spooled_block& block, const session::nak& no);
   env::awaitable<void> offer_later(std::uint64_t number, duration pause);
   void end_of(session_link& link, const session::refusal& why);

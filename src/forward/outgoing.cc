@@ -38,6 +38,14 @@ void outgoing::add_instead(std::uint64_t number, std::uint64_t of) {
   waiting_.insert(number);
 }
 
+void outgoing::add_beside(std::uint64_t number, std::uint64_t other) {
+  if (const auto found = group_of_.find(other); found != group_of_.end()) {
+    ++std::ranges::lower_bound(groups_, found->second, {}, &group::mark)->left;
+    group_of_.emplace(number, found->second);
+  }
+  waiting_.insert(number);
+}
+
 // Blocks become old while they wait. Their numbers are roughly in order of time.
 void outgoing::sort_by_age(std::uint64_t now_ms) {
   while (!waiting_.empty()) {

@@ -52,7 +52,8 @@ class combined_inputs final : public agent_inputs {
         source_(std::move(options.source)),
         allowed_(std::move(options.allowed)),
         rules_(wanted_files()),
-        files_(env, rules_, std::move(options.own), std::move(options.zones)),
+        files_(env, rules_, std::move(options.own), std::move(options.zones),
+               std::move(options.pods)),
         others_(env),
         turn_over_(env.loop) {}
 

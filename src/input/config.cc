@@ -52,6 +52,7 @@ result<> read_flag(const std::string& name, const YAML::Node& node, agent_config
     for (const label& l : all) to.flags.push_back({name, l.name + "=" + l.value, line});
     return {};
   }
+  if (node.IsMap() && name == "topic") return read_topic(node, name).error();
   if (node.IsMap()) {  // tls: {ca: FILE}
     for (const auto& entry : node) {
       TRY_LET(const std::string key, read_word(entry.first, name));

@@ -140,7 +140,7 @@ result<> read_path(file_rule& rule, const YAML::Node& node, const std::string& k
   return {};
 }
 
-constexpr std::array<input_key, 12> input_keys{{
+constexpr std::array<input_key, 13> input_keys{{
     {"name",
      [](file_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
        TRY_LET(rule.name, read_name(node, key));
@@ -190,6 +190,11 @@ constexpr std::array<input_key, 12> input_keys{{
        TRY_LET(const std::string word, read_word(node, key));
        return take(rule.bytes_a_second, parse_bytes(word), node, key);
      }},
+    {"pod_labels",
+     [](file_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+       TRY_LET(rule.pod_labels, read_words(node, key));
+       return {};
+     }},
     {"type",
      [](file_rule&, const YAML::Node& node, const std::string& key) -> result<> {
        TRY_LET(const std::string word, read_word(node, key));
@@ -208,7 +213,7 @@ result<file_rule> read_file_rule(const YAML::Node& node, const std::string& wher
     if (known == input_keys.end()) {
       return wrong(entry.first, part_of(where, name),
                    "an input has name, path, exclude, topic, labels, start, time, zone, multiline, "
-                   "limit");
+                   "limit, pod_labels");
     }
     TRY(known->read(rule, entry.second, part_of(where, name)));
   }

@@ -1,6 +1,6 @@
 #include "input/config_values.h"
 
-#include "oklog/record/topic.h"
+#include "oklog/input/topics.h"
 
 namespace oklog::input {
 
@@ -43,9 +43,10 @@ result<std::string> read_name(const YAML::Node& node, const std::string& key) {
 }
 
 result<std::string> read_topic(const YAML::Node& node, const std::string& key) {
+  if (node.IsMap()) return wrong(node, key, "YAML needs quotes around braces: '{namespace}'");
   TRY_LET(std::string topic, read_word(node, key));
-  if (topic.empty() || valid_topic(topic)) return topic;
-  return wrong(node, key, "a topic is made of letters, digits, _ and -, at most 128");
+  if (const auto valid = check_topic(topic); !valid) return wrong(node, key, valid.error().what);
+  return topic;
 }
 
 result<std::vector<label>> read_labels(const YAML::Node& node, const std::string& key) {

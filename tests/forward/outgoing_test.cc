@@ -4,6 +4,7 @@
 
 #include "oklog/forward/home.h"
 #include "oklog/forward/restamp.h"
+#include "oklog/forward/split_block.h"
 #include "oklog/segment/block.h"
 
 using namespace oklog;
@@ -175,4 +176,37 @@ TEST_CASE("home: ingesters are remembered until the configured addresses change"
   CHECK_FALSE(first.set_ingesters(all));
   CHECK(home_cluster(first.text(), {"n1:7652"}).ingesters() == all);
   CHECK(home_cluster(first.text(), {"m1:7652"}).ingesters().empty());
+}
+
+TEST_CASE("K35: a block that is split by topic keeps its ids, and is safe with its last part",
+          "[forward]") {
+  prng random(1);
+  spool s;
+  batcher from(random);
+  outgoing out(s);
+  from.begin(from.open("a", nullptr, false), 4, 0, {now, 0});
+  from.add_lines("1\n2\n", 2, 0);
+  const spooled_block whole = *s.find(put_one(s, from, from.open("b", nullptr, false), 0));
+  out.add(1, {whole.number});
+  CHECK(only_topic_of(whole) == nullptr);
+  const auto job = s.begin_write({split_by_topic(whole, *whole.data).value(), {}});
+  job->run();
+  const std::vector<std::uint64_t> parts = s.end_write(*job).value();
+  REQUIRE(parts.size() == 2);
+  CHECK(s.find(whole.number) == nullptr);
+  const auto records_of = [](const spooled_block& block) {
+    std::string all;
+    decode_block(*block.data).value().for_each([&all](const record_view& r) {
+      all.append(format(r.id)).append(r.topic).append(r.text);
+    });
+    return all;
+  };
+  CHECK(records_of(*s.find(parts[0])) + records_of(*s.find(parts[1])) == records_of(whole));
+  CHECK(*only_topic_of(*s.find(parts[1])) == "b");
+  out.add_instead(parts[0], whole.number);
+  out.add_beside(parts[1], parts[0]);
+  out.acknowledged(parts[0]);
+  CHECK(out.safe() == 0);
+  out.acknowledged(parts[1]);
+  CHECK(out.safe() == 1);
 }

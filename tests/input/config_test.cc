@@ -70,7 +70,7 @@ TEST_CASE("config: the JSON of LogAgent is one, and an empty file, too", "[input
 TEST_CASE("config: what is wrong is told with its line, its key and what was expected", "[input]") {
   CHECK(complaint("inputs:\n  - path: /a\n    strat: end\n") ==
         "line 3: inputs[0].strat: an input has name, path, exclude, topic, labels, start, time, "
-        "zone, multiline, limit");
+        "zone, multiline, limit, pod_labels");
   CHECK(complaint("inputs:\n  - path: /a\n    start: middle\n") ==
         "line 3: inputs[0].start: \"middle\" is not one of auto, beginning, end");
   CHECK(complaint("inputs:\n  - topic: a\n") == "line 2: inputs[0]: no path is given");

@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "cmd/oklog/machine_name.h"
+#include "oklog/input/topics.h"
 #include "oklog/query/terminal.h"
-#include "oklog/record/topic.h"
 
 namespace oklog::cmd {
 namespace {
@@ -58,7 +58,11 @@ std::string usual_spool() {
 void delivery_flags::declare(flags& to, bool of_node) {
   to.add("label", labels_,
          "label all lines with this NAME=VALUE (repeatable); host is added automatically");
-  if (!of_node) to.add("topic", topic_, "topic of all lines; by default the ingester's");
+  if (!of_node) {
+    to.add("topic", topic_,
+           "topic of all lines, or a template with labels such as '{namespace}'; by default the "
+           "ingester's");
+  }
   to.add(
       "ack", ack_,
       "when a line counts as delivered: fast (survives a crash of the ingester's process), durable "
@@ -92,8 +96,8 @@ std::optional<int> delivery_flags::apply(const flags& from, node::forward_config
     if (!l) return from.wrong("label", l.error().what);
     config.labels.push_back(std::move(*l));
   }
-  if (!topic_.empty() && !valid_topic(topic_)) {
-    return from.wrong("topic", "must be letters, digits, _ and -, at most 128");
+  if (const auto valid = input::check_topic(topic_); !valid) {
+    return from.wrong("topic", valid.error().what);
   }
   config.topic = topic_;
   if (!ack_.empty()) {

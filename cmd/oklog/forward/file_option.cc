@@ -14,9 +14,11 @@
 #include "cmd/oklog/forward/input_options.h"
 #include "cmd/oklog/machine_zones.h"
 #include "oklog/base/byte_count.h"
+#include "oklog/base/text.h"
 #include "oklog/input/config.h"
 #include "oklog/input/etcd.h"
 #include "oklog/input/file_pattern.h"
+#include "oklog/input/topics.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -80,6 +82,9 @@ class file_option final : public input_option {
            "detected from the file's new lines, else this machine's");
     to.add("limit", limit_,
            "read at most this many bytes per second from these files, such as 2MB");
+    to.add("pod-labels", pod_labels_,
+           "give the lines of Kubernetes' containers these labels of their pod, such as app,team, "
+           "and workload");
     to.add("config", config_,
            "a file with flags and inputs, or a directory of such files, reloaded when they change; "
            "the command line takes precedence. Or LogAgent's key in etcd: "
@@ -92,6 +97,13 @@ class file_option final : public input_option {
   bool wanted_by_name() const override { return !paths_.empty() || check_; }
   bool only_checks() const override { return check_; }
 
+  bool may_give_label(std::string_view name) const override {
+    input::file_rule rule;
+    rule.pod_labels = pod_labels();
+    // A config may get further inputs at any time.
+    return !config_.empty() || input::may_have_label(rule, name);
+  }
+
   result<inputs> make(env::environment env, agent_place& place) override {
     std::vector<input::file_rule> typed;
     if (!paths_.empty()) {
@@ -100,6 +112,8 @@ class file_option final : public input_option {
       typed.push_back(std::move(rule));
     } else if (!zone_.empty()) {
       return fail(errc::invalid, "-zone is for -file; an input of -config has a zone of its own");
+    } else if (!pod_labels_.empty()) {
+      return fail(errc::invalid, "-pod-labels is for -file; an input of -config has pod_labels");
     }
     std::vector<std::string> own = own_output;
     own.insert(own.end(), place.own.begin(), place.own.end());
@@ -118,6 +132,8 @@ class file_option final : public input_option {
     } else if (!config_.empty()) {
       TRY_LET(options.config, input::load_config(env.fs, config_));
       for (const input::file_rule& rule : options.config.files) {
+        const auto gives = [&rule](std::string_view name) { return may_have_label(rule, name); };
+        TRY(input::check_topic_labels(rule.topic, place.labels, gives));
         TRY(check_zone(rule, *place.zones));
       }
       options.source = input::make_config_file(env, config_);
@@ -148,6 +164,7 @@ class file_option final : public input_option {
   result<> apply_once(const flags& from, env::environment env,
                       const std::vector<std::string>& files,
                       node::forward_config& config) override {
+    if (from.typed("pod-labels")) return fail(errc::invalid, "-pod-labels is for -file");
     for (const char* name : {"exclude", "start", "multiline", "limit"}) {
       if (!from.typed(name)) continue;
       (void)say("forward", "-" + std::string(name) + " is for -file, and does nothing here",
@@ -194,6 +211,14 @@ class file_option final : public input_option {
     return {};
   }
 
+  std::vector<std::string> pod_labels() const {
+    std::vector<std::string> names;
+    for (const std::string& list : pod_labels_) {
+      for (const std::string_view name : split(list, ',')) names.emplace_back(trim(name));
+    }
+    return names;
+  }
+
   result<input::file_rule> typed_rule(env::filesystem& fs) const {
     input::file_rule rule;
     for (const std::string& path : paths_) {
@@ -201,6 +226,7 @@ class file_option final : public input_option {
       for (const std::string& one : typed_patterns(fs, path)) rule.paths.push_back(one);
     }
     rule.exclude = exclude_;
+    rule.pod_labels = pod_labels();
     rule.multiline = input::parse_multiline(multiline_);
     auto start = input::parse_file_start(start_);
     if (!start) return with_context("-start", start.error());
@@ -222,6 +248,7 @@ class file_option final : public input_option {
 
   std::vector<std::string> paths_;
   std::vector<std::string> exclude_;
+  std::vector<std::string> pod_labels_;
   std::string start_ = "auto";
   std::string multiline_;
   std::string time_ = "auto";

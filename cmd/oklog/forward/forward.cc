@@ -30,6 +30,7 @@
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
 #include "oklog/grep/text_pieces.h"
+#include "oklog/input/topics.h"
 #include "oklog/output/output.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/terminal.h"
@@ -222,8 +223,16 @@ int run_agent(node::forward_config config, const input_options& options, const f
   place.by_fleet = !config.fleet.nodes.empty();
   place.allowed = config.fleet.allow;
   place.zones = machine_zones(world.env());
+  place.labels = config.labels;
   auto all = make_inputs(options, world.env(), place);
   if (!all) return say(f.verb().c_str(), all.error().what, exit_usage);
+  const auto may_give = [&](std::string_view name) {
+    return place.by_fleet || std::ranges::any_of(options, [name](const auto& option) {
+             return option->wanted() && option->may_give_label(name);
+           });
+  };
+  const auto usable = input::check_topic_labels(config.topic, config.labels, may_give);
+  if (!usable) return f.wrong("topic", usable.error().what);
   if (only_check(options)) return exit_done;
   config.fleet.inputs = place.inputs;
   node::forwarder forwarder(self.env(), std::move(config), std::move(*all));
@@ -278,6 +287,9 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
     config.labels.push_back({std::string(source_label), path.lexically_normal().string()});
   }
   add_columns_label(world.env().fs, files, config.labels);
+  const auto no_other = [](std::string_view) { return false; };
+  const auto usable = oklog::input::check_topic_labels(config.topic, config.labels, no_other);
+  if (!usable) return f.wrong("topic", usable.error().what);
   node::forwarder forwarder(self.env(), std::move(config), std::move(*input));
   int signals = 0;
   return world.run(forward_all(world.env(), forwarder, named), [&forwarder, &signals](int) {

@@ -86,6 +86,12 @@ class journal_option final : public input_option {
            this_boot_ || !fields_.empty() || start_ != usual_start;
   }
 
+  bool may_give_label(std::string_view name) const override {
+    const std::set<std::string_view> names{source_label, "app",    "unit", "boot",
+                                           "container",  "stream", "level"};
+    return names.contains(name);
+  }
+
   result<inputs> make(env::environment env, agent_place& agent) override {
     inputs out;
     if (!wanted()) return out;
@@ -173,6 +179,8 @@ class mq_option final : public input_option {
   }
 
   bool wanted() const override { return !url_.empty() || !url_file_.empty() || !queues_.empty(); }
+
+  bool may_give_label(std::string_view name) const override { return name == source_label; }
 
   result<inputs> make(env::environment env, agent_place& /*place*/) override {
     if (!wanted()) return inputs();

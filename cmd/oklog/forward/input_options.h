@@ -26,6 +26,7 @@ struct agent_place {
   std::vector<std::string> own;                         // further directories that it must not read
   input::agent_inputs* inputs = nullptr;        // receives them; set by the option that makes it
   std::shared_ptr<env::time_zones> zones = {};  // of this machine
+  std::vector<label> labels = {};               // -label
 };
 
 class input_option {
@@ -47,6 +48,8 @@ class input_option {
   }
   // After make(): the user asked only for a check.
   virtual bool only_checks() const { return false; }
+  // After make(): false if none of its lines can get this label from their input.
+  virtual bool may_give_label(std::string_view /*name*/) const { return true; }
 };
 
 using input_options = std::vector<std::unique_ptr<input_option>>;

@@ -48,6 +48,10 @@ class kafka_option final : public input_option {
 
   bool wanted() const override { return !brokers_.empty() || !topics_.empty(); }
 
+  bool may_give_label(std::string_view name) const override {
+    return name == source_label || name == "partition" || name == "key";
+  }
+
   result<inputs> make(env::environment env, agent_place& /*place*/) override {
     if (!wanted()) return inputs();
     input::kafka_options o;

@@ -52,7 +52,9 @@ std::optional<int> local_flags::apply(const flags& from, const configured_words&
   how.filter = of.in.log.receive.filter;
   if (const auto code = delivery_.apply(from, how)) return code;
   if (const auto code = fleet_.apply(from, how)) return code;
+  how.topic = of.in.topic_template;
   agent_place place;
+  place.labels = how.labels;
   place.id = how.fleet.id;
   place.state = how.spool;
   place.ca = of.tls.ca;

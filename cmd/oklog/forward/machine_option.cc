@@ -28,6 +28,8 @@ class machine_option final : public input_option {
     return host_interval_ > duration::zero() || !sockets_.empty() || !commands_.empty();
   }
 
+  bool may_give_label(std::string_view name) const override { return name == source_label; }
+
   result<inputs> make(env::environment env, agent_place& /*place*/) override {
     inputs out;
     if (host_interval_ > duration::zero()) {

@@ -24,6 +24,8 @@ class outgoing {
   void add(std::uint64_t mark, const std::vector<std::uint64_t>& numbers, boot_time now = {});
   // A block that takes the place of another, which is gone.
   void add_instead(std::uint64_t number, std::uint64_t of);
+  // One more that takes the same place as `other`.
+  void add_beside(std::uint64_t number, std::uint64_t other);
 
   // Takes the oldest waiting block. Records older than batcher::old_ms use their own session, so
   // old and current blocks are asked for separately.

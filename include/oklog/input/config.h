@@ -119,6 +119,7 @@ struct agent_inputs_options {
   std::shared_ptr<env::time_zones> zones = {};  // as file_input has them
   std::vector<std::string> own = {};            // files and directories of the agent: never read
   allowance allowed = usual_allowance();        // what the fleet may have it read
+  std::shared_ptr<pod_table> pods = {};         // null outside Kubernetes
 };
 // A later, invalid version of the config is ignored. Error: an input of the initial config cannot
 // be made.

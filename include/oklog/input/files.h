@@ -17,6 +17,8 @@
 
 namespace oklog::input {
 
+class pod_table;
+
 enum class file_start {
   automatic,  // at the beginning, but files older than a day at their end
   beginning,
@@ -34,7 +36,7 @@ struct file_rule {
   std::vector<std::string> paths;
   // A pattern without "/" is matched against the names of files and directories.
   std::vector<std::string> exclude = {};
-  std::string topic = {};
+  std::string topic = {};  // may be a template
   std::vector<label> labels = {};
   file_start start = file_start::automatic;  // for files that exist when a pattern is first used
   line_time time = line_time::automatic;
@@ -43,11 +45,14 @@ struct file_rule {
   std::uint64_t bytes_a_second = 0;  // 0: no limit
   std::string name = {};             // of the input that it belongs to; may be empty
   std::optional<allowed_places> within = {};  // links that lead out are not followed
+  std::vector<std::string> pod_labels = {};   // taken from Kubernetes, with `workload`
   friend bool operator==(const file_rule&, const file_rule&) = default;
 };
 
 // Error: invalid, as for a missing path or a bad regex.
 result<> check_rule(const file_rule& rule);
+// Whether some file of the rule may get this label.
+bool may_have_label(const file_rule& rule, std::string_view name);
 
 // Those of their patterns that find no file now. Blocks.
 std::vector<std::string> patterns_without_files(env::filesystem& fs,
@@ -58,8 +63,10 @@ class file_input final : public input {
   // `own`: files and directories of the agent itself, which are never read.
   // REQUIRES: check_rule() of each.
   // `zones`: null: those of env.fs, with the local one of /etc/localtime.
+  // `pods`: null outside Kubernetes.
   file_input(env::environment env, std::vector<file_rule> rules, std::vector<std::string> own = {},
-             std::shared_ptr<env::time_zones> zones = nullptr);
+             std::shared_ptr<env::time_zones> zones = nullptr,
+             std::shared_ptr<pod_table> pods = nullptr);
   ~file_input() override;
 
   env::awaitable<result<>> run(sink& to) override;

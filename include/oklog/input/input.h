@@ -22,7 +22,7 @@ namespace oklog::input {
 
 // What all lines of a stream share. Any change starts a new stream (rule K3).
 struct origin {
-  std::string topic;  // empty: the ingester decides, as for plain lines
+  std::string topic;  // may be a template; empty: the agent's, or else the ingester decides
   labels_ptr labels;  // of the source alone: the sink adds those of the whole agent; may be null
   // Its lines may be dropped if the spool is full and -on-full says so. For sources that cannot
   // wait: standard input.
@@ -90,8 +90,8 @@ class sink {
     co_return result<std::uint64_t>(std::uint64_t{0});
   }
 
-  // `topic` as in origin. Soon after the start it waits a few seconds for an ingester to report
-  // them.
+  // An empty `topic` is the ingester's. Soon after the start it waits a few seconds for an ingester
+  // to report them.
   virtual env::awaitable<date_limits> limits_for(std::string /*topic*/) { co_return date_limits{}; }
   // Counts lines that an input has given another date by these limits.
   virtual void count_redated(std::uint64_t /*lines*/) {}
@@ -115,6 +115,12 @@ class sink {
   virtual env::awaitable<result<>> until_safe(mark wanted) = 0;
   // Waits until it is in the spool, so that the next start knows of it. Error: cancelled.
   virtual env::awaitable<result<>> until_kept(mark wanted) { return until_safe(wanted); }
+
+  // The topic and labels of the whole agent.
+  virtual origin defaults() const { return {}; }
+  // Whether ingesters refuse this topic for now; an empty one is theirs. Its lines would be set
+  // aside, so a source that can should keep them.
+  virtual bool is_refused(std::string_view /*topic*/) const { return false; }
 };
 
 // The status of one source, for metrics and `oklog status -agent`.

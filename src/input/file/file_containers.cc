@@ -99,10 +99,6 @@ std::string_view value_of(std::string_view object, std::string_view name) {
   return {};
 }
 
-bool is_hex(std::string_view text) {
-  return text.find_first_not_of("0123456789abcdef") == text.npos;
-}
-
 std::vector<label> pod_labels(std::string_view ns, std::string_view pod,
                               std::string_view container) {
   if (ns.empty() || pod.empty() || container.empty()) return {};
@@ -181,6 +177,11 @@ file_format format_of(std::string_view line) {
   return file_format::plain;
 }
 
+bool is_container_id(std::string_view text) {
+  return text.size() == container_id_digits &&
+         text.find_first_not_of("0123456789abcdef") == text.npos;
+}
+
 std::vector<label> container_labels(std::string_view path) {
   const auto parts = split(path, '/');
   const std::size_t n = parts.size();
@@ -191,8 +192,7 @@ std::vector<label> container_labels(std::string_view path) {
     std::string_view name = parts[n - 1];
     name = name.substr(0, std::min(name.find(".log"), name.size()));
     const std::size_t dash = name.rfind('-');
-    const bool has_id = dash != name.npos && name.size() - dash - 1 == container_id_digits &&
-                        is_hex(name.substr(dash + 1));
+    const bool has_id = dash != name.npos && is_container_id(name.substr(dash + 1));
     const auto words = split(has_id ? name.substr(0, dash) : name, '_');
     return words.size() == 3 ? pod_labels(words[1], words[0], words[2]) : std::vector<label>{};
   }

@@ -42,6 +42,9 @@ class container_lines {
   std::uint64_t second_ms_ = 0;
 };
 
+// 64 hexadecimal digits.
+bool is_container_id(std::string_view text);
+
 // namespace, pod and container, from names as Kubernetes gives them in /var/log/containers and
 // /var/log/pods; none for other paths.
 std::vector<label> container_labels(std::string_view path);

@@ -9,7 +9,7 @@
 
 #include "grep/rotated_name.h"
 #include "input/file/file_agenda.h"
-#include "input/file/file_containers.h"
+#include "input/file/file_origins.h"
 #include "input/file/file_table.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/seldom.h"
@@ -48,7 +48,7 @@ struct active_rule {
 class file_input::impl {
  public:
   impl(env::environment env, std::vector<file_rule> rules, std::vector<std::string> own,
-       std::shared_ptr<env::time_zones> zones)
+       std::shared_ptr<env::time_zones> zones, std::shared_ptr<pod_table> pods)
       : env_(env),
         own_(std::move(own)),
         zones_(zones ? std::move(zones) : std::make_shared<env::time_zones>(env.fs)),
@@ -56,7 +56,8 @@ class file_input::impl {
         live_news_(env.loop),
         backlog_news_(env.loop),
         read_one_(env.loop),
-        settled_(env.loop) {
+        settled_(env.loop),
+        origins_(env, std::move(pods), [this] { wake_readers(); }) {
     configure(std::move(rules));
   }
 
@@ -124,6 +125,8 @@ class file_input::impl {
   std::string lend_next(const followed_file& f, read_order& order);
   env::awaitable<void> settle_taken(const followed_file& f, const file_reading& reading);
   bool has_room(followed_file& f);
+  bool may_send(followed_file& f);
+  void wake_readers();
   std::uint64_t stream_of(followed_file& f, std::uint8_t stream);
   void close_streams(followed_file& f);
 
@@ -174,6 +177,7 @@ class file_input::impl {
   env::event backlog_news_;
   env::event read_one_;
   env::event settled_;  // a survey has ended, or a file is to be read from its beginning
+  file_origins origins_;
   mark anew_noted_ = 0;
   std::set<std::string> troubles_;
   std::set<std::string> told_unused_;  // patterns
@@ -221,10 +225,14 @@ result<> check_rule(const file_rule& rule) {
     auto starts = record_starts::make(rule.multiline);
     if (!starts) return with_context("multiline", starts.error());
   }
+  if (auto names = check_pod_labels(rule.pod_labels); !names) {
+    return with_context("pod_labels", names.error());
+  }
   return {};
 }
 
 void file_input::impl::configure(std::vector<file_rule> rules) {
+  origins_.configure(rules);
   const std::vector<active_rule> before = std::exchange(rules_, {});
   for (file_rule& rule : rules) {
     const auto same = std::find_if(before.begin(), before.end(),
@@ -290,6 +298,7 @@ env::awaitable<result<>> file_input::impl::run(sink& to) {
   const auto find_process = [this] { process_ = find_own_process(env_.fs); };
   co_await env::offload(env_.loop, find_process);
   env::task_group tasks(env_.loop);
+  tasks.spawn(origins_.run(to));
   tasks.spawn(read_backlog());
   tasks.spawn(read_live());
   tasks.spawn(look_around());
@@ -404,6 +413,8 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
   const bool fails = f.active && !f.gone && !f.passed_over && !f.trouble.empty() && f.left() > 0;
   const duration pause = unreadable_retry.after(f.failures);
   if (fails && is_over(f.failed_at, pause)) f.news = true;
+  // A deleted file keeps its room on the disk for as long as it is open.
+  if (f.gone && origins_.waits(f, *sink_) && is_over(*f.gone, search_time)) f.news = false;
   if (!f.news && is_over(f.grown, f.gone ? 2 * gone_wait : kept_open)) f.opened.reset();
   if (f.gone && !f.opened) {
     const bool unread = !f.told_lost && f.left() > 0;
@@ -435,6 +446,7 @@ env::awaitable<void> file_input::impl::add_loss_notices() {
     lost_.pop_front();
     followed_file* f = table_.find(id);
     if (f == nullptr || !f->active) continue;
+    if (!may_send(*f) && !f->from->undecided.empty()) continue;  // there is no topic for it
     const std::string text = "oklog forward: " + std::to_string(f->left()) +
                              " bytes are missing here: " + f->path +
                              " was deleted before they were read";
@@ -452,6 +464,7 @@ void file_input::impl::close_streams(followed_file& f) {
     if (number != 0) sink_->close(number);
     number = 0;
   }
+  if (f.from) f.from->stale = true;
 }
 
 std::optional<source_status> file_input::impl::status_of(const followed_file& f) const {
@@ -467,7 +480,7 @@ std::optional<source_status> file_input::impl::status_of(const followed_file& f)
   s.offset = f.state->offset;
   s.behind = f.passed_over ? 0 : f.behind();
   s.held_back = f.held_back;
-  s.error = f.trouble;
+  s.error = f.trouble.empty() ? origins_.why_it_waits(f) : f.trouble;
   return s;
 }
 
@@ -515,6 +528,7 @@ std::vector<source_status> file_input::impl::status() const {
     s.note = "no file matches this pattern";
     out.push_back(std::move(s));
   }
+  origins_.add_status(out);
   for (const outside_path& o : outside_) {
     source_status s;
     s.name = o.path;
@@ -534,8 +548,10 @@ std::vector<source_status> file_input::impl::status() const {
 }
 
 file_input::file_input(env::environment env, std::vector<file_rule> rules,
-                       std::vector<std::string> own, std::shared_ptr<env::time_zones> zones)
-    : impl_(std::make_unique<impl>(env, std::move(rules), std::move(own), std::move(zones))) {}
+                       std::vector<std::string> own, std::shared_ptr<env::time_zones> zones,
+                       std::shared_ptr<pod_table> pods)
+    : impl_(std::make_unique<impl>(env, std::move(rules), std::move(own), std::move(zones),
+                                   std::move(pods))) {}
 file_input::~file_input() = default;
 env::awaitable<result<>> file_input::run(sink& to) {
   return impl_->run(to);
@@ -578,6 +594,17 @@ bool file_input::impl::has_room(followed_file& f) {
   if (rule.room > 0) return true;
   f.waits_for_limit = true;
   return false;
+}
+
+// False while it waits for its labels, or for the right to write its topic.
+bool file_input::impl::may_send(followed_file& f) {
+  if (origins_.refresh(f, rules_[f.rule].is, *sink_)) close_streams(f);
+  return !origins_.waits(f, *sink_);
+}
+
+void file_input::impl::wake_readers() {
+  live_news_.notify();
+  backlog_news_.notify();
 }
 
 bool file_input::impl::joins_lines(const followed_file& f) const {
@@ -626,7 +653,7 @@ env::awaitable<bool> file_input::impl::read_news() {
   const auto first = waiting.upper_bound(std::string_view(last_read_));
   const auto choose = [&](auto from, auto to) {
     for (auto f = from; f != to && next.size() < files_at_once; ++f) {
-      if (!waits_for_older(**f) && has_room(**f)) next.push_back(*f);
+      if (!waits_for_older(**f) && may_send(**f) && has_room(**f)) next.push_back(*f);
     }
   };
   choose(first, waiting.end());
@@ -648,8 +675,7 @@ file_input::impl::files file_input::impl::oldest_backlog() {
   files next;
   std::uint64_t bytes = 0;
   for (int round = 0; round < 2 && next.empty(); ++round) {
-    bool blocked =
-        false;  // by an older file, which may have joined the backlog since it was sorted
+    bool blocked = false;  // then look for files that have joined the backlog since it was sorted
     for (auto id = backlog_.begin(); id != backlog_.end() && next.size() < small_files_at_once;) {
       followed_file* f = table_.find(*id);
       if (f == nullptr || !waits(*f)) {
@@ -657,7 +683,7 @@ file_input::impl::files file_input::impl::oldest_backlog() {
         continue;
       }
       ++id;
-      if (waits_for_older(*f)) {
+      if (waits_for_older(*f) || !may_send(*f)) {
         blocked = true;
         continue;
       }
@@ -777,7 +803,9 @@ env::awaitable<void> file_input::impl::read(files which) {
     followed_file& f = *which[i];
     const std::uint64_t before = f.state->offset;
     if (going && f.active) {
-      co_await f.old_lines.redate(env_, *sink_, rules_[f.rule].is.topic, orders[i], readings[i]);
+      const std::vector<read_part>& parts = readings[i].parts;
+      const std::string topic = f.from->topics[parts.empty() ? 0 : parts.front().stream];
+      co_await f.old_lines.redate(env_, *sink_, topic, orders[i], readings[i]);
     }
     if (going && f.active) going = co_await take(f, readings[i]);
     f.under_way.reset();
@@ -944,17 +972,7 @@ void file_input::impl::take_other_text(followed_file& f) {
 
 std::uint64_t file_input::impl::stream_of(followed_file& f, std::uint8_t stream) {
   std::uint64_t& number = f.streams[stream];
-  if (number != 0) return number;
-  const file_rule& rule = rules_[f.rule].is;
-  std::vector<label> all = container_labels(f.state->source);
-  all.push_back({std::string(source_label), f.state->source});
-  if (stream != 0) all.push_back({"stream", stream == standard_output ? "stdout" : "stderr"});
-  if (f.columns) all.push_back({std::string(columns_label), *f.columns});
-  all.insert(all.end(), rule.labels.begin(), rule.labels.end());
-  origin of;
-  of.topic = rule.topic;
-  of.labels = std::make_shared<const label_set>(std::move(all));
-  number = sink_->open(of);
+  if (number == 0) number = sink_->open(file_origins::of(f, rules_[f.rule].is, stream));
   return number;
 }
 
@@ -1144,8 +1162,7 @@ env::awaitable<void> file_input::impl::survey(file_scope scope) {
   reading_waits_ = false;
   surveying_ = false;
   settled_.notify();
-  live_news_.notify();
-  backlog_news_.notify();
+  wake_readers();
 }
 
 // Rate-limits notified paths that are neither followed nor matched by a rule.

@@ -26,6 +26,8 @@ namespace oklog::input {
 // How long a missing file is looked for under other names.
 inline constexpr duration search_time = std::chrono::minutes(10);
 
+struct file_origin;
+
 struct followed_file {
   std::string id;  // "file:...": the key of its saved state
   state_ptr state;
@@ -76,6 +78,7 @@ struct followed_file {
   // By a container's stream; 0: not open.
   std::array<std::uint64_t, 3> streams{};
   std::optional<std::string> columns;  // of CSV; nothing: not read yet
+  std::shared_ptr<file_origin> from;   // null until it is first to be read
 
   file_old_lines old_lines;
   std::uint64_t lines_read = 0;

@@ -1,0 +1,39 @@
+#include "agent/agent_topics.h"
+
+#include "oklog/record/topic_template.h"
+
+namespace oklog::node {
+
+bool agent_topics::admit(const std::string& topic, boot_time now) {
+  if (now >= hour_ends_) {
+    hour_ends_ = now + std::chrono::hours(1);
+    made_.clear();
+    beyond_.clear();
+  }
+  if (made_.size() >= made_an_hour_max && !made_.contains(topic)) {
+    beyond_ = topic;
+    return false;
+  }
+  made_.insert(topic);
+  if (topic.find(missing_label_text) != topic.npos) unlabelled_ = topic;
+  return true;
+}
+
+void agent_topics::add_status(std::vector<input::source_status>& all) const {
+  const auto about = [&all](const std::string& topic) -> input::source_status& {
+    all.emplace_back().name = "topic " + topic;
+    return all.back();
+  };
+  for (const auto& [topic, block] : forbidden) {
+    about(topic).error = "its lines wait: this agent's token may not write it";
+  }
+  if (!beyond_.empty()) {
+    about(beyond_).error = "its input waits: labels have given more than " +
+                           std::to_string(made_an_hour_max) + " topics within an hour";
+  }
+  if (!unlabelled_.empty()) {
+    about(unlabelled_).note = "it gets the lines that lack a label of their topic";
+  }
+}
+
+}  // namespace oklog::node

@@ -1,0 +1,178 @@
+// The labels and topics of containers' logs, in the simulation.
+#include <catch2/catch.hpp>
+
+#include "input/memory_sink.h"
+#include "oklog/input/config.h"
+#include "oklog/input/kubernetes.h"
+#include "oklog/input/topics.h"
+#include "testing/sim/world.h"
+
+namespace oklog::input {
+namespace {
+
+using namespace std::chrono_literals;
+
+class scripted_pods final : public pod_table {
+ public:
+  void set(const std::string& path, std::vector<label> labels) {
+    known_[path] = std::move(labels);
+    ++changes_;
+  }
+  env::awaitable<void> run(sink& /*to*/) override {
+    running_ = true;
+    co_return;
+  }
+  std::optional<std::vector<label>> labels_of(
+      std::string_view path, const std::vector<std::string>& /*chosen*/) const override {
+    const auto at = known_.find(std::string(path));
+    return running_ && at != known_.end() ? std::optional(at->second) : std::nullopt;
+  }
+  std::uint64_t changes() const override { return changes_; }
+  source_status status() const override { return {}; }
+
+ private:
+  std::map<std::string, std::vector<label>> known_;
+  std::uint64_t changes_ = 0;
+  bool running_ = false;
+};
+
+struct container_host {
+  ~container_host() {
+    tasks.stop();
+    world.run(tasks.join());
+  }
+  void start(const std::string& keys) {
+    const auto rules = read_config("- {path: '/var/**/*.log', " + keys + "}").value().files;
+    files =
+        std::make_unique<file_input>(host.env(), rules, std::vector<std::string>(), nullptr, pods);
+    tasks.spawn(follow());
+  }
+  env::awaitable<void> follow() { (void)co_await files->run(kept); }
+  void write(const std::string& path, std::string_view text) {
+    REQUIRE(host.disk().make_dirs(path.substr(0, path.rfind('/'))));
+    auto f = host.disk().open_append(path);
+    if (!f) f = host.disk().create(path);
+    REQUIRE(f.value()->append(text));
+  }
+  void log(const std::string& path, const std::string& text, const std::string& attrs = "{}") {
+    write(path, R"({"log":")" + text + R"(\n","stream":"stdout","attrs":)" + attrs +
+                    ",\"time\":\"2026-01-01T00:00:00.1Z\"}\n");
+  }
+  // After that time: "TEXT:VALUE " for each record.
+  std::string read(duration after, std::string_view name) {
+    world.run_for(after);
+    std::string all;
+    for (const kept_record& r : kept.records()) {
+      const origin of = complete_origin(kept.origin_of(r.stream), {});
+      const std::string* const value = name == "topic" ? &of.topic : of.labels->find(name);
+      all += r.text + ":" + (value != nullptr ? *value : "") + " ";
+    }
+    return all;
+  }
+  std::string errors() const {
+    std::string all;
+    for (const source_status& s : files->status()) all += s.error;
+    return all;
+  }
+
+  sim::world world{1};
+  sim::host& host = world.add_host("web1");
+  memory_sink kept;
+  std::shared_ptr<scripted_pods> pods = std::make_shared<scripted_pods>();
+  std::unique_ptr<file_input> files;
+  env::task_group tasks{host.env().loop};
+  const std::string web = "/var/log/pods/shop_web-1_u1/web/0.log";
+  const std::string db = "/var/log/pods/shop_db-1_u2/db/0.log";
+  const std::string docker = "/var/docker/" + std::string(64, 'c') + "-json.log";
+  const std::string config = "/var/docker/config.v2.json";
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(container_host,
+                 "K28: lines wait five seconds for their pod, then say that it is unknown",
+                 "[input]") {
+  start("pod_labels: [team], topic: '{namespace}'");
+  log(web, "a");
+  log("/var/log/plain.log", "p");
+  CHECK(read(4s, "topic") == "p:no__label ");
+  CHECK(errors().empty());
+  CHECK(read(3s, "topic") == "p:no__label a:shop ");
+  for (const char* team : {"red", "blue"}) {
+    pods->set(web, {{"team", team}});
+    log(web, team);
+    world.run_for(3s);
+  }
+  CHECK(read(0s, "team") == "p: a: red:red blue:blue ");
+  CHECK(read(0s, "pod_labels") == "p: a:unknown red: blue: ");
+  CHECK(read(0s, "oklog.added") == "p: a: red:team blue:team ");
+}
+
+TEST_CASE_METHOD(container_host,
+                 "K35: lines wait for the label of their topic, and hold up no others", "[input]") {
+  const bool backlog = GENERATE(false, true);
+  if (backlog) log(web, "a");
+  start("pod_labels: [team], topic: '{team}'");
+  world.run_for(1s);
+  if (!backlog) log(web, "a");
+  pods->set(db, {{"workload", "db"}});
+  log(db, "b");
+  CHECK(read(1min, "topic") == "b:no__label ");
+  CHECK(errors() == "its lines wait: their topic needs the label team, which is not known yet");
+  pods->set(web, {{"team", "red"}});
+  CHECK(read(3s, "topic") == "b:no__label a:red ");
+  CHECK(errors().empty());
+}
+
+TEST_CASE_METHOD(container_host, "files: pod_labels outside Kubernetes is named", "[input]") {
+  pods = nullptr;
+  start("pod_labels: [team]");
+  log(web, "a");
+  CHECK(read(8s, "pod_labels") == "a:unknown ");
+  CHECK_THAT(errors(), Catch::Contains("-kubernetes.node"));
+}
+
+TEST_CASE_METHOD(container_host, "files: Docker's names follow a rename, and outlast their file",
+                 "[input]") {
+  write(config, R"({"Name":"/one","Config":{"Image":"nginx"}})");
+  start("labels: {image: mine}");
+  log(docker, "a");
+  CHECK(read(20s, "image") == "a:mine ");
+  CHECK(read(0s, "oklog.added") == "a:container ");
+  REQUIRE(host.disk().remove(config));
+  for (const char* text : {"b", "c", "d", "e"}) {
+    if (*text == 'd') write(config, R"({"Name":"/two"})");
+    log(docker, text);
+    world.run_for(20s);
+  }
+  CHECK(read(0s, "container").starts_with("a:one b:one c:one "));
+  CHECK(read(0s, "container").ends_with("e:two "));
+}
+
+TEST_CASE_METHOD(container_host,
+                 "files: without Docker's names there are attrs and the id, but no topic",
+                 "[input]") {
+  write(config, GENERATE("{\"Name\":", "[]", "{\"Name\":7}"));
+  SECTION("attrs") {
+    start("topic: t");
+    log(docker, "a", R"({"tag":"web","SECRET":"x"})");
+    CHECK(read(4s, "container") == "a:web ");
+    CHECK(read(0s, "SECRET") == "a: ");
+  }
+  SECTION("the id") {
+    start("topic: t");
+    log(docker, "a");
+    CHECK(read(4s, "container") == "a:cccccccccccc ");
+  }
+  SECTION("a topic") {
+    start("topic: '{container}'");
+    log(docker, "a");
+    CHECK(read(20s, "topic").empty());
+    CHECK_THAT(errors(), Catch::Contains("config.v2.json names no container"));
+    REQUIRE(host.disk().remove(config));
+    write(config, R"({"Name":"/web"})");
+    CHECK(read(4s, "topic") == "a:web ");
+  }
+}
+
+}  // namespace oklog::input
