@@ -6,9 +6,9 @@
 #include <string>
 
 #include "input/etcd/etcd_gateway.h"
+#include "input/tls_caller.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/text.h"
-#include "oklog/env/caller.h"
 #include "oklog/env/event.h"
 #include "oklog/env/resolve.h"
 #include "oklog/env/task_group.h"
@@ -16,19 +16,6 @@
 #include "oklog/input/etcd.h"
 
 namespace oklog::input {
-
-// Only TLS is used towards etcd: it must not get our cluster's token.
-class etcd_caller final : public env::caller {
- public:
-  explicit etcd_caller(std::shared_ptr<const env::tls_keys> keys) : keys_(std::move(keys)) {}
-  void use(std::shared_ptr<const env::tls_keys> keys) { keys_ = std::move(keys); }
-  std::optional<env::tls_start> tls(const env::address& to) override;
-  std::optional<env::proof_header> prove(const env::address& to, const env::stream& over,
-                                         const env::outgoing_request& what) override;
-
- private:
-  std::shared_ptr<const env::tls_keys> keys_;  // null: no member takes TLS
-};
 
 // Blocks. Null where no member takes TLS.
 result<std::shared_ptr<const env::tls_keys>> read_etcd_keys(env::filesystem& fs,
@@ -59,7 +46,7 @@ class etcd_source final : public config_source {
   env::environment env_;
   etcd_place at_;
   etcd_options options_;
-  etcd_caller caller_;
+  tls_caller caller_;
   etcd_gateway etcd_;
   env::event woken_;
   bool begun_ = false;
@@ -88,22 +75,7 @@ result<std::string> read_password(env::filesystem& fs, const std::string& file) 
   return std::string(trim_right(text, "\r\n"));
 }
 
-env::environment called_by(env::environment env, env::caller& who) {
-  env.self = &who;
-  return env;
-}
-
 }  // namespace
-
-std::optional<env::tls_start> etcd_caller::tls(const env::address& to) {
-  if (!to.tls || !keys_) return std::nullopt;
-  return env::tls_start{keys_, to.host};
-}
-
-std::optional<env::proof_header> etcd_caller::prove(const env::address&, const env::stream&,
-                                                    const env::outgoing_request&) {
-  return std::nullopt;
-}
 
 result<std::shared_ptr<const env::tls_keys>> read_etcd_keys(env::filesystem& fs,
                                                             const etcd_place& at,

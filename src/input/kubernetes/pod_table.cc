@@ -1,0 +1,185 @@
+// The pods of one node, as the API server and the spool know them.
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "input/file/file_containers.h"
+#include "input/kubernetes/api_watch.h"
+#include "input/kubernetes/pod_facts.h"
+
+namespace oklog::input {
+namespace {
+
+constexpr std::string_view pod_state_prefix = "kubernetes:pod/";
+constexpr std::size_t known_pods_max = 10'000;
+constexpr std::size_t pod_state_bytes_max = std::size_t{16} * 1024;
+// Their files may stay unread for as long as no ingester answers.
+constexpr std::size_t deleted_pods_max = 1000;
+constexpr std::uint64_t deleted_pods_kept_ms = std::uint64_t{24} * 3600 * 1000;
+
+// The keys of all pods that ever had this name begin so. The UID follows.
+std::string pod_key(const std::string& space, const std::string& name) {
+  return std::string(pod_state_prefix) + space + "/" + name + "/";
+}
+
+bool is_later_pod(const pod_facts& pod, const pod_facts* than) {
+  if (than == nullptr || pod.deleted_ms == 0) return true;
+  return than->deleted_ms != 0 && than->deleted_ms < pod.deleted_ms;
+}
+
+class watched_pods final : public pod_table {
+ public:
+  watched_pods(env::environment env, kubernetes_api api, std::string node)
+      : env_(env),
+        node_(std::move(node)),
+        watch_(env, std::move(api), {"/api/v1/pods", "spec.nodeName=" + node_, true}) {}
+
+  env::awaitable<void> run(sink& to) override {
+    for (const auto& [key, state] : to.states()) {
+      if (key.starts_with(pod_state_prefix)) pods_[key] = read_pod_state(state);
+    }
+    ++changes_;
+    watch_.begin_after("");
+    for (;;) {
+      const result<api_news> news = co_await watch_.next();
+      if (!news) break;
+      take(*news);
+      forget_deleted();
+      co_await save(to);
+    }
+    listed_after_.reset();
+  }
+
+  std::optional<std::vector<label>> labels_of(
+      std::string_view path, const std::vector<std::string>& chosen) const override {
+    const pod_facts* const pod = find(path);
+    if (pod == nullptr || pod->labels.empty()) return std::nullopt;
+    std::vector<label> labels;
+    for (const std::string& name : pod_label_names(chosen)) {
+      const auto found = pod->labels.find(name);
+      if (found != pod->labels.end()) labels.push_back({name, found->second});
+    }
+    return labels;
+  }
+
+  std::uint64_t changes() const override { return changes_ + watch_.failures(); }
+
+  source_status status() const override {
+    source_status s;
+    s.name = "kubernetes pods of " + node_;
+    s.error = watch_.trouble().empty() ? doubt() : watch_.trouble();
+    return s;
+  }
+
+ private:
+  bool is_current() const { return listed_after_ == watch_.failures(); }
+  std::uint64_t now_ms() const { return static_cast<std::uint64_t>(unix_ms(env_.clock.now())); }
+
+  std::string doubt() const {
+    if (is_current() && pods_.empty()) return "this node has no pods: is -kubernetes.node right?";
+    if (pods_.size() >= known_pods_max) return "too many pods: further ones stay unknown";
+    for (const auto& [key, pod] : pods_) {
+      if (pod.labels.empty() && pod.deleted_ms == 0) return key + " has too many labels to keep";
+    }
+    return {};
+  }
+
+  // A container writes before its pod names its id, so the pod's name has to do. But not while the
+  // table is out of date: another pod may have that name by now.
+  const pod_facts* find(std::string_view path) const {
+    const label_set names(container_labels(path));
+    const std::string* const space = names.find("namespace");
+    const std::string* const name = names.find("pod");
+    if (space == nullptr || name == nullptr) return nullptr;
+    const std::string key = pod_key(*space, *name);
+    const auto in_path = [path](const std::string& id) { return path.find(id) != path.npos; };
+    const pod_facts* by_id = nullptr;
+    const pod_facts* by_name = nullptr;
+    for (auto at = pods_.lower_bound(key); at != pods_.end() && at->first.starts_with(key); ++at) {
+      const pod_facts& pod = at->second;
+      if (is_later_pod(pod, by_name)) by_name = &pod;
+      if (is_later_pod(pod, by_id) && std::any_of(pod.ids.begin(), pod.ids.end(), in_path)) {
+        by_id = &pod;
+      }
+    }
+    const bool has_uid = path.find("/log/pods/") != path.npos;
+    return by_id != nullptr || has_uid || !is_current() ? by_id : by_name;
+  }
+
+  void take(const api_news& news) {
+    if (news.begins_list) {
+      for (const auto& [key, pod] : pods_) {
+        if (pod.deleted_ms == 0) unlisted_.insert(key);
+      }
+    }
+    for (const api_news::change& change : news.changes) take(change);
+    if (news.more_pages || is_current()) return;
+    for (const std::string& key : unlisted_) pods_[key].deleted_ms = now_ms();
+    unsaved_.merge(std::exchange(unlisted_, {}));
+    listed_after_ = watch_.failures();
+    ++changes_;
+  }
+
+  void take(const api_news::change& change) {
+    const json& metadata = member_in(change.object, "metadata");
+    const std::string key = pod_key(text_in(metadata, "namespace"), text_in(metadata, "name")) +
+                            text_in(metadata, "uid");
+    unlisted_.erase(key);
+    if (pods_.size() >= known_pods_max && !pods_.contains(key)) return;
+    pod_facts& known = pods_[key];
+    pod_facts pod = read_pod(change.object, known);
+    if (pod_state(pod).size() > pod_state_bytes_max) pod = {};
+    if (change.deleted) pod.deleted_ms = now_ms();
+    if (pod == known) return;
+    known = std::move(pod);
+    unsaved_.insert(key);
+    ++changes_;
+  }
+
+  void forget_deleted() {
+    std::multimap<std::uint64_t, decltype(pods_)::iterator> deleted;
+    for (auto at = pods_.begin(); at != pods_.end(); ++at) {
+      if (at->second.deleted_ms != 0) deleted.emplace(at->second.deleted_ms, at);
+    }
+    std::size_t left = deleted.size();
+    for (const auto& [ms, at] : deleted) {
+      if (left-- <= deleted_pods_max && ms + deleted_pods_kept_ms > now_ms()) break;
+      unsaved_.insert(at->first);
+      pods_.erase(at);
+      ++changes_;
+    }
+  }
+
+  env::awaitable<void> save(sink& to) {
+    for (const std::string& key : unsaved_) {
+      const auto pod = pods_.find(key);
+      if (pod == pods_.end()) {
+        to.forget(key);
+        continue;
+      }
+      position state{key, pod_state(pod->second)};
+      const std::span<const piece> nothing;
+      (void)co_await to.add(0, nothing, std::move(state));  // it fails only when we are stopped
+    }
+    unsaved_.clear();
+  }
+
+  env::environment env_;
+  std::string node_;
+  api_watch watch_;
+  std::map<std::string, pod_facts> pods_;  // by their names in the spool; without labels: too large
+  std::set<std::string> unlisted_;         // that the present list has not named yet
+  std::set<std::string> unsaved_;
+  std::optional<std::uint64_t> listed_after_;  // so many failures
+  std::uint64_t changes_ = 0;
+};
+
+}  // namespace
+
+std::shared_ptr<pod_table> make_pod_table(env::environment env, kubernetes_api api,
+                                          std::string node) {
+  return std::make_shared<watched_pods>(env, std::move(api), std::move(node));
+}
+
+}  // namespace oklog::input

@@ -1,0 +1,223 @@
+#include "oklog/input/kubernetes.h"
+
+#include <catch2/catch.hpp>
+#include <deque>
+
+#include "input/kubernetes/pod_facts.h"
+#include "input/memory_sink.h"
+#include "oklog/env/task_group.h"
+#include "oklog/http/server.h"
+#include "oklog/http/url.h"
+#include "testing/sim/world.h"
+
+namespace oklog::input {
+namespace {
+
+using namespace std::chrono_literals;
+
+json kube_object(const std::string& uid, int version, const std::string& team = "a") {
+  json object;
+  object["metadata"] = {{"namespace", "shop"},
+                        {"name", "db-0"},
+                        {"uid", uid},
+                        {"resourceVersion", std::to_string(version)}};
+  object["metadata"]["labels"]["spec"] = team;
+  object["status"]["containerStatuses"][0]["containerID"] = "cri-o://" + std::string(64, uid[0]);
+  return object;
+}
+
+std::string kube_list(int version, const std::vector<json>& items, const std::string& next = "") {
+  const json metadata{{"resourceVersion", std::to_string(version)}, {"continue", next}};
+  return json{{"metadata", metadata}, {"items", items}}.dump();
+}
+
+std::string kube_line(const std::string& type, const json& object) {
+  return json{{"type", type}, {"object", object}}.dump() + "\n";
+}
+
+// An agent, and an API server that gives the answers of a script in pieces of any size, then 503.
+class kube_world {
+ public:
+  struct answer {
+    std::string text;
+    duration then_open{};
+  };
+
+  explicit kube_world(std::uint64_t seed = 1) : world(seed) {
+    listener_ = std::move(*api_.env().net.listen({api_.ip(), 80}));
+    http::route all(http::method::get, "/api/", http::scope::write,
+                    [this](const http::request& r, http::responder& out) { return say(r, out); });
+    all.kind = http::path_kind::prefix;
+    routes_.add(std::move(all));
+    server_.emplace(api_.env(), *listener_, routes_, limits_, metrics_);
+    serving_.spawn(server_->run());
+  }
+  ~kube_world() {
+    end_agent();
+    serving_.stop();
+    world.run(serving_.join());
+  }
+
+  void end_agent() {
+    if (!reading_) return;
+    reading_->stop();
+    world.run(reading_->join());
+  }
+  void watch_pods() {
+    end_agent();
+    pods = make_pod_table(agent_.env(), {"http://api", ""}, "n1");
+    reading_.emplace(agent_.env().loop).spawn(pods->run(spool));
+    world.run_for(1s);
+  }
+  void watch_events() {
+    end_agent();
+    events = make_events_input(agent_.env(), {"http://api", ""}, "");
+    reading_.emplace(agent_.env().loop).spawn(read_events());
+    world.run_for(3s);
+  }
+  std::string team_of(const std::string& path) const {
+    const auto labels = pods->labels_of(path, {"spec"});
+    return labels ? labels->back().value : "unknown";
+  }
+  std::string team_of(char container) const {
+    return team_of("/var/log/containers/db-0_shop_db-" + std::string(64, container) + ".log");
+  }
+  std::string uids() const {
+    std::string all;
+    for (const std::string& line : spool.texts()) all += text_in(parse_json(line), "uid");
+    return all;
+  }
+
+  sim::world world;
+  std::deque<answer> script;
+  std::vector<std::string> asked;
+  memory_sink spool;
+  std::shared_ptr<pod_table> pods;
+  std::unique_ptr<input> events;
+
+ private:
+  env::awaitable<void> read_events() { (void)co_await events->run(spool); }
+  env::awaitable<result<>> say(const http::request& r, http::responder& out) {
+    asked.push_back(http::format_query(r.query));
+    if (script.empty()) co_return co_await out.send(503, R"({"message":"later"})");
+    const answer next = script.front();
+    script.pop_front();
+    CO_TRY(co_await out.begin(200));
+    for (std::size_t at = 0; at < next.text.size();) {
+      const std::string some = next.text.substr(at, 1 + api_.env().random.below(next.text.size()));
+      at += some.size();
+      CO_TRY(co_await out.write(some));
+      co_await api_.env().loop.sleep(10ms);
+    }
+    co_await api_.env().loop.sleep(next.then_open);
+    co_return co_await out.end();
+  }
+
+  sim::host& agent_ = world.add_host("n1");
+  sim::host& api_ = world.add_host("api");
+  http::server_limits limits_;
+  metrics_registry registry_;
+  http::server_metrics metrics_{registry_};
+  http::router routes_;
+  std::unique_ptr<env::listener> listener_;
+  std::optional<http::server> server_;
+  env::task_group serving_{api_.env().loop};
+  std::optional<env::task_group> reading_;
+};
+
+TEST_CASE("kubernetes: a workload is named after the pod's controller") {
+  const auto workload = [](const char* kind, const char* name) {
+    json pod;
+    pod["metadata"]["name"] = "etcd-n1";
+    pod["metadata"]["labels"]["pod-template-hash"] = "5d9c7b";
+    pod["metadata"]["ownerReferences"][0] = {
+        {"kind", kind}, {"name", name}, {"controller", *kind != 0}};
+    return read_pod(pod, {}).labels["workload"];
+  };
+  CHECK(workload("ReplicaSet", "my-web-5d9c7b") == "my-web");
+  CHECK(workload("ReplicaSet", "my-web") == "my-web");
+  CHECK(workload("StatefulSet", "db-29974011") == "db-29974011");
+  CHECK(workload("DaemonSet", "kube-proxy") == "kube-proxy");
+  CHECK(workload("Job", "backup-29974011") == "backup");
+  CHECK(workload("Job", "migrate-20261228") == "migrate-20261228");
+  CHECK(workload("Node", "n1") == "etcd");
+  CHECK(workload("", "not-a-controller") == "etcd-n1");
+}
+
+TEST_CASE("kubernetes: a pod cannot set the agent's own labels") {
+  CHECK(check_pod_labels({"app.kubernetes.io/name", "workload"}));
+  CHECK_FALSE(check_pod_labels({"namespace"}));
+  CHECK_FALSE(check_pod_labels({"a,b"}));
+}
+
+TEST_CASE("kubernetes: pods of one name are told apart, and remembered for a day") {
+  kube_world k;
+  k.script = {{kube_list(5, {kube_object("a-uid", 4, "old")})},
+              {kube_line("ERROR", json{{"code", 410}})},
+              {kube_list(9, {kube_object("b-uid", 8, "new")})},
+              {"", 1h}};
+  k.watch_pods();
+  CHECK(k.team_of('a') == "old");
+  CHECK(k.team_of('c') == "new");
+  CHECK(k.team_of("/var/log/pods/shop_db-0_a-uid/db/0.log") == "old");
+  CHECK(k.team_of("/var/log/pods/shop_db-0_c-uid/db/0.log") == "unknown");
+  CHECK(k.pods->status().error.empty());
+
+  k.watch_pods();  // while the server is away
+  CHECK(k.team_of('a') == "old");
+  CHECK(k.team_of('b') == "new");
+  CHECK(k.team_of('c') == "unknown");
+  CHECK_THAT(k.pods->status().error, Catch::Contains("503: later"));
+
+  k.end_agent();
+  k.world.run_for(25h);
+  k.script = {{kube_list(9, {kube_object("b-uid", 8, "new")})}};
+  k.watch_pods();
+  CHECK(k.spool.states().size() == 1);
+}
+
+TEST_CASE("kubernetes: a watch goes on from its bookmark, and a silent one is given up") {
+  kube_world k;
+  k.script = {{kube_list(5, {})}, {kube_line("BOOKMARK", kube_object("a", 7)), 60s}, {"", 1h}};
+  k.watch_pods();
+  CHECK_THAT(k.pods->status().error, Catch::Contains("no pods"));
+  k.world.run_for(130s);
+  CHECK(k.asked.size() == 3);
+  CHECK_THAT(k.asked.back(), Catch::Contains("watch=true&resourceVersion=7"));
+  k.world.run_for(120s);
+  CHECK(k.asked.size() > 10);
+  CHECK(k.asked.size() < 35);
+}
+
+TEST_CASE("kubernetes: each event is read once, wherever a watch is cut or damaged") {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    INFO("seed " << seed);
+    kube_world k(seed);
+    const std::vector<json> all{kube_object("d", 7), kube_object("c", 6), kube_object("a", 2)};
+    std::string lines = kube_line("ADDED", all[1]) + kube_line("MODIFIED", all[0]) +
+                        kube_line("DELETED", kube_object("b", 8));
+    lines.resize(prng(seed).below(lines.size() + 1));
+    k.script = {{kube_list(5, {all[2]}, "more")},
+                {kube_list(5, {kube_object("b", 1)})},
+                {lines + "\x01\n"},
+                {kube_list(9, all)}};
+    k.watch_events();
+    CHECK(k.asked.at(1) == "limit=500&continue=more");
+    CHECK(k.uids() == "abcd");
+  }
+}
+
+TEST_CASE("kubernetes: events go on after a restart, also in a cluster that was replaced") {
+  kube_world k;
+  k.script = {{kube_list(50, {kube_object("a", 40)})}};
+  k.watch_events();
+  k.script = {{kube_list(60, {})}, {kube_line("ADDED", kube_object("b", 55)), 1h}};
+  k.watch_events();
+  CHECK_THAT(k.asked.back(), Catch::Contains("resourceVersion=50"));
+  k.script = {{kube_list(3, {})}, {kube_list(3, {kube_object("c", 2)})}};
+  k.watch_events();
+  CHECK(k.uids() == "abc");
+}
+
+}  // namespace
+}  // namespace oklog::input
