@@ -115,7 +115,8 @@ void coverage::add_without_added_parts(const std::string& who) {
 void coverage::add_unlabelled() {
   add_missing(
       "lines with unknown labels are left out: they were stored before labels were "
-      "introduced, or arrived through an older node. Search without 'where' to find them");
+      "introduced, arrived through an older node, or have pod_labels=unknown. Search without "
+      "'where' to find them");
 }
 
 namespace {

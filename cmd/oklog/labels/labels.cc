@@ -57,7 +57,8 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
   if (said->unknown.lines > 0) {
     (void)say("labels",
               count_text(said->unknown.lines) + " more lines (" + bytes_text(said->unknown.bytes) +
-                  ") have unknown labels: they were stored before labels were kept",
+                  ") have unknown labels: they were stored before labels were kept, or have "
+                  "pod_labels=unknown",
               exit_done);
   }
   coverage covered = said->covered;

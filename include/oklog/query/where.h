@@ -2,7 +2,8 @@
 //
 // The topic decides for whole blocks, and labels for whole streams. If a stream has no label of
 // that name, the text of each record decides. If a stream's labels are unknown, only the text can
-// decide, and a name that it lacks is unknown (rule K28).
+// decide, and a name that it lacks is unknown (rule K28). A condition on one of its
+// `unknown_labels` is unknown whatever the text says.
 //
 // A stream with several sets of labels is wanted if one set meets all positive conditions, and no
 // set violates a negated one. What only search= can say (search_filter.h) counts as one more

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "oklog/base/text.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/query/search_filter.h"
+#include "oklog/record/unknown_labels.h"
 
 namespace oklog {
 namespace {
@@ -18,6 +21,30 @@ field_reader& reader() {
 void unite(wanted& all, truth one) {
   if (one == truth::no) all = wanted::no;
   if (one == truth::unknown && all == wanted::yes) all = wanted::unknown;
+}
+
+// The names of the labels that the stream's sender could not learn.
+std::string_view unlearned_names(const label_set* labels) {
+  const std::string* const names = labels != nullptr ? labels->find(unknown_names_label) : nullptr;
+  return names != nullptr ? std::string_view(*names) : std::string_view();
+}
+
+bool asks_one_of(const field_condition& one, std::string_view names) {
+  const field_name& asked = one.name();
+  while (!names.empty() && asked.asks_labels()) {
+    const std::string_view name = take_until(names, ',');
+    if (asked.is_derived() ? clean_name(name) == asked.name() : name == asked.name()) return true;
+  }
+  return false;
+}
+
+test_bits tests_of_names(const search_filter& search, std::string_view names) {
+  test_bits tests = 0;
+  for (std::size_t i = 0; !names.empty() && i < search.size(); ++i) {
+    const field_condition* const test = search.condition(i);
+    if (test != nullptr && asks_one_of(*test, names)) tests |= test_bits{1} << i;
+  }
+  return tests;
 }
 
 bool waits_for_topic(const field_condition& one, const label_set* labels) {
@@ -109,10 +136,12 @@ bool where_clause::wants_topic(std::string_view topic) const {
 }
 
 where_clause::choice where_clause::with_tests(choice c, const search_state& tests) const {
-  const truth holds = search_->holds(tests);
+  const test_bits unlearned = tests_of_names(*search_, unlearned_names(c.by));
+  c.tests = {tests.met & ~unlearned, tests.failed & ~unlearned, tests.by_text & ~unlearned};
+  const truth holds = search_->holds(c.tests);
   if (holds == truth::no) return {wanted::no};
-  c.open = holds == truth::yes ? c.open & ~search_bit() : c.open | search_bit();
-  c.tests = tests;
+  if (unlearned != 0) unite(c.is, holds);
+  c.open = holds == truth::yes || unlearned != 0 ? c.open & ~search_bit() : c.open | search_bit();
   return c;
 }
 
@@ -147,11 +176,14 @@ where_clause::choice where_clause::narrow_search(const choice& of_stream, std::s
 // Evaluates either the negated conditions, or the positive ones and the search.
 where_clause::choice where_clause::ask(const label_set* labels, bool negated) const {
   choice c{wanted::yes, 0, labels};
+  const std::string_view unlearned = unlearned_names(labels);
   for (std::size_t i = 0; i < conditions_.size() && c.is != wanted::no; ++i) {
     const field_condition& one = *conditions_[i];
     if (one.name().is_topic() || one.negated() != negated) continue;
     const truth holds = one.holds(reader(), {{}, labels});
-    if (holds == truth::unknown && one.name().asks_text()) {
+    if (asks_one_of(one, unlearned)) {
+      unite(c.is, truth::unknown);
+    } else if (holds == truth::unknown && one.name().asks_text()) {
       c.open |= condition_bits{1} << i;
       if (one.may_hold_unwritten({{}, labels})) c.unwritten |= condition_bits{1} << i;
     } else if (holds == truth::unknown && waits_for_topic(one, labels)) {
@@ -190,6 +222,7 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
     }
     known = true;
     const choice out = ask(&set, true);
+    if (out.is == wanted::unknown) excluding.is = wanted::unknown;
     excluding.open |= out.open;
     excluding.unwritten |= out.unwritten;
     const choice in = ask(&set, false);
@@ -201,6 +234,7 @@ where_clause::choice where_clause::decide(std::uint64_t stream, const stream_lab
                         (others != nullptr && others->any_of(stream, look));
   if (!known) return decide(nullptr);
   if (excluded || best.is == wanted::no) return {wanted::no};
+  if (excluding.is == wanted::unknown) best.is = wanted::unknown;
   best.open |= excluding.open;
   best.unwritten |= excluding.unwritten;
   return search_ ? with_tests(best, tests) : best;

@@ -16,7 +16,7 @@ void cost_finder::add_stream(const std::string& topic, std::uint64_t stream, con
   const wanted is = q_.where.without_text(choice);
   if (is == wanted::no) return;
   const bool known = choice.by != nullptr;
-  if (!known && needs_streams()) costs_.unknown.add(cost);
+  if ((!known || is == wanted::unknown) && needs_streams()) costs_.unknown.add(cost);
   if (is == wanted::unknown) return;
   costs_.all.add(cost);
   if (costs_.wants(topic_label)) costs_.add(topic_label, topic, cost);

@@ -5,6 +5,7 @@
 #include "features/bucket/weeks/week_filters.h"
 #include "features/bucket/weeks/week_question.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/record/unknown_labels.h"
 
 namespace oklog::bucket {
 namespace {
@@ -73,7 +74,8 @@ class week_search {
 
   void keep_unlabelled(const std::string& name, block_set& columns) const {
     columns -= columns_of([&name](const week_object& object) {
-      return object.may_have_label(name) || object.may_have_label(columns_label);
+      return object.may_have_label(name) || object.may_have_label(columns_label) ||
+             object.may_have_label(unknown_names_label);
     });
   }
 
