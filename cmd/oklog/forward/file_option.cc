@@ -12,6 +12,7 @@
 
 #include "cmd/oklog/erase_secret.h"
 #include "cmd/oklog/forward/input_options.h"
+#include "cmd/oklog/forward/kubernetes_flags.h"
 #include "cmd/oklog/machine_zones.h"
 #include "oklog/base/byte_count.h"
 #include "oklog/base/text.h"
@@ -91,13 +92,15 @@ class file_option final : public input_option {
            "etcd://e1:2379/logagent/%s/collect_config");
     to.add("config.check", check_, "check -config and the flags, then exit");
     etcd_.declare(to);
+    kubernetes_.declare(to);
   }
 
-  bool wanted() const override { return !paths_.empty() || !config_.empty() || check_; }
-  bool wanted_by_name() const override { return !paths_.empty() || check_; }
+  bool wanted() const override { return wanted_by_name() || !config_.empty(); }
+  bool wanted_by_name() const override { return !paths_.empty() || check_ || kubernetes_.given(); }
   bool only_checks() const override { return check_; }
 
   bool may_give_label(std::string_view name) const override {
+    if (paths_.empty() && config_.empty()) return name == "namespace" || name == source_label;
     input::file_rule rule;
     rule.pod_labels = pod_labels();
     // A config may get further inputs at any time.
@@ -117,11 +120,16 @@ class file_option final : public input_option {
     }
     std::vector<std::string> own = own_output;
     own.insert(own.end(), place.own.begin(), place.own.end());
-    inputs out;
+    TRY_LET(inputs out, kubernetes_.make_events(env));
+    TRY_LET(const std::shared_ptr<input::pod_table> pods, kubernetes_.make_pods(env));
     if (config_.empty() && check_) return fail(errc::invalid, "-config.check needs -config");
     if (config_.empty() && !place.by_fleet) {
+      if (pods && pod_labels_.empty()) {
+        return fail(errc::invalid, "-kubernetes.node is for -pod-labels");
+      }
       if (!typed.empty()) {
-        out.push_back(std::make_unique<input::file_input>(env, std::move(typed), own, place.zones));
+        out.push_back(
+            std::make_unique<input::file_input>(env, std::move(typed), own, place.zones, pods));
       }
       return out;
     }
@@ -142,6 +150,7 @@ class file_option final : public input_option {
     options.own = std::move(own);
     options.zones = place.zones;
     if (!place.state.empty()) options.own.push_back(place.state);
+    options.pods = pods;
     options.allowed = place.allowed;
     const std::size_t count = options.typed.size() + options.config.inputs();
     const std::vector<std::string> doubts = options.config.doubts;
@@ -256,6 +265,7 @@ class file_option final : public input_option {
   std::string limit_;
   std::string config_;
   etcd_config etcd_;
+  kubernetes_flags kubernetes_;
   bool check_ = false;
 };
 

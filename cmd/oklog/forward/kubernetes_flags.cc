@@ -1,0 +1,86 @@
+#include "cmd/oklog/forward/kubernetes_flags.h"
+
+#include <cstdlib>
+
+#include "oklog/base/text.h"
+#include "oklog/http/url.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+constexpr const char* account_of_pod = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+// Empty outside a pod.
+std::string api_url_of_pod() {
+  const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
+  const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
+  if (host == nullptr || port == nullptr) return {};
+  const std::string name = host;
+  return "https://" + (name.find(':') == name.npos ? name : "[" + name + "]") + ":" + port;
+}
+
+result<> check_object_name(const std::string& flag, const std::string& name) {
+  const bool plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") == name.npos;
+  if (plain && !name.empty() && is_alphanumeric(name.front())) return {};
+  return fail(errc::invalid, flag + ": \"" + excerpt(name) + "\" is not a name in Kubernetes");
+}
+
+}  // namespace
+
+void kubernetes_flags::declare(flags& to) {
+  to.add("kubernetes.node", node_, "this machine's name in Kubernetes, for the labels of its pods");
+  to.add("kubernetes.events", events_, "read the events of Kubernetes");
+  to.add_names("kubernetes.namespace", namespaces_,
+               "only the events of this namespace (repeatable)");
+  to.add("kubernetes.url", url_,
+         "the API server (default: from KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT); "
+         "http://, as for kubectl proxy, gets no token");
+  to.add("kubernetes.account", account_,
+         "directory with the files token and ca.crt (default: that of the pod's service account)");
+}
+
+bool kubernetes_flags::given() const {
+  return events_ || !node_.empty() || !namespaces_.empty() || !url_.empty() || !account_.empty();
+}
+
+result<input::kubernetes_api> kubernetes_flags::api() const {
+  const std::string text = url_.empty() ? api_url_of_pod() : url_;
+  if (text.empty()) return fail(errc::invalid, "-kubernetes.url is needed outside a pod");
+  const auto url = http::parse_url(text);
+  if (!url) return with_context("-kubernetes.url", url.error());
+  if (!url->tls && !account_.empty()) {
+    return fail(errc::invalid, "-kubernetes.account: a token is sent only to https://");
+  }
+  return input::kubernetes_api{url->origin() + std::string(trim_right(url->target, "/")),
+                               account_.empty() ? account_of_pod : account_};
+}
+
+result<inputs> kubernetes_flags::make_events(env::environment env) const {
+  if (!events_ && !namespaces_.empty()) {
+    return fail(errc::invalid, "-kubernetes.namespace is for -kubernetes.events");
+  }
+  if (!events_ && node_.empty() && given()) {
+    return fail(errc::invalid,
+                "-kubernetes.url and -kubernetes.account are for -kubernetes.node or "
+                "-kubernetes.events");
+  }
+  inputs out;
+  if (!events_) return out;
+  TRY_LET(const input::kubernetes_api server, api());
+  for (const std::string& space : namespaces_) {
+    TRY(check_object_name("-kubernetes.namespace", space));
+    out.push_back(input::make_events_input(env, server, space));
+  }
+  if (out.empty()) out.push_back(input::make_events_input(env, server, ""));
+  return out;
+}
+
+result<std::shared_ptr<input::pod_table>> kubernetes_flags::make_pods(env::environment env) const {
+  if (node_.empty()) return std::shared_ptr<input::pod_table>();
+  TRY(check_object_name("-kubernetes.node", node_));
+  TRY_LET(input::kubernetes_api server, api());
+  return input::make_pod_table(env, std::move(server), node_);
+}
+
+}  // namespace oklog::cmd

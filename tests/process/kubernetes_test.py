@@ -1,0 +1,169 @@
+"""Labels of pods, and events. Here the API server is replayed; kubernetes_real_test.py does the same with a real one."""
+import datetime
+import hashlib
+import json
+import os
+import subprocess
+import unittest
+import urllib.parse
+from typing import Any
+
+import oklog
+from kube_replay import NOW, ReplayedCluster
+from proxy_test import free_address
+
+PODS = "/api/v1/namespaces/shop/pods"
+
+
+def container_id(pod: str) -> str:
+    return hashlib.sha256(pod.encode()).hexdigest()
+
+
+def event(name: str, space: str) -> dict[str, Any]:
+    return {"metadata": {"name": name}, "involvedObject": {"kind": "Pod", "namespace": space, "name": "web-1"}, "type": "Warning",
+            "reason": "BackOff", "message": name, "count": 1, "lastTimestamp": NOW + "Z", "source": {"component": "kubelet"}}
+
+
+class KubernetesTest(oklog.Case):
+    cluster_type: Any = ReplayedCluster
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.cluster = self.cluster_type(self)
+        self.account = os.path.join(self.where, "account")
+        self.cluster.mount_account(self.account)
+        self.logs = os.path.join(self.where, "log", "containers")
+        os.makedirs(self.logs)
+        self.store = self.node(*oklog.QUICK).start()
+        self.apis: dict[str, str] = {}
+
+    def agent(self, name: str, *flags: str) -> Any:
+        host, port = self.cluster.address.split(":")
+        self.apis[name] = free_address()
+        return self.popen("forward", "-kubernetes.account", self.account, "-spool", os.path.join(self.where, name),
+                          "-api", self.apis[name], *flags, self.store.durable, stderr=subprocess.DEVNULL,
+                          env=oklog.environment({"KUBERNETES_SERVICE_HOST": host, "KUBERNETES_SERVICE_PORT": port}))
+
+    def until_status(self, name: str, code: int, words: str) -> None:
+        def says_so() -> bool:
+            done = oklog.run("status", "-agent", self.apis[name])
+            return bool(done.returncode == code and words in done.stdout.decode())
+        oklog.until(says_so, f"the status of {name}: {words}")
+
+    def answer(self, **query: str) -> tuple[list[Any], Any]:
+        """The records, and the summary."""
+        target = "/store/query?" + urllib.parse.urlencode({"labels": "1", "summary": "1", "format": "json", **query})
+        *records, summary = map(json.loads, self.store.get(target)[2].splitlines())
+        return records, summary
+
+    def found(self, text: str, topic: str = "shop") -> Any:
+        return oklog.until(lambda: self.answer(q=text, topic=topic)[0], f"{text} in {topic}")[0]
+
+    def add_pod(self, name: str, team: str, kind: str, owner: str) -> None:
+        self.cluster.change("add " + name, "POST", PODS, {
+            "metadata": {"name": name, "labels": {"team": team, "app.kubernetes.io/name": "cart", "pod-template-hash": "5d9c7b"},
+                         "ownerReferences": [{"apiVersion": "v1", "kind": kind, "name": owner, "uid": "1", "controller": True}]},
+            "spec": {"nodeName": "n1", "containers": [{"name": "main", "image": "cart"}]}})
+        self.cluster.change("run " + name, "PATCH", f"{PODS}/{name}/status", {
+            "status": {"containerStatuses": [{"name": "main", "containerID": "containerd://" + container_id(name)}]}})
+
+    def write(self, pod: str, text: str) -> str:
+        with open(os.path.join(self.logs, f"{pod}_shop_main-{container_id(pod)}.log"), "a", encoding="utf-8") as f:
+            f.write(f"{datetime.datetime.utcnow():%Y-%m-%dT%H:%M:%S.%f}Z stdout F {text}\n")
+        return text
+
+    def test_lines_have_the_labels_of_their_pod_or_say_that_they_lack_them(self) -> None:
+        flags = ("-kubernetes.node", "n1", "-file", self.logs + "/*.log", "-pod-labels", "team,app.kubernetes.io/name")
+        self.add_pod("web-1", "red", "ReplicaSet", "web-5d9c7b")
+        agent = self.agent("by-namespace", *flags, "-topic", "{namespace}")
+        self.agent("by-team", *flags, "-topic", "{team}")
+        labels = self.found(self.write("web-1", "first"))["labels"]
+        self.assertEqual([labels.get(name) for name in ("team", "workload", "app.kubernetes.io_name", "pod-template-hash")],
+                         ["red", "web", "cart", None])
+
+        self.cluster.change("relabel", "PATCH", PODS + "/web-1", {"metadata": {"labels": {"team": "blue"}}})
+        self.cluster.change("delete", "DELETE", PODS + "/web-1?gracePeriodSeconds=0")
+        self.add_pod("backup-1", "ops", "Job", "backup-29974011")
+        self.assertEqual(self.found(self.write("backup-1", "second"))["labels"]["workload"], "backup")
+        self.found("second", "ops")
+
+        self.cluster.go_away()
+        self.end(agent)
+        self.agent("by-namespace", *flags, "-topic", "{namespace}")
+        self.assertEqual(self.found(self.write("web-1", "remembered"))["labels"]["team"], "blue")
+        self.assertEqual(self.found(self.write("db-0", "orphan"))["labels"]["pod_labels"], "unknown")
+        self.until_status("by-namespace", 1, "cannot watch the API server")
+        self.check_answers()
+        oklog.until(self.store.queue_is_empty, "the lines in the store")
+        self.check_answers()
+
+        self.cluster.come_back()
+        self.cluster.mount_account(self.account)
+        self.add_pod("db-0", "green", "StatefulSet", "db")
+        self.assertEqual(self.found("orphan", "green")["labels"]["workload"], "db")
+        self.until_status("by-team", 0, "kubernetes pods of n1")
+
+    def check_answers(self) -> None:
+        for search, lines, coverage in (("team=red", 1, "partial"), ("team!=red", 2, "partial"),
+                                        ("team=red OR workload=backup", 2, "partial"), ("team=red OR pod=db-0", 2, "full"),
+                                        ("team=red pod=web-1", 1, "full"), ("status!=500", 4, "full"),
+                                        ("pod_labels=unknown", 1, "full")):
+            records, summary = self.answer(search=search, topic="shop")
+            self.assertEqual((len(records), summary["coverage"]), (lines, coverage), search)
+            self.assertEqual(b"pod_labels=unknown" in self.store.query("-count", "-search", search).stderr, coverage == "partial")
+        loki = self.store.get("/loki/api/v1/query_range?query=" + urllib.parse.quote('{app_kubernetes_io_name="cart"}'))
+        self.assertIn(b"pod_labels=unknown", loki[2])
+
+    def add_event(self, name: str, space: str = "shop") -> None:
+        self.cluster.change("add " + name, "POST", f"/api/v1/namespaces/{space}/events", event(name, space))
+
+    def test_events_are_stored_once_with_two_readers_and_restarts(self) -> None:
+        flags = ("-kubernetes.events", "-topic", "{namespace}")
+        self.add_event("listed")
+        self.add_event("elsewhere", "default")
+        self.cluster.mount_account(self.account, "expired")
+        first = self.agent("first", *flags)
+        self.until_status("first", 1, "401: Unauthorized")
+        self.cluster.mount_account(self.account)
+        self.found("elsewhere", "default")
+        self.until_status("first", 0, "kubernetes events")
+        self.cluster.change("repeat", "PATCH", "/api/v1/namespaces/shop/events/listed", {"count": 2})
+        self.cluster.change("expire", "DELETE", "/api/v1/namespaces/default/events/elsewhere")
+        self.cluster.change("newer API", "POST", "/apis/events.k8s.io/v1/namespaces/shop/events", {
+            "metadata": {"name": "newer"}, "regarding": {"kind": "Pod", "namespace": "shop", "name": "web-1"}, "note": "watched",
+            "type": "Normal", "reason": "Scheduled", "action": "Binding", "eventTime": NOW + ".000000Z",
+            "reportingController": "default-scheduler", "reportingInstance": "one"})
+        self.found("watched")
+
+        self.end(first)
+        self.add_event("missed")
+        self.add_event("compacted")
+        self.cluster.forget_history()
+        first = self.agent("first", *flags)
+        self.found("compacted")
+        self.end(first)
+        self.agent("second", *flags, "-kubernetes.namespace", "shop")
+        self.add_event("unasked", "default")
+        self.add_event("zero")
+        self.found("zero")
+        lines = [json.loads(line) for line in self.store.lines("-where", "source=kubernetes-events").splitlines()]
+        self.assertCountEqual([(line["message"], line["count"]) for line in lines], [
+            ("listed", 1), ("listed", 2), ("elsewhere", 1), ("watched", 1), ("missed", 1), ("compacted", 1), ("zero", 1)])
+        self.assertEqual(self.store.lines("-where", "level=info", "-where", "reporter=default-scheduler").count(b"\n"), 1)
+        self.assertEqual(self.store.lines("-from", "1m"), b"")
+
+
+class FlagsTest(oklog.Case):
+    def test_flags_without_effect_are_refused(self) -> None:
+        nowhere = free_address()
+        for flags, words in ((["-kubernetes.namespace=shop"], "is for -kubernetes.events"), ([], "are for -kubernetes.node"),
+                             (["-kubernetes.node=n1"], "is for -pod-labels"), (["-kubernetes.node=$(NODE)"], "not a name"),
+                             (["-kubernetes.events", "-kubernetes.account=."], "only to https"),
+                             (["-kubernetes.events", "-topic={pod}"], "label pod")):
+            done = oklog.run("forward", "-spool", self.where, "-kubernetes.url", "http://" + nowhere, *flags, nowhere)
+            self.assertEqual(done.returncode, 2, flags)
+            self.assertIn(words, done.stderr.decode())
+
+
+if __name__ == "__main__":
+    unittest.main()
