@@ -73,7 +73,7 @@ result<> piece_writer::move_to(const partition& where, std::string_view topic, c
 
 result<> piece_writer::add(const record_view& r, const partition& where) {
   TRY(move_to(where, r.topic, r.id));
-  open_block& block = sorter_ ? sorter_->block_for(r) : pending_;
+  filling_block& block = sorter_ ? sorter_->block_for(r) : pending_;
   if (!block.records.empty() && ends_before(block.records, r, block.for_columns)) {
     TRY(write(block));
   }
@@ -117,10 +117,10 @@ bool piece_writer::keeps_form(const decoded_block& block,
 
 result<> piece_writer::flush_block() {
   if (!sorter_) return write(pending_);
-  return sorter_->drain([this](open_block& block) { return write(block); });
+  return sorter_->drain([this](filling_block& block) { return write(block); });
 }
 
-result<> piece_writer::write(open_block& block) {
+result<> piece_writer::write(filling_block& block) {
   batch& records = block.records;
   if (records.empty()) return {};
   auto columnar = block.for_columns ? maker_->make(records, block.source) : std::nullopt;

@@ -94,7 +94,7 @@ class piece_writer {
   result<> open(const partition& where);
   result<> move_to(const partition& where, std::string_view topic, const ulid& id);
   bool keeps_form(const decoded_block& block, const std::optional<std::string>& source);
-  result<> write(open_block& block);
+  result<> write(filling_block& block);
   result<> write_as_text(const batch& records);
   result<> write_text_block(const batch& records);
   result<> append(encoded_block block, const batch& records,
@@ -113,7 +113,7 @@ class piece_writer {
   std::optional<shape_collector> shapes_;  // of that piece
   partition where_;
   std::string topic_;  // of the blocks that are being filled
-  open_block pending_;
+  filling_block pending_;
   std::optional<service_sizes> sizes_;
   std::optional<service_sorter> sorter_;  // takes the place of pending_
   std::vector<file_cut> cuts_;            // those still to come

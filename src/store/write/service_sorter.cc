@@ -53,7 +53,7 @@ service_sorter::service& service_sorter::service_for(const record_view& r) {
   return *known;
 }
 
-open_block& service_sorter::block_for(const record_view& r) {
+filling_block& service_sorter::block_for(const record_view& r) {
   service& from = service_for(r);
   lane& to = r.text.find('\n') == std::string_view::npos ? from.lines : from.traces;
   to.bytes += r.text.size() + 1;
@@ -72,12 +72,12 @@ bool service_sorter::is_full() const {
 
 // Small services share blocks with their own kind, so that those with fields still become columns.
 result<> service_sorter::drain(const block_sink& write) {
-  std::vector<open_block*> structured;
-  std::vector<open_block*> plain;
-  std::vector<open_block*> traces;
+  std::vector<filling_block*> structured;
+  std::vector<filling_block*> plain;
+  std::vector<filling_block*> traces;
   for (auto& entry : services_) {
     for (lane* from : {&entry.second.lines, &entry.second.traces}) {
-      open_block& block = from->block;
+      filling_block& block = from->block;
       if (block.records.empty()) continue;
       if (from->bytes >= own_bytes_) {
         TRY(write(block));
@@ -96,12 +96,12 @@ result<> service_sorter::drain(const block_sink& write) {
   return {};
 }
 
-result<> service_sorter::write_shared(const std::vector<open_block*>& small, bool for_columns,
+result<> service_sorter::write_shared(const std::vector<filling_block*>& small, bool for_columns,
                                       const block_sink& write) const {
   std::size_t left = 0;
-  for (const open_block* block : small) left += block->records.bytes();
+  for (const filling_block* block : small) left += block->records.bytes();
   for (auto next = small.begin(); next != small.end();) {
-    open_block shared;
+    filling_block shared;
     shared.source = (*next)->source + " and others";
     shared.for_columns = for_columns && maker_->is_worth_trying(shared.source);
     std::vector<const batch*> neighbours;

@@ -19,7 +19,7 @@ std::string service_key(std::string_view topic, std::uint64_t stream, const stre
 std::optional<std::string> only_service(const batch& records, const stream_labels& labels);
 
 // A block that is being filled.
-struct open_block {
+struct filling_block {
   std::string source;  // under which the column_maker remembers how it went
   batch records;
   bool for_columns = false;
@@ -29,14 +29,14 @@ struct open_block {
 class service_sorter {
  public:
   // Takes the records out of the block.
-  using block_sink = std::function<result<>(open_block&)>;
+  using block_sink = std::function<result<>(filling_block&)>;
 
   // Services with less text than `own_bytes` share blocks. The others outlive it.
   service_sorter(std::size_t own_bytes, const stream_labels& labels, column_maker& maker)
       : own_bytes_(own_bytes), labels_(&labels), maker_(&maker) {}
 
   // Where the caller is to add the record. REQUIRES: one topic until drain().
-  open_block& block_for(const record_view& r);
+  filling_block& block_for(const record_view& r);
   // Whether it is time to drain() for lack of memory.
   bool is_full() const;
   // Hands over all records that are left, and starts over.
@@ -44,7 +44,7 @@ class service_sorter {
 
  private:
   struct lane {
-    open_block block;
+    filling_block block;
     std::uint64_t bytes = 0;  // of all text that went through it
     std::size_t memory = 0;   // the most that its block has taken, which it keeps
   };
@@ -54,7 +54,7 @@ class service_sorter {
   };
 
   service& service_for(const record_view& r);
-  result<> write_shared(const std::vector<open_block*>& small, bool for_columns,
+  result<> write_shared(const std::vector<filling_block*>& small, bool for_columns,
                         const block_sink& write) const;
 
   std::size_t own_bytes_;
