@@ -67,6 +67,7 @@ std::string members_json(const members_view& view, const env::clock& clock) {
   ordered_json all = ordered_json::array();
   for (const cluster::member* m : sorted) {
     all.push_back(describe(*m, m == &members.front(), clock));
+    if (view.sites.contains(m->id)) all.back()["site"] = view.sites.at(m->id);
   }
   ordered_json state;
   state["self"] = members.empty() ? ordered_json() : ordered_json(format(members.front().id));

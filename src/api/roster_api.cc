@@ -49,6 +49,16 @@ struct column_choice_codec {
   }
 };
 
+struct site_proof_codec {
+  static ordered_json write(cluster::site_proof proof) {
+    return proof == cluster::site_proof::given ? "given" : "withdrawn";
+  }
+  static bool read(const json& from, cluster::site_proof& to) {
+    to = from == "given" ? cluster::site_proof::given : cluster::site_proof::withdrawn;
+    return from.is_string();
+  }
+};
+
 constexpr json_struct queue_json([](auto& f, auto& e) {
   f("id", e.queue);
   f("starts", e.queue_starts);
@@ -87,12 +97,14 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f.optional("columns", e.columns, column_choice_codec{});
   if (e.removed) f("removed", *e.removed, removal_floors_json);
   f.optional("size_cuts", e.cuts, size_cuts_json);
+  f.optional("site", e.site);
+  f.optional("site_proof", e.spread, site_proof_codec{});
 });
 
 bool read_store(const json& j, cluster::roster& to) {
   cluster::store_entry e;
   if (j.contains("removed")) e.removed.emplace();
-  if (!store_entry_json.read(j, e)) return false;
+  if (!store_entry_json.read(j, e) || !cluster::check_site_name(e.site)) return false;
   if (!j.contains("introduced")) e.introduced = e.admitted;
   const std::size_t longest = std::max({e.gone.size(), e.clean_knew.size(), e.clean_saw.size()});
   return longest <= cluster::roster_gone_max && e.factor > 0 && e.api.size() <= api_bytes_max &&

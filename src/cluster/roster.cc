@@ -28,6 +28,19 @@ bool raise(T& value, const T& to) {
   return true;
 }
 
+// Rule K38. The others must lie in two sites, or both halves of a split would retire each other.
+bool site_is_replaced(const roster& all, const std::vector<store_life>& gone) {
+  std::vector<ulid> missing;
+  for (const store_entry* e : all.counted()) {
+    if (contains(gone, e->life())) {
+      missing.push_back(e->id);
+    } else if (e->spread != site_proof::given || !std::ranges::includes(e->clean_knew, gone)) {
+      return false;
+    }
+  }
+  return other_sites_hold_all(all, missing);
+}
+
 }  // namespace
 
 bool low_water::worth_saying(const low_water& before) const {
@@ -72,6 +85,11 @@ std::vector<const store_entry*> roster::counted() const {
     if (!retired(e.life())) all.push_back(&e);
   }
   return all;
+}
+
+bool roster::given_up(const store_life& s) const {
+  const auto holds = [&s](const store_entry* e) { return e->holds_for_gone(s); };
+  return retired(s) || std::ranges::any_of(counted(), holds);
 }
 
 std::vector<store_life> roster::accepted_losses() const {
@@ -254,7 +272,7 @@ std::vector<store_life> roster::retirable(const ulid& own) const {
     });
     return group.size() + static_cast<std::size_t>(more) < least;
   };
-  if (gone.empty() || proved_without(gone)) return gone;
+  if (gone.empty() || proved_without(gone) || site_is_replaced(*this, gone)) return gone;
   std::vector<store_life> single;
   for (const store_life& g : gone) {
     if (proved_without({g})) single.push_back(g);
@@ -336,7 +354,10 @@ bool roster::put(store_entry e) {
     if (floors) at->second.removed = std::move(e.removed);
     const bool cuts = e.cuts && !at->second.cuts;
     if (cuts) at->second.cuts = std::move(e.cuts);
-    return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors || cuts;
+    const bool site = raise(at->second.site, e.site);
+    const bool spread = raise(at->second.spread, e.spread);
+    return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors || cuts || site ||
+           spread;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);

@@ -83,13 +83,14 @@ struct manifest {
   unsigned uses = 0;
 };
 
-constexpr std::array<std::pair<unsigned, const char*>, 7> use_names{{{uses_columns, "columns"},
+constexpr std::array<std::pair<unsigned, const char*>, 8> use_names{{{uses_columns, "columns"},
                                                                      {uses_classes, "classes"},
                                                                      {uses_bucket, "bucket"},
                                                                      {uses_erasure, "erasure"},
                                                                      {uses_cases, "cases"},
                                                                      {uses_closed_ranges, "closed"},
-                                                                     {uses_services, "services"}}};
+                                                                     {uses_services, "services"},
+                                                                     {uses_sites, "sites"}}};
 
 // Nothing if the list is missing, or names something unknown.
 std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
@@ -108,6 +109,7 @@ std::optional<unsigned> uses_of(std::uint64_t format, const json& listed) {
 
 // The lowest that will do, so that as many versions as possible can open the directory.
 unsigned format_for(unsigned uses) {
+  if ((uses & uses_sites) != 0) return directory_format_sites;
   if ((uses & uses_services) != 0) return directory_format_services;
   if ((uses & uses_closed_ranges) != 0) return directory_format_closed;
   if ((uses & (uses_erasure | uses_cases)) != 0) return directory_format_erasure;

@@ -330,3 +330,18 @@ TEST_CASE("K19: a doubt, and a store that nobody lists and that fails, make it p
   w.fails(C);
   CHECK(w.state_of() == coverage_state::partial);
 }
+
+TEST_CASE("K38: a missing site is degraded, unless one of its nodes answered without its store") {
+  judged_world w;
+  w.add_store(D);
+  for (const ulid& id : {C, D}) {
+    cluster::store_entry e = *w.who.roster.store(id);
+    e.site = "far";
+    e.spread = cluster::site_proof::given;
+    w.who.roster.put(e);
+    w.fails(id);
+  }
+  CHECK(w.state_of() == coverage_state::degraded);
+  w.called.expect_ingester(format(C), "ingester C");
+  CHECK(w.state_of() == coverage_state::partial);
+}

@@ -50,3 +50,17 @@ TEST_CASE("K7: partitions spread evenly over the stores", "[store]") {
   }
   for (const auto& [store, n] : firsts) CHECK((n > 850 && n < 1150));
 }
+
+TEST_CASE("K37: sites take turns, and only copies that shared a site move", "[store]") {
+  const site_map sites{{"A", "1"}, {"B", "1"}, {"C", "2"}, {"D", "2"}, {"E", "3"}};
+  const site_map one{{"A", "1"}, {"B", "1"}, {"C", "1"}, {"D", "1"}, {"E", "1"}};
+  for (std::uint64_t window = 0; window < 200; ++window) {
+    const auto before = write_set({window, 0}, five, 2);
+    const auto after = write_set({window, 0}, five, 2, sites);
+    CHECK(sites.at(after[0]) != sites.at(after[1]));
+    CHECK(after[0] == before[0]);
+    CHECK((after == before) == (sites.at(before[0]) != sites.at(before[1])));
+    CHECK(names(write_set({window, 0}, five, 3, sites), "E"));
+    CHECK(write_set({window, 0}, five, 2, one) == before);
+  }
+}

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct refused_node {
 struct members_view {
   std::vector<cluster::member> members;  // the node that answers first
   std::vector<refused_node> refused;
+  std::map<ulid, std::string> sites;  // of the members that have one
 };
 
 std::string members_json(const members_view& view, const env::clock& clock);

@@ -13,6 +13,7 @@
 //   -> retired: every other store has proved that nothing depends on it (K15). Missed no more
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <map>
@@ -26,6 +27,7 @@
 #include "oklog/base/window.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/column_choice.h"
+#include "oklog/cluster/sites.h"
 
 namespace oklog::cluster {
 
@@ -64,8 +66,8 @@ struct store_entry {
   std::string api;               // where it was last, "host:port"
   std::vector<store_life> gone;  // whom it holds for lost; ascending
   std::vector<store_life> clean_knew;  // roster::lost() when its last clean pass began
-  // The last of its starts that found damaged files of unknown content in its way (K20): what
-  // others had proved to be on it by then may not be. 0: none did.
+  // The last of its starts that found damaged files of unknown content in its way (K20), or was in
+  // another site than the one before (K38): what others had proved by then may not hold. 0: none.
   std::uint64_t damaged_start = 0;
   // Of the others, where it is not 0, when its last clean pass began.
   std::map<ulid, std::uint64_t> clean_saw;
@@ -79,9 +81,12 @@ struct store_entry {
   // Once it has had rules for topics, or a bucket. Before, `floor` says it all.
   std::optional<removal_floors> removed;
   std::optional<size_cuts> cuts;  // set once its limit on size has cut a time short
+  std::string site;
+  site_proof spread = site_proof::none;
 
   removal_floors floors() const { return removed.value_or(removal_floors::all_below(floor)); }
   store_life life() const { return {id, epoch}; }
+  void withdraw_site_proof() { spread = std::min(spread, site_proof::withdrawn); }
   bool holds_for_gone(const store_life& s) const;
   bool add_gone(const store_life& s);  // false where it was there, or there are too many
   friend bool operator==(const store_entry&, const store_entry&) = default;
@@ -154,6 +159,8 @@ class roster {
   // Whether answers must account for it: known, and not retired.
   bool counts(const ulid& id) const;
   std::vector<const store_entry*> counted() const;
+  // Whether it is retired, or some store holds it for gone.
+  bool given_up(const store_life& s) const;
   // Whose loss was accepted by hand. What others have proved to have enough copies may have had one
   // there. Ascending.
   std::vector<store_life> accepted_losses() const;

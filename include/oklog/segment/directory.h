@@ -4,7 +4,7 @@
 //                  may lie here, which versions that know only 1 would lose. Format 3: columnar
 //                  blocks, too. Format 4: labels, and what "uses" lists of "columns", "classes"
 //                  and "bucket". Format 5: also "erasure", "lists" and "cases". Format 6: "closed".
-//                  Format 7: "services" (rule K30)
+//                  Format 7: "services". Format 8: "sites" (rule K30)
 //   LOCK           flock
 //   starts         how often it was opened, in decimal: one that is lower than what others remember
 //                  says that the directory was restored from a copy (rule K16)
@@ -38,7 +38,8 @@ inline constexpr unsigned directory_format_uses = 4;
 inline constexpr unsigned directory_format_erasure = 5;  // also for lists and cases
 inline constexpr unsigned directory_format_closed = 6;
 inline constexpr unsigned directory_format_services = 7;
-inline constexpr unsigned directory_format_last = directory_format_services;
+inline constexpr unsigned directory_format_sites = 8;
+inline constexpr unsigned directory_format_last = directory_format_sites;
 
 // What oklog.json says that a directory is; changes nothing. Errors: not_found (there is none),
 // invalid (damaged, or of a newer format), io.
@@ -64,6 +65,7 @@ inline constexpr unsigned uses_erasure = 16;
 inline constexpr unsigned uses_cases = 32;
 inline constexpr unsigned uses_closed_ranges = 64;
 inline constexpr unsigned uses_services = 128;
+inline constexpr unsigned uses_sites = 256;
 
 class data_directory {
  public:

@@ -1,10 +1,11 @@
-// Which stores hold a partition (rule K7): rendezvous hashing of partition and store id, and of
-// nothing else, ranks them, so that everybody who knows the same stores computes the same ranks
+// Which stores hold a partition (rule K7): rendezvous hashing of partition and store id ranks them,
+// and their sites take turns (K37). So everybody who knows the same stores computes the same ranks
 // without talking. Pure.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,13 +17,18 @@ namespace oklog {
 // the protocol.
 std::uint64_t rendezvous_weight(const partition& where, const std::string& store_id);
 
+// The sites of stores, by id. Those that it does not name share one site.
+using site_map = std::map<std::string, std::string>;
+
 // Highest weight first; equal weights (never seen) in the order of the ids. Drops doubles.
-std::vector<std::string> rank_stores(const partition& where, std::vector<std::string> store_ids);
+// The first store of each site comes before the second of any, and so on.
+std::vector<std::string> rank_stores(const partition& where, std::vector<std::string> store_ids,
+                                     const site_map& sites = {});
 
 // The write set: the first `factor` by rank of those that are alive, admitted and accept. Fewer
 // where there are fewer: then nothing is consumed.
 std::vector<std::string> write_set(const partition& where, std::vector<std::string> accepting,
-                                   unsigned factor);
+                                   unsigned factor, const site_map& sites = {});
 
 // Whether a set of stores has this one.
 inline bool names(const std::vector<std::string>& stores, const std::string& id) {
@@ -33,6 +39,8 @@ inline bool names(const std::vector<std::string>& stores, const std::string& id)
 struct store_placement {
   std::vector<std::string> accepting;
   unsigned factor = 1;
+  site_map sites = {};
+  bool one_site = false;  // although stores of other sites count (rule K38)
 };
 
 }  // namespace oklog

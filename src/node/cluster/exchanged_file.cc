@@ -100,7 +100,10 @@ env::awaitable<result<std::vector<ulid>>> exchanged_file::spread(const spread_ru
     const auto alive = static_cast<std::size_t>(std::ranges::count_if(left, is_alive));
     wanted = std::min(disks_wanted - 1, alive);
     std::erase_if(left, [&what](const cluster::member& m) { return what.have.contains(m.id); });
-    const bool done = rules.to_all ? left.empty() : what.have.size() >= wanted;
+    const bool in_one_site = rules.in_other_site &&
+                             std::ranges::none_of(what.have, rules.in_other_site) &&
+                             std::ranges::any_of(left, rules.in_other_site, &cluster::member::id);
+    const bool done = rules.to_all ? left.empty() : what.have.size() >= wanted && !in_one_site;
     const bool stopped = co_await env::is_cancelled();
     if (done || stopped || env_.clock.boot() >= until) break;
     for (const cluster::member& m : left) {

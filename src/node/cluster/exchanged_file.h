@@ -81,6 +81,7 @@ class exchanged_file {
     bool to_all = false;  // goes on after three disks, until all peers have it
     std::size_t pushes_at_once = 5;
     duration pause_after_failure{};
+    std::function<bool(const ulid&)> in_other_site;  // if such a peer is alive, one is waited for
   };
   // Pushes until the disks of three nodes have what this one has, or those of all that are alive.
   // Returns the peers that may still lack it. Error: timeout.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -150,6 +151,23 @@ class membership {
     since_ms_ = who.kept_since(now_ms);
     copies_since_ms_ = who.copies_since(now_ms);
   }
+  // Of the stores that have one, by the roster.
+  const std::map<ulid, std::string>& sites() const { return sites_; }
+  void set_sites(const cluster::roster& who) {
+    sites_.clear();
+    for (const auto& [id, e] : who.stores()) {
+      if (!e.site.empty()) sites_[id] = e.site;
+    }
+  }
+  bool in_other_site(const ulid& id) const {
+    const auto own = sites_.find(self().id);
+    const auto other = sites_.find(id);
+    return own != sites_.end() && other != sites_.end() && own->second != other->second;
+  }
+  // Whether lines of this node's queue may be stored in its site alone, while other sites do not
+  // know that. They must go on missing its ingester for these lines (rule K38).
+  bool stores_unannounced() const { return stores_unannounced_; }
+  void set_stores_unannounced(bool is) { stores_unannounced_ = is; }
   // Whether this node's clock is known to be wrong: senders had better go to others.
   bool clock_wrong() const { return clock_wrong_; }
   void set_clock_wrong(bool is) { clock_wrong_ = is; }
@@ -173,6 +191,8 @@ class membership {
   bool clock_wrong_ = false;
   std::uint64_t version_ = 0;
   env::event changed_;
+  std::map<ulid, std::string> sites_;
+  bool stores_unannounced_ = false;
 };
 
 }  // namespace oklog::node

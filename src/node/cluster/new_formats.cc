@@ -23,7 +23,7 @@ struct format_switch {
   const char* older_version;  // what it does wrong
 };
 
-constexpr std::array<format_switch, 8> format_switches{{
+constexpr std::array<format_switch, 9> format_switches{{
     {cluster::labels_format, uses_labels,
      "cannot enable labels in the data directory: they are not kept yet",
      "labels are kept from here on, and sessions are accepted: older versions can no longer open "
@@ -57,6 +57,10 @@ constexpr std::array<format_switch, 8> format_switches{{
      "cannot enable files by service in the data directory: trying again",
      "files by service are enabled: older versions can no longer open this node's data",
      "cannot read the files by service"},
+    {cluster::sites_format, uses_sites,
+     "cannot enable sites in the data directory: copies are not placed by site yet",
+     "copies are placed by site: older versions can no longer open this node's data",
+     "would ignore the sites of the copies"},
 }};
 
 // The first of these formats.
@@ -131,7 +135,10 @@ bool new_formats::may_begin_wanted(cluster::formats what) const {
     return in_service(m) && has_in_force(m, what);
   };
   if (std::ranges::any_of(members_.others(), has_begun)) return true;
-  return cluster::keeps_up(wanted_, what) && knows_all() && outdated(what).empty();
+  if (!knows_all()) return false;
+  const bool wanted = what == cluster::sites_format ? sites_are_set(keeper_->roster())
+                                                    : cluster::keeps_up(wanted_, what);
+  return wanted && outdated(what).empty();
 }
 
 // One is not enough, as it is for labels: it may have taken itself for a new cluster.

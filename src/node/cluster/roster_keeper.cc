@@ -69,6 +69,20 @@ env::awaitable<result<>> roster_keeper::open() {
   co_return result<>{};
 }
 
+void roster_keeper::open_site(std::string site) {
+  site_ = std::move(site);
+  publish_sites();
+  if (!opened_ || site_ == self().site) return;
+  damaged_start_ = std::max(options_.starts, self().damaged_start + 1);
+  env_.log.info("the site of this store has changed: all stores check their copies again",
+                {{"was", self().site}, {"is", site_}});
+}
+
+void roster_keeper::publish_sites() {
+  members_.set_sites(kept_);
+  members_.set_stores_unannounced(self().spread == cluster::site_proof::withdrawn);
+}
+
 env::awaitable<void> roster_keeper::run() {
   while (true) {
     const bool stopped = co_await env::is_cancelled();
@@ -82,6 +96,7 @@ env::awaitable<void> roster_keeper::run() {
     co_await keep([this](cluster::roster& r) { return take_news(r); });
     if (on_disk_) co_await file_.exchange_with_some(other_stores());
     if (restored_) continue;
+    co_await tell_another_site();
     look_at_clock();
     const auto common_ms = unix_ms(env_.clock.now() + clocks_.error());
     members_.set_since(kept_, static_cast<std::uint64_t>(common_ms));
@@ -150,6 +165,7 @@ env::awaitable<result<bool>> roster_keeper::change(change_fn fn) {
     kept_ = std::move(next);
     on_disk_ = std::move(text);
     failing_ = false;
+    publish_sites();
   };
   auto changed = co_await file_.change(steps);
   if (!changed && changed.error().code != errc::cancelled && !std::exchange(failing_, true)) {
@@ -271,6 +287,34 @@ env::awaitable<result<counted_write>> roster_keeper::begin_write(unsigned copies
   co_return std::move(w);
 }
 
+env::awaitable<result<counted_write>> roster_keeper::begin_write_in_one_site() {
+  counted_write w(one_site_writes_, 1);
+  one_site_since_pass_ = true;
+  CO_TRY(co_await change_self([](cluster::store_entry& e) { e.withdraw_site_proof(); }));
+  co_await tell_another_site();
+  co_return std::move(w);
+}
+
+// Rule K38. One store is enough: an answer that misses only this site has that store's roster.
+env::awaitable<void> roster_keeper::tell_another_site() {
+  if (self().spread != cluster::site_proof::withdrawn) co_return;
+  const cluster::store_entry told = self();
+  if (other_sites_count(kept_, told.id)) {
+    std::vector<cluster::member> others = other_stores();
+    std::erase_if(others, [&](const cluster::member& m) {
+      return !kept_.counts(m.id) || kept_.store(m.id)->site == told.site;
+    });
+    if (others.empty()) co_return;
+    env_.random.shuffle(others);
+    const auto taken = co_await tell(others.front().id, format(others.front().data.api()));
+    const bool stopped = co_await env::is_cancelled();
+    if (!taken || stopped || kept_.given_up(told.life())) co_return;
+  }
+  (void)co_await change_self([&told](cluster::store_entry& e) {
+    if (e.revision == told.revision) e.spread = cluster::site_proof::none;
+  });
+}
+
 // Not before others may have seen that start.
 bool roster_keeper::proved_since_damage() const {
   return self().damaged_start == damaged_start_ && kept_.proved_since_damage(options_.own);
@@ -278,15 +322,19 @@ bool roster_keeper::proved_since_damage() const {
 
 void roster_keeper::begin_pass() {
   least_since_pass_ = copies_written_.empty() ? no_write : *copies_written_.begin();
+  one_site_since_pass_ = !one_site_writes_.empty();
 }
 
 env::awaitable<result<>> roster_keeper::announce_pass(unsigned copies,
                                                       std::vector<cluster::store_life> knew,
-                                                      std::map<ulid, std::uint64_t> saw) {
+                                                      std::map<ulid, std::uint64_t> saw,
+                                                      bool spread) {
   co_return co_await change_self([&](cluster::store_entry& e) {
     e.proved = static_cast<std::uint8_t>(std::min(copies, least_since_pass_));
     e.clean_knew = knew;
     e.clean_saw = saw;
+    e.withdraw_site_proof();
+    if (spread && !one_site_since_pass_) e.spread = cluster::site_proof::given;
   });
 }
 
@@ -308,17 +356,21 @@ env::awaitable<result<>> roster_keeper::write_floors() {
 }
 
 // It pulls first, like every exchange: what the other remembers may show a restored copy (K16).
+env::awaitable<result<>> roster_keeper::tell(ulid peer, std::string api) {
+  CO_TRY_LET(const bool same, co_await pull(peer, api));
+  if (restored_) co_return fail(errc::conflict, doubt());
+  if (same) co_return result<>{};
+  co_return co_await push(peer, std::move(api));
+}
+
 env::awaitable<result<>> roster_keeper::tell_all() {
   CO_TRY(on_disk());
   result<> told;
   const std::vector<cluster::member> others = other_stores();
   for (const cluster::member& m : others) {
     const std::string api = format(m.data.api());
-    const auto same = co_await pull(m.id, api);
+    const auto taken = co_await tell(m.id, api);
     if (restored_) co_return fail(errc::conflict, doubt());
-    result<> taken;
-    if (!same) taken = same.error();
-    if (same && !*same) taken = co_await push(m.id, api);
     if (!taken) told = with_context(api, taken.error());
   }
   co_return told;
@@ -336,19 +388,17 @@ env::awaitable<result<>> roster_keeper::hold_for_gone(ulid id) {
   co_return co_await change_self([&life](cluster::store_entry& e) { (void)e.add_gone(life); });
 }
 
-// As for an answer (rule K19): fewer stores are away than there are copies. What was lost with an
-// earlier life of it is lost still.
+// As for an answer (rule K19). What was lost with an earlier life of it is lost still.
 bool roster_keeper::others_have_all(const cluster::roster& r, const ulid& id) const {
-  const auto counted = r.counted();
-  const auto away =
-      std::count_if(counted.begin(), counted.end(), [&](const cluster::store_entry* e) {
-        const cluster::member* m = members_.find(e->id);
-        return e->id != options_.own && (m == nullptr || !in_service(*m));
-      });
+  std::vector<ulid> away;
+  for (const cluster::store_entry* e : r.counted()) {
+    const cluster::member* m = members_.find(e->id);
+    if (e->id != options_.own && (m == nullptr || !in_service(*m))) away.push_back(e->id);
+  }
   const auto before = r.retirements().find(id);
   const bool lost_before =
       before != r.retirements().end() && before->second.loss_ms > 0 && !before->second.elsewhere;
-  return static_cast<std::size_t>(away) < r.proved_copies() && !lost_before;
+  return others_hold_all(r, away) && !lost_before;
 }
 
 env::awaitable<result<>> roster_keeper::give_up(ulid id) {
@@ -471,6 +521,7 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   e.queue_starts = queue_empty_ ? 0 : queue_starts_;
   e.reads = abilities_of(m.data).reads;
   e.columns = columns_;
+  if (std::exchange(e.site, site_) != site_) e.withdraw_site_proof();
   const bool all_met = members_.unmet_peers().empty() && nobody_listens() && knows_all(r);
   // Who has known nobody may be given peers later, which hold what it never heard of.
   const bool begins_anew = knows_nobody(r, e.id) && !members_.unmet_peers().empty();
@@ -478,9 +529,7 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   const bool patient = !e.introduced && env_.clock.boot() - since_ < newcomer_patience;
   const auto mine = std::make_pair(e.epoch, e.revision);
   const auto remembered = std::make_pair(remembered_epoch_, remembered_revision_);
-  bool given_up = r.retired(e.life());
-  for (const store_entry* o : r.counted()) given_up |= o->holds_for_gone(e.life());
-  if (given_up || mine < remembered) {
+  if (r.given_up(e.life()) || mine < remembered) {
     e.epoch = std::max(e.epoch, remembered_epoch_) + 1;
     e.revision = std::max(e.revision, remembered_revision_);
     e.admitted = false;
@@ -490,6 +539,8 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
       return mine < remembered || std::find(losses.begin(), losses.end(), s) == losses.end();
     });
     if (mine < remembered) e.proved = 1;
+    // Its site may have been retired as a whole, with the other copies of what it stored meanwhile.
+    if (e.spread == cluster::site_proof::withdrawn) least_since_pass_ = e.proved = 1;
     file_.clear_confirmed();
     env_.log.warn(
         "other stores had given this one up, or its roster was lost: it has to be admitted again",

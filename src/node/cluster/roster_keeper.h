@@ -62,6 +62,8 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   ulid store() const override { return options_.own; }
   // Reads what is on disk, and puts this store in. Error: the file is damaged, or io.
   env::awaitable<result<>> open();
+  // After open(), and before begin().
+  void open_site(std::string site);
   // The directory of this node's ingester, which outlives this; nullptr: it has none. Where it is
   // not the one that the node had, what waited there is missed from here on.
   env::awaitable<void> open_queue(data_directory* dir);
@@ -91,6 +93,9 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   // A piece of so many copies is about to be written here. Success: where this store has proved
   // more, that is taken back, on disk. What is returned lives until the piece is in the catalogue.
   env::awaitable<result<counted_write>> begin_write(unsigned copies);
+  // The same for a piece whose copies all lie in this site (rule K38). A proof by site is
+  // withdrawn; if another site can be told at once, it is `none` afterwards.
+  env::awaitable<result<counted_write>> begin_write_in_one_site();
   // On whom no proof of copies may rest.
   std::vector<cluster::store_life> lost() const { return kept_.lost(options_.own); }
   // Whether all other stores that count have proved, since this process found damage at its start,
@@ -100,10 +105,10 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   void begin_pass();
   // All that was in that catalogue was found on `copies` stores that are not lost; `knew` were
   // (lost()), and `saw` were known (roster::damaged_starts()), when the pass was begun. What was
-  // written since then may have fewer, and lowers that.
+  // written since then may have fewer, and lowers that. `spread`: it was found in another site.
   // Success: on disk.
   env::awaitable<result<>> announce_pass(unsigned copies, std::vector<cluster::store_life> knew,
-                                         std::map<ulid, std::uint64_t> saw);
+                                         std::map<ulid, std::uint64_t> saw, bool spread = false);
   // By hand: whether this store takes nothing new, and lets go of what it holds. Success: on disk.
   env::awaitable<result<>> set_draining(bool on);
   // Whether its disk has no room for what it does not hold. Success: on disk.
@@ -155,6 +160,9 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   env::awaitable<result<>> push(ulid peer, std::string api) override;
   void report_failure(const ulid& peer, const std::string& api, const error& why) override;
   env::awaitable<void> take(ulid store, std::uint64_t epoch, api::roster_client::answer got);
+  env::awaitable<result<>> tell(ulid peer, std::string api);
+  env::awaitable<void> tell_another_site();
+  void publish_sites();
   bool settled() const;
   std::optional<duration> fixed_pause() const;
   void look_at_clock();
@@ -223,6 +231,9 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   gauge gone_;
   clock_report clock_report_;
   gauge proved_;
+  std::string site_;
+  std::multiset<unsigned> one_site_writes_;  // that are under way
+  bool one_site_since_pass_ = false;
 };
 
 }  // namespace oklog::node

@@ -54,6 +54,7 @@ env::awaitable<void> store_clocks::ask_some() {
     if (got->theirs) {
       known_ = api::written_roster(api::to_json(*got->theirs));
       roster_ = std::move(*got->theirs);
+      members_.set_sites(roster_);
     }
     const auto now_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now() + clocks_.error()));
     members_.set_since(roster_, now_ms);

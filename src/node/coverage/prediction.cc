@@ -45,11 +45,7 @@ std::map<ulid, std::string> forgotten(const accounting& who) {
 // Whether any store considers it gone, so that its copies are being replaced. Stores that joined
 // later only know that from the others.
 bool held_for_gone(const accounting& who, const ulid& id) {
-  if (!who.roster.counts(id)) return false;
-  const cluster::store_life life = who.roster.store(id)->life();
-  const auto counted = who.roster.counted();
-  return std::any_of(counted.begin(), counted.end(),
-                     [&](const cluster::store_entry* e) { return e->holds_for_gone(life); });
+  return who.roster.counts(id) && who.roster.given_up(who.roster.store(id)->life());
 }
 
 std::size_t running_stores(const accounting& who) {
@@ -85,13 +81,13 @@ api::notice advice_on_gone(const accounting& who, const ulid& gone) {
                                                  {"wanted", std::to_string(wanted)},
                                                  {"command", accept_loss_command(gone)}});
   }
-  std::size_t lost = 0;
+  std::vector<ulid> lost;
   for (const cluster::store_entry* e : who.roster.counted()) {
-    lost += held_for_gone(who, e->id) ? 1 : 0;
+    if (held_for_gone(who, e->id)) lost.push_back(e->id);
   }
-  if (lost >= who.roster.proved_copies()) {
+  if (!others_hold_all(who.roster, lost)) {
     return make_notice("only_copy_missing", {{"id", format(gone)},
-                                             {"n", std::to_string(lost)},
+                                             {"n", std::to_string(lost.size())},
                                              {"command", accept_loss_command(gone)}});
   }
   return make_notice("replacing_copies", {{"id", format(gone)}});

@@ -17,6 +17,11 @@ std::string text_of(std::uint64_t ms) {
   return format_rfc3339(wall_time(std::chrono::seconds(ms / 1000)));
 }
 
+bool ingester_answered(const response_tally& called, const ulid& id) {
+  const auto at = called.ingesters().find(format(id));
+  return at != called.ingesters().end() && at->second.fully();
+}
+
 class judge {
  public:
   judge(const response_tally& called, const accounting& who) : called_(called), who_(who) {}
@@ -221,9 +226,10 @@ class judge {
 
   void look_at_stores() {
     std::vector<std::string> sentences;
-    std::size_t missing = 0;
-    const auto add = [&](const std::string& who, const std::vector<std::string>& why) {
-      ++missing;
+    std::vector<ulid> missing;
+    const auto add = [&](const ulid& id, const std::string& who,
+                         const std::vector<std::string>& why) {
+      missing.push_back(id);
       for (const std::string& sentence : why) {
         sentences.push_back(who.empty() ? sentence : who + ": " + sentence);
       }
@@ -231,9 +237,9 @@ class judge {
     for (const cluster::store_entry* e : who_.roster.counted()) {
       const auto called = called_.stores().find(format(e->id));
       if (called == called_.stores().end()) {
-        add(name_of("store", e->id, e->api), {why_away(e->id)});
+        add(e->id, name_of("store", e->id, e->api), {why_away(e->id)});
       } else if (!called->second.fully()) {
-        add(called->second.who, called->second.why);
+        add(e->id, called->second.who, called->second.why);
       }
     }
     // Those that are not in the roster can be counted neither upon nor off.
@@ -245,8 +251,14 @@ class judge {
       if (!unknown || !has_store(m.data.role) || !took_records(m)) continue;
       miss(name_of("store", m.id, format(m.data.api())), {why_away(m.id)});
     }
-    if (missing == 0) return;
-    const bool others_have_it = missing < who_.roster.proved_copies();
+    // One that was retired with its site may have stored its own queue since (rule K38).
+    for (const auto& [id, e] : who_.roster.stores()) {
+      if (e.site.empty() || who_.roster.counts(id) || called_.stores().contains(format(id)))
+        continue;
+      if (ingester_answered(called_, id)) miss(name_of("store", id, e.api), {why_away(id)});
+    }
+    if (missing.empty()) return;
+    const bool others_have_it = complete_without(missing, called_, who_.roster);
     const coverage_state state =
         others_have_it ? coverage_state::degraded : coverage_state::partial;
     covered_.state = std::max(covered_.state, state);
@@ -302,6 +314,15 @@ class judge {
 };
 
 }  // namespace
+
+// A node that was cut off may have moved its queue to stores of its site, and only its store says
+// so.
+bool complete_without(const std::vector<ulid>& stores, const response_tally& called,
+                      const cluster::roster& known) {
+  const auto half_answered = [&called](const ulid& id) { return ingester_answered(called, id); };
+  if (std::ranges::any_of(stores, half_answered)) return stores.size() < known.proved_copies();
+  return others_hold_all(known, stores);
+}
 
 coverage verdict(const response_tally& called, const accounting& who) {
   return judge(called, who).run();

@@ -38,4 +38,8 @@ struct accounting {
 
 coverage verdict(const response_tally& called, const accounting& who);
 
+// Whether an answer is complete without these stores (rules K19, K38).
+bool complete_without(const std::vector<ulid>& stores, const response_tally& called,
+                      const cluster::roster& known);
+
 }  // namespace oklog::node

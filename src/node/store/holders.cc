@@ -74,7 +74,38 @@ std::optional<store_placement> holders::placement() {
     env_.log.info("enough stores are alive again", {{"alive", p.accepting.size()}});
   }
   if (few) return std::nullopt;
+  p.sites = sites();
+  const auto beside_first = [&p](const std::string& id) {
+    return p.sites[id] == p.sites[p.accepting.front()];
+  };
+  p.one_site = !p.sites.empty() && p.factor > 1 && std::ranges::all_of(p.accepting, beside_first) &&
+               other_sites_count(roster_.roster(), roster_.store());
+  if (p.one_site && !keep_own_copy(p)) return std::nullopt;
   return p;
+}
+
+// Rule K38: what stays in one site is held by the store that has withdrawn its proof for it. False
+// if this store takes no copies.
+bool holders::keep_own_copy(store_placement& p) {
+  const std::string own = format(roster_.store());
+  p.sites = {{own, own}};  // as a site of its own, it is in every write set
+  own_queue_alone_ |= members_.stores_unannounced();
+  return names(p.accepting, own);
+}
+
+site_map holders::sites() const {
+  site_map all;
+  if (!cluster::keeps_up(members_.in_force(), cluster::sites_format)) return all;
+  for (const auto& [id, site] : members_.sites()) all[format(id)] = site;
+  return all;
+}
+
+bool holders::homes_in_other_site() const {
+  const auto is_one = [this](const cluster::store_entry* e) {
+    return e->site != roster_.self().site && may_hold(e->id) && !e->full;
+  };
+  return !sites().empty() && factor() > 1 &&
+         std::ranges::any_of(roster_.roster().counted(), is_one);
 }
 
 std::vector<std::string> holders::homes() const {

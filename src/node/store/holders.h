@@ -39,7 +39,8 @@ class holders {
   // So it was then: this store has no room, and there are enough others. They consume, too.
   bool leaves_it_to_others() const { return leaves_it_to_others_; }
   // So it was then: it has no room, and there are too few others. What waits on its own node takes
-  // no more room when it is consumed, and nothing would ever get smaller otherwise.
+  // no more room when it is consumed, and nothing would ever get smaller otherwise. Or no other
+  // site can be told that copies stay in this one (rule K38).
   bool own_queue_alone() const { return own_queue_alone_; }
   // This store takes nothing new, and lets go of all that it has.
   bool draining() const { return roster_.self().draining; }
@@ -51,11 +52,16 @@ class holders {
   std::vector<std::string> homes() const;
   // Those of them that have no room: what they lack has its home at the next in rank.
   std::set<std::string> full() const;
+  // Empty until sites are in force.
+  site_map sites() const;
+  // Whether each partition has a home outside this store's site.
+  bool homes_in_other_site() const;
   // It did not take a piece: passed over for a while.
   void refused(const std::string& store);
 
  private:
   bool lone() const;
+  bool keep_own_copy(store_placement& p);
   bool may_hold(const ulid& store) const;
 
   env::environment env_;

@@ -52,6 +52,11 @@ env::awaitable<result<bool>> replicas::take_piece(api::piece_offer offer) {
   CO_TRY(holders_count(offer.holders));
   const auto writing = co_await roster_.begin_write(static_cast<unsigned>(offer.holders.size()));
   if (!writing) co_return writing.error();
+  std::optional<counted_write> in_this_site;
+  if (!members_.sites().empty() && in_one_site(roster_.roster(), offer.holders)) {
+    CO_TRY_LET(auto begun, co_await roster_.begin_write_in_one_site());
+    in_this_site.emplace(std::move(begun));
+  }
   auto taken = co_await copy_piece(offer);
   if (!taken) co_return taken;
   CO_TRY(holders_count(offer.holders));

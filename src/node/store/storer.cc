@@ -306,7 +306,8 @@ env::awaitable<void> storer::claim_next() {
   bool claimed = false;
   const bool enough = holders_->placement() && (stopping_ || !holders_->leaves_it_to_others());
   const bool own_alone = holders_->own_queue_alone();
-  if ((!enough || own_alone) && !stopping_) (void)co_await news_.wait_for(next_wait);
+  const bool pauses = own_alone && (disk_.store_full() || consumer_.claims() == 0);
+  if ((!enough || pauses) && !stopping_) (void)co_await news_.wait_for(next_wait);
   while (!claimed && !stopping_ && !own_alone && enough) {
     if (const auto ingester = watch_->next()) {
       claimed = co_await claim_at(*ingester);
@@ -374,6 +375,23 @@ env::awaitable<void> storer::fetch(claim what) {
   feed(in);
 }
 
+// Takes back what this store has proved, as far as the write will not live up to it (K15, K38).
+env::awaitable<result<std::vector<counted_write>>> storer::begin_write(
+    const store_placement& where, const std::vector<claim>& claims) {
+  const auto copies = std::min(where.factor, static_cast<unsigned>(where.accepting.size()));
+  std::vector<counted_write> writes;
+  CO_TRY_LET(auto of_copies, co_await roster_->begin_write(copies));
+  writes.push_back(std::move(of_copies));
+  if (!where.one_site) co_return std::move(writes);
+  CO_TRY_LET(auto of_sites, co_await roster_->begin_write_in_one_site());
+  writes.push_back(std::move(of_sites));
+  const auto is_own = [this](const claim& c) { return c.ingester == watch_->own(); };
+  if (members_.stores_unannounced() && !std::ranges::all_of(claims, is_own)) {
+    co_return fail(errc::unavailable, "no other site can be reached");
+  }
+  co_return std::move(writes);
+}
+
 env::awaitable<void> storer::merge(std::vector<claim> claims) {
   if (on_merge_) co_await on_merge_();
   silent_.clear();
@@ -390,11 +408,11 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     feed(consumer::in::merge_failed{});
     co_return;
   }
-  const auto copies =
-      static_cast<unsigned>(std::min<std::size_t>(placement->factor, placement->accepting.size()));
-  const auto writing = co_await roster_->begin_write(copies);
+  const auto writing = co_await begin_write(*placement, claims);
   if (!writing) {
-    env_.log.error("cannot write the roster", {{"err", writing.error().what}});
+    if (writing.error().code != errc::unavailable) {
+      env_.log.error("cannot write the roster", {{"err", writing.error().what}});
+    }
     feed(consumer::in::merge_failed{});
     co_return;
   }

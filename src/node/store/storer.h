@@ -71,6 +71,8 @@ class storer {
   void note_answer(const std::string& ingester, const error& why);
   env::awaitable<void> fetch(claim what);
   env::awaitable<void> merge(std::vector<claim> claims);
+  env::awaitable<result<std::vector<counted_write>>> begin_write(const store_placement& where,
+                                                                 const std::vector<claim>& claims);
   env::awaitable<result<>> note_left_out(const consumed& done);
   bool has_heard_erasures();
   void replicate(const std::string& piece, const std::string& store);

@@ -10,8 +10,8 @@ clean_pass::clean_pass(const store_catalogue& own, std::vector<cluster::store_li
   for (const catalogue_partition& p : own.partitions) open_.insert(p.where);
 }
 
-void clean_pass::look(const store_catalogue& own,
-                      const std::vector<const store_catalogue*>& others) {
+void clean_pass::look(const store_catalogue& own, const std::vector<const store_catalogue*>& others,
+                      const std::function<bool(const store_catalogue&)>& apart) {
   topic_floors floors = own.floors();
   for (const store_catalogue* o : others) floors.raise(o->floors());
   std::erase_if(open_, [&](const partition& where) {
@@ -23,6 +23,8 @@ void clean_pass::look(const store_catalogue& own,
       const catalogue_partition* theirs = o->find(where);
       return theirs != nullptr && theirs->counts() && theirs->same_as(*held);
     };
+    const auto holds_apart = [&](const store_catalogue* o) { return holds(o) && apart(*o); };
+    if (apart && std::ranges::none_of(others, holds_apart)) return false;
     const auto copies =
         (held->counts() ? 1 : 0) + std::count_if(others.begin(), others.end(), holds);
     return static_cast<std::size_t>(copies) >= copies_;
@@ -78,7 +80,8 @@ bool copy_proof::near() const {
 }
 
 bool copy_proof::in_doubt() const {
-  return in_doubt_ || (pass_ && roster_.self().proved < pass_->copies());
+  const bool sites_unproved = by_site_ && roster_.self().spread != cluster::site_proof::given;
+  return in_doubt_ || (pass_ && (roster_.self().proved < pass_->copies() || sites_unproved));
 }
 
 // The last clean pass did not know of all that are gone.
@@ -92,14 +95,15 @@ std::set<partition> copy_proof::doubtful() const {
   return pass_ && in_doubt() ? pass_->open() : std::set<partition>();
 }
 
-void copy_proof::begin(const store_catalogue& own, unsigned copies) {
+void copy_proof::begin(const store_catalogue& own, unsigned copies, bool by_site) {
   const bool lost = shaken();
   away_ = away();
   in_doubt_ = in_doubt_ || lost;
   if (lost || stale()) changed_ = env_.clock.boot();
   gone_ = roster_.lost();
   saw_ = roster_.roster().damaged_starts(roster_.self().id);
-  if (pass_ && !lost && pass_->copies() == copies && pass_->gone() == gone_) return;
+  const bool same_aim = std::exchange(by_site_, by_site) == by_site;
+  if (pass_ && !lost && same_aim && pass_->copies() == copies && pass_->gone() == gone_) return;
   pass_.emplace(own, gone_, saw_, copies);
   ++passes_;
   roster_.begin_pass();
@@ -112,13 +116,20 @@ bool copy_proof::may_count(const store_catalogue& held) const {
          !roster_.self().holds_for_gone(e->life()) && members_.api_of_store(held.store_id);
 }
 
+// REQUIRES: may_count(held).
+bool copy_proof::in_other_site(const store_catalogue& held) const {
+  return roster_.roster().store(parse_ulid(held.store_id).value())->site != roster_.self().site;
+}
+
 void copy_proof::look(const repair_view& view) {
   if (!pass_) return;
   std::vector<const store_catalogue*> others;
   for (const store_view& o : view.others) {
     if (may_count(o.held)) others.push_back(&o.held);
   }
-  pass_->look(view.own, others);
+  std::function<bool(const store_catalogue&)> apart;
+  if (by_site_) apart = [this](const store_catalogue& held) { return in_other_site(held); };
+  pass_->look(view.own, others, apart);
 }
 
 env::awaitable<void> copy_proof::ask(const std::vector<store_view>& others) {
@@ -146,7 +157,9 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
     if (theirs != nullptr && theirs->counts() && may_count(o.held)) holders.push_back(&o);
   }
   const std::size_t wanted = pass_->copies() - (own->counts() ? 1 : 0);
-  if (holders.size() < wanted) co_return false;
+  const auto apart = [this](const store_view* o) { return in_other_site(o->held); };
+  if (holders.size() < wanted || (by_site_ && std::ranges::none_of(holders, apart)))
+    co_return false;
   listed_ = true;
   std::vector<segment_ptr> segments = log_.sound_members(where);
   std::sort(segments.begin(), segments.end(), [](const segment_ptr& a, const segment_ptr& b) {
@@ -156,11 +169,13 @@ env::awaitable<bool> copy_proof::often_enough(partition where,
     const auto counted = std::ranges::find(own->segments, segment->name, &catalogue_segment::name);
     if (counted == own->segments.end()) continue;  // it has only listed records
     std::size_t found = 0;
-    for (std::size_t i = 0; i < holders.size() && found < wanted; ++i) {
+    bool spread = !by_site_;
+    for (std::size_t i = 0; i < holders.size() && (found < wanted || !spread); ++i) {
       const bool held = co_await holds(*holders[i], segment, counted->records);
       found += held ? 1 : 0;
+      spread = spread || (held && apart(holders[i]));
     }
-    if (found < wanted) co_return false;
+    if (found < wanted || !spread) co_return false;
   }
   co_return true;
 }
@@ -186,7 +201,8 @@ env::awaitable<void> copy_proof::announce() {
   const clean_pass done = std::move(*pass_);
   pass_.reset();
   const std::uint64_t number = passes_;
-  const auto told = co_await roster_.announce_pass(done.copies(), done.gone(), done.saw());
+  const auto told =
+      co_await roster_.announce_pass(done.copies(), done.gone(), done.saw(), by_site_);
   if (told && number == passes_) in_doubt_ = false;
 }
 

@@ -7,6 +7,7 @@
 // records themselves are asked about. Loop thread only.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -32,8 +33,10 @@ class clean_pass {
   clean_pass(const store_catalogue& own, std::vector<cluster::store_life> gone,
              std::map<ulid, std::uint64_t> saw, unsigned copies);
 
-  // What it and the others hold now. `others`: only stores that are not gone.
-  void look(const store_catalogue& own, const std::vector<const store_catalogue*>& others);
+  // What it and the others hold now. `others`: only stores that are not gone. Unless `apart` is
+  // null, one copy must be on a store that it accepts (rule K38).
+  void look(const store_catalogue& own, const std::vector<const store_catalogue*>& others,
+            const std::function<bool(const store_catalogue&)>& apart = nullptr);
 
   // That one was found often enough, record by record.
   void found(const partition& where) { open_.erase(where); }
@@ -58,8 +61,8 @@ class copy_proof {
              roster_keeper& roster, const membership& members);
 
   // `own`: the catalogue of this moment. Goes on with the pass that there is, unless that rests on
-  // a store that is away by now.
-  void begin(const store_catalogue& own, unsigned copies);
+  // a store that is away by now. `by_site`: one copy must be in another site.
+  void begin(const store_catalogue& own, unsigned copies, bool by_site);
   // Of the pass, from 1: goes up whenever one is begun.
   std::uint64_t number() const { return passes_; }
   // Compares digests. REQUIRES: begun before the others said what they hold.
@@ -84,6 +87,7 @@ class copy_proof {
  private:
   bool gone_unproved() const;
   bool may_count(const store_catalogue& held) const;
+  bool in_other_site(const store_catalogue& held) const;
   std::set<cluster::store_life> away() const;
   env::awaitable<bool> often_enough(partition where, const std::vector<store_view>& others);
   // `records`: those of the segment that are not listed.
@@ -103,6 +107,7 @@ class copy_proof {
   boot_time changed_;                      // when either did
   bool in_doubt_ = true;
   bool listed_ = false;
+  bool by_site_ = false;  // of the pass
 };
 
 }  // namespace oklog::node

@@ -44,13 +44,14 @@ env::awaitable<void> copy_remover::pass_and_count() {
 
 env::awaitable<void> copy_remover::pass() {
   const std::vector<std::string> homes = stores_.homes();
+  const site_map sites = stores_.sites();
   const unsigned factor = stores_.factor();
   const store_catalogue own = log_.catalogue();
   std::erase_if(held_, [&own](const auto& h) { return own.find(h.first) == nullptr; });
   for (const catalogue_partition& p : own.partitions) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
-    std::vector<std::string> ranked = rank_stores(p.where, homes);
+    std::vector<std::string> ranked = rank_stores(p.where, homes, sites);
     const auto last = ranked.begin() + std::min<std::ptrdiff_t>(factor, std::ssize(ranked));
     const bool home = std::find(ranked.begin(), last, log_.store_id()) != last;
     const bool stays = home || ranked.size() < factor;
@@ -115,26 +116,44 @@ std::optional<copy_remover::own_copy> copy_remover::sound_copy(const partition& 
 }
 
 env::awaitable<copy_remover::consent> copy_remover::who_hold(const own_copy& own,
-                                                             const std::vector<std::string>& ranked,
+                                                             std::vector<std::string> ranked,
                                                              bool by_digest_alone) {
   const std::set<std::string> full = stores_.full();
   const unsigned wanted = stores_.factor();
   consent found;
-  for (const std::string& store : ranked) {
+  const site_map sites = stores_.sites();
+  while (found.by.size() < std::min<std::size_t>(wanted, ranked.size())) {
+    // Without one that was passed over, the next of its site moves up (rule K37).
+    ranked = rank_stores(own.held.where, std::move(ranked), sites);
+    const std::string store = ranked[found.by.size()];
     // With those that are passed over, it is a home itself.
-    if (found.by.size() == wanted || store == log_.store_id()) break;
+    if (store == log_.store_id()) break;
     const auto said = co_await ask(store, own, by_digest_alone);
     if (!said) break;  // our own copy, of which nobody else can say anything
     // Where it is too old, it is as good as held (rule K12): a drain must come to an end.
     const bool too_old = *said == api::holding::expired && !stores_.draining();
     const bool no = *said == api::holding::no || too_old;
     if (no && !full.contains(store)) break;
-    if (no) continue;
+    if (no) {
+      std::erase(ranked, store);
+      continue;
+    }
     found.by.push_back(store);
     found.too_old |= *said == api::holding::expired;
   }
-  if (found.by.size() < wanted) found = {};
+  if (found.by.size() < wanted || breaks_site_proof(found.by)) found = {};
   co_return found;
+}
+
+// Rule K38: the last copies may lie in one site only once nobody believes otherwise.
+bool copy_remover::breaks_site_proof(const std::vector<std::string>& left) const {
+  std::vector<ulid> ids;
+  bool believed = false;
+  for (const std::string& store : left) {
+    ids.push_back(parse_ulid(store).value());
+    believed |= roster_.roster().store(ids.back())->spread != cluster::site_proof::none;
+  }
+  return believed && in_one_site(roster_.roster(), ids);
 }
 
 env::awaitable<result<api::holding>> copy_remover::ask(std::string store, const own_copy& own,

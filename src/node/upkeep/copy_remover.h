@@ -77,7 +77,7 @@ class copy_remover final : public api::confirm_service {
   std::optional<own_copy> sound_copy(const partition& where) const;
   // The stores, as many as copies are wanted, that hold all of `own`, by rank; those are passed
   // over that are full and do not. Empty where they are fewer.
-  env::awaitable<consent> who_hold(const own_copy& own, const std::vector<std::string>& ranked,
+  env::awaitable<consent> who_hold(const own_copy& own, std::vector<std::string> ranked,
                                    bool by_digest_alone);
   // What it says of the digest; unless by_digest_alone, yes or no, for every record. Error: `own`
   // cannot be read.
@@ -85,6 +85,7 @@ class copy_remover final : public api::confirm_service {
                                            bool by_digest_alone);
   // No also where it cannot be asked.
   env::awaitable<api::holding> ask_digest(std::string store, const catalogue_partition& own);
+  bool breaks_site_proof(const std::vector<std::string>& left) const;
   void put_off(const partition& where);
   bool may_confirm(const partition& where) const;
 

@@ -52,14 +52,14 @@ env::awaitable<void> repairer::run() {
 }
 
 env::awaitable<void> repairer::watch() {
-  proof_.begin(log_.catalogue(), stores_.factor());
+  proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
   show();
   while (true) {
     co_await members_.changed().wait();
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
     if (!proof_.shaken()) continue;
-    proof_.begin(log_.catalogue(), stores_.factor());
+    proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
     show();
     woken_.notify();
   }
@@ -106,7 +106,7 @@ env::awaitable<void> repairer::tell_room() {
 
 env::awaitable<void> repairer::pass() {
   co_await tell_room();
-  proof_.begin(log_.catalogue(), stores_.factor());
+  proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
   // What others say is looked at by a pass that had begun before they were asked, and no other.
   const std::uint64_t number = proof_.number();
   repair_view view;
@@ -138,6 +138,7 @@ env::awaitable<void> repairer::pass() {
 env::awaitable<void> repairer::plan(repair_view& view) {
   view.old = std::move(old_);
   view.homes = stores_.homes();
+  view.sites = stores_.sites();
   view.full = stores_.full();
   view.awaited = awaited(view);
   view.waits = std::move(plan_.waits);

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "oklog/store/placement.h"
-
 namespace oklog::node {
 namespace {
 
@@ -118,7 +116,7 @@ class planner {
   std::vector<std::string> home_set(const partition& where) const {
     std::vector<std::string> able = v_.homes;
     std::erase_if(able, [&](const std::string& s) { return v_.full.contains(s) && is_short(s); });
-    return write_set(where, std::move(able), v_.factor);
+    return write_set(where, std::move(able), v_.factor, v_.sites);
   }
 
   // Of one that does not answer nobody knows: a short absence moves nothing.

@@ -26,6 +26,7 @@
 #include "oklog/base/ulid.h"
 #include "oklog/segment/store_segment.h"
 #include "oklog/store/catalogue.h"
+#include "oklog/store/placement.h"
 
 namespace oklog::node {
 
@@ -95,6 +96,7 @@ struct repair_view {
   std::map<partition, known_gaps::ranges> gaps;
   // Those of which this store's bucket lacks some copy: no floor hides them (rule B4).
   std::set<partition> awaited;
+  site_map sites;
 };
 
 repair_plan plan_repair(const repair_view& view);

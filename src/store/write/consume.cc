@@ -480,7 +480,7 @@ consume_job::consume_job(env::filesystem& fs, data_directory& home, ulid unique,
 
 void consume_job::run() {
   const auto holders = [this](const partition& where) {
-    return write_set(where, placement_.accepting, placement_.factor);
+    return write_set(where, placement_.accepting, placement_.factor, placement_.sites);
   };
   consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_,
                   *erasures_);

@@ -11,7 +11,20 @@ namespace oklog {
 
 namespace {
 constexpr std::uint64_t rendezvous_seed = 0x6f6b6c6f67;
+
+// Rule K37.
+void let_sites_take_turns(std::vector<std::string>& ranked, const site_map& sites) {
+  std::map<std::string_view, unsigned> taken;
+  std::multimap<unsigned, std::string> turns;
+  for (std::string& id : ranked) {
+    const auto site = sites.find(id);
+    turns.emplace(taken[site == sites.end() ? std::string_view() : site->second]++, std::move(id));
+  }
+  ranked.clear();
+  for (auto& [turn, id] : turns) ranked.push_back(std::move(id));
 }
+
+}  // namespace
 
 std::uint64_t rendezvous_weight(const partition& where, const std::string& store_id) {
   std::string bytes;
@@ -22,7 +35,8 @@ std::uint64_t rendezvous_weight(const partition& where, const std::string& store
   return xxh3_64(bytes, rendezvous_seed);
 }
 
-std::vector<std::string> rank_stores(const partition& where, std::vector<std::string> store_ids) {
+std::vector<std::string> rank_stores(const partition& where, std::vector<std::string> store_ids,
+                                     const site_map& sites) {
   std::vector<std::pair<std::uint64_t, std::string>> ranked;
   ranked.reserve(store_ids.size());
   for (std::string& id : store_ids) {
@@ -35,12 +49,13 @@ std::vector<std::string> rank_stores(const partition& where, std::vector<std::st
   ranked.erase(std::unique(ranked.begin(), ranked.end()), ranked.end());
   store_ids.clear();
   for (auto& [weight, id] : ranked) store_ids.push_back(std::move(id));
+  if (!sites.empty()) let_sites_take_turns(store_ids, sites);
   return store_ids;
 }
 
 std::vector<std::string> write_set(const partition& where, std::vector<std::string> accepting,
-                                   unsigned factor) {
-  std::vector<std::string> ranked = rank_stores(where, std::move(accepting));
+                                   unsigned factor, const site_map& sites) {
+  std::vector<std::string> ranked = rank_stores(where, std::move(accepting), sites);
   if (ranked.size() > factor) ranked.resize(factor);
   return ranked;
 }
