@@ -412,6 +412,33 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drop_cap_for_each",
      "each ingester allows this rate, so less is dropped if lines arrive at several"},
     {"drop_replaces", "it replaces the rule of this name: {flags}"},
+    // Sites
+    {"site_may_fail", "any one site may fail; stores in each: {sites}"},
+    {"site_away", "no other site may fail while stores are missing in {sites}"},
+    {"site_needed",
+     "without one of these sites, stored lines are still found, but answers may be partial and new "
+     "lines wait at the ingesters: {sites}. Add stores, so that {n} are left in other sites"},
+    {"sites_unproved",
+     "no site may fail yet: some lines are not known to be in two sites. The stores are copying "
+     "and checking them; if this lasts, look for a site whose stores are all full or draining"},
+    {"site_alone",
+     "no other site can be reached: each node stores only the lines of its own queue, and "
+     "ingesters without a store keep theirs. If the other sites are gone for good, run `oklog "
+     "forget -accept-loss` for their nodes"},
+    {"sites_uneven",
+     "the sites have different numbers of stores ({sites}): those of a smaller site hold more"},
+    {"site_takeover_room",
+     "if the site {site} is away for -store.repair-after, this store takes over about {n} MiB, but "
+     "has room for {free} MiB; add disk space or stores, or keep less"},
+    {"site_unknown",
+     "it is not known whether a site may fail, since these stores have no -site: {nodes}"},
+    {"sites_await_flag",
+     "copies are not placed by site until these stores have a -site, too: {nodes}"},
+    {"sites_await_upgrade",
+     "copies are not placed by site while {node} runs an older version; upgrade it"},
+    {"single_site", "all stores are in the site {site}, so it must not fail"},
+    {"sites_single_copy",
+     "no site may fail, since lines have only one copy; raise -store.segment-replication-factor"},
 });
 
 // A code that is not in the table does not compile.

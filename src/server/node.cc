@@ -63,6 +63,7 @@ env::awaitable<result<>> process::impl::open() {
     storer_ = std::make_unique<storer>(env_, config_.st, registry_, members_, disk_);
     storer_->use_erasures(*erasures_);
     CO_TRY(co_await storer_->open());
+    storer_->roster().open_site(config_.site);
   }
   if (config_.ingest) {
     ingester_ =
@@ -357,6 +358,7 @@ bool process::impl::keeps_records() const {
   if (!ingester_) return false;
   // Where its store was put back from a copy, its queue may have been, too.
   if (storer_ && !storer_->roster().doubt().empty()) return true;
+  if (members_.stores_unannounced()) return true;
   // An uncounted start cannot be told from the next one: what is said of it must hold for both.
   const ingest::ingest_log& log = ingester_->log();
   return log.queue().segments > 0 || !log.drained() || !log.lost().none() || !start_counted();
@@ -498,6 +500,7 @@ void process::impl::make_upkeep() {
 api::members_view process::impl::members_now() const {
   api::members_view now;
   now.members = gossip_.machine().members();
+  now.sites = members_.sites();
   const boot_time at = env_.clock.boot();
   for (const stranger& s : members_.strangers(at)) {
     now.refused.push_back({s.id, s.data, at - s.last});

@@ -16,6 +16,7 @@
 #include "oklog/env/repeat.h"
 #include "server/attention.h"
 #include "server/feature_set.h"
+#include "server/site_status.h"
 
 namespace oklog::node {
 
@@ -180,6 +181,9 @@ api::node_status status_reporter::now() const {
   add_reports_of_parts(s);
   add_notices(s.attention, missing_member_notices(who));
   add_notices(s.attention, absent_factor_notices(who));
+  if (of_.st != nullptr && !of_.members->sites().empty()) {
+    add_site_status(who.roster, *of_.members, *of_.formats, s);
+  }
   for (const auto& f : *of_.features) f->add_status(s);
   return s;
 }

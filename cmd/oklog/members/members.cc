@@ -131,11 +131,15 @@ int print_members(const members_options& o, const std::string& body) {
   bool all_well = true;
   std::vector<member_row> rows{{"ID", "STATE", "ROLE", "API", "GOSSIP", "RTT", "SCORE", "SINCE",
                                 "FREE", "INCARNATION", "VERSION", "NAME"}};
+  const auto has_site = [](const json& m) { return m.contains("site"); };
+  const bool sites = std::any_of(members.begin(), members.end(), has_site);
+  if (sites) rows.front().emplace_back("SITE");
   for (const json& m : members) {
     if (!m.is_object()) continue;
     const bool in_order = text_cell(m, "state") == "left" && !flag_in(m, "kept_records");
     if (!o.all && in_order && count_in(m, "age_s") > shown_after_leaving_s) continue;
     rows.push_back(row_of(m));
+    if (sites) rows.back().push_back(text_cell(m, "site"));
     all_well = all_well && (rows.back()[1] == "alive" || in_order);
   }
   if (o.json) {

@@ -21,6 +21,7 @@
 #include "oklog/base/log.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/cluster/node_name.h"
+#include "oklog/cluster/sites.h"
 #include "oklog/env/address.h"
 #include "oklog/env/real.h"
 #include "oklog/http/url.h"
@@ -174,6 +175,9 @@ void declare_store(serve_flags& s) {
           "pause before asking an idle ingester again");
   s.f.add_bytes("store.segment-buffer-size", s.buffer_size,
                 "kept for compatibility: has no effect");
+  s.f.add("site", s.config.site,
+          "what may fail together with this store, such as its zone or rack; copies go to "
+          "different sites");
   s.f.add("store.segment-replication-factor", s.replication_factor,
           "number of stores that keep each record");
   s.f.add("store.segment-retain", log.retention.retain,
@@ -282,6 +286,9 @@ std::optional<int> read_cluster(serve_flags& s) {
   }
   if (const auto good = cluster::check_cluster_name(g.name); !good) {
     return s.f.wrong("cluster.name", good.error().what);
+  }
+  if (const auto good = cluster::check_site_name(s.config.site); !good) {
+    return s.f.wrong("site", good.error().what);
   }
   std::string& machine = s.config.in.machine;
   if (!s.f.given("name")) {

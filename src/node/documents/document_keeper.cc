@@ -321,6 +321,7 @@ env::awaitable<result<>> document_keeper::spread() {
   exchanged_file::spread_rules rules;
   rules.peers = [this] { return others(); };
   rules.patience = spread_patience;
+  rules.in_other_site = [this](const ulid& id) { return members_.in_other_site(id); };
   CO_TRY(co_await file_.spread(rules));
   co_return result<>{};
 }

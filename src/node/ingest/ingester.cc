@@ -464,6 +464,7 @@ cluster::low_water ingester::oldest() const {
 
 cluster::low_water ingester::low_water(const ulid& store, const cluster::low_water& heard) {
   cluster::low_water is = oldest();
+  if (members_.stores_unannounced()) is.ms = 0;  // rule K38
   if (store != ulid{}) return old_records_.tell(store, heard, is);
   // An older version goes by a mark for ever, and records of any age may come yet.
   if (log_->directory().labels_in_force()) is.ms = 0;

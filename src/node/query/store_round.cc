@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/coverage/verdict.h"
 #include "node/query/old_hours.h"
 #include "oklog/api/part_api.h"
 
@@ -166,15 +167,15 @@ bool store_round::may_go_without_silent(const std::vector<store>& asked, const c
     if (!s.settled && (!is_silent(s) || e == nullptr)) return false;
     if (s.pin && (*s.pin)->roster) known.merge(*(*s.pin)->roster, members_.self().id);
   }
-  std::size_t missing = 0;
+  std::vector<ulid> missing;
   for (const cluster::store_entry* e : known.counted()) {
     const auto called = roll.stores().find(format(e->id));
     const auto is = [e](const store& s) { return s.member == e->id && !s.settled; };
     const bool waited_for = std::any_of(asked.begin(), asked.end(), is);
     const bool answered = called != roll.stores().end() && called->second.fully() && !waited_for;
-    missing += answered ? 0 : 1;
+    if (!answered) missing.push_back(e->id);
   }
-  return missing < known.proved_copies();
+  return complete_without(missing, roll, known);
 }
 
 // Of the pin that the first round has at that store; empty: of none.

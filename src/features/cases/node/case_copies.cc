@@ -27,21 +27,29 @@ unsigned case_copies::wanted() const {
   return all.counted().size() <= 1 ? 1 : all.factor();
 }
 
-std::vector<std::string> case_copies::ranking(const std::string& case_name) const {
+std::vector<std::string> case_copies::ranking(const std::string& case_name,
+                                              const std::set<std::string>& without) const {
   std::vector<std::string> homes = of_.store.stores().homes();
   for (const cluster::store_entry* e : of_.store.roster().roster().counted()) {
     if (e->draining) std::erase(homes, format(e->id));
   }
-  return rank_stores({xxh3_64(case_name), 0}, std::move(homes));
+  std::erase_if(homes, [&without](const std::string& id) { return without.contains(id); });
+  return rank_stores({xxh3_64(case_name), 0}, std::move(homes), of_.store.stores().sites());
 }
 
 env::awaitable<void> case_copies::spread(const std::string& case_name, const case_file_map& files,
                                          api::case_added& outcome) {
   outcome.copies_wanted = wanted();
   bool self_counted = false;
-  const std::vector<std::string> stores = ranking(case_name);
-  for (const std::string& id : stores) {
-    if (outcome.copies >= outcome.copies_wanted) break;
+  std::set<std::string> tried;
+  std::set<std::string> failed;  // the next store of their site moves up (rule K37)
+  while (outcome.copies < outcome.copies_wanted) {
+    std::vector<std::string> stores = ranking(case_name, failed);
+    std::erase_if(stores, [&tried](const std::string& id) { return tried.contains(id); });
+    if (stores.empty()) break;
+    const std::string& id = stores.front();
+    tried.insert(id);
+    failed.insert(id);
     const cluster::member* const known = of_.members.find(parse_ulid(id).value());
     if (known == nullptr || !in_service(*known)) continue;
     const cluster::member to = *known;
@@ -51,6 +59,7 @@ env::awaitable<void> case_copies::spread(const std::string& case_name, const cas
       copied = co_await of_.files.copy_to(to, at->first);
     }
     if (copied) {
+      failed.erase(id);
       ++outcome.copies;
       self_counted = self_counted || is_self;
     } else {
@@ -165,22 +174,23 @@ env::awaitable<void> case_copies::round() {
 // A store that is away keeps its place in the ranking until it is held for gone, as for partitions
 // (rule K7). One that is full keeps it only for the files that it has.
 env::awaitable<void> case_copies::tend(const open_case& c, const case_survey& found) {
-  std::vector<std::string> before = ranking(c.name);
-  const auto own = std::find(before.begin(), before.end(), format(of_.members.self().id));
-  const bool may_keep = own != before.end();
-  before.erase(own, before.end());
-  const std::set<std::string> full = of_.store.stores().full();
+  const std::string self = format(of_.members.self().id);
   for (const auto& each : c.files) {
     const std::string& file = each.first;
+    std::set<std::string> full = of_.store.stores().full();
+    std::erase_if(full, [&](const std::string& id) { return id == self || found.has(id, file); });
+    std::vector<std::string> before = ranking(c.name, full);
+    const bool may_keep = names(before, self);
+    before.erase(std::ranges::find(before, self), before.end());
+    // With sites only the homes will do: any others might lie in one site.
+    if (before.size() > wanted() && !of_.store.stores().sites().empty()) before.resize(wanted());
     std::vector<cluster::member> holders;
-    std::size_t homes = 0;
     for (const std::string& id : before) {
       const bool holds = found.has(id, file);
       if (holds && holders.size() < wanted()) holders.push_back(found.stores.at(id).member);
-      if (holds || !full.contains(id)) ++homes;
     }
     if (!of_.files.has(file)) {
-      if (may_keep && homes < wanted()) co_await fetch(file, found);
+      if (may_keep && before.size() < wanted()) co_await fetch(file, found);
     } else if (holders.size() >= wanted()) {
       co_await release(file, std::move(holders));
     } else {

@@ -60,7 +60,8 @@ class case_copies {
 
  private:
   // The ids of the stores that may keep the case, best first.
-  std::vector<std::string> ranking(const std::string& case_name) const;
+  std::vector<std::string> ranking(const std::string& case_name,
+                                   const std::set<std::string>& without) const;
   env::awaitable<void> round();
   env::awaitable<void> tend(const open_case& c, const case_survey& found);
   env::awaitable<void> fetch(const std::string& file, const case_survey& found);

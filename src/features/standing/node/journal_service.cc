@@ -132,10 +132,11 @@ std::vector<journal_peer> journal_service::others(const document::title& of) con
   for (const cluster::member& m : members_.others()) {
     const bool keeps_journals =
         in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0;
-    if (keeps_journals) out.push_back({m.id, format(m.data.api())});
+    if (keeps_journals) out.push_back({m.id, format(m.data.api()), members_.in_other_site(m.id)});
   }
-  std::sort(out.begin(), out.end(),
-            [&](const journal_peer& a, const journal_peer& b) { return rank_(of, a.id, b.id); });
+  std::sort(out.begin(), out.end(), [&](const journal_peer& a, const journal_peer& b) {
+    return a.in_other_site != b.in_other_site ? a.in_other_site : rank_(of, a.id, b.id);
+  });
   return out;
 }
 

@@ -75,6 +75,12 @@ std::optional<journal_peer> replicated_journal::replica() const {
   return std::nullopt;
 }
 
+bool replicated_journal::has_replica() const {
+  const std::vector<journal_peer> all = others_();
+  const std::optional<journal_peer> is = replica();
+  return all.empty() || (is && is->in_other_site == all.front().in_other_site);
+}
+
 env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   const std::size_t size = bytes.size();
   std::vector<journal_piece> one(1);

@@ -1,5 +1,6 @@
 // The state journal of a job that runs on this store. It is kept on this disk, and on one replica:
-// the store that would run the job next. Loop thread only.
+// the store that would run the job next, or the first one in another site (rule K37). Loop thread
+// only.
 #pragma once
 
 #include <functional>
@@ -16,11 +17,13 @@ namespace oklog::node {
 struct journal_peer {
   ulid id;
   std::string api;  // "host:port"
+  bool in_other_site = false;
 };
 
 class replicated_journal {
  public:
-  // The other stores in service that keep journals, in the order in which they would take over.
+  // The other stores in service that keep journals, in the order in which they would take over;
+  // those of other sites first.
   using peers = std::function<std::vector<journal_peer>()>;
 
   replicated_journal(env::environment env, api::journal_client client, api::journal_id which,
@@ -31,8 +34,9 @@ class replicated_journal {
   env::awaitable<result<>> replace(std::string whole);
   std::size_t loose_bytes() const { return loose_; }
 
-  // Whether a replica is up to date, or no other store exists.
-  bool has_replica() const { return replica() || others_().empty(); }
+  // Whether a replica is up to date, or no other store exists. One in this site will do only while
+  // no other site is there.
+  bool has_replica() const;
   env::awaitable<result<>> find_replica();
   // Brings the other likely successors up to date.
   env::awaitable<void> spread();

@@ -101,6 +101,21 @@ std::size_t the_third_node(const std::vector<std::size_t>& two) {
 
 }  // namespace
 
+TEST_CASE("K37: every case has a copy in each of two sites", "[node]") {
+  case_cluster c(4);
+  for (node::config& one : c.config) one.site = "near";
+  c.config[3].site = "far";
+  c.start_cluster();
+  REQUIRE(c.soon([&c] { return c.logged(0, "copies are placed by site"); }));
+  c.send_hour(0, c.hour() - 5, 30, "login");
+  for (int i = 10; i < 18; ++i)
+    c.add(0, "q=login+" + std::to_string(i), "leak" + std::to_string(i));
+  CHECK(c.case_files(3).size() == 8);
+  c.world.run_for(std::chrono::seconds(30));
+  CHECK(c.case_files(3).size() == 8);
+  CHECK(c.case_files(0).size() + c.case_files(1).size() + c.case_files(2).size() == 8);
+}
+
 TEST_CASE("cases: an addition is on two stores when it returns, and any store searches it",
           "[node]") {
   case_cluster c(4);

@@ -227,3 +227,20 @@ TEST_CASE("journal: what is written anew under the same name begins with nothing
   }
   CHECK(w.read(*anew) == note_texts{"b"});
 }
+
+TEST_CASE("K37: a journal outlives the site of its store", "[node]") {
+  note_world w(3);
+  cluster::roster sites;
+  for (const auto& s : w.stores) {
+    cluster::store_entry e;
+    e.id = s->who;
+    e.site = s == w.stores.back() ? "far" : "near";
+    sites.put(e);
+  }
+  w.stores[0]->members.set_sites(sites);
+  REQUIRE(w.add(*w.open(0), "sent"));
+  w.crash(0);
+  w.crash(1);
+  w.tell();
+  CHECK(w.read(*w.open(2)) == note_texts{"sent"});
+}
