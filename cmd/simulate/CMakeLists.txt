@@ -65,6 +65,13 @@ else()
   add_test(NAME cluster.slices
            COMMAND simulate cluster --no-progress --jobs 2 --seed 8750001 --count 20 --minutes 1)
   set_tests_properties(cluster.slices PROPERTIES PROCESSORS 4 COST 25)
+  # From this one on stores have sites.
+  add_test(NAME cluster.sites
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9750001 --count 8 --minutes 1)
+  add_test(NAME cluster.sites.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9750009 --count 492 --minutes 10)
+  set_tests_properties(cluster.sites PROPERTIES PROCESSORS 4 COST 20 FAIL_REGULAR_EXPRESSION "site-wipe 0")
+  set_tests_properties(cluster.sites.more PROPERTIES PROCESSORS 4 COST 450 TIMEOUT 1500 LABELS long)
   add_test(NAME gossip.goals COMMAND simulate gossip-check)
   file(STRINGS ${CMAKE_SOURCE_DIR}/tests/testing/history/seeds.txt lines REGEX "^[0-9]")
   list(TRANSFORM lines REPLACE " .*" "")

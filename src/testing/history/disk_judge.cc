@@ -308,12 +308,76 @@ void disk_judge::on_ingest_commit(std::size_t i, const std::string& name, bool r
              std::to_string(plan_.factor) + " stores");
       return;
     }
+    if (plan_.sites > 0 && wanted > 1) check_sites(i, name, r.id);
     const auto line = book_.identify(r.text);
     const auto known =
         line ? book_.committed(*line, r.id, world_.elapsed()) : result<>(line.error());
     if (!known) wrong_("in the queue of " + text_of(i) + ": " + known.error().what);
   }
   if (!still_here) ++commits_;
+}
+
+// Node `i` lets go of that record. REQUIRES: all holdings are fresh.
+void disk_judge::check_sites(std::size_t i, const std::string& name, const ulid& id) {
+  std::set<std::string> sites;
+  std::vector<ulid> missing;
+  for (const auto& [k, h] : holdings_) {
+    if (!h.copies.contains(id)) continue;
+    sites.insert(nodes_.site(k));
+    missing.push_back(parse_ulid(h.id).value());
+  }
+  const auto had_it = [&id](const auto& store) { return store.second.contains(id); };
+  if (sites.size() != 1 || std::ranges::any_of(had_, had_it)) return;
+  cluster::roster believed;
+  for (std::size_t k = 0; k < nodes_.size(); ++k) {
+    const cluster::roster* const known = roster_of(k);
+    if (known == nullptr) continue;
+    if (!sites.contains(nodes_.site(k))) believed.merge(*known, {});
+    // Its ingester is missed in place of the stores.
+    const auto* const own = k == i ? known->store(parse_ulid(holdings_[i].id).value()) : nullptr;
+    const bool keeps_it = own != nullptr && holdings_[i].copies.contains(id);
+    if (keeps_it && own->spread == cluster::site_proof::withdrawn) return;
+  }
+  // What a lost disk was told is gone, but its store is missed.
+  for (const auto& [store, records] : had_) {
+    const auto lost = parse_ulid(store);
+    if (lost && believed.counts(*lost)) missing.push_back(*lost);
+  }
+  const auto counts = [&believed](const ulid& store) { return believed.counts(store); };
+  if (!std::ranges::all_of(missing, counts) || !other_sites_hold_all(believed, missing)) return;
+  if (parse_ingest_name(name) && queued_beside(i, name).contains(id)) return;
+  wrong_("R2: " + text_of(i) + " lets go of " + name + ", of which " + format(id) + " is only in " +
+         *sites.begin() + ", and the other sites believe that they have it");
+}
+
+std::string disk_judge::only_in_site(const std::string& site) {
+  refresh_all();
+  std::vector<const holdings*> inside;
+  std::vector<const holdings*> outside;
+  for (const auto& [i, h] : holdings_) (nodes_.site(i) == site ? inside : outside).push_back(&h);
+  for (const holdings* h : inside) {
+    for (const auto& record : h->copies) {
+      const auto has = [&record](const holdings* o) { return o->copies.contains(record.first); };
+      if (std::ranges::any_of(outside, has) || expired_somewhere(record.first)) continue;
+      return "only " + site + " has " + format(record.first);
+    }
+  }
+  return "";
+}
+
+std::string disk_judge::unspread_left() {
+  std::set<std::string> sites;
+  for (std::size_t i = 0; i < nodes_.size() && plan_.sites > 0 && plan_.factor > 1; ++i) {
+    const cluster::roster* const known = roster_of(i);
+    if (known == nullptr || nodes_.gone(i)) continue;
+    const auto* const own = known->store(parse_ulid(refresh(i).id).value());
+    if (own != nullptr && !own->draining) sites.insert(nodes_.site(i));
+  }
+  std::string left;
+  for (const std::string& site : sites) {
+    if (left.empty() && sites.size() > 1) left = only_in_site(site);
+  }
+  return left;
 }
 
 // A store gives up a file (rules R7, R9).
@@ -358,6 +422,7 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
     // A rewritten file is deleted a moment later, when its successor may be in the trash (E9).
     if (rewritten && h.expired.contains(id)) continue;
+    if (plan_.sites > 0 && wanted > 1 && !old) check_sites(i, name, id);
     if (!to.empty() && (old || enough)) continue;
     if (!to.empty() && may_leave_for_bucket(id)) {
       left_for_bucket_.insert(id);
@@ -724,7 +789,7 @@ std::string disk_judge::deficit_left() {
       }
     }
   }
-  return "";
+  return unspread_left();
 }
 
 }  // namespace oklog::history

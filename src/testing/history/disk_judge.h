@@ -3,7 +3,7 @@
 //
 //   R1  what a sender was told to be on disk is found there after every crash
 //   R2  an ingester lets go of a record only when as many stores as copies are wanted, by distinct
-//       ids, have it on disk
+//       ids, have it on disk; and in two sites, as long as other sites believe that (K38)
 //   R7  a store removes a file only when its other files hold the same records, retention is over,
 //       or it is damaged
 //   B3  or its time on disk is over, and a listed object has held its records for long enough
@@ -90,6 +90,11 @@ class disk_judge {
   // A record that fewer stores have on disk than copies are wanted; empty: there is none.
   std::string deficit_left();
 
+  // A record that stores of that site have, and no others; empty: there is none.
+  std::string only_in_site(const std::string& site);
+  // The same for any site, unless all stores that do not drain lie in one (rule K37).
+  std::string unspread_left();
+
   // Whether copies of that partition may be missing or differ, for its age.
   bool unwatched(const partition& where);
   // Something that should be uploaded, listed or deleted by now; empty: there is nothing.
@@ -167,6 +172,7 @@ class disk_judge {
   bool proved(std::size_t i);
   // As it is on its disk; nullptr where there is none.
   const cluster::roster* roster_of(std::size_t i);
+  void check_sites(std::size_t i, const std::string& name, const ulid& id);
   unsigned copies_wanted();
   std::set<ulid> queued_beside(std::size_t i, const std::string& name);
   // Files of the ingester's queue, as readers see them.

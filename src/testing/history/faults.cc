@@ -51,7 +51,9 @@ std::string_view name(fault f) {
                                                "bucket-halves",
                                                "bucket-lags",
                                                "erase",
-                                               "restore"};
+                                               "restore",
+                                               "site-cut",
+                                               "site-wipe"};
   static_assert(std::size(names) == std::size(all_faults));
   return names[static_cast<std::size_t>(f)];
 }

@@ -62,12 +62,12 @@ enum class fault {
   // Only where lines are erased:
   erase,    // an admin erases lines
   restore,  // the data files of an older backup are copied into a store's directory
+  // Only where stores have sites:
+  site_cut,   // a site and all others do not hear each other
+  site_wipe,  // all its machines come back with empty disks
 };
 inline bool is_of_keeping(fault f) {
   return f >= fault::leap && f <= fault::bucket_lags;
-}
-inline bool is_of_erasing(fault f) {
-  return f >= fault::erase;
 }
 
 inline constexpr fault all_faults[] = {fault::loss,
@@ -115,7 +115,9 @@ inline constexpr fault all_faults[] = {fault::loss,
                                        fault::bucket_halves,
                                        fault::bucket_lags,
                                        fault::erase,
-                                       fault::restore};
+                                       fault::restore,
+                                       fault::site_cut,
+                                       fault::site_wipe};
 
 std::string_view name(fault f);
 std::optional<fault> parse_fault(std::string_view name);

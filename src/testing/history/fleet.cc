@@ -59,6 +59,13 @@ unsigned fleet::factor(std::size_t i) const {
   return 1 + static_cast<unsigned>(random.below(plan_.factor));
 }
 
+// In a fifth of the histories the second machine moves at each start.
+std::string fleet::site(std::size_t i) const {
+  if (plan_.sites == 0) return "";
+  const unsigned moves = i == 1 && plan_.seed % 5 == 0 ? machines_[i].starts - 1 : 0;
+  return "site" + std::to_string((i + moves) % plan_.sites);
+}
+
 // One store that is off stops all, so that is rare.
 std::optional<bool> fleet::columns_flag(std::size_t i) const {
   prng random(plan_.seed * 1013 + i * 103 + machines_[i].starts);
@@ -73,6 +80,7 @@ node::config fleet::config_of(std::size_t i) {
   c.st.replication_factor = static_cast<std::uint8_t>(factor(i));
   c.ingest = cluster::has_ingest(m.role);
   c.store = cluster::has_store(m.role);
+  if (c.store && !older(i)) c.site = site(i);
   if (bucket_ && c.store && !older(i)) {
     bucket::client_options& client = c.st.bucket.client;
     client.where = {sim::s3_server::bucket, std::string(bucket_prefix)};

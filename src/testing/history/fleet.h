@@ -67,6 +67,8 @@ class fleet {
   cluster::role role(std::size_t i) const { return machines_[i].role; }
   // The copies that its next or present process is set to.
   unsigned factor(std::size_t i) const;
+  // Of its machine; empty if the plan has none.
+  std::string site(std::size_t i) const;
   // Its last process was of an older version (plan::older).
   bool older(std::size_t i) const { return plan_.older.contains(i) && machines_[i].starts <= 1; }
   // Whether any store has been started with -store.columns on.

@@ -75,12 +75,13 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
-  const bool small = p.keeps || p.erases;
+  const bool small = p.keeps || p.erases || p.sites > 0;
   const std::uint64_t drawn =
       small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
-  const std::uint64_t nodes = o.nodes != 0 ? o.nodes : drawn;
+  const std::uint64_t fewest = p.sites > 0 ? p.sites + 2 + random.below(2) : 0;
+  const std::uint64_t nodes = o.nodes != 0 ? o.nodes : std::max(drawn, fewest);
   const auto factor = static_cast<unsigned>(one_of(random, {1, 2, 2, 2, 2, 2, 3, 3}));
-  p.factor = o.factor != 0 ? o.factor : factor;
+  p.factor = o.factor != 0 ? o.factor : std::max(factor, p.sites > 0 ? 2U : 1U);
   const bool mixed = nodes > 3 && random.chance(1, 3);
   for (std::uint64_t i = 0; i < nodes; ++i) {
     // Enough stores, and never without an ingester.
@@ -164,7 +165,8 @@ void draw_access(plan& p) {
   prng random = prng_for(p.seed, 9);
   p.closed = p.seed >= first_closed && random.chance(1, p.keeps || p.erases ? 8 : 2);
   // Standing queries ask so often that TLS takes most of a history's time.
-  p.tls = p.closed && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
+  p.tls =
+      p.closed && p.sites == 0 && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
 }
 
 // From this seed on there are standing queries.
@@ -332,6 +334,31 @@ void draw_erasing(plan& p) {
   for (std::uint64_t n = random.below(3); n > 0; --n) add_restore(random, p);
 }
 
+// From this seed on stores have sites, in place of services, rules and erasures.
+constexpr std::uint64_t first_sites = 9'750'000;
+
+void draw_sites(plan& p) {
+  if (p.seed < first_sites) return;
+  p.sites = p.seed % 3 == 0 ? 2 : 3;
+  p.services = p.erases = p.keeps = false;
+  p.records_per_second = 8;
+  // Amid all other faults, stores seldom get to prove anything.
+  if (p.seed % 2 == 0)
+    std::erase_if(p.faults, [](fault f) {
+      return f < fault::site_cut && f != fault::stop && f != fault::forget && f != fault::drain;
+    });
+}
+
+void add_site_faults(plan& p) {
+  if (p.sites == 0) return;
+  prng random = prng_for(p.seed, 20);
+  for (const fault what :
+       {fault::site_cut, random.chance(2, 3) ? fault::site_wipe : fault::site_cut}) {
+    add_event(p, {what, between(random, 10s, p.trouble + 10s) * 3 / 4, between(random, 5s, 50s),
+                  random.next(), 0, random.next()});
+  }
+}
+
 void draw_events(plan& p) {
   for (const habit& h : habits) {
     if ((is_of_keeping(h.what) && !p.keeps) || (h.what >= fault::bucket_away && !p.bucket))
@@ -370,6 +397,7 @@ plan draw_plan(const plan_options& o) {
   p.keeps = p.seed >= first_erasing ? p.seed % 5 == 0 : p.seed >= first_keeping;
   p.loses_last_copy = p.seed >= first_losing && p.seed < first_erasing;
   draw_standing(p);
+  draw_sites(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
   p.trouble = between(random, 60s, 120s) + (p.keeps ? 30s : 0s);
@@ -394,6 +422,7 @@ plan draw_plan(const plan_options& o) {
   draw_factors(p);
   draw_peers(p);
   draw_access(p);
+  add_site_faults(p);
   draw_columns(p);
   draw_keeping(p);
   draw_erasing(p);
@@ -415,6 +444,7 @@ std::string describe(const plan& p) {
   add_line(out, "nodes", roles);
   const std::string others = p.factors_differ ? ", some nodes are set to fewer" : "";
   add_line(out, "copies", std::to_string(p.factor) + others);
+  if (p.sites > 0) add_line(out, "sites", std::to_string(p.sites));
   add_line(out, "peers", p.one_peer ? "n0" : "all");
   const std::string how = p.tls ? "by keyring and tokens, over TLS" : "by keyring and tokens";
   add_line(out, "access", p.closed ? how : "open");

@@ -60,6 +60,7 @@ struct plan {
   bool calm = false;                // no fault may have them give anything twice
   duration ask_every;               // on average
   std::vector<fault_event> events;  // ascending
+  unsigned sites = 0;               // nodes are dealt to them in turn
 
   bool has(fault f) const;  // among its events
 };

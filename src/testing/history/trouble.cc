@@ -59,6 +59,10 @@ void trouble::begin(const fault_event& e) {
     case fault::partition:
     case fault::reset:
       return make_cut(e);
+    case fault::site_cut:
+      return cut_site(i, e);
+    case fault::site_wipe:
+      return tasks_.spawn(wipe_site(i, e));
     case fault::clog:
       return tasks_.spawn(clog_slowly(e));
     case fault::slow_disk:
@@ -104,16 +108,55 @@ void trouble::begin(const fault_event& e) {
     case fault::forwarder_kill:
     case fault::forwarder_crash:
     case fault::forwarder_pause:
-      if (agents_.size() == 0) {
-        --happened_[e.what];
-        return;
-      }
-      if (e.what == fault::forwarder_pause) {
-        return agents_.pause(e.where % agents_.size(), e.lasts);
-      }
-      return agents_.die(e.where % agents_.size(), e.what == fault::forwarder_crash, e.lasts);
+      return harm_agent(e);
     default:  // no events, or those of keeping_trouble, erasing_admin and backups
       return;
+  }
+}
+
+void trouble::harm_agent(const fault_event& e) {
+  if (agents_.size() == 0) {
+    --happened_[e.what];
+  } else if (e.what == fault::forwarder_pause) {
+    agents_.pause(e.where % agents_.size(), e.lasts);
+  } else {
+    agents_.die(e.where % agents_.size(), e.what == fault::forwarder_crash, e.lasts);
+  }
+}
+
+// The client goes on sending to both sides, and asking both. So may an ingester without a store.
+void trouble::cut_site(std::size_t i, const fault_event& e) {
+  sim::network* net = &world_.net();
+  const auto spared = [&](std::size_t k) {
+    return e.amount % 2 == 0 && !has_store(nodes_.role(k));
+  };
+  const auto inside = [&](std::size_t k) { return nodes_.site(k) == nodes_.site(i); };
+  for (std::size_t a = 0; a < nodes_.size(); ++a) {
+    for (std::size_t b = 0; b < nodes_.size(); ++b) {
+      if (inside(a) == inside(b) || spared(a) || spared(b)) continue;
+      net->block(text_of(a), text_of(b));
+      later(e.lasts, [net, a, b] { net->unblock(text_of(a), text_of(b)); });
+    }
+  }
+}
+
+// As soon as other sites have all its records. The first node's site is spared, since its machines
+// might found a cluster of their own.
+env::awaitable<void> trouble::wipe_site(std::size_t i, fault_event e) {
+  const std::string site = nodes_.site(nodes_.site(i) == nodes_.site(0) ? plan_.sites - 1 : i);
+  --happened_[e.what];
+  while (site == nodes_.site(0) || !disks_.only_in_site(site).empty()) {
+    co_await world_.loop().sleep(500ms);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+  }
+  ++happened_[e.what];
+  for (std::size_t k = 0; k < nodes_.size(); ++k) {
+    if (nodes_.site(k) != site || nodes_.gone(k)) continue;
+    nodes_.crash(k);
+    note_loss(k);
+    nodes_.host(k).lose_disk();
+    tasks_.spawn(start_later(k, e.lasts));
   }
 }
 
@@ -227,7 +270,8 @@ env::awaitable<void> trouble::watch_torn(std::size_t i, duration wait) {
 // two nodes, since one whose peers never come back cannot know whom it lacks, and says so for ever.
 bool trouble::may_be_gone(std::size_t i) const {
   // After a restart an agent may know only the first node. Earlier seeds keep their faults.
-  if ((plan_.one_peer || (plan_.erases && plan_.agents > 0)) && i == 0) return false;
+  const bool agents_need_it = (plan_.erases || plan_.sites > 0) && plan_.agents > 0;
+  if ((plan_.one_peer || agents_need_it) && i == 0) return false;
   unsigned nodes = 0;
   unsigned stores = 0;
   unsigned ingesters = 0;

@@ -37,8 +37,11 @@ class trouble {
   void fail_everywhere(const fault_event& e);
   void lose_disk(std::size_t i, const fault_event& e);
   void lose_queue(std::size_t i, const fault_event& e);
+  void cut_site(std::size_t i, const fault_event& e);
+  env::awaitable<void> wipe_site(std::size_t i, fault_event e);
   void join(const fault_event& e);
   void harm_disk(std::size_t i, const fault_event& e);
+  void harm_agent(const fault_event& e);
   void flip(std::size_t i, const fault_event& e);
   void forget(const fault_event& e);
   void drain(std::size_t i, const fault_event& e);
