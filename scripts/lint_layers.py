@@ -40,7 +40,7 @@ MAY = {
     "testing/sim": {"base", "env", "cluster", "http"},
 }
 # Above the core, lowest first. Each may include the core and those before it; features also each other, but in no circle.
-FLOORS = ["features", "agent", "server", "testing"]
+FLOORS = ["ports", "features", "agent", "server", "testing"]
 FILES_MAX = 70  # in one directory
 # What the core may grow to. Beyond that, something in it is a feature, or has a second job.
 LINES_BELOW = {"src/node/": 27_000, "src/node/query/cluster_answer.cc": 850}
@@ -105,7 +105,7 @@ def between_rooms(path: str, text: str):
         if target not in ROOMS:
             continue
         if target != parts[1]:
-            if not re.match(r"src/(agent|server|features/\w+/node)/", path):
+            if not re.match(r"src/(agent|ports|server|features/\w+/node)/", path):
                 yield f"{path}: {target}/{room} is only for what runs in a node"
         elif here not in (None, room) and room not in ROOMS[target][here]:
             yield f"{path}: {target}/{here} may not include {target}/{room}"

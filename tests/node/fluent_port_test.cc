@@ -2,9 +2,9 @@
 #include <catch2/catch.hpp>
 
 #include "intake/packed.h"
-#include "node/intake/fluent_greeting.h"
 #include "node/one_node.h"
 #include "oklog/access/shared_key.h"
+#include "ports/fluent_greeting.h"
 
 // Its short names are its own: files of tests are compiled together.
 namespace oklog::node_test::fluent_tests {

@@ -1,12 +1,12 @@
 #include <memory>
 #include <utility>
 
-#include "node/intake/fluent_connection.h"
-#include "node/intake/port.h"
-#include "node/intake/syslog_ports.h"
 #include "oklog/base/text.h"
 #include "oklog/env/secret_file.h"
 #include "oklog/env/task_group.h"
+#include "ports/fluent_connection.h"
+#include "ports/port.h"
+#include "ports/syslog_ports.h"
 
 namespace oklog::node {
 

@@ -1,4 +1,4 @@
-#include "node/intake/syslog_connection.h"
+#include "ports/syslog_connection.h"
 
 #include <utility>
 

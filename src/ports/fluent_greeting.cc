@@ -1,4 +1,4 @@
-#include "node/intake/fluent_greeting.h"
+#include "ports/fluent_greeting.h"
 
 #include <array>
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/intake/syslog_ports.h"
+#include "ports/syslog_ports.h"
 
 namespace oklog::node {
 namespace {

@@ -7,10 +7,10 @@
 #include <memory>
 #include <string>
 
-#include "node/intake/port.h"
-#include "node/intake/syslog_connection.h"
 #include "oklog/base/seldom.h"
 #include "oklog/env/task_group.h"
+#include "ports/port.h"
+#include "ports/syslog_connection.h"
 
 namespace oklog::node {
 

@@ -1,11 +1,11 @@
-#include "node/intake/fluent_connection.h"
+#include "ports/fluent_connection.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "node/intake/fluent_greeting.h"
 #include "oklog/access/shared_key.h"
 #include "oklog/env/task_group.h"
+#include "ports/fluent_greeting.h"
 
 namespace oklog::node {
 namespace {
