@@ -41,6 +41,14 @@ else()
   set_tests_properties(cluster.services cluster.services.more PROPERTIES PROCESSORS 4 COST 40 TIMEOUT 1500
                        FAIL_REGULAR_EXPRESSION "with overlapping blocks: 0")
   set_tests_properties(cluster.services.more PROPERTIES COST 600 LABELS long)
+  # From this one on rules drop lines.
+  add_test(NAME cluster.drops
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9500001 --count 8 --nodes 3 --seconds 60 --minutes 1)
+  add_test(NAME cluster.drops.more
+           COMMAND simulate cluster --no-progress --jobs 2 --seed 9500009 --count 200 --minutes 10)
+  set_tests_properties(cluster.drops cluster.drops.more PROPERTIES PROCESSORS 4 COST 15 TIMEOUT 1500
+                       FAIL_REGULAR_EXPRESSION "dropped by rules: 0")
+  set_tests_properties(cluster.drops.more PROPERTIES COST 300 LABELS long)
   # From this one on topics have rules, and most clusters have a bucket.
   add_test(NAME cluster.bucket
            COMMAND simulate cluster --no-progress --jobs 2 --seed 7000001 --count 40 --minutes 3)

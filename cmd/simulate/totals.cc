@@ -32,6 +32,8 @@ constexpr std::uint64_t outcome::*counters[] = {&outcome::hash,
                                                 &outcome::orders_followed,
                                                 &outcome::column_histories,
                                                 &outcome::columnar_blocks,
+                                                &outcome::drop_histories,
+                                                &outcome::lines_dropped,
                                                 &outcome::service_histories,
                                                 &outcome::service_files,
                                                 &outcome::overlapping_files};
@@ -174,6 +176,7 @@ void totals::print(double real) const {
   if (s.column_histories > 0) {
     std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
   }
+  if (s.drop_histories > 0) std::printf("  lines dropped by rules: %" PRIu64 "\n", s.lines_dropped);
   if (s.service_histories > 0) {
     std::printf("  files by service: %" PRIu64 "; with overlapping blocks: %" PRIu64 "\n",
                 s.service_files, s.overlapping_files);

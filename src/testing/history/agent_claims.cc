@@ -55,7 +55,7 @@ std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
     const bool claimed = w.ms + errors_ms < unix_ms(*until) && w.ms > since_ms;
     const sent_line& line = book_[w.line];
     if (!claimed || found.contains(w.line) || line.released || line.given_up) continue;
-    if (book_.may_be_erased(line)) continue;
+    if (book_.may_be_erased(line) || book_.may_be_dropped(w.line)) continue;
     return "an answer claims all of " + host + " up to " + format_rfc3339(*until) +
            ", and lacks \"" + line.text.substr(0, 30) + "\", written at " +
            format_rfc3339(from_unix_ms(w.ms));

@@ -167,6 +167,7 @@ result<> check_complete(const question& q, const answer_claim& says, duration as
       if (given.contains(id) || beyond(id) || book.may_be_erased(line, id)) continue;
       return wrong("an answer that says it is complete lacks " + format(id) + " of " + shown(line));
     }
+    if (book.may_be_dropped(n)) continue;
     if (times[n] > 0 || !surely_in_range(q, says, line) || book.may_be_erased(line)) continue;
     const bool was_owed = line.given_up && std::max(line.kept_since, line.heard_since) <= asked;
     if (was_owed && !says.gives_up && !cut) {

@@ -5,6 +5,7 @@
 #include "testing/history/agent_claims.h"
 #include "testing/history/backups.h"
 #include "testing/history/disk_judge.h"
+#include "testing/history/dropping_admin.h"
 #include "testing/history/erasing_admin.h"
 #include "testing/history/fleet.h"
 #include "testing/history/keeping_trouble.h"
@@ -71,6 +72,7 @@ class history {
         quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
         status_(world_, nodes_, disks_, objects_, tell()),
         transfers_(world_, nodes_, p, book_, tell()),
+        drops_(world_, nodes_, p, book_),
         senders_(world_.loop()),
         people_(world_.loop()),
         curious_(world_.loop()) {
@@ -174,6 +176,7 @@ class history {
   quiet quiet_;
   status_judge status_;
   transfers transfers_;
+  dropping_admin drops_;
   env::task_group senders_;
   env::task_group people_;
   env::task_group curious_;  // those who only ask, where they have to stop early
@@ -214,6 +217,7 @@ void history::go_wrong() {
     }
     asking.spawn(admin_.read_receipts_for_ever());
   }
+  if (plan_.drops) people_.spawn(drops_.run());
   agents_.start();
   if (plan_.managed) {
     people_.spawn(managers_.write_for_ever());
@@ -282,6 +286,7 @@ void history::calm_down() {
   operator_.heal();
   if (plan_.bucket_returns_last) set_bucket_away(true);
   transfers_.heal();
+  drops_.heal();
   if (plan_.closed) curious_.stop();
   agents_.heal();
   if (plan_.managed) obey_all();
@@ -289,6 +294,9 @@ void history::calm_down() {
   run_until([this] { return senders_.size() == 0; }, senders_patience);
   if (!run_until([this] { return agents_.all_sent(); }, agents_patience)) {
     wrong("not all that forwarders were to send is acknowledged: " + agents_.why_not());
+  }
+  if (plan_.drops && !run_until([this] { return drops_.done(); }, rules_patience)) {
+    wrong("K36: the rules that drop lines cannot be removed");
   }
   let_the_hour_end();
   hear_of_losses();
@@ -459,6 +467,8 @@ outcome history::summary() {
   out_.service_histories = plan_.services ? 1 : 0;
   out_.service_files = disks_.service_files();
   out_.overlapping_files = disks_.overlapping_files();
+  out_.drop_histories = plan_.drops ? 1 : 0;
+  out_.lines_dropped = book_.dropped_lines();
   out_.keeping.histories = plan_.keeps ? 1 : 0;
   out_.erasing.histories = plan_.erases ? 1 : 0;
   out_.keeping.searched = a.from_bucket;

@@ -75,6 +75,8 @@ struct outcome {
   std::uint64_t service_histories = 0;
   std::uint64_t service_files = 0;      // that the judge has read
   std::uint64_t overlapping_files = 0;  // of these: blocks of one topic overlap in time
+  std::uint64_t drop_histories = 0;
+  std::uint64_t lines_dropped = 0;
   keeping_figures keeping;
   erasing_figures erasing;
   std::map<fault, std::uint64_t> faults;

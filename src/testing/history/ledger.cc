@@ -155,6 +155,27 @@ bool ledger::is_erased(const ulid& id) const {
   return line != nullptr && std::ranges::any_of(line->records, erased);
 }
 
+void ledger::allow_drops(std::function<bool(const sent_line&)> selects, duration now) {
+  drop_rules_.emplace_back(std::move(selects), now);
+}
+
+bool ledger::may_be_dropped(std::uint64_t number) const {
+  const sent_line& l = lines_[number];
+  if (number >= droppable_ || l.records.size() == l.times_sent) return false;
+  return std::ranges::any_of(drop_rules_, [&l](const auto& rule) {
+    return (l.kept == promise::none || l.kept_since >= rule.second) && rule.first(l);
+  });
+}
+
+std::uint64_t ledger::dropped_lines() const {
+  std::uint64_t count = 0;
+  for (std::uint64_t n = 0; n < lines_.size(); ++n) {
+    const sent_line& l = lines_[n];
+    if (l.kept == promise::on_disk && !l.lost && l.records.empty() && may_be_dropped(n)) ++count;
+  }
+  return count;
+}
+
 const sent_line* ledger::line_of(const ulid& id) const {
   const auto at = numbers_.find(id);
   return at == numbers_.end() ? nullptr : &lines_[at->second];
@@ -171,7 +192,8 @@ result<std::uint64_t> ledger::identify(std::string_view text) const {
 
 bool ledger::owed(std::uint64_t number, duration when) const {
   const sent_line& l = lines_[number];
-  return l.kept != promise::none && l.kept_since <= when && !l.released && !may_be_erased(l);
+  return l.kept != promise::none && l.kept_since <= when && !l.released && !may_be_erased(l) &&
+         !may_be_dropped(number);
 }
 
 }  // namespace oklog::history

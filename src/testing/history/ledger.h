@@ -106,6 +106,13 @@ class ledger {
   // Whether answers must not have it.
   bool is_erased(const ulid& id) const;
 
+  // Rule K36. From `now` on a rule may drop such lines; after end_drops(), no new ones.
+  void allow_drops(std::function<bool(const sent_line&)> selects, duration now);
+  void end_drops() { droppable_ = lines_.size(); }
+  // Never if a record is known for each time that it was sent.
+  bool may_be_dropped(std::uint64_t number) const;
+  std::uint64_t dropped_lines() const;
+
   std::size_t size() const { return lines_.size(); }
   const sent_line& operator[](std::uint64_t number) const { return lines_[number]; }
   std::uint64_t times_sent() const { return times_sent_; }
@@ -133,6 +140,8 @@ class ledger {
   std::uint64_t times_sent_ = 0;
   std::uint64_t kept_lines_ = 0;
   std::uint64_t released_ = 0;
+  std::vector<std::pair<std::function<bool(const sent_line&)>, duration>> drop_rules_;
+  std::uint64_t droppable_ = ~0ULL;  // lines with lower numbers
 };
 
 }  // namespace oklog::history

@@ -231,6 +231,15 @@ void draw_older(prng& random, plan& p) {
 // From this seed on many services write, and half of the histories have erasures.
 constexpr std::uint64_t first_services = 9'000'000;
 
+// With these seeds rules drop lines, in place of services, retention and erasures.
+constexpr std::uint64_t first_dropping = 9'500'000;
+constexpr std::uint64_t dropping_seeds = 250'000;
+
+void draw_dropping(plan& p) {
+  p.drops = p.seed >= first_dropping && p.seed < first_dropping + dropping_seeds;
+  if (p.drops) p.services = p.erases = p.keeps = false;
+}
+
 void draw_columns(plan& p) {
   if (!p.services) p.settings.reads &= ~cluster::services_format;
   if (p.keeps || (p.erases && !p.services && p.seed % 4 != 0)) return;
@@ -395,6 +404,7 @@ plan draw_plan(const plan_options& o) {
   p.services = p.seed >= first_services;
   p.erases = p.services ? p.seed % 2 == 0 : p.seed >= first_erasing;
   p.keeps = p.seed >= first_erasing ? p.seed % 5 == 0 : p.seed >= first_keeping;
+  draw_dropping(p);
   p.loses_last_copy = p.seed >= first_losing && p.seed < first_erasing;
   draw_standing(p);
   draw_sites(p);
@@ -412,7 +422,9 @@ plan draw_plan(const plan_options& o) {
   p.settings.in.log.pack_waiting = one_of(search, {0, 2, 64});
   prng agents = prng_for(o.seed, 8);
   p.agents = static_cast<unsigned>(one_of(agents, {0, 0, 0, 1, 1, 2}));
-  p.late = agents.chance(1, 3);
+  p.late = agents.chance(1, 3) || p.drops;
+  if (p.drops) p.agents = std::max(p.agents, 1U);
+  if (!p.drops) p.settings.reads &= ~cluster::drop_format;  // other seeds keep their histories
   p.managed = p.seed >= first_managed && p.seed < first_columns;
   if (p.managed) p.agents = static_cast<unsigned>(2 + agents.below(3));
   if (p.seed >= first_sliced) {
@@ -456,6 +468,7 @@ std::string describe(const plan& p) {
   for (const std::size_t i : p.older) older += " n" + std::to_string(i);
   if (!older.empty()) add_line(out, "of an older version at first", older.substr(1));
   if (p.services) add_line(out, "services", "many, with stack traces");
+  if (p.drops) add_line(out, "rules that drop lines", "come and go");
   if (p.columns) add_line(out, "columns", "switched on and off");
   if (p.bucket) {
     const bucket::options& b = p.settings.st.bucket;

@@ -49,6 +49,7 @@ struct plan {
   // An admin erases lines. They have fields and labels, and some are sent twice with the same ids.
   bool erases = false;
   bool loses_last_copy = false;  // after the trouble, the bucket loses lines that no disk has
+  bool drops = false;            // an admin changes rules that drop lines
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
