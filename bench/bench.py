@@ -15,6 +15,7 @@ import asked
 import asked_rows
 import bucket
 import cluster
+import drops
 import erase
 import fleet
 import forward
@@ -38,11 +39,11 @@ import tls
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
-             "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts}
+             "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "list", "pods", "alerts"}
-NEED_DATA = {"ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
+                "erase", "list", "pods", "alerts", "drops"}
+NEED_DATA = {"drops", "ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
 def arguments():
