@@ -2,7 +2,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "oklog/base/prng.h"
+#include "oklog/query/debug_clues.h"
 #include "oklog/query/fields.h"
+#include "query/format_lines.h"
 #include "query/logger_lines.h"
 
 using namespace oklog;
@@ -19,6 +22,7 @@ void check_levels(const std::vector<line_of_level>& examples) {
   for (const line_of_level& e : examples) {
     INFO(e.line);
     CHECK(name(reader.level(e.line)) == e.level);
+    if (reader.level(e.line) == line_level::debug) CHECK_FALSE(find_debug_clues(e.line).empty());
   }
 }
 
@@ -46,6 +50,30 @@ TEST_CASE("Common loggers have their levels, and lines that only look like their
     CHECK(name(reader.level(line.text)) == line.level);
   }
   CHECK(reader.level("May 23, 2026 10:15:17 AM shop.Cart pay\nSEVERE: gone") == line_level::error);
+}
+
+TEST_CASE("Whichever word makes a logger's line debug, the line has a clue") {
+  constexpr const char* words[] = {"Debug", "DBG", "dbug", "DEBU", "DEBG", "FINE", "CONFIG", "D",
+                                   "D2",    "0",   "5",    "7",    "10",   "20",   "-"};
+  field_reader reader;
+  prng random(1);
+  int found = 0;
+  for (const test::logger_line& line : test::logger_lines()) {
+    const std::string text(line.text);
+    for (std::size_t at = 0, end = 1; at < text.size(); at = end++) {
+      while (end < text.size() && is_alphanumeric(text[at]) && is_alphanumeric(text[end])) ++end;
+      for (const char* const word : words) {
+        std::string changed = std::string(text).replace(at, end - at, word);
+        if (random.chance(1, 4)) changed = test::shipped("log", changed);
+        if (reader.level(changed) != line_level::debug) continue;
+        INFO(changed);
+        CHECK_FALSE(find_debug_clues(changed).empty());
+        ++found;
+      }
+    }
+  }
+  CHECK(found > 500);
+  CHECK(find_debug_clues(R"({"level":"info","msg":"DELETE by ID, as configured"})").empty());
 }
 
 TEST_CASE("A syslog priority is a level") {

@@ -97,7 +97,7 @@ bool dropper::is_sampled(const taker& t, const record_view& r) {
 std::vector<std::shared_ptr<dropper::taker>> dropper::join_parts(const batch_rows& in, fates& of) {
   std::vector<std::shared_ptr<taker>> earlier;
   std::vector<std::optional<std::size_t>> previous(in.last_row.size());
-  for (std::size_t row = 0; row < of.size(); ++row) {
+  for (std::size_t row = 0; row < of.size() && !in.records.continuations().empty(); ++row) {
     const auto before = std::exchange(previous[in.source_of[row]], row);
     if (!in.rows[row].continuation) continue;
     const std::pair part(in.rows[row].id.stream(), in.rows[row].id.seq());

@@ -3,9 +3,22 @@
 #include <algorithm>
 
 #include "oklog/query/batch_sieve.h"
+#include "oklog/query/debug_clues.h"
 #include "oklog/query/search_filter.h"
 
 namespace oklog::drop {
+namespace {
+
+bool needs_debug_text(const where_clause& where, where_clause::condition_bits open) {
+  for (std::size_t i = 0; i < where.size(); ++i) {
+    const field_condition& c = where[i];
+    if ((open >> i & 1) == 0 || !c.name().is_level() || c.negated()) continue;
+    if (c.only_value() != nullptr && *c.only_value() == name(line_level::debug)) return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 batch_rows::batch_rows(const batch& of) : records(of) {
   rows.reserve(of.records());
@@ -55,6 +68,22 @@ const matcher& selector::finder(const choice& common) {
   return words_ ? *words_ : *q_.match;
 }
 
+void selector::find_candidates(const batch_rows& in, const choice& common) {
+  const matcher& words = finder(common);
+  if (!words.everything()) return words.find(in.records, candidates_);
+  const std::string& text = in.records.text();
+  const bool by_clues = needs_debug_text(q_.where, common.open);
+  const auto clues = by_clues ? find_debug_clues(text) : std::vector<std::size_t>();
+  auto clue = clues.begin();
+  for (std::uint32_t row = 0; row < in.rows.size(); ++row) {
+    const auto begin = static_cast<std::uint32_t>(in.rows[row].text.data() - text.data());
+    const auto size = static_cast<std::uint32_t>(in.rows[row].text.size());
+    while (clue != clues.end() && *clue < begin) ++clue;
+    if (by_clues && (clue == clues.end() || *clue >= begin + size)) continue;
+    candidates_.push_back({row, begin, size});
+  }
+}
+
 void selector::look(std::span<selector* const> all, const batch_rows& in) {
   // Those that would have to parse most lines.
   std::vector<selector*> parsing;
@@ -63,7 +92,7 @@ void selector::look(std::span<selector* const> all, const batch_rows& in) {
     s->candidates_.clear();
     const std::optional<choice> common = s->choose_sources(in);
     if (!common) continue;
-    s->finder(*common).find(in.records, s->candidates_);
+    s->find_candidates(in, *common);
     const auto open = [&](const text_hit& h) {
       return s->sources_[in.source_of[h.record]].open != 0;
     };

@@ -34,6 +34,7 @@ class selector {
  private:
   using choice = where_clause::choice;
   std::optional<choice> choose_sources(const batch_rows& in);
+  void find_candidates(const batch_rows& in, const choice& common);
   const matcher& finder(const choice& common);
 
   query q_;
