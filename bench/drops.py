@@ -48,7 +48,8 @@ def cost(args: argparse.Namespace, send: Callable[[Side], object], rules: int) -
         spent = side.cpu() - before
         dropped = [int(float(n)) for n in re.findall(r"^oklog_drop_lines_total\S* (\S+)$", node.metrics(), re.M)]
         report.check(len(dropped) == rules, "drops: all rules are in force")
-        return spent, side.lines(), sum(dropped)
+        stored = side.lines()
+    return spent, stored, sum(dropped)
 
 
 def run(args: argparse.Namespace, file: LinesFile) -> None:

@@ -33,8 +33,8 @@ class Ways(ClusterCase):
         self.see(nodes, "alive", "alive", "alive")
         before = time.time_ns()
         with ThreadPoolExecutor() as pool:
-            rules = ["name=quiet&search=noise", "name=cap&topic=shop&above=10/s"]
-            for status, _, body in pool.map(lambda rule: store.request("PUT", "/-/drop?" + rule), rules):
+            rules = ["/-/drop?name=quiet&search=noise", "/-/drop?name=cap&topic=shop&above=10/s"]
+            for status, _, body in pool.map(store.request, ["PUT"] * len(rules), rules):
                 self.assertEqual(status, 200, body)
 
         oklog.send(node.fast, text_of("fast"))

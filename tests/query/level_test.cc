@@ -3,7 +3,6 @@
 #include <catch2/catch.hpp>
 
 #include "oklog/base/prng.h"
-#include "oklog/query/debug_clues.h"
 #include "oklog/query/fields.h"
 #include "query/format_lines.h"
 #include "query/logger_lines.h"

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 namespace oklog {
 
@@ -21,5 +22,8 @@ line_level level_of_usual_word(std::string_view word);
 
 // For a syslog severity: 0 is the most severe, 7 is debug.
 line_level level_of_syslog(unsigned severity);
+
+// Places in a text of any number of lines, ascending. Each line with the level debug has one.
+std::vector<std::size_t> find_debug_clues(std::string_view text);
 
 }  // namespace oklog

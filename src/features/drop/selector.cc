@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "oklog/query/batch_sieve.h"
-#include "oklog/query/debug_clues.h"
 #include "oklog/query/search_filter.h"
 
 namespace oklog::drop {

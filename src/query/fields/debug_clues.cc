@@ -1,9 +1,10 @@
-#include "oklog/query/debug_clues.h"
-
+// Rules out most lines for `level=debug` without parsing them. It must know every way in which a
+// text gets that level (docs/format.md, "Levels").
 #include <algorithm>
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
+#include "oklog/query/level.h"
 
 namespace oklog {
 namespace {
