@@ -4,7 +4,6 @@ import json
 import pathlib
 import signal
 import socket
-import subprocess
 import unittest
 import urllib.request
 
@@ -33,7 +32,7 @@ class AgentTopics(oklog.Case):
         address = pathlib.Path(self.where, "agent.address")
         address.unlink(missing_ok=True)
         process = self.popen("forward", "-spool", f"{self.where}/spool", "-api", "127.0.0.1:0", "-addr.file", str(address),
-                             *flags, env=oklog.environment({"OKLOG_TOKEN": token}), stderr=subprocess.DEVNULL)
+                             *flags, env=oklog.environment({"OKLOG_TOKEN": token}))
         self.agent_api = json.loads(oklog.until(lambda: address.exists() and address.read_text(), "the agent"))["api"]
         return process
 
@@ -43,7 +42,7 @@ class AgentTopics(oklog.Case):
     def until_stored(self, node, wanted, token=""):
         def stored():
             found = map(json.loads, node.query("-o", "json", env={"OKLOG_TOKEN": token}).stdout.splitlines())
-            return sorted((r["topic"], r["text"]) for r in found if r["topic"] != "oklog-audit")
+            return sorted((r["topic"], r["line"]) for r in found if r["topic"] != "oklog-audit")
         oklog.until(lambda: len(stored()) >= len(wanted), "the lines")
         self.assertEqual(stored(), sorted(wanted))
 
@@ -101,7 +100,7 @@ class AgentTopics(oklog.Case):
         lines = []
         for word in ("first", "after a crash"):
             lines += self.pods_write(word, 300)
-            agent = self.agent("-fleet", node.api, "-fleet.allow", f"{self.where}/log", token=token)
+            agent = self.agent("-fleet", node.api, "-fleet.allow", f"{self.where}/log", node.durable, token=token)
             self.until_stored(node, [line for line in lines if line[0] != "ns0"], admin)
             oklog.until(lambda: "topic ns0: its lines wait" in self.agent_status(), "the topic to be named")
             if word == "first":

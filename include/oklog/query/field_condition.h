@@ -67,7 +67,7 @@ class field_condition {
   field_condition(field_condition&&) noexcept;
   field_condition& operator=(field_condition&&) noexcept;
 
-  // Whether it may hold for a line of this stream that lacks its words: by a CSV column, or by the
+  // Whether a line of this stream that lacks its words may have a value that fits: by CSV, or the
   // name's fallback. For the latter the answer is exact once the topic is given.
   bool may_hold_unwritten(const record_origin& origin) const;
   // holds() for one line of a stream, with that exact answer in place of the topic.

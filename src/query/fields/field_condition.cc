@@ -287,7 +287,7 @@ bool field_condition::may_hold_unwritten(const record_origin& origin) const {
   if (origin.labels == nullptr || !name().asks_labels()) return false;
   if (!name().has_fallback(origin.labels)) return has_column(*origin.labels, name().name());
   const std::optional<std::string_view> service = name().fallback(origin);
-  return !service || fits(*service) != negated();
+  return !service || fits(*service);
 }
 
 truth field_condition::holds_in_stream(field_reader& reader, const label_set* labels,
@@ -295,7 +295,7 @@ truth field_condition::holds_in_stream(field_reader& reader, const label_set* la
   if (!name().has_fallback(labels)) return holds(reader, {{}, labels}, text);
   const field_values found = reader.find(name(), {{}, labels}, text);
   if (found.there == truth::yes) return holds(found);
-  return unwritten ? truth::yes : truth::no;
+  return unwritten != negated() ? truth::yes : truth::no;
 }
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin) const {

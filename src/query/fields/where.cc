@@ -245,8 +245,8 @@ wanted where_clause::without_text(const choice& of_stream) const {
   if (of_stream.by == nullptr) return wanted::unknown;
   for (std::size_t i = 0; i < conditions_.size(); ++i) {
     const field_condition& one = *conditions_[i];
-    const bool holds =
-        one.name().has_fallback(of_stream.by) ? (of_stream.unwritten >> i & 1) != 0 : one.negated();
+    const bool fits = one.name().has_fallback(of_stream.by) && (of_stream.unwritten >> i & 1) != 0;
+    const bool holds = fits != one.negated();
     if ((of_stream.open >> i & 1) != 0 && !holds) return wanted::no;
   }
   if (!leaves_search_open(of_stream)) return of_stream.is;
