@@ -88,6 +88,7 @@ class ReplayedCluster(http.server.ThreadingHTTPServer):
         try:
             with self.tls.wrap_socket(request, server_side=True) as secure:
                 super().finish_request(secure, client_address)
+                secure.unwrap()
         except OSError:  # the agent was killed, or does not trust this certificate yet
             pass
 

@@ -24,7 +24,8 @@ class RealCluster(KubeServer):
     def __init__(self, case: oklog.Case):
         super().__init__(case)
         self.start()
-        for what in ("namespace shop", "serviceaccount agent -n shop", "clusterrole agent --verb=list,watch --resource=pods,events",
+        for what in ("namespace shop", "serviceaccount agent -n shop",
+                     "clusterrole agent --verb=list,watch --resource=pods,events",
                      "clusterrolebinding agent --clusterrole=agent --serviceaccount=shop:agent"):
             self.run("kubectl", "create", *what.split())
         with self.request("GET", "/api/v1/events", token="expired") as answer:
