@@ -1,8 +1,9 @@
 #include "segment/label_sets.h"
 
 #include <array>
-#include <mutex>
+#include <utility>
 
+#include "oklog/env/guarded.h"
 #include "oklog/segment/block.h"
 #include "segment/compress.h"
 
@@ -14,35 +15,16 @@ constexpr std::size_t worth_packing_bytes = 256;
 
 // The files of an hour have mostly the same sets. One that is still in use is not made again, on
 // any thread, so that a query decides about it once.
-class recent_label_set {
- public:
-  explicit recent_label_set(std::string_view bytes) : hash_(xxh3_64(bytes)) {}
-  labels_ptr get() const {
-    const std::lock_guard lock(own().mutex);
-    return slot().lock();
-  }
-  void set(const labels_ptr& labels) const {
-    const std::lock_guard lock(own().mutex);
-    slot() = labels;
-  }
-
- private:
-  struct stripe {
-    std::mutex mutex;
-    std::vector<std::weak_ptr<const label_set>> sets;
-  };
-  stripe& own() const {
-    static auto* const all = new std::array<stripe, 64>();  // pool threads may outlive main()
-    return (*all)[(hash_ >> 32) % all->size()];
-  }
-  std::weak_ptr<const label_set>& slot() const {
-    constexpr std::size_t slots = 2048;
-    own().sets.resize(slots);
-    return own().sets[hash_ % slots];
-  }
-
-  std::uint64_t hash_;
-};
+// Returns the set that had this slot, and puts `made` there unless it is null.
+labels_ptr recent_label_set(std::uint64_t hash, const labels_ptr& made = nullptr) {
+  using slots = std::array<std::weak_ptr<const label_set>, 2048>;
+  static std::array<env::guarded<std::unique_ptr<slots>>, 64> stripes;
+  return stripes[(hash >> 32) % stripes.size()].with([&](std::unique_ptr<slots>& some) {
+    if (!some) some = std::make_unique<slots>();
+    std::weak_ptr<const label_set>& slot = (*some)[hash % some->size()];
+    return made ? std::exchange(slot, made).lock() : slot.lock();
+  });
+}
 
 bool is_written_as(const label_set& set, bytes_reader in) {
   const auto is_next = [&in](const label& l) {
@@ -59,14 +41,15 @@ result<labels_ptr> read_set(bytes_reader& in) {
   if (!in.ok()) return corrupt_labels("a set is cut short");
   const std::string_view bytes = begin.take(begin.left() - in.left());
   bytes_reader texts(bytes);
-  const recent_label_set recent(bytes);
-  if (labels_ptr known = recent.get(); known && is_written_as(*known, texts)) return known;
+  const std::uint64_t hash = xxh3_64(bytes);
+  if (labels_ptr known = recent_label_set(hash); known && is_written_as(*known, texts))
+    return known;
   std::vector<label> labels(count);
   for (label& l : labels) l = {std::string(take_text(texts)), std::string(take_text(texts))};
   label_cuts cuts;
   auto set = std::make_shared<const label_set>(std::move(labels), &cuts);
   if (cuts.any() || set->all().size() != count) return corrupt_labels("invalid set");
-  recent.set(set);
+  recent_label_set(hash, set);
   return labels_ptr(std::move(set));
 }
 
