@@ -2,7 +2,7 @@
 import re
 
 MODULE = re.compile(r"(?:src|include/oklog|tests)/((?:features/|testing/)?\w+)/")
-OF_WHOLE_NODES = re.compile(r"(?:src|include/oklog|tests)/(node|server|agent|features/\w+/node)/")
+OF_WHOLE_NODES = re.compile(r"(?:src|include/oklog|tests)/(node|ports|server|agent|features/\w+/node)/")
 
 
 def module_of(path: str) -> str:
