@@ -127,7 +127,9 @@ answer_claim questions::claim_of(std::size_t node, duration asked, const reply& 
     if (since) says.since_ms = unix_ms(*since);
   }
   check_since(says, summary);
-  says.gives_up = summary.is_object() && summary.contains("given_up");
+  // The name of a drop rule excuses no line that the rule does not select.
+  for (const auto& sentence : member_in(summary, "given_up"))
+    says.gives_up = says.gives_up || sentence.dump().find("drop rule") == std::string::npos;
   return says;
 }
 

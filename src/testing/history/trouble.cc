@@ -269,9 +269,8 @@ env::awaitable<void> trouble::watch_torn(std::size_t i, duration wait) {
 // Enough must stay for the cluster to be one: as many stores as copies, somebody to send to, and
 // two nodes, since one whose peers never come back cannot know whom it lacks, and says so for ever.
 bool trouble::may_be_gone(std::size_t i) const {
-  // After a restart an agent may know only the first node. Earlier seeds keep their faults.
-  const bool agents_need_it = (plan_.erases || plan_.sites > 0) && plan_.agents > 0;
-  if ((plan_.one_peer || agents_need_it) && i == 0) return false;
+  // Histories of erasures keep the faults that their recorded seeds had.
+  if ((plan_.one_peer || (plan_.erases && plan_.agents > 0)) && i == 0) return false;
   unsigned nodes = 0;
   unsigned stores = 0;
   unsigned ingesters = 0;
