@@ -42,7 +42,7 @@ class ConfigFile(oklog.Case):
             "api", "ingest.fast", "ingest.durable", "ingest.bulk", "ingest.fluent")})
         return {**values, "addr.file": self.where + "/addresses.json", "ingest.path": self.where + "/ingest",
                 "store.path": self.where + "/store", "cluster": cluster, "peer": f"[{cluster}]",
-                "cluster.advertise-addr": "127.0.0.1", "cluster.name": "garden", "name": "pond",
+                "cluster.advertise-addr": "127.0.0.1", "cluster.name": "garden", "name": "pond", "site": "north",
                 "api.host": "[localhost, 127.0.0.1]",
                 "ingest.gelf": "[udp://127.0.0.1:0]", "ingest.syslog": "[tcp://127.0.0.1:0, udp://127.0.0.1:0]",
                 "ingest.topic": "tea", "mask": r"['secret=(\S+)']", "proxy": "[10.1.0.0/16, 10.2.0.0/16]", "store.cache": "64MiB",
