@@ -105,7 +105,7 @@ std::vector<std::string> agent_attention(const ordered_json& status) {
   }
   if (std::string wait = agent_text(s, "warning"); !wait.empty()) all.push_back(std::move(wait));
   if (const auto n = count_in(s, "blocks_set_aside"); n > 0) {
-    all.push_back(count_text(n) + " blocks are refused by the ingesters, and retried every hour");
+    all.push_back(count_text(n) + " blocks are refused by the ingesters, and will be retried");
   }
   if (const auto n = count_in(s, "dropped"); n > 0) {
     all.push_back(count_text(n) + " lines were dropped because the spool was full");
