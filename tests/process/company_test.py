@@ -40,11 +40,11 @@ class Company(ClusterCase):
 
     def found(self, token):
         answer = self.ask(token, "query", "-o", "json", "-q", "pod says").stdout
-        return sorted((r["topic"], r["text"]) for r in map(json.loads, answer.splitlines()))
+        return sorted((r["topic"], r["line"]) for r in map(json.loads, answer.splitlines()))
 
     def start_agent(self, site, node):
         """It keeps its lines until two stores have them, so none depends on an ingester of the lost site."""
-        self.popen("forward", "-file", f"{self.where}/{site}/containers/*.log", "-topic", "{namespace}", "-ack", "replicated",
+        self.popen("forward", "-file", f"{self.where}/{site}/log/containers/*.log", "-topic", "{namespace}", "-ack", "replicated",
                    "-spool", f"{self.where}/{site}/spool", "tcp://" + node.durable,
                    env=oklog.environment({"OKLOG_TOKEN": self.writer}), stderr=subprocess.DEVNULL)
 
@@ -52,7 +52,7 @@ class Company(ClusterCase):
         now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         for site in SITES[:2]:
             for n, namespace in enumerate(NAMESPACES):
-                path = pathlib.Path(self.where, site, "containers", f"web-{site}_{namespace}_app-{n:064x}.log")
+                path = pathlib.Path(self.where, site, "log/containers", f"web-{site}_{namespace}_app-{n:064x}.log")
                 path.parent.mkdir(parents=True, exist_ok=True)
                 line = f"pod says {words} in {namespace} at {site} n={len(self.written)}"
                 with path.open("a") as f:
