@@ -72,6 +72,8 @@ class Company(ClusterCase):
         self.pods_write("GET /tea")
         self.expect_all_lines()
         self.assertIn(b"drop rule health", self.ask(self.ana, "query", "healthz").stderr)
+        self.assertNotIn(b"drop rule", self.ask(self.ana, "query", "-topic", "team-1", "healthz").stderr)
+        self.assertIn(b"need a token for all topics", self.ask(self.ana, "status").stdout)
 
     def fire_the_teams_alert(self):
         hook = alerts_test.Hook()

@@ -183,6 +183,23 @@ std::string copies_text(const totals& t) {
              : "no partition lacks a copy";
 }
 
+std::string totals_text(const cluster_status& s, const node_statuses& nodes) {
+  const auto is_withheld = [](const api::node_status& n) { return !n.store && !n.ingest; };
+  if (!nodes.empty() && std::ranges::all_of(nodes, is_withheld))
+    return "their totals and warnings need a token for all topics\n";
+  const totals t = totals_of(s, nodes);
+  std::string out =
+      std::to_string(t.factor) + (t.factor == 1 ? " copy" : " copies") + " of everything wanted\n";
+  const std::string buckets = bucket_screen(nodes);
+  out += buckets.empty() ? held_text(t) : "on the disks: " + held_text(t) + buckets;
+  out += copies_text(t);
+  out += t.waiting_segments == 0
+             ? "; nothing waits to be consumed\n"
+             : "; " + bytes_text(t.waiting_bytes) + " wait to be consumed, the oldest of " +
+                   hour_text(t.oldest_waiting) + "\n";
+  return out;
+}
+
 // Each sentence once. One that only one of several members reports begins with its name.
 std::vector<std::string> merged_notices(const cluster_status& s, const node_statuses& nodes,
                                         std::vector<api::notice> api::node_status::*list) {
@@ -266,19 +283,10 @@ ordered_json status_json(const cluster_status& s) {
 
 std::string status_screen(const cluster_status& s) {
   const node_statuses nodes = statuses_of(s);
-  const totals t = totals_of(s, nodes);
   std::size_t answered = 0;
   for (const member_answer& a : s.answers) answered += a.said ? 1 : 0;
   std::string out = std::to_string(answered) + " of " + std::to_string(s.answers.size()) +
-                    " members in service answered; " + std::to_string(t.factor) +
-                    (t.factor == 1 ? " copy" : " copies") + " of everything wanted\n";
-  const std::string buckets = bucket_screen(nodes);
-  out += buckets.empty() ? held_text(t) : "on the disks: " + held_text(t) + buckets;
-  out += copies_text(t);
-  out += t.waiting_segments == 0
-             ? "; nothing waits to be consumed\n"
-             : "; " + bytes_text(t.waiting_bytes) + " wait to be consumed, the oldest of " +
-                   hour_text(t.oldest_waiting) + "\n";
+                    " members in service answered; " + totals_text(s, nodes);
   out += answers_text(s, worst_coverage(nodes)) + "\n";
   out += "\n" + node_table(s, nodes) + "\n";
   const std::string inputs = input_screen(nodes);

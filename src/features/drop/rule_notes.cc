@@ -5,6 +5,7 @@
 #include "oklog/base/shell_word.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/terminal.h"
+#include "oklog/record/topic.h"
 
 namespace oklog::drop {
 namespace {
@@ -49,6 +50,7 @@ std::string flags_of(const terms& what) {
 std::optional<terms> shown_to(const query& q, terms what) {
   std::vector<std::string> common = what.topics.empty() ? q.topics : what.topics;
   if (common.empty()) return what;
+  std::erase(common, nobodys_topic);
   std::erase_if(common, [&](const std::string& t) { return !what.covers(t) || !q.wants_topic(t); });
   if (what.search.find("topic") != std::string::npos) {  // a search can name topics, too
     const auto own = parse_query(question_of(what), wall_time{});
