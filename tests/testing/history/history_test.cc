@@ -62,7 +62,7 @@ TEST_CASE("history: only seeds from 8,000,000 on erase lines and restore backups
   for (const std::uint64_t first : {1, 6'000'001, 7'000'001, 8'000'001}) {
     for (std::uint64_t seed = first; seed < first + 20; ++seed) {
       const plan p = draw_plan(some_history(seed));
-      const auto erases = [](const fault_event& e) { return is_of_erasing(e.what); };
+      const auto erases = [](const fault_event& e) { return e.what >= fault::erase; };
       CHECK(std::ranges::any_of(p.events, erases) == (first > 8'000'000));
       CHECK(((p.settings.reads & cluster::erasure_format) != 0) == (first > 8'000'000));
     }
