@@ -359,6 +359,7 @@ TEST_CASE("E12: a list of which the bucket stored only half is written again at 
   erasing_bucket c;
   c.start_with_old_hour();
   c.s3.on_request([&c](const sim::s3_request& r) {
+    if (r.method != "PUT") return;  // it may come between the head and the body of one
     const bool first = r.key.find("/erasures/") != r.key.npos && c.keys("/erasures/").empty();
     c.s3.faults().half_stored = first ? 1 : 0;
   });
