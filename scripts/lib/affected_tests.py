@@ -22,7 +22,8 @@ INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 IMPORT = re.compile(r"^(?:import|from) (\w+)", re.M)
 # Folders whose tests have another word in their names.
 OTHER_NAMES = {"upkeep": "repair", "coverage": "verdict", "intake": "pushed", "standing": "alerts", "fleet": "agents",
-               "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case", "ports": "syslog"}
+               "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case", "ports": "syslog",
+               "drop": "drop_command"}
 KINDS_OF_QUERY = {"cluster_context", "cluster_labels", "cluster_stream", "count_by"}
 
 Test = tuple[str, str]

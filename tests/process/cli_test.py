@@ -98,7 +98,7 @@ class WithoutNode(oklog.Case):
             said = self.says(2, rf"\Aoklog {mode}: flag provided but not defined: {flag.replace('--', '-')}; did you mean {near}",
                              mode, flag, "x")
             self.assertIn(f"oklog help {mode}", said)
-        for command, flag in (("query", "-zzzzzzzzz"), ("query", "-z"), ("ingeststore", "-size"), ("query", "-name")):
+        for command, flag in (("query", "-zzzzzzzzz"), ("query", "-z"), ("ingeststore", "-segment"), ("query", "-name")):
             self.says(2, f"not defined: {flag}\n", command, flag)
         self.says(2, r"did you mean -n 5 \(the last lines\) or -C 5", "query", "-5", "x")
         self.says(2, "for grep's flags, use oklog grep", "query", "-w", "x")

@@ -11,6 +11,7 @@ import subprocess
 import threading
 import unittest
 
+import issuer
 import oklog
 from readme_test import read_tour
 
@@ -240,6 +241,7 @@ class WithANode(Shown):
 
     def test_nodes_start_with_the_flags_that_are_shown(self) -> None:
         self.private_file("keyring", "A" * 43 + "=\n")
+        access, sso = self.private_file("access", "ops admin * group:sre\n"), issuer.Issuer(self)
         started = []
         for page in PAGES:
             for block in re.findall(r"^```sh\n(.*?)^```", page.read_text(encoding="utf-8"), re.S | re.M):
@@ -247,7 +249,8 @@ class WithANode(Shown):
                     if verb != "ingeststore" or not flags:
                         continue
                     here = {"n1": "127.0.0.1:7", "keyring": self.where + "/keyring", "unix:///run/oklog": "unix://" + self.where,
-                            "/var/log": self.where + "/none", "localhost": "127.0.0.1:7"}
+                            "/var/log": self.where + "/none", "localhost": "127.0.0.1:7", "access": access,
+                            "https://example.okta.com": sso.url}
                     words = [re.sub("^(" + "|".join(here) + ")", lambda m: here[m[0]], flag) for flag in flags]
                     where = f"{self.where}/{len(started)}"
                     os.mkdir(where)
@@ -258,7 +261,8 @@ class WithANode(Shown):
                         self.assertEqual(node.lines(), b"paid with ***, password=***&x=1\n")
                     self.assertEqual(node.stop(), 0, node.log())
         self.assertEqual(sorted(started),
-                         ["-file", "-file", "-fleet", "-ingest.fluent", "-ingest.syslog", "-peer", "-strip-color"])
+                         ["-access", "-file", "-file", "-fleet", "-ingest.fluent", "-ingest.syslog", "-peer",
+                          "-site", "-strip-color"])
 
     def follow(self, page: str, marker: str, least: int) -> None:
         """Each command succeeds, and prints what is shown, but for numbers and for the directory of this test."""

@@ -110,7 +110,8 @@ class KubernetesTest(oklog.Case):
                                         ("pod_labels=unknown", 1, "full")):
             records, summary = self.answer(search=search, topic="shop")
             self.assertEqual((len(records), summary["coverage"]), (lines, coverage), search)
-            self.assertEqual(b"pod_labels=unknown" in self.store.query("-count", "-search", search).stderr, coverage == "partial")
+            counted = self.store.query("-c", "-search", search)
+            self.assertEqual(b"pod_labels=unknown" in counted.stderr, coverage == "partial", counted)
         loki = self.store.get("/loki/api/v1/query_range?query=" + urllib.parse.quote('{app_kubernetes_io_name="cart"}'))
         self.assertIn(b"pod_labels=unknown", loki[2])
 

@@ -1,6 +1,5 @@
 """The dashboard and the alert rules of the package, with a real Prometheus: every expression has data."""
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -9,7 +8,6 @@ import subprocess
 import tempfile
 import time
 import unittest
-import unittest.mock
 import urllib.parse
 import urllib.request
 
@@ -114,8 +112,7 @@ class Monitoring(ClusterCase):
         pair = ("-tls.cert", certificates + "/localhost.crt", "-tls.key", certificates + "/localhost.key")
         bucket = s3_servers.S3rver(self.where + "/s3").start()
         self.addCleanup(bucket.stop)
-        with unittest.mock.patch.dict(os.environ, bucket.env()):
-            node = self.member("n1", *pair, *bucket.node_flags()).start()
+        node = self.node(*oklog.QUICK, *pair, *bucket.node_flags(), env=bucket.env()).start()
         added = oklog.run("standing", "add", "tea", "-store", node.api, "-q", "tea", f"file:{self.where}/tea.log")
         self.assertEqual(added.returncode, 0, added.stderr)
         prometheus = self.start_prometheus([node.api])
