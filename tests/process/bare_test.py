@@ -153,7 +153,7 @@ class Mixed(cluster.ClusterCase):
         self.assertIn(b"does not know -bare", refused.stderr)
 
     def test_an_older_version_reads_the_files(self):
-        node = self.member("newer").start()
+        node = self.member("newer", "-store.columns", "off").start()  # they are on in a new cluster, and need a newer reader
         push_all(node)
         oklog.until(node.queue_is_empty, "the store to take the lines")
         self.assertEqual(node.stop(), 0)
