@@ -58,6 +58,6 @@ std::shared_ptr<pod_table> make_pod_table(env::environment env, kubernetes_api a
 // Each version of an event is one record, with the same id whoever reads it. `of_namespace`:
 // empty: of all.
 std::unique_ptr<input> make_events_input(env::environment env, kubernetes_api api,
-                                         std::string of_namespace);
+                                         const std::string& of_namespace);
 
 }  // namespace oklog::input

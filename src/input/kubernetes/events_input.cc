@@ -141,8 +141,8 @@ class events_input final : public input {
 }  // namespace
 
 std::unique_ptr<input> make_events_input(env::environment env, kubernetes_api api,
-                                         std::string of_namespace) {
-  return std::make_unique<events_input>(env, std::move(api), std::move(of_namespace));
+                                         const std::string& of_namespace) {
+  return std::make_unique<events_input>(env, std::move(api), of_namespace);
 }
 
 }  // namespace oklog::input

@@ -165,7 +165,7 @@ env::awaitable<said_costs> gather_streams(env::environment env, const membership
                                           std::size_t memory) {
   api::part_ask what;
   what.q = std::move(q);
-  what.streams = axis;
+  what.streams = std::move(axis);
   return gather_any_costs(env, members, local, std::move(what), "", memory);
 }
 
