@@ -44,7 +44,7 @@ class kube_world {
   };
 
   explicit kube_world(std::uint64_t seed = 1) : world(seed) {
-    listener_ = std::move(*api_.env().net.listen({api_.ip(), 80}));
+    listener_ = *api_.env().net.listen({api_.ip(), 80});
     http::route all(http::method::get, "/api/", http::scope::write,
                     [this](const http::request& r, http::responder& out) { return say(r, out); });
     all.kind = http::path_kind::prefix;
