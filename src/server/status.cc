@@ -13,6 +13,7 @@
 #include "node/intake/label_topics.h"
 #include "node/notices.h"
 #include "node/query/old_hours.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/env/repeat.h"
 #include "server/attention.h"
 #include "server/feature_set.h"
@@ -185,6 +186,10 @@ api::node_status status_reporter::now() const {
     add_site_status(who.roster, *of_.members, *of_.formats, s);
   }
   for (const auto& f : *of_.features) f->add_status(s);
+  for (auto* notices : {&s.attention, &s.notes}) {
+    for (api::notice& n : *notices)
+      n.text = cluster::with_node_names(std::move(n.text), of_.members->all());
+  }
   return s;
 }
 

@@ -131,6 +131,8 @@ TEST_CASE("verify: who did not answer is named; what was read may still be sound
   in.away = {"C"};
   CHECK(exit_code(compare(in)) == 3);
   CHECK(has(report_text(in, compare(in)), "C  is not running\n"));
+  in.node_names["C"] = "attic";
+  CHECK(has(report_text(in, compare(in)), "C (attic)  is not running\n"));
   in.away.clear();
   in.stores[1].failure = "its answer broke off";
   CHECK(exit_code(compare(in)) == 3);

@@ -1,9 +1,9 @@
 // What a node says of itself.
+#include "server/status.h"
 #include "node/some_nodes.h"
 #include "node/whole_nodes.h"
 #include "oklog/base/json.h"
 #include "server/attention.h"
-#include "server/status.h"
 
 namespace oklog::node_test {
 namespace {
@@ -105,6 +105,24 @@ TEST_CASE("status: one node says how all are, and how fast lines come in", "[nod
     CHECK(n["status"].is_null() == (n["name"] == gone));
     CHECK(n["error"] == (n["name"] == gone ? "it is dead" : ""));
   }
+}
+
+TEST_CASE("status: a dead node is called by its name, unless another has it too", "[node]") {
+  const bool shared = GENERATE(false, true);
+  whole_nodes c(3);
+  c.config[1].in.machine = shared ? "attic" : "cellar";
+  c.config[2].in.machine = "attic";
+  c.start_all();
+  c.world.run_for(seconds(60));
+  const std::string id = c.id(2);
+  const std::string at = " at " + c.host(2).ip() + ":7650";
+  c.kill(2);
+  c.world.run_for(seconds(60));
+  const auto status = status_of(c, 0);
+  const std::string warnings = status["attention"].dump();
+  CHECK_THAT(warnings, Catch::Contains("\"" + (shared ? id : "attic") + at + " is dead"));
+  CHECK_THAT(warnings, Catch::Contains("`oklog forget " + id + "`"));
+  CHECK_THAT(status["answers"].dump(), Catch::Contains("store " + id + " (attic)" + at));
 }
 
 TEST_CASE("status: what was received a moment ago waits for a store, too", "[node]") {

@@ -66,6 +66,7 @@ verify_input stores_of(const std::vector<seen_member>& members) {
   verify_input in;
   for (const seen_member& m : members) {
     if (!m.has_store()) continue;
+    if (!m.node_name.empty()) in.node_names[printable(m.name)] = printable(m.node_name);
     if (m.in_service()) {
       verified_store s;
       s.name = printable(m.name);

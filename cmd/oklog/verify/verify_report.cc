@@ -193,10 +193,15 @@ int exit_code(const verify_report& r) {
 }
 
 std::string report_text(const verify_input& in, const verify_report& r) {
+  const auto named = [&in](const std::string& id) {
+    const auto name = in.node_names.find(id);
+    return name == in.node_names.end() ? id : id + " (" + name->second + ")";
+  };
   std::string out;
   for (const verified_store& s : in.stores) {
-    out += s.name + "  " + s.api + "  " + number(s.said.done.segments, "segment", "segments") +
-           ", " + number(s.said.done.bytes, "byte", "bytes") + " read" +
+    out += named(s.name) + "  " + s.api + "  " +
+           number(s.said.done.segments, "segment", "segments") + ", " +
+           number(s.said.done.bytes, "byte", "bytes") + " read" +
            (s.failure.empty() ? "" : ": " + s.failure) + "\n";
     for (const api::verify_damage& d : s.said.damaged) {
       out += "  DAMAGED  " + d.segment + "  of " + d.partition + "\n";
@@ -211,7 +216,7 @@ std::string report_text(const verify_input& in, const verify_report& r) {
              " could not be read: see the log of that node\n";
     }
   }
-  for (const std::string& name : in.away) out += name + "  is not running\n";
+  for (const std::string& id : in.away) out += named(id) + "  is not running\n";
   if (in.bucket) out += bucket_text(*in.bucket, in.bucket_read);
   list(out, "DIFFERS", r.differing);
   list(out, "TOO FEW COPIES", r.under_replicated);

@@ -6,6 +6,7 @@
 // few others hold all: else it is one copy too many, which is released in time.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +32,8 @@ struct verify_input {
   unsigned factor = 1;
   // What one of them found in the bucket; nothing if none has one.
   std::optional<verified_store> bucket;
-  bool bucket_read = false;  // every object, and not only its listing
+  bool bucket_read = false;                       // every object, and not only its listing
+  std::map<std::string, std::string> node_names;  // by id
 };
 
 struct copy_difference {

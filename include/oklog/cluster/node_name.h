@@ -2,6 +2,7 @@
 // Stored in member_data::extra (member.cc), which older versions pass on unread. Pure.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -16,5 +17,11 @@ void set_node_name(member_data& d, std::string_view name);
 result<> check_node_name(std::string_view name, std::string_view cluster_name);
 // A machine's name, shortened if it is too long; empty: it cannot be used.
 std::string node_name_from(std::string_view machine, std::string_view cluster_name);
+
+// "01H... (attic) at 10.0.0.3:7650". The id comes first, where older commands look for it.
+std::string describe_member(const member& m);
+// Replaces the ids of members in a sentence by their names. An id stays if its member has no name
+// of its own, and within a `command`.
+std::string with_node_names(std::string sentence, std::span<const member> members);
 
 }  // namespace oklog::cluster

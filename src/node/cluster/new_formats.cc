@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/cluster/node_name.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -285,7 +286,7 @@ std::string new_formats::name_of(const ulid& id) const {
     if (s != nullptr) api = s->api;
     if (s == nullptr && in != keeper_->roster().ingesters().end()) api = in->second.api;
   }
-  return format(id) + (api.empty() ? "" : " at " + api);
+  return cluster::with_node_names(format(id), members_.all()) + (api.empty() ? "" : " at " + api);
 }
 
 std::vector<std::string> new_formats::holds_up() const {

@@ -7,6 +7,7 @@
 
 #include "node/cluster/membership.h"
 #include "node/coverage/query_floors.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/query/query.h"
 #include "oklog/segment/store_segment.h"
 
@@ -121,6 +122,8 @@ class judge {
   }
 
   std::string name_of(std::string_view kind, const ulid& id, const std::string& api) const {
+    const cluster::member* const m = member(id);
+    if (m != nullptr && !api.empty()) return std::string(kind) + " " + describe_member(*m);
     return std::string(kind) + " " + format(id) + (api.empty() ? "" : " at " + api);
   }
 

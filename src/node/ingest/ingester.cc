@@ -9,6 +9,7 @@
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_updates.h"
 #include "node/ingest/shortage.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 
@@ -481,7 +482,7 @@ result<> ingester::may_claim(cluster::formats reads) const {
   if (cluster::keeps_up(reads, needed)) return {};
   for (const cluster::member& m : members_.all()) {
     if (!in_service(m) || !has_store(m.data.role) || keeps_up(m, needed)) continue;
-    return fail(errc::conflict, "store " + format(m.id) + " at " + format(m.data.api()) +
+    return fail(errc::conflict, "store " + describe_member(m) +
                                     " runs an older version, which would lose some of what is "
                                     "here: upgrade it");
   }

@@ -7,6 +7,7 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
 #include "node/query/old_hours.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
@@ -128,13 +129,13 @@ env::awaitable<void> cluster_answer::ask_ingesters() {
     if (!serves_ingest(m)) continue;
     const bool failed = roll_.has_ingester_failed(format(m.id));
     if (failed && silent_.contains(m.id)) continue;  // in an earlier beginning
-    roll_.expect_ingester(format(m.id), "ingester " + where(m));
+    roll_.expect_ingester(format(m.id), "ingester " + describe_member(m));
     if (++asked > members_asked_max) {
       roll_.ingester_failed(format(m.id), not_asked().what);
       continue;
     }
     auto s = std::make_shared<answer_source>(env_.loop);
-    s->who = "ingester " + where(m);
+    s->who = "ingester " + describe_member(m);
     s->member = m.id;
     s->address = format(m.data.api());
     s->ask = request(question());
@@ -439,7 +440,8 @@ void cluster_answer::tend_lost(std::size_t number) {
     if (!s->begun) {
       silent_.emplace(s->member, why);
       for (const cluster::member& m : members_.all()) {
-        if (m.id == s->member) roll_.expect_ingester(format(m.id), kind(m.data.role) + where(m));
+        if (m.id == s->member)
+          roll_.expect_ingester(format(m.id), kind(m.data.role) + describe_member(m));
       }
     }
     roll_.ingester_failed(format(s->member), why);

@@ -7,6 +7,7 @@
 #include "node/query/data_searcher.h"
 #include "node/query/old_hours.h"
 #include "node/query/part_round.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/query/stream_costs.h"
 
 namespace oklog::node {
@@ -43,7 +44,7 @@ env::awaitable<said_costs> cost_round::run() {
   if (!in_.members.doubt().empty()) in_.tally.doubt(in_.members.doubt());
   std::vector<cluster::member> ingesters = in_.members.others(serves_ingest);
   for (const cluster::member& m : ingesters) {
-    in_.tally.expect_ingester(format(m.id), "ingester " + where(m));
+    in_.tally.expect_ingester(format(m.id), "ingester " + describe_member(m));
   }
   co_await ask_all(what_.q.from, what_.q.to, std::move(ingesters));
   stores_.add_differing(what_.q.erased, differing_);

@@ -8,6 +8,7 @@
 #include "node/query/old_hours.h"
 #include "node/query/store_round.h"
 #include "oklog/base/bytes.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
 namespace {
@@ -157,7 +158,7 @@ env::awaitable<void> hour_digest_cache::ask_stores(response_tally& responses,
   std::set<ulid> asked;
   for (auto& [m, catalogue] : answers) {
     asked.insert(m.id);
-    responses.expect_store(format(m.id), "store " + where(m));
+    responses.expect_store(format(m.id), "store " + describe_member(m));
     if (catalogue) {
       held.push_back(&(known_[m.id] = std::move(*catalogue)));
     } else {

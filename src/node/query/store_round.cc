@@ -5,6 +5,7 @@
 #include "node/coverage/verdict.h"
 #include "node/query/old_hours.h"
 #include "oklog/api/part_api.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
 namespace {
@@ -21,10 +22,6 @@ bool is_silent(const store_round::store& s) {
 }
 
 }  // namespace
-
-std::string where(const cluster::member& m) {
-  return format(m.id) + " at " + format(m.data.api());
-}
 
 std::string kind(cluster::role r) {
   if (r == cluster::role::ingeststore) return "ingeststore ";
@@ -112,14 +109,15 @@ env::awaitable<void> store_round::ask_all(ulid from, ulid to, std::size_t stores
     const std::string id = format(m.id);
     const auto known = silent.find(m.id);
     if (known != silent.end()) {
-      roll.expect_store(id, kind(m.data.role) + where(m));
+      roll.expect_store(id, kind(m.data.role) + describe_member(m));
       roll.store_failed(id, known->second);
     } else if (asked.size() >= stores_max) {
-      roll.expect_store(id, kind(m.data.role) + where(m));
+      roll.expect_store(id, kind(m.data.role) + describe_member(m));
       roll.store_failed(id, not_asked().what);
     } else {
-      roll.expect_store(id, "store " + where(m));
-      asked.push_back({id, m.id, "store " + where(m), format(m.data.api()), nullptr, std::nullopt});
+      roll.expect_store(id, "store " + describe_member(m));
+      asked.push_back(
+          {id, m.id, "store " + describe_member(m), format(m.data.api()), nullptr, std::nullopt});
       asking.spawn(pin_one(m, from, to, asked.back(), roll, silent));
     }
   }
@@ -203,7 +201,7 @@ env::awaitable<void> store_round::pin_one(cluster::member m, ulid from, ulid to,
   }
   const std::string why = given_up ? was_silent : got.error().what;
   silent.emplace(m.id, why);
-  roll.expect_store(into.id, kind(m.data.role) + where(m));
+  roll.expect_store(into.id, kind(m.data.role) + describe_member(m));
   roll.store_failed(into.id, why);
   env_.log.warn("answered a query without one of its sources",
                 {{"source", into.who}, {"err", why}});

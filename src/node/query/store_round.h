@@ -22,8 +22,6 @@
 
 namespace oklog::node {
 
-// "01H... at 10.0.0.3:7650"
-std::string where(const cluster::member& m);
 // "store ", "ingester ", "ingeststore "
 std::string kind(cluster::role r);
 

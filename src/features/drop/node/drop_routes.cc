@@ -11,6 +11,7 @@
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/text.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
 
@@ -83,7 +84,7 @@ env::awaitable<drop::taken_by_rule> drop_handlers::count_everywhere(
   drop::taken_by_rule sums = feature.counts();
   for (const auto& [member, answer] : answers) {
     if (!answer) {
-      missing.push_back("ingester " + format(member.id) + " at " + format(member.data.api()) +
+      missing.push_back("ingester " + describe_member(member) +
                         " did not answer: " + answer.error().what);
       continue;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/fleet/node/agent_views.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -49,7 +50,7 @@ env::awaitable<void> fleet_round::ask_all() {
     std::string& failure = peers_[m.id].failure;
     failure.clear();
     if (answer) continue;
-    failure = "node " + format(m.id) + " at " + format(m.data.api()) +
+    failure = "node " + describe_member(m) +
               " does not say which agents it has heard: " + answer.error().what;
   }
 }

@@ -6,6 +6,7 @@
 #include "features/keep/node/rule_document.h"
 #include "features/keep/node/topic_needs.h"
 #include "features/keep/node/topic_usage.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
 namespace {
@@ -20,7 +21,7 @@ error no_store_answered(const std::vector<std::string>& missing) {
 }
 
 std::string silent_store(const cluster::member& m, const std::string& why) {
-  return "store " + format(m.id) + " at " + format(m.data.api()) + " did not answer: " + why;
+  return "store " + describe_member(m) + " did not answer: " + why;
 }
 
 keep_rules with_rule(const keep_rules& rules, const std::string& topic, const keep_time& time) {

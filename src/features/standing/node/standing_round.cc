@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/cluster/node_name.h"
+
 namespace oklog::node {
 namespace {
 
@@ -39,7 +41,7 @@ env::awaitable<api::standing_report> standing_round::report() {
   for (const auto& [member, answer] : answers_) {
     if (answer) continue;
     all.missing.push_back(
-        "node " + format(member.id) + " at " + format(member.data.api()) +
+        "node " + describe_member(member) +
         " did not report the status of its standing queries: " + answer.error().what);
   }
   co_return all;
@@ -81,10 +83,10 @@ std::string standing_round::who_is_to_run(const document::title& of,
   if (whose == nullptr) return "no store that can run it is in service";
   for (const auto& one : answers_) {
     if (one.member.id == whose->id && !one.answer) {
-      return "node " + format(whose->id) + ", which should run it, does not answer";
+      return "node " + describe_member(*whose) + ", which should run it, does not answer";
     }
   }
-  return "node " + format(whose->id) + " starts it in a moment";
+  return "node " + describe_member(*whose) + " starts it in a moment";
 }
 
 }  // namespace oklog::node
