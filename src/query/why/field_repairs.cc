@@ -80,7 +80,11 @@ std::multimap<nearness, std::string> names_near(const search_term& condition, so
   field_reader reader;
   for (const probed_line& line : lines) {
     if (!line.topic.empty()) add("topic", line.topic);
-    for (const text_field& f : reader.all(line.text, line.labels.get())) add(f.name, f.value);
+    // A wide line, such as a dump of settings, leaves room for the names of other lines.
+    const std::size_t its_limit = (names.size() + sampled_names_max) / 2;
+    for (const text_field& f : reader.all(line.text, line.labels.get())) {
+      if (names.size() <= its_limit) add(f.name, f.value);
+    }
     if (!line.labels) continue;
     for (const label& l : line.labels->all()) add(l.name, l.value);
   }
