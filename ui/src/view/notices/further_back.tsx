@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { LogRecord } from "../../node/record.ts";
 import { dateAndTime, localTime } from "../../search/clock.ts";
 import { reaching, wider } from "../../search/range.ts";
+import { notices } from "../../state/notices.ts";
 import { go, lookBack } from "../../state/page.ts";
 import type { Results } from "../../state/results.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
@@ -29,7 +30,8 @@ function Outcome({ results }: { results: Results }): JSX.Element | null {
   const looked = looker.looked.value;
   switch (looked.state) {
     case "none":
-      return <p>{t("No earlier line matches either.")}</p>;
+      // Beside a hint at what is wrong with the search, this would read like an all-clear.
+      return notices.value.some((n) => n.about === "hint") ? null : <p>{t("No earlier line matches either.")}</p>;
     case "found":
       return <Found lines={looked.lines} results={results} />;
     case "looking":
