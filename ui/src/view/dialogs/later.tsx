@@ -5,10 +5,10 @@ import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { t } from "../../words/words.ts";
 
-type Panel = () => JSX.Element;
+type Panel<Props extends [object?]> = (...props: Props) => JSX.Element;
 
-export function later(load: () => Promise<Panel>): Panel {
-  const loaded = signal<Panel | undefined>(undefined);
+export function later<Props extends [object?]>(load: () => Promise<Panel<Props>>): Panel<Props> {
+  const loaded = signal<Panel<Props> | undefined>(undefined);
   const failed = signal(false);
   const begin = async () => {
     try {
@@ -19,10 +19,10 @@ export function later(load: () => Promise<Panel>): Panel {
       failed.value = true;
     }
   };
-  return () => {
+  return (...[props]) => {
     useEffect(() => void begin(), []);
-    const Inside = loaded.value;
-    if (Inside) return <Inside />;
+    const Inside = loaded.value as Panel<[object]> | undefined;
+    if (Inside) return <Inside {...props} />;
     return <p>{failed.value ? t("Part of the page could not be loaded. Reload the page.") : t("loading …")}</p>;
   };
 }
