@@ -2,7 +2,7 @@
 
 import type { Mark, Offer, ParsedSearch, Term } from "../search/terms.ts";
 import { getJson, type askOnce } from "./ask.ts";
-import { list, part, text } from "./json.ts";
+import { asText, list, part, text } from "./json.ts";
 
 // Undefined if the node refused or did not answer.
 export async function askParsed(
@@ -22,6 +22,8 @@ export async function askParsed(
 }
 
 function readTerm(j: unknown): Term {
+  const hasWildcard = text(j, "text").replace(/"(\\.|[^"\\])*"/g, "").includes("*");
+  const isChoice = /^[=:]$/.test(text(j, "op")) && !part(j, "negated") && !hasWildcard;
   return {
     kind: text(j, "kind"),
     negated: part(j, "negated") === true,
@@ -31,6 +33,7 @@ function readTerm(j: unknown): Term {
     value: text(j, "value"),
     note: text(j, "note"),
     offers: list(j, "offers").map(readOffer),
+    ...(isChoice && { oneOf: { name: text(j, "name"), values: list(j, "values").map(asText) } }),
   };
 }
 

@@ -89,9 +89,10 @@ export function inverted(c: Condition): Condition | undefined {
   return { ...c, text: name + opposite[operator]! + value! };
 }
 
+export const quoted = (value: string): string => `"${value.replace(/\\+(?="|$)/g, "$&$&").replaceAll('"', '\\"')}"`;
+
 // A condition as it would be typed into the search box. `regex`: words are regular expressions.
 export function asTerm({ kind, text }: Condition, regex: boolean): string {
-  const quoted = (value: string) => `"${value.replace(/\\+(?="|$)/g, "$&$&").replaceAll('"', '\\"')}"`;
   if (kind !== "where") return (kind === "not" ? "-" : "") + (regex ? `/(?:${text.replace(/\\?\//g, "\\x2f")})/` : quoted(text));
   const [, not, name, operator = "", value = ""] = parts.exec(text) ?? [];
   const test = operator ? operator.replace("!", "") + (/^[\w.-]+$/.test(value) ? value : quoted(value.trimStart())) : "=*";

@@ -20,6 +20,7 @@ export interface Term {
   value: string; // of a text: its characters
   note: string; // why it is searched as plain text; empty if it was understood
   offers: readonly Offer[];
+  oneOf?: { name: string; values: readonly string[] }; // of a condition such as level=warn,error
 }
 
 // What to highlight in a line.

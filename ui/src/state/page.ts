@@ -2,7 +2,8 @@
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { missingAccess } from "../node/ask.ts";
-import { withCondition, type Condition } from "../search/condition.ts";
+import { chipsOf, isWord, typedChip, withChips, type Chip } from "../search/chips.ts";
+import { asTerm, same, withCondition, type Condition } from "../search/condition.ts";
 import { asksForAll, emptySearch, fromAddress, toAddress, translated, type Search } from "../search/search.ts";
 import { nothingTyped, type Mark, type ParsedSearch } from "../search/terms.ts";
 import { formEnd, shownTime, typedTime } from "../search/typed_time.ts";
@@ -13,7 +14,7 @@ import { LiveResults } from "./live_results.ts";
 import { LookBack, unaskedMs } from "./look_back.ts";
 import { whyNothing } from "./nothing_found.ts";
 import { clearNotices, sayOutcome, showNotice } from "./notices.ts";
-import { alreadyParsed, parseOnceSignedIn } from "./parsing.ts";
+import { alreadyParsed, parse, parseOnceSignedIn } from "./parsing.ts";
 import { forgetSources } from "./sources.ts";
 import { remember } from "./searches.ts";
 import { Results, type Start } from "./results.ts";
@@ -55,7 +56,30 @@ export function change(part: Partial<Search>): void {
 }
 
 export function addCondition(condition: Condition): void {
-  change({ conditions: withCondition(draft.value.conditions, condition) });
+  revise((chips) => [chips, condition]);
+}
+
+let revised = Promise.resolve(); // each click builds on the one before
+
+// Searches with the chips that `edit` keeps, and the condition that it adds. That becomes text of the box if it can.
+export function revise(edit: (chips: Chip[]) => [kept: Chip[], added: Condition | undefined]): void {
+  revised = revised.then(async () => {
+    const { signal: replaced } = current;
+    const parsed = await parse(draft.value, replaced);
+    const [kept, added] = edit(chipsOf(draft.value, parsed?.terms ?? []));
+    const chip = added && parsed ? await asTyped(added, replaced) : added;
+    if (replaced.aborted) return;
+    const chips = chip ? withCondition(kept.filter((c) => !same(c, added!)), chip) : kept;
+    change(parsed ? { ...withChips(draft.value, parsed.terms, chips), line: "" } : { conditions: chips.filter((c: Chip) => !c.linked) });
+  });
+}
+
+// Words stay chips because they keep their case, patterns because of their labels. The box cannot hold a line feed.
+async function asTyped(c: Condition, stopped: AbortSignal): Promise<Condition> {
+  if (isWord(c) || /^_pattern|[\r\n]/.test(c.text)) return c;
+  const typed = c.kind === "where" ? asTerm(c, false) : c.text;
+  const term = (await parse({ ...draft.value, typed }, stopped))?.terms[0];
+  return term?.kind === "condition" ? typedChip(term.text) : c;
 }
 
 export function stop(): void {
