@@ -12,10 +12,14 @@ export interface LogRecord {
   continuation: boolean;
   labels?: [string, string][]; // where it comes from; left out where the node does not know
   level?: string; // as the node reads it; left out if the line has none
+  service?: string; // likewise
 }
 
-// The node names each line's level, so that rows agree with the bars and with the condition level=error.
-export const withLevel = { fields: "level" };
+export const serviceField = "service_name";
+const noService = "unknown_service";
+
+// The node names each line's level and service, so that rows agree with the bars and with conditions on them.
+export const withLevel = { fields: `level,${serviceField}` };
 
 // What the node says at the end of an answer about its completeness.
 export interface Coverage {
@@ -50,6 +54,8 @@ function readRecord(j: unknown): Parsed {
     record.labels = entries(j, "labels").filter((l): l is [string, string] => typeof l[1] === "string");
   const level = text(part(j, "fields"), "level");
   if (level) record.level = level;
+  const service = text(part(j, "fields"), serviceField);
+  if (service && service !== noService) record.service = service;
   return { kind: "record", record };
 }
 

@@ -6,13 +6,19 @@ import { until } from "../base/wait.ts";
 import { labelNames, readField, readSample, type Field, type Sample } from "../node/fields.ts";
 import { sum, type Histogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
+import { serviceField } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
+import { chipsOf, withChips } from "../search/chips.ts";
+import { withoutChoice } from "../search/chosen.ts";
 import { fixed, type Range } from "../search/range.ts";
-import { asksForAll } from "../search/search.ts";
+import { asksForAll, type Search } from "../search/search.ts";
 import { cutOff, histogram } from "./histogram.ts";
+import { alreadyParsed } from "./parsing.ts";
 import { keepCounting } from "./recount.ts";
 import type { Results } from "./results.ts";
 import { settings } from "./settings.ts";
+
+const valuesMax = "500"; // of a field that is counted
 
 const sampled = signal<Sample | undefined>(undefined);
 const labels = signal<readonly string[]>([]); // also those that the newest lines lack
@@ -31,12 +37,26 @@ export const beingCounted: ReadonlySignal<ReadonlySet<string>> = computed(() => 
   return new Set([...waited.value, ...byBars].map((f) => f.name));
 });
 
-const countedByBars = (): string[] => (settings.value.bars ? ["topic", "level"] : ["topic"]);
+// A field is counted without the search's own choice among its values, so that further ones can be chosen.
+function searchToCount(s: Search, name: string): Search {
+  const terms = alreadyParsed(s)?.terms ?? [];
+  const chips = chipsOf(s, terms);
+  const others = withoutChoice(chips, name);
+  return others.length < chips.length ? withChips(s, terms, others) : s;
+}
+
+const isChosen = (of: Results | undefined, name: string) => of !== undefined && searchToCount(of.search, name) !== of.search;
+
+// The sample names no services.
+const isSampled = (of: Results | undefined, name: string) => name !== serviceField && !isChosen(of, name);
+
+const isCountedByBars = (of: Results | undefined, name: string) =>
+  (name === "topic" || (name === "level" && settings.value.bars)) && !isChosen(of, name);
 
 // Its numbers will stay estimates or incomplete, unless the user asks for another count.
 export function needsCount({ name, exact, soFar }: Field): boolean {
   if (exact || soFar === false || beingCounted.value.has(name)) return false;
-  return cutOff.value || !countedByBars().includes(name);
+  return cutOff.value || !isCountedByBars(summarised.value, name);
 }
 
 // Counts replace the sample where there are any, unless the sample was all lines and they are not complete yet.
@@ -45,7 +65,8 @@ export const fields = computed<readonly Field[]>(() => {
   for (const name of labels.value) if (!all.has(name)) all.set(name, { name, lines: 0, values: [], exact: false });
   for (const count of [...overTime(histogram.value), ...counted.value.values()]) {
     const known = all.get(count.name);
-    if (count.exact || (count.lines > 0 && !known?.exact)) all.set(count.name, { ...known, soFar: false, ...count });
+    if (!isSampled(summarised.value, count.name)) all.set(count.name, count);
+    else if (count.exact || (count.lines > 0 && !known?.exact)) all.set(count.name, { ...known, soFar: false, ...count });
   }
   return [...all.values()];
 });
@@ -58,6 +79,8 @@ export async function summarise(of: Results): Promise<void> {
   if (asked === of) return;
   over.abort();
   asked = of;
+  // Values to choose from stay in place, without their numbers, until they are counted again.
+  const staying = fields.value.filter((f) => !isSampled(of, f.name)).map(uncounted);
   over = new AbortController();
   const { signal } = over;
   await until(() => of.range.value !== undefined, signal);
@@ -66,7 +89,7 @@ export async function summarise(of: Results): Promise<void> {
   let sample: Sample | undefined;
   await readProgress(ask("fields", of.search, times), signal, (answer) => (sample = readSample(answer)));
   if (signal.aborted) return;
-  counted.value = new Map();
+  counted.value = new Map(staying.map((f) => [f.name, f]));
   labels.value = [];
   sampled.value = sample;
   summarised.value = of;
@@ -75,12 +98,16 @@ export async function summarise(of: Results): Promise<void> {
   if (!signal.aborted) labels.value = names;
 }
 
+function uncounted({ name, values }: Field): Field {
+  return { name, lines: 0, values: values.map(({ value }) => ({ value, lines: 0 })), exact: false };
+}
+
 // Counts these fields, one after the other, once the lines are on screen. In a live view it goes on until `stale`.
 export async function countFields(of: Results, names: readonly string[], stale: AbortSignal): Promise<void> {
-  const own = names.filter((name) => !countedByBars().includes(name));
+  const own = names.filter((name) => !isCountedByBars(of, name));
   const due = own.map(markWaiting);
   await until(() => summarised.value === of && of.phase.value !== "searching", stale);
-  const isKnown = (name: string) => sampledLines.value === 0 || counted.value.get(name)?.soFar === false;
+  const isKnown = (name: string) => (sampledLines.value === 0 && isSampled(of, name)) || counted.value.get(name)?.soFar === false;
   const countAll = async (range: Range) => {
     const isFirst = range === of.range.value;
     for (const [i, name] of own.entries()) {
@@ -108,9 +135,10 @@ function markWaiting(name: string): () => void {
 
 async function count({ search }: Results, name: string, range: Range | undefined, stale: AbortSignal): Promise<void> {
   const isRepeated = counted.value.get(name)?.soFar === false; // then its numbers stay until the new ones are complete
-  await readProgress(ask("fields", search, { ...fixed(search, range), name, progress: "1" }), stale, (answer) => {
+  const url = ask("fields", searchToCount(search, name), { ...fixed(search, range), name, limit: valuesMax, progress: "1" });
+  await readProgress(url, stale, (answer) => {
     const field = readField(answer);
-    if (!field || stale.aborted || (isRepeated && field.soFar)) return;
+    if (!field || stale.aborted || (field.soFar && (isRepeated || field.lines === 0))) return;
     counted.value = new Map(counted.value).set(name, { ...field, name });
   });
 }

@@ -1,5 +1,6 @@
-// The value that a line has for a name, found in the node's order: its level, topic or label, or else a field in its text.
+// The value that a line has for a name, found in the node's order: its level, service, topic or label, or else a field.
 
+import { serviceField } from "../node/record.ts";
 import type { Field } from "../text/field.ts";
 import { fieldsOf, withWrapped } from "../text/fields.ts";
 import { withoutCr } from "../text/visible.ts";
@@ -8,6 +9,7 @@ import type { Line } from "./lines.ts";
 // Undefined if only the text can tell.
 export function knownValue(line: Line, name: string): string | undefined {
   if (name === "topic") return line.topic;
+  if (name === serviceField) return line.service;
   return (name === "level" ? line.level : undefined) ?? line.labels?.find(([label]) => label === name)?.[1];
 }
 

@@ -20,6 +20,7 @@ export interface Beside {
   columns: readonly string[];
   isRowTime: (date: string) => boolean;
   marks: readonly number[]; // a date that holds a match stays
+  brief?: boolean; // only the first line of the text or message: the rest is a stack trace
 }
 
 const messageNames = ["msg", "message", "MESSAGE", "Message", "@m", "@mt", "log", "event", "body"];
@@ -35,13 +36,15 @@ const leadingDate = new RegExp(
   String.raw`^(?:[A-Z]+:? +|\[\w+ *\] *)?(?<all>(?:<\d{1,3}>(?:1 )?)?${bracketedDate})(?=$|[\s[|,:])[,:]?`,
   "d",
 );
+// What Java writes after the level: Spring's process, thread and logger; or a thread and a class that is no exception.
+const logger = /^ +(?:\d+ --- (?:\[[^\]]*\] +)+\S+ +:|(?:\[[^\]]*\] +)?(?:\w+\.)+[A-Z][\w$]*(?<!Exception|Error)(?::| +-)|\[[^\]]*\] -)(?= +\S)/;
 const wordsBeforeLevel = 3;
 const detailsChars = 32 * 1024; // a long name is repeated for each element of its array
 
 export function readable(line: string, fields: readonly Field[], beside: Beside): Readable {
   const members = fields.filter((f) => f.format === "json");
   const feed = line.indexOf("\n");
-  const end = members.length > 0 ? jsonStart(line) : feed < 0 ? line.length : feed; // of the prose
+  const end = members.length > 0 ? jsonStart(line) : feed < 0 ? line.length : feed - Number(line[feed - 1] === "\r"); // of the prose
   const prose = new Prose(line, end);
   const request = takeRequest(line, prose, fields, beside);
   const lifted = [...members, ...takePairs(line, prose, fields), ...request.others];
@@ -49,16 +52,18 @@ export function readable(line: string, fields: readonly Field[], beside: Beside)
   const levelField = beside.level ? lifted.find((f) => levelName.test(f.name)) : undefined;
   const levelAt = levelField ? spanOf(levelField) : takeLevel(line, prose, beside.level);
   const said = messageOf(lifted);
+  const writer = levelAt && !said ? takeWriter(line, prose, levelAt) : [];
 
   const [message, details] = [new Excerpt(line), new Excerpt(line)];
   for (const f of request.first) message.space().value(f);
   for (const span of prose.spans()) message.space().copy(span);
-  if (said) message.space().value({ ...said, ...withoutFeed(said, line) });
+  if (said) message.space().value({ ...said, ...(beside.brief ? firstLine : withoutFeed)(said, line) });
   const rest = lifted.filter((f) => f !== said && f !== levelField && !isShownBeside(f, beside));
   const behind = message.text === "" ? message : details;
   const timesLast = [...rest.filter((f) => !timeName.test(f.name)), ...rest.filter((f) => timeName.test(f.name))];
   for (const f of timesLast) if (behind.text.length < detailsChars) behind.space().field(f);
-  if (members.length === 0) details.copy([end, line.length]);
+  for (const span of writer) details.space().copy(span);
+  if (members.length === 0 && !beside.brief) details.copy([end, line.length]);
   return { message, details, levelAt };
 }
 
@@ -73,6 +78,24 @@ function messageOf(fields: readonly Field[]): Field | undefined {
 // Container logs keep the line feed at the end of their message.
 function withoutFeed({ value, written: [from, to] }: Field, line: string): Partial<Field> {
   return value?.endsWith("\n") && line.endsWith("\\n", to) ? { value: value.slice(0, -1), written: [from, to - 2] } : {};
+}
+
+function firstLine({ value, written }: Field, line: string): Partial<Field> {
+  const { length } = /^(?:[^\\\n]|\\[^nr])*/.exec(line.slice(...written))![0];
+  return { value: value!.split(/[\r\n]/)[0]!, written: [written[0], written[0] + length] };
+}
+
+// The words that name thread and logger. Logback has the thread before the level.
+function takeWriter(line: string, prose: Prose, [from, to]: Span): Span[] {
+  const after = logger.exec(line.slice(to, prose.end));
+  if (!after) return [];
+  const thread = /\[[a-z][\w.-]*\] +$/i.exec(line.slice(0, from));
+  const spans: Span[] = [[thread?.index ?? from, from], [to, to + after[0].length]];
+  return spans.flatMap((span) => {
+    prose.take(span);
+    const words = [...line.slice(...span).matchAll(/\S+/g)].filter(([word]) => /[^:-]/.test(word));
+    return words.map((word): Span => [span[0] + word.index, span[0] + word.index + word[0].length]);
+  });
 }
 
 function isShownBeside(f: Field, { columns, host, isRowTime, marks }: Beside): boolean {

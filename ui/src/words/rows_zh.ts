@@ -26,7 +26,17 @@ export const rowsZh: Record<string, string> = {
   "Everywhere": "全局查找",
   "Copy": "复制",
 
+  // Requests and exceptions.
+  "Since the first line": "距第一行的时间",
+  "caused by": "起因",
+  "{n} more frames": "另有 {n} 个栈帧",
+
   // Counts of fields.
+  "service": "服务",
+  "All {n} fields": "全部 {n} 个字段",
+  "Find a field or value": "查找字段或值",
+  "No field or value was found.": "未找到字段或值。",
+  "Only frequent values could be searched.": "只能在常见值中查找。",
   "{lines} with other values": "另有 {lines}为其他值",
   "Open a field to count it. Until then its values are those of the newest {n} lines.":
     "展开字段即可精确统计；在此之前，其值取自最新的 {n} 行。",

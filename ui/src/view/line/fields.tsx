@@ -7,15 +7,15 @@ import type { Line } from "../../state/lines.ts";
 import { findEverywhere } from "../../state/everywhere.ts";
 import { addCondition } from "../../state/page.ts";
 import type { Field } from "../../text/field.ts";
-import { fieldsOf, withWrapped } from "../../text/fields.ts";
+import { withWrapped } from "../../text/fields.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { withoutCr } from "../../text/visible.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, homeEnd, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
 import { Button } from "../controls.tsx";
 import { ChartButton } from "../numbers/offer.tsx";
 import { useVirtual } from "../virtual.ts";
 import { ColumnButton } from "./column_button.tsx";
+import { Frames } from "./frames.tsx";
 
 const shownMax = 60; // more get a scrolling box, in which only those in sight exist
 const rowPx = 21; // an estimate; enough for most rows
@@ -24,10 +24,11 @@ const valueChars = 2000;
 interface Named extends Pick<Field, "name" | "value"> {
   asked: string; // its name in a condition
   hidden: boolean; // by a label of that name
+  isAbove?: boolean; // a stack trace that has a box of its own
 }
 
-export function Fields({ line }: { line: Line }): JSX.Element {
-  const all = useMemo(() => namesOf(line), [line]);
+export function Fields({ line, fields, stack }: { line: Line; fields: readonly Field[]; stack: string }): JSX.Element {
+  const all = useMemo(() => namesOf(line, fields).map((f) => ({ ...f, isAbove: stack !== "" && f.value === stack })), [line]);
   const [part, setPart] = useState("");
   if (all.length <= shownMax) return <FieldTable fields={all} />;
   const fit = part === "" ? all : all.filter((f) => `${f.name}=${f.value}`.includes(part));
@@ -98,44 +99,46 @@ function arrowed(e: KeyboardEvent): void {
 }
 
 // `stop`: the Tab key leads here.
-function FieldCells({ name, value, asked, hidden, stop }: Named & { stop: boolean }): JSX.Element {
+function FieldCells({ name, value, asked, hidden, isAbove, stop }: Named & { stop: boolean }): JSX.Element {
   const is = value === null ? undefined : fieldIs(asked, value, { hidden });
   const not = value === null ? undefined : fieldIs(asked, value, { hidden, not: true });
   return (
     <>
-      <td class="acts">
-        {is && (
-          <Button title={t("Only lines with this value")} tabindex={stop ? 0 : -1} onClick={() => addCondition(is)}>
-            +
-          </Button>
-        )}
-        {not && <Button title={t("Only lines without it")} tabindex={-1} onClick={() => addCondition(not)}>−</Button>}
-        {value && (
-          <Button title={t("Find this value everywhere")} tabindex={-1} onClick={() => findEverywhere({ kind: "and", text: value })}>
-            <svg viewBox="0 0 12 12" aria-hidden="true">
-              <path d="M8 8l3 3M5 1.5a3.5 3.5 0 1 1 0 7a3.5 3.5 0 1 1 0-7" />
-            </svg>
-          </Button>
-        )}
-        <ColumnButton name={name} tabindex={stop && !is ? 0 : -1} />
-        <ChartButton name={hidden ? `text.${name}` : asked} value={value} />
-      </td>
       <th scope="row">
         <LineText text={name} />
       </th>
-      <td class="value">
-        {value === null ? <i>null</i> : <LineText text={value} to={Math.min(value.length, valueChars)} />}
+      <td>
+        <span class="value">
+          {value === null ? <i>null</i> : <Frames text={isAbove ? `${value.split(/[\r\n]/)[0]} …` : value} to={valueChars} />}
+        </span>
+        <span class="acts">
+          {is && (
+            <Button title={t("Only lines with this value")} tabindex={stop ? 0 : -1} onClick={() => addCondition(is)}>
+              +
+            </Button>
+          )}
+          {not && <Button title={t("Only lines without it")} tabindex={-1} onClick={() => addCondition(not)}>−</Button>}
+          {value && (
+            <Button title={t("Find this value everywhere")} tabindex={-1} onClick={() => findEverywhere({ kind: "and", text: value })}>
+              <svg viewBox="0 0 12 12" aria-hidden="true">
+                <path d="M8 8l3 3M5 1.5a3.5 3.5 0 1 1 0 7a3.5 3.5 0 1 1 0-7" />
+              </svg>
+            </Button>
+          )}
+          <ColumnButton name={name} tabindex={stop && !is ? 0 : -1} />
+          <ChartButton name={hidden ? `text.${name}` : asked} value={value} />
+        </span>
       </td>
     </>
   );
 }
 
 // Topic and labels come first, because a label takes precedence over a field in the text.
-function namesOf({ topic, labels = [], line }: Line): Named[] {
+function namesOf({ topic, labels = [] }: Line, fields: readonly Field[]): Named[] {
   const known = new Set(["topic", ...labels.map(([name]) => name)]);
   return [
     { name: "topic", value: topic, asked: "topic", hidden: false },
     ...labels.map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false })),
-    ...withWrapped(fieldsOf(withoutCr(line))).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
+    ...withWrapped(fields).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
   ];
 }

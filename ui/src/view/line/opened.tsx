@@ -1,19 +1,23 @@
 // An opened line: its full text and its fields, below its row.
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { withFixedTimes } from "../../search/range.ts";
 import { toAddress } from "../../search/search.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
 import type { Reading } from "../../state/reading.ts";
 import { narrow } from "../../state/settings.ts";
-import { cut, LineText } from "../../text/line_view.tsx";
+import { fieldsOf } from "../../text/fields.ts";
+import { cut } from "../../text/line_view.tsx";
+import { stackOf } from "../../text/stack.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
 import { counted, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
+import { useMarks } from "../list/cells.tsx";
 import { CopyButton } from "./copy.tsx";
 import { Fields } from "./fields.tsx";
+import { Frames } from "./frames.tsx";
 import "./line.css";
 
 const firstChars = 8 * 1024; // of a line, in the first frame
@@ -27,6 +31,10 @@ interface OpenedProps {
 
 export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
   const around = reading.around.value.has(line.key);
+  const text = withoutCr(line.line);
+  const fields = useMemo(() => fieldsOf(text), [text]);
+  const inField = useMemo(() => stackOf("", fields)?.text ?? "", [fields]);
+  const stackMarks = useMarks(inField);
   const self = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const once = requestAnimationFrame(() => {
@@ -46,7 +54,11 @@ export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
   };
   return (
     <div class="panel" role="gridcell" ref={self}>
-      <Whole text={withoutCr(line.line)} marks={marks} />
+      {inField && <Whole text={inField} marks={stackMarks} />}
+      <Whole text={text} marks={marks} />
+      <div class="named-values">
+        <Fields line={line} fields={fields} stack={inField} />
+      </div>
       <div class="facts">
         <Button aria-pressed={around} onClick={toggleAround}>
           {t("Lines around it")}
@@ -58,7 +70,6 @@ export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
         <span>{counted(line.line.length, "1 character", "{n} characters")}</span>
         {line.continuation && <span>{t("continues the previous line")}</span>}
       </div>
-      <Fields line={line} />
     </div>
   );
 }
@@ -80,7 +91,7 @@ function Whole({ text, marks }: { text: string; marks: readonly number[] }): JSX
   return (
     <>
       <div class="whole">
-        <LineText text={text} from={begin} to={end} ranges={marks} broken />
+        <Frames text={text} from={begin} to={end} marks={marks} />
       </div>
       {(begin > 0 || end < text.length) && (
         <div class="facts">

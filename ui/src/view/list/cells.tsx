@@ -3,6 +3,7 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { serviceField } from "../../node/record.ts";
 import { localTime } from "../../search/clock.ts";
 import { isSameTime } from "../../search/same_time.ts";
 import { knownValue, valueOf } from "../../state/line_values.ts";
@@ -11,17 +12,23 @@ import { matchers } from "../../state/page.ts";
 import type { Field, Span } from "../../text/field.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
+import { Name } from "../../text/name.tsx";
 import { overlaps, union } from "../../text/ranges.ts";
 import { readable } from "../../text/readable.ts";
+import { stackOf, type Stack } from "../../text/stack.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
-import { number, t } from "../../words/words.ts";
+import { measured } from "../../words/quantities.ts";
+import { lineCount, number, t } from "../../words/words.ts";
 import { levels } from "../bars/levels.ts";
+import { Frames } from "../line/frames.tsx";
 import type { Look } from "./look.ts";
 import { fitting, leading } from "./widths.ts";
 
 const textChars = 2048; // of a line, in a row
 const cellChars = 200;
 const arrangedChars = 16 * 1024; // a longer line is shown raw: reading its fields would slow down scrolling
+const stackChars = 128 * 1024; // unless it has indented lines, as a stack trace does
+const idChars = { least: 16, kept: 6 }; // of an id that gives way
 
 interface CellsProps {
   line: Line;
@@ -35,6 +42,7 @@ interface Shown {
   marks: readonly number[];
   quietFrom: number; // where the message ends
   levelMatches?: boolean; // the text had a match where it names its level
+  stack?: Stack;
 }
 
 export function Cells({ line, marks, look }: CellsProps): JSX.Element {
@@ -44,7 +52,7 @@ export function Cells({ line, marks, look }: CellsProps): JSX.Element {
 function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
   const { date, time } = localTime(line.time);
   const text = withoutCr(line.line);
-  const arranges = !look.raw && text.length <= arrangedChars;
+  const arranges = !look.raw && text.length <= (/(\n|\\n)(\s|\\t)/.test(text.slice(0, arrangedChars)) ? stackChars : arrangedChars);
   const fields = arranges || look.headed ? fieldsOf(text) : [];
   const shown = (arranges && arranged(line, fields, marks, look)) || { text, marks, quietFrom: text.length };
   const origin = [line.topic, ...(line.labels ?? []).map(([name, value]) => `${name}=${value}`)].join("\n");
@@ -53,18 +61,25 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
       <div class="time" role="gridcell" title={`${date} ${time}`}>
         {look.dated && <span class="date">{date} </span>}
         {time}
+        {look.since !== undefined && (
+          <span class="elapsed" title={t("Since the first line")}>
+            {line.time >= look.since && "+"}
+            {measured((line.time - look.since) / 1000, "seconds")}
+          </span>
+        )}
       </div>
       {look.columns.map(({ name }) => {
         const value = valueOf(line, name, look.headed ? fields : []).slice(0, cellChars);
         const isLeading = leading.includes(name);
         return (
-          <div class={isLeading ? name : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
-            <LineText text={value} ranges={name === "level" && shown.levelMatches ? [0, value.length] : none} />
+          <div class={isLeading ? name.replace(serviceField, "topic") : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
+            {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} />}
           </div>
         );
       })}
-      <div class="line" role="gridcell">
-        <Beginning {...shown} continues={line.continuation} chars={look.chars} />
+      <div class={shown.stack ? "line stacked" : look.follows ? "line followed" : "line"} role="gridcell">
+        <Beginning {...shown} continues={line.continuation} look={look} />
+        {shown.stack && <Thrown {...shown.stack} message={shown.text.slice(0, shown.quietFrom)} wrap={look.wrap} />}
       </div>
     </>
   );
@@ -73,25 +88,36 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
 // Undefined if that would leave nothing, or hide why the line matches.
 function arranged(line: Line, fields: readonly Field[], marks: readonly number[], look: Look): Shown | undefined {
   const names = look.columns.map((c) => c.name);
+  const stack = stackOf(withoutCr(line.line), fields);
+  const isTold = look.wrap || stack?.thrown.some((one) => one.includes(line.line.slice(marks[0], marks[1])));
+  // Frames stay in the text only to show a match that nothing else shows.
+  const hidden = fields.find((f) => f.name === stack?.field)?.written ?? [line.line.indexOf("\n"), Infinity];
+  const brief = stack && (isTold || !overlaps(marks.slice(0, 2), hidden));
+  const columns = look.headed ? names.filter((name) => knownValue(line, name) === undefined) : [];
   const { message, details, levelAt } = readable(withoutCr(line.line), fields, {
     level: levels.find((level) => level === line.level) ?? "",
     host: knownValue(line, "host") ?? "",
-    columns: look.headed ? names.filter((name) => knownValue(line, name) === undefined) : [],
+    columns: brief && stack.field ? [...columns, stack.field] : columns,
     isRowTime: (date) => isSameTime(date, line.time),
-    marks,
+    marks: brief ? none : marks,
+    brief,
   });
   const front = message.text + (details.text === "" || details.text.startsWith("\n") ? "" : " ");
   const moved = [...message.marks(marks), ...details.marks(marks).map((at) => at + front.length)];
   const levelMatches = levelAt && overlaps(marks, levelAt);
   const text = front + details.text;
-  if ((text === "" && !look.headed) || (marks.length > 0 && moved.length === 0 && !levelMatches)) return undefined;
-  return { text, marks: moved, quietFrom: message.text.length, levelMatches };
+  if ((text === "" && !look.headed && !stack) || (marks.length > 0 && moved.length === 0 && !levelMatches && !(brief && isTold))) return undefined;
+  return { text, marks: moved, quietFrom: message.text.length, levelMatches, stack };
 }
 
 // The part that a row skips, so that the first match is in sight. If that lies behind the message, the message stays in
-// front as far as there is room, and the matching field follows it.
-function skipped({ text, marks, quietFrom }: Shown, chars: number): Span {
+// front as far as there is room, and the matching field follows it. But the id of a followed request gives way itself.
+function skipped({ text, marks, quietFrom }: Shown, { chars, follows }: Look): Span {
   const [first = 0, end = 0] = marks;
+  if (follows && end < textChars) {
+    const isInTheWay = end - first >= idChars.least && text.length > chars;
+    return isInTheWay ? [cut(text, first + idChars.kept), end] : [0, 0];
+  }
   const length = Math.min(end - first, chars / 2);
   if (reach(text, 0, fitting(text, chars - 4)) >= first + length) return [0, 0];
   if (first < quietFrom) return [0, cut(text, Math.max(0, first - Math.floor((chars - length) * 0.75)))];
@@ -100,21 +126,43 @@ function skipped({ text, marks, quietFrom }: Shown, chars: number): Span {
   return [cut(text, Math.min(quietFrom, fitting(text, room))), cut(text, field)];
 }
 
-function Beginning({ continues, chars, ...shown }: Shown & { continues: boolean; chars: number }) {
+function Beginning({ continues, look, ...shown }: Shown & { continues: boolean; look: Look }) {
   const { text, marks, quietFrom } = shown;
-  const [kept, from] = skipped(shown, chars);
+  const [kept, from] = skipped(shown, look);
   const to = cut(text, reach(text, from, textChars));
-  const part = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} />;
+  const plain = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} broken={look.wrap} />;
+  const part = (a: number, b: number) => [
+    plain(a, Math.min(b, quietFrom)),
+    b > quietFrom && <span class="details">{plain(Math.max(a, quietFrom), b)}</span>,
+  ];
   return (
     <>
       {continues && <span class="sign" title={t("continues the previous line")}>↳</span>}
       {part(0, kept)}
       {from > kept && (
-        <span class="sign" title={t("{n} characters left out", { n: number(from - kept) })}>{kept ? " …" : "…"}</span>
+        <span class="sign" title={t("{n} characters left out", { n: number(from - kept) })}>{kept && !look.follows ? " …" : "…"}</span>
       )}
-      {part(from, Math.min(to, quietFrom))}
-      {to > quietFrom && <span class="details">{part(Math.max(from, quietFrom), to)}</span>}
+      {part(from, to)}
     </>
+  );
+}
+
+// Below the message: the exception and its root cause, or all of the trace if lines wrap.
+function Thrown({ text, field, thrown, message, wrap }: Stack & { message: string; wrap?: boolean }): JSX.Element {
+  const marks = useMarks(wrap ? text : "");
+  const second = text.indexOf("\n") + 1;
+  const isSaid = (one: string) => message.includes(one) || (!field && text.slice(0, second).includes(one));
+  if (wrap) return <div><Frames text={text} from={isSaid(text.slice(0, second).trim()) ? second : 0} to={stackChars} marks={marks} /></div>;
+  if (thrown.every(isSaid)) return <span class="sign"> ↵ {lineCount(text.split("\n").length)}</span>;
+  return <>{thrown.map((one, i) => !isSaid(one) && <Exception text={one} isCause={i > 0} />)}</>;
+}
+
+function Exception({ text, isCause }: { text: string; isCause: boolean }): JSX.Element {
+  return (
+    <div class="thrown">
+      {isCause && <span class="feed">{t("caused by")} </span>}
+      <LineText text={text} ranges={useMarks(text)} />
+    </div>
   );
 }
 

@@ -10,7 +10,7 @@ import { narrowTo, selectedText } from "./selection_menu.tsx";
 export function clicked(e: MouseEvent, rows: Rows, reading: Reading): void {
   const on = e.target as Element;
   const row = on.closest<HTMLElement>(".row");
-  if (!row || on.closest(".panel, .near") || getSelection()?.isCollapsed === false) return;
+  if (!row || on.closest(".panel, .near, summary") || getSelection()?.isCollapsed === false) return;
   const line = rows.at(Number(row.dataset.index));
   reading.active.value = line.key;
   toggle(line, rows, reading);

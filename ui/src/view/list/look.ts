@@ -3,6 +3,7 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { localTime } from "../../search/clock.ts";
+import { followsRequest } from "../../search/request.ts";
 import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
@@ -20,11 +21,15 @@ export interface Look {
   headed: boolean; // the user has chosen columns, so that all have headings
   columns: readonly Column[]; // between the time and the text
   chars: number; // of a line's text that are in sight
+  wrap?: boolean;
+  follows?: boolean; // the lines are those of one request
+  since?: number; // the time of its first line, once that is loaded
 }
 
 // In characters.
 const widthMost = { leading: 14, chosen: 32 };
 const headingExtra = { leading: 2, chosen: 4 }; // for the arrow, and the button that removes it
+const elapsedWidth = "  +119 min".length;
 const gap = 2;
 const edges = 4; // at both sides of a row
 
@@ -36,14 +41,16 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
     void shown.version.value;
     widths.see(shown.lines);
   }
-  const { raw } = settings.value;
+  const { raw, wrap } = settings.value;
+  const follows = followsRequest(results.search);
+  const since = follows && results.ends.older.value === "end" ? results.lines.first?.time : undefined;
   const dated = !isToday(results.lines.first) || !isToday(results.lines.last);
   const columns = columnsFor(chosen, widths, raw);
   return useMemo(() => {
-    const others = columns.reduce((sum, c) => sum + c.width + gap, timeWidth(dated) + gap);
+    const others = columns.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
     const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // on a phone they are above the text
-    return { dated, raw, headed: chosen.length > 0, columns, chars };
-  }, [dated, raw, chosen, JSON.stringify(columns), across, narrow.value]);
+    return { dated, raw, headed: chosen.length > 0, columns, chars, wrap, follows, since };
+  }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns), across, narrow.value]);
 }
 
 function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Column[] {
@@ -59,13 +66,13 @@ function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Co
 }
 
 // For grid-template-columns. Columns shrink before the text disappears.
-export function tracksOf({ dated, columns }: Look): string {
+export function tracksOf({ dated, since, columns }: Look): string {
   const text = narrow.value ? "minmax(0, 1fr)" : "minmax(20ch, 1fr)";
-  return [`${timeWidth(dated)}ch`, ...columns.map((c) => `minmax(0, ${c.width}ch)`), text].join(" ");
+  return [`${timeWidth(dated, since)}ch`, ...columns.map((c) => `minmax(0, ${c.width}ch)`), text].join(" ");
 }
 
-function timeWidth(dated: boolean): number {
-  return dated ? "2026-12-21 14:00:00.000".length : "14:00:00.000".length;
+function timeWidth(dated: boolean, since?: number): number {
+  return (dated ? "2026-12-21 14:00:00.000" : "14:00:00.000").length + (since === undefined ? 0 : elapsedWidth);
 }
 
 function isToday(line: Line | undefined): boolean {

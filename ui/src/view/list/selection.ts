@@ -44,8 +44,8 @@ function keyOf(node: Node | null | undefined): number | undefined {
 function holdsWholeRow(key: number): boolean {
   const s = getSelection()!;
   const cells = document.querySelector(`#r${key} > .one`);
-  const text = cells?.querySelector(".line")?.textContent?.trim();
-  return Boolean(text && cells!.contains(s.anchorNode) && s.toString().includes(text));
+  const text = cells?.querySelector(".line")?.textContent?.replaceAll("\n", "").trim();
+  return Boolean(text && cells!.contains(s.anchorNode) && s.toString().replaceAll("\n", "").includes(text));
 }
 
 // Whole rows are copied as their original lines, in display order. Undefined for a part of one row.

@@ -1,12 +1,13 @@
 // How wide the columns must be for the lines that have been loaded. Widths only grow, so that columns do not flicker
 // while lines arrive.
 
+import { serviceField } from "../../node/record.ts";
 import { knownValue, valueOf } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { withoutCr } from "../../text/visible.ts";
 
-export const leading = ["level", "host", "topic"]; // columns that appear by themselves
+export const leading = ["level", serviceField, "host", "topic"]; // columns that appear by themselves
 const sampled = 60; // of the lines that are new, for columns that need their text
 
 export class Widths {
@@ -14,6 +15,7 @@ export class Widths {
   private readonly firstValues = new Map<string, string>();
   private readonly differing = new Set<string>();
   private readonly seen = new WeakMap<object, number>(); // the highest key of each list
+  private hasOwnTopics = false; // that say more than the service
 
   constructor(private readonly chosen: readonly string[]) {}
 
@@ -21,9 +23,11 @@ export class Widths {
     return this.widths.get(name) ?? 0;
   }
 
-  // A level is worth a column if any line has one; a host or topic if the lines differ in it.
+  // A level or service is worth a column if any line has one; a host or topic if the lines differ in it.
   isWorthShowing(name: string): boolean {
-    return this.chosen.includes(name) || (name === "level" ? this.of(name) > 0 : this.differing.has(name));
+    if (this.chosen.includes(name)) return true;
+    if (name === "level" || name === serviceField) return this.of(name) > 0;
+    return this.differing.has(name) && (name === "host" || this.hasOwnTopics);
   }
 
   // Takes in the lines that are new in this list.
@@ -33,6 +37,7 @@ export class Widths {
     this.seen.set(list, fresh.reduce((key, line) => Math.max(key, line.key), known));
     const every = Math.ceil(fresh.length / sampled);
     fresh.forEach((line, i) => {
+      this.hasOwnTopics ||= line.topic !== "default" && line.topic !== line.service;
       for (const name of leading) this.note(name, knownValue(line, name) ?? "");
       if (this.chosen.length === 0 || i % every !== 0) return;
       const fields = fieldsOf(withoutCr(line.line));

@@ -4,19 +4,23 @@ import { computed, signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Field, Value } from "../../node/fields.ts";
+import { serviceField } from "../../node/record.ts";
+import { chosenBy, toggled, withoutChoice } from "../../search/chosen.ts";
 import { fieldIs } from "../../search/condition.ts";
+import { chips } from "../../state/box.ts";
 import { beingCounted, countValues, needsCount } from "../../state/fields.ts";
-import { addCondition } from "../../state/page.ts";
+import { addCondition, revise } from "../../state/page.ts";
 import { LineText } from "../../text/line_view.tsx";
+import { Name } from "../../text/name.tsx";
 import { lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
 import { Button } from "../controls.tsx";
 import { ColumnButton } from "../line/column_button.tsx";
 import { StatisticsOffer } from "../numbers/offer.tsx";
 
-const shownMax = 8; // until the user asks for more
+export const shownMax = 8; // rows of a field, until the user asks for more
 const valueChars = 200;
-const alwaysOpen = ["level", "topic", "host"];
+export const alwaysOpen = [serviceField, "level"];
 const turned = signal<Readonly<Record<string, boolean>>>({}); // opened or closed by a person
 
 // The one that was opened last comes first, because the user waits for its count.
@@ -25,9 +29,16 @@ export const openFields = computed(() => {
   return [...names].filter((name) => turned.value[name] ?? true);
 });
 
-export function Group({ field }: { field: Field }): JSX.Element {
+const chosenOf = ({ name }: Field) => chips.value.flatMap((c) => chosenBy(c, name));
+
+interface GroupProps {
+  field: Field;
+  only?: readonly string[]; // these values, because they were searched for
+}
+
+export function Group({ field, only }: GroupProps): JSX.Element {
   const { name } = field;
-  const open = openFields.value.includes(name);
+  const open = only !== undefined || openFields.value.includes(name);
   const counting = beingCounted.value.has(name) && !field.exact;
   return (
     <div class="group">
@@ -36,36 +47,39 @@ export function Group({ field }: { field: Field }): JSX.Element {
         aria-busy={counting}
         onToggle={(e) => {
           const now = e.currentTarget.open;
-          if (now !== open) turned.value = { ...turned.value, [name]: now };
+          if (now !== open && !only) turned.value = { ...turned.value, [name]: now };
         }}
       >
         <summary>
-          <LineText text={name} />
+          <LineText text={name === serviceField ? t("service") : name} />
           {open && counting && <span class="most">{t("counting …")}</span>}
           {!open && (
             <span class="most">
-              <LineText text={mostOf(field)} />
+              <LineText text={chosenOf(field).join(", ") || mostOf(field)} />
             </span>
           )}
         </summary>
         {open && <StatisticsOffer field={field} />}
-        {open && <Values field={field} />}
+        {open && <Values field={field} only={only} />}
       </details>
-      <ColumnButton name={name} aria-label={t("Show {name} as a column", { name })} />
+      <ColumnButton name={name} tabindex={-1} aria-label={t("Show {name} as a column", { name })} />
     </div>
   );
 }
 
-function Values({ field }: { field: Field }): JSX.Element {
+function Values({ field, only }: GroupProps): JSX.Element {
   const [all, showAll] = useState(false);
   const values = field.name === "level" ? byGravity(field.values) : field.values;
-  const shown = all ? values : values.slice(0, shownMax);
+  const lines = new Map(values.map((v) => [v.value, v.lines]));
+  const chosen = chosenOf(field);
+  const offered = [...new Set(only ?? [...lines.keys(), ...chosen])];
+  const shown = offered.filter((value, i) => all || offered.length <= shownMax || i < shownMax - 1 || chosen.includes(value));
   const others = field.lines - values.reduce((n, v) => n + v.lines, 0);
   return (
     <>
-      {shown.map((v) => <ValueRow of={field} {...v} />)}
-      {shown.length < values.length && <Button class="count" onClick={() => showAll(true)}>{t("Show more")}</Button>}
-      {all && field.exact && others > 0 && <p>{t("{lines} with other values", { lines: lineCount(others) })}</p>}
+      {shown.map((value) => <ValueRow key={value} of={field} value={value} lines={lines.get(value) ?? 0} chosen={chosen.includes(value)} />)}
+      {shown.length < offered.length && <Button class="count" onClick={() => showAll(true)}>{t("Show more")}</Button>}
+      {all && !only && field.exact && others > 0 && <p>{t("{lines} with other values", { lines: lineCount(others) })}</p>}
       {needsCount(field) && <Button class="count" onClick={() => void countValues(field.name)}>{t("Count all")}</Button>}
     </>
   );
@@ -73,6 +87,7 @@ function Values({ field }: { field: Field }): JSX.Element {
 
 // "1,204" is exact, "1,204+" is still growing, and whatever has "~" is an estimate.
 function amountOf({ exact, soFar }: Field, lines: number, share: number): string {
+  if (lines === 0) return "";
   if (exact) return number(lines);
   if (soFar === undefined) return `~${Math.max(1, Math.round(share))} %`;
   return soFar ? `${number(lines)}+` : `~${number(lines)}`;
@@ -84,27 +99,27 @@ function byGravity(values: readonly Value[]): Value[] {
 }
 
 function mostOf({ values }: Field): string {
-  const seen = values.slice(0, 3).filter((v) => v.value !== "");
+  const seen = values.slice(0, 3).filter((v) => v.value !== "" && v.lines > 0);
   return seen.map((v) => v.value.slice(0, 60)).join(", ");
 }
 
-function ValueRow({ of, value, lines }: Value & { of: Field }): JSX.Element {
-  const ask = (not: boolean) => {
-    const condition = fieldIs(of.name, value, { not });
-    if (condition) addCondition(condition);
-  };
+function ValueRow({ of, value, lines, chosen }: Value & { of: Field; chosen: boolean }): JSX.Element {
+  const what = `${of.name}=${value}`;
+  const without = fieldIs(of.name, value, { not: true });
+  const toggle = () => revise((all) => [withoutChoice(all, of.name), toggled(all, of.name, value)]);
   const share = of.lines > 0 ? (100 * lines) / of.lines : 0;
   const amount = amountOf(of, lines, share);
   const colour = of.name === "level" ? levelColour(value) : undefined;
   return (
     <div class="value" title={`${value}: ${amount}`}>
       <span class="share" style={{ width: `${share}%`, background: colour }} />
-      <span class="text" onClick={() => ask(false)}>
-        {value ? <LineText text={value} to={Math.min(value.length, valueChars)} /> : <i>{t("empty")}</i>}
-      </span>
-      <span class="counted">{amount}</span>
-      <Button aria-label={t("Only {what}", { what: `${of.name}=${value}` })} onClick={() => ask(false)}>+</Button>
-      <Button aria-label={t("Without {what}", { what: `${of.name}=${value}` })} onClick={() => ask(true)}>−</Button>
+      <Button class="pick" aria-label={t("Only {what}", { what })} aria-pressed={chosen} disabled={!without} onClick={toggle}>
+        <span class="text">{value ? <Name text={value.slice(0, valueChars)} /> : <i>{t("empty")}</i>}</span>
+        <span class="counted">{amount}</span>
+      </Button>
+      {without && !chosen && (
+        <Button class="without" tabindex={-1} aria-label={t("Without {what}", { what })} onClick={() => addCondition(without)}>−</Button>
+      )}
     </div>
   );
 }

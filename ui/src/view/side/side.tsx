@@ -1,21 +1,29 @@
-// The sidebar: topics, hosts, levels and fields with their most frequent values, each with buttons to filter
-// by it or exclude it. In a narrow window it is a dialog.
+// The sidebar: services, levels and fields with their most frequent values, which can be chosen or left out. In a narrow
+// window it is a dialog.
 
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Field } from "../../node/fields.ts";
+import { serviceField } from "../../node/record.ts";
+import { asksForAll } from "../../search/search.ts";
 import { countFields, fields, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
 import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
 import { choose, narrow, settings } from "../../state/settings.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
+import { Button, TextInput } from "../controls.tsx";
 import { Dialog } from "../dialogs/dialog.tsx";
-import { Group, openFields } from "./group.tsx";
+import { later } from "../dialogs/later.tsx";
+import { alwaysOpen, Group, openFields, shownMax } from "./group.tsx";
 import "./side.css";
 
+const Found = later(async () => (await import("./found.tsx")).Found);
+
+const controlsMax = 18; // before anything is searched for
 const laidOver = signal(false);
+const listsAll = signal(false);
 
 export function sideShown(): boolean {
   return narrow.value ? laidOver.value : settings.value.side;
@@ -45,23 +53,49 @@ function FieldList(): JSX.Element {
   }, [of]);
   const open = openFields.value;
   useLoaded((stale) => countFields(of, open, stale), [of, open, settings.value.bars]);
-  useLayoutEffect(() => setTabStop(self.current!));
+  const tabToBoxOnly = () => setTabStop(self.current!, self.current!.firstChild); // arrows lead on from there
+  useLayoutEffect(tabToBoxOnly);
   const all = inOrder(fields.value.filter(isWorthListing));
-  const n = number(sampledLines.value);
+  const [part, setPart] = useState("");
   return (
     <aside
       id="side"
       ref={self}
       aria-label={t("Fields")}
-      onKeyDown={(e) => moveFocus(e, { ...upDown, ...leftRight }, buttonsIn(e.currentTarget))}
-      onFocusIn={(e) => setTabStop(e.currentTarget, e.target)}
+      onKeyDown={(e) => moveFocus(e, { ...upDown, ...(!(e.target instanceof HTMLInputElement) && leftRight) }, buttonsIn(e.currentTarget))}
+      onFocusIn={tabToBoxOnly}
     >
-      {all.map((f) => <Group key={f.name} field={f} />)}
-      {sampledLines.value > 0 && (
-        <p>{t("Open a field to count it. Until then its values are those of the newest {n} lines.", { n })}</p>
-      )}
+      <TextInput type="search" tabindex={0} aria-label={t("Find a field or value")} placeholder={t("Find a field or value")} value={part} set={setPart} />
+      {part.trim() ? <Found part={part.trim()} known={all} /> : <Groups all={all.filter((f) => !repeatsServices(f, all))} />}
     </aside>
   );
+}
+
+function Groups({ all }: { all: readonly Field[] }): JSX.Element {
+  const values = all.reduce((n, f) => n + (alwaysOpen.includes(f.name) ? Math.min(shownMax, f.values.length) : 0), 0);
+  const isShort = !listsAll.value && !narrow.value && asksForAll(results.value.search);
+  const room = controlsMax - values - 2; // without the box above and the button below
+  const shown = all.filter((f, i) => !isShort || i < room || openFields.value.includes(f.name));
+  const n = number(sampledLines.value);
+  const listAll = (e: Event) => {
+    (e.target as Element).previousElementSibling?.querySelector("summary")?.focus();
+    listsAll.value = true;
+  };
+  return (
+    <>
+      {shown.map((f) => <Group key={f.name} field={f} />)}
+      {shown.length < all.length ? (
+        <Button class="count" onClick={listAll}>{t("All {n} fields", { n: number(all.length) })}</Button>
+      ) : (
+        sampledLines.value > 0 && <p>{t("Open a field to count it. Until then its values are those of the newest {n} lines.", { n })}</p>
+      )}
+    </>
+  );
+}
+
+function repeatsServices({ name, values }: Field, all: readonly Field[]): boolean {
+  const services = all.find((f) => f.name === serviceField)?.values.map((v) => v.value) ?? [];
+  return ["topic", "service"].includes(name) && values.every(({ value }) => value === "default" || services.includes(value));
 }
 
 // A label that the newest lines lack has no values until it is counted.
@@ -69,9 +103,9 @@ function isWorthListing({ values, exact }: Field): boolean {
   return values.some((v) => v.value !== "") || (values.length === 0 && !exact);
 }
 
-const first = ["level", "topic", "host"];
+const first = [...alwaysOpen, "host", "topic", "version"];
 
-// Level, topic and host first; then fields with few values, which are the most useful for filtering. The sample
+// The usual ones first; then fields with few values, which are the most useful for filtering. The sample
 // decides that, so that a field stays in place when its count arrives.
 function inOrder(all: readonly Field[]): Field[] {
   const few = new Set(sampledFields.value.filter(hasFewValues).map((f) => f.name));

@@ -1,0 +1,17 @@
+// A name that is cut in the middle if it does not fit, because pods differ only at their ends.
+
+import type { JSX } from "preact";
+import { cut, LineText } from "./line_view.tsx";
+
+const tailChars = 6; // as in list.css
+
+export function Name({ text }: { text: string }): JSX.Element {
+  if (text.length < 2 * tailChars) return <LineText text={text} />;
+  const at = cut(text, text.length - tailChars);
+  return (
+    <>
+      <span class="stem"><LineText text={text} to={at} /></span>
+      <LineText text={text} from={at} />
+    </>
+  );
+}

@@ -1,0 +1,31 @@
+// The fields whose name contains a text, and the values that do.
+
+import type { JSX } from "preact";
+import type { Field } from "../../node/fields.ts";
+import { findValues } from "../../state/found_values.ts";
+import { useLoaded } from "../../state/loaded.ts";
+import { results } from "../../state/page.ts";
+import { t } from "../../words/words.ts";
+import { Group } from "./group.tsx";
+
+export function Found({ part, known }: { part: string; known: readonly Field[] }): JSX.Element {
+  const of = results.value;
+  const answer = useLoaded(async (stale) => ({ part, fields: await findValues(of, part, stale) }), [part, of]);
+  const further = answer?.fields ?? [];
+  const fits = (text: string) => text.toLowerCase().includes(part.toLowerCase());
+  // The node's numbers are those of other lines than the search's.
+  const unknown = further.filter((f) => !known.some((k) => k.name === f.name)).map((f) => ({ ...f, values: [], exact: false }));
+  const groups = [...known, ...unknown].flatMap((field) => {
+    if (fits(field.name)) return <Group key={field.name} field={field} />;
+    const values = [...field.values, ...(further.find((f) => f.name === field.name)?.values ?? [])];
+    const only = values.map((v) => v.value).filter(fits);
+    return only.length > 0 ? <Group key={`=${field.name}`} field={field} only={only} /> : [];
+  });
+  const outcome = answer?.fields ? groups.length === 0 && t("No field or value was found.") : t("Only frequent values could be searched.");
+  return (
+    <>
+      {groups}
+      <p role="status">{answer?.part === part ? outcome : t("searching …")}</p>
+    </>
+  );
+}
