@@ -268,7 +268,7 @@ test("lines: of a line with thousands of fields those in sight are elements, and
   await w.page.locator(".many").evaluate((box) => box.scrollTo(0, box.scrollHeight));
   await rows.getByText("field_4999", { exact: true }).waitFor();
   assert.ok((await rows.count()) < 60);
-  await w.page.getByLabel("Find a field").fill("field_2345=");
+  await w.page.getByLabel("Find a field", { exact: true }).fill("field_2345=");
   await w.text(".fields .value", /^value 2345$/);
   await rows.first().getByText("+").click();
   await w.text("#conditions", /^field_2345=/);

@@ -46,7 +46,7 @@ test("rows: level, host and message come first, matches stay marked, and Raw sho
   mock.holds(...mixed);
   const w = await Watched.open(browser, home);
   await w.text("#count", /^2 lines$/);
-  assert.equal(mock.last().get("fields"), "level");
+  assert.equal(mock.last().get("fields"), "level,service_name");
   assert.deepEqual(await texts(w, ".row :is(.level, .host, .topic)"), ["error", "api1", "info", "stock1"]);
   assert.deepEqual(await w.lines(), ["bank is silent status=502", "订单已出库 took=5ms"]);
   assert.deepEqual(await texts(w, ".row .details"), [" status=502", " took=5ms"]);
@@ -64,11 +64,11 @@ test("rows: level, host and message come first, matches stay marked, and Raw sho
 });
 
 test("rows: a match far behind the message is in sight, and so is the message", async () => {
-  const far = `agent=${"x".repeat(300)} trace_id=4bf92f35`;
+  const far = `agent=${"x".repeat(300)} provider=northway`;
   mock.holds({ line: `msg="the bank does not answer" ${far}` }, { line: `msg=${"支付失败".repeat(9)} ${far}` });
-  const w = await Watched.open(browser, `${home}?q=4bf92f35`, phone);
+  const w = await Watched.open(browser, `${home}?q=northway`, phone);
   await w.text("#count", /^2 lines$/);
-  assert.match((await w.lines()).join("\n"), /^the bank does.* …trace_id=4bf92f35\n支付失败.* …trace_id=4bf92f35$/);
+  assert.match((await w.lines()).join("\n"), /^the bank does.* …provider=northway\n支付失败.* …provider=northway$/);
   for (const mark of await w.page.locator(".row mark").all()) {
     const { x, width } = (await mark.boundingBox())!;
     assert.ok(x + width <= 380, `it ends at ${x + width}`);
@@ -112,6 +112,7 @@ test("columns: choosing one keeps the line open; its heading sorts, and says whi
   await w.page.locator(".fields tr", { hasText: "took" }).getByTitle("Show as a column").click();
   await w.text(".row .field", /ms$/);
   assert.equal(await w.page.locator(".panel").count(), 1);
+  await w.page.locator("#side summary").hover();
   await button(w, "Show user as a column").click();
   await w.text(".headings", /^Time ↑took×user×Message$/);
   assert.equal(queries(), before);
@@ -208,15 +209,18 @@ test("side: hosts are estimated with ~, marked while they are counted, and then 
     json(res, { fields: [{ name: "host", lines: 1000, values: [{ value: "web2", lines: 170 }] }], sample: { lines: 1000, of: 1000 } });
   };
   const w = await Watched.open(browser, home);
+  const openHosts = () => w.page.locator("#side summary", { hasText: "host" }).click();
+  await openHosts();
   await w.text("#side", /^hostcounting …web2~17 %/);
   while (!counting) await new Promise((done) => setImmediate(done));
   counting.write(answer(400_000, false));
   await w.text("#side", /^hostcounting …big1400,000\+/);
   counting.end(answer(1_000_000, true));
-  await w.text("#side", /^hostbig11,000,000\+−web2170\+−/);
+  await w.text("#side", /^hostbig11,000,000−web2170−/);
   counting = undefined;
   await w.page.route("**/store/labels?*", (route) => route.fulfill({ json: { labels: [{ name: "rack" }] } }));
   await w.page.reload();
+  await openHosts();
   await w.text("#side", /rack/); // a label that the newest lines lack
   while (!(counting as ServerResponse | undefined)) await new Promise((done) => setImmediate(done));
   counting!.end(answer(400_000, false)); // cut off

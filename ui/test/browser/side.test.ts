@@ -15,7 +15,7 @@ function answerFields(): void {
   const fields = [{ name: "status", lines: 800, values: status }, host];
   const counted = [{ value: "200", lines: 80_000 }, { value: "<b>502", lines: 12_345 }];
   mock.fields = (p, res) =>
-    p.has("name")
+    ["host", "status"].includes(p.get("name")!)
       ? json(res, { name: p.get("name"), values: p.get("name") === "host" ? host.values : counted, none: 0, total: 92_345 })
       : json(res, { fields, sample: { lines: 1000, of: 1000 } });
 }
@@ -24,9 +24,10 @@ test("side: a field's values are shown, counted when it is opened, asked for and
   answerFields();
   const w = await Watched.open(browser, `${home}?q=tea`);
   const side = w.page.getByRole("complementary", { name: "Fields" });
-  await side.getByText("web1").waitFor(); // open from the beginning
+  await side.getByText("web1").waitFor();
   await side.getByText("status").click();
   await w.text("#side", /<b>50212,345/);
+  await side.getByRole("button", { name: "Only status=200" }).hover();
   await side.getByRole("button", { name: "Without status=200" }).click();
   await w.text("#conditions", /^status!=200$/);
   await side.getByRole("button", { name: "Only status=<b>502" }).click();
@@ -50,6 +51,9 @@ test("side: one stop for the Tab key, arrows inside; on a phone it lies over the
   await side.locator('[tabindex="0"]').focus();
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
+  await side.getByRole("button", { name: "Only host=web1" }).waitFor();
+  await w.page.keyboard.press("ArrowDown");
+  await w.page.keyboard.press("Enter");
   await w.text("#conditions", /^host=web1$/);
   await w.close();
 
@@ -57,6 +61,7 @@ test("side: one stop for the Tab key, arrows inside; on a phone it lies over the
   await phone.text("#count", /./);
   assert.equal(await phone.page.locator("#side").count(), 0);
   await phone.page.getByRole("button", { name: "Fields" }).click();
+  await phone.page.locator("#side summary", { hasText: "host" }).click();
   await phone.page.getByRole("button", { name: "Only host=web1" }).click();
   await phone.text("#conditions", /^host=web1$/);
   await phone.page.locator("#side").waitFor({ state: "detached" });

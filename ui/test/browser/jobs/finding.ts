@@ -30,7 +30,8 @@ export const findId: Job = {
   async sees(p, { shop }) {
     await p.counts(3);
     await p.watched.text(".row mark", /./);
-    assert.deepEqual(await p.watched.marks(), Array(3).fill(shop.failed[7]));
+    // An id that is in the way is shortened.
+    assert.deepEqual((await p.watched.marks()).map((mark) => mark.length >= 6 && shop.failed[7]!.startsWith(mark)), [true, true, true]);
   },
 };
 

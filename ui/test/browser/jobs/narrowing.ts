@@ -15,7 +15,10 @@ async function chooseCountry(p: Person): Promise<void> {
 export const filterByField: Job = {
   name: "filter by a field's value",
   picture: "field",
-  mouse: chooseCountry,
+  async mouse(p) {
+    await p.click(p.button(new RegExp(p.like("All {n} fields"))));
+    await chooseCountry(p);
+  },
   keyboard: (p) => p.type("user.country=CN"),
   async phone(p) {
     await p.click(p.button("Fields"));
@@ -33,7 +36,7 @@ export const leaveOut: Job = {
   picture: "unusual",
   async mouse(p) {
     await p.click(p.button(/^warn/));
-    await p.watched.text("#conditions", /level=warn/);
+    await p.watched.text(".chips", /level=warn/);
     await p.click(p.page.locator(".row .line", { hasText: "slow request" }).last());
     await p.click(p.page.locator(".fields tr", { hasText: "slow request" }).getByTitle(p.t("Only lines without it")));
   },

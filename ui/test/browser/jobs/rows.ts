@@ -5,6 +5,7 @@ import type { Job } from "./job.ts";
 import type { Person } from "./person.ts";
 
 const chooser = (p: Person) => p.button("Show {name} as a column", { name: "order" });
+const field = (p: Person) => p.page.locator("#side summary", { hasText: /^order/ });
 const heading = (p: Person) => p.page.getByTitle(p.t("Sort by {name}", { name: "order" }));
 
 export const sortByColumn: Job = {
@@ -12,14 +13,15 @@ export const sortByColumn: Job = {
   picture: "rows",
   from: "?q=&where=level%3Derror",
   async mouse(p) {
+    await field(p).hover();
     await p.click(chooser(p));
     await p.click(heading(p));
   },
   async keyboard(p) {
-    await chooser(p).waitFor();
+    await field(p).waitFor();
     await p.reach(p.page.locator('#side [tabindex="0"]'));
-    for (let i = 0; i < 100 && !(await chooser(p).evaluate((e) => e === document.activeElement)); i++) await p.press("ArrowDown");
-    await p.press("Enter");
+    for (let i = 0; i < 100 && !(await field(p).evaluate((e) => e === document.activeElement)); i++) await p.press("ArrowDown");
+    await p.press("ArrowDown", "Enter");
     await p.reach(heading(p));
     await p.press("Enter");
   },
