@@ -3,7 +3,7 @@
 
 import { t } from "../words/words.ts";
 
-export const tabs = ["lines", "patterns", "numbers"] as const;
+export const tabs = ["lines", "patterns", "numbers", "differences"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
 export const rankings = ["rare", "growth", "frequent"] as const;
 export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const;

@@ -2,6 +2,7 @@
 
 import { agentsZh } from "./agents_zh.ts";
 import { boxZh } from "./box_zh.ts";
+import { changesZh } from "./changes_zh.ts";
 import { rowsZh } from "./rows_zh.ts";
 import { chartsZh } from "./charts_zh.ts";
 import { keepZh } from "./keep_zh.ts";
@@ -9,6 +10,7 @@ import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
   ...boxZh,
+  ...changesZh,
   ...standingZh,
   ...agentsZh,
   ...rowsZh,

@@ -12,7 +12,12 @@ import { later } from "../dialogs/later.tsx";
 import { List } from "../list/list.tsx";
 import "./tabs.css";
 
-export const tabNames: Record<Tab, string> = { lines: text("Lines"), patterns: text("Patterns"), numbers: text("Numbers") };
+export const tabNames: Record<Tab, string> = {
+  lines: text("Lines"),
+  patterns: text("Patterns"),
+  numbers: text("Numbers"),
+  differences: text("What is different?"),
+};
 
 const Patterns = later(async () => (await import("../patterns/tab.tsx")).PatternsTab);
 const Numbers = later(async () => (await import("../numbers/tab.tsx")).NumbersTab);
