@@ -98,6 +98,18 @@ class Alerts(AlertCase):
         self.assertEqual(hook.calls[0][1]["id"], hook.calls[1][1]["id"])
         oklog.until(lambda: node.metric("oklog_alert_firing", '{name="oom"}') == 0, "the metric")
 
+    def test_a_p95_fires_for_the_slow_path_only(self):
+        node, hook = self.node(*oklog.QUICK).start(), self.hook()
+        rule = ("add", "slow", "-calc", "p95(took)", "-by", "path", "-over", "10m", "-delay", "0s", "-notify", hook.url)
+        self.assertIn("use above or below", self.alert(node, *rule, "-more-than", "2", code=2)[1])
+        node.forward(b"path=/a took=9s\n" + b"path=/a took=5ms\n" * 99 + b"path=/b took=3500ms\n" * 2)
+        self.alert(node, *rule, "-above", "2s")
+        oklog.until(lambda: hook.calls, "the webhook to be told")
+        told = hook.calls[0][1]
+        self.assertIn("Firing: slow, path /b: 2 lines, p95(took) is 3.5s, above 2s in 10m\n", told["text"])
+        self.assertIn("&tab=numbers&stat=p95&field=took&", told["link"])
+        self.assertRegex(self.alert(node, "list")[0], r"^slow +firing +p95\(took\) above 2s in 10m")
+
     def test_an_outburst_is_told_as_one_and_a_sloppy_yes_is_a_yes(self):
         node = self.node(*oklog.QUICK).start()
         calls = []

@@ -44,6 +44,7 @@ struct alert_options {
   std::optional<std::uint64_t> more_than;
   std::optional<std::uint64_t> fewer_than;
   std::string new_within;
+  standing::calc_limit calc;
   std::string by;
   std::string lasting = "0s";
   std::string delay = "15s";
@@ -136,16 +137,18 @@ std::string whom_of(const standing::alert_rule& rule) {
 // Sets what makes the rule fire. On a mistake, prints it and returns the exit code.
 std::optional<int> read_condition(const flags& f, const alert_options& o,
                                   standing::alert_rule& rule) {
-  for (const char* name : {"fewer-than", "new", "expect", "invert"}) {
+  for (const char* name : {"fewer-than", "new", "expect", "invert", "calc"}) {
     if (o.list.given() && f.given(name)) return f.wrong(name, "cannot be combined with -list");
   }
-  if (!o.more_than && !o.fewer_than && o.new_within.empty() && !o.list.given()) {
+  const bool calculates = f.given("calc") || f.given("above") || f.given("below");
+  if (!calculates && !o.more_than && !o.fewer_than && o.new_within.empty() && !o.list.given()) {
     return f.wrong("more-than",
                    "say how many lines are too many (-more-than 0: any one), or too few "
                    "(-fewer-than 1: silence), or ask for new patterns (-new 7d)");
   }
   rule.more_than = o.list.given() ? o.more_than.value_or(0) : o.more_than;
   rule.fewer_than = o.fewer_than;
+  rule.calc = o.calc;
   rule.by = o.by;
   rule.expect = o.expect;
   for (const auto& [name, text, into] :
@@ -156,7 +159,8 @@ std::optional<int> read_condition(const flags& f, const alert_options& o,
     *into = *read;
   }
   if (o.new_within.empty()) return std::nullopt;
-  for (const char* name : {"over", "more-than", "fewer-than", "by", "for", "delay", "expect"}) {
+  for (const char* name : {"over", "more-than", "fewer-than", "by", "for", "delay", "expect",
+                           "calc", "above", "below"}) {
     if (f.given(name)) return f.wrong(name, "it has no effect with -new, which counts no lines");
   }
   const auto within = parse_duration(o.new_within);
@@ -199,8 +203,9 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
 // Builds a receiver from the flags. On a mistake, prints it and returns the exit code.
 std::optional<int> read_receiver(const flags& f, const alert_options& o, standing::receiver& to) {
   for (const char* name :
-       {"q", "and", "not", "regex", "i", "invert", "where", "search", "list", "over", "more-than",
-        "fewer-than", "new", "by", "for", "delay", "expect", "template"}) {
+       {"q",      "and",   "not",  "regex",     "i",          "invert", "where",
+        "search", "list",  "over", "more-than", "fewer-than", "new",    "calc",
+        "above",  "below", "by",   "for",       "delay",      "expect", "template"}) {
     if (f.typed(name)) return f.wrong(name, "a receiver has only -notify, -set and -topic");
   }
   if (auto code = check_settings(f, o.asked.set)) return code;
@@ -256,6 +261,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
     co_return say_alert(
         "it first learns the stored patterns, and begins once there is a day of lines", exit_done);
   }
+  if (rule.of_calc()) co_return exit_done;
   const std::string now = co_await what_is_true(by, node, rule);
   if (!now.empty()) {
     (void)say_alert("the condition is already true (" + now + "), so it fires at once", exit_done);
@@ -448,6 +454,10 @@ void declare(flags& f, alert_options& o) {
         "fire if the window has fewer lines than this; 1: if it has none");
   f.add("new", o.new_within,
         "instead of counting, report patterns of lines that were not seen for this long: 7d");
+  f.add("calc", o.calc.function,
+        "instead of counting, watch one function of `oklog query -calc`: 'p95(duration_ms)'");
+  f.add("above", o.calc.above, "with -calc: fire if the result is above this: 800, 250ms, 3MB");
+  f.add("below", o.calc.below, "with -calc: fire if the result is below this");
   f.add_joined("by", o.by,
                "count by these fields, such as host or host,path: each value gets its own alert "
                "(repeatable)");

@@ -41,7 +41,7 @@ std::string cut_line(std::string_view text) {
 
 alert_evaluator::alert_evaluator(alert_rule rule, std::int64_t now)
     : rule_(std::move(rule)),
-      terms_{whole_ms(rule_.over), rule_.decisive()},
+      terms_{whole_ms(rule_.over), rule_.of_calc() ? 1 : rule_.decisive()},
       delay_(whole_ms(rule_.delay)),
       begun_(now - delay_ - terms_.over_ms),
       evaluated_to_(begun_),
@@ -273,7 +273,7 @@ bool alert_evaluator::is_over(const live_alert& a, std::int64_t now) const {
 
 alert_evaluator::measure alert_evaluator::usual(std::int64_t now) const {
   const std::int64_t lasting = whole_ms(rule_.lasting);
-  if (rule_.of_silence()) return {evaluated_to_, evaluated_to_ + 1, lasting, terms_.over_ms};
+  if (!rule_.more_than) return {evaluated_to_, evaluated_to_ + 1, lasting, terms_.over_ms};
   return {now - delay_, now, lasting, terms_.over_ms};
 }
 
@@ -309,6 +309,30 @@ void alert_evaluator::pass_time(std::int64_t now, std::int64_t complete_to,
   review_excess(now);
   forget_old(now);
   last_pass_ = now;
+}
+
+void alert_evaluator::take_verdict(const calc_verdict& verdict, std::int64_t at, std::int64_t now) {
+  const auto hold = [&](alert_record& r) {
+    const bool goes_on = !r.held.empty() && r.held.last().end > evaluated_to_;
+    r.held.add({goes_on ? r.held.last().end : at, at + 1});
+  };
+  for (const calc_breach& breach : verdict.breaches) {
+    const alert_key about = "=" + breach.value;
+    if (alerts_.size() >= alert_values_max && !alerts_.contains(about)) {
+      excess_ = true;
+      continue;
+    }
+    alert_record& r = alerts_[about].is;
+    hold(r);
+    r.count = breach.lines;
+    r.amount = breach.amount;
+  }
+  // A partial answer resolves nothing.
+  for (auto& [about, a] : alerts_) {
+    if (!verdict.missing.empty() && a.is.fires()) hold(a.is);
+  }
+  excess_ = excess_ || verdict.values_left_out;
+  pass_time(now, at, {});
 }
 
 void alert_evaluator::review_all(std::int64_t now) {
@@ -500,6 +524,10 @@ alert_state alert_evaluator::everything() const {
 }
 
 std::uint64_t alert_evaluator::count(std::string_view value, std::int64_t now) const {
+  if (rule_.of_calc()) {
+    const auto known = alerts_.find("=" + std::string(value));
+    return known == alerts_.end() ? 0 : known->second.is.count;
+  }
   const auto at = values_.find(std::string(value));
   if (at == values_.end() || at->second.window.empty()) return 0;
   const std::int64_t end =

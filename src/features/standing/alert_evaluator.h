@@ -54,6 +54,9 @@ class alert_evaluator final : public alert_source {
   void pass_time(std::int64_t now, std::int64_t complete_to,
                  const std::vector<std::string>& missing);
 
+  // For a rule with calc, in place of add() and pass_time(): how the window that ends `at` was.
+  void take_verdict(const calc_verdict& verdict, std::int64_t at, std::int64_t now);
+
   // Values that seem to be silent at silent_at(). They fire once confirm() agrees.
   const std::set<std::string>& suspected_silent() const { return suspected_silent_; }
   std::int64_t silent_at() const { return evaluated_to_; }

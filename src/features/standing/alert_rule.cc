@@ -7,6 +7,7 @@
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/pattern_list.h"
@@ -17,12 +18,25 @@ namespace {
 
 constexpr duration over_min = std::chrono::seconds(1);
 constexpr duration over_max = std::chrono::hours(24 * 30);
+constexpr duration calc_over_max = std::chrono::hours(24);  // it is read again and again
 constexpr duration delay_max = std::chrono::hours(1);
 constexpr duration lasting_max = std::chrono::hours(24 * 7);
 constexpr duration new_min = std::chrono::hours(1);
 constexpr std::size_t template_bytes_max = std::size_t{16} * 1024;
 
+result<> check_calc_rule(const alert_rule& rule) {
+  if (!rule.list.empty()) return wrong_part("calc", "it does not work with a list");
+  if (rule.of_calc() && (rule.more_than || rule.fewer_than)) {
+    return wrong_part(rule.more_than ? "more_than" : "fewer_than",
+                      "it counts lines: with calc, use above or below");
+  }
+  TRY(check_limit(rule.calc));
+  if (rule.over > calc_over_max) return wrong_part("over", "with calc it is at most 24h");
+  return {};
+}
+
 result<> check_threshold(const alert_rule& rule) {
+  if (rule.of_calc() || !(rule.calc.above + rule.calc.below).empty()) return check_calc_rule(rule);
   if (rule.more_than && rule.fewer_than) {
     return wrong_part("fewer_than",
                       "a rule has either an upper or a lower limit, not both: make two rules");
@@ -43,7 +57,8 @@ result<> check_threshold(const alert_rule& rule) {
 }
 
 result<> check_counts_nothing(const ordered_json& from) {
-  for (const char* name : {"over", "more_than", "fewer_than", "by", "for", "delay", "expect"}) {
+  for (const char* name : {"over", "more_than", "fewer_than", "by", "for", "delay", "expect",
+                           "calc", "above", "below"}) {
     if (member_in(from, name).is_null()) continue;
     return wrong_part(name, "it has no effect in a rule for new patterns, which counts no lines");
   }
@@ -108,9 +123,14 @@ std::string short_duration(duration d) {
   return text;
 }
 
-std::string alert_rule::condition() const {
+std::string alert_rule::condition(const std::string& amount) const {
   if (of_shapes()) return "patterns not seen in " + in_days_if_whole(new_within);
   const std::string within = " in " + short_duration(over);
+  if (of_calc()) {
+    const std::string limit = calc.below.empty() ? " above " + calc.above : " below " + calc.below;
+    return printable(calc.function + (amount.empty() ? "" : " is " + amount + ",") + limit) +
+           within;
+  }
   if (fewer_than == 1) return "none" + within;
   if (fewer_than) return "fewer than " + std::to_string(*fewer_than) + within;
   const char* const each = list.empty() ? "" : " for an entry of its list";
@@ -128,6 +148,9 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.number("more_than", rule.more_than, 0);
   read.number("fewer_than", rule.fewer_than, 1);
   read.time("new", rule.new_within, new_min, over_max, "7d");
+  read.text("calc", rule.calc.function);
+  read.text("above", rule.calc.above);
+  read.text("below", rule.calc.below);
   read.text("by", rule.by);
   read.time("for", rule.lasting, duration(), lasting_max);
   read.time("delay", rule.delay, duration(), delay_max);
@@ -154,6 +177,9 @@ std::string to_json(const alert_rule& rule) {
     j[rule.list.empty() ? "more_than" : "each_more_than"] =
         rule.more_than ? ordered_json(*rule.more_than) : ordered_json();
     j["fewer_than"] = rule.fewer_than ? ordered_json(*rule.fewer_than) : ordered_json();
+    if (rule.of_calc()) j["calc"] = rule.calc.function;
+    if (!rule.calc.above.empty()) j["above"] = rule.calc.above;
+    if (!rule.calc.below.empty()) j["below"] = rule.calc.below;
     j["by"] = rule.by;
     j["for"] = short_duration(rule.lasting);
     j["delay"] = short_duration(rule.delay);
@@ -182,6 +208,17 @@ listed_value decode_listed(std::string_view encoded) {
 }
 
 namespace {
+
+// Opens the chart of the function, if the page has one.
+void add_chart(parameters& link, const std::string& function) {
+  const auto calc = calculation::parse(function);
+  for (const char* stat : {"avg", "p50", "p95", "p99", "max", "sum"}) {
+    if (!calc || !function.starts_with(std::string(stat) + "(")) continue;
+    link.emplace_back("tab", "numbers");
+    link.emplace_back("stat", stat);
+    link.emplace_back("field", calc->fields().front().name);
+  }
+}
 
 // The page has one search field, so several alternatives become one regular expression.
 parameters for_page(parameters asked) {
@@ -230,6 +267,7 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
     for (const std::string& one : value_conditions(rule.by, value)) p.emplace_back("where", one);
   }
   if (rule.of_shapes()) p.emplace_back("tab", "patterns");
+  if (rule.of_calc()) add_chart(p, rule.calc.function);
   p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
   p.emplace_back("to", format_rfc3339(from_unix_ms(to)));
   std::string link = page + (page.ends_with('/') ? "ui/?" : "/ui/?");

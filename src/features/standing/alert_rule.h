@@ -12,6 +12,8 @@
 // A rule with "list":"<SHA-256>" counts the lines of each entry of that list separately. Its
 // threshold is called "each_more_than": older versions, which would ignore the list and count every
 // line, find no threshold and refuse the rule.
+//
+// A rule with "calc":"p95(took)" has "above":"2s" or "below" as its threshold, for the same reason.
 #pragma once
 
 #include <chrono>
@@ -22,6 +24,7 @@
 #include <string_view>
 #include <vector>
 
+#include "features/standing/calc_limit.h"
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
 
@@ -37,11 +40,12 @@ struct alert_rule {
   std::string question;
   std::string list;  // the name of a list (query/entry_list.h); usually empty
   duration over = std::chrono::minutes(5);
-  std::optional<std::uint64_t> more_than;   // exactly one of these three is set
+  std::optional<std::uint64_t> more_than;   // exactly one of these four is set
   std::optional<std::uint64_t> fewer_than;  // 1: none at all
   duration new_within{};                    // "new"
-  std::string by;                           // a field; each of its values is counted separately
-  duration lasting{};                       // "for": how long it must hold before it fires
+  calc_limit calc;
+  std::string by;      // a field; each of its values is counted separately
+  duration lasting{};  // "for": how long it must hold before it fires
   duration delay = std::chrono::seconds(15);
   std::vector<std::string> expect;  // values that must appear, even if never seen
   std::vector<std::string> notify;
@@ -51,10 +55,12 @@ struct alert_rule {
 
   bool of_silence() const { return fewer_than.has_value(); }
   bool of_shapes() const { return new_within > duration::zero(); }
+  bool of_calc() const { return !calc.function.empty(); }
   // The count within `over` that decides: the smallest one that is too many, or that is enough.
   std::uint64_t decisive() const { return of_silence() ? *fewer_than : *more_than + 1; }
-  // "more than 3 in 5m", "none in 1h", "patterns not seen in 7d", for people.
-  std::string condition() const;
+  // "more than 3 in 5m", "none in 1h", "patterns not seen in 7d", for people. With the
+  // `amount` that was calculated: "p95(took) is 3s, above 2s in 5m".
+  std::string condition(const std::string& amount = "") const;
 };
 
 // Error: invalid; it says what was expected. output/notify.h checks the addresses in `notify`.

@@ -34,6 +34,7 @@ struct span_codec {
 
 // In alphabetical order, as released versions write them.
 constexpr json_struct alert_record_json([](auto& f, auto& r) {
+  f.optional("amount", r.amount);
   f("count", r.count);
   f("fired", r.fired);
   f.optional("held", r.held, span_codec());
@@ -86,7 +87,9 @@ std::size_t drop_erased_samples(std::vector<std::string>& lines, std::vector<uli
 }
 
 void alert_record::merge(const alert_record& other) {
-  const auto details = [](auto& r) { return std::tie(r.count, r.lines, r.missing, r.line_ids); };
+  const auto details = [](auto& r) {
+    return std::tie(r.count, r.lines, r.missing, r.line_ids, r.amount);
+  };
   if (turn == other.turn) {
     // Two nodes reached the same turn. The earlier start wins, and any deterministic choice will do
     // for the rest.

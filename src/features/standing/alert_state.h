@@ -40,6 +40,7 @@ struct alert_record {
   std::map<std::string, std::uint64_t> told;  // the last turn sent to each target
   std::vector<ulid> line_ids = {};            // of the records that `lines` were made from
   span_set held;                              // recent times at which the condition was true
+  std::string amount = {};                    // what a rule with calc last found beyond its limit
 
   bool fires() const { return turn % 2 == 1; }
   void merge(const alert_record& other);

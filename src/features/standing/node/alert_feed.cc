@@ -74,13 +74,7 @@ constexpr std::array<api::refusal_rule, 4> count_refusals{
 
 env::awaitable<result<window_counts>> ask_count(const feed_setup& with, std::string url,
                                                 bool by_field, std::int64_t span_ms) {
-  turn mine(with.lines.turns_for(std::chrono::milliseconds(span_ms)));
-  CO_TRY(co_await mine.wait());
-  const api::call_terms terms{.bytes_max = counts_answer_max,
-                              .rules = count_refusals,
-                              .other_4xx = errc::invalid,
-                              .unknown_route = errc::invalid};
-  const auto body = co_await api::call(with.client, api::get_request(std::move(url)), terms);
+  const auto body = co_await ask_in_turn(with, std::move(url), std::chrono::milliseconds(span_ms));
   if (!body) co_return with_context("counting the lines", body.error());
   co_return read_counts(*body, by_field);
 }
@@ -222,6 +216,17 @@ std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
 
 }  // namespace
 
+env::awaitable<result<std::string>> ask_in_turn(const feed_setup& with, std::string url,
+                                                duration span) {
+  turn mine(with.lines.turns_for(span));
+  CO_TRY(co_await mine.wait());
+  const api::call_terms terms{.bytes_max = counts_answer_max,
+                              .rules = count_refusals,
+                              .other_4xx = errc::invalid,
+                              .unknown_route = errc::invalid};
+  co_return co_await api::call(with.client, api::get_request(std::move(url)), terms);
+}
+
 alert_feed::alert_feed(env::environment env, feed_setup with, standing::alert_evaluator& evaluator,
                        api::list_service* lists)
     : env_(env),
@@ -250,8 +255,9 @@ env::awaitable<void> alert_feed::prepare() {
   for (const auto& [value, lines] : counted->lines) evaluator_.note_value(value, {from, until});
 }
 
-api::alert_status alert_feed::status_of(const standing::alert_key& about) const {
-  const standing::alert_record& r = evaluator_.record(about);
+api::alert_status status_of_alert(const standing::alert_evaluator& evaluator,
+                                  const standing::alert_key& about, std::int64_t now) {
+  const standing::alert_record& r = evaluator.record(about);
   api::alert_status s;
   s.state = r.fires() ? "firing" : "resolved";
   s.since = from_unix_ms(r.since);
@@ -262,8 +268,8 @@ api::alert_status alert_feed::status_of(const standing::alert_key& about) const 
     s.error = "too many alerts are firing, or too many values are being watched";
   } else {
     s.by = about.substr(1);
-    s.count = evaluator_.count(s.by, now());
-    if (!evaluator_.rule().list.empty()) {
+    s.count = evaluator.count(s.by, now);
+    if (!evaluator.rule().list.empty()) {
       const standing::listed_value seen = standing::decode_listed(s.by);
       s.by = seen.value.empty() ? seen.entry : seen.entry + ", " + seen.value;
     }
@@ -280,7 +286,7 @@ void alert_feed::describe(api::standing_status& status) const {
   status.behind = behind();
   if (status.error.empty()) status.error = trouble();
   for (const standing::alert_key& about : evaluator_.lately()) {
-    status.alerts.push_back(status_of(about));
+    status.alerts.push_back(status_of_alert(evaluator_, about, now()));
   }
 }
 

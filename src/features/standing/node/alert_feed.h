@@ -15,6 +15,13 @@
 
 namespace oklog::node {
 
+// Waits for a rule's turn to query `span` of stored lines, and returns the body of the answer.
+env::awaitable<result<std::string>> ask_in_turn(const feed_setup& with, std::string url,
+                                                duration span);
+
+api::alert_status status_of_alert(const standing::alert_evaluator& evaluator,
+                                  const standing::alert_key& about, std::int64_t now);
+
 class alert_feed final : public alert_input {
  public:
   // `evaluator` outlives it. So does `lists`, unless it is null.
@@ -30,7 +37,6 @@ class alert_feed final : public alert_input {
  private:
   std::string trouble() const;
   duration behind() const;
-  api::alert_status status_of(const standing::alert_key& about) const;
   env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
   env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);

@@ -5,6 +5,7 @@
 
 #include "features/standing/node/alert_feed.h"
 #include "features/standing/node/alert_sender.h"
+#include "features/standing/node/calc_feed.h"
 #include "features/standing/node/shape_feed.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/document/refusals.h"
@@ -103,6 +104,7 @@ standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
 std::unique_ptr<alert_input> alert_job::make_feed() {
   const feed_setup with{lines_, client_, own_api_, changed_, sight_};
   if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
+  if (evaluator_.rule().of_calc()) return std::make_unique<calc_feed>(env_, with, counts_.value());
   return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
 }
 

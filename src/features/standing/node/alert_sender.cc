@@ -27,7 +27,7 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   n.fires = fires;
   if (about == standing::key_unjudged) n.problem = "unjudged";
   if (about == standing::key_excess) n.problem = "excess";
-  n.condition = rule.condition();
+  n.condition = rule.condition(fires ? record.amount : "");
   n.of_shapes = rule.of_shapes();
   if (n.problem.empty() && !n.of_shapes) {
     n.field = rule.by;
@@ -62,7 +62,7 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
                              wall_time now) {
   standing::alert_record r;
   r.since = r.resolved = unix_ms(now);
-  r.count = rule.of_shapes() ? 1 : rule.of_silence() ? 0 : rule.decisive();
+  r.count = rule.of_shapes() || rule.of_calc() ? 1 : rule.of_silence() ? 0 : rule.decisive();
   r.lines = {"This is a test: nothing has happened."};
   output::notice n =
       notice_of(who, rule, rule.by.empty() && rule.list.empty() ? "=" : "=test", r, true);

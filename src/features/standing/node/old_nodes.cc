@@ -26,6 +26,10 @@ bool is_alert_on_shapes(const document::title& of, std::string_view text) {
   return of.kind == "alert" && !text_in(parse_json(text), "new").empty();
 }
 
+bool is_alert_with_calc(const document::title& of, std::string_view text) {
+  return of.kind == "alert" && !text_in(parse_json(text), "calc").empty();
+}
+
 bool is_alert_with_list(const document::title& of, std::string_view text) {
   return of.kind == "alert" && !standing::list_of_alert(text).empty();
 }
@@ -54,6 +58,7 @@ bool is_misread_by_old_nodes(const document::title& of, std::string_view text) {
 
 bool understands_job(const cluster::member& m, const document::title& of, std::string_view text) {
   if (!knows_old_nodes(m) && is_marked_job(text)) return false;
+  if (!member_reads(m, cluster::calc_alerts_format) && is_alert_with_calc(of, text)) return false;
   if (!member_reads(m, cluster::lists_format) && is_alert_with_list(of, text)) return false;
   if (!member_reads(m, cluster::documents_v2_format) && is_alert_on_shapes(of, text)) return false;
   return member_reads(m, cluster::search_format) || !is_misread_by_old_nodes(of, text);

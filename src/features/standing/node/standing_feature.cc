@@ -23,6 +23,15 @@ result<> check_nodes_combine(std::string_view text, const new_formats& formats) 
           " runs an older version, which counts by one field only: upgrade all nodes first");
 }
 
+result<> check_nodes_calculate(std::string_view text, const new_formats& formats) {
+  TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
+  const std::vector<ulid> older = formats.outdated(cluster::calc_alerts_format);
+  if (older.empty() || rule.paused || !rule.of_calc()) return {};
+  return fail(errc::invalid,
+              "node " + formats.name_of(older.front()) +
+                  " runs an older version, whose alerts only count lines: upgrade all nodes first");
+}
+
 }  // namespace
 
 standing_feature::standing_feature(const node_core& core)
@@ -40,6 +49,7 @@ void standing_feature::add_document_kinds() {
   const auto check_any_alert = [&formats](std::string_view text) -> result<> {
     TRY(check_alert(text));
     TRY(check_nodes_combine(text, formats));
+    TRY(check_nodes_calculate(text, formats));
     return check_nodes_know(text, formats.outdated(cluster::documents_v2_format));
   };
   core_.documents.add_kind(

@@ -84,6 +84,18 @@ TEST_CASE("alert rules: all fire, however many live streams a node has, and clie
   CHECK(c.alerts_in("unjudged") == 0);
 }
 
+TEST_CASE("K30: an alert on a calculated number is refused until all nodes know such rules") {
+  rule_nodes c(2);
+  c.config[1].reads = cluster::all_formats & ~cluster::calc_alerts_format;
+  c.start_all();
+  REQUIRE(c.all_see(2));
+  const std::string text = R"({"calc":"rate","above":"1"})";
+  const auto refused = c.world.run(api::write_document(http::client(c.client_env()), c.url(0),
+                                                       {"alert", "a"}, text, document::version()));
+  REQUIRE_FALSE(refused);
+  CHECK_THAT(refused.error().what, Catch::Contains("whose alerts only count lines"));
+}
+
 TEST_CASE("alert rules: one beyond the budget is refused, and none that is stored is dropped") {
   CHECK(node::limits_for(1'000'000'000).rules == 2000);
   const std::size_t most = node::limits_for(rule_node_mib << 20).rules;

@@ -1,0 +1,86 @@
+#include "features/standing/calc_limit.h"
+
+#include <array>
+#include <charconv>
+
+#include "features/standing/rule_reader.h"
+#include "oklog/query/coverage.h"
+#include "oklog/query/field_measure.h"
+
+namespace oklog::standing {
+namespace {
+
+// Read as the values of fields are. It has no unit if it is not one quantity.
+field_measure::parsed bound_of(const calc_limit& limit) {
+  std::vector<field_measure::parsed> read;
+  field_measure({.name = "", .numbers = true}).parse(limit.above + limit.below, read);
+  return read.size() == 1 ? read.front() : field_measure::parsed();
+}
+
+// A plain limit fits all values, and a size also fits plain ones.
+bool bound_fits(const field_measure::parsed& bound, bool in_seconds) {
+  return bound.unit == calc_unit::none || (bound.unit == calc_unit::seconds) == in_seconds;
+}
+
+std::string amount_text(double amount, bool in_seconds) {
+  constexpr int digits = 6;
+  std::array<char, 32> text{};
+  const auto written = std::to_chars(text.data(), text.data() + text.size(), amount,
+                                     std::chars_format::general, digits);
+  return std::string(text.data(), written.ptr) + (in_seconds ? "s" : "");
+}
+
+result<std::string> missing_in_calc(const json& answer) {
+  TRY_LET(const answer_summary summary, parse_summary(json_text(member_in(answer, "coverage"))));
+  if (summary.covered.state != coverage_state::partial) return std::string();
+  const std::vector<std::string>& who = summary.covered.missing;
+  return "some nodes do not answer" + (who.empty() ? "" : ": " + who.front());
+}
+
+}  // namespace
+
+result<> check_limit(const calc_limit& limit) {
+  const char* const side = limit.below.empty() ? "above" : "below";
+  if (limit.function.empty()) return wrong_part(side, "it needs calc, such as p95(duration_ms)");
+  const auto calc = calculation::parse(limit.function);
+  if (!calc) return wrong_part("calc", calc.error().what);
+  if (calc->functions().size() != 1) return wrong_part("calc", "a rule has one function");
+  if (limit.above.empty() == limit.below.empty()) {
+    return wrong_part("calc", "it needs one limit: either above or below");
+  }
+  if (bound_of(limit).unit) return {};
+  return wrong_part(side, "a number, a duration or a size was expected, such as 800, 250ms or 3MB");
+}
+
+result<calc_verdict> judge_calc(const calc_limit& limit, std::string_view answer) {
+  const json j = parse_json(answer);
+  if (!text_in(j, "error").empty()) return fail(errc::invalid, text_in(j, "error"));
+  if (list_in(j, "functions").empty()) return fail(errc::corruption, "the answer cannot be read");
+  const bool in_seconds = text_in(list_in(j, "functions").front(), "unit") == "seconds";
+  const field_measure::parsed bound = bound_of(limit);
+  calc_verdict verdict;
+  TRY_LET(verdict.missing, missing_in_calc(j));
+  verdict.lacks_fields = count_in(j, "total") > 0;
+  bool beyond = false;
+  for (const json& row : list_in(j, "rows")) {
+    const json& results = list_in(row, "results");
+    if (results.empty() || !results.front().is_number() || flag_in(row, "none")) continue;
+    if (!bound_fits(bound, in_seconds)) {
+      return fail(errc::invalid, in_seconds ? "its values are durations, but the limit is a size"
+                                            : "its values are no durations: give a plain limit");
+    }
+    verdict.lacks_fields = false;
+    if (flag_in(row, "others")) {  // they follow the highest values
+      verdict.values_left_out = beyond || limit.above.empty();
+      continue;
+    }
+    const auto amount = results.front().get<double>();
+    beyond = limit.below.empty() ? amount > bound.amount : amount < bound.amount;
+    if (!beyond) continue;
+    verdict.breaches.push_back(
+        {text_in(row, "value"), amount_text(amount, in_seconds), count_in(row, "lines")});
+  }
+  return verdict;
+}
+
+}  // namespace oklog::standing

@@ -1,0 +1,82 @@
+// Alerts on a calculated number: their rules, and when they fire.
+#include "features/standing/calc_limit.h"
+
+#include <catch2/catch.hpp>
+
+#include "features/standing/alert_evaluator.h"
+#include "oklog/query/coverage.h"
+
+namespace oklog::standing {
+namespace {
+
+std::string calc_answer(const std::string& unit, const std::string& rows) {
+  return R"({"functions":[{"unit":")" + unit + R"("}],"rows":[)" + rows +
+         R"(],"total":9,"coverage":)" + oklog::to_json(coverage(), query_stats()) + "}";
+}
+
+}  // namespace
+
+TEST_CASE("calc alerts: a rule has one function and one limit, and says what is wrong") {
+  const auto rule = parse_alert(R"j({"calc":"p95(took)","above":"2s"})j");
+  REQUIRE(rule);
+  CHECK(parse_alert(to_json(*rule)).value().condition() == "p95(took) above 2s in 5m");
+  const auto wrong = [](const std::string& members) {
+    const auto read = parse_alert("{" + members + "}");
+    return read ? "" : read.error().what.substr(0, read.error().what.find(':'));
+  };
+  CHECK(wrong(R"("calc":"rate")") == "calc");
+  CHECK(wrong(R"("calc":"rate,count","above":"1")") == "calc");
+  CHECK(wrong(R"("calc":"rate","above":"1","below":"1")") == "calc");
+  CHECK(wrong(R"("calc":"rate","above":"1","new":"7d")") == "calc");
+  CHECK(wrong(R"("calc":"rate","below":"slow")") == "below");
+  CHECK(wrong(R"("calc":"rate","more_than":1)") == "more_than");
+  CHECK(wrong(R"("calc":"rate","above":"1","over":"25h")") == "over");
+  CHECK(wrong(R"("above":"1","more_than":1)") == "above");
+}
+
+TEST_CASE("calc alerts: each value is held against the limit, in its unit") {
+  const std::string rows =
+      R"({"value":"a","lines":4,"results":[0.3]},{"value":"b","results":[0.25]},)"
+      R"({"value":"c","results":[null]},{"others":true,"results":[0.1]},)"
+      R"({"none":true,"results":[9]})";
+  const calc_limit slow{"p95(took)", "250ms", ""};
+  const calc_verdict high = judge_calc(slow, calc_answer("seconds", rows)).value();
+  REQUIRE(high.breaches.size() == 1);
+  CHECK(high.breaches[0].amount == "0.3s");
+  CHECK_FALSE(high.values_left_out);
+  CHECK_FALSE(high.lacks_fields);
+  const calc_verdict low = judge_calc({"p95(took)", "", "0.3"}, calc_answer("", rows)).value();
+  REQUIRE(low.breaches.size() == 1);
+  CHECK(low.breaches[0].value == "b");
+  CHECK(low.values_left_out);
+  CHECK_FALSE(judge_calc(slow, calc_answer("", rows)));
+  CHECK(judge_calc(slow, calc_answer("", R"({"results":[null]})")).value().lacks_fields);
+}
+
+TEST_CASE("calc alerts: one fires after its time, and only whole answers resolve it") {
+  const alert_rule rule =
+      parse_alert(R"({"calc":"rate","above":"1","over":"1m","for":"20s"})").value();
+  std::int64_t now = 1'800'000'000'000;
+  alert_evaluator e(rule, now);
+  const auto fires_after = [&](int seconds, const calc_verdict& verdict) {
+    for (int i = 0; i < seconds; i += 5) {
+      now += 5000;
+      e.take_verdict(verdict, now - 15'000, now);
+    }
+    return !e.firing().empty();
+  };
+  calc_verdict high;
+  high.breaches.push_back({"", "2", 120});
+  calc_verdict partial;
+  partial.missing = "n2";
+  CHECK_FALSE(fires_after(15, high));
+  CHECK_FALSE(fires_after(5, {}));
+  CHECK_FALSE(fires_after(15, high));
+  REQUIRE(fires_after(10, high));
+  CHECK(alert_state::decode(e.take_changes().encode()).value().alerts.at("=").amount == "2");
+  CHECK(fires_after(300, partial));
+  CHECK(fires_after(55, {}));
+  CHECK_FALSE(fires_after(10, {}));
+}
+
+}  // namespace oklog::standing
