@@ -1,5 +1,9 @@
 // Numbers that a node has calculated from a field: GET /store/calc.
 
+import { ask } from "../search/ask.ts";
+import { fixed, type Range } from "../search/range.ts";
+import type { Search } from "../search/search.ts";
+import { askCounted, type Counted } from "./counted.ts";
 import { count, list, part, text } from "./json.ts";
 
 export interface Calculation {
@@ -14,9 +18,14 @@ export interface Calculation {
 export interface CalcRow {
   group: "value" | "others" | "none" | "all";
   value: string; // of the field that groups
+  values: readonly string[]; // of each, if several fields group; empty for a missing one
   from: number; // ms, of its span
   lines: number;
   results: readonly (number | null)[]; // for each function; null if there was no number
+}
+
+export function calculate(s: Search, range: Range, asked: Record<string, string>, stale: AbortSignal): Promise<Counted<Calculation>> {
+  return askCounted(ask("calc", s, { ...fixed(s, range), ...asked }), readCalculation, stale);
 }
 
 export function readCalculation(answer: unknown): Calculation | undefined {
@@ -36,5 +45,6 @@ export function readCalculation(answer: unknown): Calculation | undefined {
 function readRow(j: unknown): CalcRow {
   const group = (["value", "others", "none"] as const).find((name) => part(j, name) !== undefined) ?? "all";
   const results = list(j, "results").map((n) => (typeof n === "number" ? n : null));
-  return { group, value: text(j, "value"), from: count(j, "from_ms") ?? NaN, lines: count(j, "lines") ?? 0, results };
+  const values = list(j, "values").map((v) => (typeof v === "string" ? v : ""));
+  return { group, value: text(j, "value"), values, from: count(j, "from_ms") ?? NaN, lines: count(j, "lines") ?? 0, results };
 }

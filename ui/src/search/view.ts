@@ -6,16 +6,18 @@ import { t } from "../words/words.ts";
 export const tabs = ["lines", "patterns", "numbers", "differences"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
 export const rankings = ["rare", "growth", "frequent"] as const;
-export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const;
+export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const; // of a field's numbers
+export const allStatistics = ["count", "rate", "distinct", ...statistics] as const;
 
 export type Tab = (typeof tabs)[number];
 export type Comparison = (typeof comparisons)[number];
 export type Ranking = (typeof rankings)[number];
-export type Statistic = (typeof statistics)[number];
+export type Statistic = (typeof allStatistics)[number];
 
 export interface View {
   tab: Tab;
   compare: Comparison; // how long ago the shadow behind the bars was; empty: no shadow
+  sort: string; // a column whose highest values come first, while a condition sets a lower bound for it
   rank: Ranking; // the order of patterns
   since: string; // only patterns that are new since a duration ago, a time, or "version=VALUE"; empty: all
   stat: Statistic;
@@ -23,14 +25,14 @@ export interface View {
   by: string; // a field that groups the numbers, or empty
 }
 
-export const plainView: View = { tab: "lines", compare: "", rank: "rare", since: "", stat: "p95", field: "", by: "" };
+export const plainView: View = { tab: "lines", compare: "", sort: "", rank: "rare", since: "", stat: "p95", field: "", by: "" };
 
 const names = Object.keys(plainView) as (keyof View)[];
 const allowed: Partial<Record<keyof View, readonly string[]>> = {
   tab: tabs,
   compare: comparisons,
   rank: rankings,
-  stat: statistics,
+  stat: allStatistics,
 };
 
 // Defaults are left out, so that the links of plain searches stay as they were.

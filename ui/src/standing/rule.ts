@@ -1,12 +1,17 @@
 // An alert's rule, and how it would have judged stored lines: how many were in its window at each moment, and
 // how often it would have fired.
 
+import type { Calculation } from "../node/calc.ts";
 import type { Histogram } from "../node/histogram.ts";
 import { count, text } from "../node/json.ts";
 import type { Range } from "../search/range.ts";
+import { unitOf } from "../search/statistic.ts";
+import { quantityOf } from "../text/quantity.ts";
+import { perSecond } from "../words/quantities.ts";
 
 export interface Rule {
   overMs: number; // the window's length
+  calc?: string; // a function whose result is judged instead of the number of lines
   more?: number; // fires above it
   fewer?: number; // fires below it
   forMs: number; // how long the condition must hold before it fires
@@ -17,6 +22,7 @@ export interface Judged {
   width: number; // ms, between two moments
   lines: number[]; // in the window that ends at each moment; with several values, the one nearest to firing
   times: number; // that it would have fired
+  unit?: string; // of a function's results, which are NaN for a window without numbers
 }
 
 const least = 100; // moments at least, for a useful chart
@@ -39,14 +45,38 @@ export function judge(h: Histogram, rule: Rule, byField: boolean, judged: Range)
   const first = Math.max(0, Math.ceil((judged.from - h.from) / h.width) - 1);
   const series = byField ? Object.entries(h.levels ?? {}).flatMap(([value, of]) => (value ? [of] : [])) : [h.counts];
   const sums = series.map((counts) => inWindows(counts, parts).slice(first));
-  const nearest = rule.fewer === undefined ? Math.max : Math.min;
   const moments = h.counts.slice(first);
   return {
     from: h.from + first * h.width,
     width: h.width,
-    lines: moments.map((_, i) => (sums.length === 0 ? 0 : nearest(...sums.map((s) => s[i]!)))),
+    lines: moments.map((_, i) => nearestToFiring(sums.map((s) => s[i]!), rule) || 0),
     times: sums.reduce((n, s) => n + timesFired(s, rule, parts, h.width), 0),
   };
+}
+
+// Percentiles of spans cannot be added up, so these windows lie side by side.
+export function judgeCalculated({ from, width, rows, unit }: Calculation, rule: Rule, judged: Range): Judged {
+  const none = new Array<number>(Math.ceil((judged.to - from) / width)).fill(NaN);
+  const series = new Map<string, number[]>();
+  for (const row of rows.filter(({ group }) => group === "value" || group === "all")) {
+    if (!series.has(row.value)) series.set(row.value, [...none]);
+    series.get(row.value)![(row.from - from) / width] = row.results[0] ?? NaN;
+  }
+  const all = [...series.values()];
+  const lines = none.map((_, i) => nearestToFiring(all.map((s) => s[i]!), rule));
+  return { from, width, lines, unit: unit || unitOf(rule.calc!), times: all.reduce((n, s) => n + timesFired(s, rule, 1, width), 0) };
+}
+
+export function nearestToFiring(all: number[], { fewer }: Rule): number {
+  const known = all.filter(Number.isFinite);
+  return known.length > 0 ? (fewer === undefined ? Math.max : Math.min)(...known) : NaN;
+}
+
+// A node knows no unit of duration_ms, so "2 s" becomes 2000 there.
+export function limitFor(calc: string, typed: string): string {
+  const limit = typed.replaceAll(" ", "");
+  const plain = /[smh]$/.test(limit) && quantityOf(limit) * perSecond[unitOf(calc)]!;
+  return plain ? String(Number(plain.toPrecision(12))) : limit;
 }
 
 function inWindows(counts: readonly number[], parts: number): number[] {
@@ -86,10 +116,13 @@ export function durationMs(written: string): number {
 }
 
 export function ruleOf(document: unknown): Rule {
+  const calc = text(document, "calc");
+  const limit = (name: string) => (text(document, name) ? quantityOf(text(document, name)) : undefined);
   return {
+    ...(calc && { calc }),
     overMs: durationMs(text(document, "over")) || durationMs("5m"),
-    more: count(document, "more_than"),
-    fewer: count(document, "fewer_than"),
+    more: count(document, "more_than") ?? limit("above"),
+    fewer: count(document, "fewer_than") ?? limit("below"),
     forMs: durationMs(text(document, "for")) || 0,
   };
 }

@@ -5,12 +5,14 @@ import type { Document } from "../fleet/document.ts";
 import { typedLines } from "../fleet/typed.ts";
 import { count, text, texts } from "../node/json.ts";
 import type { Kind } from "../node/standing.ts";
+import { limitFor } from "./rule.ts";
 
 export interface Typed {
   name: string;
   than: "more" | "fewer" | "new"; // lines, or new patterns
   unseenFor: string; // how long a pattern must have been absent to be new
-  lines: string;
+  calc: string; // a function that is watched instead of the number of lines, or empty
+  lines: string; // the threshold
   over: string;
   by: string;
   notify: string; // an address on each line
@@ -20,11 +22,12 @@ export interface Typed {
 }
 
 export function typedOf(name: string, d: Document): Typed {
-  const fewer = count(d, "fewer_than");
+  const calc = text(d, "calc");
+  const fewer = text(d, "below") || count(d, "fewer_than");
   const settings = Object.entries((d.settings ?? {}) as Record<string, string>);
   return {
-    name, than: text(d, "new") ? "new" : fewer === undefined ? "more" : "fewer",
-    unseenFor: text(d, "new") || "7d", lines: String(fewer ?? count(d, "more_than") ?? 0),
+    name, calc, than: text(d, "new") ? "new" : fewer === undefined ? "more" : "fewer",
+    unseenFor: text(d, "new") || "7d", lines: String(fewer ?? count(d, "more_than") ?? (calc ? text(d, "above") : 0)),
     over: text(d, "over") || "5m", by: text(d, "by"), notify: texts(d, "notify").join("\n"),
     to: text(d, "to"), from: "now",
     settings: settings.flatMap(([key, value]) => value.split("\n").map((v) => `${key}=${v}`)).join("\n"),
@@ -36,12 +39,13 @@ export function documentOf(kind: Kind, typed: Typed, before: Document, begin: st
   if (kind === "transfer") return { ...common, from: text(before, "from") || begin, to: typed.to.trim() };
   const notify = typedLines(typed.notify);
   if (typed.than === "new") return { ...without(common, countingKeys), new: typed.unseenFor, notify };
-  const lines = Number(typed.lines);
+  const [more, fewer] = typed.calc ? (["above", "below"] as const) : (["more_than", "fewer_than"] as const);
+  const limit = typed.calc ? limitFor(typed.calc, typed.lines) : Number(typed.lines);
   return {
     ...without(common, ["new"]),
     over: typed.over, by: typed.by.trim(), notify,
-    more_than: typed.than === "more" ? lines : null,
-    fewer_than: typed.than === "fewer" ? lines : null,
+    [more]: typed.than === "more" ? limit : null,
+    [fewer]: typed.than === "fewer" ? limit : null,
   };
 }
 

@@ -3,6 +3,7 @@
 
 import { sleep } from "../base/wait.ts";
 import { collectInto, readAnswer } from "../node/answer.ts";
+import { readCalculation } from "../node/calc.ts";
 import { readDocuments, readHistory, type Past } from "../node/documents.ts";
 import { readHistogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
@@ -11,7 +12,7 @@ import type { DocumentVersion, Kind } from "../node/standing.ts";
 import { ask } from "../search/ask.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
-import { judge, spansFor, type Judged, type Rule } from "../standing/rule.ts";
+import { judge, judgeCalculated, spansFor, type Judged, type Rule } from "../standing/rule.ts";
 import { changes } from "./changes.ts";
 import { useLoaded } from "./loaded.ts";
 
@@ -55,14 +56,19 @@ export function useJudged(question: string, rule: Rule, by: string, shown: Range
     show({ judged: last?.judged, done: false });
     await sleep(typingPauseMs, stale);
     const spans = spansFor(rule, shown);
-    const [from, to] = [new Date(spans.counted.from).toISOString(), new Date(spans.counted.to).toISOString()];
-    const more = { every: `${spans.every}ms`, from, to, progress: "1", ...(by && { by, limit: String(judgedValuesMax) }) };
+    const windows = Math.round((spans.judged.to - spans.judged.from) / rule.overMs);
+    const begin = rule.calc ? shown.to + 1 - windows * rule.overMs : spans.counted.from;
+    const [from, to] = [new Date(begin).toISOString(), new Date(shown.to).toISOString()];
+    const steps = rule.calc ? { calc: rule.calc, buckets: String(windows) } : { every: `${spans.every}ms` };
+    const more = { ...steps, from, to, progress: "1", ...(by && { by, limit: String(judgedValuesMax) }) };
     const p = new URLSearchParams(question);
-    for (const [name, value] of Object.entries(more)) p.set(name, value);
+    for (const [name, value] of Object.entries(more)) p.set(name, String(value));
     let judged: Judged | undefined;
-    const end = await readProgress(`../store/histogram?${p.toString()}`, stale, (answer) => {
-      const h = readHistogram(answer);
-      if (h) show({ judged: (judged = judge(h, rule, by !== "", spans.judged)), done: false });
+    const end = await readProgress(`../store/${rule.calc ? "calc" : "histogram"}?${p.toString()}`, stale, (answer) => {
+      const [h, calculated] = [readHistogram(answer), readCalculation(answer)];
+      if (h) judged = judge(h, rule, by !== "", spans.judged);
+      if (calculated) judged = judgeCalculated(calculated, rule, spans.judged);
+      if (judged) show({ judged, done: false });
     });
     return { judged, done: end === "whole" };
   };

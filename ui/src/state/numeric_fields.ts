@@ -24,10 +24,10 @@ export function numericFields(all: readonly Field[]): string[] {
   return all.filter(isNumeric).sort((a, b) => place(a) - place(b) || b.lines - a.lines).map((f) => f.name);
 }
 
-const usualGroups = ["path", "route", "endpoint", "url", "host", "service", "status", "method", "topic"];
+const usualGroups = ["path", "route", "endpoint", "url", "host", "service", "status", "version", "method", "topic"];
 
 // The usual ones first, then those with a few frequent values.
-export function groupingFields(all: readonly Field[], measured: string): string[] {
+export function groupingFields(all: readonly Field[], measured = ""): string[] {
   const place = ({ name, lines, values }: Field) => {
     const usual = usualGroups.indexOf(name.split(".").at(-1)!);
     const hasFew = values.length > 1 && values.slice(0, 10).reduce((n, v) => n + v.lines, 0) >= 0.8 * lines;

@@ -5,9 +5,11 @@ import type { DocumentVersion, Kind } from "../node/standing.ts";
 import { questionOf } from "../search/question.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
+import { functionOf, needsField } from "../search/statistic.ts";
 import type { Typed } from "../standing/typed.ts";
 import { panel } from "./panel.ts";
 import { standing } from "./standing.ts";
+import { shownView } from "./view.ts";
 
 export interface Draft {
   kind: Kind;
@@ -39,16 +41,20 @@ export function editStanding(seen: DocumentVersion): void {
   place.value = { at: "form", draft: { ...seen, seen } };
 }
 
+// Beside a chart of numbers, an alert watches what is drawn.
 export function beginFrom(kind: Kind, search: Search, shown?: Range): void {
-  const document = { question: questionOf(search) };
-  openStanding({ at: "form", draft: { kind, name: nameFor(kind, search), document, shown } });
+  const { tab, stat, field, by } = shownView.value;
+  const calc = stat !== "count" && (field || !needsField(stat)) && functionOf(stat, field);
+  const charted = kind === "alert" && tab === "numbers" && { by, ...(calc && { calc }) };
+  const document = { question: questionOf(search), ...charted };
+  openStanding({ at: "form", draft: { kind, name: nameFor(kind, search, document.calc), document, shown } });
 }
 
 const nameMost = 40;
 
 // An unused, valid document name derived from the search.
-function nameFor(kind: Kind, { typed, q, conditions }: Search): string {
-  const words = [typed, q, ...conditions.filter((c) => !c.off).map((c) => c.text)].find((w) => w !== "") ?? "";
+function nameFor(kind: Kind, { typed, q, conditions }: Search, calc = ""): string {
+  const words = [calc, typed, q, ...conditions.filter((c) => !c.off).map((c) => c.text)].find((w) => w !== "") ?? "";
   const plain = words.replace(/[^\w.-]+/g, "-").slice(0, nameMost).replace(/^[^A-Za-z0-9]+|[^A-Za-z0-9]+$/g, "");
   const name = plain || kind;
   const taken = new Set(standing.value?.all.filter((s) => s.kind === kind).map((s) => s.name));

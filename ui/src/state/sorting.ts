@@ -1,5 +1,6 @@
 // Loaded lines in the order of a column. A node only sorts by time, so this is done in the page.
 
+import { quantityOf } from "../text/quantity.ts";
 import { valueOf } from "./line_values.ts";
 import type { Line } from "./lines.ts";
 
@@ -45,17 +46,4 @@ function keyOf(line: Line, name: string): Key {
 
 function gravityOf(level: string): number {
   return ["trace", "debug", "info", "warn", "error", "fatal"].indexOf(level) + 1 || NaN;
-}
-
-// In seconds and in bytes, as in docs/fields.md.
-const units: Record<string, number> = {
-  ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600, d: 86_400,
-  B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40,
-};
-
-// 502, 250ms, 1m2.5s or 3KiB; NaN for anything else.
-function quantityOf(text: string): number {
-  if (/^[-+]?\d+(\.\d+)?(e[-+]?\d{1,2})?$/i.test(text)) return Number(text);
-  if (!/^(\d+(\.\d+)?[a-zµ]{1,3})+$/i.test(text)) return NaN;
-  return [...text.matchAll(/([\d.]+)(\D+)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * (units[unit!] ?? NaN), 0);
 }

@@ -69,5 +69,5 @@ export const boxZh: Record<string, string> = {
   "This node runs an older version that does not understand this search.": "此节点版本较旧，无法理解此搜索。",
 
   "no recent lines": "近期没有日志",
-  "{time} per bar, up to {lines}": "每柱 {time}，最多 {lines}",
+  "Lines per {time}": "行数 / {time}",
 };

@@ -44,12 +44,16 @@ export function growth(before: number, now: number): string {
   return `${percent < 0 ? "−" : percent > 0 ? "+" : "±"}${Math.abs(percent)} %`;
 }
 
-// A result of a calculation, whose unit is "seconds", "bytes" or none. Plain numbers keep all their whole digits up to
-// a million.
+export const perSecond: Record<string, number> = { seconds: 1, ms: 1e3, us: 1e6, ns: 1e9 };
+
+// A result of a calculation, whose unit is one of time, "bytes", "rate" or none. Plain numbers keep all their whole
+// digits up to a million.
 export function measured(n: number, unit: string): string {
   if (n < 0) return `−${measured(-n, unit)}`;
   if (unit === "bytes") return bytes(n);
-  if (unit !== "seconds") return n >= 1e6 ? rounded(n) : n >= 100 ? number(Math.round(n)) : String(Number(n.toPrecision(3)));
+  if (unit === "rate") return t("{n}/s", { n: measured(n, "") });
+  if (!perSecond[unit]) return n >= 1e6 ? rounded(n) : n >= 100 ? number(Math.round(n)) : String(Number(n.toPrecision(3)));
+  n /= perSecond[unit];
   if (n >= 120) return lasting(n);
   if (n >= 0.9995 || n === 0) return t("{n} s", { n: short(n) });
   return t("{n} ms", { n: n >= 0.001 ? short(n * 1000) : Number((n * 1000).toPrecision(3)) });

@@ -6,7 +6,6 @@ export const rowsZh: Record<string, string> = {
   "Show lines as they were written": "按原样显示日志行",
   "Toggle raw lines": "切换是否显示原文",
   "Same host": "同一主机",
-  "errors enlarged ×{n}": "错误已放大 {n} 倍",
 
   // Columns.
   "Message": "消息",

@@ -83,6 +83,10 @@ export const standingZh: Record<string, string> = {
   // The form.
   "Name": "名称",
   "Letters, digits and _ . -": "字母、数字和 _ . -",
+  "When": "条件",
+  "above": "高于",
+  "below": "低于",
+  "over": "时间窗",
   "When there are": "条件",
   "More or fewer": "多于或少于",
   "more than": "超过",

@@ -46,23 +46,27 @@ test("bars: they fill in while the node counts, and say so", async () => {
   await w.text("#bars .legend", /error 1.*info 7,000/);
   assert.equal(mock.last("histogram").get("by"), "level");
   finish();
-  await w.text("#bars .told", /^1 min per bar, up to [\d,]+ lines$/);
-  // One error among a thousand lines is at the foot of its bar.
+  await w.text("#bars .told", /^Lines per 1 min$/);
+  // One error among a thousand lines fills the strip, and next to nothing of its bar.
+  await w.text(".error-strip", /^1errors$/);
+  const heights = await w.page.locator(".error-strip i").evaluateAll((all) => all.map((bar) => bar.clientHeight));
+  const full = await w.page.locator(".error-strip").evaluate((strip) => strip.clientHeight);
+  assert.deepEqual(heights, [0, 0, 0, full, 0, 0, 0, 0, 0, 0]);
   const [x] = await atBar(w.page, 3);
-  const colour = await w.page.evaluate((at) => {
+  const redPx = await w.page.evaluate((at) => {
     const canvas = document.querySelector<HTMLCanvasElement>("#bars canvas")!;
-    const foot = document.querySelector("#bars .pointer")!.clientHeight - 1;
-    const { left } = canvas.getBoundingClientRect();
-    return [...canvas.getContext("2d")!.getImageData(at - left, foot, 1, 1).data.slice(0, 3)];
+    const { data } = canvas.getContext("2d")!.getImageData(at - canvas.getBoundingClientRect().left, 0, 1, canvas.height);
+    return data.filter((red, i) => i % 4 === 0 && red === 0xb8 && data[i + 1] === 0x30).length;
   }, x);
-  assert.deepEqual(colour, [0xb8, 0x30, 0x1f]);
+  assert.ok(redPx === 1 || redPx === 2, `${redPx} px`);
+  assert.equal(await w.page.locator("#bars :is(button, summary, [tabindex]):visible").count(), 3);
   await w.close();
 });
 
 test("bars: draw over some to see their time, click for one, and step back", async () => {
   answerTenMinutes();
   const w = await Watched.open(browser, `${home}?q=tea&window=1h`);
-  await w.text("#bars .told", /per bar, up to [\d,]+ lines$/);
+  await w.text("#bars .told", /^Lines per/);
   await w.page.mouse.move(...(await atBar(w.page, 5)));
   await w.text("#bars .told", /^11:05 – 11:06: 1,000 lines$/);
   await w.page.mouse.down();
@@ -72,7 +76,7 @@ test("bars: draw over some to see their time, click for one, and step back", asy
   await w.page.waitForURL(/from=/);
   await mock.receives("from", "2026-11-21T10:03:00.000Z");
   assert.deepEqual([mock.last().get("q"), mock.last().get("to")], ["tea", "2026-11-21T10:05:59.999Z"]);
-  await w.text("#bars .told", /per bar, up to [\d,]+ lines$/);
+  await w.text("#bars .told", /^Lines per/);
   await w.page.mouse.click(...(await atBar(w.page, 4)));
   await w.page.waitForURL(/from=2026-11-21T10%3A04/);
   await w.page.getByRole("button", { name: "Zoom out" }).click();
@@ -86,7 +90,7 @@ test("bars: draw over some to see their time, click for one, and step back", asy
 test("bars: arrows go from bar to bar and are read out, Enter zooms, Backspace steps back", async () => {
   answerTenMinutes();
   const w = await Watched.open(browser, `${home}?q=&window=1h`);
-  await w.text("#bars .told", /per bar, up to [\d,]+ lines$/);
+  await w.text("#bars .told", /^Lines per/);
   const slider = w.page.getByRole("slider", { name: "Lines over time" });
   await slider.focus();
   const spoken = () => slider.getAttribute("aria-valuetext");
@@ -97,7 +101,7 @@ test("bars: arrows go from bar to bar and are read out, Enter zooms, Backspace s
   assert.match((await spoken())!, /^11:03 – 11:05: 2,001 lines/);
   await slider.press("Enter");
   await w.page.waitForURL(/from=2026-11-21T10%3A03%3A00.000Z&to=2026-11-21T10%3A04%3A59.999Z/);
-  await w.text("#bars .told", /per bar, up to [\d,]+ lines$/);
+  await w.text("#bars .told", /^Lines per/);
   await slider.focus();
   await slider.press("Backspace");
   await w.page.waitForURL(/window=1h$/);

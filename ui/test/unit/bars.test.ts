@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readHistogram } from "../../src/node/histogram.ts";
 import { everySpan, spanWidth } from "../../src/search/spans.ts";
-import { errorScale, magnified, stacked } from "../../src/view/bars/stack.ts";
+import { stacked } from "../../src/view/bars/stack.ts";
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 const of = (ms: number) => ({ from: 0, to: ms });
@@ -18,18 +18,6 @@ test("bars: one grave line among many can be seen, and heights are true else", (
   assert.deepEqual(stacked([[0, 10, 1], [1000, 10, 999]], 0.02), [[0, 20, 20], [1000, 40, 1019]]);
   assert.deepEqual(stacked([[3, 4], [2, 1]], 0), [[3, 4], [5, 5]]);
   assert.deepEqual(stacked([[], []], 0.1), [[], []]);
-});
-
-test("bars: a spike of errors stands out below hundreds of lines, and bars keep their heights", () => {
-  const [error, info, fatal] = [[1, 20, 0], [799, 780, 400], [0, 0, 0]];
-  const h = { from: 0, width: 1, counts: [800, 800, 400], topics: {}, levels: { error, info } };
-  assert.equal(errorScale(h), 16);
-  const [, errors, tops] = stacked(magnified([fatal, error, info], errorScale(h)), 0);
-  assert.deepEqual([errors, tops!.map(Math.round)], [[16, 320, 0], [800, 800, 400]]);
-  assert.equal(errorScale({ ...h, levels: { error: [1, 0, 0] } }), 40, "a single error is no spike");
-  assert.equal(errorScale({ ...h, levels: { error: [0, 700, 0] } }), 1);
-  assert.equal(errorScale({ ...h, levels: { info } }), 1);
-  assert.ok(magnified([[0], [9], [1]], 50)[2]![0]! > 0, "other lines do not disappear");
 });
 
 test("bars: a count has a total once it is complete, and levels where the node knows them", () => {

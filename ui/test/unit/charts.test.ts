@@ -10,6 +10,7 @@ import { earlierSpans, shiftOf } from "../../src/search/earlier.ts";
 import { leftOutPatterns, onlyPattern, withoutPattern } from "../../src/search/pattern_condition.ts";
 import { emptySearch, fromAddress, toAddress } from "../../src/search/search.ts";
 import { everySpan } from "../../src/search/spans.ts";
+import { unitOf } from "../../src/search/statistic.ts";
 import type { View } from "../../src/search/view.ts";
 import { tableOf, withCurves } from "../../src/state/numbers.ts";
 import { groupingFields, numericFields } from "../../src/state/numeric_fields.ts";
@@ -21,7 +22,7 @@ const hour = 3_600_000;
 afterEach(() => (zone.value = ""));
 
 test("view: it is part of a link, but not of a plain one, nor of a request", () => {
-  const view: View = { tab: "numbers", compare: "7d", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
+  const view: View = { tab: "numbers", compare: "7d", sort: "ms", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
   const search = { ...emptySearch, view };
   assert.deepEqual(fromAddress(toAddress(search)).search.view, view);
   assert.equal(toAddress(emptySearch), "?q=&window=1h");
@@ -77,6 +78,17 @@ test("numbers: a span without a row is a gap, and a group without numbers is lef
   const spans = [{ value: "/a", from_ms: 100, lines: 1, results: [0] }, { value: "/a", from_ms: 120, lines: 2, results: [2] }];
   const drawn = withCurves(table, readCalculation({ functions, rows: spans, from_ms: 100, width_ms: 10 })!, { from: 105, to: 135 });
   assert.deepEqual([drawn.groups[0]!.points, drawn.spans!.counts], [[0, null, 2, null], [1, 0, 2, 0]]);
+});
+
+test("numbers: a rate is 0 without lines, and does not sag where the range cuts a span", () => {
+  const rows = [100, 110, 130].map((ms) => ({ from_ms: ms, lines: 1, results: [ms === 110 ? 8 : 4] }));
+  const answer = readCalculation({ functions: [{}], rows, from_ms: 100, width_ms: 10 })!;
+  assert.deepEqual(withCurves(tableOf(answer, ["rate"]), answer, { from: 105, to: 131 }).groups[0]!.points, [8, 8, 0, null]);
+});
+
+test("numbers: the name of a field tells its unit", () => {
+  const all = ["p95(duration_ms)", "avg(tookMs)", "sum(bytes)", "max(items)", "avg(status)", "count(distinct took_ms)", "rate"];
+  assert.deepEqual(all.map((calc) => measured(1500, unitOf(calc))), ["1.5 s", "1.5 s", "1.5 kB", "1,500", "1,500", "1,500", "1,500/s"]);
 });
 
 test("numbers: durations are offered first, ids last, and text not at all", () => {

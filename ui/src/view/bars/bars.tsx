@@ -9,23 +9,25 @@ import { useCounted } from "../../state/counted.ts";
 import { histogram } from "../../state/histogram.ts";
 import { showNotice } from "../../state/notices.ts";
 import { results } from "../../state/page.ts";
-import { settings } from "../../state/settings.ts";
+import { narrow, settings } from "../../state/settings.ts";
 import { countShadow } from "../../state/shadow.ts";
 import { lineCount, number, t } from "../../words/words.ts";
+import { Menu } from "../dialogs/menu.tsx";
 import { Compare, Earlier } from "./compare.tsx";
+import { CountBy } from "./count_by.tsx";
 import { Legend } from "./legend.tsx";
 import { levelName } from "./levels.ts";
-import type { Plot } from "./plot.tsx";
+import type * as plot from "./plot.tsx";
 import { Pointer } from "./pointer.tsx";
 import { ends, levelsOf, linesOf, timeText, type Stretch } from "./stretch.ts";
 import "./bars.css";
 
 // The chart library is a third of the page's code. It is loaded after the first frame, while the node counts.
-const drawer = signal<typeof Plot | undefined>(undefined);
+const drawer = signal<typeof plot | undefined>(undefined);
 
 async function loadDrawer(): Promise<void> {
   try {
-    drawer.value ??= (await import("./plot.tsx")).Plot;
+    drawer.value ??= await import("./plot.tsx");
   } catch {
     const text = t("The chart could not be loaded. Reload the page.");
     showNotice({ about: "bars", level: "note", text });
@@ -48,11 +50,15 @@ export function Bars(): JSX.Element | null {
     <section id="bars" aria-label={t("Lines over time")}>
       <div class="above">
         <Legend h={h} pointed={here} />
-        <Compare />
+        <Menu name={t("Split or compare")} button={narrow.value ? "⋯" : `${t("Split or compare")} ▾`}>
+          <Compare />
+          <CountBy />
+        </Menu>
       </div>
       <div class="chart">
-        {Drawn && <Drawn histogram={h} shadow={shadow.value} />}
+        {Drawn && <Drawn.Plot histogram={h} shadow={shadow.value} />}
         {h && <Pointer h={h} pointed={here} point={point} name={t("Lines over time")} spoken={(s) => spoken(h, s)} />}
+        {Drawn && h?.total !== undefined && <Drawn.Versions h={h} />}
       </div>
       {compare && <Earlier compare={compare} h={h} shadow={shadow} pointed={here} />}
     </section>

@@ -1,4 +1,4 @@
-// Comparing with an earlier time: the menu that chooses it, and its figures below the bars.
+// Comparing with an earlier time: its choices in the menu, and its figures below the bars.
 
 import type { JSX } from "preact";
 import type { Counted } from "../../node/counted.ts";
@@ -11,7 +11,6 @@ import { changeView } from "../../state/view.ts";
 import { growth } from "../../words/quantities.ts";
 import { lineCount, t, text } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
-import { Menu } from "../dialogs/menu.tsx";
 import { shortcoming } from "../tabs/shortcoming.tsx";
 import { ends, linesOf, whole, type Stretch } from "./stretch.ts";
 
@@ -25,13 +24,14 @@ const names: Record<Comparison, string> = {
 export function Compare(): JSX.Element {
   const chosen = results.value.search.view.compare;
   return (
-    <Menu name={t("Compare with an earlier time")} button={`${t("Compare")} ▾`}>
+    <>
+      <h3>{t("Compare with an earlier time")}</h3>
       {comparisons.filter((c) => c !== "" || chosen !== "").map((compare) => (
         <Button key={compare} class="choice" aria-pressed={compare === chosen} onClick={() => changeView({ compare })}>
           {t(names[compare])}
         </Button>
       ))}
-    </Menu>
+    </>
   );
 }
 

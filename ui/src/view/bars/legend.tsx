@@ -9,7 +9,6 @@ import { zoomedOut, zoomOut } from "../../state/zoom.ts";
 import { lineCount, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { levelColour, levelName } from "./levels.ts";
-import { errorScale } from "./stack.ts";
 import { levelsOf, linesOf, timeText, whole, type Stretch } from "./stretch.ts";
 
 interface LegendProps {
@@ -21,18 +20,12 @@ export function Legend({ h, pointed }: LegendProps): JSX.Element {
   return (
     <div class="legend">
       <span class="told">{h && told(h, pointed)}</span>
-      {h && !pointed && errorScale(h) > 1 && <span class="scale">{t("errors enlarged ×{n}", { n: number(errorScale(h)) })}</span>}
       {h &&
-        levelsOf(h, pointed ?? whole(h)).map(([level, lines]) => (
-          <Button
-            key={level}
-            title={t("Show only lines of this level")}
-            onClick={() => addCondition(where(level ? `level=${level}` : "!level"))}
-          >
-            <i style={{ background: levelColour(level) }} />
-            {levelName(level)} <b>{number(lines)}</b>
-          </Button>
-        ))}
+        levelsOf(h, pointed ?? whole(h)).map(([level, lines]) => {
+          const figure = <><i style={{ background: levelColour(level) }} />{levelName(level)} <b>{number(lines)}</b></>;
+          if (level !== "error") return <span key={level} class="of-level">{figure}</span>;
+          return <Button key={level} title={t("Show only lines of this level")} onClick={() => addCondition(where("level=error"))}>{figure}</Button>;
+        })}
       {zoomedOut.value && <Button class="out" onClick={zoomOut}>{t("Zoom out")}</Button>}
     </div>
   );
@@ -43,7 +36,7 @@ function told(h: Histogram, pointed: Stretch | undefined): string {
     return `${timeText(h, pointed)}: ${lineCount(linesOf(h, pointed))}`;
   if (cutOff.value) return t("not all lines could be counted");
   if (h.total === undefined) return t("counting …");
-  return t("{time} per bar, up to {lines}", { time: spanText(h.width), lines: lineCount(Math.max(...h.counts)) });
+  return t("Lines per {time}", { time: spanText(h.width) });
 }
 
 function spanText(ms: number): string {

@@ -1,19 +1,41 @@
-// The bars themselves, and the shadow of an earlier time.
+// The bars themselves, the strip of errors below them, and the shadow of an earlier time.
 
 import type { JSX } from "preact";
 import { useCallback } from "preact/hooks";
 import uPlot from "uplot";
 import type { Histogram } from "../../node/histogram.ts";
 import { countsBehind } from "../../state/shadow.ts";
+import { measured, rounded } from "../../words/quantities.ts";
+import { t } from "../../words/words.ts";
 import { levelColour, levels } from "./levels.ts";
-import { errorScale, magnified, stacked } from "./stack.ts";
-import { TimeChart, type Colour, type Look } from "./time_chart.tsx";
+import { stacked } from "./stack.ts";
+import { barsOf, TimeChart, type Colour, type Look } from "./time_chart.tsx";
 
-const leastPx = 2; // the minimum height of a level that has lines
+export { Versions } from "./versions.tsx"; // loaded together with the bars
+
+const leastPx = 1.5; // the minimum height of a level that has lines
+const barsShare = 2 / 3; // of the height; the strip lies below their zero
 
 export function Plot({ histogram, shadow }: { histogram: Histogram | undefined; shadow?: Histogram }): JSX.Element {
   const data = useCallback((px: number) => withShadow(heightsOf(histogram, px), histogram, shadow), [histogram, shadow]);
-  return <TimeChart spans={histogram} data={data} look={look} />;
+  return (
+    <>
+      <TimeChart spans={histogram} data={data} look={look} />
+      {histogram?.levels && <ErrorStrip {...histogram} />}
+    </>
+  );
+}
+
+// Errors and fatal lines on a scale of their own, so that a spike of them shows below thousands of other lines.
+function ErrorStrip({ counts, levels: of }: Histogram): JSX.Element {
+  const errors = counts.map((_, i) => (of!.fatal?.[i] ?? 0) + (of!.error?.[i] ?? 0));
+  const most = Math.max(0, ...errors);
+  return (
+    <div class="error-strip" aria-hidden="true">
+      <span>{rounded(most)}<br />{t("errors")}</span>
+      {errors.map((n) => <i style={{ height: n ? `max(2px, ${(100 * n) / most}%)` : 0 }} />)}
+    </div>
+  );
 }
 
 // The highest end first: what is drawn later covers its lower part.
@@ -22,7 +44,8 @@ function heightsOf(h: Histogram | undefined, px: number): uPlot.AlignedData {
   const none = h.counts.map(() => 0);
   const parts = levels.map((l) => (h.levels ? h.levels[l] : l === "" && h.counts) || none);
   const starts = h.counts.map((_, i) => h.from + i * h.width);
-  return [starts, ...stacked(magnified(parts, errorScale(h)), leastPx / px).reverse()];
+  const tops = stacked(parts, leastPx / (px * barsShare)).reverse();
+  return [starts, ...tops.map((level) => level.map((n) => n || null))]; // a bar of 0 would leave a sliver
 }
 
 // The shadow's area lies behind the bars, and its outline in front, where higher bars cannot hide it. Its last step
@@ -36,18 +59,13 @@ function withShadow(bars: uPlot.AlignedData, h: Histogram | undefined, shadow: H
 }
 
 function look(colour: Colour): Look {
-  const bars = uPlot.paths.bars!({ size: [1, Infinity], align: 1, gap: 1 });
   const steps = { paths: uPlot.paths.stepped!({ align: 1 }), points: { show: false } };
   return {
-    range: (_u, _min, max) => [0, max || 1],
+    range: (_u, _min, max) => [(max || 1) * (1 - 1 / barsShare), max || 1],
+    label: (n) => (n > 0 && n % 1 === 0 ? measured(n, "") : ""),
     series: [
       { ...steps, width: 0, fill: () => colour("var(--shadow)") },
-      ...[...levels].reverse().map((level) => ({
-        paths: bars,
-        points: { show: false },
-        width: 0,
-        fill: () => colour(levelColour(level)),
-      })),
+      ...barsOf(levels.map(levelColour), colour),
       { ...steps, width: 1, stroke: () => colour("var(--shadow-edge)") },
     ],
   };

@@ -9,6 +9,7 @@ import { localTime } from "../../search/clock.ts";
 import { settings } from "../../state/settings.ts";
 
 const axisPx = 18;
+const [scalePx, topPx] = [56, 15]; // also in bars.css. All charts have the same, so that their times line up
 const markPx = 40; // the widest time label
 const [minute, day] = [60_000, 86_400_000];
 
@@ -22,7 +23,7 @@ interface TimeChartProps {
 
 export interface Look {
   series: uPlot.Series[];
-  scale?: uPlot.Axis; // without it the values have no axis
+  label: (value: number) => string; // on the scale
   range: uPlot.Range.Function;
 }
 
@@ -44,7 +45,7 @@ export function TimeChart({ spans, data, look }: TimeChartProps): JSX.Element {
   }, []);
   useLayoutEffect(() => {
     shown.current = spans;
-    plot.current!.setData(data(box.current!.clientHeight - axisPx));
+    plot.current!.setData(data(box.current!.clientHeight - axisPx - topPx));
   }, [data]);
   // The theme or the time zone may have changed; it is applied by the next frame.
   useEffect(() => {
@@ -52,6 +53,12 @@ export function TimeChart({ spans, data, look }: TimeChartProps): JSX.Element {
     return () => cancelAnimationFrame(frame);
   }, [settings.value]);
   return <div class="plot" ref={box} aria-hidden="true" />;
+}
+
+// Stacked bars in these colours, from the bottom. Their tops are drawn in reverse: a later one covers a lower part.
+export function barsOf(colours: string[], colour: Colour): uPlot.Series[] {
+  const paths = uPlot.paths.bars!({ size: [1, Infinity], align: 1, gap: 1 });
+  return colours.map((css) => ({ paths, points: { show: false }, width: 0, fill: () => colour(css) })).reverse();
 }
 
 function sizeOf(box: HTMLElement): { width: number; height: number } {
@@ -63,7 +70,7 @@ function optionsFor(box: HTMLElement, spans: { current: Histogram | undefined },
     box.style.color = name;
     return getComputedStyle(box).color;
   };
-  const { series, scale, range } = look(colour);
+  const { series, label, range } = look(colour);
   const labels = {
     gap: 3,
     font: '11px system-ui, "Segoe UI", "DejaVu Sans", sans-serif',
@@ -73,7 +80,7 @@ function optionsFor(box: HTMLElement, spans: { current: Histogram | undefined },
   return {
     ...sizeOf(box),
     ms: 1,
-    padding: [scale ? 8 : 0, 0, 0, 0],
+    padding: [topPx, 0, 0, 0],
     legend: { show: false },
     cursor: { show: false },
     tzDate: (ms) => {
@@ -99,7 +106,13 @@ function optionsFor(box: HTMLElement, spans: { current: Histogram | undefined },
         values: (u, splits, _axis, _space, step) =>
           splits.map((ms) => (isCut(u.valToPos(ms, "x"), u.bbox.width / devicePixelRatio) ? "" : timeMark(ms, step))),
       },
-      scale ? { ...labels, ...scale } : { show: false },
+      {
+        ...labels,
+        size: scalePx,
+        space: (_u, _axis, _min, _max, px) => 8 + px / 9,
+        grid: { width: 1, stroke: () => colour("var(--hover)") },
+        values: (_u, splits) => splits.map(label),
+      },
     ],
   };
 }

@@ -1,15 +1,16 @@
-// A statistic over time, with a curve for each of the highest groups.
+// A statistic over time, with a curve for each of the highest groups. Counts are stacked bars instead.
 
 import type { JSX } from "preact";
 import { useCallback } from "preact/hooks";
 import type uPlot from "uplot";
+import { needsNumbers } from "../../search/statistic.ts";
 import { curvesMax, type Group, type Numbers } from "../../state/numbers.ts";
 import { measured } from "../../words/quantities.ts";
 import { t } from "../../words/words.ts";
-import { TimeChart, type Colour, type Look } from "../bars/time_chart.tsx";
+import { stacked } from "../bars/stack.ts";
+import { barsOf, TimeChart, type Colour, type Look } from "../bars/time_chart.tsx";
 import "./numbers.css";
 
-const scalePx = 56; // also in numbers.css
 const places = Array.from({ length: curvesMax }, (_, i) => i);
 
 export const curveColour = (place: number): string => `var(--curve-${place})`;
@@ -21,29 +22,26 @@ export function groupName({ group, value }: Group): string {
 
 export function Curves({ numbers }: { numbers: Numbers }): JSX.Element {
   const data = useCallback(() => pointsOf(numbers), [numbers]);
-  return <TimeChart key={numbers.unit} spans={numbers.spans} data={data} look={(colour) => look(colour, numbers.unit)} />;
+  return <TimeChart key={numbers.stat + numbers.unit} spans={numbers.spans} data={data} look={(colour) => look(colour, numbers)} />;
 }
 
-// Each point lies in the middle of its span.
-function pointsOf({ spans, groups }: Numbers): uPlot.AlignedData {
-  const times = spans?.counts.map((_, i) => spans.from + (i + 0.5) * spans.width) ?? [];
-  return [times, ...places.map((place) => [...(groups[place]?.points ?? times.map(() => null))])];
+// A point lies in the middle of its span, and a bar begins with it. The lines of all further groups top the bars.
+function pointsOf({ stat, spans, groups }: Numbers): uPlot.AlignedData {
+  const counts = spans?.counts ?? [];
+  const times = counts.map((_, i) => spans!.from + (stat === "count" ? i : i + 0.5) * spans!.width);
+  const points = places.map((place) => [...(groups[place]?.points ?? times.map(() => null))]);
+  return stat === "count" ? [times, [...counts], ...stacked(points.map((p) => p.map(Number)), 0).reverse()] : [times, ...points];
 }
 
-function look(colour: Colour, unit: string): Look {
+function look(colour: Colour, { stat, unit }: Numbers): Look {
   const curve = (place: number): uPlot.Series => {
     const stroke = () => colour(curveColour(place));
     return { stroke, width: 1.5, points: { show: false, filter: isolatedPoints, size: 4, fill: stroke } };
   };
   return {
     range: (_u, min, max) => [Math.min(0, min || 0), max > 0 ? max : min < 0 ? 0 : 1],
-    series: places.map(curve),
-    scale: {
-      size: scalePx,
-      space: 32,
-      grid: { width: 1, stroke: () => colour("var(--hover)") },
-      values: (_u, splits) => splits.map((n) => measured(n, unit)),
-    },
+    series: stat === "count" ? barsOf([...places.map(curveColour), "var(--edge)"], colour) : places.map(curve),
+    label: (n) => (needsNumbers(stat) || unit || n % 1 === 0 ? measured(n, unit) : ""),
   };
 }
 

@@ -1,13 +1,21 @@
+import { needsField, needsNumbers } from "../../search/statistic.ts";
 import type { Statistic, View } from "../../search/view.ts";
 import { t } from "../../words/words.ts";
 
 export function statisticName(stat: Statistic): string {
-  const names: Partial<Record<Statistic, string>> = { avg: t("average"), max: t("max"), sum: t("sum") };
+  const names: Partial<Record<Statistic, string>> = {
+    count: t("count"), rate: t("rate"), distinct: t("distinct values"), avg: t("average"), max: t("max"), sum: t("sum"),
+  };
   return names[stat] ?? stat;
 }
 
-// "p95 of took_ms by path"
+// "p95 of took_ms by path", "Lines by service"
 export function numbersTitle({ stat, field, by }: View): string {
-  const values = { stat: statisticName(stat), field, by };
-  return by ? t("{stat} of {field} by {by}", values) : t("{stat} of {field}", values);
+  const lines = stat === "rate" ? t("Lines per second") : t("Lines");
+  const what = needsField(stat) ? t("{stat} of {field}", { stat: statisticName(stat), field }) : lines;
+  return by ? t("{what} by {by}", { what, by }) : what;
+}
+
+export function noNumbers({ stat, field }: View): string {
+  return needsNumbers(stat) ? t("No line has a number in {field}.", { field }) : t("No lines match in the time that was searched.");
 }

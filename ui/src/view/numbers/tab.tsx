@@ -1,9 +1,10 @@
-// The tab of numbers: a statistic of a numeric field over time, and a table of all statistics.
+// The tab of numbers: a count or a statistic of a field over time, and a table of all statistics.
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Histogram } from "../../node/histogram.ts";
-import { statistics, type View } from "../../search/view.ts";
+import { needsField, needsNumbers } from "../../search/statistic.ts";
+import { allStatistics, type Statistic, type View } from "../../search/view.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
 import { fields, summarise } from "../../state/fields.ts";
 import { countNumbers, curvesMax, type Numbers } from "../../state/numbers.ts";
@@ -11,13 +12,15 @@ import { groupingFields, numericFields } from "../../state/numeric_fields.ts";
 import { results } from "../../state/page.ts";
 import { narrow } from "../../state/settings.ts";
 import { changeView, shownView } from "../../state/view.ts";
+import { perSecond } from "../../words/quantities.ts";
 import { counted, t } from "../../words/words.ts";
 import { Pointer } from "../bars/pointer.tsx";
 import { timeText, type Stretch } from "../bars/stretch.ts";
 import { Choices } from "../choices.tsx";
 import { Failure } from "../tabs/shortcoming.tsx";
 import { Curves, groupName } from "./curves.tsx";
-import { numbersTitle, statisticName } from "./statistics.ts";
+import { Highest } from "./highest.tsx";
+import { noNumbers, numbersTitle, statisticName } from "./statistics.ts";
 import { GroupName, NumbersTable, resultText } from "./table.tsx";
 
 export function NumbersTab(): JSX.Element {
@@ -25,15 +28,15 @@ export function NumbersTab(): JSX.Element {
   useEffect(() => void summarise(of), [of]);
   const view = shownView.value;
   const counter: Counter<Numbers> = (s, ...rest) => countNumbers({ ...s, view }, ...rest);
-  const answer = useCounted(of, view.field ? counter : undefined, [view.field]);
-  if (!view.field) return <NoField />;
+  const lacksField = needsField(view.stat) && !view.field;
+  const answer = useCounted(of, lacksField ? undefined : counter, [needsField(view.stat) && view.field]);
   const numbers = answer.value;
   return (
     <>
-      <Options view={view} />
+      <Options view={view} unit={numbers?.groups.length ? numbers.unit : undefined} />
       <Failure of={of} counted={answer} />
-      {!numbers && answer.state === "counting" && <p>{t("counting …")}</p>}
-      {numbers?.groups.length === 0 && <p role="status">{t("No line has a number in {field}.", { field: view.field })}</p>}
+      {lacksField ? <NoField /> : !numbers && answer.state === "counting" && <p>{t("counting …")}</p>}
+      {numbers?.groups.length === 0 && <p role="status">{noNumbers(view)}</p>}
       {numbers && numbers.groups.length > 0 && (
         <>
           <Chart numbers={numbers} view={view} />
@@ -56,21 +59,32 @@ function skippedText(n: number): string {
   return counted(n, "1 value was left out: it is not a number, or has another unit.", many);
 }
 
-// Each choice also puts the field into the link, which the page may have picked by itself.
-function Options({ view: { stat, field, by } }: { view: View }): JSX.Element {
+// Each choice also puts the field into the link, which the page may have picked by itself. `unit` is missing
+// while there are no numbers.
+function Options({ view: { stat, field, by }, unit }: { view: View; unit?: string }): JSX.Element {
   const buttonsMax = narrow.value ? 3 : 4;
   const choose = (part: Partial<View>) => changeView({ field, ...part });
+  const fieldsFor = (of: Statistic) => (of === "distinct" ? groupingFields : numericFields)(fields.value);
+  const fieldFor = (to: Statistic) => ((to === "distinct") === (stat === "distinct") ? field : (fieldsFor(to).find((name) => name !== by) ?? ""));
   return (
     <div class="options">
-      <Choices name={t("Statistic")} all={statistics} chosen={stat} choose={(to) => choose({ stat: to })} title={statisticName} />
-      <Choices
-        name={t("Field")} labelled buttonsMax={buttonsMax} title={String}
-        all={numericFields(fields.value)} chosen={field} choose={(to) => choose({ field: to })}
-      />
+      <Choices name={t("Statistic")} all={allStatistics} chosen={stat} choose={(to) => choose({ stat: to, field: fieldFor(to) })} title={statisticName} />
+      {needsField(stat) && field && (
+        <Choices
+          name={t("Field")} labelled buttonsMax={buttonsMax} title={String}
+          all={fieldsFor(stat)} chosen={field} choose={(to) => choose({ field: to })}
+        />
+      )}
       <Choices
         name={t("By")} labelled buttonsMax={buttonsMax + 1} title={(name) => name || t("nothing")}
-        all={["", ...groupingFields(fields.value, field)]} chosen={by} choose={(to) => choose({ by: to })}
+        all={["", ...groupingFields(fields.value, needsField(stat) ? field : "")]} chosen={by} choose={(to) => choose({ by: to })}
       />
+      {needsNumbers(stat) && unit !== undefined && (
+        <div class="highest">
+          <Highest field={field} tab="lines">{perSecond[unit] ? t("List the slowest") : t("List the highest")}</Highest>
+          <Highest field={field} tab="differences">{t("What sets them apart?")}</Highest>
+        </div>
+      )}
     </div>
   );
 }

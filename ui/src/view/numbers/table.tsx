@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { fieldIs } from "../../search/condition.ts";
-import { statistics, type Statistic, type View } from "../../search/view.ts";
-import { curvesMax, type Group, type Numbers } from "../../state/numbers.ts";
+import { type Statistic, type View } from "../../search/view.ts";
+import { columnsOf, curvesMax, type Group, type Numbers } from "../../state/numbers.ts";
 import { addCondition } from "../../state/page.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { measured } from "../../words/quantities.ts";
@@ -15,14 +15,16 @@ import { numbersTitle, statisticName } from "./statistics.ts";
 const valueChars = 200;
 
 export function NumbersTable({ numbers, view }: { numbers: Numbers; view: View }): JSX.Element {
+  const statistics = columnsOf(view.stat);
   const column = (stat: Statistic) => (stat === view.stat ? "chosen" : "other");
+  const lines = view.stat === "count" ? "chosen" : "";
   return (
     <table class="numbers" aria-label={numbersTitle(view)} {...useButtonGrid()}>
       <thead>
         <tr>
           <th scope="col"><LineText text={view.by} /></th>
           {statistics.map((stat) => <th key={stat} scope="col" class={column(stat)}>{statisticName(stat)}</th>)}
-          <th scope="col">{t("Lines")}</th>
+          <th scope="col" class={lines}>{t("Lines")}</th>
           <td />
         </tr>
       </thead>
@@ -31,7 +33,7 @@ export function NumbersTable({ numbers, view }: { numbers: Numbers; view: View }
           <tr key={`${g.group} ${g.value}`}>
             <th scope="row"><GroupName of={g} place={place} /></th>
             {statistics.map((stat) => <td key={stat} class={column(stat)}>{resultText(numbers, stat, g.results[stat])}</td>)}
-            <td>{number(g.lines)}</td>
+            <td class={lines}>{number(g.lines)}</td>
             <td class="narrowing">{g.group === "value" && <Narrowing by={view.by} value={g.value} />}</td>
           </tr>
         ))}
@@ -50,7 +52,7 @@ export function GroupName({ of, place }: { of: Group; place: number }): JSX.Elem
 }
 
 export function resultText({ unit, estimated }: Numbers, stat: Statistic, result: number | null | undefined): string {
-  return typeof result === "number" ? (estimated.includes(stat) ? "~" : "") + measured(result, unit) : "–";
+  return typeof result === "number" ? (estimated.includes(stat) ? "~" : "") + measured(result, stat === "rate" ? stat : unit) : "–";
 }
 
 function Narrowing({ by, value }: { by: string; value: string }): JSX.Element | null {

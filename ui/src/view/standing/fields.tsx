@@ -2,9 +2,11 @@
 
 import type { JSX } from "preact";
 import { moment } from "../../search/clock.ts";
+import { unitOf } from "../../search/statistic.ts";
 import type { Typed } from "../../standing/typed.ts";
 import { fields as fieldsOfLines } from "../../state/fields.ts";
 import { useReceivers } from "../../state/loaded_panels.ts";
+import { perSecond } from "../../words/quantities.ts";
 import { t, text } from "../../words/words.ts";
 import { namePattern, Select, TextArea, TextInput } from "../controls.tsx";
 
@@ -23,6 +25,7 @@ const windows: Record<string, string> = {
 };
 
 const conditions = { more: text("more than"), fewer: text("fewer than"), new: text("patterns not seen in") };
+const sides = { more: text("above"), fewer: text("below") };
 const absences = { "1d": text("1 day"), "7d": text("one week"), "30d": text("one month") };
 
 export function NameField({ bind }: Fields): JSX.Element {
@@ -36,12 +39,14 @@ export function NameField({ bind }: Fields): JSX.Element {
 
 export function Threshold({ bind }: Fields): JSX.Element {
   const counts = bind("than").value !== "new";
+  const calc = bind("calc").value;
   const names = useReceivers().join(", ");
   return (
     <>
-      <label for={counts ? "standing-lines" : "standing-unseen"}>{t("When there are")}</label>
+      <label for={counts ? "standing-lines" : "standing-unseen"}>{calc ? t("When") : t("When there are")}</label>
       <div class="sentence">
-        <Select aria-label={t("More or fewer")} choices={conditions} {...bind("than")} />
+        {calc && <code>{calc}</code>}
+        <Select aria-label={t("More or fewer")} choices={calc ? sides : conditions} {...bind("than")} />
         {counts ? <Amount bind={bind} /> : <Select id="standing-unseen" choices={absences} {...bind("unseenFor")} />}
       </div>
       {counts && <ForEach bind={bind} />}
@@ -62,10 +67,12 @@ export function Threshold({ bind }: Fields): JSX.Element {
 
 function Amount({ bind }: Pick<Fields, "bind">): JSX.Element {
   const least = bind("than").value === "more" ? 0 : 1;
+  const calc = bind("calc").value;
+  const kind = calc ? { placeholder: perSecond[unitOf(calc)] ? "500ms" : "" } : ({ type: "number", min: least, max: 100_000, step: 1 } as const);
   return (
     <>
-      <TextInput id="standing-lines" type="number" required min={least} max={100_000} step={1} {...bind("lines")} />
-      <span>{t("lines in")}</span>
+      <TextInput id="standing-lines" required {...kind} {...bind("lines")} />
+      <span>{calc ? t("over") : t("lines in")}</span>
       <Select aria-label={t("Window")} choices={windows} {...bind("over")} />
     </>
   );

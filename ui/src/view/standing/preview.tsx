@@ -23,7 +23,7 @@ export function Preview({ document, shown }: PreviewProps): JSX.Element {
     <div class="preview">
       <Chart judged={judged} rule={rule} />
       <p role="status">
-        {done ? wouldHave(judged.times, time) : t("counting …")}
+        {done ? (rule.more ?? rule.fewer) !== undefined && wouldHave(judged.times, time) : t("counting …")}
       </p>
     </div>
   );

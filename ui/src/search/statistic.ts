@@ -1,0 +1,28 @@
+// The statistics of the tab of numbers, as a node's functions.
+
+import { fieldIs, where, type Condition } from "./condition.ts";
+import type { Search } from "./search.ts";
+import type { Statistic } from "./view.ts";
+
+export const needsField = (stat: Statistic): boolean => stat !== "count" && stat !== "rate";
+export const needsNumbers = (stat: Statistic): boolean => needsField(stat) && stat !== "distinct";
+
+const written = (field: string) => fieldIs(field, "")?.text.slice(0, -1) ?? field;
+
+export function functionOf(stat: string, field: string): string {
+  if (!needsField(stat as Statistic)) return stat;
+  return stat === "distinct" ? `count(distinct ${written(field)})` : `${stat}(${written(field)})`;
+}
+
+// `test`: such as ">=5"; without it, that a line has the field.
+export const fieldTest = (field: string, test = ""): Condition => where(written(field) + test);
+
+export const narrowed = (s: Search, by: Condition): Search => ({ ...s, conditions: [...s.conditions, by] });
+
+// The unit of a function's plain results, as far as names tell it: "ms" for p95(duration_ms).
+export function unitOf(calc: string): string {
+  if (calc === "rate") return calc;
+  const words = calc.replace(/([a-z])([A-Z])/g, "$1_$2").toLowerCase();
+  if (/^count|_per_/.test(words)) return "";
+  return /[(._](ms|us|ns|seconds|bytes)(_sent)?\)$/.exec(words)?.[1] ?? "";
+}

@@ -1,0 +1,24 @@
+// The fields that the menu of the bars offers to count by. The tab of numbers draws that, and has all others.
+
+import type { JSX } from "preact";
+import { fields } from "../../state/fields.ts";
+import { groupingFields } from "../../state/numeric_fields.ts";
+import { changeView } from "../../state/view.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { t } from "../../words/words.ts";
+import { Button } from "../controls.tsx";
+
+const offeredMax = 5;
+
+export function CountBy(): JSX.Element {
+  return (
+    <>
+      <h3>{t("Count by")}</h3>
+      {[...groupingFields(fields.value.filter((f) => f.lines > 0)).slice(0, offeredMax), ""].map((by) => (
+        <Button key={by} class="choice" onClick={() => changeView({ tab: "numbers", stat: "count", by })}>
+          <LineText text={by || `${t("others")} …`} />
+        </Button>
+      ))}
+    </>
+  );
+}

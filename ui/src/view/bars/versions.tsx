@@ -1,0 +1,31 @@
+// Marks above the bars, where a version first appeared.
+
+import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import type { Histogram } from "../../node/histogram.ts";
+import { moment } from "../../search/clock.ts";
+import { useCounted, type Counter } from "../../state/counted.ts";
+import { fields, summarise } from "../../state/fields.ts";
+import { results } from "../../state/page.ts";
+import { isVersion, newVersions, type Version } from "../../state/versions.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { t } from "../../words/words.ts";
+
+const nameChars = 60;
+
+// A newer name covers an older one. In the right half it stands before its mark.
+export function Versions({ h }: { h: Histogram }): JSX.Element {
+  const of = results.value;
+  useEffect(() => void summarise(of), [of]);
+  const field = fields.value.find((f) => isVersion(f.name))?.name;
+  const counter: Counter<Version[]> = async (s, range, stale) => ({ state: "done", value: await newVersions(s, field!, range, stale) });
+  const mark = ({ name, time }: Version) => {
+    const at = (100 * (time - h.from)) / (h.width * h.counts.length);
+    return (
+      <li class={at > 50 ? "late" : ""} style={{ left: `${at}%` }}>
+        <span title={t("{name} first appeared at {time}", { name, time: moment(time) })}><LineText text={name.slice(0, nameChars)} /></span>
+      </li>
+    );
+  };
+  return <ul class="version-marks">{useCounted(of, field ? counter : undefined, [field]).value?.map(mark)}</ul>;
+}

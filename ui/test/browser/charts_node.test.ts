@@ -1,0 +1,90 @@
+// Charts at a real node: counts by a field, new versions, the slowest lines, and an alert on a percentile.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import type { Browser } from "playwright-core";
+import { launch, Watched } from "./chromium.ts";
+import { Oklog } from "./oklog.ts";
+
+const program = process.env.OKLOG_BIN;
+const skip = program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program";
+const now = Date.now();
+const button = (w: Watched, name: string) => w.page.getByRole("button", { name, exact: true });
+
+// More than a node's percentiles are exact for. `wait` is the same in all but the oldest three.
+const durations = Array.from({ length: 12_000 }, (_, i) => (i * 7919) % 12_000);
+const requests = durations.map((ms, i) => `path=/${i % 2 ? "a" : "b"} duration_ms=${ms} wait=${i < 3 ? 31 + i : 30}ms user=u${i % 7}`);
+
+let node: Oklog;
+let browser: Browser;
+const open = (query: string) => Watched.open(browser, `${node.page}?${query}`);
+
+before(async () => {
+  if (skip) return;
+  [node, browser] = await Promise.all([Oklog.start(program!), launch()]);
+  const stream = (service: string, version: string, minutesAgo: number, lines = ["path=/a started"]) =>
+    ({ stream: { service, version }, values: lines.map((line, i) => [`${now - minutesAgo * 60_000 + i}000000`, line]) });
+  const streams = [
+    ...[stream("api", "1", 50), stream("api", "2", 30), stream("api", "2", 2, requests)],
+    ...[stream("db", "1", 400), stream("db", "2", 300), stream("db", "3", 200), stream("db", "2", 20)], // rolled back
+  ];
+  const sent = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ streams }) };
+  assert.ok((await fetch(`http://${node.api}/loki/api/v1/push`, sent)).ok);
+});
+after(() => (skip ? undefined : Promise.all([browser.close(), node.stop()])));
+
+test("charts: a version is marked at its very first line, whatever is searched for", { skip }, async () => {
+  for (const query of ["q=", "q=duration_ms"]) {
+    const w = await open(query);
+    await w.text(".version-marks", /^api 2$/);
+    const time = new Date(now - 30 * 60_000).toLocaleTimeString("en-GB", { timeZone: "Europe/Berlin" });
+    assert.ok((await w.page.locator(".version-marks span").getAttribute("title"))!.endsWith(time));
+    await w.close();
+  }
+});
+
+test("charts: lines are counted by a field below the same times as the bars, and pinned", { skip }, async () => {
+  const w = await open("q=");
+  await w.page.locator("#bars summary").click();
+  await w.page.locator("#bars").getByRole("button", { name: "service" }).first().click();
+  await w.text(".numbers tbody", /^api3.33\/s12,002.*db[\d.]+\/s1\D/);
+  const [bars, counts] = await Promise.all(["#bars", ".curves"].map((chart) => w.page.locator(`${chart} .u-over`).boundingBox()));
+  assert.deepEqual([counts!.x, counts!.width], [bars!.x, bars!.width]);
+  await button(w, "Pin").click();
+  await button(w, "Pin and open the board").click();
+  await w.text(".tile:nth-child(2)", /^Lines by service.*api 12,002db 1/);
+  await w.page.goto(`${node.page}?q=&tab=numbers&stat=distinct&field=user`);
+  await w.text(".numbers tbody", /^all lines712,000$/);
+  await w.close();
+});
+
+test("charts: the slowest of all lines are listed, also from a link, and among equal values", { skip }, async () => {
+  const w = await open("q=&tab=numbers&stat=max&field=duration_ms&by=path");
+  await w.text(".numbers tbody tr", /^\/a6 s.*\D6,000\D+$/);
+  await button(w, "List the slowest").click();
+  await w.text(".sorted", /^\d+ lines sorted by duration_ms\.$/);
+  await w.page.reload();
+  await w.text(".sorted", /sorted by/);
+  await w.text("#list", /11999.*11998.*11997/);
+  assert.equal(await w.page.locator("#list").evaluate((list) => list.scrollTop), 0);
+  await w.page.goto(`${node.page}?q=&column=wait`);
+  await w.text("#list", /30ms/);
+  await w.page.getByTitle("Sort by wait").click();
+  await button(w, "Find the highest of all").click();
+  await w.text(".sorted", /^3 lines sorted by wait\.$/);
+  await w.text("#list", /33ms.*32ms.*31ms/);
+  await w.close();
+});
+
+test("charts: Alert me beside a p95 watches that p95", { skip }, async () => {
+  const w = await open("q=&tab=numbers&field=duration_ms&by=path");
+  await button(w, "Alert me").click();
+  await w.page.locator("#standing-lines").fill("11.9s");
+  await w.text(".preview", /would not have fired/);
+  await w.page.locator("#standing-lines").fill("11 s");
+  await w.text(".preview", /would have fired 2 times/);
+  await button(w, "Save").click();
+  await w.text(".standing", /p95\(duration_ms\) above 11000 over 5 min · for each path/);
+  await w.text("#firing", /p95-duration_ms · \/[ab] firing/);
+  await w.close();
+});
