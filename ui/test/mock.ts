@@ -107,7 +107,7 @@ export class Mock {
     json(res, { from_ms: 0, width_ms: 1, total, counts: [total], answer: { coverage: "full" } });
   };
   fields: Answer = (_p, res) => json(res, { fields: [], sample: { lines: 0, of: 1000 } });
-  calc: Answer = (_p, res) => void res.writeHead(404).end();
+  calc: Answer = (_p, res) => json(res, { functions: [{}], rows: [] });
   reasons: { code: string; text: string }[] = []; // why nothing is found
   patterns: Answer = (_p, res) => json(res, { patterns: [], distinct: 0 });
   stream: Answer = (_p, res) => void ok(res).flushHeaders();

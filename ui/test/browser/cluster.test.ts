@@ -159,7 +159,7 @@ test("words: on the page in Chinese no English is left", async () => {
   await w.fullBar(); // the key "a" does nothing before
   await w.text("#members", /正常/);
   await w.text("#count", /行/);
-  await w.text("#bars .told", /^每柱 1 分钟/);
+  await w.text("#bars .told", /^行数 \/ 1 分钟/);
   await w.text(".notice li", /^存储节点 01KAHX4ZT0（.*）：自 2026-11-21 .* 起离线$/);
   assert.deepEqual(await left(), []);
   for (const key of ["?", "s", "h", "a"]) {

@@ -5,6 +5,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { tileKinds, titleChars, titleOf } from "../../node/saved.ts";
 import type { Search } from "../../search/search.ts";
+import { needsField } from "../../search/statistic.ts";
 import type { Tab } from "../../search/view.ts";
 import { openBoard } from "../../state/board.ts";
 import { summarise } from "../../state/fields.ts";
@@ -36,7 +37,7 @@ export function PinPanel(): JSX.Element {
   const boards = Array.isArray(all) ? all.filter((b) => !b.readOnly) : [];
   const board = boards.find((b) => b.name === lastBoard.value);
   const { attempt, problem } = useSaving();
-  const offered = tileKinds.filter((kind) => kind !== "numbers" || search.view.field !== "");
+  const offered = tileKinds.filter((kind) => kind !== "numbers" || search.view.field !== "" || !needsField(search.view.stat));
   const chosen = offered.filter((kind) => checked.includes(kind));
   const save = async (opens: boolean) => {
     const tiles = chosen.map((kind) => ({ kind, title: "", query: savedAddress({ ...search, view: { ...search.view, tab: tabOf[kind] } }) }));

@@ -14,9 +14,9 @@ import { lineCount, number, t } from "../../words/words.ts";
 import { Earlier } from "../bars/compare.tsx";
 import { levelColour, levelName } from "../bars/levels.ts";
 import { Plot } from "../bars/plot.tsx";
-import { errorScale } from "../bars/stack.ts";
 import { levelsOf, linesOf, whole } from "../bars/stretch.ts";
 import { Curves } from "../numbers/curves.tsx";
+import { noNumbers } from "../numbers/statistics.ts";
 import { GroupName, resultText } from "../numbers/table.tsx";
 import { summaryOf } from "../patterns/summary.ts";
 import { PatternTable } from "../patterns/table.tsx";
@@ -49,7 +49,6 @@ const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
       {levelsOf(bars, whole(bars)).map(([level, lines]) => (
         <span key={level}><i class="swatch" style={{ background: levelColour(level) }} />{levelName(level)} <b>{number(lines)}</b></span>
       ))}
-      {errorScale(bars) > 1 && <span>{t("errors enlarged ×{n}", { n: number(errorScale(bars)) })}</span>}
     </p>
     <div class="chart"><Plot histogram={bars} shadow={shadow.value} /></div>
     {view.compare && <Earlier compare={view.compare} h={bars} shadow={shadow} />}
@@ -57,7 +56,7 @@ const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
 ));
 
 const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
-  if (numbers.groups.length === 0) return <p>{t("No line has a number in {field}.", { field: view.field })}</p>;
+  if (numbers.groups.length === 0) return <p>{noNumbers(view)}</p>;
   return (
     <>
       <p class="figures">

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { fieldTest } from "../../search/statistic.ts";
 import { toggleColumn } from "../../state/columns.ts";
 import { histogram } from "../../state/histogram.ts";
 import { change } from "../../state/page.ts";
@@ -11,6 +12,7 @@ import { nextSort, type Sort } from "../../state/sorting.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { lineCount, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
+import { Highest } from "../numbers/highest.tsx";
 import type { Look } from "./look.ts";
 import { leading } from "./widths.ts";
 
@@ -18,7 +20,15 @@ const moreRows = 5000; // for each click on "Load more"
 const sortedMax = 50_000;
 
 // Sorting ends when its column is removed, or the user resumes following new lines.
-export function useSort({ search, following }: Results, reading: Reading): Sort | undefined {
+export function useSort(results: Results, reading: Reading): Sort | undefined {
+  const { search, following } = results;
+  const name = search.view.sort;
+  const beginsSorted = results.phase.value === "done" && search.conditions.some((c) => !c.off && c.text.startsWith(fieldTest(name, ">").text));
+  useLayoutEffect(() => {
+    if (!beginsSorted) return;
+    results.follow(false);
+    reading.sort.value = nextSort(undefined, name);
+  }, [beginsSorted]);
   const sort = reading.sort.value;
   const hasHeading = search.columns.length > 0 && [...leading, ...search.columns].includes(sort?.name ?? "");
   const holds = hasHeading && !following.value;
@@ -86,6 +96,9 @@ export function SortNote({ sort, lines, results }: { sort: Sort; lines: number; 
   return (
     <div class="sorted">
       <span role="status">{open.length === 0 ? t("{lines} sorted by {name}.", values) : some}</span>
+      {open.length > 0 && sort.descending && !leading.includes(sort.name) && (
+        <Highest field={sort.name} tab="lines">{t("Find the highest of all")}</Highest>
+      )}
       {open.length > 0 && lines < sortedMax && <Button onClick={more}>{loading ? t("loading …") : t("Load more")}</Button>}
       {open.length > 0 && lines >= sortedMax && <span>{t("Narrow the search to sort all its lines.")}</span>}
     </div>

@@ -31,9 +31,8 @@ export const newSinceYesterday: Job = {
 export const findUnusual: Job = {
   name: `find the unusual among ${warningKinds} kinds of warnings`,
   picture: "patterns",
-  from: "?q=&window=12h",
+  from: "?q=&where=level%3Dwarn&window=12h",
   async mouse(p) {
-    await p.use(p.page.locator("#bars").getByRole("button", { name: /^warn/ }));
     await openTab(p, "Patterns");
     await p.reads(".tab .summary", "{n} patterns.", { n: warningKinds });
     const row = p.page.locator(".patterns tbody tr").nth(1);
@@ -77,7 +76,7 @@ export const percentileByPath: Job = {
     await p.use(choice(p, "By", "path"));
   },
   async sees(p) {
-    await p.reads(".curves figcaption", "{stat} of {field} by {by}", { stat: "p95", field: "took_ms", by: "path" });
+    await p.reads(".curves figcaption", "{what} by {by}", { what: p.like("{stat} of {field}", { stat: "p95", field: "took_ms" }), by: "path" });
     await p.page.locator(".curves .pointer").waitFor();
     assert.equal(await p.page.locator(".numbers tbody tr").count(), 7);
     // Requests take from 3 to 62 ms.

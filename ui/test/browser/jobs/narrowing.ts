@@ -35,7 +35,7 @@ export const leaveOut: Job = {
   name: "leave out noise until the unusual remains",
   picture: "unusual",
   async mouse(p) {
-    await p.click(p.button(/^warn/));
+    await p.type("level=warn");
     await p.watched.text(".chips", /level=warn/);
     await p.click(p.page.locator(".row .line", { hasText: "slow request" }).last());
     await p.click(p.page.locator(".fields tr", { hasText: "slow request" }).getByTitle(p.t("Only lines without it")));

@@ -13,7 +13,7 @@ const badMinute = ({ bad }: Cluster) => `^${day}${clock(bad)} – ${day}${clock(
 // The middle of the bar of the bank's bad minute.
 async function spikeOf(p: Person, { bad }: Cluster): Promise<[x: number, y: number]> {
   const bars = p.page.locator("#bars .pointer");
-  await p.reads("#bars .told", "{time} per bar, up to {lines}");
+  await p.reads("#bars .told", "Lines per {time}");
   const last = Number(await bars.getAttribute("aria-valuemax"));
   const begin = /\d\d:\d\d/.exec((await bars.getAttribute("aria-valuetext"))!)!;
   const minutes = (text: string) => Number(text.slice(0, 2)) * 60 + Number(text.slice(3));
@@ -24,7 +24,7 @@ async function spikeOf(p: Person, { bad }: Cluster): Promise<[x: number, y: numb
 
 async function chooseSpike(p: Person, of: Cluster): Promise<void> {
   const bars = p.page.locator("#bars .pointer");
-  await p.reads("#bars .told", "{time} per bar, up to {lines}");
+  await p.reads("#bars .told", "Lines per {time}");
   await p.reach(bars);
   const bad = new RegExp(badMinute(of));
   while (!bad.test((await bars.getAttribute("aria-valuetext"))!)) await p.press("ArrowLeft");
@@ -59,7 +59,7 @@ export const zoom: Job = {
     const count = await p.counts();
     // Each failed payment is an error on two hosts.
     assert.ok(count >= 2 * shop.failed.length, String(count));
-    await p.reads("#bars .told", "{time} per bar, up to {lines}", { time: `(?<!\\d)${p.like("{n} s", { n: 1 })}` });
+    await p.reads("#bars .told", "Lines per {time}", { time: `(?<!\\d)${p.like("{n} s", { n: 1 })}` });
     const focused = await p.page.evaluate(() => document.activeElement?.id);
     if (p.way === "phone") assert.notEqual(focused, "q", "what moved below the finger was touched, too");
   },
