@@ -4,6 +4,8 @@
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json_fields.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -204,10 +206,13 @@ ordered_json member_status_json(const member_status& m) {
   }
   ordered_json j;
   j["name"] = name;
+  const std::string node_name = node_name_of(m.member.data);
+  j["node_name"] = node_name.empty() ? ordered_json() : ordered_json(node_name);
   j["state"] = std::string(oklog::cluster::name(m.member.state));
   j["role"] = std::string(oklog::cluster::name(m.member.data.role));
   j["version"] = m.member.data.version;
   j["api"] = format(m.member.data.api());
+  j["tls"] = takes_tls(m.member.data);
   j["self"] = m.self;
   j["age_s"] = in_whole_seconds.write(m.age);
   j["status"] = failure.empty() ? std::move(said) : ordered_json();
