@@ -2,6 +2,7 @@
 import csv
 import io
 import json
+import time
 import unittest
 
 import oklog
@@ -38,6 +39,22 @@ class Patterns(oklog.Case):
         self.assertEqual(self.patterns("nosuchword").returncode, 1)
         for flags in (("-sort", "new"), ("-o", "raw"), ("-m", "0"), ("-from", "1h", "-new-since", "1d")):
             self.assertEqual(self.patterns(*flags).returncode, 2, flags)
+
+    def test_weight_and_growth_put_evidence_before_a_handful_of_lines(self):
+        minutes_ago = {("error", "steady"): list(range(1, 59)) * 3, ("error", "rising"): [50] * 12 + list(range(1, 5)) * 10,
+                       ("info", "scanned"): [9] * 3, ("info", "burst"): [40] * 12, ("info", "busy"): list(range(1, 59)) * 9,
+                       ("warn", "single"): [20]}
+        lines = sorted((int(time.time()) - 60 * ago, level, msg) for (level, msg), ages in minutes_ago.items() for ago in ages)
+        text = "".join(json.dumps({"time": at, "level": level, "msg": msg, "app": "tea"}) + "\n" for at, level, msg in lines)
+        self.n.forward(text.encode(), "-time", "line")
+
+        def order(*flags):
+            return [row["pattern"] for row in json.loads(self.patterns("-o", "json", *flags, "app=tea").stdout)["patterns"]]
+        for start in ("1h", "2h"):  # that the logs begin within the range is no rise
+            self.assertEqual(order("-sort", "weight", "-from", start)[:2], ["rising", "steady"])
+            self.assertEqual(order("-sort", "weight", "-from", start)[-2:], ["scanned", "busy"])
+        self.assertEqual(order("-sort", "weight", "-new-since", "45m"), ["burst", "single", "scanned"])
+        self.assertEqual(order("-sort", "growth", "-from", "1h")[0], "rising")
 
     def test_what_is_new_since_a_version(self):
         self.n.forward(b'version=2.0 msg="cache is cold"\nWARN disk sdb1 is 99% full\n')

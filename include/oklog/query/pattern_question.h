@@ -13,7 +13,7 @@ inline constexpr std::uint32_t pattern_buckets_usually = 30;
 inline constexpr std::uint32_t pattern_buckets_max = 240;
 inline constexpr std::size_t patterns_shown_usually = 100;
 
-enum class pattern_order { rare, frequent, growth };
+enum class pattern_order { rare, frequent, growth, weight };
 // Error: invalid.
 result<pattern_order> parse_pattern_order(std::string_view text);
 

@@ -9,15 +9,19 @@
 #include "oklog/query/new_patterns.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/shape_table.h"
+#include "query/shapes/pattern_scales.h"
 
 namespace oklog {
 namespace {
 
-// The later half of the spans against the earlier one. One line is added to each, so that going
+// Added to both halves when ranking by growth, so that a handful of lines is no trend.
+constexpr std::uint64_t growth_damping_lines = 10;
+
+// The later half of the spans against the earlier one. Lines are added to each, so that going
 // from 0 to 500 counts for more than going from 0 to 1.
-double growth_of(const shape_row& row) {
-  const auto lines_in = [](std::span<const std::uint64_t> spans) {
-    return static_cast<double>(std::accumulate(spans.begin(), spans.end(), std::uint64_t{1}));
+double growth_of(const shape_row& row, std::uint64_t added = 1) {
+  const auto lines_in = [added](std::span<const std::uint64_t> spans) {
+    return static_cast<double>(std::accumulate(spans.begin(), spans.end(), added));
   };
   const std::span<const std::uint64_t> all = row.counts;
   return lines_in(all.last(all.size() / 2)) / lines_in(all.first(all.size() / 2));
@@ -28,19 +32,22 @@ struct ranked_pattern {
   const shape_row* row;
 };
 
-// Of equal ones the more severe comes first, then the more recent.
+// Of equal ones the more severe comes first, then the rarer, then the more recent.
 std::vector<ranked_pattern> ranked_patterns(const std::vector<shape_row>& rows,
-                                            pattern_order order) {
+                                            const count_report& report) {
+  const pattern_scales scales(rows, report.only_new != nullptr);
+  const auto rank_of = [&](const shape_row& row) {
+    if (report.order == pattern_order::weight) return -scales.weight_of(row);
+    if (report.order == pattern_order::growth) return -growth_of(row, growth_damping_lines);
+    const auto lines = static_cast<double>(row.lines);
+    return report.order == pattern_order::rare ? lines : -lines;
+  };
   std::vector<ranked_pattern> ranked;
   ranked.reserve(rows.size());
-  for (const shape_row& row : rows) {
-    const double by =
-        order == pattern_order::growth ? growth_of(row) : static_cast<double>(row.lines);
-    ranked.push_back({order == pattern_order::rare ? by : -by, &row});
-  }
+  for (const shape_row& row : rows) ranked.push_back({rank_of(row), &row});
   std::ranges::sort(ranked, [](const ranked_pattern& a, const ranked_pattern& b) {
-    return std::tie(a.rank, b.row->level, b.row->last, a.row->id) <
-           std::tie(b.rank, a.row->level, a.row->last, b.row->id);
+    return std::tie(a.rank, b.row->level, a.row->lines, b.row->last, a.row->id) <
+           std::tie(b.rank, a.row->level, b.row->lines, a.row->last, b.row->id);
   });
   return ranked;
 }
@@ -88,7 +95,8 @@ result<pattern_order> parse_pattern_order(std::string_view text) {
   if (text == "rare") return pattern_order::rare;
   if (text == "frequent") return pattern_order::frequent;
   if (text == "growth") return pattern_order::growth;
-  return fail(errc::invalid, "must be rare, frequent or growth");
+  if (text == "weight") return pattern_order::weight;
+  return fail(errc::invalid, "must be rare, frequent, growth or weight");
 }
 
 std::string shape_table::to_json(const time_histogram& h, const coverage& c, const query_stats& s,
@@ -105,7 +113,7 @@ std::string shape_table::to_json(const time_histogram& h, const coverage& c, con
   j["distinct"] = rows.size();
   j["ungrouped"] = ungrouped_;
   ordered_json shown = ordered_json::array();
-  for (const ranked_pattern& ranked : ranked_patterns(rows, report.order)) {
+  for (const ranked_pattern& ranked : ranked_patterns(rows, report)) {
     if (shown.size() == report.shown_max) break;
     shown.push_back(pattern_json(*ranked.row));
     if (found == nullptr) continue;
