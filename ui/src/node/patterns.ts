@@ -6,6 +6,7 @@ export interface Pattern {
   id: string; // the same on all nodes, and at all times
   text: string; // with <*> for the parts that vary
   example: string; // its newest line
+  services: readonly string[]; // those with most of its lines first; may be empty
   lines: number;
   counts: readonly number[]; // over time
   level: string; // the most severe of its lines, or empty
@@ -49,6 +50,7 @@ function readPattern(j: unknown): Pattern {
     id: text(j, "id"), text: text(j, "pattern"), example: text(j, "example"), level: text(j, "level"),
     lines: count(j, "lines") ?? 0, counts: list(j, "counts").map((n) => (typeof n === "number" ? n : 0)),
     first: time(j, "first"), last: time(j, "last"), growth: count(j, "growth") ?? 1,
+    services: list(j, "services").map((s) => text(s, "name")),
     isNew: (["certain", "probable"] as const).find((how) => how === part(j, "new")),
   };
 }

@@ -6,13 +6,14 @@ import { effect, signal } from "@preact/signals";
 import { dateAndTime } from "../search/clock.ts";
 import { words } from "../words/words.ts";
 import { zh } from "../words/zh.ts";
+import { withNames } from "./names.ts";
 
 // A warning or a note of /-/status, or the refusal of a change.
 export interface Notice {
   text: string; // in English
   code?: string; // older nodes send none
   values?: Record<string, string>;
-  node?: string; // the short name of the only node that reports it
+  node?: string; // the short id of the only node that reports it
 }
 
 interface Known {
@@ -36,7 +37,7 @@ let known: readonly Known[] | undefined;
 
 export function said(what: string | Notice): string {
   const sentence = typeof what === "string" ? translated(what) : translatedNotice(what);
-  return sentence.replace(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, (time) => dateAndTime(Date.parse(time)));
+  return withNames(sentence).replace(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, (time) => dateAndTime(Date.parse(time)));
 }
 
 function translatedNotice({ text, code = "", values = {}, node }: Notice): string {

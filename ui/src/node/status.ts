@@ -2,6 +2,7 @@
 
 import { readInputs, type Input } from "./inputs.ts";
 import { count, list, part, text, texts, time } from "./json.ts";
+import { shortId } from "./names.ts";
 import type { Notice } from "./said.ts";
 
 export type Level = "well" | "warning" | "error";
@@ -17,10 +18,14 @@ export interface Disk {
 
 // A field is undefined if the node is too old to send it, or has no such role.
 export interface NodeState {
-  name: string;
+  name: string; // its id
+  called: string; // by people; may be empty
   role: string;
   version: string;
   api: string;
+  self: boolean; // it serves this page
+  tls: boolean;
+  linesPort?: string; // to which agents send
   state: string; // alive, suspect, dead, left
   silent: string; // why it did not answer; empty: it did
   level: Level;
@@ -58,9 +63,6 @@ export interface ClusterState {
 }
 
 const startingS = 60; // a node that has just started may not be ready
-const nameShown = 10;
-
-export const shortName = (name: string): string => name.slice(0, nameShown);
 
 // What a node answered to /-/status?nodes=1, or an older one to /-/status.
 export function readStatus(j: unknown): ClusterState {
@@ -123,6 +125,8 @@ function readNode(n: unknown): NodeState {
   return {
     name: text(n, "name"), role: text(n, "role"), version: text(n, "version"),
     api: text(n, "api"), state: text(n, "state"), silent: text(n, "error"),
+    called: text(n, "node_name"), self: part(n, "self") === true, tls: part(n, "tls") === true,
+    linesPort: list(s, "inputs").map((i) => /^lines :(\d+)$/.exec(text(i, "name"))?.[1]).find(Boolean),
     level: nodeLevel(n),
     upS: count(s, "up_s"),
     senders: count(ingest, "senders"),
@@ -182,14 +186,14 @@ function lack(coverage: string): string {
 }
 
 function unheard({ name, silent }: NodeState): Notice {
-  return { text: `${shortName(name)} did not answer: ${silent}; if it is down, start it again` };
+  return { text: `${shortId(name)} did not answer: ${silent}; if it is down, start it again` };
 }
 
 // Each notice once. One that only one of several nodes reports gets that node's name.
 function merged(statuses: unknown[], textsKey: string, codesKey: string): Notice[] {
   const all = new Map<string, Notice>();
   for (const s of statuses) {
-    const node = statuses.length > 1 ? shortName(text(s, "node")) : undefined;
+    const node = statuses.length > 1 ? shortId(text(s, "node")) : undefined;
     for (const notice of readNotices(list(s, textsKey), list(s, codesKey))) {
       const before = all.get(notice.text);
       all.set(notice.text, { ...before, ...notice, node: before ? undefined : node });

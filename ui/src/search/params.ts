@@ -12,6 +12,16 @@ export function toUrlParams(params: Params): URLSearchParams {
   return new URLSearchParams(params.map((pair) => [...pair]));
 }
 
+const isTime = ([name]: [string, string]) => ["window", "from", "to"].includes(name);
+
+// The part of a link's query string that gives its time: "window=1d". Empty if there is none.
+export const timeIn = (link: string): string => toUrlParams([...new URLSearchParams(link)].filter(isTime)).toString();
+
+// The query string with that time in place of its own, unless `time` is empty.
+export function withTime(link: string, time: string): string {
+  return time ? `?${toUrlParams([...new URLSearchParams(link)].filter((pair) => !isTime(pair))).toString()}&${time}` : link;
+}
+
 // Whether they keep their meaning beside another search's q, regex and i.
 export const areIndependent = (params: Params): boolean => params.every(([name]) => /^(where|search|case)$/.test(name));
 

@@ -5,7 +5,7 @@ import { t } from "../words/words.ts";
 
 export const tabs = ["lines", "patterns", "numbers", "differences"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
-export const rankings = ["rare", "growth", "frequent"] as const;
+export const rankings = ["weight","rare", "growth", "frequent"] as const;
 export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const; // of a field's numbers
 export const allStatistics = ["count", "rate", "distinct", ...statistics] as const;
 
@@ -25,7 +25,7 @@ export interface View {
   by: string; // a field that groups the numbers, or empty
 }
 
-export const plainView: View = { tab: "lines", compare: "", sort: "", rank: "rare", since: "", stat: "p95", field: "", by: "" };
+export const plainView: View = { tab: "lines", compare: "", sort: "", rank: "weight", since: "", stat: "p95", field: "", by: "" };
 
 const names = Object.keys(plainView) as (keyof View)[];
 const allowed: Partial<Record<keyof View, readonly string[]>> = {

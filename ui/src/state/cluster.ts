@@ -1,16 +1,18 @@
-// The cluster's status. Polled while the page is visible, and more often while its panel is open or an answer
-// is incomplete.
+// The cluster's status. Polled while the page is visible. That asks every node, so a large cluster is asked less often,
+// unless its panel is open or an answer is incomplete.
 
 import { signal, type ReadonlySignal } from "@preact/signals";
 import { askOnce, getJson, missingAccess } from "../node/ask.ts";
 import { lackOf } from "../node/login.ts";
+import { learnNames } from "../node/names.ts";
 import { readStatus, type ClusterState } from "../node/status.ts";
 import { lacksNodes } from "./notices.ts";
 import { panel } from "./panel.ts";
 import { poll } from "./visibility.ts";
 
-const everyMs = 30_000;
-const openEveryMs = 5_000;
+const oftenMs = 5_000;
+const seldomMs = 15_000;
+const perNodeMs = 500;
 
 const known = signal<ClusterState | undefined>(undefined);
 const answers = signal(true);
@@ -22,8 +24,9 @@ export const saidAt: ReadonlySignal<number> = said; // ms
 export const responds: ReadonlySignal<boolean> = answers;
 
 export function watchCluster(): void {
-  const pauseMs = () => (panel.value === "cluster" || lacksNodes.value ? openEveryMs : everyMs);
-  poll({ ask: askStatus, pauseMs, restartOn: () => [missingAccess.value, pauseMs()] });
+  const isWatched = () => panel.value === "cluster" || lacksNodes.value;
+  const pauseMs = () => Math.max(oftenMs, isWatched() ? 0 : Math.min(seldomMs, perNodeMs * (known.value?.nodes.length ?? 0)));
+  poll({ ask: askStatus, pauseMs, restartOn: () => [missingAccess.value, isWatched()] });
 }
 
 async function askStatus(stopped: AbortSignal): Promise<void> {
@@ -35,5 +38,6 @@ async function askStatus(stopped: AbortSignal): Promise<void> {
   answers.value = json !== undefined || refused;
   if (json === undefined) return;
   known.value = readStatus(json);
+  learnNames(known.value.nodes);
   said.value = Date.now();
 }

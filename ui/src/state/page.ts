@@ -184,7 +184,7 @@ async function hint(mine: Results, parsed: ParsedSearch): Promise<void> {
 }
 
 // Converts the typed times to a node's syntax.
-function understood(s: Search): Search {
+export function understood(s: Search): Search {
   if (s.window !== "absolute") return { ...s, from: "", to: "" };
   const now = Date.now();
   const from = typedTime(s.from.trim(), false, now);

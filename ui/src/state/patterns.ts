@@ -1,8 +1,9 @@
 // The patterns of a search, and narrowing it by them.
 
 import { askCounted } from "../node/counted.ts";
+import { readHistogram, sum } from "../node/histogram.ts";
 import { readPatterns, type Pattern, type Patterns, type Since } from "../node/patterns.ts";
-import { ask } from "../search/ask.ts";
+import { ask, disksOnly } from "../search/ask.ts";
 import { onlyPattern, withoutPattern } from "../search/pattern_condition.ts";
 import { fixed, windowMs, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
@@ -13,6 +14,7 @@ import { rememberPattern } from "./pattern_names.ts";
 
 export const periods = ["1h", "1d", "7d"] as const; // that "new since" offers
 const patternsMax = 200;
+const newVersionLines = 5; // at least
 
 const periodOf = (since: string) => periods.find((p) => p === since);
 
@@ -30,6 +32,20 @@ export function patternsUrl(s: Search, range: Range): string {
   p.delete("from");
   p.set("new_since", period && !Number.isNaN(range.to) ? new Date(range.to - windowMs(period)).toISOString() : since);
   return `${route}?${p.toString()}`;
+}
+
+export const countVersions: Counter<string[]> = (s, range, stale) =>
+  askCounted(ask("histogram", s, { ...fixed(s, range), ...disksOnly, by: "version", limit: String(patternsMax) }), newestVersions, stale);
+
+// The one that appeared last comes first. One that logs only now and then may have been there before, and counts as old.
+function newestVersions(answer: unknown): string[] {
+  const appeared = (counts: readonly number[]) => {
+    const first = counts.findIndex((n) => n > 0);
+    const expectedBefore = (sum(counts) * first) / (counts.length - first);
+    return Math.min(sum(counts), expectedBefore) >= newVersionLines ? first : 0;
+  };
+  const versions = Object.entries(readHistogram(answer)?.levels ?? {}).filter(([version]) => version);
+  return versions.sort(([, a], [, b]) => appeared(b) - appeared(a)).map(([version]) => version);
 }
 
 // What was typed as "new since", in a node's syntax. "1.4.2" is a version, although it could be a date.

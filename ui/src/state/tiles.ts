@@ -6,7 +6,7 @@ import { missingAccess } from "../node/ask.ts";
 import { askCounted, type Counted } from "../node/counted.ts";
 import { readDocument } from "../node/documents.ts";
 import { readHistogram, type Histogram } from "../node/histogram.ts";
-import type { Coverage, LogRecord } from "../node/record.ts";
+import { withLevel, type Coverage, type LogRecord } from "../node/record.ts";
 import type { Saved } from "../node/saved.ts";
 import { ask } from "../search/ask.ts";
 import { fixed, rangeAt } from "../search/range.ts";
@@ -66,7 +66,7 @@ export const countBars: Counter<{ bars: Histogram; shadow: Counted<Shadow> }> = 
 export const newestLines: Counter<LogRecord[]> = async (s, range, stale) => {
   const value: LogRecord[] = [];
   let coverage: Coverage | undefined;
-  const url = ask("query", s, { ...fixed(s, range), order: "desc", limit: String(linesMax) });
+  const url = ask("query", s, { ...fixed(s, range), ...withLevel, order: "desc", limit: String(linesMax) });
   const end = await readAnswer(url, stale, { ...collectInto(value), coverage: (c) => (coverage = c) });
   if (end.kind === "refused") return { state: "refused", why: { text: end.reason || `HTTP ${end.status}` } };
   return end.kind === "done" ? { state: "done", value, coverage } : { state: "broken" };

@@ -12,11 +12,14 @@ import { Notices } from "./notices/notices.tsx";
 import { Side } from "./side/side.tsx";
 import { FiringLine } from "./standing/firing.tsx";
 import { OpenTab } from "./tabs/tabs.tsx";
-import { boardName } from "../state/board.ts";
+import { boardName, editedTile } from "../state/board.ts";
+import { awaitsFirstLine } from "../state/first_start.ts";
 import { results } from "../state/page.ts";
 import "./page.css";
 
 const BoardPage = later(async () => (await import("./boards/board.tsx")).BoardPage);
+const TileEditor = later(async () => (await import("./boards/editor.tsx")).TileEditor);
+const Welcome = later(async () => (await import("./welcome/welcome.tsx")).Welcome);
 
 // A board has no search bar, but shows what is wrong with the cluster and which alerts fire.
 export function App(): JSX.Element {
@@ -29,8 +32,9 @@ export function App(): JSX.Element {
         <Cluster />
         <FiringLine />
         {!isBoard && <Notices />}
+        {editedTile.value && <TileEditor />}
       </header>
-      <main>{isBoard ? <BoardPage /> : <SearchResults />}</main>
+      <main>{isBoard ? <BoardPage /> : awaitsFirstLine.value ? <Welcome /> : <SearchResults />}</main>
     </>
   );
 }

@@ -23,6 +23,11 @@ export const chartsZh: Record<string, string> = {
 
   // Patterns.
   "Order": "排序",
+  "Notable": "值得关注",
+  "Open {what}": "展开 {what}",
+  "Show all {n}": "显示全部 {n} 个",
+  "Show fewer": "收起",
+  "No service": "无服务",
   "Rarest": "最少见",
   "Growing": "增长最快",
   "Most frequent": "最常见",
@@ -92,6 +97,10 @@ export const chartsZh: Record<string, string> = {
   "A new board": "新看板",
   "Newest lines": "最新日志",
   "New patterns": "新模式",
+  "time as saved": "已保存的时间",
+  "Save this time": "保存此时间",
+  "Change the search, time or view of “{name}”.": "修改“{name}”的搜索、时间或视图。",
+  "Save to the board": "保存到看板",
   "Full screen": "全屏",
   "Save a copy": "另存副本",
   "Copy of {name}": "{name} 的副本",

@@ -82,6 +82,54 @@ test("boards: pinning adds to what a colleague has just pinned, and old versions
   await w.close(/status of 409/);
 });
 
+test("boards: one time applies to all tiles, is in the link, and can be saved", async () => {
+  const time = "2026-11-21T02:00:00.000Z";
+  mock.holds({ time, line: JSON.stringify({ time, order: 7, msg: "card stolen" }) });
+  mock.documents.put("board", "shop", { ...shop, panels: [tile("bars", "All", "?q=&where=level%3Derror&window=5m"), shop.panels[1]] });
+  const w = await Watched.open(browser, home + "?board=shop");
+  await w.text(".tiles", /^All level=error · last 5 minutes0 lines.*No lines match/);
+  await w.page.locator("#range").selectOption("absolute");
+  await w.page.locator("#from").fill("2026-11-20 22:00");
+  await w.page.locator("#to").fill("2026-11-21 06:00");
+  await w.page.keyboard.press("Enter");
+  await w.text(".tiles", /1 line.*03:00:00 +card stolen order=7$/);
+  await w.page.locator("#range").selectOption("1d");
+  await w.text(".tiles", /last day.*last day/);
+  await w.page.goBack();
+  await w.page.reload();
+  await w.text(".tiles", /card stolen/);
+  await button(w, "Edit").click();
+  await button(w, "Save this time").click();
+  await w.page.waitForURL(home + "?board=shop");
+  await w.page.reload();
+  await w.text(".tiles", /1 line.*card stolen/);
+  await w.close();
+});
+
+test("boards: a tile's search and view are edited on the page, and Pin proposes the board", async () => {
+  mock.holds(...sample);
+  mock.documents.put("board", "shop", shop);
+  const w = await Watched.open(browser, home + "?board=shop&window=1d");
+  const edit = async (end: string) => {
+    await button(w, "Edit").click();
+    await button(w, "Edit Cards").click();
+    await button(w, end).waitFor();
+    await button(w, "Patterns").click();
+    await w.page.locator("#q").fill("visa"); // without Enter
+    await button(w, end).click();
+    await w.page.waitForURL(home + "?board=shop&window=1d");
+    return tilesOf(mock.documents.all.get("board/shop")!.document);
+  };
+  assert.deepEqual(await edit("Cancel"), shop.panels);
+  const [first, second] = await edit("Save to the board");
+  assert.deepEqual([first, second!.kind, second!.title], [shop.panels[0], "patterns", "Cards"]);
+  assert.match(second!.query, /typed=visa.*window=1h/);
+  await w.page.goto(home + "?q=link");
+  await button(w, "Pin").click();
+  assert.equal(await w.page.locator(".pin select").inputValue(), "shop");
+  await w.close();
+});
+
 test("saved searches: those of this browser are shared only on request, and stay if the node refuses", async () => {
   mock.holds(...sample);
   mock.documents.put("search", nameFor("Cards"), { title: "Cards", query: "?q=visa&window=1h" }, "bob");

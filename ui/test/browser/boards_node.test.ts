@@ -37,7 +37,7 @@ test("boards at a node: who may read fewer topics gets a copy, and cannot save a
   const browser = await launch();
   t.after(() => browser.close());
 
-  const bob = await signedIn(browser, node.page, tokens.bob);
+  const bob = await signedIn(browser, `${node.page}?q=tea`, tokens.bob);
   await button(bob, "Pin").click();
   await button(bob, "Pin and open the board").click();
   await button(bob, "Edit").click();
@@ -46,7 +46,7 @@ test("boards at a node: who may read fewer topics gets a copy, and cannot save a
 
   const ann = await signedIn(browser, bob.page.url(), tokens.ann);
   await button(ann, "Save a copy").click();
-  await ann.text(".board h2", /^Copy of everything$/);
+  await ann.text(".board h2", /^Copy of “tea”$/);
   await button(ann, "Edit").waitFor();
   assert.equal(await ann.page.locator(".tile").count(), 1);
   await ann.page.goto(`${node.page}?q=&where=topic%3Ddb`);

@@ -67,8 +67,30 @@ test("patterns: one after the other is left out by keyboard, and + shows the lin
   await w.close();
 });
 
+test("patterns: they come by weight and service, and open in place", async () => {
+  answerAnHour();
+  const of = (name: string, id: string) => pattern(id, id, { services: [{ name, lines: 3 }] });
+  mock.patterns = (_p, res) => json(res, { patterns: [of("web", "w1"), of("<b>pay", "p1"), ...["w2", "w3", "w4"].map((id) => of("web", id))] });
+  const w = await Watched.open(browser, home + "?q=&tab=patterns");
+  await w.text(".patterns", /webShow all 4.*<b>pay/);
+  assert.equal(mock.last("patterns").get("sort"), "weight");
+  assert.deepEqual(await w.page.locator("td.shape").allTextContents(), ["w1", "w2", "w3", "p1"]);
+  await w.page.getByRole("button", { name: "Show all 4" }).click();
+  await w.page.getByText("w4").click();
+  await w.text(".pattern-lines li", /took=12ms/);
+  await w.text(".pattern-lines pre", /^took=12ms path=.tea$/);
+  const { params } = mock.asked.find((a) => a.params.get("where") === "_pattern=w4")!;
+  assert.deepEqual([params.get("from"), params.get("to")], [iso(5), iso(50)]);
+  await w.page.getByRole("button", { name: "Open w4" }).press("Enter");
+  await w.page.locator(".pattern-lines").waitFor({ state: "detached" });
+  await w.close();
+});
+
 test("patterns: what is probably new says from when on that is certain, and its lines are found", async () => {
   answerAnHour();
+  const values = { "1.4.1": [90, 90, 0], "1.4.2": [0, 5, 9], "seldom": [0, 0, 1] };
+  mock.histogram = (p, res) =>
+    json(res, { from_ms: begin, width_ms: minute, total: 0, counts: [], ...(p.get("by") === "version" && { by: { values, none: [] } }) });
   mock.patterns = (p, res) => {
     if (p.get("new_since") === "version=9.9") return void res.writeHead(400).end("no line has version=9.9\n");
     const since = p.has("new_since") && { new: { since: iso(-1380), certain: false, checked_from: iso(-3000) } };

@@ -3,8 +3,10 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { tilesOf, titleOf, withTiles, type Saved, type Tile } from "../../node/saved.ts";
+import { withTime } from "../../search/params.ts";
 import { emptySearch, fromAddress } from "../../search/search.ts";
-import { boardAddress, boardName, openBoard } from "../../state/board.ts";
+import { boardAddress, boardName, boardTime, editedTile, openBoard } from "../../state/board.ts";
+import { go } from "../../state/page.ts";
 import { create } from "../../state/saved.ts";
 import { useBoard } from "../../state/tiles.ts";
 import { LineText } from "../../text/line_view.tsx";
@@ -19,6 +21,7 @@ import { useSaving } from "../saved/saving.tsx";
 import { TitleField } from "../saved/title_field.tsx";
 import { tileName } from "./tile_name.ts";
 import { TileInside } from "./tiles.tsx";
+import { BoardTime } from "./time.tsx";
 import "./boards.css";
 
 export function BoardPage(): JSX.Element {
@@ -37,6 +40,10 @@ function Board({ name }: { name: string }): JSX.Element {
     const written = await attempt(mine, () => create("board", mine));
     if (written?.kind === "done" && written.is) openBoard(written.is.name);
   };
+  const saveTime = async (it: Saved) => {
+    const written = await save(it, withTiles(it.document, tilesOf(it.document).map(atBoardTime)));
+    if (written?.kind === "done") openBoard(name);
+  };
   return (
     <div class="board">
       <div class="board-head">
@@ -46,9 +53,11 @@ function Board({ name }: { name: string }): JSX.Element {
         ) : (
           <h2><LineText text={title} /></h2>
         )}
+        {seen && <BoardTime />}
+        {seen && editing && boardTime.value && <Button onClick={() => void saveTime(seen)}>{t("Save this time")}</Button>}
         {seen?.readOnly && <Button onClick={() => void copy(seen)}>{t("Save a copy")}</Button>}
         {seen && !seen.readOnly && <Button aria-pressed={editing} onClick={() => setEditing(!editing)}>{t("Edit")}</Button>}
-        {seen && <CopyButton text={() => new URL(boardAddress(name), location.href).href}>{t("Copy link")}</CopyButton>}
+        {seen && <CopyButton text={() => new URL(boardAddress(name, boardTime.value), location.href).href}>{t("Copy link")}</CopyButton>}
         {document.fullscreenEnabled && <Button class="wall" onClick={toggleFullScreen}>{t("Full screen")}</Button>}
         <Tools />
       </div>
@@ -56,7 +65,7 @@ function Board({ name }: { name: string }): JSX.Element {
       {failed && <p class="shortcoming" role="alert">{t("Cannot connect to the node. Check that it is running.")}</p>}
       {board === "missing" && <p role="alert">{t("This board does not exist, or you may not read its topics.")}</p>}
       {problem}
-      {seen && <Grid tiles={tilesOf(seen.document)} change={editing ? (tiles) => void save(seen, withTiles(seen.document, tiles)) : undefined} />}
+      {seen && <Grid board={seen} change={editing ? (tiles) => void save(seen, withTiles(seen.document, tiles)) : undefined} />}
     </div>
   );
 }
@@ -66,10 +75,13 @@ function toggleFullScreen(): void {
   (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()).catch(() => {});
 }
 
+const atBoardTime = (tile: Tile): Tile => ({ ...tile, query: withTime(tile.query, boardTime.value) });
+
 type Change = (tiles: Tile[]) => void;
 
 // A tile's key is what it shows, so that it keeps its data when it is moved or renamed.
-function Grid({ tiles, change }: { tiles: Tile[]; change?: Change }): JSX.Element {
+function Grid({ board, change }: { board: Saved; change?: Change }): JSX.Element {
+  const tiles = tilesOf(board.document);
   const shows = tiles.map((tile) => tile.kind + tile.query);
   const keys = shows.map((what, i) => `${shows.slice(0, i).filter((other) => other === what).length} ${what}`);
   // An element that is moved loses the focus.
@@ -82,17 +94,18 @@ function Grid({ tiles, change }: { tiles: Tile[]; change?: Change }): JSX.Elemen
     <div class="tiles" style={{ "--across": Math.ceil(Math.sqrt(tiles.length)) }} onFocusIn={(e) => (focused.current = e.target as HTMLElement)}>
       {tiles.map((tile, at) => (
         <section key={keys[at]} class="tile">
-          <TileHead tiles={tiles} at={at} change={change} />
-          <TileInside {...tile} />
+          <TileHead board={board} at={at} change={change} />
+          <TileInside key={boardTime.value} {...atBoardTime(tile)} />
         </section>
       ))}
     </div>
   );
 }
 
-function TileHead({ tiles, at, change }: { tiles: Tile[]; at: number; change?: Change }): JSX.Element {
+function TileHead({ board, at, change }: { board: Saved; at: number; change?: Change }): JSX.Element {
+  const tiles = tilesOf(board.document);
   const tile = tiles[at]!;
-  const { search } = fromAddress(tile.query);
+  const { search } = fromAddress(atBoardTime(tile).query);
   const unnamed = tileName(tile.kind, search.view);
   const name = tile.title || unnamed;
   if (!change) {
@@ -102,9 +115,14 @@ function TileHead({ tiles, at, change }: { tiles: Tile[]; at: number; change?: C
   const put = (place: number, it: Tile) => change([...others.slice(0, place), it, ...others.slice(place)]);
   // Not `disabled`, which would drop the focus of a tile that has reached an end.
   const mover = (to: number) => ({ "aria-disabled": !tiles[to], onClick: () => tiles[to] && put(to, tile) });
+  const edit = () => {
+    editedTile.value = { board, at, time: boardTime.value };
+    go(fromAddress(tile.query).search);
+  };
   return (
     <div class="tile-tools">
       <TitleField name={t("Title of {name}", { name })} title={tile.title} placeholder={unnamed} rename={(title) => put(at, { ...tile, title })} />
+      <Button class="edit" aria-label={t("Edit {name}", { name })} title={describe(search)} onClick={edit}>{t("Edit")}</Button>
       <Button aria-label={t("Move {name} forward", { name })} {...mover(at - 1)}>←</Button>
       <Button aria-label={t("Move {name} back", { name })} {...mover(at + 1)}>→</Button>
       <Button aria-label={t("Remove {name}", { name })} onClick={() => change(others)}>×</Button>

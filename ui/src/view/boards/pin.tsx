@@ -1,8 +1,8 @@
 // The panel that pins charts and lists of the current search to a board.
 
-import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { stored } from "../../base/stored.ts";
 import { tileKinds, titleChars, titleOf } from "../../node/saved.ts";
 import type { Search } from "../../search/search.ts";
 import { needsField } from "../../search/statistic.ts";
@@ -24,8 +24,8 @@ import { tileName } from "./tile_name.ts";
 
 type Kind = (typeof tileKinds)[number];
 
-const tabOf: Record<Kind, Tab> = { bars: "lines", list: "lines", numbers: "numbers", patterns: "patterns" };
-const lastBoard = signal(""); // the name of the board that was last pinned to; empty: a new one
+export const tabOf: Record<Kind, Tab> = { bars: "lines", list: "lines", numbers: "numbers", patterns: "patterns" };
+const lastBoard = stored("oklog.board", String, String); // the name of the board that was last pinned to
 
 export function PinPanel(): JSX.Element {
   const search = pinnedSearch();
@@ -35,13 +35,14 @@ export function PinPanel(): JSX.Element {
   const [title, setTitle] = useState("");
   const all = useSaved("board");
   const boards = Array.isArray(all) ? all.filter((b) => !b.readOnly) : [];
-  const board = boards.find((b) => b.name === lastBoard.value);
+  const [wanted, setWanted] = useState(lastBoard.value || undefined); // empty: a new one
+  const board = wanted === "" ? undefined : (boards.find((b) => b.name === wanted) ?? boards[0]);
   const { attempt, problem } = useSaving();
   const offered = tileKinds.filter((kind) => kind !== "numbers" || search.view.field !== "" || !needsField(search.view.stat));
   const chosen = offered.filter((kind) => checked.includes(kind));
   const save = async (opens: boolean) => {
     const tiles = chosen.map((kind) => ({ kind, title: "", query: savedAddress({ ...search, view: { ...search.view, tab: tabOf[kind] } }) }));
-    const written = await attempt(undefined, () => pin(tiles, board ?? (title.trim() || defaultTitle(search))));
+    const written = await attempt(undefined, () => pin(tiles, board ?? (title.trim() || wordsOf(search))));
     if (written?.kind === "done" && written.is) pinned(written.is.name, titleOf(written.is.document), opens);
   };
   const toggle = (kind: Kind) => setChecked(checked.includes(kind) ? checked.filter((k) => k !== kind) : [...checked, kind]);
@@ -60,13 +61,13 @@ export function PinPanel(): JSX.Element {
       {boards.length > 0 && (
         <label>
           {t("Board")}
-          <select value={board?.name ?? ""} onChange={(e) => (lastBoard.value = e.currentTarget.value)}>
+          <select value={board?.name ?? ""} onChange={(e) => setWanted(e.currentTarget.value)}>
             <option value="">{t("A new board")}</option>
             {boards.map((b) => <option key={b.name} value={b.name}>{titleOf(b.document)}</option>)}
           </select>
         </label>
       )}
-      {!board && <label>{t("Name")}<TextInput placeholder={defaultTitle(search)} maxLength={titleChars} value={title} set={setTitle} /></label>}
+      {!board && <label>{t("Name")}<TextInput placeholder={wordsOf(search)} maxLength={titleChars} value={title} set={setTitle} /></label>}
       <p class="quiet">{t("Your colleagues see what you save.")}</p>
       <div class="decide">
         {problem}
@@ -78,16 +79,13 @@ export function PinPanel(): JSX.Element {
 }
 
 // "The last hour" keeps moving. A custom range is fixed, but for an end that is "now".
-function pinnedSearch(): Search {
+export function pinnedSearch(): Search {
   const { search, range } = results.value;
   const { from, to } = range.value ?? { from: NaN, to: NaN };
   const iso = (ms: number) => new Date(ms).toISOString();
   const times = search.window === "absolute" && !Number.isNaN(from + to) && { from: iso(from), to: search.to && iso(to) };
   return { ...search, ...times, live: false, view: shownView.value };
 }
-
-// "topic=api" rather than "everything · topic=api".
-const defaultTitle = (s: Search): string => wordsOf(s).replace(`${t("everything")} · `, "");
 
 function pinned(name: string, title: string, opens: boolean): void {
   lastBoard.value = name;

@@ -9,7 +9,6 @@ import type { Counter } from "../../state/counted.ts";
 import { countNumbers, curvesMax } from "../../state/numbers.ts";
 import { countPatterns } from "../../state/patterns.ts";
 import { countBars, newestLines, useRefreshed } from "../../state/tiles.ts";
-import { LineText } from "../../text/line_view.tsx";
 import { lineCount, number, t } from "../../words/words.ts";
 import { Earlier } from "../bars/compare.tsx";
 import { levelColour, levelName } from "../bars/levels.ts";
@@ -19,10 +18,10 @@ import { Curves } from "../numbers/curves.tsx";
 import { noNumbers } from "../numbers/statistics.ts";
 import { GroupName, resultText } from "../numbers/table.tsx";
 import { summaryOf } from "../patterns/summary.ts";
+import { FewLines } from "../list/few_lines.tsx";
 import { PatternTable } from "../patterns/table.tsx";
 import { shortcoming } from "../tabs/shortcoming.tsx";
 
-const lineChars = 400;
 const patternsMax = 8;
 
 type Inside = (props: { search: Search }) => JSX.Element;
@@ -72,11 +71,7 @@ const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
 
 const ListTile = refreshing(newestLines, (lines) => {
   if (lines.length === 0) return <p>{t("No lines match in the time that was searched.")}</p>;
-  return (
-    <ol class="rows" tabindex={0}>
-      {lines.map(({ time, line }) => <li><time>{moment(time)}</time> <LineText text={line} to={Math.min(line.length, lineChars)} /></li>)}
-    </ol>
-  );
+  return <FewLines lines={lines} />;
 });
 
 const PatternsTile = refreshing(countPatterns, (patterns, { view }) => {

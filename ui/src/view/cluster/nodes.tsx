@@ -2,7 +2,8 @@
 
 import type { JSX } from "preact";
 import { moment } from "../../search/clock.ts";
-import { shortName, type Disk, type NodeState } from "../../node/status.ts";
+import { nodeName, withNames } from "../../node/names.ts";
+import type { Disk, NodeState } from "../../node/status.ts";
 import { bytes, lasting, rounded, roundedLines } from "../../words/quantities.ts";
 import { counted, joined, t, text } from "../../words/words.ts";
 import { Cell, Table } from "../controls.tsx";
@@ -24,9 +25,9 @@ export function Nodes({ nodes }: { nodes: readonly NodeState[] }): JSX.Element {
           <Cell name={columns[0]!}>
             <b class={n.level} title={n.name}>
               <span class="dot" />
-              {n.api || shortName(n.name)}
+              {nodeName(n.name)}
             </b>
-            <small>{joined(t(roles[n.role] ?? n.role), n.api && shortName(n.name))}</small>
+            <small>{joined(t(roles[n.role] ?? n.role), n.api)}</small>
             <small>{joined(n.version, n.upS !== undefined && t("up {time}", { time: lasting(n.upS) }))}</small>
           </Cell>
           {n.silent ? <Silent {...n} /> : hasWork && <Work of={n} columns={columns} />}
@@ -40,7 +41,7 @@ function Silent({ state, silent }: NodeState): JSX.Element {
   return (
     <td role="cell" colSpan={4} class="error">
       {t(silences[state] ?? state)}
-      <small>{silent}</small>
+      <small>{withNames(silent)}</small>
     </td>
   );
 }

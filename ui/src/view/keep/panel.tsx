@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { changeTo, typedTime, type Change, type Keeping, type Kept, type Times, type TopicKeeping } from "../../node/keep.ts";
+import { withNames } from "../../node/names.ts";
 import { said } from "../../node/said.ts";
 import { useKeeping } from "../../state/keep.ts";
 import { dollars, lasting } from "../../words/quantities.ts";
@@ -33,7 +34,7 @@ const timesText = ({ disk, bucket }: Times) =>
 function Topics({ keeping, edit }: { keeping: Keeping; edit: Edit }): JSX.Element {
   const { usual, hasBucket, waitsFor, missing, topics } = keeping;
   const columns = [t("Topic"), t("Kept for"), t("On disks"), ...(hasBucket ? [t("In the bucket")] : [])];
-  const nodes = waitsFor.join(", ");
+  const nodes = withNames(waitsFor.join(", "));
   const upgrade = nodes ? [t("Rules take effect once these nodes are upgraded: {nodes}", { nodes })] : [];
   const warnings = [...upgrade, ...missing.map((sentence) => said(sentence))];
   return (

@@ -2,8 +2,7 @@
 
 import type { JSX } from "preact";
 import { wider } from "../../search/range.ts";
-import { asksForAll } from "../../search/search.ts";
-import { go, lookBack } from "../../state/page.ts";
+import { go } from "../../state/page.ts";
 import type { Results, Side } from "../../state/results.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
@@ -39,20 +38,12 @@ export function Edge({ side, at, results }: EdgeProps): JSX.Element {
 }
 
 export function Empty({ results }: { results: Results }): JSX.Element | null {
-  const { search } = results;
   void results.version.value;
   if (results.phase.value !== "done" || results.lines.all.length > 0) return null;
-  const isNew = asksForAll(search) && lookBack.value?.looked.value.state !== "found";
   return (
     <div class="empty">
       <p>{t("No lines match in the time that was searched.")}</p>
       <FurtherBack results={results} />
-      {isNew && (
-        <>
-          <p>{t("To send some, run this on a machine with logs:")}</p>
-          <code>oklog forward -file '/var/log/**/*.log' {location.hostname}</code>
-        </>
-      )}
     </div>
   );
 }

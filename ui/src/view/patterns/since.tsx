@@ -3,8 +3,10 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { moment } from "../../search/clock.ts";
+import { useCounted } from "../../state/counted.ts";
 import { fields } from "../../state/fields.ts";
-import { periods, showNewSince, typedSince } from "../../state/patterns.ts";
+import { results } from "../../state/page.ts";
+import { countVersions, periods, showNewSince, typedSince } from "../../state/patterns.ts";
 import { t, text } from "../../words/words.ts";
 import { Choices } from "../choices.tsx";
 import { Form, TextInput } from "../controls.tsx";
@@ -20,7 +22,8 @@ function sinceName(since: string): string {
 // The pressed button switches it off again.
 export function NewSince({ since }: { since: string }): JSX.Element {
   const [typed, setTyped] = useState("");
-  const versions = fields.value.find((f) => f.name === "version")?.values.slice(0, versionsMax) ?? [];
+  const hasVersions = fields.value.some((f) => f.name === "version");
+  const versions = useCounted(results.value, hasVersions ? countVersions : undefined).value?.slice(0, versionsMax) ?? [];
   const submit = () => {
     showNewSince(typedSince(typed));
     setTyped("");
@@ -29,7 +32,7 @@ export function NewSince({ since }: { since: string }): JSX.Element {
     <Form class="since" submit={submit}>
       <Choices
         name={t("New since")} labelled buttonsMax={periods.length + 1} title={sinceName}
-        all={[...periods, ...versions.map((v) => `version=${v.value}`)]}
+        all={[...periods, ...versions.map((v) => `version=${v}`)]}
         chosen={since || undefined} choose={(to) => showNewSince(to === since ? "" : to)}
       />
       <TextInput aria-label={t("New since a time or a version")} placeholder={t("time or version")} enterkeyhint="search" value={typed} set={setTyped} />

@@ -16,11 +16,12 @@ import { Choices } from "../choices.tsx";
 import { Button } from "../controls.tsx";
 import { OnlyOrWithout } from "../tabs/button_grid.tsx";
 import { Failure } from "../tabs/shortcoming.tsx";
+import { OpenedPattern } from "./opened.tsx";
 import { NewSince } from "./since.tsx";
 import { summaryOf } from "./summary.ts";
 import { PatternTable } from "./table.tsx";
 
-const rankingNames: Record<Ranking, string> = { rare: text("Rarest"), growth: text("Growing"), frequent: text("Most frequent") };
+const rankingNames: Record<Ranking, string> = { weight: text("Notable"), rare: text("Rarest"), growth: text("Growing"), frequent: text("Most frequent") };
 
 export function PatternsTab(): JSX.Element {
   const of = results.value;
@@ -40,6 +41,7 @@ export function PatternsTab(): JSX.Element {
       <Button aria-label={t("Drop {what}", { what: p.text })} title={t("Drop these …")} onClick={() => draftDropRule(ruleForPattern(of.search, p.id))}>⊘</Button>
     </>
   );
+  const inside = (p: Pattern) => <OpenedPattern of={p} search={of.search} showAll={() => showLinesOf(p, patterns?.since)} />;
   return (
     <>
       <div class="options">
@@ -55,7 +57,7 @@ export function PatternsTab(): JSX.Element {
       </p>
       {shown.length > 0 && (
         <div aria-busy={counting}>
-          <PatternTable patterns={shown} showsGrowth={view.rank === "growth"} buttons={buttons} />
+          <PatternTable patterns={shown} showsGrowth={view.rank === "growth"} byService={view.rank === "weight"} buttons={buttons} inside={inside} />
         </div>
       )}
     </>

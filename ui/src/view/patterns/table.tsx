@@ -1,26 +1,37 @@
 // Patterns as rows: how many lines, when, how severe, and their shape.
 
+import { signal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { Pattern } from "../../node/patterns.ts";
 import { localTime, moment } from "../../search/clock.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { growth } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
+import { Button } from "../controls.tsx";
 import { useButtonGrid } from "../tabs/button_grid.tsx";
 import "./patterns.css";
 
 const variable = "<*>";
 const sparkHeight = 16;
+const columns = 7;
+const perService = 3;
+
+const opened = signal(""); // the id of a pattern
 
 interface PatternTableProps {
   patterns: readonly Pattern[];
   showsGrowth: boolean;
+  byService?: boolean; // services come in the order of their first patterns
+  inside?: (of: Pattern) => ComponentChildren; // of the row that is open
   buttons?: (of: Pattern) => ComponentChildren;
 }
 
 // Rows have no keys: when a pattern is left out, the focus stays in its place, on the next one.
-export function PatternTable({ patterns, showsGrowth, buttons }: PatternTableProps): JSX.Element {
+export function PatternTable(props: PatternTableProps): JSX.Element {
+  const { patterns, byService, buttons } = props;
+  const services = byService ? [...new Set(patterns.map(serviceOf))] : [];
   return (
     <table class="patterns" role="table" aria-label={t("Patterns")} {...useButtonGrid()}>
       <thead>
@@ -34,20 +45,57 @@ export function PatternTable({ patterns, showsGrowth, buttons }: PatternTablePro
           {buttons && <td role="cell" />}
         </tr>
       </thead>
-      <tbody>
-        {patterns.map((p) => (
-          <tr role="row" style={{ "--level": levelColour(levels.find((l) => l === p.level) ?? "") }}>
-            <td role="cell" class="amount">{number(p.lines)}</td>
-            <td role="cell" class="trend"><Spark counts={p.counts} />{showsGrowth && <span>{growth(1, p.growth)}</span>}</td>
-            <td role="cell" class="severity">{p.level}</td>
-            <td role="cell" class="shape" title={p.example}><Shape of={p} /></td>
-            <td role="cell" class="seen from">{briefly(p.first)}</td>
-            <td role="cell" class="seen to">{briefly(p.last)}</td>
-            {buttons && <td role="cell" class="narrowing">{buttons(p)}</td>}
-          </tr>
-        ))}
-      </tbody>
+      {services.length > 1 ? (
+        services.map((name) => <Service key={name} {...props} name={name} patterns={patterns.filter((p) => serviceOf(p) === name)} />)
+      ) : (
+        <tbody>{patterns.map((p) => <PatternRow {...props} of={p} services={p.services} />)}</tbody>
+      )}
     </table>
+  );
+}
+
+const serviceOf = (p: Pattern) => p.services[0] ?? "";
+
+// Only its first patterns are shown, so that one noisy service does not hide the next.
+function Service({ name, ...props }: PatternTableProps & { name: string }): JSX.Element {
+  const [all, setAll] = useState(false);
+  const more = props.patterns.length - perService;
+  return (
+    <tbody>
+      <tr role="row" class="service-name">
+        <th role="rowheader" colSpan={columns}>
+          <LineText text={name || t("No service")} />
+          {more > 0 && <Button aria-expanded={all} onClick={() => setAll(!all)}>{all ? t("Show fewer") : t("Show all {n}", { n: props.patterns.length })}</Button>}
+        </th>
+      </tr>
+      {props.patterns.slice(0, all ? undefined : perService).map((p) => <PatternRow {...props} of={p} services={p.services.length > 1 ? p.services : []} />)}
+    </tbody>
+  );
+}
+
+// `services`: those that it names.
+function PatternRow({ of: p, services, showsGrowth, buttons, inside }: PatternTableProps & { of: Pattern; services: readonly string[] }): JSX.Element {
+  const isOpen = opened.value === p.id;
+  const toggle = () => (opened.value = isOpen ? "" : p.id);
+  const clicked = (e: MouseEvent) => !(e.target as Element).closest("button") && getSelection()!.isCollapsed && toggle();
+  return (
+    <>
+      <tr role="row" style={{ "--level": levelColour(levels.find((l) => l === p.level) ?? "") }} onClick={inside && clicked}>
+        <td role="cell" class="amount">{number(p.lines)}</td>
+        <td role="cell" class="trend"><Spark counts={p.counts} />{showsGrowth && <span>{growth(1, p.growth)}</span>}</td>
+        <td role="cell" class="severity">{p.level}</td>
+        <td role="cell" class="shape" title={p.example}><Shape of={p} services={services} /></td>
+        <td role="cell" class="seen from">{briefly(p.first)}</td>
+        <td role="cell" class="seen to">{briefly(p.last)}</td>
+        {buttons && (
+          <td role="cell" class="narrowing">
+            {buttons(p)}
+            <Button aria-label={t("Open {what}", { what: p.text })} aria-expanded={isOpen} onClick={toggle}>{isOpen ? "▴" : "▾"}</Button>
+          </td>
+        )}
+      </tr>
+      {isOpen && inside && <tr role="row"><td role="cell" colSpan={columns}>{inside(p)}</td></tr>}
+    </>
   );
 }
 
@@ -58,10 +106,11 @@ function briefly(ms: number): string {
   return full.startsWith(year) ? full.slice(year.length, -3) : full;
 }
 
-function Shape({ of: { text, isNew } }: { of: Pattern }): JSX.Element {
+function Shape({ of: { text, isNew }, services }: { of: Pattern; services: readonly string[] }): JSX.Element {
   return (
     <div>
       {isNew && <b class={`badge ${isNew}`}>{isNew === "certain" ? t("new") : t("probably new")}</b>}
+      {services.length > 0 && <small><LineText text={services.join(", ")} /> </small>}
       {text === "" && <i>{t("empty")}</i>}
       {text.split(variable).map((part, i) => <>{i > 0 && <var>*</var>}<LineText text={part} /></>)}
     </div>

@@ -21,7 +21,8 @@ interface Saving {
   problem: JSX.Element | undefined;
 }
 
-export function useSaving(): Saving {
+// `settled` is called once the change is saved, or given up for a colleague's.
+export function useSaving(settled?: () => void): Saving {
   const [failed, setFailed] = useState<{ mine?: Content; written: Written }>();
   const [under] = useState({ way: false });
   const attempt: Saving["attempt"] = async (mine, write) => {
@@ -30,12 +31,14 @@ export function useSaving(): Saving {
     const written = await write();
     under.way = false;
     setFailed(written.kind === "done" ? undefined : { mine, written });
+    if (written.kind === "done") settled?.();
     return written;
   };
   const save: Saving["save"] = (seen, mine) => attempt(mine, () => replace(seen, mine));
   const keep = () => {
     setFailed(undefined);
     changes.value++; // loads their version
+    settled?.();
   };
   if (failed?.written.kind !== "conflict") return { attempt, save, problem: failed && <Refusal written={failed.written} /> };
   const { mine, written: { other } } = failed;

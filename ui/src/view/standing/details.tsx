@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { text } from "../../node/json.ts";
-import { shortName } from "../../node/status.ts";
+import { nodeName } from "../../node/names.ts";
 import { unresolved, type DocumentVersion, type Kind, type Standing } from "../../node/standing.ts";
 import { searchOf } from "../../search/question.ts";
 import { removeStanding, saveStanding } from "../../state/changes.ts";
@@ -73,7 +73,7 @@ function StandingFacts(s: Standing): JSX.Element {
     s.kind === "transfer" && s.behindS !== undefined && t("{time} behind", { time: lasting(s.behindS) }),
     s.kind === "transfer" && t("{n} lines/s", { n: rounded(s.rate) }),
     s.refused > 0 && t("{n} refused", { n: rounded(s.refused) }),
-    s.node && t("on node {name}", { name: shortName(s.node) }),
+    s.node && t("on node {name}", { name: nodeName(s.node) }),
   );
   return (
     <p>

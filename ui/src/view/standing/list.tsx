@@ -4,7 +4,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { said } from "../../node/said.ts";
 import { unresolved, type AllStanding, type Fired, type Standing } from "../../node/standing.ts";
-import { shortName } from "../../node/status.ts";
+import { nodeName } from "../../node/names.ts";
 import { moment } from "../../search/clock.ts";
 import { place } from "../../state/place.ts";
 import { firing } from "../../state/standing.ts";
@@ -114,7 +114,7 @@ function TransferRow(s: Standing): JSX.Element {
       <Cell name={t("Refused")}>
         {s.refused === 0 ? "–" : <b class="warning">{rounded(s.refused)}</b>}
       </Cell>
-      <Cell name={t("Node")}>{shortName(s.node) || "–"}</Cell>
+      <Cell name={t("Node")}>{nodeName(s.node) || "–"}</Cell>
     </tr>
   );
 }

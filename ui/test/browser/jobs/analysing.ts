@@ -21,6 +21,8 @@ export const newSinceYesterday: Job = {
   },
   async sees(p) {
     await p.reads(".tab .summary", "All earlier lines were checked.");
+    const folded = p.page.locator('.service-name [aria-expanded="false"]');
+    while (await folded.count()) await folded.first().click();
     const all = await shapes(p);
     for (const text of [/bank does not answer/, /payment failed/, /lock on table orders/])
       assert.ok(all.some((shape) => text.test(shape) && shape.startsWith(p.t("new"))), `${text} in ${all.join("\n")}`);
@@ -31,7 +33,7 @@ export const newSinceYesterday: Job = {
 export const findUnusual: Job = {
   name: `find the unusual among ${warningKinds} kinds of warnings`,
   picture: "patterns",
-  from: "?q=&where=level%3Dwarn&window=12h",
+  from: "?q=&where=level%3Dwarn&window=12h&rank=rare",
   async mouse(p) {
     await openTab(p, "Patterns");
     await p.reads(".tab .summary", "{n} patterns.", { n: warningKinds });

@@ -1,0 +1,44 @@
+// A tile is edited as a search is, with the whole page. This line above the results puts it back on its board.
+
+import type { JSX } from "preact";
+import { until } from "../../base/wait.ts";
+import { tileKinds, tilesOf, withTiles } from "../../node/saved.ts";
+import { fromAddress } from "../../search/search.ts";
+import { editedTile, openBoard } from "../../state/board.ts";
+import { change, results } from "../../state/page.ts";
+import { savedAddress } from "../../state/searches.ts";
+import { t } from "../../words/words.ts";
+import { Button } from "../controls.tsx";
+import { useSaving } from "../saved/saving.tsx";
+import { pinnedSearch, tabOf } from "./pin.tsx";
+import { tileName } from "./tile_name.ts";
+
+export function TileEditor(): JSX.Element {
+  const { board, at, time } = editedTile.value!;
+  const back = () => openBoard(board.name, time);
+  const { save, problem } = useSaving(back);
+  const tiles = tilesOf(board.document);
+  const tile = tiles[at]!;
+  const { view } = fromAddress(tile.query).search;
+  const putBack = async () => {
+    if (!(await searchForDraft())) return;
+    const search = pinnedSearch();
+    const kind = (search.view.tab !== view.tab && tileKinds.find((k) => k !== "bars" && tabOf[k] === search.view.tab)) || tile.kind;
+    await save(board, withTiles(board.document, tiles.map((it) => (it === tile ? { ...it, kind, query: savedAddress(search) } : it))));
+  };
+  return (
+    <div id="tile-editor" class="notice note">
+      <span>{t("Change the search, time or view of “{name}”.", { name: tile.title || tileName(tile.kind, view) })}</span>
+      <Button onClick={() => void putBack()}>{t("Save to the board")}</Button>
+      <Button onClick={back}>{t("Cancel")}</Button>
+      {problem}
+    </div>
+  );
+}
+
+// What is in the bar counts, even without Enter. False if the search fails, which says why, or if the user has left.
+async function searchForDraft(): Promise<boolean> {
+  change({});
+  await until(() => results.value.range.value !== undefined || results.value.phase.value !== "searching");
+  return results.value.phase.value !== "failed" && editedTile.value !== undefined;
+}

@@ -1,0 +1,31 @@
+// A few lines outside the list, such as on a board: each with its time, and its message before its fields.
+
+import type { JSX } from "preact";
+import type { LogRecord } from "../../node/record.ts";
+import { moment } from "../../search/clock.ts";
+import { isSameTime } from "../../search/same_time.ts";
+import { fieldsOf } from "../../text/fields.ts";
+import { LineText } from "../../text/line_view.tsx";
+import { readable } from "../../text/readable.ts";
+import { levelColour, levels } from "../bars/levels.ts";
+import "./few_lines.css";
+
+const readChars = 16 * 1024;
+const shownChars = 400;
+
+export function FewLines({ lines }: { lines: readonly LogRecord[] }): JSX.Element {
+  return <ol class="rows few-lines" tabindex={0}>{lines.map((line) => <BriefLine {...line} />)}</ol>;
+}
+
+function BriefLine(record: LogRecord): JSX.Element {
+  const line = record.line.slice(0, readChars);
+  const level = levels.find((l) => l === record.level) ?? "";
+  const isRowTime = (date: string) => isSameTime(date, record.time);
+  const { message, details } = readable(line, fieldsOf(line), { level, host: "", columns: [], marks: [], isRowTime });
+  const brief = ({ text }: { text: string }) => <LineText text={text} to={Math.min(text.length, shownChars)} />;
+  return (
+    <li style={{ "--level": levelColour(level) }}>
+      <small>{moment(record.time)} {level.padEnd(5)}</small> {brief(message)} <small>{brief(details)}</small>
+    </li>
+  );
+}
