@@ -13,6 +13,8 @@ import { useSaving } from "../saved/saving.tsx";
 import { pinnedSearch, tabOf } from "./pin.tsx";
 import { tileName } from "./tile_name.ts";
 
+const patienceMs = 10_000; // for a refusal of the search
+
 export function TileEditor(): JSX.Element {
   const { board, at, time } = editedTile.value!;
   const back = () => openBoard(board.name, time);
@@ -39,6 +41,6 @@ export function TileEditor(): JSX.Element {
 // What is in the bar counts, even without Enter. False if the search fails, which says why, or if the user has left.
 async function searchForDraft(): Promise<boolean> {
   change({});
-  await until(() => results.value.range.value !== undefined || results.value.phase.value !== "searching");
+  await until(() => results.value.range.value !== undefined || results.value.phase.value !== "searching", AbortSignal.timeout(patienceMs));
   return results.value.phase.value !== "failed" && editedTile.value !== undefined;
 }
