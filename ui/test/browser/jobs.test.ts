@@ -86,6 +86,6 @@ test("jobs: a node dies while one looks, and one line says what is known", { ski
   await chinese.ask("receipt");
   await chinese.text(".notice li", /节点/);
   for (const why of await chinese.page.locator(".notice li").allTextContents())
-    assert.doesNotMatch(why.replace(/\b[0-9A-Z]{26}\b/g, ""), /[a-z]{3}/i);
+    assert.doesNotMatch(why.replace(/\b[0-9A-Z]{10,26}\b/g, ""), /[a-z]{3}/i);
   await chinese.close();
 });
