@@ -110,6 +110,7 @@ export class Mock {
   calc: Answer = (_p, res) => json(res, { functions: [{}], rows: [] });
   reasons: { code: string; text: string }[] = []; // why nothing is found
   patterns: Answer = (_p, res) => json(res, { patterns: [], distinct: 0 });
+  changes: Answer = (_p, res) => json(res, { findings: [], history: "too_little" });
   stream: Answer = (_p, res) => void ok(res).flushHeaders();
   status: unknown = { members: { alive: 1 }, store: { consuming: true }, attention: [] };
   labels: Record<string, string[]> = { host: ["web1"], source: ["/var/log/syslog"] };
@@ -170,6 +171,7 @@ export class Mock {
       const values = (this.labels[label ?? ""] ?? []).map((value) => ({ value }));
       return json(res, { name: label, values });
     }
+    if (url.pathname === "/store/changes") return this.changes(url.searchParams, res.setHeader("X-Oklog-Search", "1"), req);
     if (url.pathname === "/store/why") return json(res.setHeader("X-Oklog-Search", "1"), { reasons: this.reasons });
     const typed = url.searchParams.get("search");
     if (url.pathname === "/store/search" && this.knowsSearch)

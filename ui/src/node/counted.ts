@@ -11,6 +11,7 @@ export interface Counted<T> {
   value?: T;
   coverage?: Coverage;
   why?: Notice; // it was refused
+  status?: number; // of the refusal
 }
 
 // `show` gets the intermediate results.
@@ -23,11 +24,12 @@ export async function askCounted<T>(
   let known: Counted<T> = { state: "counting" };
   const received = (answer: unknown) => {
     const error = text(answer, "error"); // a refusal after the head was sent
-    const summary = [part(answer, "answer"), part(answer, "coverage")].find(isObject);
+    const summary = [part(answer, "answer"), part(answer, "coverage"), text(answer, "coverage") && answer].find(isObject);
     if (error) known = { state: "refused", why: { text: error } };
     else show((known = { state: "counting", value: read(answer), coverage: summary && readCoverage(summary) }));
   };
-  const refused = (response: Response, body: string) => (known = { state: "refused", why: readRefusal(response, body) });
+  const refused = (response: Response, body: string) =>
+    (known = { state: "refused", why: readRefusal(response, body), status: response.status });
   const end = await readProgress(url, stale, received, refused);
   if (known.state === "refused") return known;
   return { ...known, state: end === "whole" && known.value !== undefined ? "done" : "broken" };

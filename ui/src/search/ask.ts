@@ -2,7 +2,7 @@
 
 import { setPattern, type Search, type Window } from "./search.ts";
 
-export type Route = "query" | "stream" | "histogram" | "fields" | "labels" | "calc" | "patterns" | "why";
+export type Route = "query" | "stream" | "histogram" | "fields" | "labels" | "calc" | "patterns" | "why" | "changes";
 
 // The node's largest unit of duration is the hour.
 const apiDuration: Record<Window, string> = {

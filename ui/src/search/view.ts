@@ -4,8 +4,9 @@
 import { t } from "../words/words.ts";
 
 export const tabs = ["lines", "patterns", "numbers", "differences"] as const;
+export const baselines = ["", "similar", "rest", "time", "earlier"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
-export const rankings = ["weight","rare", "growth", "frequent"] as const;
+export const rankings = ["weight", "rare", "growth", "frequent"] as const;
 export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const; // of a field's numbers
 export const allStatistics = ["count", "rate", "distinct", ...statistics] as const;
 
@@ -16,6 +17,7 @@ export type Statistic = (typeof allStatistics)[number];
 
 export interface View {
   tab: Tab;
+  against: (typeof baselines)[number]; // what the lines differ from; empty: the page picks
   compare: Comparison; // how long ago the shadow behind the bars was; empty: no shadow
   sort: string; // a column whose highest values come first, while a condition sets a lower bound for it
   rank: Ranking; // the order of patterns
@@ -25,11 +27,12 @@ export interface View {
   by: string; // a field that groups the numbers, or empty
 }
 
-export const plainView: View = { tab: "lines", compare: "", sort: "", rank: "weight", since: "", stat: "p95", field: "", by: "" };
+export const plainView: View = { tab: "lines", against: "", compare: "", sort: "", rank: "weight", since: "", stat: "p95", field: "", by: "" };
 
 const names = Object.keys(plainView) as (keyof View)[];
 const allowed: Partial<Record<keyof View, readonly string[]>> = {
   tab: tabs,
+  against: baselines,
   compare: comparisons,
   rank: rankings,
   stat: allStatistics,

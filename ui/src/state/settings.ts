@@ -1,6 +1,6 @@
 // The user's settings for this browser. They are not part of a search or its URL.
 
-import { effect, signal, type Signal } from "@preact/signals";
+import { effect, signal } from "@preact/signals";
 import { stored } from "../base/stored.ts";
 import { parseJson } from "../node/json.ts";
 import { isZone, zone } from "../search/clock.ts";
@@ -12,6 +12,7 @@ export interface Settings {
   wrap: boolean; // long lines wrap instead of being cut off
   raw: boolean; // rows show lines as they were written
   bars: boolean; // over time, above the lines
+  changes: boolean; // what changed, above the lines of an overview
   side: boolean; // the column with topics, hosts and fields
   shortcuts: boolean; // single keys act anywhere on the page; WCAG 2.1.4 requires a way to turn that off
   theme: (typeof themes)[number];
@@ -19,11 +20,10 @@ export interface Settings {
   language: Language | ""; // empty: the browser's
 }
 
-const initial: Settings = { wrap: false, raw: false, bars: true, side: true, shortcuts: true, theme: "system", zone: "", language: "" };
+const initial: Settings = { wrap: false, raw: false, bars: true, changes: true, side: true, shortcuts: true, theme: "system", zone: "", language: "" };
 
 export const settings = stored("oklog.settings", readSettings);
 export const narrow = signal(false); // the window is as narrow as a phone's
-export const compact = signal(false); // too narrow for all buttons above the lines
 
 export function choose(part: Partial<Settings>): void {
   settings.value = { ...settings.value, ...part };
@@ -39,15 +39,10 @@ function readSettings(json: string): Settings {
   };
 }
 
-function followMedia(query: string, matches: Signal<boolean>): void {
-  const media = matchMedia(query);
-  matches.value = media.matches;
-  media.addEventListener("change", () => (matches.value = media.matches));
-}
-
 export function applySettings(): void {
-  followMedia("(max-width: 720px)", narrow);
-  followMedia("(max-width: 1279px)", compact);
+  const media = matchMedia("(max-width: 720px)");
+  narrow.value = media.matches;
+  media.addEventListener("change", () => (narrow.value = media.matches));
   effect(() => {
     zone.value = settings.value.zone;
     document.documentElement.dataset.theme = settings.value.theme;

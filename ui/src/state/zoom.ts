@@ -21,6 +21,8 @@ export function zoomTo(range: Range): void {
   change({ ...next, live: false });
 }
 
+export const isZoomed = ({ from, to }: Times): boolean => cameFrom.has(from + to);
+
 // The range before the last zoom, or three times the current one if the page was opened with it.
 export const zoomedOut = computed<Times | undefined>(() => {
   const { search, range } = results.value;

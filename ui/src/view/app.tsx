@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { Bar } from "./bar/bar.tsx";
 import { Bars } from "./bars/bars.tsx";
+import { Changes } from "./changes/changes.tsx";
 import { Cluster } from "./cluster/cluster.tsx";
 import { later } from "./dialogs/later.tsx";
 import { useKeys } from "./keys.ts";
@@ -46,6 +47,7 @@ function SearchResults(): JSX.Element {
       <div class="results">
         <Login />
         <Bars />
+        <Changes />
         <ListHead results={results.value} />
         <OpenTab />
       </div>

@@ -31,6 +31,7 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: ["w"], does: text("Toggle wrapping of long lines"), act: () => choose({ wrap: !settings.value.wrap }) },
   { keys: ["r"], does: text("Toggle raw lines"), act: () => choose({ raw: !settings.value.raw }) },
   { keys: ["l", "p", "n"], does: text("Show lines, patterns or numbers"), act: (key) => showTab(key) },
+  { keys: ["d"], does: text("What is different?"), act: (key) => showTab(key) },
   { keys: ["b"], does: text("Boards and saved searches"), act: () => (panel.value = "boards") },
   { keys: ["h"], does: text("Cluster status"), act: () => (panel.value = "cluster") },
   { keys: ["m"], does: text("Agents: machines, and what they read"), act: () => (panel.value = "agents") },

@@ -84,7 +84,7 @@ export const zh: Record<string, string> = {
   "CSV: for a spreadsheet": "CSV：用于电子表格",
 
   // Bars over time.
-  "Bars": "图表",
+  "Chart": "图表",
   "Bars over time": "按时间统计的柱状图",
   "Lines over time": "各时段的行数",
   "Arrow keys select a bar, or several with Shift. Enter shows their lines, Backspace zooms out.":

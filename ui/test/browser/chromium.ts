@@ -109,6 +109,12 @@ export class Watched {
     await this.page.locator("#q").press("Enter");
   }
 
+  // Switches something in the menu "View".
+  async view(name: string): Promise<void> {
+    await this.page.getByLabel("View", { exact: true }).click();
+    await this.page.locator("#head").getByRole("button", { name, exact: true }).click();
+  }
+
   lines(): Promise<string[]> {
     return this.page.locator(".row .line").allTextContents();
   }

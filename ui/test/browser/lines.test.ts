@@ -164,7 +164,7 @@ test("lines: the newest lines stand below, or above on wish", async () => {
   const w = await Watched.open(browser, home);
   await w.text("#count", /^2 lines$/);
   assert.deepEqual(await w.lines(), ["first", "second"]);
-  await w.page.getByRole("button", { name: "Newest first" }).click();
+  await w.view("Newest first");
   await w.text(".row .line", /^second$/);
   assert.deepEqual(await w.lines(), ["second", "first"]);
   assert.match(w.page.url(), /order=desc/);

@@ -52,7 +52,7 @@ test("rows: level, host and message come first, matches stay marked, and Raw sho
   assert.deepEqual(await texts(w, ".row .details"), [" status=502", " took=5ms"]);
   const edge = await w.page.locator(".one").first().evaluate((e) => getComputedStyle(e, "::before").backgroundColor);
   assert.equal(edge, "rgb(184, 48, 31)");
-  await button(w, "Raw").click();
+  await w.view("Raw");
   assert.deepEqual(await w.lines(), mixed.map((l) => l.line));
   await w.page.keyboard.press("r");
   for (const [q, marks] of [["error", "error"], ['"status":502', "status=502"], ['{"', '{"']] as const) {

@@ -34,7 +34,7 @@ test("side: a field's values are shown, counted when it is opened, asked for and
   await w.text("#conditions", /^status!=200status=<b>502$/);
   const asked = new URL(w.page.url()).searchParams;
   assert.deepEqual([asked.get("q"), ...asked.getAll("where")], ["tea", "status!=200", "status=<b>502"]);
-  await w.page.getByRole("button", { name: "Fields" }).click();
+  await w.view("Fields");
   assert.equal(await side.count(), 0);
   await w.page.reload();
   await w.text("#count", /./);

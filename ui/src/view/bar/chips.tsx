@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { isWord, labelOf, opposite, typedChip, type Chip } from "../../search/chips.ts";
+import { where } from "../../search/condition.ts";
 import { chips, replaceChip, rewriteChip } from "../../state/box.ts";
 import { change, draft } from "../../state/page.ts";
 import { narrow } from "../../state/settings.ts";
@@ -60,7 +61,7 @@ function put(at: number, ...others: Chip[]): void {
 
 function ChipView({ chip, at }: ChipProps): JSX.Element {
   const [open, setOpen] = useState(false);
-  const label = patternLabel(chip) ?? labelOf(chip, draft.value.regex);
+  const label = patternLabel(chip.term ? where(chip.text) : chip) ?? labelOf(chip, draft.value.regex);
   const note = noteOf(chip);
   const logql = chip.term?.offers.find((offer) => offer.code === "logql");
   const isText = chip.term ? /^(text|wildcard|regex)$/.test(chip.term.kind) : isWord(chip);

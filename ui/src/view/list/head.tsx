@@ -2,19 +2,17 @@
 
 import type { JSX } from "preact";
 import { missingAccess } from "../../node/ask.ts";
-import { busy, change, stop } from "../../state/page.ts";
+import { busy, stop } from "../../state/page.ts";
 import { histogram } from "../../state/histogram.ts";
 import { beginFrom } from "../../state/place.ts";
 import type { Phase, Results } from "../../state/results.ts";
 import { shownTime } from "../../search/typed_time.ts";
-import { choose, compact, settings } from "../../state/settings.ts";
 import { writtenUntil } from "../../state/sources.ts";
 import { standing } from "../../state/standing.ts";
-import { Switches } from "../bars/switches.tsx";
 import { Button } from "../controls.tsx";
-import { Menu } from "../dialogs/menu.tsx";
 import { PinButton, Tabs } from "../tabs/tabs.tsx";
 import { Download } from "./download.tsx";
+import { ViewMenu } from "./view_menu.tsx";
 import { lineCount, number, t, text } from "../../words/words.ts";
 
 const states: Record<Phase, string> = {
@@ -49,8 +47,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
         {writtenUntil.value}
       </span>
       <div class="choices">
-        <Switches />
-        {results.search.view.tab === "lines" && <Options newest={results.search.newest} />}
+        <ViewMenu />
         <Download results={results} />
         <PinButton />
         {standing.value && (
@@ -64,24 +61,6 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       </div>
     </div>
   );
-}
-
-// How the lines are shown. A narrow window has these in a menu.
-function Options({ newest }: { newest: boolean }): JSX.Element {
-  const { wrap, raw } = settings.value;
-  const kind = compact.value ? "choice" : undefined;
-  const all = (
-    <>
-      <Button class={kind} aria-pressed={newest} onClick={() => change({ newest: !newest })}>{t("Newest first")}</Button>
-      <Button class={kind} aria-pressed={wrap} title={t("Show long lines in full")} onClick={() => choose({ wrap: !wrap })}>
-        {t("Wrap")}
-      </Button>
-      <Button class={kind} aria-pressed={raw} title={t("Show lines as they were written")} onClick={() => choose({ raw: !raw })}>
-        {t("Raw")}
-      </Button>
-    </>
-  );
-  return compact.value ? <Menu name={t("View")} button={`${t("View")} ▾`}>{all}</Menu> : all;
 }
 
 function count(results: Results): string {

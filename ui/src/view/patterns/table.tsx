@@ -10,11 +10,11 @@ import { growth } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
 import { Button } from "../controls.tsx";
+import { Spark } from "../spark.tsx";
 import { useButtonGrid } from "../tabs/button_grid.tsx";
 import "./patterns.css";
 
 const variable = "<*>";
-const sparkHeight = 16;
 const columns = 7;
 const perService = 3;
 
@@ -114,16 +114,5 @@ function Shape({ of: { text, isNew }, services }: { of: Pattern; services: reado
       {text === "" && <i>{t("empty")}</i>}
       {text.split(variable).map((part, i) => <>{i > 0 && <var>*</var>}<LineText text={part} /></>)}
     </div>
-  );
-}
-
-// A span that has lines is always visible.
-function Spark({ counts }: { counts: readonly number[] }): JSX.Element {
-  const most = Math.max(1, ...counts);
-  const bars = counts.map((n, i) => (n > 0 ? `M${i} ${sparkHeight}h.8v${-Math.max(2, (sparkHeight * n) / most)}h-.8z` : ""));
-  return (
-    <svg viewBox={`0 0 ${Math.max(1, counts.length)} ${sparkHeight}`} preserveAspectRatio="none" aria-hidden="true">
-      <path d={bars.join("")} />
-    </svg>
   );
 }

@@ -1,4 +1,4 @@
-// The three ways to look at the results of a search: lines, patterns and numbers.
+// The ways to look at the results of a search.
 
 import type { JSX } from "preact";
 import { tabs, type Tab } from "../../search/view.ts";
@@ -19,8 +19,11 @@ export const tabNames: Record<Tab, string> = {
   differences: text("What is different?"),
 };
 
-const Patterns = later(async () => (await import("../patterns/tab.tsx")).PatternsTab);
-const Numbers = later(async () => (await import("../numbers/tab.tsx")).NumbersTab);
+const contents = {
+  patterns: later(async () => (await import("../patterns/tab.tsx")).PatternsTab),
+  numbers: later(async () => (await import("../numbers/tab.tsx")).NumbersTab),
+  differences: later(async () => (await import("../differences/tab.tsx")).DifferencesTab),
+};
 
 export function Tabs(): JSX.Element {
   const chosen = results.value.search.view.tab;
@@ -38,9 +41,10 @@ export function PinButton(): JSX.Element {
 export function OpenTab(): JSX.Element {
   const { tab } = results.value.search.view;
   if (tab === "lines") return <List results={results.value} key={results.value} />;
+  const Content = contents[tab];
   return (
     <section class="tab" key={tab} aria-label={t(tabNames[tab])}>
-      {tab === "patterns" ? <Patterns /> : <Numbers />}
+      <Content />
     </section>
   );
 }

@@ -1,0 +1,54 @@
+// The other lines that those of a search can be compared with.
+
+import { t } from "../words/words.ts";
+import { chipsOf, labelOf, opposite, withChips, type Chip } from "./chips.ts";
+import { shiftOf } from "./earlier.ts";
+import type { Range } from "./range.ts";
+import type { Search } from "./search.ts";
+import type { Term } from "./terms.ts";
+import type { View } from "./view.ts";
+
+export interface Baseline {
+  name: View["against"];
+  title: string;
+  search: Search;
+  range: Range;
+  includesOwn: boolean; // the search's own lines are among them, and have to be subtracted
+}
+
+// The most fitting comes first. `around`: the time that `range` was picked from; `isDragged`: just now.
+export function baselinesOf(s: Search, terms: readonly Term[], range: Range, around: Range | undefined, isDragged: boolean): Baseline[] {
+  const chips = chipsOf(s, terms).filter((c) => !c.off);
+  const lines = otherLines(s, terms, chips, range);
+  const time = around ? [otherTime(s, range, around)] : [];
+  const rest = isDragged && !isLimit(chips.at(-1)) ? [...time, ...lines] : [...lines, ...time];
+  return s.view.compare ? [earlier(s, range), ...rest] : [...rest, earlier(s, range)];
+}
+
+const isLimit = (chip: Chip | undefined) =>
+  (chip?.kind === "where" || (chip?.term?.kind === "condition" && !chip.term.negated)) && /^[^=~]+>/.test(chip.text);
+
+// Slow lines are compared with fast ones, not with those that have no duration.
+function otherLines(s: Search, terms: readonly Term[], chips: readonly Chip[], range: Range): Baseline[] {
+  const last = chips.at(-1);
+  if (!last) return [];
+  const rest: Baseline = { name: "rest", title: t("All other lines"), search: withChips(s, terms, []), range, includesOwn: true };
+  const below = isLimit(last) && opposite({ kind: "where", text: last.term?.label ?? last.text });
+  if (!below && chips.length === 1) return [rest];
+  const kept = [...chips.slice(0, -1), ...(below ? [below] : [])];
+  const title = below ? below.text : t("Others with {what}", { what: kept.map((c) => labelOf(c, s.regex)).join(" ") });
+  return [{ name: "similar", title, search: withChips(s, terms, kept), range, includesOwn: !below }, rest];
+}
+
+function otherTime(search: Search, own: Range, around: Range): Baseline {
+  const length = own.to - own.from; // for an end that only a node can tell
+  const range = { from: Math.min(own.from, around.from || own.from - length), to: Math.max(own.to, around.to || own.to + length) };
+  return { name: "time", title: t("The time around"), search, range, includesOwn: true };
+}
+
+function earlier(search: Search, own: Range): Baseline {
+  const compare = search.view.compare || "1d";
+  const shift = shiftOf(compare, own);
+  const title = { "1h": t("An hour before"), "1d": t("A day before"), "7d": t("A week before") }[compare];
+  return { name: "earlier", title, search, range: { from: own.from - shift, to: own.to - shift }, includesOwn: false };
+}

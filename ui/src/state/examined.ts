@@ -1,0 +1,40 @@
+// For which search the page says what changed. That reads six times its range, so it is done unasked only for an overview.
+
+import { computed, signal } from "@preact/signals";
+import { questionOf } from "../search/question.ts";
+import { rangeAt, windowMs } from "../search/range.ts";
+import type { Search } from "../search/search.ts";
+import { results } from "./page.ts";
+import type { Results } from "./results.ts";
+import { choose, settings } from "./settings.ts";
+
+const requested = signal<Results | undefined>(undefined);
+// The searches that were opened from the findings of `origin`. These stay in sight meanwhile.
+const opened = signal<{ origin?: Results; searches: Search[] }>({ searches: [] });
+
+export const sameLines = (a: Search, b: Search): boolean => a.typed === b.typed && Date.parse(a.from) === Date.parse(b.from);
+
+export const examined = computed(() => {
+  const of = results.value;
+  const { origin, searches } = opened.value;
+  if (searches.some((s) => sameLines(s, of.search))) return origin;
+  return requested.value === of || (settings.value.changes && isOverview(of)) ? of : undefined;
+});
+
+// All lines, or all of a service or host, of up to a day.
+function isOverview({ search, range }: Results): boolean {
+  const { from, to } = range.value ?? rangeAt(search, Date.now());
+  const isBroad = /^(where=(topic|service|service_name|app|namespace|host)%(3D|7E)[^&]*&)*audit=no$/.test(questionOf(search));
+  return isBroad && !search.live && !search.line && to - from > 59_000 && to - from <= windowMs("1d") + 1000;
+}
+
+export function showChanges(yes: boolean): void {
+  if (isOverview(results.value)) choose({ changes: yes });
+  requested.value = yes ? results.value : undefined;
+  opened.value = { searches: [] };
+}
+
+export function keepExamining(origin: Results, during: Search): void {
+  const others = opened.value.origin === origin ? opened.value.searches.filter((s) => !sameLines(s, during)) : [];
+  opened.value = { origin, searches: [...others, during] };
+}

@@ -1,0 +1,38 @@
+// What changed in the lines of a search, and the way to each finding's lines.
+
+import { until } from "../base/wait.ts";
+import { askCounted, type Counted } from "../node/counted.ts";
+import { readReport, type Fact, type Report } from "../node/findings.ts";
+import { ask, disksOnly } from "../search/ask.ts";
+import { fixed } from "../search/range.ts";
+import type { Search } from "../search/search.ts";
+import { textOf } from "../search/terms.ts";
+import { keepExamining } from "./examined.ts";
+import { go } from "./page.ts";
+import { alreadyParsed } from "./parsing.ts";
+import { rememberPattern } from "./pattern_names.ts";
+import type { Results } from "./results.ts";
+
+// It waits until the lines have arrived.
+export async function findChanges(of: Results, stale: AbortSignal): Promise<Counted<Report>> {
+  await until(() => !["searching", "connecting"].includes(of.phase.value), stale);
+  if (["failed", "stopped"].includes(of.phase.value)) return { state: "refused" }; // the search says why
+  const { compare } = of.search.view;
+  const against = compare.endsWith("d") ? compare : "before";
+  return askCounted(ask("changes", of.search, { ...fixed(of.search, of.covered()), ...disksOnly, against }), readReport, stale);
+}
+
+export function linesOf({ show }: Fact, { search }: Results): Search {
+  const own = alreadyParsed(search); // as the node writes it, "a OR b" has brackets
+  const typed = `${own ? textOf(own.terms) : `(${search.typed})`} ${show.search}`.trim();
+  const view = { ...search.view, tab: "lines" as const };
+  return { ...search, typed, window: "absolute", from: show.from, to: show.to, live: false, line: "", view };
+}
+
+export function openLines(fact: Fact, of: Results): void {
+  const [, pattern] = /\b_pattern=([\w-]+)/.exec(fact.show.search) ?? [];
+  if (pattern) rememberPattern(pattern, fact.summary);
+  const next = linesOf(fact, of);
+  keepExamining(of, next);
+  go(next);
+}

@@ -1,0 +1,58 @@
+// Findings in words.
+
+import type { Counted } from "../../node/counted.ts";
+import type { Fact, Finding, Report } from "../../node/findings.ts";
+import { moment } from "../../search/clock.ts";
+import { measured } from "../../words/quantities.ts";
+import { joined, lineCount, number, t, text } from "../../words/words.ts";
+import { shortcoming } from "../tabs/shortcoming.tsx";
+
+const titles: Record<string, string> = {
+  "new error": text("a new error"),
+  "new warn": text("a new warning"),
+  "new info": text("a new line"),
+  "more error": text("more errors"),
+  "more warn": text("more warnings"),
+  "more info": text("more lines"),
+  "silent error": text("fell silent"),
+  "slower warn": text("slower"),
+  "place error": text("errors gather"),
+};
+
+const minuteOf = (ms: number) => moment(ms).slice(0, -3).slice(-11); // without the year
+const between = (from: number, to: number) => `${minuteOf(from)} – ${minuteOf(to)}`;
+
+export function severityOf({ kind, level }: Finding): "error" | "warn" | "info" {
+  if (kind === "slower") return "warn";
+  if (["silent", "place"].includes(kind) || ["error", "fatal"].includes(level)) return "error";
+  return level === "warn" ? level : "info";
+}
+
+export function titleOf(f: Finding): string {
+  const known = titles[`${f.kind} ${severityOf(f)}`];
+  return (f.service && `${f.service}: `) + (known ? joined(t(known), f.value) : f.title);
+}
+
+export function figuresOf({ slower: s, lines, usualLines }: Finding): string {
+  const now = s ? `${s.field} p${s.percentile} ${measured(s.now, s.unit)}` : lineCount(lines);
+  const usual = s ? measured(s.usual, s.unit) : usualLines > 0 && usualLines < 1 ? "< 1" : number(Math.round(usualLines));
+  return t("{now}, usually {usual}", { now, usual });
+}
+
+export const timeOf = ({ since, until }: Finding): string => (until ? between(since, until) : t("since {time}", { time: minuteOf(since) }));
+
+export const eventText = ({ since, service, value, summary }: Fact): string =>
+  `${minuteOf(since)} ${service} ${value ? t("{value} appeared", { value }) : summary}`;
+
+// An answer that lacks lines is no all-clear.
+export function verdictOf(answer: Counted<Report>): string {
+  if (answer.status === 404) return t("This node runs an older version that cannot tell.");
+  const [report, problem] = [answer.value, shortcoming(answer)];
+  if (!report) return problem;
+  if (report.history === "too_little") return problem || t("There is too little history to tell yet.");
+  return joined(
+    problem || (report.findings.length === 0 && t("Nothing stands out")),
+    report.coarse && t("Rare patterns and values were left out"),
+    t("Compared with {time}", { time: between(report.usualFrom, report.usualTo) }),
+  );
+}

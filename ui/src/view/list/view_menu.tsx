@@ -1,0 +1,41 @@
+// The menu that says which parts of the page are shown, and how the lines look.
+
+import type { JSX } from "preact";
+import { examined, showChanges } from "../../state/examined.ts";
+import { countOverTime } from "../../state/histogram.ts";
+import { change, results } from "../../state/page.ts";
+import { choose, narrow, settings } from "../../state/settings.ts";
+import { t } from "../../words/words.ts";
+import { Button } from "../controls.tsx";
+import { Menu } from "../dialogs/menu.tsx";
+import { showSide, sideShown } from "../side/side.tsx";
+
+function showBars(bars: boolean): void {
+  choose({ bars });
+  if (bars) countOverTime(results.value); // without bars only the sum was asked for
+}
+
+const toggle = (name: string, isOn: boolean, set: (on: boolean) => void, title?: string) => (
+  <Button class="choice" aria-pressed={isOn} title={title} onClick={() => set(!isOn)}>{name}</Button>
+);
+
+// On a phone the fields are a dialog that is opened often, so their button stands beside the menu.
+export function ViewMenu(): JSX.Element {
+  const { search } = results.value;
+  const fields = toggle(t("Fields"), sideShown(), showSide, t("Topics, hosts and fields"));
+  return (
+    <>
+      {narrow.value && fields}
+      <Menu name={t("View")} button={`${t("View")} ▾`}>
+        {!narrow.value && fields}
+        {toggle(t("Chart"), settings.value.bars, showBars, t("Bars over time"))}
+        {toggle(t("What changed?"), examined.value !== undefined, showChanges)}
+        {search.view.tab === "lines" && [
+          toggle(t("Newest first"), search.newest, (newest) => change({ newest })),
+          toggle(t("Wrap"), settings.value.wrap, (wrap) => choose({ wrap }), t("Show long lines in full")),
+          toggle(t("Raw"), settings.value.raw, (raw) => choose({ raw }), t("Show lines as they were written")),
+        ]}
+      </Menu>
+    </>
+  );
+}

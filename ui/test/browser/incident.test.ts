@@ -1,0 +1,125 @@
+// The page during an incident, on three real nodes. PICTURES=DIR makes the first pictures of docs/tour.md.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import type { Browser, Locator } from "playwright-core";
+import { launch, Watched } from "./chromium.ts";
+import { Incident, slowCustomer } from "./jobs/incident.ts";
+import { take } from "./jobs/picture.ts";
+import { Oklog } from "./oklog.ts";
+
+const program = process.env.OKLOG_BIN;
+const options = { skip: program ? false : "SKIPPED: OKLOG_BIN does not name the oklog program", timeout: 90_000 };
+
+let browser: Browser;
+let incident: Incident;
+const nodes: Oklog[] = [];
+
+const open = (search = "") => Watched.open(browser, nodes[0]!.page + search, { viewport: { width: 1366, height: 768 } });
+
+before(async () => {
+  if (!program) return;
+  while (nodes.length < 3) nodes.push(await Oklog.start(program, nodes[0]));
+  browser = await launch();
+  incident = new Incident();
+  await incident.sendTo(nodes);
+  const w = await open("?q=SeatMap");
+  await w.text("#members", /OK3 nodes/);
+  await w.close();
+});
+after(async () => {
+  await browser?.close();
+  await Promise.all(nodes.map((n) => n.kill()));
+});
+
+// The button in which these words can be read: they are neither cut off, covered nor scrolled away.
+async function readable(w: Watched, words: string): Promise<Locator> {
+  const button = w.page.locator("#changes li button", { hasText: words }).first();
+  assert.equal(await button.count(), 1, `${words} in ${await w.page.locator("#changes").innerText()}`);
+  const inSight = await button.evaluate((within, wanted) => {
+    const texts = document.createTreeWalker(within, NodeFilter.SHOW_TEXT, (node) => Number(node.textContent!.includes(wanted)));
+    const text = texts.nextNode()!;
+    const range = new Range();
+    range.setStart(text, text.textContent!.indexOf(wanted));
+    range.setEnd(text, range.startOffset + wanted.length);
+    return [...range.getClientRects()].every((r) => document.elementFromPoint(r.right - 1, r.bottom - 3) === text.parentElement);
+  }, words);
+  assert.ok(inSight, `${words} cannot be read`);
+  return button;
+}
+
+test("incident: its three facts are seen without a click, and each one's lines are one click away", options, async () => {
+  const w = await open();
+  await w.text("#changes", /Compared with/);
+  const deployment = await readable(w, "booking version=3.8.0");
+  const exception = await readable(w, "SeatMapException");
+  const slowness = await readable(w, `slower · customer=${slowCustomer}`);
+  assert.doesNotMatch(await w.page.locator("#changes").innerText(), /sold out|reports|wp-login|1\.2\.1/);
+  await take(w.page, "changes");
+
+  await exception.click();
+  await w.text("#count", new RegExp(`^${incident.exceptions} lines$`));
+  for (const line of await w.lines()) assert.match(line, /Booking failed/);
+  await take(w.page, "finding");
+
+  await slowness.click();
+  await w.text("#count", new RegExp(`^${incident.slowBookings} lines$`));
+  for (const line of await w.lines()) assert.ok(line.includes(slowCustomer) && /=\d{4}/.test(line), line);
+
+  const answer = w.page.waitForResponse(/store\/query\?.*3\.8\.0/);
+  await deployment.click();
+  const records = (await (await fetch((await answer).url())).text()).trim().split("\n").slice(0, -1);
+  assert.ok(records.length > 0 && records.every((record) => record.includes('"version":"3.8.0"')));
+  await w.text("#list", /Seats held/);
+  await w.close();
+});
+
+test("incident: the first screen has at most 50 controls", options, async () => {
+  const w = await open();
+  await w.fullBar();
+  await w.text("#changes", /just before/);
+  await w.text("#side", /booking/);
+  await w.text("#bars", /error/);
+  const controls = w.page.locator(":is(button, a, input, select, summary):visible");
+  const names = await controls.evaluateAll((all) => all.map((e) => e.ariaLabel ?? e.textContent));
+  assert.ok(names.length <= 50, `${names.length}: ${names.join(" | ")}`);
+  await w.close();
+});
+
+// Each row as "name=value share other", the largest difference first.
+async function differences(w: Watched): Promise<string[]> {
+  await w.text(".tab .summary", /against/);
+  return (await w.page.locator("#differences tbody tr").allInnerTexts()).map((row) => row.replace(/[\s%+−]+/g, " ").trim());
+}
+
+test("incident: what is different about the slow lines is their customer and path", options, async () => {
+  const w = await open();
+  await w.ask("duration_ms>2500");
+  await w.text("#count", new RegExp(`^${incident.slowBookings} lines$`));
+  await w.page.locator("#tabs").getByRole("button", { name: "What is different?" }).click();
+  const rows = (await differences(w)).join("\n");
+  assert.match(rows, /^customer=polar-tours 100 [4-7]\npath=\/bookings 100 3\d\n/);
+  assert.doesNotMatch(rows, /gateway/, "the fast lines come from there, too");
+  await take(w.page, "different");
+  await w.page.getByRole("button", { name: "A day before" }).click();
+  await w.text(".tab .summary", /no lines to compare/);
+  await w.close();
+});
+
+test("incident: what is different about errors, a dragged time and this hour is the version", options, async () => {
+  const w = await open("?typed=service%3Dbooking+level%3Derror&tab=differences");
+  assert.match((await differences(w))[0]!, /^version=3\.8\.0 9\d [56]\d$/);
+
+  await w.page.goto(`${nodes[0]!.page}?typed=Seats&tab=differences&compare=1h`);
+  assert.match((await differences(w))[0]!, /^version=3\.8\.0 6\d 0$/);
+
+  await w.page.goto(`${nodes[0]!.page}?typed=Seats`);
+  const { x, y, width } = (await w.page.locator("#bars .pointer").boundingBox())!;
+  await w.page.mouse.move(x + 0.5 * width, y + 20);
+  await w.page.mouse.down();
+  await w.page.mouse.move(x + 0.95 * width, y + 20, { steps: 3 });
+  await w.page.mouse.up();
+  await w.page.locator("#tabs").getByRole("button", { name: "What is different?" }).click();
+  assert.match((await differences(w))[0]!, /^version=3\.8\.0 100 [34]\d$/);
+  await w.close();
+});
