@@ -5,6 +5,7 @@ import { count, list, part, text, time } from "./json.ts";
 // Selects lines among those that were examined.
 export interface LineChoice {
   search: string;
+  extract: string; // makes a field of a duration in prose, or is empty
   from: string;
   to: string;
 }
@@ -60,7 +61,7 @@ function readFact(j: unknown): Fact {
     value: readValue(j),
     since: time(j, "since") || time(j, "at"),
     summary: text(j, "summary"),
-    show: { search: text(show, "search"), from: text(show, "from"), to: text(show, "to") },
+    show: { search: text(show, "search"), extract: text(show, "extract"), from: text(show, "from"), to: text(show, "to") },
   };
 }
 

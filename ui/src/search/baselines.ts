@@ -18,7 +18,7 @@ export interface Baseline {
 
 // The most fitting comes first. `around`: the time that `range` was picked from; `isDragged`: just now.
 export function baselinesOf(s: Search, terms: readonly Term[], range: Range, around: Range | undefined, isDragged: boolean): Baseline[] {
-  const chips = chipsOf(s, terms).filter((c) => !c.off);
+  const chips = chipsOf(s, terms).filter((c) => !c.off && c.kind !== "extract");
   const lines = otherLines(s, terms, chips, range);
   const time = around ? [otherTime(s, range, around)] : [];
   const rest = isDragged && !isLimit(chips.at(-1)) ? [...time, ...lines] : [...lines, ...time];
@@ -32,12 +32,13 @@ const isLimit = (chip: Chip | undefined) =>
 function otherLines(s: Search, terms: readonly Term[], chips: readonly Chip[], range: Range): Baseline[] {
   const last = chips.at(-1);
   if (!last) return [];
-  const rest: Baseline = { name: "rest", title: t("All other lines"), search: withChips(s, terms, []), range, includesOwn: true };
+  const searchOf = (kept: Chip[]) => withChips(s, terms, [...kept, ...s.conditions.filter((c) => c.kind === "extract")]);
+  const rest: Baseline = { name: "rest", title: t("All other lines"), search: searchOf([]), range, includesOwn: true };
   const below = isLimit(last) && opposite({ kind: "where", text: last.term?.label ?? last.text });
   if (!below && chips.length === 1) return [rest];
   const kept = [...chips.slice(0, -1), ...(below ? [below] : [])];
   const title = below ? below.text : t("Others with {what}", { what: kept.map((c) => labelOf(c, s.regex)).join(" ") });
-  return [{ name: "similar", title, search: withChips(s, terms, kept), range, includesOwn: !below }, rest];
+  return [{ name: "similar", title, search: searchOf(kept), range, includesOwn: !below }, rest];
 }
 
 function otherTime(search: Search, own: Range, around: Range): Baseline {

@@ -3,8 +3,9 @@
 import { escapeRegex } from "./params.ts";
 
 export interface Condition {
-  // where: a field or label (host=web1); and, not: another word; search: a typed term that was switched off
-  kind: "where" | "and" | "not" | "search";
+  // where: a field or label (host=web1); and, not: another word; search: a typed term that was switched off;
+  // extract: a regular expression whose groups become fields
+  kind: "where" | "and" | "not" | "search" | "extract";
   text: string;
   off?: boolean; // stays in the bar and the URL, but is not sent
 }
@@ -55,10 +56,10 @@ export function conditionsOf(p: URLSearchParams): Condition[] {
   const out: Condition[] = [];
   const topics = p.getAll("topic").filter((topic) => topic !== "");
   for (const [name, value] of p) {
-    if (name === "where" || name === "and" || name === "not") out.push({ kind: name, text: value });
+    if (name === "where" || name === "and" || name === "not" || name === "extract") out.push({ kind: name, text: value });
     else if (name === "topic" && topics.length > 0) out.push(topicAmong(topics.splice(0)));
     else if (name === "off") {
-      const m = /^(where|and|not|search) (.*)$/s.exec(value);
+      const m = /^(where|and|not|search|extract) (.*)$/s.exec(value);
       if (m) out.push({ kind: m[1] as Condition["kind"], text: m[2]!, off: true });
     }
   }
@@ -81,7 +82,7 @@ const parts = /^\s*(!?)\s*("[^"]*"|[^\s"=!~<>]+)\s*(!?<<|!=|!~|<=|>=|[=~<>])?(.*
 
 // The opposite condition: host!=web1 for host=web1. Undefined if it cannot be parsed.
 export function inverted(c: Condition): Condition | undefined {
-  if (c.kind === "search") return undefined;
+  if (c.kind === "search" || c.kind === "extract") return undefined;
   if (c.kind !== "where") return { ...c, kind: c.kind === "and" ? "not" : "and" };
   const [, not, name, operator, value] = parts.exec(c.text) ?? [];
   if (name === undefined || (not && operator)) return undefined;

@@ -2,7 +2,7 @@
 
 import { computed, signal } from "@preact/signals";
 import { questionOf } from "../search/question.ts";
-import { rangeAt, windowMs } from "../search/range.ts";
+import { rangeAt, windowMs, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { results } from "./page.ts";
 import type { Results } from "./results.ts";
@@ -23,9 +23,10 @@ export const examined = computed(() => {
 
 // All lines, or all of a service or host, of up to a day.
 function isOverview({ search, range }: Results): boolean {
-  const { from, to } = range.value ?? rangeAt(search, Date.now());
+  const lengthOf = (r?: Range) => (r ? r.to - r.from : NaN);
+  const length = lengthOf(rangeAt(search, Date.now())) || lengthOf(range.value);
   const isBroad = /^(where=(topic|service|service_name|app|namespace|host)%(3D|7E)[^&]*&)*audit=no$/.test(questionOf(search));
-  return isBroad && !search.live && !search.line && to - from > 59_000 && to - from <= windowMs("1d") + 1000;
+  return isBroad && !search.live && !search.line && length > 59_000 && length <= windowMs("1d") + 1000;
 }
 
 export function showChanges(yes: boolean): void {

@@ -4,6 +4,7 @@ import { until } from "../base/wait.ts";
 import { askCounted, type Counted } from "../node/counted.ts";
 import { readReport, type Fact, type Report } from "../node/findings.ts";
 import { ask, disksOnly } from "../search/ask.ts";
+import { withCondition } from "../search/condition.ts";
 import { fixed } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { textOf } from "../search/terms.ts";
@@ -25,8 +26,9 @@ export async function findChanges(of: Results, stale: AbortSignal): Promise<Coun
 export function linesOf({ show }: Fact, { search }: Results): Search {
   const own = alreadyParsed(search); // as the node writes it, "a OR b" has brackets
   const typed = `${own ? textOf(own.terms) : `(${search.typed})`} ${show.search}`.trim();
+  const conditions = show.extract ? withCondition(search.conditions, { kind: "extract", text: show.extract }) : search.conditions;
   const view = { ...search.view, tab: "lines" as const };
-  return { ...search, typed, window: "absolute", from: show.from, to: show.to, live: false, line: "", view };
+  return { ...search, typed, conditions, window: "absolute", from: show.from, to: show.to, live: false, line: "", view };
 }
 
 export function openLines(fact: Fact, of: Results): void {

@@ -11,7 +11,7 @@ const [from, to] = ["2026-11-21T03:00:00Z", "2026-11-21T04:00:00Z"];
 const quiet = { findings: [], history: "enough", coverage: "full", usual_from: from, usual_to: to };
 const finding = (service: string) => ({
   ...{ kind: "new", level: "error", service, since: from, lines: 58, usual_lines: 0, counts: [0, 8, 50] },
-  ...{ summary: "<img src=x> ".repeat(40), show: { search: "declined", from, to } },
+  ...{ summary: "<img src=x> ".repeat(40), show: { search: "declined", extract: "in (?P<took>.+s)", from, to } },
 });
 const five = { ...quiet, findings: ["a", "b", "c", "d", "e"].map((name) => ({ ...finding(name), symptoms: [finding("web")] })) };
 
@@ -77,6 +77,7 @@ test("changes: a search is examined on request, and a finding's lines stay withi
   await w.page.getByRole("button", { name: "and 2 more" }).click();
   await w.page.getByRole("button", { name: "with it web" }).nth(4).click();
   await mock.receives("q", "card declined");
+  assert.equal(mock.last().get("extract"), "in (?P<took>.+s)");
   assert.equal(Date.parse(mock.last().get("from")!), Date.parse(from));
   await w.text("#count", /^1 line$/);
   assert.equal(await w.page.locator("#changes li").count(), 3);

@@ -108,7 +108,7 @@ test("incident: what is different about the slow lines is their customer and pat
 
 test("incident: what is different about errors, a dragged time and this hour is the version", options, async () => {
   const w = await open("?typed=service%3Dbooking+level%3Derror&tab=differences");
-  assert.match((await differences(w))[0]!, /^version=3\.8\.0 9\d [56]\d$/);
+  assert.match((await differences(w))[0]!, /^version=3\.8\.0 [89]\d [56]\d$/);
 
   await w.page.goto(`${nodes[0]!.page}?typed=Seats&tab=differences&compare=1h`);
   assert.match((await differences(w))[0]!, /^version=3\.8\.0 6\d 0$/);

@@ -22,7 +22,7 @@ const hour = 3_600_000;
 afterEach(() => (zone.value = ""));
 
 test("view: it is part of a link, but not of a plain one, nor of a request", () => {
-  const view: View = { tab: "numbers", compare: "7d", sort: "ms", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
+  const view: View = { tab: "numbers", against: "time", compare: "7d", sort: "ms", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
   const search = { ...emptySearch, view };
   assert.deepEqual(fromAddress(toAddress(search)).search.view, view);
   assert.equal(toAddress(emptySearch), "?q=&window=1h");

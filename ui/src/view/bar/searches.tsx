@@ -1,7 +1,7 @@
 // Saved and recent searches, below the star beside the field.
 
 import type { JSX } from "preact";
-import { asksForAll, fromAddress, type Search } from "../../search/search.ts";
+import { isWord } from "../../search/chips.ts";import { asksForAll, fromAddress, type Search } from "../../search/search.ts";
 import { shownTime } from "../../search/typed_time.ts";
 import { go } from "../../state/page.ts";
 import { patternLabel } from "../../state/pattern_names.ts";
@@ -35,7 +35,7 @@ export function wordsOf(s: Search): string {
   const typed = s.typed.trim() + (s.typed.trim() && s.exactCase ? " (Aa)" : "");
   const words = s.q === "" ? (asksForAll(s) ? t("everything") : "") : s.regex ? `/${s.q}/` : `“${s.q}”`;
   const conditions = s.conditions.filter((c) => !c.off);
-  const asked = conditions.map((c) => (c.kind === "where" ? (patternLabel(c) ?? c.text) : `${c.kind === "and" ? t("and") : t("not")} “${c.text}”`));
+  const asked = conditions.map((c) => (!isWord(c) ? (patternLabel(c) ?? c.text) : `${c.kind === "and" ? t("and") : t("not")} “${c.text}”`));
   return [(s.invert ? `${t("not")} ` : "") + words, typed, ...asked].filter(Boolean).join(" · ");
 }
 
