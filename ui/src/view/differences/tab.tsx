@@ -54,7 +54,7 @@ function summaryOf({ rows, lines, otherLines, skipped }: Differences): string {
   return joined(
     rows.length === 0 && t("Nothing stands out"),
     t("{lines} against {others}", { lines: lineCount(lines), others: lineCount(otherLines) }),
-    skipped.length > 0 && t("Not compared: {fields}", { fields: skipped.join(", ") }),
+    skipped.length > 0 && t("Not compared: {fields}", { fields: joined(...skipped) }),
   );
 }
 
