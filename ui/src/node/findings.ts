@@ -16,6 +16,8 @@ export interface Fact {
   value: string; // "customer=acme", or empty
   since: number; // ms
   summary: string; // an example, in one line
+  pattern: string;
+  similarLines: number; // of a rare line
   show: LineChoice;
 }
 
@@ -39,6 +41,7 @@ export interface Report {
   usualFrom: number; // ms
   usualTo: number;
   coarse: boolean;
+  sampled: boolean;
 }
 
 export function readReport(j: unknown): Report | undefined {
@@ -49,6 +52,7 @@ export function readReport(j: unknown): Report | undefined {
     usualFrom: time(j, "usual_from"),
     usualTo: time(j, "usual_to"),
     coarse: part(j, "coarse") === true,
+    sampled: part(j, "sampled") === true,
   };
 }
 
@@ -61,6 +65,8 @@ function readFact(j: unknown): Fact {
     value: readValue(j),
     since: time(j, "since") || time(j, "at"),
     summary: text(j, "summary"),
+    pattern: text(j, "pattern"),
+    similarLines: count(j, "similar_lines") ?? 1,
     show: { search: text(show, "search"), extract: text(show, "extract"), from: text(show, "from"), to: text(show, "to") },
   };
 }

@@ -35,8 +35,8 @@ const rowsOfField = 3;
 const leastGap = 0.02;
 const leastDeviations = 3.5; // with hundreds of values, less happens by chance
 
-// What the lines lack counts half: it is mostly the reverse of what they have.
-const weight = ({ share, otherShare }: Difference) => Math.max(share - otherShare, (otherShare - share) / 2);
+// What the lines lack counts less: it is mostly the reverse of what they have.
+const weight = ({ share, otherShare }: Difference) => Math.max(share - otherShare, (otherShare - share) / 4);
 const byWeight = (a: Difference, b: Difference) => weight(b) - weight(a);
 
 export function differencesOf(name: string, own: Tally, other: Tally, includesOwn: boolean): Difference[] {

@@ -33,7 +33,7 @@ export function linesOf({ show }: Fact, { search }: Results): Search {
 
 export function openLines(fact: Fact, of: Results): void {
   const [, pattern] = /\b_pattern=([\w-]+)/.exec(fact.show.search) ?? [];
-  if (pattern) rememberPattern(pattern, fact.summary);
+  if (pattern) rememberPattern(pattern, fact.pattern || fact.summary);
   const next = linesOf(fact, of);
   keepExamining(of, next);
   go(next);

@@ -7,6 +7,8 @@ export const changesZh: Record<string, string> = {
   "There is too little history to tell yet.": "历史日志太少，暂时无法判断。",
   "This node runs an older version that cannot tell.": "此节点版本较旧，无法判断。",
   "Rare patterns and values were left out": "少见的模式和值未计入",
+  "Durations and shares are estimates": "耗时和占比为估计值",
+  "such lines: {n}": "同类日志 {n} 行",
   "Details": "详情",
   "a new error": "新错误",
   "a new warning": "新警告",
@@ -24,6 +26,7 @@ export const changesZh: Record<string, string> = {
   "in common": "共同点",
 
   "What is different?": "有何不同？",
+  "Differences": "差异",
   "Against": "对比",
   "All other lines": "其余全部日志",
   "Others with {what}": "{what} 的其余日志",

@@ -53,6 +53,7 @@ test("incident: its three facts are seen without a click, and each one's lines a
   await w.text("#changes", /Compared with/);
   const deployment = await readable(w, "booking version=3.8.0");
   const exception = await readable(w, "SeatMapException");
+  await readable(w, "SocketTimeoutException");
   const slowness = await readable(w, `slower · customer=${slowCustomer}`);
   assert.doesNotMatch(await w.page.locator("#changes").innerText(), /sold out|reports|wp-login|1\.2\.1/);
   await take(w.page, "changes");

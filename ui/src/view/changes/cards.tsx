@@ -12,7 +12,7 @@ import { LineText } from "../../text/line_view.tsx";
 import { andMore, joined, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Spark } from "../spark.tsx";
-import { eventText, figuresOf, severityOf, timeOf, titleOf, verdictOf } from "./texts.ts";
+import { eventText, figuresOf, gistOf, severityOf, timeOf, titleOf, verdictOf } from "./texts.ts";
 
 const cardsMax = 3;
 
@@ -55,7 +55,7 @@ function Card({ f, of, inFull }: { f: Finding; of: Results; inFull: boolean }): 
       {leadTo(f, `${titleOf(f)}\n${f.summary}`, (
         <>
           <b><LineText text={titleOf(f)} /></b>
-          <code><LineText text={f.summary} /></code>
+          <code>{(inFull ? [f.summary] : gistOf(f)).map((part) => <div><LineText text={part} /></div>)}</code>
           <Spark counts={f.counts} />
           <span>{figuresOf(f)}</span>
           <time>{timeOf(f)}</time>

@@ -33,6 +33,9 @@ export function titleOf(f: Finding): string {
   return (f.service && `${f.service}: `) + (known ? joined(t(known), f.value) : f.title);
 }
 
+// A card has two lines. An exception and its root cause tell more than the message before them.
+export const gistOf = ({ summary }: Finding): string[] => summary.split(" ← ").slice(-2);
+
 export function figuresOf({ slower: s, lines, usualLines }: Finding): string {
   const now = s ? `${s.field} p${s.percentile} ${measured(s.now, s.unit)}` : lineCount(lines);
   const usual = s ? measured(s.usual, s.unit) : usualLines > 0 && usualLines < 1 ? "< 1" : number(Math.round(usualLines));
@@ -41,8 +44,8 @@ export function figuresOf({ slower: s, lines, usualLines }: Finding): string {
 
 export const timeOf = ({ since, until }: Finding): string => (until ? between(since, until) : t("since {time}", { time: minuteOf(since) }));
 
-export const eventText = ({ since, service, value, summary }: Fact): string =>
-  `${minuteOf(since)} ${service} ${value ? t("{value} appeared", { value }) : summary}`;
+export const eventText = ({ since, service, value, summary, similarLines }: Fact): string =>
+  `${minuteOf(since)} ${service} ${value ? t("{value} appeared", { value }) : joined(summary, t("such lines: {n}", { n: similarLines }))}`;
 
 // An answer that lacks lines is no all-clear.
 export function verdictOf(answer: Counted<Report>): string {
@@ -52,7 +55,8 @@ export function verdictOf(answer: Counted<Report>): string {
   if (report.history === "too_little") return problem || t("There is too little history to tell yet.");
   return joined(
     problem || (report.findings.length === 0 && t("Nothing stands out")),
-    report.coarse && t("Rare patterns and values were left out"),
     t("Compared with {time}", { time: between(report.usualFrom, report.usualTo) }),
+    report.coarse && t("Rare patterns and values were left out"),
+    report.sampled && t("Durations and shares are estimates"),
   );
 }

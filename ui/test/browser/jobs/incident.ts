@@ -56,14 +56,15 @@ export class Incident {
       const line = `${new Date(at).toISOString()} ${level} 1 --- [exec-${this.below(9)}] o.booking.Bookings : ${message}`;
       this.put(`booking booking-${pod} ${isNew ? "3.8.0" : "3.7.4"}`, at, line);
     };
+    const trace = at.toString(16).padStart(32, "4bf92f");
     let took = 40 + this.below(80);
     if (isNew && age >= 3 && this.below(100) < 15) {
       this.exceptions++;
-      write("ERROR", `Booking failed\n${newException}`);
+      write("ERROR", `Booking failed trace_id=${trace}\n${newException}`);
       return { status: 502, duration_ms: took };
     }
     if (this.below(100) < 3) {
-      write("ERROR", `Booking failed\n${oldException}`);
+      write("ERROR", `Booking failed trace_id=${trace}\n${oldException}`);
       return { status: 409, duration_ms: took };
     }
     if (age >= 10 && customer === slowCustomer) {
