@@ -48,6 +48,15 @@ async function readable(w: Watched, words: string): Promise<Locator> {
   return button;
 }
 
+// A finding begins with a span of the clock, so a first straggler may lie before it.
+async function lists(w: Watched, search: RegExp, planted: readonly number[]): Promise<void> {
+  await w.page.waitForURL(search);
+  const from = Date.parse(new URL(w.page.url()).searchParams.get("from")!);
+  const lines = planted.filter((at) => at >= from).length;
+  assert.ok(lines >= 0.9 * planted.length, `${lines} of ${planted.length}`);
+  await w.text("#count", new RegExp(`^${lines} lines$`));
+}
+
 test("incident: its three facts are seen without a click, and each one's lines are one click away", options, async () => {
   const w = await open();
   await w.text("#changes", /Compared with/);
@@ -59,12 +68,12 @@ test("incident: its three facts are seen without a click, and each one's lines a
   await take(w.page, "changes");
 
   await exception.click();
-  await w.text("#count", new RegExp(`^${incident.exceptions} lines$`));
+  await lists(w, /_pattern/, incident.exceptions);
   for (const line of await w.lines()) assert.match(line, /Booking failed/);
   await take(w.page, "finding");
 
   await slowness.click();
-  await w.text("#count", new RegExp(`^${incident.slowBookings} lines$`));
+  await lists(w, /customer/, incident.slowBookings);
   for (const line of await w.lines()) assert.ok(line.includes(slowCustomer) && /=\d{4}/.test(line), line);
 
   const answer = w.page.waitForResponse(/store\/query\?.*3\.8\.0/);
@@ -96,7 +105,7 @@ async function differences(w: Watched): Promise<string[]> {
 test("incident: what is different about the slow lines is their customer and path", options, async () => {
   const w = await open();
   await w.ask("duration_ms>2500");
-  await w.text("#count", new RegExp(`^${incident.slowBookings} lines$`));
+  await w.text("#count", new RegExp(`^${incident.slowBookings.length} lines$`));
   await w.page.locator("#tabs").getByRole("button", { name: "What is different?" }).click();
   const rows = (await differences(w)).join("\n");
   assert.match(rows, /^customer=polar-tours 100 [4-7]\npath=\/bookings 100 3\d\n/);

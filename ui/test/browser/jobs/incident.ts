@@ -15,8 +15,8 @@ const newException = `office.booking.SeatMapException: no seat map${frames}\nCau
 export class Incident {
   readonly now = Date.now();
   readonly deployed = this.now - 42 * minute;
-  exceptions = 0; // new ones
-  slowBookings = 0;
+  readonly exceptions: number[] = []; // the times of the new ones
+  readonly slowBookings: number[] = [];
   private readonly streams = new Map<string, [ns: string, line: string][]>(); // by service, host and version
   private seed = 1;
 
@@ -59,7 +59,7 @@ export class Incident {
     const trace = at.toString(16).padStart(32, "4bf92f");
     let took = 40 + this.below(80);
     if (isNew && age >= 3 && this.below(100) < 15) {
-      this.exceptions++;
+      this.exceptions.push(at);
       write("ERROR", `Booking failed trace_id=${trace}\n${newException}`);
       return { status: 502, duration_ms: took };
     }
@@ -68,7 +68,7 @@ export class Incident {
       return { status: 409, duration_ms: took };
     }
     if (age >= 10 && customer === slowCustomer) {
-      this.slowBookings++;
+      this.slowBookings.push(at);
       took = 3000 + this.below(5000);
     }
     write("INFO", `Seats held customer=${customer} seats=${1 + this.below(8)} took=${took}ms`);
