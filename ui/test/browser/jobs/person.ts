@@ -12,7 +12,7 @@ export type Way = "mouse" | "keyboard" | "phone";
 
 const tabsMost = 30; // nobody presses the key more often
 const phone: BrowserContextOptions = { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true };
-const desk: BrowserContextOptions = { viewport: { width: 1100, height: 640 } };
+const desk: BrowserContextOptions = { viewport: { width: 1100, height: 768 } };
 const chinese: BrowserContextOptions = { locale: "zh-CN", colorScheme: "dark" };
 
 type Values = Record<string, string | number>;
