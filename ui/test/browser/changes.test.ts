@@ -10,8 +10,8 @@ import { browser, home, mock, sample } from "./page.ts";
 const [from, to] = ["2026-11-21T03:00:00Z", "2026-11-21T04:00:00Z"];
 const quiet = { findings: [], history: "enough", coverage: "full", usual_from: from, usual_to: to };
 const finding = (service: string) => ({
-  ...{ kind: "new", level: "error", service, since: from, lines: 58, usual_lines: 0, counts: [0, 8, 50] },
-  ...{ summary: "<img src=x> ".repeat(40), show: { search: "declined", extract: "in (?P<took>.+s)", from, to } },
+  kind: "new", level: "error", service, since: from, lines: 58, usual_lines: 0, counts: [0, 8, 50],
+  summary: "<img src=x> ".repeat(40), show: { search: "declined", extract: "in (?P<took>.+s)", from, to },
 });
 const five = { ...quiet, findings: ["a", "b", "c", "d", "e"].map((name) => ({ ...finding(name), symptoms: [finding("web")] })) };
 
