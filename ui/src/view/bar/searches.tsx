@@ -1,7 +1,8 @@
 // Saved and recent searches, below the star beside the field.
 
 import type { JSX } from "preact";
-import { isWord } from "../../search/chips.ts";import { asksForAll, fromAddress, type Search } from "../../search/search.ts";
+import { isWord } from "../../search/chips.ts";
+import { asksForAll, fromAddress, type Search } from "../../search/search.ts";
 import { shownTime } from "../../search/typed_time.ts";
 import { go } from "../../state/page.ts";
 import { patternLabel } from "../../state/pattern_names.ts";
