@@ -43,6 +43,21 @@ bool blank_numbers(std::string_view text, std::string& out) {
   return any && (is_letter(text.front()) || text.front() == '/');
 }
 
+// Whether all its values have the same effect in prose.
+result<bool> is_masked_column(columns::reader& block, std::uint32_t column) {
+  const columns::column_type type = block.columns()[column].type;
+  if (has_integers(type)) {
+    const columns::integer_form& form = block.form(column);
+    return form.is_time || is_masked_word(std::string(form.prefix).append("0").append(form.suffix));
+  }
+  if (has_dictionary(type)) {
+    TRY_LET(const auto entries, block.dictionary(column));
+    return std::ranges::all_of(entries, is_masked_word, &columns::dictionary_entry::text);
+  }
+  TRY_LET(const auto texts, block.texts(column));
+  return std::ranges::all_of(texts, is_masked_word);
+}
+
 class shape_grouper {
  public:
   // False if the block has too many forms.
@@ -61,9 +76,12 @@ class shape_grouper {
     std::vector<known_part> all;
   };
 
+  std::uint32_t effect_of(const shaping_value& value, std::string_view text);
   std::uint32_t number_of(std::optional<shaped_part> part, std::string_view value);
   known_part look_up(shaped_part part, std::string_view value);
 
+  std::span<const columns::column_info> columns_;
+  integer_cache entries_;  // the numbers of texts in dictionaries, by their addresses
   columns::line_forms forms_;
   std::vector<shape_plan> plans_;  // of each form; only with columns that decide in some form
   std::vector<line_level> levels_;
@@ -83,10 +101,17 @@ result<bool> shape_grouper::read(columns::reader& block) {
   TRY_LET(const bool few, block.forms(shaped_forms_max, forms_));
   if (!few) return false;
   TRY(read_levels(block, levels_));
-  next_.resize(block.columns().size());
+  columns_ = block.columns();
+  next_.resize(columns_.size());
+  std::vector<std::optional<bool>> masked(columns_.size());
   for (const std::vector<columns::form_piece>& form : forms_.all) {
-    for (const shaping_value& value :
-         plans_.emplace_back(plan_shapes(form, block.columns())).values) {
+    for (shaping_value& value : plans_.emplace_back(plan_shapes(form, block.columns())).values) {
+      if (value.in_prose) {
+        if (!masked[value.column]) {
+          TRY_LET(masked[value.column], is_masked_column(block, value.column));
+        }
+        value.decides = !*masked[value.column];
+      }
       if (!value.decides) continue;
       TRY_LET(const auto texts, block.texts(value.column));
       next_[value.column] = texts.data();
@@ -101,6 +126,7 @@ result<bool> shape_grouper::read(columns::reader& block) {
   for (const std::string_view name : objects_)
     may_blank_ = may_blank_ && std::ranges::none_of(name, is_digit);
   short_keys_.reserve(remembered_groups);
+  entries_.reserve(remembered_groups);
   return true;
 }
 
@@ -119,13 +145,22 @@ std::uint32_t shape_grouper::group_of(std::uint32_t line) {
     const std::string_view text = *next_[value.column]++;
     if (!value.decides) continue;
     alone = alone || !value.allows(text);
-    if (!alone) key_.push_back(number_of(value.part, text));
+    if (!alone) key_.push_back(effect_of(value, text));
   }
   if (alone) return groups_.append({});
   const auto add = [this] {
     return groups_.add({reinterpret_cast<const char*>(key_.data()), std::span(key_).size_bytes()});
   };
-  return key_.size() == 2 ? short_keys_.get(key_[0], key_[1], add) : add();
+  return key_.size() <= 2 ? short_keys_.get(key_.front(), key_.back(), add) : add();
+}
+
+std::uint32_t shape_grouper::effect_of(const shaping_value& value, std::string_view text) {
+  constexpr std::uint32_t masked = ~0U;
+  if (value.in_prose && is_masked_word(text)) return masked;
+  const auto find = [&] { return number_of(value.part, text); };
+  if (!has_dictionary(columns_[value.column].type)) return find();
+  const std::uint32_t part = value.part ? 1 + static_cast<std::uint32_t>(*value.part) : 0;
+  return entries_.get(part, reinterpret_cast<std::intptr_t>(text.data()), find);
 }
 
 // Equal for values that have the same effect on a shape.

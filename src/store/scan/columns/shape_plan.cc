@@ -36,7 +36,7 @@ class shape_planner {
     for (std::size_t i = 0; i < values_.size(); ++i) {
       if (is_pair(i) && (info(i).name == "msg" || info(i).name == "message")) return plan_logfmt(i);
     }
-    return plan_request();
+    return plan_prose() || plan_request();
   }
 
  private:
@@ -88,6 +88,25 @@ class shape_planner {
     return true;
   }
 
+  // Numbers can matter in requests, priorities and escapes, and in the names of exceptions.
+  bool plan_prose() {
+    if (form_.front().literal.starts_with('<')) return false;
+    for (const columns::form_piece& piece : form_) {
+      for (const std::string_view mark :
+           {"\"", "\\", "\x1b", "Error", ".error", "xception", "msg=", "message="}) {
+        if (piece.literal.find(mark) != piece.literal.npos) return false;
+      }
+    }
+    for (std::size_t i = 0; i < values_.size(); ++i) {
+      if (info(i).kind == columns::value_kind::line) return false;
+    }
+    for (std::size_t i = 0; i < values_.size(); ++i) {
+      values_[i].decides = true;
+      values_[i].in_prose = !is_pair(i) || !names_failure(info(i).name);
+    }
+    return true;
+  }
+
   bool plan_request() {
     if (info(0).name != "client" || !form_.front().literal.empty()) return false;
     bool has_path = false;
@@ -114,6 +133,19 @@ bool shaping_value::allows(std::string_view value) const {
   if (value.empty()) return must_be == demand::nothing;
   if (must_be == demand::letters) return std::ranges::all_of(value, is_letter);
   return must_be != demand::path || value.front() == '/';
+}
+
+bool is_masked_word(std::string_view value) {
+  if (value.empty() || !is_alphanumeric(value.back())) return false;
+  const bool is_number = is_digit(value.front());
+  bool has_digit = false;
+  bool fits = true;
+  for (const char c : value) {
+    has_digit |= is_digit(c);
+    fits &= is_digit(c) || (c >= 'a' && c <= 'z') || c == '-' || c == '.' || c == '_' ||
+            (is_number && c == ':');
+  }
+  return has_digit && fits;
 }
 
 shape_plan plan_shapes(std::span<const columns::form_piece> form,

@@ -21,9 +21,13 @@ struct shaping_value {
   bool decides = false;
   std::optional<shaped_part> part = {};  // if set, only its shape counts
   demand must_be = demand::nothing;
+  bool in_prose = false;  // then all values that are is_masked_word() have one effect
 
   bool allows(std::string_view value) const;
 };
+
+// Whether it is certain to be masked, with the word in which it stands.
+bool is_masked_word(std::string_view value);
 
 struct shape_plan {
   std::vector<shaping_value> values;  // all, in the order of the line
