@@ -8,6 +8,7 @@
 #include "api/params.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
+#include "oklog/query/block_table.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/entry_list.h"
 #include "oklog/query/series_question.h"
@@ -41,6 +42,7 @@ struct part_setting {
   const env::clock& clock;
   list_service* lists;  // may be null
   series_parser parse_series;
+  table_parser parse_table;  // may be empty
 };
 
 struct part_request {
@@ -135,7 +137,18 @@ result<> read_series(const std::vector<http::parameter>& form, const series_pars
   if (!series) return with_context("parsing 'series'", series.error());
   const bool other_counts = what.by || (what.sums && what.sums->calc);
   if (other_counts) return fail(errc::invalid, "'series' does not go with other kinds of counts");
-  what.series = std::move(*series);
+  what.table = std::move(*series);
+  return {};
+}
+
+// A node that does not know the question ignores it, and sends no table_header (rule K32).
+result<> read_table(const std::vector<http::parameter>& form, const table_parser& parse,
+                    part_ask& what) {
+  const auto given = std::ranges::find(form, "table", &http::parameter::name);
+  if (given == form.end() || !parse) return {};
+  const bool other_counts = what.by || what.table || (what.sums && what.sums->calc);
+  if (other_counts) return fail(errc::invalid, "'table' does not go with other kinds of counts");
+  what.table = parse(given->value);
   return {};
 }
 
@@ -191,6 +204,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
     TRY_LET(read.what.sums, parse_sums(*sums, calc, read.what));
   }
   TRY(read_series(form, with.parse_series, read.what));
+  TRY(read_table(form, with.parse_table, read.what));
   return read;
 }
 
@@ -263,7 +277,9 @@ std::vector<http::parameter> form_of(const part_ask& what) {
     for (const std::string& name : what.by->names()) form.push_back({"by", name});
     for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
   }
-  if (what.hashes && what.series) form.push_back({"series", what.series->text()});
+  if (what.hashes && what.table) {
+    form.push_back({what.counted().series ? "series" : "table", what.table->text()});
+  }
   if (what.hashes && what.sums) add_sums(*what.sums, form);
   if (!what.node.empty()) form.push_back({"node", what.node});
   if (!what.pin.empty()) form.push_back({"pin", what.pin});
@@ -287,6 +303,15 @@ env::awaitable<result<part_answer>> ask(const http::client& by, std::string url,
 }
 
 }  // namespace
+
+count_question part_ask::counted() const {
+  const auto* const of_blocks = dynamic_cast<const block_question*>(table.get());
+  count_question asked = of_blocks != nullptr ? of_blocks->as_count() : count_question();
+  asked.fields = by;
+  if (sums) asked.calc = sums->calc;
+  asked.series = std::dynamic_pointer_cast<const series_question>(table);
+  return asked;
+}
 
 result<neighbour_ask> parse_near(std::string_view text) {
   std::vector<std::string_view> fields;
@@ -318,8 +343,8 @@ std::string format_near(const neighbour_ask& ask) {
 }
 
 void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
-                     series_parser parse_series, list_service* lists) {
-  const part_setting with{clock, lists, std::move(parse_series)};
+                     series_parser parse_series, list_service* lists, table_parser parse_table) {
+  const part_setting with{clock, lists, std::move(parse_series), std::move(parse_table)};
   const auto add = [&](const char* route, auto handle) {
     add_route(routes, method::post, path_of(h, route), handle, std::ref(service), with, h)
         .body_bytes_max = request_bytes_max;

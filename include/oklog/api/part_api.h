@@ -13,7 +13,7 @@
 // It is called `uneven_sums` if the spans differ in width (histogram_axis::text()).
 //
 // `series=QUESTION`, in place of `by`, asks for the samples of a metric query
-// (query/series_question.h).
+// (query/series_question.h). `table=QUESTION` asks for a block_table (query/block_table.h).
 //
 // `sightings=1`, in place of `by`, asks for the entries of the query's list
 // (query/lists/sightings.h).
@@ -49,6 +49,7 @@
 #include "oklog/query/grouping.h"
 #include "oklog/query/line_costs.h"
 #include "oklog/query/query.h"
+#include "oklog/query/table_question.h"
 #include "oklog/store/neighbour_finder.h"
 #include "oklog/store/stretches.h"
 
@@ -63,6 +64,8 @@ inline constexpr std::string_view late_lines =
 
 // Of an ingester's answer with hashes: the stretches of time that cover its matches.
 inline constexpr const char* queued_header = "X-Oklog-Queued";
+// Of an answer from a node that knows the question in `table`.
+inline constexpr const char* table_header = "X-Oklog-Table";
 
 inline constexpr std::size_t near_asks_max = 256;
 inline constexpr std::uint32_t near_records_max = 4096;  // of one ask, in each direction
@@ -85,14 +88,16 @@ struct part_ask {
   query q;
   std::string node;  // whose answer is wanted; empty: that of whoever is there
   bool hashes = false;
-  std::shared_ptr<const grouping> by;             // beside the hashes; may be null
-  std::shared_ptr<const series_question> series;  // in place of `by`; may be null
-  std::shared_ptr<table_memory> memory;           // for its sums, on the node that answers
-  std::optional<sums_ask> sums;                   // only with hashes
+  std::shared_ptr<const grouping> by;           // beside the hashes; may be null
+  std::shared_ptr<const table_question> table;  // in place of `by`; may be null
+  std::shared_ptr<table_memory> memory;         // for its sums, on the node that answers
+  std::optional<sums_ask> sums;                 // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all
 
   std::optional<histogram_axis> streams;  // only for costs: those of whole streams are wanted
+
+  count_question counted() const;
 };
 
 class part_service {
@@ -110,11 +115,14 @@ class part_service {
 // can find its samples.
 using series_parser =
     std::function<result<std::shared_ptr<const series_question>>(std::string_view)>;
+// The same for a block_question. Null if this node does not know it.
+using table_parser = std::function<std::shared_ptr<const table_question>(std::string_view)>;
 
 // The service, the clock and the lists outlive the router. Without `lists`, list= is refused.
 // half::ingest has /ingest/_stream, too.
 void add_part_routes(http::router& routes, half h, part_service& service, const env::clock& clock,
-                     series_parser parse_series, list_service* lists = nullptr);
+                     series_parser parse_series, list_service* lists = nullptr,
+                     table_parser parse_table = {});
 
 // The answer of one half of one node. Dropping it ends the work there.
 class part_answer {
@@ -127,6 +135,7 @@ class part_answer {
   std::uint64_t heard() const { return heard_; }
   // Covers the matches of an ingester, whose first summary this is (rule L11).
   id_stretches queued(const answer_summary& first) const;
+  bool knows_table() const { return answer_.header(table_header).has_value(); }
 
  private:
   http::client_response answer_;

@@ -151,6 +151,7 @@ class time_histogram {
   }
   // A plain count has no table.
   const aggregate* table() const { return table_.get(); }
+  aggregate* table() { return table_.get(); }
   // These give the table to code that knows its class, such as the counters of columns. Each is
   // null for the other kinds.
   const tally* by() const;

@@ -14,6 +14,7 @@
 #include "oklog/query/fields.h"
 #include "oklog/query/line_reading.h"
 #include "oklog/query/series_table.h"
+#include "oklog/query/table_question.h"
 
 namespace oklog {
 
@@ -44,12 +45,8 @@ struct stream_traits {
 };
 
 // Immutable and thread-safe.
-class series_question {
+class series_question : public table_question {
  public:
-  virtual ~series_question() = default;
-
-  // For another node (docs/protocol.md, "Sums").
-  virtual std::string text() const = 0;
   virtual const series_axis& axis() const = 0;
   virtual cell_needs needs() const = 0;
   // Whether an answer without some of its series is of any use.

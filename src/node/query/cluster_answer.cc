@@ -8,6 +8,7 @@
 #include "node/coverage/clock_doubt.h"
 #include "node/query/old_hours.h"
 #include "oklog/cluster/node_name.h"
+#include "oklog/query/block_table.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
@@ -179,7 +180,10 @@ api::part_ask cluster_answer::request(query q) const {
   if (!ask.hashes) return ask;
   const count_question& counted = form_.counts->question();
   ask.by = counted.fields;
-  ask.series = counted.series;
+  ask.table = counted.series;
+  if (const block_table* const table = block_table_of(*form_.counts)) {
+    ask.table = table->question().shared_from_this();
+  }
   ask.memory = counted.memory;
   return ask;
 }
@@ -757,9 +761,10 @@ env::awaitable<result<>> cluster_answer::connect(answer_source& s,
                                          s.summary.measured != s.ask.by->measured().size());
   const bool other_shapes =
       s.ask.by && s.ask.by->asks_patterns() && s.summary.shape_rules != shape_rules;
-  const bool other_series = s.ask.series && (s.summary.series_rules != series_rules ||
-                                             s.summary.field_rules != field_rules);
-  const bool other_rules = other_fields || other_shapes || other_series;
+  const bool same_series =
+      s.summary.series_rules == series_rules && s.summary.field_rules == field_rules;
+  const bool other_table = s.ask.table && !same_series && !answer->knows_table();
+  const bool other_rules = other_fields || other_shapes || other_table;
   const bool other_erasures =
       s.summary.erased != erased_mark(s.ask.q.erased, s.ask.q.from, s.ask.q.to);
   s.outdated = !understands(s.summary, s.ask.q) || other_rules;

@@ -114,7 +114,7 @@ env::awaitable<result<answer_summary>> data_searcher::send_matches(const api::pa
                                                                    std::size_t memory,
                                                                    batch_sink& to) {
   const store_snapshot* const stored = h == api::half::store ? &p.stored : nullptr;
-  if (what.sums) prepare_for(time_histogram({}, {what.by, what.sums->calc, what.series}));
+  if (what.sums) prepare_for(time_histogram({}, what.counted()));
   const supply_maker blocks = [&](const query& q) { return supply(q, p, blocks_at_once(), &to); };
   match_sender sender(env_, what, blocks, scan_options_for(memory), stored, to);
   CO_TRY_LET(answer_summary all, co_await sender.send());

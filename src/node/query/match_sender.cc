@@ -13,7 +13,7 @@ namespace {
 // Takes about one batch of matches; two if a long record does not fit into the first.
 std::vector<batch> take_batches(scan& from, const api::part_ask& what) {
   std::vector<batch> all(1);
-  time_histogram counts({}, {what.by, nullptr, what.series});
+  time_histogram counts({}, what.counted());
   const bool stand_ins = what.hashes && counts.reads_lines();
   from.take_records([&](const record_view& r) {
     const std::string hash = what.hashes && !stand_ins ? hash_text(r.text) : std::string();
@@ -140,7 +140,9 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
   query q = what_.q;
   q.context = {};
   q.to = std::min(q.to, ulid::highest(what_.sums->before_ms - 1));
-  time_histogram counts(what_.sums->axis, {what_.by, what_.sums->calc, what_.series, what_.memory});
+  count_question asked = what_.counted();
+  asked.memory = what_.memory;
+  time_histogram counts(what_.sums->axis, std::move(asked));
   scan_options options = options_;
   options.on_unread = {};
   span_search search(env_, q, supply_(q), std::move(options), &counts, &to_);

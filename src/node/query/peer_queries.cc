@@ -211,9 +211,11 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
     first.shape_rules = shape_rules;
     first.measured = what.by->measured().size();
   }
-  if (what.series) {
+  if (what.counted().series) {
     first.field_rules = field_rules;
     first.series_rules = series_rules;
+  } else if (what.table) {
+    out.set(api::table_header, "1");
   }
   what.memory = slots_.tables().memory();
   first.now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));

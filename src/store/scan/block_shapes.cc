@@ -61,6 +61,16 @@ block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
   }
 }
 
+std::vector<std::uint32_t> block_shapes::list(std::vector<line_shape>& shapes) const {
+  for (const kind& k : kinds_) shapes.push_back(k.shape);
+  std::vector<std::uint32_t> of_line;
+  of_line.reserve(lines_.left());
+  for (bytes_reader in = lines_; !in.at_end();) {
+    of_line.push_back(static_cast<std::uint32_t>(in.take_varint()));
+  }
+  return of_line;
+}
+
 bool block_shapes::can_decide(const where_clause& where, where_clause::condition_bits open) {
   for (std::size_t i = 0; i < where.size(); ++i) {
     const field_name& asked = where[i].name();

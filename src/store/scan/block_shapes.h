@@ -39,6 +39,9 @@ class block_shapes {
   // REQUIRES: `encoded` came from one of these, and outlives this.
   explicit block_shapes(std::string_view encoded);
 
+  // Appends the shapes to the empty `shapes`, and returns the index of each line's.
+  std::vector<std::uint32_t> list(std::vector<line_shape>& shapes) const;
+
   // Whether shape and level are all that these conditions ask about.
   static bool can_decide(const where_clause& where, where_clause::condition_bits open);
   // Leaves out the lines that fail them. False if only their text can tell.

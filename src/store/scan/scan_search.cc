@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "oklog/query/block_table.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/tally.h"
 #include "oklog/segment/block_streams.h"
@@ -64,6 +65,10 @@ result<scan_found> block_searcher::search(const scan_block& block) {
   if (counts_.series() != nullptr && counts_.full()) return scan_found{{}, true};
   TRY_LET(hidden_, find_erased_lines(block.ref, erased_));
   if (block.ref.memory) return search_memory(block);
+  return may_cache_table(block) ? count_cached_table(block) : search_stored(block);
+}
+
+result<scan_found> block_searcher::search_stored(const scan_block& block) {
   if (hidden_.empty() && task_.may_sample_without_text(block)) {
     TRY_LET(auto found, sample_without_text(block));
     if (found) return std::move(*found);
@@ -267,6 +272,7 @@ result<line_selection> block_searcher::select_lines(const block_ref& ref, column
 result<bool> block_searcher::count_selected(column_search& search, const line_selection& selected) {
   if (selected.lines.empty()) return true;
   const scan_timer timed(task_.clock, stats_.merge_time);
+  if (block_table_of(counts_) != nullptr) return add_selected_to_table(search, selected);
   TRY_LET(const bool counted,
           counter_.count(search.block(), *columns_, choice_->labels.get(), selected));
   if (counted) stats_.records_matched += selected.lines.size();
@@ -534,6 +540,14 @@ scan_run block_searcher::make_run(std::string_view text, const block_columns& co
 bool block_searcher::count_records(const scan_block& block, std::string_view text,
                                    const block_columns& columns) {
   if (!can_count_here(block, columns)) return false;
+  if (block_table_of(counts_) != nullptr) {
+    std::vector<found_text> found;
+    found.reserve(takes_all() ? block.ref.records : hits_.size());
+    for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
+      found.push_back({id, topic, text.substr(hit.begin, hit.size)});
+    });
+    if (add_texts_to_table(block.ref, text, found)) return true;
+  }
   std::uint64_t matches = 0;
   for_wanted(text, columns, [&](const ulid& id, std::uint32_t topic, const text_hit& hit) {
     record_view r{id, columns.topics[topic], text.substr(hit.begin, hit.size)};

@@ -97,6 +97,13 @@ class block_searcher {
   const query_stats& stats() const { return stats_; }
 
  private:
+  struct found_text {
+    ulid id;
+    std::uint32_t topic;
+    std::string_view text;
+  };
+
+  result<scan_found> search_stored(const scan_block& block);
   result<scan_found> search_memory(const scan_block& block);
   result<scan_found> search_file(const scan_block& block);
   result<std::optional<scan_found>> search_columnar(const scan_block& block);
@@ -117,6 +124,15 @@ class block_searcher {
   result<bool> find_sampled_runs(const scan_block& block);
   result<bool> sample_runs(const block_ref& ref, column_search* search);
   result<bool> find_levels(const block_ref& ref, std::vector<line_level>& out);
+  bool may_cache_table(const scan_block& block) const;
+  std::string table_key(const scan_block& block) const;
+  result<scan_found> count_cached_table(const scan_block& block);
+  result<std::string> make_packed_table(const scan_block& block);
+  result<scan_found> fill_table(const scan_block& block);
+  result<bool> add_whole_to_table(const block_ref& ref, column_search& search);
+  result<bool> add_selected_to_table(column_search& search, const line_selection& selected);
+  bool add_texts_to_table(const block_ref& ref, std::string_view all,
+                          std::span<const found_text> found);
   std::optional<where_clause::condition_bits> open_for_all_runs() const;
   result<bool> count_streams(const block_ref& ref);
   bool count_values(const scan_block& block);

@@ -105,7 +105,7 @@ class ingester_without_series final : public api::part_service {
     CHECK(c_.world.run_until([this] { return serving_.size() == 0; }, world_patience));
   }
   awaitable<void> answer_part(api::part_ask what, api::half h, http::responder& out) override {
-    what.series = nullptr;
+    what.table = nullptr;
     asked_for_texts = asked_for_texts || !what.hashes;
     return part_.queries->peers.answer_part(std::move(what), h, out);
   }

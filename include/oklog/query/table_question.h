@@ -1,0 +1,16 @@
+// A count that a feature defines, and that other nodes can be asked for. Immutable and thread-safe.
+#pragma once
+
+#include <string>
+
+namespace oklog {
+
+class table_question {
+ public:
+  virtual ~table_question() = default;
+
+  // For another node (docs/protocol.md, "Sums").
+  virtual std::string text() const = 0;
+};
+
+}  // namespace oklog

@@ -1,0 +1,47 @@
+#include "oklog/query/block_table.h"
+
+#include "oklog/base/assert.h"
+#include "oklog/base/bytes.h"
+#include "oklog/query/csv_columns.h"
+
+namespace oklog {
+
+shaped_lines::source source_of(const record_origin& origin, std::string_view text,
+                               field_reader& reader) {
+  static const field_name level("level");
+  static const field_name service(service_name_label);
+  shaped_lines::source source{origin, origin.topic, std::nullopt};
+  const bool is_row = origin.labels != nullptr && origin.labels->find(columns_label) != nullptr;
+  const field_values given = is_row ? reader.find(level, origin, text) : reader.find(level, origin);
+  if (!given.values.empty()) source.level = level_of_word(given.values.front());
+  if (const field_values found = reader.find(service, origin, text); !found.values.empty()) {
+    source.service = cut_value(found.values.front());
+  }
+  return source;
+}
+
+count_question block_question::as_count() const {
+  count_question asked;
+  asked.make_table = [self = shared_from_this()](const histogram_axis&) {
+    return self->make_table();
+  };
+  return asked;
+}
+
+void block_table::merge(const aggregate& table) {
+  std::string packed;
+  table.pack(packed);
+  bytes_reader in(packed);
+  const bool valid = unpack(in);
+  ASSERT(valid, "a table can unpack what another one of its question has packed");
+}
+
+const block_table* block_table_of(const time_histogram& counts) {
+  return dynamic_cast<const block_table*>(counts.table());
+}
+
+block_table* block_table_of(time_histogram& counts) {
+  return dynamic_cast<block_table*>(counts.table());
+}
+
+}  // namespace oklog
