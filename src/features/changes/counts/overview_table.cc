@@ -1,0 +1,263 @@
+#include "features/changes/counts/overview_table.h"
+
+#include <array>
+#include <bit>
+#include <utility>
+
+#include "features/changes/counts/service_overview.h"
+
+namespace oklog::changes {
+namespace {
+
+constexpr unsigned coarseness_max = 14;
+constexpr std::size_t guessed_row_bytes = 256;
+
+using line_items = std::vector<service_table::item>;
+
+void sample_text(service_table& to, const std::optional<service_table::sample>& line,
+                 std::string_view text, const label_set* labels, const line_items& of_labels) {
+  thread_local fact_reader reader;
+  thread_local line_items items;
+  if (!line) return;
+  items = of_labels;
+  to.number_facts(reader.read(text, labels), items);
+  to.add_sample(*line, items, reader.is_request());
+}
+
+// fn(span, begin, end) for the lines of each span.
+template <class Fn>
+void for_block_spans(const shaped_lines& block, const span_grid& grid, const Fn& fn) {
+  const auto& lines = block.lines;
+  for (auto at = lines.begin(); at != lines.end();) {
+    const std::uint32_t span = grid.span_of(at->id.ms());
+    const auto end = std::partition_point(
+        at, lines.end(), [&](const auto& l) { return grid.span_of(l.id.ms()) == span; });
+    fn(span, static_cast<std::uint32_t>(at - lines.begin()),
+       static_cast<std::uint32_t>(end - lines.begin()));
+    at = end;
+  }
+}
+
+// Sorts the lines of one block by service, shape and level, to sample and to count them.
+class block_census {
+ public:
+  block_census(const shaped_lines& block, const span_grid& grid);
+
+  std::vector<picked_line> pick(sample_rate rate) const;
+  // These follow in this order.
+  template <class Find>
+  void choose_tables(const Find& table_of);
+  void count();
+  void add_sample(const picked_line& picked, std::string_view text);
+
+ private:
+  struct kind {
+    std::uint32_t service;
+    line_shape shape;
+    std::uint32_t lines = 0;
+    std::uint32_t number = 0;  // in the service's table
+    bool is_error() const { return shape.level >= line_level::error; }
+  };
+  struct source {
+    std::uint32_t service;
+    line_items labels = {};
+    std::uint32_t lines = 0;  // in the current span
+    std::uint32_t errors = 0;
+  };
+
+  const shaped_lines& block_;
+  const span_grid& grid_;
+  value_dictionary services_;
+  std::vector<service_table*> tables_;
+  std::vector<source> sources_;
+  std::vector<kind> kinds_;
+  std::vector<std::uint32_t> kind_of_;  // each line
+};
+
+block_census::block_census(const shaped_lines& block, const span_grid& grid)
+    : block_(block), grid_(grid) {
+  for (const shaped_lines::source& s : block.sources)
+    sources_.push_back({services_.add(s.service)});
+  std::map<std::tuple<std::uint32_t, std::uint32_t, line_level>, std::uint32_t> numbers;
+  std::vector<std::uint32_t> recent(block.shapes.size(), service_table::absent);
+  kind_of_.reserve(block.lines.size());
+  for (const shaped_lines::line& line : block.lines) {
+    const std::uint32_t service = sources_[line.source].service;
+    const line_level level = block.level_of(line);
+    std::uint32_t& k = recent[line.shape];
+    if (k == service_table::absent || kinds_[k].service != service ||
+        kinds_[k].shape.level != level) {
+      k = numbers.try_emplace({line.shape, service, level}, kinds_.size()).first->second;
+      if (k == kinds_.size()) kinds_.push_back({service, {block.shapes[line.shape].text, level}});
+    }
+    ++kinds_[k].lines;
+    kind_of_.push_back(k);
+  }
+}
+
+// Errors and rare shapes are sampled apart, lest common lines crowd them out.
+std::vector<picked_line> block_census::pick(sample_rate rate) const {
+  constexpr std::uint32_t rare_share = 100;
+  constexpr std::size_t groups_of_service = 3;
+  std::vector<std::uint32_t> of_service(services_.size());
+  for (const kind& k : kinds_) of_service[k.service] += k.lines;
+  std::vector<std::vector<std::uint32_t>> groups(groups_of_service * services_.size());
+  std::vector<std::vector<std::uint32_t>*> group_of;
+  for (const kind& k : kinds_) {
+    const std::size_t by_share = k.lines <= of_service[k.service] / rare_share ? 1 : 2;
+    group_of.push_back(&groups[groups_of_service * k.service + (k.is_error() ? 0 : by_share)]);
+  }
+  std::vector<picked_line> picked;
+  for_block_spans(block_, grid_, [&](std::uint32_t, std::uint32_t begin, std::uint32_t end) {
+    for (std::uint32_t i = begin; i < end; ++i) group_of[kind_of_[i]]->push_back(i);
+    for (std::vector<std::uint32_t>& group : groups) {
+      pick_lines(block_, group, rate, picked);
+      group.clear();
+    }
+  });
+  return picked;
+}
+
+template <class Find>
+void block_census::choose_tables(const Find& table_of) {
+  tables_.resize(services_.size());
+  for (kind& k : kinds_) {
+    if (tables_[k.service] == nullptr) tables_[k.service] = table_of(services_[k.service]);
+    k.number = tables_[k.service]->shape_number(k.shape.text, k.shape.level);
+  }
+  for (std::size_t i = 0; i < sources_.size(); ++i) {
+    if (service_table* const table = tables_[sources_[i].service]) {
+      table->number_facts(facts_of_labels(block_.sources[i].origin.labels), sources_[i].labels);
+    }
+  }
+}
+
+void block_census::count() {
+  std::vector<std::uint32_t> lines(kinds_.size());
+  for_block_spans(block_, grid_, [&](std::uint32_t span, std::uint32_t begin, std::uint32_t end) {
+    for (std::uint32_t i = begin; i < end; ++i) {
+      source& from = sources_[block_.lines[i].source];
+      ++lines[kind_of_[i]];
+      ++from.lines;
+      from.errors += kinds_[kind_of_[i]].is_error() ? 1 : 0;
+    }
+    for (std::size_t k = 0; k < kinds_.size(); ++k) {
+      if (lines[k] > 0)
+        tables_[kinds_[k].service]->count_shape(kinds_[k].number, span, std::exchange(lines[k], 0));
+    }
+    for (source& s : sources_) {
+      if (s.lines > 0) tables_[s.service]->count_labels(s.labels, span, s.lines, s.errors);
+      s.lines = s.errors = 0;
+    }
+  });
+}
+
+void block_census::add_sample(const picked_line& picked, std::string_view text) {
+  const shaped_lines::line& line = block_.lines[picked.index];
+  const kind& k = kinds_[kind_of_[picked.index]];
+  service_table& table = *tables_[k.service];
+  sample_text(table, table.admit(line.id, k.number, picked.weight), text,
+              block_.sources[line.source].origin.labels, sources_[line.source].labels);
+}
+
+}  // namespace
+
+service_table& overview_table::service(std::string_view name) {
+  const auto known = services_.find(name);
+  if (known != services_.end()) return known->second;
+  return services_.try_emplace(std::string(name), asked_->grid(), limits_).first->second;
+}
+
+void overview_table::add_line(const counted_line& line) {
+  thread_local field_reader reader;
+  thread_local line_items labels;
+  const record_view& r = line.record;
+  const shaped_lines::source source = source_of(origin_of(r), r.text, reader);
+  service_table& to = service(source.service);
+  const line_shape shape = reader.shape(r.text);
+  const line_level level = source.level.value_or(shape.level);
+  const std::uint32_t number = to.shape_number(shape.text, level);
+  const std::uint32_t span = asked_->grid().span_of(r.id.ms());
+  labels.clear();
+  to.number_facts(facts_of_labels(source.origin.labels), labels);
+  to.count_shape(number, span, 1);
+  to.count_labels(labels, span, 1, level >= line_level::error ? 1 : 0);
+  sample_text(to, to.admit(r.id, number, 1), r.text, source.origin.labels, labels);
+  note_growth(guessed_row_bytes);
+}
+
+result<> overview_table::add_block(const shaped_lines& block) {
+  block_census census(block, asked_->grid());
+  std::vector<picked_line> picked = census.pick(asked_->rate_at(block.last_ms));
+  TRY_LET(const shaped_lines::texts texts, read_picked(block, picked));
+  census.choose_tables([this](std::string_view name) { return &service(name); });
+  census.count();
+  for (std::size_t i = 0; i < picked.size(); ++i) census.add_sample(picked[i], texts[i]);
+  note_growth((picked.size() + block.shapes.size()) * guessed_row_bytes);
+  return {};
+}
+
+bool overview_table::has_room_for(std::string_view service) const {
+  return std::countr_zero(xxh3_64(service)) >= service_zeros_;
+}
+
+void overview_table::note_growth(std::size_t bytes) {
+  unmeasured_ += bytes;
+  if (unmeasured_ < bytes_max_ / 32 && services_.size() <= 2 * overview_services_max) return;
+  for (;; ++service_zeros_) {
+    std::erase_if(services_, [this](const auto& one) { return !has_room_for(one.first); });
+    if (services_.size() <= overview_services_max) break;
+  }
+  for (auto& [name, table] : services_) {
+    if (table.is_crowded()) table.trim();
+  }
+  for (measure(); measured_ > bytes_max_ && coarseness_ < coarseness_max; measure()) {
+    limits_ = service_limits(++coarseness_);
+    for (auto& [name, table] : services_) table.trim();
+  }
+}
+
+void overview_table::measure() {
+  measured_ = unmeasured_ = 0;
+  for (const auto& [name, table] : services_) measured_ += name.size() + table.bytes();
+}
+
+void overview_table::pack(std::string& out) const {
+  put_int(out, service_zeros_);
+  put_varint(out, services_.size());
+  for (const auto& [name, table] : services_) {
+    put_text(out, name);
+    table.pack(out);
+  }
+}
+
+bool overview_table::unpack(bytes_reader& in) {
+  constexpr std::size_t unpacked_larger_by = 4;
+  service_zeros_ = std::max(service_zeros_, in.take_int<std::uint8_t>());
+  for (std::uint64_t left = in.take_varint(); left > 0; --left) {
+    const std::size_t before = in.left();
+    if (!service(take_text(in)).unpack(in)) return false;
+    note_growth((before - in.left()) * unpacked_larger_by);
+  }
+  return in.ok();
+}
+
+overview overview_table::to_overview() const {
+  constexpr std::size_t values_max = 16'000;
+  constexpr std::size_t service_values_max = 2000;
+  const span_grid& grid = asked_->grid();
+  overview all;
+  all.begin_ms = grid.begin_ms();
+  all.step_ms = grid.step_ms;
+  all.end_ms = grid.end_ms;
+  all.spans = grid.spans();
+  all.range_begin = static_cast<std::uint32_t>(grid.range_first - grid.first);
+  all.coarse = service_zeros_ > 0;
+  for (const auto& [name, table] : services_) {
+    const std::size_t most = std::min(values_max / services_.size(), service_values_max);
+    if (has_room_for(name)) service_overview::append(table, name, most, all);
+  }
+  return all;
+}
+
+}  // namespace oklog::changes

@@ -1,0 +1,48 @@
+// The aggregate of pass 1: all lines, by service and span. Beyond its size it gets coarser.
+#pragma once
+
+#include <map>
+
+#include "features/changes/counts/questions.h"
+#include "features/changes/counts/service_table.h"
+
+namespace oklog::changes {
+
+inline constexpr std::size_t overview_bytes_max = std::size_t{40} * 1024 * 1024;
+inline constexpr std::size_t overview_services_max = 2048;
+
+class overview_table final : public block_table {
+ public:
+  explicit overview_table(std::shared_ptr<const overview_question> asked,
+                          std::size_t bytes_max = overview_bytes_max)
+      : asked_(std::move(asked)), bytes_max_(bytes_max) {}
+  overview_table(const overview_table&) = delete;
+  overview_table& operator=(const overview_table&) = delete;
+
+  const block_question& question() const override { return *asked_; }
+  void add_line(const counted_line& line) override;
+  result<> add_block(const shaped_lines& block) override;
+  void pack(std::string& out) const override;
+  bool unpack(bytes_reader& in) override;
+  std::size_t bytes() const override { return measured_ + unmeasured_; }
+
+  overview to_overview() const;
+
+ private:
+  service_table& service(std::string_view name);
+  bool has_room_for(std::string_view service) const;
+  void note_growth(std::size_t bytes);
+  void measure();
+
+  std::shared_ptr<const overview_question> asked_;
+  std::size_t bytes_max_;
+  unsigned coarseness_ = 0;
+  service_limits limits_{0};
+  // Only services whose hashes end with so many zeros are kept, so all tables keep the same ones.
+  std::uint8_t service_zeros_ = 0;
+  std::map<std::string, service_table, std::less<>> services_;
+  std::size_t measured_ = 0;
+  std::size_t unmeasured_ = 0;  // a guess at what has come since
+};
+
+}  // namespace oklog::changes

@@ -1,0 +1,79 @@
+#include "features/changes/counts/questions.h"
+
+#include <bit>
+
+#include "features/changes/counts/overview_table.h"
+#include "features/changes/counts/probe_table.h"
+#include "oklog/base/text.h"
+
+namespace oklog::changes {
+namespace {
+
+std::string question_text(std::initializer_list<std::uint64_t> numbers) {
+  std::string text = "changes";
+  for (const std::uint32_t rules : {count_rules, field_rules, shape_rules}) {
+    text.append(".").append(std::to_string(rules));
+  }
+  for (const std::uint64_t number : numbers) text.append(",").append(std::to_string(number));
+  return text;
+}
+
+}  // namespace
+
+sample_plan sample_plan::fitting(std::uint64_t lines, std::uint64_t services) {
+  constexpr std::uint64_t all_read_max = 200'000;
+  constexpr std::uint64_t shared_by_services = 1024;
+  constexpr std::uint64_t thinner_before = 16;
+  if (lines <= all_read_max) return {};
+  const std::uint64_t one_in = std::bit_ceil(lines / (2 * all_read_max));
+  const std::uint64_t at_least =
+      std::bit_floor(shared_by_services / std::clamp<std::uint64_t>(services, 1, 512));
+  return {{one_in, at_least},
+          {one_in * thinner_before, std::max<std::uint64_t>(at_least / thinner_before, 1)}};
+}
+
+std::string overview_question::text() const {
+  return question_text({grid_.first, grid_.range_first, grid_.step_ms, grid_.end_ms,
+                        plan_.in_range.one_in, plan_.in_range.at_least, plan_.before.one_in,
+                        plan_.before.at_least});
+}
+
+std::unique_ptr<block_table> overview_question::make_table() const {
+  return std::make_unique<overview_table>(
+      std::static_pointer_cast<const overview_question>(shared_from_this()));
+}
+
+std::string overview_question::cache_key(std::uint64_t last_ms) const {
+  const sample_rate rate = rate_at(last_ms);
+  return question_text({grid_.step_ms, rate.one_in, rate.at_least});
+}
+
+sample_rate overview_question::rate_at(std::uint64_t ms) const {
+  return ms / grid_.step_ms >= grid_.range_first ? plan_.in_range : plan_.before;
+}
+
+std::string probe_question::text() const {
+  return question_text({lines_kept_});
+}
+
+std::unique_ptr<block_table> probe_question::make_table() const {
+  return std::make_unique<probe_table>(
+      std::static_pointer_cast<const probe_question>(shared_from_this()));
+}
+
+std::shared_ptr<const block_question> parse_question(std::string_view text) {
+  if (take_until(text, ',') != question_text({})) return nullptr;
+  std::vector<std::uint64_t> n;
+  for (const std::string_view part : split(text, ',')) {
+    const auto number = parse_number<std::uint64_t>(part);
+    if (!number || *number > ulid::ms_max || (*number == 0 && n.size() >= 2)) return nullptr;
+    n.push_back(*number);
+  }
+  if (n.size() == 1) return std::make_shared<probe_question>(n[0]);
+  if (n.size() != 8) return nullptr;
+  const span_grid grid{n[2], n[0], n[1], n[3]};
+  if (grid.last() - grid.first >= grid_spans_max) return nullptr;
+  return std::make_shared<overview_question>(grid, sample_plan{{n[4], n[5]}, {n[6], n[7]}});
+}
+
+}  // namespace oklog::changes

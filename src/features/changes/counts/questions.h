@@ -1,0 +1,58 @@
+// What the two passes ask of each node (docs/protocol.md, "Sums").
+#pragma once
+
+#include "features/changes/counts/sampling.h"
+#include "features/changes/counts/span_grid.h"
+#include "oklog/query/block_table.h"
+
+namespace oklog::changes {
+
+// Raise it whenever a line may be counted in another way, or a packed table gets another form.
+inline constexpr std::uint32_t count_rules = 1;
+
+// How many lines are read of each service and span: of its errors, its rare shapes, and the rest.
+struct sample_plan {
+  sample_rate in_range;
+  sample_rate before;
+
+  // It seldom changes while lines arrive, since tables are cached for one plan.
+  static sample_plan fitting(std::uint64_t lines, std::uint64_t services);
+};
+
+class overview_question final : public block_question {
+ public:
+  overview_question(const span_grid& grid, const sample_plan& plan) : grid_(grid), plan_(plan) {}
+
+  std::string text() const override;
+  std::unique_ptr<block_table> make_table() const override;
+  std::string cache_key(std::uint64_t last_ms) const override;
+  bool needs_ids() const override { return false; }
+
+  const span_grid& grid() const { return grid_; }
+  sample_rate rate_at(std::uint64_t ms) const;
+
+ private:
+  span_grid grid_;
+  sample_plan plan_;
+};
+
+class probe_question final : public block_question {
+ public:
+  explicit probe_question(std::size_t lines_kept)
+      : lines_kept_(std::clamp<std::size_t>(lines_kept, 1, probe_lines_max)) {}
+
+  std::string text() const override;
+  std::unique_ptr<block_table> make_table() const override;
+  std::string cache_key(std::uint64_t /*last_ms*/) const override { return text(); }
+  bool needs_ids() const override { return true; }
+
+  std::size_t lines_kept() const { return lines_kept_; }
+
+ private:
+  std::size_t lines_kept_;
+};
+
+// Null unless it is the text() of such a question, by the same rules.
+std::shared_ptr<const block_question> parse_question(std::string_view text);
+
+}  // namespace oklog::changes

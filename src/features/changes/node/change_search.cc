@@ -1,0 +1,166 @@
+#include "features/changes/node/change_search.h"
+
+#include "features/changes/counts/overview_table.h"
+#include "features/changes/counts/probe_table.h"
+#include "features/changes/judge/judge.h"
+#include "node/query/query_services.h"
+#include "oklog/query/tally.h"
+
+namespace oklog::node {
+namespace {
+
+query counted_between(query q, std::uint64_t from_ms, std::uint64_t end_ms) {
+  q.from = ulid::lowest(from_ms);
+  q.to = ulid::highest(std::max(end_ms, from_ms + 1) - 1);
+  q.ahead_ms = 0;
+  q.labels = true;
+  q.order = output_order::ascending;
+  q.limit = no_limit;
+  q.context = {};
+  q.count_only = false;
+  return q;
+}
+
+result<query> query_of_probe(const query& q, const changes::probe& wanted) {
+  parameters params = to_parameters(q);
+  for (const std::string& condition : wanted.where) params.emplace_back("where", condition);
+  if (!wanted.extract.empty() && std::ranges::count(q.extracted.patterns(), wanted.extract) == 0) {
+    params.emplace_back("extract", wanted.extract);
+  }
+  TRY_LET(query narrower, parse_query(params, wall_time(), q.list));
+  narrower.without_totals = q.without_totals;
+  return counted_between(std::move(narrower), wanted.from_ms, wanted.to_ms);
+}
+
+// Lives for one attempt, and holds what its counts have covered. Error of all steps: busy, if there
+// is no room for the tables.
+class change_search {
+ public:
+  change_search(env::environment env, const match_sources& matches, const query& q,
+                question_room& room, std::size_t memory)
+      : env_(env), matches_(matches), q_(q), room_(room), memory_(memory) {}
+
+  env::awaitable<result<changes::report>> run(changes::baseline against);
+
+ private:
+  env::awaitable<result<time_histogram>> count(query q, count_question asked, bool judged);
+  env::awaitable<result<changes::sample_plan>> plan_sample(const changes::span_grid& grid);
+  env::awaitable<result<changes::overview>> survey(changes::span_grid grid);
+  env::awaitable<result<std::vector<changes::probe_counts>>> look_at(
+      const changes::candidates& found);
+
+  env::environment env_;
+  const match_sources& matches_;
+  const query& q_;
+  question_room& room_;
+  std::size_t memory_;
+  std::optional<coverage> covered_;
+  query_stats stats_;
+};
+
+// Of a count that is not `judged`, only gaps matter that the others did not have.
+env::awaitable<result<time_histogram>> change_search::count(query q, count_question asked,
+                                                            bool judged) {
+  time_histogram counts(histogram_axis(), room_.charged(std::move(asked)));
+  match_form form;
+  form.counts = &counts;
+  const auto matches = matches_.read(q, std::move(form), memory_);
+  const match_source::taker take = [&] { return matches->take_output(); };
+  bool cramped = false;
+  const std::function<bool()> no_room = [&] {
+    cramped = !room_.fits(counts, matches->pending_counts());
+    return cramped;
+  };
+  CO_TRY(co_await read_matches(*matches, take, env::lane::prompt, no_room));
+  if (cramped || !room_.fits(counts, nullptr)) co_return fail(errc::busy, "no room for its tables");
+  const coverage covered = matches->covered();
+  if (judged) stats_.add(matches->stats());
+  if (covered_ && (judged || covered.state > covered_->state)) covered_->add(covered);
+  if (judged && !covered_) covered_ = covered;
+  co_return std::move(counts);
+}
+
+// Indexes tell the number of all lines. A search has to read them, so there the range stands for
+// the whole time.
+env::awaitable<result<changes::sample_plan>> change_search::plan_sample(
+    const changes::span_grid& grid) {
+  const bool searches = !q_.match->everything() || q_.where.asks_text();
+  const std::uint64_t first = searches ? grid.range_first : grid.first;
+  const std::vector<std::string> by{std::string(derived_scope).append(service_name_label)};
+  CO_TRY_LET(count_question asked, count_question::make(by, extraction()));
+  query q = counted_between(q_, first * grid.step_ms, grid.end_ms);
+  CO_TRY_LET(const time_histogram counts, co_await count(std::move(q), std::move(asked), false));
+  const std::uint64_t lines = counts.total() * grid.spans() / (grid.last() - first + 1);
+  co_return changes::sample_plan::fitting(lines, counts.by()->values().size());
+}
+
+env::awaitable<result<changes::overview>> change_search::survey(changes::span_grid grid) {
+  CO_TRY_LET(const changes::sample_plan plan, co_await plan_sample(grid));
+  count_question asked = std::make_shared<changes::overview_question>(grid, plan)->as_count();
+  query q = counted_between(q_, grid.begin_ms(), grid.end_ms);
+  CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), true));
+  room_.keep();  // for the overview, which takes the table's place
+  const auto spread = [&] {
+    const time_histogram used = std::move(counts);
+    return static_cast<const changes::overview_table&>(*used.table()).to_overview();
+  };
+  co_return co_await env::offload(env_.loop, spread, env::lane::search);
+}
+
+env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_at(
+    const changes::candidates& found) {
+  std::vector<changes::probe_counts> seen;
+  for (const changes::probe& wanted : found.wanted) {
+    if (seen.size() == changes::probes_max) break;
+    result<query> q = query_of_probe(q_, wanted);
+    if (!q) {
+      covered_->add_missing("the lines of a finding could not be looked up: " + q.error().what);
+      seen.emplace_back();
+      continue;
+    }
+    count_question asked = std::make_shared<changes::probe_question>(wanted.lines_kept)->as_count();
+    CO_TRY_LET(const time_histogram counts, co_await count(std::move(*q), std::move(asked), false));
+    seen.push_back(static_cast<const changes::probe_table&>(*counts.table()).to_counts());
+  }
+  co_return std::move(seen);
+}
+
+env::awaitable<result<changes::report>> change_search::run(changes::baseline against) {
+  constexpr std::uint64_t day_ms = 86'400'000;
+  const auto now_ms =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
+  const auto grid = changes::span_grid::over(q_.from.ms(), std::min(q_.asked_to().ms(), now_ms));
+  CO_TRY_LET(const changes::overview now, co_await survey(grid));
+  std::optional<changes::overview> other_day;
+  if (against != changes::baseline::before) {
+    const auto then = grid.earlier_by(against == changes::baseline::day ? day_ms : 7 * day_ms);
+    CO_TRY_LET(other_day, co_await survey(then));
+  }
+  const changes::overview* const earlier = other_day ? &*other_day : nullptr;
+  const auto choose = [&] { return changes::find_candidates(now, earlier); };
+  const changes::candidates found = co_await env::offload(env_.loop, choose, env::lane::search);
+  CO_TRY_LET(const auto seen, co_await look_at(found));
+  const auto conclude = [&] { return changes::judge(now, earlier, found, seen); };
+  changes::report answer = co_await env::offload(env_.loop, conclude, env::lane::search);
+  answer.covered = *covered_;
+  answer.stats = shown_stats(q_, stats_);
+  co_return std::move(answer);
+}
+
+}  // namespace
+
+env::awaitable<result<changes::report>> find_changes(env::environment env, query_services& queries,
+                                                     changes::request asked, std::size_t memory) {
+  question_room room(queries.slots.tables());
+  const bool may_start = co_await room.start();
+  if (may_start) {
+    change_search first(env, queries.matches, asked.lines, room, memory);
+    auto answer = co_await first.run(asked.against);
+    if (answer || answer.error().code != errc::busy) co_return std::move(answer);
+  }
+  CO_TRY(co_await room.wait());
+  change_search again(env, queries.matches, asked.lines, room, memory);
+  co_return co_await again.run(asked.against);
+}
+
+}  // namespace oklog::node
