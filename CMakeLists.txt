@@ -52,10 +52,12 @@ oklog_module(features/keep          WITHOUT node USES api)
 oklog_module(features/keep/node     USES keep bucket_node standing)
 oklog_module(features/drop          WITHOUT node USES api)
 oklog_module(features/drop/node     USES drop node standing)
+oklog_module(features/changes       WITHOUT node USES api)
+oklog_module(features/changes/node  USES changes node)
 
 oklog_module(agent  USES node fleet sender output)
 oklog_module(ports  USES node)
-oklog_module(server USES agent ports bucket_node fleet_node standing_node loki mcp erase keep_node drop_node cases signon)
+oklog_module(server USES agent ports bucket_node fleet_node standing_node loki mcp erase keep_node drop_node changes_node cases signon)
 oklog_module(testing/sim     USES env cluster http)
 oklog_module(testing/history USES server sim)
 

@@ -2,6 +2,7 @@
 
 #include "features/bucket/node/bucket_feature.h"
 #include "features/cases/node/cases_feature.h"
+#include "features/changes/counts/questions.h"
 #include "features/drop/node/drop_feature.h"
 #include "features/erase/node/erase_feature.h"
 #include "features/fleet/node/fleet_feature.h"
@@ -41,6 +42,10 @@ feature_set::~feature_set() {
 
 api::series_parser feature_set::series_parser() {
   return logql::parse_series_question;
+}
+
+api::table_parser feature_set::table_parser() {
+  return changes::parse_question;
 }
 
 }  // namespace oklog::node

@@ -20,6 +20,8 @@ class feature_set {
 
   // Reads the metric queries for which other nodes ask this one to find samples.
   static api::series_parser series_parser();
+  // The same for the tables of other features.
+  static api::table_parser table_parser();
 
  private:
   template <class Feature, class... Arguments>

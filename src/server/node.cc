@@ -539,7 +539,7 @@ void process::impl::add_routes() {
     api::add_loki_routes(routes_, *inlet_);
     api::add_otlp_route(routes_, *inlet_);
     api::add_part_routes(routes_, api::half::ingest, queries_->peers, time_,
-                         feature_set::series_parser(), lists_.get());
+                         feature_set::series_parser(), lists_.get(), feature_set::table_parser());
     api::add_holdings_route(
         routes_, [this](bool silent) { return queries_->local.holdings().report(silent); });
     api::add_cluster_route(routes_, "/ingest/_clusterstate", who);
@@ -549,7 +549,7 @@ void process::impl::add_routes() {
     api::add_why_route(routes_, env_);
     api::add_records_routes(routes_, queries_->clients, time_, lists_.get());
     api::add_part_routes(routes_, api::half::store, queries_->peers, time_,
-                         feature_set::series_parser(), lists_.get());
+                         feature_set::series_parser(), lists_.get(), feature_set::table_parser());
     api::add_pin_routes(routes_, queries_->peers, time_);
     replicas_ = std::make_unique<replicas>(env_, storer_->log(), members_, storer_->roster(), disk_,
                                            registry_);
