@@ -20,6 +20,7 @@ struct line_choice {
   std::string search;              // as in search=, for what needs an OR; usually empty
   wall_time from;                  // whole milliseconds; both ends are inclusive
   wall_time to;
+  std::string extract = {};  // as in extract=, for a duration that stands in prose
 };
 
 struct shared_value {
@@ -35,6 +36,7 @@ struct slowdown {
   std::uint32_t percentile = 0;  // 50 or 95
   double seconds = 0;
   double usual_seconds = 0;
+  bool has_unit = true;  // false: both are plain numbers, as the lines have them
 };
 
 // A new version or a rare line shortly before a finding.
