@@ -34,6 +34,9 @@ constexpr route_entry for_searches[] = {
      "from to bucket search case q regex i invert and not list topic where extract sort new_since "
      "buckets limit progress summary",
      "Matching lines grouped by their shapes, or only the groups that are new."},
+    {get, "/store/changes", read, stores,
+     "from to bucket search case q regex i invert and not topic where extract against progress",
+     "What is [different from usual](../changes.md), as ranked findings."},
     {get, "/store/sightings", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract progress "
      "summary",

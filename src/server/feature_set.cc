@@ -3,6 +3,7 @@
 #include "features/bucket/node/bucket_feature.h"
 #include "features/cases/node/cases_feature.h"
 #include "features/changes/counts/questions.h"
+#include "features/changes/node/changes_feature.h"
 #include "features/drop/node/drop_feature.h"
 #include "features/erase/node/erase_feature.h"
 #include "features/fleet/node/fleet_feature.h"
@@ -31,6 +32,7 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
   add<keep_feature>(core_, bucket, standing.reports());
   if (core_.knows(cluster::drop_format)) add<drop_feature>(core_);
   if (has_store) add<loki_feature>(core_.common_time, core_.queries);
+  if (has_store) add<changes_feature>(core_);
   add<mcp_feature>(core_);
   if (core_.knows(cluster::teams_format)) add<signon_feature>(core_);
 }

@@ -1,0 +1,94 @@
+// The sentences, examples and commands of findings.
+#include <catch2/catch.hpp>
+#include <random>
+
+#include "features/changes/wording/finding_text.h"
+#include "features/changes/wording/line_command.h"
+#include "features/changes/wording/line_summary.h"
+#include "features/changes/wording/report_json.h"
+#include "oklog/query/search.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::changes {
+namespace {
+
+constexpr wall_time worded_noon(std::chrono::hours(12));
+
+line_commands commands_after(const parameters& typed) {
+  return {typed, parse_query(typed, worded_noon).value()};
+}
+
+std::string awkward_text(std::mt19937& random, std::size_t pieces_max) {
+  const std::vector<std::string> pieces{"a",  " ",    "\"", "'",  "\\", "*", ",", "=",  "~",   "(",
+                                        "\n", "\x1b", "\t", "\r", "茶", "-", ":", "OR", "\xff"};
+  std::string text;
+  for (std::size_t left = random() % pieces_max; left > 0; --left) {
+    text += pieces[random() % pieces.size()];
+  }
+  return text;
+}
+
+}  // namespace
+
+TEST_CASE("changes: the search of a finding selects its value, whatever that is") {
+  std::mt19937 random(GENERATE(1U, 2U));
+  for (int round = 0; round < 500; ++round) {
+    const bool any_case = round % 2 == 1;
+    const line_commands commands = commands_after({{"i", any_case ? "1" : "0"}});
+    const std::string front = awkward_text(random, 4);
+    const std::string back = awkward_text(random, 4);
+    const auto value = [&](const char* middle) {
+      return std::string(front).append(middle) += back;
+    };
+    const line_choice choice{{"who=" + value("x")}, "", worded_noon, worded_noon};
+    const std::string command = commands.command(choice);
+    CAPTURE(command, commands.search(choice));
+    REQUIRE(printable(command) == command);
+    const auto search = parse_search(commands.search(choice));
+    REQUIRE(search);
+    REQUIRE(search->children.size() == 1);
+    const auto condition = field_condition::make(search->children[0].conditions.at(0), any_case);
+    REQUIRE(condition->fits(value("x")));
+    REQUIRE_FALSE(condition->fits(value("X")));
+    REQUIRE_FALSE(condition->fits(value("xx")));
+  }
+}
+
+TEST_CASE("changes: a command keeps the asker's search, or is left out") {
+  const line_choice choice{{"app=a", "took>1s"}, "", worded_noon, worded_noon};
+  const parameters typed{{"q", "a\tb"}, {"regex", "1"}, {"where", "app=a"}, {"token", "hush"}};
+  CHECK(commands_after(typed).command(choice) ==
+        "oklog query -from 1970-01-01T12:00:00Z -to 1970-01-01T12:00:00.000Z -q $'a\\x09b' "
+        "-where app=a -regex -where 'took>1s'");
+  CHECK(commands_after({{"search", "Tea"}, {"case", "exact"}}).command(choice).empty());
+}
+
+TEST_CASE("changes: an example becomes one short line") {
+  CHECK(summarize_line(R"({"ts":1,"level":"error","n":2,"msg":"no tea","error":"empty"})") ==
+        "no tea error=empty n=2");
+  CHECK(summarize_line("2026-12-21 10:00:01 [ERROR] 3 pots are empty") == "3 pots are empty");
+  CHECK(summarize_line("2026-12-21T10:00:01Z ERROR 1 --- [main] a.B : Failed\n"
+                       "java.io.IOException: no tea\n\tat a.B.c(B.java:1)") ==
+        "Failed ← IOException: no tea");
+  std::mt19937 random(GENERATE(1U, 2U));
+  for (int round = 0; round < 200; ++round) {
+    const std::string summary = summarize_line(awkward_text(random, 400) + std::string(300, 'x'));
+    REQUIRE(summary.size() <= line_summary_bytes_max);
+    REQUIRE(printable(summary) == summary);
+  }
+}
+
+TEST_CASE("changes: an answer without findings says what it could not judge") {
+  const auto answer_of = [](const report& r) { return parse_json(report_json(r, {}, {})); };
+  report r;
+  CHECK(without_findings(answer_of(r)) == "Nothing stands out");
+  CHECK(texts_in(answer_of(r), "notes").empty());
+  r.coarse = true;
+  CHECK_THAT(texts_in(answer_of(r), "notes").at(0), Catch::Contains("coarser"));
+  r.covered.add_missing("a store");
+  CHECK_THAT(without_findings(answer_of(r)), Catch::EndsWith("that could be read"));
+  r.history = history_state::too_little;
+  CHECK(without_findings(answer_of(r)) == "Too little history to judge");
+}
+
+}  // namespace oklog::changes
