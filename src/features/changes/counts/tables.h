@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,8 @@ struct overview {
   std::vector<service_counts> services;  // sorted by name
   bool sampled = false;                  // some weight is over 1
   bool coarse = false;  // shapes, values or services were left out for lack of room
+  // With a search: the first span in which its topics have any line, matching or not.
+  std::optional<std::uint64_t> stored_from_ms;
 };
 
 // The lines of the user's search that also meet these conditions, written as for -where.

@@ -21,6 +21,16 @@ query counted_between(query q, std::uint64_t from_ms, std::uint64_t end_ms) {
   return q;
 }
 
+result<query> all_of_its_topics(const query& q) {
+  parameters params = to_parameters(q);
+  std::erase_if(params, [](const auto& p) {
+    return p.first != "topic" && p.first != "audit" && p.first != "bucket";
+  });
+  TRY_LET(query all, parse_query(params, wall_time()));
+  all.without_totals = q.without_totals;
+  return all;
+}
+
 result<query> query_of_probe(const query& q, const changes::probe& wanted) {
   parameters params = to_parameters(q);
   for (const std::string& condition : wanted.where) params.emplace_back("where", condition);
@@ -43,7 +53,9 @@ class change_search {
   env::awaitable<result<changes::report>> run(changes::baseline against);
 
  private:
-  env::awaitable<result<time_histogram>> count(query q, count_question asked, bool judged);
+  env::awaitable<result<time_histogram>> count(query q, count_question asked, bool judged,
+                                               histogram_axis axis);
+  env::awaitable<result<>> find_first_stored(changes::overview& counted);
   env::awaitable<result<changes::sample_plan>> plan_sample(const changes::span_grid& grid);
   env::awaitable<result<changes::overview>> survey(changes::span_grid grid);
   env::awaitable<result<std::vector<changes::probe_counts>>> look_at(
@@ -54,14 +66,15 @@ class change_search {
   const query& q_;
   question_room& room_;
   std::size_t memory_;
+  const histogram_axis whole_;
   std::optional<coverage> covered_;
   query_stats stats_;
 };
 
 // Of a count that is not `judged`, only gaps matter that the others did not have.
 env::awaitable<result<time_histogram>> change_search::count(query q, count_question asked,
-                                                            bool judged) {
-  time_histogram counts(histogram_axis(), room_.charged(std::move(asked)));
+                                                            bool judged, histogram_axis axis) {
+  time_histogram counts(std::move(axis), room_.charged(std::move(asked)));
   match_form form;
   form.counts = &counts;
   const auto matches = matches_.read(q, std::move(form), memory_);
@@ -89,7 +102,8 @@ env::awaitable<result<changes::sample_plan>> change_search::plan_sample(
   const std::vector<std::string> by{std::string(derived_scope).append(service_name_label)};
   CO_TRY_LET(count_question asked, count_question::make(by, extraction()));
   query q = counted_between(q_, first * grid.step_ms, grid.end_ms);
-  CO_TRY_LET(const time_histogram counts, co_await count(std::move(q), std::move(asked), false));
+  CO_TRY_LET(const time_histogram counts,
+             co_await count(std::move(q), std::move(asked), false, whole_));
   const std::uint64_t lines = counts.total() * grid.spans() / (grid.last() - first + 1);
   co_return changes::sample_plan::fitting(lines, counts.by()->values().size());
 }
@@ -98,13 +112,33 @@ env::awaitable<result<changes::overview>> change_search::survey(changes::span_gr
   CO_TRY_LET(const changes::sample_plan plan, co_await plan_sample(grid));
   count_question asked = std::make_shared<changes::overview_question>(grid, plan)->as_count();
   query q = counted_between(q_, grid.begin_ms(), grid.end_ms);
-  CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), true));
+  CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), true, whole_));
   room_.keep();  // for the overview, which takes the table's place
   const auto spread = [&] {
     const time_histogram used = std::move(counts);
     return static_cast<const changes::overview_table&>(*used.table()).to_overview();
   };
-  co_return co_await env::offload(env_.loop, spread, env::lane::search);
+  changes::overview counted = co_await env::offload(env_.loop, spread, env::lane::search);
+  CO_TRY(co_await find_first_stored(counted));
+  co_return std::move(counted);
+}
+
+// A search may have no earlier match although there is history. Then its lines are new.
+env::awaitable<result<>> change_search::find_first_stored(changes::overview& counted) {
+  const auto from_the_start = [](const changes::service_counts& s) { return s.lines.front() > 0; };
+  const bool searches = !q_.match->everything() || !q_.where.empty();
+  if (!searches || std::ranges::any_of(counted.services, from_the_start)) co_return result<>{};
+  CO_TRY_LET(query q, all_of_its_topics(q_));
+  q = counted_between(std::move(q), counted.begin_ms, counted.end_ms);
+  const histogram_axis axis{counted.begin_ms, counted.step_ms, counted.spans};
+  const count_question plain;
+  CO_TRY_LET(const time_histogram counts, co_await count(std::move(q), plain, false, axis));
+  for (const auto& [topic, lines] : counts.by_topic()) {
+    const auto first = std::ranges::find_if(lines, [](std::uint64_t n) { return n > 0; });
+    const std::uint64_t ms = axis.begin_of(static_cast<std::uint32_t>(first - lines.begin()));
+    counted.stored_from_ms = std::min(counted.stored_from_ms.value_or(ms), ms);
+  }
+  co_return result<>{};
 }
 
 env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_at(
@@ -119,7 +153,8 @@ env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_a
       continue;
     }
     count_question asked = std::make_shared<changes::probe_question>(wanted.lines_kept)->as_count();
-    CO_TRY_LET(const time_histogram counts, co_await count(std::move(*q), std::move(asked), false));
+    CO_TRY_LET(const time_histogram counts,
+               co_await count(std::move(*q), std::move(asked), false, whole_));
     seen.push_back(static_cast<const changes::probe_table&>(*counts.table()).to_counts());
   }
   co_return std::move(seen);
