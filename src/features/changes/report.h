@@ -24,8 +24,9 @@ struct report {
   wall_time usual_to;
   std::uint64_t lines = 0;  // in the range
   history_state history = history_state::enough;
-  bool coarse = false;  // there were too many shapes, values or services to count each
-  coverage covered;     // of both times, with the sentences of drop rules
+  bool coarse = false;   // there were too many shapes, values or services to count each
+  bool sampled = false;  // durations and shares come from some of the lines
+  coverage covered;      // of both times, with the sentences of drop rules
   query_stats stats;
 };
 

@@ -103,6 +103,7 @@ std::string report_json(const report& r, const request& asked, const parameters&
   f("lines", r.lines);
   f("history", history_state_words.at(static_cast<std::size_t>(r.history)));
   f("coarse", r.coarse);
+  f("sampled", r.sampled);
   f("notes", report_notes(r));
   ordered_json all = f.take();
   all.update(parse_ordered_json(oklog::to_json(r.covered, shown_stats(asked.lines, r.stats))));
