@@ -27,6 +27,7 @@ struct shaped_lines {
   using texts = std::vector<std::string_view>;
 
   std::uint64_t last_ms = 0;  // where the wanted part of the block ends
+  bool skimmed = false;       // then shapes have only levels, and no text can be read
   std::vector<source> sources;
   std::vector<line_shape> shapes;
   std::vector<line> lines;  // in order of time
@@ -52,6 +53,10 @@ class block_question : public table_question, public std::enable_shared_from_thi
   virtual std::string cache_key(std::uint64_t last_ms) const = 0;
   // False: its table may be given other ids than the true ones, of the same seconds.
   virtual bool needs_ids() const = 0;
+  // Whether levels are enough for a block with these times. Only if it needs no ids.
+  virtual bool may_skim(std::uint64_t /*first_ms*/, std::uint64_t /*last_ms*/) const {
+    return false;
+  }
 
   count_question as_count() const;
 };

@@ -1,7 +1,6 @@
 // The part of block_searcher that gives a block_table the matches of a block.
 #include <deque>
 #include <map>
-#include <numeric>
 
 #include "oklog/base/text.h"
 #include "oklog/query/block_table.h"
@@ -11,6 +10,7 @@
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/columns/integer_cache.h"
 #include "store/scan/scan_search.h"
+#include "store/scan/series/block_levels.h"
 #include "store/scan/shape_memo.h"
 
 namespace oklog {
@@ -26,7 +26,7 @@ class source_numbers {
  public:
   source_numbers(shaped_lines& block, const block_columns& ids, const block_choice& choice)
       : block_(block), ids_(ids), labels_(choice.labels.get()) {
-    constexpr std::size_t streams_expected = 1024;
+    constexpr std::size_t streams_expected = 256;
     recent_.reserve(streams_expected);
   }
 
@@ -113,14 +113,97 @@ result<shaped_lines::texts> assemble_sample(columns::reader& block,
   return texts;
 }
 
+// The levels of a block's lines as their shapes. False if it does not have them at hand.
+result<bool> skim_levels(const block_ref& ref, std::string_view head, columnar_block& stored,
+                         std::span<const std::uint32_t> lines, shaped_lines& block) {
+  std::vector<line_level> levels;
+  if (ref.columnar) {
+    TRY_LET(columns::reader* const reader, stored.open_fields());
+    if (reader == nullptr ||
+        std::ranges::count(reader->columns(), service_name_label, &columns::column_info::name) > 0)
+      return false;
+    TRY(read_levels(*reader, levels));
+  } else {
+    TRY_LET(const auto has_levels, read_stored_levels(head, ref.records, levels));
+    if (!has_levels) return false;
+  }
+  for (std::size_t i = 0; i < line_levels; ++i)
+    block.shapes.push_back({{}, static_cast<line_level>(i)});
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    block.lines[i].shape = static_cast<std::uint32_t>(levels[lines[i]]);
+  return true;
+}
+
+// Completes `block`, which has the ids and streams of these lines. False if the text is needed.
+result<bool> add_from_columns(columnar_block& stored, std::span<const std::uint32_t> lines,
+                              source_numbers& sources, shaped_lines& block, block_table& table) {
+  TRY_LET(columns::reader* const reader, stored.open_fields());
+  if (reader == nullptr || sources.has_csv()) return false;
+  column_field field;
+  std::vector<std::string_view> services;
+  TRY_LET(const bool has_services, read_stated_services(*reader, field, services));
+  if (!has_services) return false;
+  TRY_LET(const auto encoded, shapes_of_selected(stored.ref(), *reader, lines));
+  if (!encoded) return false;
+  const std::vector<std::uint32_t> shapes = block_shapes(*encoded).list(block.shapes);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    shaped_lines::line& line = block.lines[i];
+    line.shape = shapes[lines[i]];
+    if (services.empty() || services[lines[i]].empty()) continue;
+    line.source = sources.with_service(line.source, services[lines[i]]);
+  }
+  std::string text;
+  block.read = [&](std::span<const std::uint32_t> some) {
+    std::vector<std::uint32_t> wanted(some.size());
+    std::ranges::transform(some, wanted.begin(), [&](std::uint32_t i) { return lines[i]; });
+    return assemble_sample(*reader, wanted, text);
+  };
+  TRY(table.add_block(block));
+  return true;
+}
+
+// Gives `block` the lines of the wanted seconds, and returns their numbers. Seconds and streams are
+// decoded much sooner than ids.
+result<std::vector<std::uint32_t>> list_by_seconds(std::string_view head, const key_range& wanted,
+                                                   std::span<const std::uint32_t> sources,
+                                                   shaped_lines& block) {
+  TRY_LET(const auto seconds, decode_seconds(head));
+  TRY_LET(const auto streams, decode_stream_numbers(head));
+  std::vector<std::uint32_t> lines(streams.size());
+  block.lines.resize(streams.size());
+  const std::uint64_t salt = xxh3_64(head);
+  std::size_t size = 0;
+  std::uint32_t line = 0;
+  for (const second_lines& second : seconds) {
+    const ulid begin = ulid::lowest(second.ms);
+    if (!wanted.holds(begin)) line = second.end;
+    for (; line < second.end; ++line, ++size) {
+      lines[size] = line;
+      block.lines[size] = {{begin.hi, salt + line}, sources[streams[line]]};
+    }
+  }
+  lines.resize(size);
+  block.lines.resize(size);
+  return lines;
+}
+
+bool cuts_no_second(const block_ref& ref, const key_range& wanted) {
+  const auto second_of = [](const ulid& id) { return id.ms() / 1000 * 1000; };
+  return (wanted.first.ms() < second_of(ref.min) ||
+          wanted.first == ulid::lowest(second_of(wanted.first))) &&
+         (ref.max <= wanted.last || wanted.last == ulid::highest(second_of(wanted.last) + 999));
+}
+
 }  // namespace
 
 // All that decides which lines of the block are counted, and how.
 std::string block_searcher::table_key(const scan_block& block) const {
   const ulid last = std::min(block.last, wanted_.last);
+  const block_question& asked = block_table_of(counts_)->question();
   std::string key = "table";
-  put_text(key, block_table_of(counts_)->question().cache_key(last.ms()));
+  put_text(key, asked.cache_key(last.ms()));
   key += format(std::max(block.first, wanted_.first)) + format(last);
+  put_varint(key, asked.may_skim(block.ref.min.ms(), block.ref.max.ms()) ? 1 : 0);
   put_varint(key, hidden_.size());
   for (const erased_line& line : hidden_) put_varint(key, line.number);
   for (const auto& [name, value] : to_parameters(q_)) {
@@ -175,10 +258,8 @@ result<std::string> block_searcher::make_packed_table(const scan_block& block) {
 
 result<scan_found> block_searcher::fill_table(const scan_block& block) {
   const block_ref& ref = block.ref;
-  const bool whole = q_.match->everything() && q_.where.empty() && hidden_.empty() &&
-                     wanted_.holds(ulid::lowest(ref.min.ms() / 1000 * 1000)) &&
-                     wanted_.holds(block.last);
-  if (whole && ref.columnar && ref.streams && !block_table_of(counts_)->question().needs_ids()) {
+  const bool whole = q_.match->everything() && hidden_.empty() && cuts_no_second(ref, wanted_);
+  if (whole && ref.streams && !block_table_of(counts_)->question().needs_ids()) {
     column_search& search = column_search::of_this_thread();
     search.block().use(ref);
     const result<bool> added = add_whole_to_table(ref, search);
@@ -191,67 +272,57 @@ result<scan_found> block_searcher::fill_table(const scan_block& block) {
   return search_stored(block);
 }
 
-// Seconds and streams are decoded much sooner than ids. False if those are needed after all.
+// False if ids or texts are needed after all.
 result<bool> block_searcher::add_whole_to_table(const block_ref& ref, column_search& search) {
+  block_table& table = *block_table_of(counts_);
+  const bool may_skim = table.question().may_skim(ref.min.ms(), ref.max.ms());
+  if (!may_skim && !ref.columnar) return false;
   TRY(read_head(ref));
   TRY_LET(columns_, decode_streams(head_));
   TRY_LET(choice_, chooser_.choose(ref, *columns_));
-  if (!choice_->any) return false;
-  TRY_LET(const auto seconds, decode_seconds(head_));
-  TRY_LET(const auto numbers, decode_stream_numbers(head_));
-  const std::vector<id_run> streams = std::exchange(columns_->runs, {});
-  columns_->runs.reserve(ref.records);
-  std::uint32_t line = 0;
-  for (const second_lines& second : seconds) {
-    for (; line < second.end; ++line) {
-      columns_->runs.push_back({second.ms, streams[numbers[line]].stream, line, 0, 1});
-    }
+  if (open_for_all_runs() != 0U) return false;
+  shaped_lines block;
+  block.last_ms = std::min(ref.max, wanted_.last).ms();
+  source_numbers sources(block, *columns_, *choice_);
+  std::vector<std::uint32_t> of_stream;
+  for (const id_run& run : columns_->runs) of_stream.push_back(sources.of_stream(0, run.stream));
+  TRY_LET(const auto lines, list_by_seconds(head_, wanted_, of_stream, block));
+  if (lines.empty()) return true;
+  if (may_skim) {
+    TRY_LET(block.skimmed, skim_levels(ref, head_, search.block(), lines, block));
   }
-  std::vector<std::uint32_t> lines(ref.records);
-  std::iota(lines.begin(), lines.end(), 0U);
-  return add_selected_to_table(search, {{}, lines, {}});
+  bool added = block.skimmed;
+  if (block.skimmed) {
+    TRY(table.add_block(block));
+  } else if (ref.columnar) {
+    TRY_LET(added, add_from_columns(search.block(), lines, sources, block, table));
+  }
+  if (added) counts_.add(ref.topic, 0, lines.size());
+  return added;
 }
 
-// False if their text is needed.
+// False if their text is needed. REQUIRES: columns_ has the true ids.
 result<bool> block_searcher::add_selected_to_table(column_search& search,
                                                    const line_selection& selected) {
   constexpr std::size_t few_lines_share = 32;  // these are sooner put together and shaped
-  if (selected.lines.size() <= selected.verdicts.size() / few_lines_share) return false;
-  TRY_LET(columns::reader* const reader, search.block().open_fields());
-  if (reader == nullptr || columns_->topics.size() != 1) return false;
-  column_field field;
-  std::vector<std::string_view> services;
-  TRY_LET(const bool has_services, read_stated_services(*reader, field, services));
-  if (!has_services) return false;
-  TRY_LET(const auto encoded, shapes_of_selected(search.block().ref(), *reader, selected.lines));
-  if (!encoded) return false;
-
+  const std::span<const std::uint32_t> lines = selected.lines;
+  if (lines.size() <= selected.verdicts.size() / few_lines_share || columns_->topics.size() != 1)
+    return false;
   shaped_lines block;
   block.last_ms = std::min(search.block().ref().max, wanted_.last).ms();
-  const std::vector<std::uint32_t> shapes = block_shapes(*encoded).list(block.shapes);
   source_numbers sources(block, *columns_, *choice_);
-  block.lines.reserve(selected.lines.size());
+  block.lines.resize(lines.size());
   auto run = columns_->runs.begin();
-  std::uint32_t first = 0;
-  for (const std::uint32_t line : selected.lines) {
-    while (line >= first + run->count) first += run++->count;
-    std::uint32_t source = sources.of_stream(0, run->stream);
-    if (!services.empty() && !services[line].empty()) {
-      source = sources.with_service(source, services[line]);
-    }
-    const ulid id = ulid::make(run->ms, run->stream, run->seq + (line - first));
-    block.lines.push_back({id, source, shapes[line]});
+  for (std::uint32_t i = 0, first = 0; i < lines.size(); ++i) {
+    while (lines[i] >= first + run->count) first += run++->count;
+    block.lines[i] = {ulid::make(run->ms, run->stream, run->seq + (lines[i] - first)),
+                      sources.of_stream(0, run->stream)};
   }
-  std::string text;
-  block.read = [&](std::span<const std::uint32_t> some) {
-    std::vector<std::uint32_t> lines(some.size());
-    std::ranges::transform(some, lines.begin(), [&](std::uint32_t i) { return selected.lines[i]; });
-    return assemble_sample(*reader, lines, text);
-  };
-  if (sources.has_csv()) return false;
-  TRY(block_table_of(counts_)->add_block(block));
-  counts_.add(columns_->topics.front(), 0, block.lines.size());
-  stats_.records_matched += block.lines.size();
+  TRY_LET(const bool added,
+          add_from_columns(search.block(), lines, sources, block, *block_table_of(counts_)));
+  if (!added) return false;
+  counts_.add(columns_->topics.front(), 0, lines.size());
+  stats_.records_matched += lines.size();
   return true;
 }
 

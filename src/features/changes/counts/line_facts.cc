@@ -96,6 +96,7 @@ double unit_of_name(std::string_view name) {
   if (is_listed_word(last, " us usec micros microseconds ")) return 1e-6;
   if (is_listed_word(last, " ns nanos nanoseconds ")) return 1e-9;
   if (is_listed_word(last, " sec secs seconds ") || (last == "s" && words.size() > 1)) return 1;
+  if (name == "responseTime") return 1e-3;  // pino
   return name == "request_time" || name == "upstream_response_time" ? 1 : 0;
 }
 
@@ -114,7 +115,8 @@ std::vector<line_fact> facts_of_labels(const label_set* labels) {
 
 fact_reader::role fact_reader::role_of(std::string_view name) {
   const std::vector<std::string> words = words_of_field(name);
-  const bool is_reserved = name == service_name_label || name == "topic" || name == pattern_field;
+  const bool is_reserved = name == service_name_label || name == "topic" || name == pattern_field ||
+                           (name.starts_with('@') && name.size() <= 3);  // Serilog's
   const bool can_be_asked = name.find_first_of("=~<>! ") == name.npos;
   if (words.empty() || is_reserved || !can_be_asked || names_message(name)) return role::ignored;
   const auto has = [&](std::string_view list) {
@@ -124,10 +126,11 @@ fact_reader::role fact_reader::role_of(std::string_view name) {
   if (ends(" id ") && has(" trace span request req correlation ")) return role::ignored;
   if (ends(" level lvl severity levelname loglevel traceid spanid stack stacktrace "))
     return role::ignored;
+  if (ends(" bytes size length offset position rows count ")) return role::ignored;
   if (ends(" ts timestamp date datetime asctime at ") || name == "time") return role::time;
   if (has(" timeout ttl interval limit max uptime expires ")) return role::value;
-  if (has(" duration latency elapsed took dur rt rtt ttfb responsetime ") || ends(" time taken ") ||
-      unit_of_name(name) > 0) {
+  if (has(" duration latency elapsed took dur rt rtt ttfb responsetime ") ||
+      ends(" delay wait lag ") || ends(" time taken ") || unit_of_name(name) > 0) {
     return role::duration;
   }
   if (ends(" method verb ")) return role::method;

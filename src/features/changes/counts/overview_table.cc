@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "features/changes/counts/service_overview.h"
+#include "features/changes/counts/skimmed.h"
 
 namespace oklog::changes {
 namespace {
@@ -107,12 +108,13 @@ std::vector<picked_line> block_census::pick(sample_rate rate) const {
     const std::size_t by_share = k.lines <= of_service[k.service] / rare_share ? 1 : 2;
     group_of.push_back(&groups[groups_of_service * k.service + (k.is_error() ? 0 : by_share)]);
   }
+  const sample_rate of_few{rate.one_in, (rate.at_least + 3) / 4};
   std::vector<picked_line> picked;
   for_block_spans(block_, grid_, [&](std::uint32_t, std::uint32_t begin, std::uint32_t end) {
     for (std::uint32_t i = begin; i < end; ++i) group_of[kind_of_[i]]->push_back(i);
-    for (std::vector<std::uint32_t>& group : groups) {
-      pick_lines(block_, group, rate, picked);
-      group.clear();
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      pick_lines(block_, groups[i], i % groups_of_service == 2 ? rate : of_few, picked);
+      groups[i].clear();
     }
   });
   return picked;
@@ -123,7 +125,8 @@ void block_census::choose_tables(const Find& table_of) {
   tables_.resize(services_.size());
   for (kind& k : kinds_) {
     if (tables_[k.service] == nullptr) tables_[k.service] = table_of(services_[k.service]);
-    k.number = tables_[k.service]->shape_number(k.shape.text, k.shape.level);
+    k.number = tables_[k.service]->shape_number(block_.skimmed ? skimmed_shape : k.shape.text,
+                                                k.shape.level);
   }
   for (std::size_t i = 0; i < sources_.size(); ++i) {
     if (service_table* const table = tables_[sources_[i].service]) {
@@ -188,8 +191,12 @@ void overview_table::add_line(const counted_line& line) {
 
 result<> overview_table::add_block(const shaped_lines& block) {
   block_census census(block, asked_->grid());
-  std::vector<picked_line> picked = census.pick(asked_->rate_at(block.last_ms));
-  TRY_LET(const shaped_lines::texts texts, read_picked(block, picked));
+  std::vector<picked_line> picked;
+  shaped_lines::texts texts;
+  if (!block.skimmed) {
+    picked = census.pick(asked_->rate_at(block.last_ms));
+    TRY_LET(texts, read_picked(block, picked));
+  }
   census.choose_tables([this](std::string_view name) { return &service(name); });
   census.count();
   for (std::size_t i = 0; i < picked.size(); ++i) census.add_sample(picked[i], texts[i]);

@@ -23,19 +23,21 @@ std::string question_text(std::initializer_list<std::uint64_t> numbers) {
 sample_plan sample_plan::fitting(std::uint64_t lines, std::uint64_t services) {
   constexpr std::uint64_t all_read_max = 200'000;
   constexpr std::uint64_t shared_by_services = 1024;
-  constexpr std::uint64_t thinner_before = 16;
+  constexpr std::uint64_t thinner_before = 8;
+  constexpr std::uint64_t all_shaped_max = 1'000'000;
   if (lines <= all_read_max) return {};
-  const std::uint64_t one_in = std::bit_ceil(lines / (2 * all_read_max));
+  const std::uint64_t one_in = std::bit_floor(lines / (all_read_max * 3 / 4));
   const std::uint64_t at_least =
       std::bit_floor(shared_by_services / std::clamp<std::uint64_t>(services, 1, 512));
   return {{one_in, at_least},
-          {one_in * thinner_before, std::max<std::uint64_t>(at_least / thinner_before, 1)}};
+          {one_in * thinner_before, std::max<std::uint64_t>(at_least / thinner_before, 1)},
+          lines > all_shaped_max};
 }
 
 std::string overview_question::text() const {
-  return question_text({grid_.first, grid_.range_first, grid_.step_ms, grid_.end_ms,
-                        plan_.in_range.one_in, plan_.in_range.at_least, plan_.before.one_in,
-                        plan_.before.at_least});
+  return question_text({plan_.skims ? 1U : 0U, grid_.first, grid_.range_first, grid_.step_ms,
+                        grid_.end_ms, plan_.in_range.one_in, plan_.in_range.at_least,
+                        plan_.before.one_in, plan_.before.at_least});
 }
 
 std::unique_ptr<block_table> overview_question::make_table() const {
@@ -48,8 +50,20 @@ std::string overview_question::cache_key(std::uint64_t last_ms) const {
   return question_text({grid_.step_ms, rate.one_in, rate.at_least});
 }
 
+// Blocks that hold certain moments are read, so that each service has some, and a few others.
+bool overview_question::may_skim(std::uint64_t first_ms, std::uint64_t last_ms) const {
+  constexpr std::uint64_t moments_apart = 67;  // spans; out of step with hourly jobs
+  constexpr std::uint64_t others_one_in = 32;
+  if (!plan_.skims || last_ms / grid_.step_ms >= grid_.range_first) return false;
+  const auto moments_until = [this](std::uint64_t ms) {
+    return (ms + grid_.step_ms / 3) / (moments_apart * grid_.step_ms);
+  };
+  return moments_until(first_ms) == moments_until(last_ms) &&
+         luck_of({first_ms, last_ms}) % others_one_in != 0;
+}
+
 sample_rate overview_question::rate_at(std::uint64_t ms) const {
-  return ms / grid_.step_ms >= grid_.range_first ? plan_.in_range : plan_.before;
+  return plan_.skims || ms / grid_.step_ms >= grid_.range_first ? plan_.in_range : plan_.before;
 }
 
 std::string probe_question::text() const {
@@ -66,14 +80,15 @@ std::shared_ptr<const block_question> parse_question(std::string_view text) {
   std::vector<std::uint64_t> n;
   for (const std::string_view part : split(text, ',')) {
     const auto number = parse_number<std::uint64_t>(part);
-    if (!number || *number > ulid::ms_max || (*number == 0 && n.size() >= 2)) return nullptr;
+    if (!number || *number > ulid::ms_max || (*number == 0 && n.size() >= 3)) return nullptr;
     n.push_back(*number);
   }
   if (n.size() == 1) return std::make_shared<probe_question>(n[0]);
-  if (n.size() != 8) return nullptr;
-  const span_grid grid{n[2], n[0], n[1], n[3]};
+  if (n.size() != 9) return nullptr;
+  const span_grid grid{n[3], n[1], n[2], n[4]};
   if (grid.last() - grid.first >= grid_spans_max) return nullptr;
-  return std::make_shared<overview_question>(grid, sample_plan{{n[4], n[5]}, {n[6], n[7]}});
+  return std::make_shared<overview_question>(grid,
+                                             sample_plan{{n[5], n[6]}, {n[7], n[8]}, n[0] != 0});
 }
 
 }  // namespace oklog::changes

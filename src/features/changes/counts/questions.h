@@ -14,6 +14,7 @@ inline constexpr std::uint32_t count_rules = 1;
 struct sample_plan {
   sample_rate in_range;
   sample_rate before;
+  bool skims = false;  // see skimmed.h
 
   // It seldom changes while lines arrive, since tables are cached for one plan.
   static sample_plan fitting(std::uint64_t lines, std::uint64_t services);
@@ -27,6 +28,7 @@ class overview_question final : public block_question {
   std::unique_ptr<block_table> make_table() const override;
   std::string cache_key(std::uint64_t last_ms) const override;
   bool needs_ids() const override { return false; }
+  bool may_skim(std::uint64_t first_ms, std::uint64_t last_ms) const override;
 
   const span_grid& grid() const { return grid_; }
   sample_rate rate_at(std::uint64_t ms) const;

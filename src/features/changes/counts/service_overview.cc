@@ -80,6 +80,9 @@ std::vector<service_overview::counted_value> service_overview::repeated_values()
       values[i].samples = row.of_label[i].lines.total();
     const std::uint64_t least = values.size() > few_values ? samples_min : 1;
     std::erase_if(values, [least](const counted_value& v) { return v.samples < least; });
+    // Nothing was lost with a field of ids, whose values hardly repeat.
+    const bool is_full = row.values.size() >= table_.limits_->values;
+    all_.coarse = all_.coarse || (is_full && values.size() > row.values.size() / 2);
     std::ranges::sort(values, {}, [&](const counted_value& v) {
       return std::pair(~v.samples, row.values[v.value]);
     });

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "features/changes/counts/sampling.h"
+#include "features/changes/counts/skimmed.h"
 
 namespace oklog::changes {
 namespace {
@@ -45,18 +46,20 @@ std::uint32_t service_table::field_number(fact_kind kind, std::string_view name)
 std::uint32_t service_table::value_number(std::uint32_t field, std::string_view value) {
   if (field == absent || fields_[field].dropped) return absent;
   field_row& row = fields_[field];
-  const std::uint32_t number = row.values.add(value);
-  if (row.kind == fact_kind::label) row.of_label.resize(row.values.size());
-  if (number < limits_->values) return number;
-  // Nothing is lost with an id, whose values hardly repeat.
-  const auto lines = static_cast<std::size_t>(std::ranges::count(items_, field, &item::field));
-  lacks_values_ = lacks_values_ || row.kind == fact_kind::label || lines > std::size_t{2} * number;
-  drop_field(field);
-  return absent;
+  if (row.values.size() < limits_->values) {
+    const std::uint32_t number = row.values.add(value);
+    if (row.kind == fact_kind::label) row.of_label.resize(row.values.size());
+    return number;
+  }
+  // Frequent values are among the first. But the counts of labels have to be exact.
+  const std::uint32_t number = row.values.find(value).value_or(absent);
+  if (number == absent && row.kind == fact_kind::label) drop_field(field);
+  return number;
 }
 
 void service_table::drop_field(std::uint32_t field) {
   fields_[field] = {fields_[field].kind, true};
+  lacks_values_ = true;
 }
 
 void service_table::number_facts(std::span<const line_fact> facts, std::vector<item>& items) {
@@ -123,7 +126,8 @@ bool service_table::is_crowded() const {
 void service_table::drop_rare_shapes(line_level level, std::size_t most) {
   std::vector<std::tuple<std::uint64_t, std::string_view, std::uint32_t>> ranked;
   for (std::uint32_t i = 0; i < shapes_.size(); ++i) {
-    if (shapes_[i].level == level) ranked.emplace_back(shapes_[i].lines.total(), shape_text(i), i);
+    if (shapes_[i].level == level && shape_text(i) != skimmed_shape)
+      ranked.emplace_back(shapes_[i].lines.total(), shape_text(i), i);
   }
   if (ranked.size() <= most) return;
   std::ranges::sort(ranked);
@@ -292,7 +296,7 @@ bool service_table::unpack_sample(bytes_reader& in, const numbering& ours, std::
       if (at >= ours.first_values[theirs]) return false;
       value = ours.values[at];
     }
-    items_.push_back({field, value});
+    if (value != absent) items_.push_back({field, value});
   }
   if (rank < thinning_) return true;
   samples_.push_back({ours.shapes[shape], weight, static_cast<std::uint16_t>(span - grid_->first),

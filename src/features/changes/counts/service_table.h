@@ -16,7 +16,7 @@ struct service_limits {
   std::size_t shapes;  // of each level below error
   std::size_t error_shapes;
   std::size_t fields;
-  std::size_t values;  // of one field; beyond that it is left out
+  std::size_t values;  // of one field
   std::size_t samples;
 };
 

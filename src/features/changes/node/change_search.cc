@@ -1,13 +1,20 @@
 #include "features/changes/node/change_search.h"
 
+#include <numeric>
+
 #include "features/changes/counts/overview_table.h"
 #include "features/changes/counts/probe_table.h"
+#include "features/changes/counts/skimmed.h"
 #include "features/changes/judge/judge.h"
 #include "node/query/query_services.h"
 #include "oklog/query/tally.h"
 
 namespace oklog::node {
 namespace {
+
+std::string service_of_stream() {
+  return std::string(derived_scope).append(service_name_label);
+}
 
 query counted_between(query q, std::uint64_t from_ms, std::uint64_t end_ms) {
   q.from = ulid::lowest(from_ms);
@@ -57,7 +64,13 @@ class change_search {
                                                histogram_axis axis);
   env::awaitable<result<>> find_first_stored(changes::overview& counted);
   env::awaitable<result<changes::sample_plan>> plan_sample(const changes::span_grid& grid);
-  env::awaitable<result<changes::overview>> survey(changes::span_grid grid);
+  env::awaitable<result<changes::overview>> survey(const query& of, changes::span_grid grid,
+                                                   changes::sample_plan plan, bool judged);
+  env::awaitable<result<>> survey_all(changes::baseline against);
+  env::awaitable<result<bool>> count_fully(const std::string& service);
+  env::awaitable<result<changes::report>> judge_counts();
+  env::awaitable<result<>> replace_estimates(const std::set<std::string>& services);
+  std::set<std::string> estimated_in(const std::vector<changes::finding>& findings) const;
   env::awaitable<result<std::vector<changes::probe_counts>>> look_at(
       const changes::candidates& found);
 
@@ -69,6 +82,12 @@ class change_search {
   const histogram_axis whole_;
   std::optional<coverage> covered_;
   query_stats stats_;
+  changes::span_grid grid_;
+  changes::sample_plan plan_;
+  changes::overview now_;
+  std::optional<changes::overview> other_day_;
+  std::set<std::string> estimated_;  // services of now_
+  std::size_t counted_fully_ = 0;
 };
 
 // Of a count that is not `judged`, only gaps matter that the others did not have.
@@ -99,28 +118,30 @@ env::awaitable<result<changes::sample_plan>> change_search::plan_sample(
     const changes::span_grid& grid) {
   const bool searches = !q_.match->everything() || q_.where.asks_text();
   const std::uint64_t first = searches ? grid.range_first : grid.first;
-  const std::vector<std::string> by{std::string(derived_scope).append(service_name_label)};
+  const std::vector<std::string> by{service_of_stream()};
   CO_TRY_LET(count_question asked, count_question::make(by, extraction()));
   query q = counted_between(q_, first * grid.step_ms, grid.end_ms);
   CO_TRY_LET(const time_histogram counts,
              co_await count(std::move(q), std::move(asked), false, whole_));
   const std::uint64_t lines = counts.total() * grid.spans() / (grid.last() - first + 1);
-  co_return changes::sample_plan::fitting(lines, counts.by()->values().size());
+  auto plan = changes::sample_plan::fitting(lines, counts.by()->values().size());
+  plan.skims = plan.skims && q_.match->everything();
+  co_return plan;
 }
 
-env::awaitable<result<changes::overview>> change_search::survey(changes::span_grid grid) {
-  CO_TRY_LET(const changes::sample_plan plan, co_await plan_sample(grid));
+env::awaitable<result<changes::overview>> change_search::survey(const query& of,
+                                                                changes::span_grid grid,
+                                                                changes::sample_plan plan,
+                                                                bool judged) {
   count_question asked = std::make_shared<changes::overview_question>(grid, plan)->as_count();
-  query q = counted_between(q_, grid.begin_ms(), grid.end_ms);
-  CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), true, whole_));
+  query q = counted_between(of, grid.begin_ms(), grid.end_ms);
+  CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), judged, whole_));
   room_.keep();  // for the overview, which takes the table's place
   const auto spread = [&] {
     const time_histogram used = std::move(counts);
     return static_cast<const changes::overview_table&>(*used.table()).to_overview();
   };
-  changes::overview counted = co_await env::offload(env_.loop, spread, env::lane::search);
-  CO_TRY(co_await find_first_stored(counted));
-  co_return std::move(counted);
+  co_return co_await env::offload(env_.loop, spread, env::lane::search);
 }
 
 // A search may have no earlier match although there is history. Then its lines are new.
@@ -160,23 +181,90 @@ env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_a
   co_return std::move(seen);
 }
 
-env::awaitable<result<changes::report>> change_search::run(changes::baseline against) {
+env::awaitable<result<>> change_search::survey_all(changes::baseline against) {
   constexpr std::uint64_t day_ms = 86'400'000;
   const auto now_ms =
       static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
-  const auto grid = changes::span_grid::over(q_.from.ms(), std::min(q_.asked_to().ms(), now_ms));
-  CO_TRY_LET(const changes::overview now, co_await survey(grid));
-  std::optional<changes::overview> other_day;
-  if (against != changes::baseline::before) {
-    const auto then = grid.earlier_by(against == changes::baseline::day ? day_ms : 7 * day_ms);
-    CO_TRY_LET(other_day, co_await survey(then));
+  grid_ = changes::span_grid::over(q_.from.ms(), std::min(q_.asked_to().ms(), now_ms));
+  CO_TRY_LET(plan_, co_await plan_sample(grid_));
+  CO_TRY_LET(now_, co_await survey(q_, grid_, plan_, true));
+  CO_TRY(co_await find_first_stored(now_));
+  const auto estimate = [this] { return changes::estimate_skimmed(now_); };
+  estimated_ = co_await env::offload(env_.loop, estimate, env::lane::search);
+  plan_.skims = false;
+  if (against == changes::baseline::before) co_return result<>{};
+  const auto then = grid_.earlier_by(against == changes::baseline::day ? day_ms : 7 * day_ms);
+  CO_TRY_LET(other_day_, co_await survey(q_, then, plan_, true));
+  co_return co_await find_first_stored(*other_day_);
+}
+
+// False if labels do not lead to its lines, as when some name their service themselves.
+env::awaitable<result<bool>> change_search::count_fully(const std::string& service) {
+  changes::probe its_streams;
+  its_streams.where.push_back(service_of_stream() + "=" + service);
+  const result<query> q = query_of_probe(q_, its_streams);
+  if (!q) co_return false;
+  CO_TRY_LET(changes::overview full, co_await survey(*q, grid_, plan_, false));
+  const auto rough = std::ranges::find(now_.services, service, &changes::service_counts::name);
+  const auto exact = std::ranges::find(full.services, service, &changes::service_counts::name);
+  const auto total = [](const auto& s) { return std::reduce(s->lines.begin(), s->lines.end()); };
+  if (exact == full.services.end() || total(exact) < total(rough)) co_return false;
+  *rough = std::move(*exact);
+  now_.coarse = now_.coarse || full.coarse;
+  estimated_.erase(service);
+  co_return true;
+}
+
+env::awaitable<result<>> change_search::replace_estimates(const std::set<std::string>& services) {
+  constexpr std::size_t one_by_one_max = 12;
+  counted_fully_ += services.size();
+  bool replaced = counted_fully_ <= one_by_one_max;
+  for (auto service = services.begin(); replaced && service != services.end(); ++service) {
+    CO_TRY_LET(replaced, co_await count_fully(*service));
   }
-  const changes::overview* const earlier = other_day ? &*other_day : nullptr;
-  const auto choose = [&] { return changes::find_candidates(now, earlier); };
+  if (replaced) co_return result<>{};
+  estimated_.clear();
+  CO_TRY_LET(now_, co_await survey(q_, grid_, plan_, false));
+  co_return co_await find_first_stored(now_);
+}
+
+std::set<std::string> change_search::estimated_in(
+    const std::vector<changes::finding>& findings) const {
+  std::set<std::string> names;
+  for (const changes::finding& f : findings) {
+    names.insert(f.service);
+    names.insert(f.services.begin(), f.services.end());
+    names.merge(estimated_in(f.symptoms));
+    for (const changes::earlier_event& event : f.just_before) names.insert(event.service);
+  }
+  std::erase_if(names, [this](const std::string& name) { return !estimated_.contains(name); });
+  return names;
+}
+
+// Spares pass 2 while findings rest on estimates.
+env::awaitable<result<changes::report>> change_search::judge_counts() {
+  const changes::overview* const earlier = other_day_ ? &*other_day_ : nullptr;
+  const auto choose = [&] { return changes::find_candidates(now_, earlier); };
   const changes::candidates found = co_await env::offload(env_.loop, choose, env::lane::search);
-  CO_TRY_LET(const auto seen, co_await look_at(found));
-  const auto conclude = [&] { return changes::judge(now, earlier, found, seen); };
-  changes::report answer = co_await env::offload(env_.loop, conclude, env::lane::search);
+  std::vector<changes::probe_counts> seen;
+  const auto conclude = [&] { return changes::judge(now_, earlier, found, seen); };
+  if (!estimated_.empty()) {
+    changes::report rough = co_await env::offload(env_.loop, conclude, env::lane::search);
+    if (!estimated_in(rough.findings).empty()) co_return std::move(rough);
+  }
+  CO_TRY_LET(seen, co_await look_at(found));
+  co_return co_await env::offload(env_.loop, conclude, env::lane::search);
+}
+
+env::awaitable<result<changes::report>> change_search::run(changes::baseline against) {
+  CO_TRY(co_await survey_all(against));
+  CO_TRY_LET(changes::report answer, co_await judge_counts());
+  for (auto doubted = estimated_in(answer.findings); !doubted.empty();
+       doubted = estimated_in(answer.findings)) {
+    CO_TRY(co_await replace_estimates(doubted));
+    CO_TRY_LET(answer, co_await judge_counts());
+  }
+  answer.sampled = now_.sampled || (other_day_ && other_day_->sampled);
   answer.covered = *covered_;
   answer.stats = shown_stats(q_, stats_);
   co_return std::move(answer);
