@@ -9,6 +9,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
 #include "store/scan/columns/shape_plan.h"
+#include "store/scan/shape_memo.h"
 
 using namespace oklog;
 
@@ -55,19 +56,27 @@ TEST_CASE("patterns: columns find each value that decides a shape", "[store]") {
   const std::string long_message = R"({"msg":")" + std::string(500, ';') + R"( err=%s"})";
   for (const std::string_view form : std::initializer_list<std::string_view>{
            R"(pod=%s trace_id=%h {"level":"%l","msg":"%Q","error":"%m %1"})",
-           R"(msg="%m" {"a":{"log":"%s"}})", R"({"msg":"r%1","r1":{"message":"%m"}})",
+           R"(msg="%m" {"a":{"log":"%s"}})",
+           R"({"msg":"r%1","r1":{"message":"%m"}})",
            R"({"@mt":"{a%1}%Q","message":"%m"})",
            R"({"errors":[{"type":"%s","cause":{"reason":"%m"}}],"event":%B})",
            R"({"data":{"exception.type":"%s","errorCode":"%M"},"fields.message":"%m"})",
            R"({"log":"{\"msg\":\"%m %u\",\"err\":\"%Q\"}","error":"%M"})",
-           R"({"message":"%m\n%sError: %u\n\tat x"})", R"(ts=%T msg="%Q" message="%m" err=%s)",
-           R"(a=%s msg=%W b=%M)", R"(a="x %s=1" msg="%m";err=%M)", R"(%T a=%s msg="%m")",
+           R"({"message":"%m\n%sError: %u\n\tat x"})",
+           R"(ts=%T msg="%Q" message="%m" err=%s)",
+           R"(a=%s msg=%W b=%M)",
+           "%T %l job %s of %i took %ums a=%s id=%h n=%W",
+           "%T x=%u got S%1Error in %s%1",
+           "Dec 28 10:00:0%1 web%1 %s[%u]: try:%u a=%p err=%1",
+           R"(a="x %s=1" msg="%m";err=%M)",
+           R"(%T a=%s msg="%m")",
            R"(%i - - [%A +0000] "%M /%s/%u?a HTTP/1.1" %c %b "-" "%a" pod=%s)",
            R"(%i - - [%A +0000] "GET %s HTTP/1.1" 200 %b "-" "%a")",
            R"({"msg":"order %u failed after %ums: code=%c, %1Error, err=%c"})",
            R"({"msg":"Dec %1%1 %1%1:00:00 web app: up %u"})",
            R"({"msg":"r %1","r 1":{"message":"%m"}})",
-           R"({"msg":"web - - [%A +0000] \"GET /a?n=%u HTTP/1.1\" %c %u"})", long_message}) {
+           R"({"msg":"web - - [%A +0000] \"GET /a?n=%u HTTP/1.1\" %c %u"})",
+           long_message}) {
     CAPTURE(form);
     CHECK(compare_column_shapes(test::numbered_lines(600, [&](int) { return maker.fill(form); })));
   }
@@ -89,4 +98,22 @@ TEST_CASE("patterns: few values decide the shapes of usual lines", "[store]") {
   CHECK(deciding(R"(ts=%T msg="%m" err="%m" pod=%s)") == "msg err ");
   CHECK(deciding(R"(%i - - [%A +0000] "%M %p HTTP/1.1" %c %d "-" "x" pod=%s)") ==
         "method path status ");
+}
+
+TEST_CASE("patterns: the memo gives each line the shape of its text", "[store]") {
+  test::line_maker maker(56);
+  shape_memo memo;
+  std::vector<std::pair<std::string, std::uint32_t>> numbered;
+  for (int round = 0; round < 1000; ++round) {
+    std::vector<std::string> lines{maker.line(test::line_style::hostile)};
+    for (const char* const form :
+         {"%T %l job %s of %i took %ums id=%h, and then %m %u %s", "got S%1Error", "<%1>up",
+          "method=GET status=%c", "msg=up err=%1", R"(a {"level":%10})",
+          R"(%i - - [%A +0000] "GET /a HTTP/1.1" %c %b "-" "x")"}) {
+      lines.push_back(maker.fill(form));
+    }
+    for (const std::string& line : lines) numbered.emplace_back(line, memo.number_of(line));
+  }
+  const std::vector<line_shape> shapes = memo.shapes();
+  for (const auto& [line, number] : numbered) REQUIRE(shapes[number].text == shape_of(line));
 }
