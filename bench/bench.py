@@ -14,6 +14,7 @@ import alerts
 import asked
 import asked_rows
 import bucket
+import changes
 import cluster
 import drops
 import erase
@@ -39,10 +40,10 @@ import tls
 WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
-             "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops}
+             "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops, "changes": changes}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "list", "pods", "alerts", "drops"}
+                "erase", "list", "pods", "alerts", "drops", "changes"}
 NEED_DATA = {"drops", "ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
