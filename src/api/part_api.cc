@@ -8,12 +8,12 @@
 #include "api/params.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
-#include "oklog/query/block_table.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/entry_list.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/stream_costs.h"
+#include "oklog/query/tables/block_table.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
 

@@ -13,7 +13,7 @@
 // It is called `uneven_sums` if the spans differ in width (histogram_axis::text()).
 //
 // `series=QUESTION`, in place of `by`, asks for the samples of a metric query
-// (query/series_question.h). `table=QUESTION` asks for a block_table (query/block_table.h).
+// (query/series_question.h). `table=QUESTION` asks for a block_table (query/tables/block_table.h).
 //
 // `sightings=1`, in place of `by`, asks for the entries of the query's list
 // (query/lists/sightings.h).
@@ -49,7 +49,7 @@
 #include "oklog/query/grouping.h"
 #include "oklog/query/line_costs.h"
 #include "oklog/query/query.h"
-#include "oklog/query/table_question.h"
+#include "oklog/query/tables/table_question.h"
 #include "oklog/store/neighbour_finder.h"
 #include "oklog/store/stretches.h"
 

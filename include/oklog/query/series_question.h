@@ -14,7 +14,7 @@
 #include "oklog/query/fields.h"
 #include "oklog/query/line_reading.h"
 #include "oklog/query/series_table.h"
-#include "oklog/query/table_question.h"
+#include "oklog/query/tables/table_question.h"
 
 namespace oklog {
 

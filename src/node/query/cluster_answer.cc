@@ -7,11 +7,10 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/clock_doubt.h"
 #include "node/query/old_hours.h"
-#include "oklog/cluster/node_name.h"
-#include "oklog/query/block_table.h"
-#include "oklog/query/other_reading.h"
+#include "oklog/cluster/node_name.h"#include "oklog/query/other_reading.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
+#include "oklog/query/tables/block_table.h"
 
 namespace oklog::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "oklog/query/block_table.h"
+#include "oklog/query/tables/block_table.h"
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "oklog/query/block_table.h"
 #include "oklog/query/search_filter.h"
+#include "oklog/query/tables/block_table.h"
 #include "oklog/query/tally.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "oklog/base/text.h"
-#include "oklog/query/block_table.h"
+#include "oklog/query/tables/block_table.h"
 #include "oklog/segment/block_streams.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/column_field.h"

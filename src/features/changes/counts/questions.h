@@ -3,7 +3,7 @@
 
 #include "features/changes/counts/sampling.h"
 #include "features/changes/counts/span_grid.h"
-#include "oklog/query/block_table.h"
+#include "oklog/query/tables/block_table.h"
 
 namespace oklog::changes {
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "oklog/query/block_table.h"
+#include "oklog/query/tables/block_table.h"
 
 namespace oklog::changes {
 

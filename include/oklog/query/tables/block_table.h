@@ -9,7 +9,7 @@
 
 #include "oklog/query/fields.h"
 #include "oklog/query/histogram.h"
-#include "oklog/query/table_question.h"
+#include "oklog/query/tables/table_question.h"
 
 namespace oklog {
 
