@@ -34,7 +34,8 @@ def ask_repeatedly(args: argparse.Namespace, side: Side, end: int, has_error: bo
         answer = json.loads(body)
         found = answer["findings"]
         is_right = any(ERROR in f["example"] for f in found) if has_error else len(found) <= 1
-        report.check(is_right and answer["coverage"] == "full", f"changes: {[f['title'] for f in found]}")
+        report.check(is_right, f"changes: {[(f['title'], f['example']) for f in found]}")
+        report.check(answer["coverage"] == "full", f"changes: {answer['coverage']}, {answer['missing']}")
         times.append(took)
         push_line(side, "clock", "tick", range(end - 60, end - 59))
     return times[0], statistics.mean(times[1:])
