@@ -92,6 +92,12 @@ constexpr std::pair<std::string_view, std::string_view> examples[] = {
   oklog labels source -where host=web1 -from 1d
   oklog query -where host=web1       the lines of one host
 )"},
+    {"changes",
+     R"(  oklog changes                          the last half hour against the five before
+  oklog changes -from 2h namespace=shop  only these lines
+  oklog changes -against 1d              against the same time yesterday
+  oklog changes -from 03:00 -to 03:30    an earlier incident
+)"},
     {"patterns",
      R"(  oklog patterns -where level=warn            the last hour's warnings, rarest first
   oklog patterns -from 1d -sort growth        what has become more frequent

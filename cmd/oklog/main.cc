@@ -32,6 +32,7 @@ constexpr verb verbs[] = {
     {"grep", "search files, a pipe or stored lines, with grep's flags", run_grep},
     {"tail", "show the last stored lines", run_tail},
     {"logs", "like query, with the long flags of kubectl logs and journalctl", run_logs},
+    {"changes", "say what is different from usual: new errors, silence, slowness", run_changes},
     {"patterns", "group lines by their shapes, to see what is rare or new", run_patterns},
     {"topics", "list the topics that lines belong to", run_topics},
     {"labels", "list where lines come from, and what each source costs", run_labels},

@@ -228,6 +228,12 @@ void declare(flags& f, pattern_flags& p) {
   f.add("color", p.color, "color matches: auto (on a terminal), always, never");
 }
 
+void add_search_words(pattern_flags& p, const std::vector<std::string>& words) {
+  std::string search;
+  for (const std::string& word : words) search.append(search.empty() ? "" : " ").append(word);
+  if (!search.empty()) p.search.push_back(search);
+}
+
 void split_patterns(pattern_flags& p) {
   for (std::vector<std::string>* const all : {&p.patterns, &p.also, &p.without}) {
     std::vector<std::string> single;

@@ -60,6 +60,8 @@ void declare(flags& f, pattern_flags& p);
 // Only the flags that select lines, for commands that print none.
 void declare_question(flags& f, pattern_flags& p);
 void declare_disks_only(flags& f, pattern_flags& p);
+// Takes bare arguments as one -search.
+void add_search_words(pattern_flags& p, const std::vector<std::string>& words);
 // As for grep, each line of a pattern is a pattern of its own: no record holds a line feed.
 void split_patterns(pattern_flags& p);
 // Moves as much of -search as possible into the other flags, which nodes of all versions know.

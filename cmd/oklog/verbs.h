@@ -24,6 +24,7 @@ int run_keep(const std::vector<std::string>& args);
 int run_labels(const std::vector<std::string>& args);
 int run_logs(const std::vector<std::string>& args);
 int run_mcp(const std::vector<std::string>& args);
+int run_changes(const std::vector<std::string>& args);
 int run_patterns(const std::vector<std::string>& args);
 int run_tail(const std::vector<std::string>& args);
 int run_topics(const std::vector<std::string>& args);

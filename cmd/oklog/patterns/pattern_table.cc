@@ -9,19 +9,6 @@
 namespace oklog::cmd {
 namespace {
 
-std::string small_chart(const ordered_json& counts) {
-  constexpr std::array<const char*, 9> bars{"·", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
-  std::vector<std::uint64_t> lines;
-  lines.reserve(counts.size());
-  for (const ordered_json& n : counts)
-    lines.push_back(n.is_number_unsigned() ? n.get<std::uint64_t>() : 0);
-  std::uint64_t most = 1;
-  for (const std::uint64_t n : lines) most = std::max(most, n);
-  std::string chart;
-  for (const std::uint64_t n : lines) chart += bars.at((n * (bars.size() - 1) + most - 1) / most);
-  return chart;
-}
-
 std::string age_of_line(const std::string& id, wall_time now) {
   const auto parsed = parse_ulid(id);
   if (!parsed) return "";
@@ -73,6 +60,19 @@ std::string novelty_note(const ordered_json& novelty, std::uint64_t patterns) {
 }
 
 }  // namespace
+
+std::string small_chart(const ordered_json& counts) {
+  constexpr std::array<const char*, 9> bars{"·", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+  std::vector<std::uint64_t> lines;
+  lines.reserve(counts.size());
+  for (const ordered_json& n : counts)
+    lines.push_back(n.is_number_unsigned() ? n.get<std::uint64_t>() : 0);
+  std::uint64_t most = 1;
+  for (const std::uint64_t n : lines) most = std::max(most, n);
+  std::string chart;
+  for (const std::uint64_t n : lines) chart += bars.at((n * (bars.size() - 1) + most - 1) / most);
+  return chart;
+}
 
 std::string pattern_table(const ordered_json& answer, table_look look, wall_time now) {
   if (look != table_look::columns) {

@@ -13,5 +13,7 @@ namespace oklog::cmd {
 std::string pattern_table(const ordered_json& answer, table_look look, wall_time now);
 // What the table leaves unsaid: how much is not shown, and how certain it is that patterns are new.
 std::vector<std::string> pattern_notes(const ordered_json& answer);
+// A list of numbers as bars, one character for each.
+std::string small_chart(const ordered_json& counts);
 
 }  // namespace oklog::cmd

@@ -114,9 +114,7 @@ int run_patterns(const std::vector<std::string>& args) {
           "[flags] [SEARCH]");
   declare_patterns(f, asked, o);
   if (auto code = f.parse(args)) return *code;
-  std::string search;
-  for (const std::string& word : o.words) search.append(search.empty() ? "" : " ").append(word);
-  if (!search.empty()) asked.pattern.search.push_back(search);
+  add_search_words(asked.pattern, o.words);
   split_patterns(asked.pattern);
   apply_search(asked.pattern);
   asked.from_given = f.given("from") && o.new_since.empty();

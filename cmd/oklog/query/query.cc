@@ -26,18 +26,6 @@
 namespace oklog::cmd {
 namespace {
 
-// A long search is no silence.
-env::awaitable<void> show_time(env::environment e, const answer_printer& to) {
-  const boot_time begun = e.clock.boot();
-  while (!to.begun()) {
-    co_await e.loop.sleep(std::chrono::seconds(1));
-    const bool ended = co_await env::is_cancelled();
-    if (ended || to.begun()) co_return;
-    const auto took = std::chrono::round<std::chrono::seconds>(e.clock.boot() - begun);
-    show_progress("searching, " + format_duration(took) + " (Ctrl-C stops)");
-  }
-}
-
 env::awaitable<int> answer(env::environment e, query_options o, std::string base) {
   query_session session(e, std::move(o), std::move(base));
   int code = exit_error;
@@ -69,7 +57,7 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
   answer_printer to(session.options);
   const bool shown = !session.options.stats && !session.options.nocopy;
   env::task_group beside(e.loop);
-  if (stderr_is_terminal()) beside.spawn(show_time(e, to));
+  if (stderr_is_terminal()) beside.spawn(show_search_time(e, [&to] { return to.begun(); }));
   if (shown && asks_twice(session.options)) {
     code = co_await print_last(session, to);
   } else {
@@ -110,6 +98,17 @@ void read_times(const char* verb, query_options& o, wall_time now) {
 }
 
 }  // namespace
+
+env::awaitable<void> show_search_time(env::environment e, std::function<bool()> answered) {
+  const boot_time begun = e.clock.boot();
+  while (!answered()) {
+    co_await e.loop.sleep(std::chrono::seconds(1));
+    const bool ended = co_await env::is_cancelled();
+    if (ended || answered()) co_return;
+    const auto took = std::chrono::round<std::chrono::seconds>(e.clock.boot() - begun);
+    show_progress("searching, " + format_duration(took) + " (Ctrl-C stops)");
+  }
+}
 
 std::optional<int> read_range(const flags& f, query_options& o, wall_time now) {
   read_times(f.verb().c_str(), o, now);

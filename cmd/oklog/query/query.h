@@ -16,6 +16,9 @@ using own_choice = std::function<std::optional<int>(const flags&, query_options&
 int run_search(flags& f, query_options& o, const std::vector<std::string>& args,
                const own_choice& choose = nullptr);
 
+// Shows how long a search has taken, until it is answered or this task is stopped.
+env::awaitable<void> show_search_time(env::environment e, std::function<bool()> answered);
+
 // Brings -from and -to into the form that nodes take. On error, prints it and returns the exit
 // code.
 std::optional<int> read_range(const flags& f, query_options& o, wall_time now);

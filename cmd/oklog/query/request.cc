@@ -176,11 +176,12 @@ env::awaitable<std::optional<http::client_response>> ask(query_session& s,
     if (s.on_head) s.on_head(*answer);
     co_return std::move(*answer);
   }
-  const bool patterns = where.ends_with("/store/patterns");
-  if (answer->status() == 404 && (patterns || !s.options.table.calc.empty())) {
+  const std::string route = where.substr(where.rfind('/') + 1);
+  const bool own_command = route == "patterns" || route == "changes";
+  if (answer->status() == 404 && (own_command || !s.options.table.calc.empty())) {
     const bool has_store = co_await answers_queries(s.client, s.base);
     if (has_store) {
-      (void)complain(too_old_for(patterns ? "patterns" : "-calc"));
+      (void)complain(too_old_for(own_command ? route : "-calc"));
       co_return std::nullopt;
     }
   }

@@ -1,0 +1,19 @@
+// The answer of /store/changes, laid out for people.
+#pragma once
+
+#include <string>
+
+#include "oklog/base/json.h"
+#include "oklog/base/time.h"
+
+namespace oklog::cmd {
+
+struct changes_look {
+  bool terminal = false;  // adds charts, and wraps long lines
+  bool color = false;
+  wall_time now;
+};
+
+std::string changes_screen(const json& answer, const changes_look& look);
+
+}  // namespace oklog::cmd
