@@ -53,7 +53,8 @@ std::string hint(std::string_view text) {
 result<bound> parse_bound(std::string_view name, std::string_view text, wall_time now) {
   if (text == "now") return bound{std::nullopt, clamp_ms(unix_ms(now))};
   if (const auto id = parse_ulid(text)) return bound{*id, 0};
-  if (const auto ago = parse_duration(text)) return bound{std::nullopt, ms_ago(now, *ago)};
+  const std::string_view back = text.substr(text.starts_with("now-") ? 3 : 0);
+  if (const auto ago = parse_duration(back)) return bound{std::nullopt, ms_ago(now, *ago)};
   if (text.size() <= time_bytes_max) {
     const auto date = read_whole_date(text);
     const bool clear = date && date->zone && date->slashes != date_text::order::unclear;

@@ -119,8 +119,8 @@ std::vector<std::string> bodies_for(std::string_view route) {
   if (route == "/agents/*") return {marked_cluster::report_of("web1")};
   if (route != "/mcp") return {""};
   std::vector<std::string> calls;
-  for (const std::string tool :
-       {"search_lines", "count_lines", "find_patterns", "list_fields", "cluster_status"}) {
+  for (const std::string tool : {"search_lines", "count_lines", "find_patterns", "find_changes",
+                                 "list_fields", "cluster_status"}) {
     calls.push_back(R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":")" + tool +
                     R"(","arguments":{}}})");
   }

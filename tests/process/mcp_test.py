@@ -17,7 +17,7 @@ import npm_clients
 import oklog
 
 PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/assistants.md"
-TOOLS = ["search_lines", "count_lines", "find_patterns", "show_context", "list_fields", "cluster_status"]
+TOOLS = ["search_lines", "count_lines", "find_patterns", "find_changes", "show_context", "list_fields", "cluster_status"]
 MARKED = re.compile(r"^<(log-data-[0-9a-f]{8})>\n(.*?)^</\1>\n", re.S | re.M)
 SUGGESTION = re.compile(r"^- [^:]*: (\w+) (\{.*\})$", re.M)
 CANCEL_7 = '{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":7}}'

@@ -37,7 +37,7 @@ TEST_CASE("mcp: the handshake agrees on a revision, without asking the node") {
   CHECK(agreed("1999-01-01") == "2025-11-25");
   CHECK(s.ask("ping")["result"] == json::object());
   const json tools = s.ask("tools/list")["result"]["tools"];
-  CHECK(tools.size() == 6);
+  CHECK(tools.size() == 7);
   for (const json& t : tools) {
     CHECK(t.at("annotations").at("readOnlyHint") == true);
     CHECK(t.at("inputSchema").at("properties").is_object());

@@ -8,7 +8,8 @@ namespace {
 
 constexpr const char* instructions_for_model =
     "oklog stores the log lines of a cluster of machines. All tools only read. To find the cause "
-    "of a problem: count_lines with `every` shows when it began, find_patterns with `new_since` "
+    "of a problem: find_changes says what differs from usual, and what happened just before it. "
+    "Then count_lines with `every` shows when it began, find_patterns with `new_since` "
     "what has been new since then, and show_context what happened just before a line. list_fields "
     "shows what you can search by. Count or group before you read many lines. Times are UTC, and "
     "the default range is the last hour. Each answer says whether it is complete: if it is not, "

@@ -1,5 +1,6 @@
 // The tool find_patterns, answered by /store/patterns.
 #include <algorithm>
+#include <utility>
 
 #include "features/mcp/tools/responses.h"
 #include "features/mcp/tools/suggestions.h"
@@ -32,6 +33,10 @@ bool add_pattern_rows(const json& p, tool_answer& out) {
   for (const char* name : {"level", "first", "last", "first_id", "last_id"}) {
     const std::string value = text_in(p, name);
     if (!value.empty()) facts.append(" ").append(name).append("=").append(value);
+  }
+  const char* before = " service_name=";
+  for (const json& service : list_in(p, "services")) {
+    facts.append(std::exchange(before, ",")).append(quoted_value(text_in(service, "name")));
   }
   const std::string pattern = text_in(p, "pattern");
   const std::string example = text_in(p, "example");

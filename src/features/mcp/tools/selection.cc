@@ -31,7 +31,7 @@ std::vector<tool_parameter> selection_parameters(const std::vector<tool_paramete
   std::vector<tool_parameter> all{
       {"search", search_description},
       {"from",
-       "Start of the range: how long ago (`15m`, `2h`, `7d`), a time with its zone "
+       "Start of the range: how long ago (`15m`, `now-2h`, `7d`), a time with its zone "
        "(`2026-12-21T14:03:00Z`), or a line's id. Default: an hour before `to`."},
       {"to", "End of the range, written like `from`. Default: `now`."}};
   all.insert(all.end(), own.begin(), own.end());

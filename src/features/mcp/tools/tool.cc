@@ -5,9 +5,9 @@
 namespace oklog::mcp {
 
 const std::vector<tool>& all_tools() {
-  static const std::vector<tool> tools{search_lines_tool(),  count_lines_tool(),
-                                       find_patterns_tool(), show_context_tool(),
-                                       list_fields_tool(),   cluster_status_tool()};
+  static const std::vector<tool> tools{
+      search_lines_tool(), count_lines_tool(), find_patterns_tool(), find_changes_tool(),
+      show_context_tool(), list_fields_tool(), cluster_status_tool()};
   return tools;
 }
 

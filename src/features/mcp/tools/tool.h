@@ -33,6 +33,7 @@ struct tool {
 tool search_lines_tool();
 tool count_lines_tool();
 tool find_patterns_tool();
+tool find_changes_tool();
 tool show_context_tool();
 tool list_fields_tool();
 tool cluster_status_tool();
