@@ -41,6 +41,16 @@ std::string for_slack(std::string text) {
   return replaced(std::move(text), ">", "&gt;");
 }
 
+// If it is too long, findings lose their details, and then go one by one.
+std::string for_discord(notice n) {
+  const auto fits = [&n] { return full_text(n).size() <= discord_bytes_max; };
+  for (auto last = n.changes.rbegin(); last != n.changes.rend() && !fits(); ++last) {
+    *last = last->substr(0, last->find('\n'));
+  }
+  while (!n.changes.empty() && !fits()) n.changes.pop_back();
+  return fits() ? full_text(n) : headline(n).substr(0, discord_bytes_max);
+}
+
 ordered_json all_parts(const notice& n) {
   ordered_json j;
   j["text"] = full_text(n);
@@ -58,6 +68,7 @@ ordered_json all_parts(const notice& n) {
   j["since"] = format_rfc3339(n.since);
   if (!n.fires) j["until"] = format_rfc3339(n.until);
   j["lines"] = n.lines;
+  if (!n.changes.empty()) j["changes"] = n.changes;
   if (!n.missing.empty()) j["missing"] = n.missing;
   j["link"] = n.link;
   j["id"] = n.id;
@@ -72,9 +83,7 @@ std::string usual_body(const std::string& host, const notice& n) {
   } else if (host == "chat.googleapis.com") {
     j = {{"text", full_text(n)}};
   } else if (host == "discord.com" || host == "discordapp.com") {
-    std::string text = full_text(n);
-    if (text.size() > discord_bytes_max) text = headline(n).substr(0, discord_bytes_max);
-    j = {{"content", text}, {"allowed_mentions", {{"parse", ordered_json::array()}}}};
+    j = {{"content", for_discord(n)}, {"allowed_mentions", {{"parse", ordered_json::array()}}}};
   }
   return json_text(j);
 }
@@ -186,12 +195,15 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   labels["alertname"] = n.rule;
   std::string lines;
   for (const std::string& line : n.lines) lines += (lines.empty() ? "" : "\n") + printable(line);
+  std::string changed;
+  for (const std::string& finding : n.changes) changed += (changed.empty() ? "" : "\n") + finding;
   ordered_json j;
   j["labels"] = std::move(labels);
   notice firing = n;  // the summary stays the same once it is resolved
   firing.fires = true;
   j["annotations"] = {{"summary", headline(firing)}};
   if (!lines.empty()) j["annotations"]["lines"] = lines;
+  if (!changed.empty()) j["annotations"]["changes"] = changed;
   if (!n.link.empty()) j["generatorURL"] = n.link;
   j["startsAt"] = format_rfc3339(n.since);
   j["endsAt"] = format_rfc3339(n.fires ? now + alert_lifetime : std::max(n.until, n.since));

@@ -52,6 +52,14 @@ std::string seconds_between(wall_time from, wall_time to) {
                                             std::chrono::round<std::chrono::seconds>(to - from)));
 }
 
+// Most chats interpret no markup in it.
+std::string as_code_block(const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines) text += "\n" + printable(line);
+  for (std::size_t at = 0; (at = text.find("```", at)) != text.npos;) text.replace(at, 3, "'''");
+  return "\n```" + text + "\n```";
+}
+
 }  // namespace
 
 std::string headline(const notice& n) {
@@ -65,18 +73,12 @@ std::string headline(const notice& n) {
 
 std::string full_text(const notice& n) {
   std::string text = headline(n);
-  if (n.fires && !n.lines.empty()) {
-    // A code block, in which most chats interpret no markup.
-    text += "\n```";
-    for (const std::string& line : n.lines) {
-      std::string shown = printable(line);
-      for (std::size_t at = 0; (at = shown.find("```", at)) != shown.npos;) {
-        shown.replace(at, 3, "'''");
-      }
-      text += "\n" + shown;
-    }
-    text += "\n```";
+  if (n.fires && !n.lines.empty()) text += as_code_block(n.lines);
+  std::vector<std::string> changed;
+  for (const std::string& finding : n.changes) {
+    for (const std::string_view line : split(finding, '\n')) changed.emplace_back(line);
   }
+  if (!changed.empty()) text += "\nWhat changed:" + as_code_block(changed);
   if (!n.link.empty()) text += "\n" + n.link;
   return text;
 }

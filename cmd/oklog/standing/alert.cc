@@ -51,6 +51,7 @@ struct alert_options {
   std::vector<std::string> expect;
   std::vector<std::string> notify;
   std::string body_template;  // a file
+  bool changes = false;
   bool replace = false;
   std::vector<std::string> words;  // the action, and the alert's name
 };
@@ -183,11 +184,17 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   }
   rule.question = api::format_question(question_of(o.asked));
   rule.notify = o.notify;
+  rule.changes = o.changes;
+  if (o.changes && o.notify.empty()) return f.wrong("changes", "it has no effect without -notify");
   rule.settings = settings_of(o.asked);
   if (!o.body_template.empty()) {
     auto text = env::read_given_file(fs, o.body_template, template_file_max);
     if (!text) return f.wrong("template", text.error().what);
-    rule.body_template = std::move(*text);
+    rule.body_template = *text;
+    std::erase(*text, ' ');
+    if (o.changes && text->find("text}}") == std::string::npos) {
+      return f.wrong("changes", "it has no effect unless the template has {{text}}");
+    }
   }
   // Validate it as a node will.
   auto read = standing::parse_alert(standing::to_json(rule));
@@ -203,9 +210,9 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
 // Builds a receiver from the flags. On a mistake, prints it and returns the exit code.
 std::optional<int> read_receiver(const flags& f, const alert_options& o, standing::receiver& to) {
   for (const char* name :
-       {"q",      "and",   "not",  "regex",     "i",          "invert", "where",
-        "search", "list",  "over", "more-than", "fewer-than", "new",    "calc",
-        "above",  "below", "by",   "for",       "delay",      "expect", "template"}) {
+       {"q", "and", "not", "regex", "i", "invert", "where", "search", "list", "over", "more-than",
+        "fewer-than", "new", "calc",
+        "above",  "below", "by", "for", "delay", "expect", "template", "changes"}) {
     if (f.typed(name)) return f.wrong(name, "a receiver has only -notify, -set and -topic");
   }
   if (auto code = check_settings(f, o.asked.set)) return code;
@@ -340,6 +347,7 @@ std::string shown_rule(const standing::alert_rule& rule) {
   if (!rule.of_shapes()) rows.push_back({"delay", standing::short_duration(rule.delay)});
   for (const std::string& value : rule.expect) rows.push_back({"expects", printable(value)});
   for (const std::string& to : rule.notify) rows.push_back({"notifies", output::shown(to)});
+  if (rule.changes) rows.push_back({"changes", "its messages say what changed"});
   return columns(rows);
 }
 
@@ -470,6 +478,9 @@ void declare(flags& f, alert_options& o) {
         "where to send notifications: https://... (a webhook, such as a chat's),\n"
         "alertmanager://HOST:9093, or the name of a receiver (repeatable)");
   f.add("template", o.body_template, "file with the body for the webhook; {{names}} are replaced");
+  f.add("changes", o.changes,
+        "add the top findings of `oklog changes` for the alert's service and time to its message "
+        "(in a template: to {{text}})");
   f.add("replace", o.replace, "replace the alert or receiver with this name, if it exists");
   f.add_positional(o.words);
 }

@@ -23,10 +23,11 @@ struct notice {
   std::vector<std::string> lines;    // a few of the matches, shortened
   std::vector<std::string> missing;  // for "unjudged": the nodes that did not answer
   wall_time since;
-  wall_time until;    // if resolved
-  std::string link;   // to the lines, on a node's page
-  std::string entry;  // of the rule's list, if it has one
-  std::string id;     // of this message; a retry has the same
+  wall_time until;                   // if resolved
+  std::string link;                  // to the lines, on a node's page
+  std::string entry;                 // of the rule's list, if it has one
+  std::string id;                    // of this message; a retry has the same
+  std::vector<std::string> changes;  // findings around it; each may have several lines
 };
 
 // One sentence; and the same with the lines and the link, for a chat.

@@ -159,6 +159,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.settings("settings", rule.settings);
   read.text("template", rule.body_template);
   read.yes_or_no("paused", rule.paused);
+  read.yes_or_no("changes", rule.changes);
   if (read.wrong()) return *read.wrong();
   TRY(read_list_threshold(from, rule));
   TRY(rule.of_shapes() ? check_counts_nothing(from) : check_threshold(rule));
@@ -188,6 +189,7 @@ std::string to_json(const alert_rule& rule) {
   j["notify"] = rule.notify;
   j["settings"] = rule.settings;
   j["template"] = rule.body_template;
+  if (rule.changes) j["changes"] = true;
   j["paused"] = rule.paused;
   return json_text(j);
 }

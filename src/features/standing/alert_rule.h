@@ -52,6 +52,7 @@ struct alert_rule {
   std::map<std::string, std::string> settings;
   std::string body_template;  // "template"
   bool paused = false;
+  bool changes = false;  // its messages say what has changed; older versions ignore it
 
   bool of_silence() const { return fewer_than.has_value(); }
   bool of_shapes() const { return new_within > duration::zero(); }

@@ -16,6 +16,7 @@ export interface Typed {
   over: string;
   by: string;
   notify: string; // an address on each line
+  changes: "yes" | ""; // messages say what changed
   to: string;
   from: "now" | "shown"; // where a new one begins
   settings: string; // name=value on each line
@@ -29,13 +30,16 @@ export function typedOf(name: string, d: Document): Typed {
     name, calc, than: text(d, "new") ? "new" : fewer === undefined ? "more" : "fewer",
     unseenFor: text(d, "new") || "7d", lines: String(fewer ?? count(d, "more_than") ?? (calc ? text(d, "above") : 0)),
     over: text(d, "over") || "5m", by: text(d, "by"), notify: texts(d, "notify").join("\n"),
-    to: text(d, "to"), from: "now",
+    changes: d.changes === true ? "yes" : "", to: text(d, "to"), from: "now",
     settings: settings.flatMap(([key, value]) => value.split("\n").map((v) => `${key}=${v}`)).join("\n"),
   };
 }
 
 export function documentOf(kind: Kind, typed: Typed, before: Document, begin: string): Document {
-  const common = { ...before, settings: settingsOf(typed.settings), paused: before.paused === true };
+  const common = {
+    ...without(before, ["changes"]), ...(typed.changes && { changes: true }),
+    settings: settingsOf(typed.settings), paused: before.paused === true,
+  };
   if (kind === "transfer") return { ...common, from: text(before, "from") || begin, to: typed.to.trim() };
   const notify = typedLines(typed.notify);
   if (typed.than === "new") return { ...without(common, countingKeys), new: typed.unseenFor, notify };

@@ -101,6 +101,7 @@ export const standingZh: Record<string, string> = {
   "For each": "分别按",
   "all lines together, or a field such as host": "留空则合并统计；或填字段，如 host",
   "Notify": "通知",
+  "Say what changed in its service": "在通知中附上该服务的变化",
   "Webhook (https://…) or alertmanager://HOST. Empty: shown on this page only":
     "Webhook 的 https://… 地址，或 alertmanager://HOST；留空则只在此页面提示",
   "Begin": "起点",

@@ -83,6 +83,7 @@ test("standing: a search becomes an alert, with a preview, by an admin's token t
   await w.page.getByLabel("When there are").fill("1000");
   await w.text(".preview", /It would not have fired/);
   await w.page.getByLabel("Notify").fill("https://hook.example/x");
+  await w.page.getByLabel("Say what changed").check();
   await w.page.getByRole("button", { name: "Save" }).click();
   const token = w.page.getByLabel(/admin token/);
   await token.fill("oklog_ann");
@@ -93,7 +94,7 @@ test("standing: a search becomes an alert, with a preview, by an admin's token t
   await token.press("Enter");
   await w.text("dialog h3", /^out-of-tea$/);
   const made = mock.documents.all.get("alert/out-of-tea")!.document;
-  const told = { notify: ["https://hook.example/x"], settings: {}, paused: false };
+  const told = { notify: ["https://hook.example/x"], changes: true, settings: {}, paused: false };
   const rule = { over: "5m", more_than: 1000, fewer_than: null, by: "" };
   assert.deepEqual(made, { question: "q=out+of+tea&where=env%3Dprod&audit=no", ...rule, ...told });
   await w.page.getByRole("button", { name: "Pause" }).click(); // is not asked again

@@ -205,7 +205,8 @@ void alert_job::open_senders() {
       continue;
     }
     senders_.push_back(
-        std::make_unique<alert_sender>(env_, who_, evaluator_, i, std::move(*to), changed_));
+        std::make_unique<alert_sender>(env_, who_, evaluator_, i, std::move(*to), changed_,
+                                       alert_changes(env_, client_, own_api_, erasures_)));
   }
 }
 

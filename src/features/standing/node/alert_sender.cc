@@ -67,24 +67,31 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
   output::notice n =
       notice_of(who, rule, rule.by.empty() && rule.list.empty() ? "=" : "=test", r, true);
   n.rule += " (test)";
+  if (rule.changes) n.changes = {"In a real message the top findings stand here."};
   return n;
 }
 
 alert_sender::alert_sender(env::environment env, const alert_identity& who,
                            standing::alert_source& evaluator, std::size_t target,
-                           std::unique_ptr<output::notifier> to, env::event& changed)
+                           std::unique_ptr<output::notifier> to, env::event& changed,
+                           alert_changes findings)
     : env_(env),
       who_(who),
       evaluator_(evaluator),
       target_(target),
       to_(std::move(to)),
-      changed_(changed) {}
+      changed_(changed),
+      findings_(std::move(findings)) {}
 
 env::awaitable<void> alert_sender::run() {
   while (!stopping_) {
     std::vector<standing::pending_notice> news = next();
     if (!news.empty()) {
       co_await env_.loop.sleep(grouping_delay);
+      if (evaluator_.rule().changes && !stopping_) {
+        std::vector<output::notice> due = notices_for(next());
+        co_await findings_.look_up(evaluator_.rule(), std::move(due));
+      }
       const bool ended = co_await env::is_cancelled();
       if (ended) co_return;
       news = next();
@@ -123,14 +130,21 @@ std::vector<standing::pending_notice> alert_sender::next() const {
   return mine;
 }
 
-env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> news) {
+std::vector<output::notice> alert_sender::notices_for(
+    const std::vector<standing::pending_notice>& news) {
   std::vector<output::notice> notices;
   notices.reserve(news.size());
   for (const standing::pending_notice& n : news) {
     evaluator_.count_again(n.about, unix_ms(env_.clock.now()));
     notices.push_back(
         notice_of(who_, evaluator_.rule(), n.about, evaluator_.record(n.about), n.fires));
+    findings_.add_to(notices.back());
   }
+  return notices;
+}
+
+env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> news) {
+  std::vector<output::notice> notices = notices_for(news);
   if (one_by_one_ > 0) --one_by_one_;
   const auto outcome = co_await to_->send(std::move(notices));
   if (!outcome) {
@@ -186,6 +200,7 @@ env::awaitable<void> alert_sender::repeat() {
       const auto& about = all[i].about;
       evaluator_.count_again(about, unix_ms(env_.clock.now()));
       notices.push_back(notice_of(who_, evaluator_.rule(), about, evaluator_.record(about), true));
+      findings_.add_to(notices.back());
     }
     const auto outcome = co_await to_->send(std::move(notices));
     if (outcome) continue;

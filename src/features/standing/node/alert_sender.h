@@ -8,6 +8,7 @@
 #include <string>
 
 #include "features/standing/alert_source.h"
+#include "features/standing/node/alert_changes.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/event.h"
 #include "oklog/output/notify.h"
@@ -31,7 +32,8 @@ class alert_sender {
  public:
   // `evaluator` and `changed` outlive it. `changed` wakes it, and is notified after each delivery.
   alert_sender(env::environment env, const alert_identity& who, standing::alert_source& evaluator,
-               std::size_t target, std::unique_ptr<output::notifier> to, env::event& changed);
+               std::size_t target, std::unique_ptr<output::notifier> to, env::event& changed,
+               alert_changes findings);
 
   // Runs until stop(), and finishes a request in flight.
   env::awaitable<void> run();
@@ -43,6 +45,7 @@ class alert_sender {
 
  private:
   std::vector<standing::pending_notice> next() const;
+  std::vector<output::notice> notices_for(const std::vector<standing::pending_notice>& news);
   env::awaitable<void> send(std::vector<standing::pending_notice> news);
   std::vector<standing::pending_notice> to_repeat() const;
   env::awaitable<void> repeat();
@@ -54,6 +57,7 @@ class alert_sender {
   const std::size_t target_;
   std::unique_ptr<output::notifier> to_;
   env::event& changed_;
+  alert_changes findings_;
   std::map<standing::alert_key, boot_time> postponed_;  // refused alerts, until when
   std::size_t one_by_one_ = 0;  // how many to send singly, after a group was refused
   unsigned refusals_ = 0;       // in a row

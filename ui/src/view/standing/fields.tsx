@@ -40,6 +40,7 @@ export function NameField({ bind }: Fields): JSX.Element {
 export function Threshold({ bind }: Fields): JSX.Element {
   const counts = bind("than").value !== "new";
   const calc = bind("calc").value;
+  const changes = bind("changes");
   const names = useReceivers().join(", ");
   return (
     <>
@@ -60,6 +61,10 @@ export function Threshold({ bind }: Fields): JSX.Element {
         }
         {...bind("notify")}
       />
+      <label class="with-changes">
+        <input type="checkbox" checked={changes.value !== ""} onChange={(e) => changes.set(e.currentTarget.checked ? "yes" : "")} />
+        {t("Say what changed in its service")}
+      </label>
       <OtherSettings bind={bind} />
     </>
   );
