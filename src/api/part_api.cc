@@ -103,6 +103,7 @@ result<> read_shapes(const std::vector<http::parameter>& form, part_ask& what) {
   std::vector<pattern_id> known;
   for (const http::parameter& p : form) {
     if (p.name == "shapes") asked = p.value == std::to_string(shape_rules);
+    if (p.name == "shape_services") what.shape_services = true;
     if (p.name == "sought") sought.push_back(p.value);
     if (p.name != "known") continue;
     const auto id = parse_pattern_id(p.value);
@@ -123,6 +124,7 @@ result<> read_shapes(const std::vector<http::parameter>& form, part_ask& what) {
 
 void add_shapes(const query& q, std::vector<http::parameter>& form) {
   form.push_back({"shapes", std::to_string(shape_rules)});
+  form.push_back({"shape_services", "1"});
   if (!q.sought) return;
   for (const std::string& text : q.sought->texts()) form.push_back({"sought", text});
   for (const pattern_id& id : q.sought->known()) form.push_back({"known", format(id)});

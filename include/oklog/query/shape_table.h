@@ -22,6 +22,13 @@ namespace oklog {
 inline constexpr std::size_t shapes_counted_max = 20'000;
 inline constexpr std::size_t example_bytes_max = 512;
 
+inline constexpr std::size_t shape_services_max = 32;  // further ones are not counted
+
+struct service_lines {
+  std::string name;
+  std::uint64_t lines = 0;
+};
+
 // One shape, or a merged family.
 struct shape_row {
   pattern_id id;
@@ -32,8 +39,10 @@ struct shape_row {
   line_level level = line_level::none;     // the most severe
   ulid first = ulid_max;
   ulid last = ulid_min;
-  std::string example = {};  // the beginning of the last line
+  std::string example = {};                  // the beginning of the last line
+  std::vector<service_lines> services = {};  // by service_name; they may not cover all lines
 
+  void count_service(std::string_view service, std::uint64_t more);
   // Lines with these ids, of which `last_line` is the last. The caller adds them to the counts.
   void note(const ulid& first_id, const ulid& last_id, line_level of, std::string_view last_line);
   void count(std::uint32_t span, std::uint64_t more) {
@@ -48,7 +57,8 @@ class shape_table final : public aggregate {
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
-  void add(const line_shape& shape, const ulid& id, std::uint32_t span, std::string_view line);
+  void add(const line_shape& shape, const ulid& id, std::uint32_t span, std::string_view line,
+           std::string_view service = {});
   // For many lines at once. Valid until the next call. Null if there is no room: add_ungrouped().
   shape_row* row_for(std::string_view shape);
   void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
@@ -59,6 +69,8 @@ class shape_table final : public aggregate {
   void merge(const aggregate& table) override;
   // Footers hold these bytes too. unpack() may also add to a table that is not empty.
   void pack(std::string& out) const override;
+  // May follow pack(), for a reader that has asked for it.
+  void pack_services(std::string& out) const;
   bool unpack(bytes_reader& in) override;
   // The answer of /store/patterns (docs/protocol.md, "Patterns").
   std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,

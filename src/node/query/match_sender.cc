@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/query/table_budget.h"
+#include "oklog/query/shape_table.h"
 #include "oklog/store/answer_merge.h"
 
 namespace oklog::node {
@@ -165,7 +166,11 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
     co_await env::offload(env_.loop, add);
     search.end_span();
   }
-  const auto pack = [&counts] { return counts.pack(); };
+  const auto pack = [&] {
+    std::string bytes = counts.pack();
+    if (what_.shape_services && counts.shapes() != nullptr) counts.shapes()->pack_services(bytes);
+    return bytes;
+  };
   std::string packed = co_await env::offload(env_.loop, pack);
   if (packed.size() > api::part_frame_bytes_max) co_return std::nullopt;
   CO_TRY(co_await to_.put_sums(std::move(packed)));

@@ -52,6 +52,18 @@ std::vector<ranked_pattern> ranked_patterns(const std::vector<shape_row>& rows,
   return ranked;
 }
 
+ordered_json busiest_services_json(std::vector<service_lines> services) {
+  constexpr std::size_t shown_max = 3;
+  std::ranges::sort(services, [](const service_lines& a, const service_lines& b) {
+    return std::tie(b.lines, a.name) < std::tie(a.lines, b.name);
+  });
+  services.resize(std::min(services.size(), shown_max));
+  ordered_json all = ordered_json::array();
+  for (const service_lines& one : services)
+    all.push_back({{"name", one.name}, {"lines", one.lines}});
+  return all;
+}
+
 ordered_json pattern_json(const shape_row& row) {
   const bool has_level = row.level != line_level::none;
   return {{"id", format(row.id)},
@@ -65,6 +77,7 @@ ordered_json pattern_json(const shape_row& row) {
           {"last_id", format(row.last)},
           {"growth", growth_of(row)},
           {"shapes", row.shapes},
+          {"services", busiest_services_json(row.services)},
           {"example", row.example}};
 }
 

@@ -16,6 +16,23 @@ namespace {
 void add_lines_of(const shape_row& from, shape_row& to) {
   for (std::uint32_t i = 0; i < from.counts.size(); ++i) to.count(i, from.counts[i]);
   to.note(from.first, from.last, from.level, from.example);
+  for (const service_lines& one : from.services) to.count_service(one.name, one.lines);
+}
+
+std::string_view service_of_record(const record_view& r) {
+  return derived_label(service_name_label, r.topic, origin_of(r).labels).value_or("");
+}
+
+bool unpack_row_services(bytes_reader& in, shape_row& row) {
+  const std::uint64_t services = in.take_varint();
+  if (services > shape_services_max) return false;
+  for (std::uint64_t i = 0; i < services; ++i) {
+    const std::string_view service = take_text(in);
+    const std::uint64_t lines = in.take_varint();
+    if (lines > row.lines) return false;
+    row.count_service(service, lines);
+  }
+  return in.ok();
 }
 
 std::optional<shape_row> unpack_shape_row(bytes_reader& in, std::uint32_t spans) {
@@ -49,26 +66,37 @@ void shape_row::note(const ulid& first_id, const ulid& last_id, line_level of,
   example = cut_value(last_line, example_bytes_max);
 }
 
+void shape_row::count_service(std::string_view service, std::uint64_t more) {
+  if (service.empty() || service.size() > field_name_bytes_max || more == 0) return;
+  const auto known = std::ranges::find(services, service, &service_lines::name);
+  if (known != services.end()) {
+    known->lines += more;
+  } else if (services.size() < shape_services_max) {
+    services.push_back({std::string(service), more});
+  }
+}
+
 shape_table::shape_table(std::uint32_t spans, std::size_t rows_max)
     : spans_(spans), rows_max_(std::min(rows_max, histogram_counts_max / spans)) {}
 
 void shape_table::add_line(const counted_line& line) {
   const record_view& r = line.record;
-  add(line.fields->read_shape(origin_of(r), r.text), r.id, line.span, r.text);
+  add(line.fields->read_shape(origin_of(r), r.text), r.id, line.span, r.text, service_of_record(r));
 }
 
 void shape_table::add_stand_in(const counted_line& line) {
   const auto found = line.fields->values_of_stand_in(line.record);
   const auto first = [found](std::size_t i) { return found[i].empty() ? "" : found[i].front(); };
   const line_shape shape{cut_value(first(0), shape_bytes_max), level_of_word(first(1))};
-  add(shape, line.record.id, line.span, first(2));
+  add(shape, line.record.id, line.span, first(2), service_of_record(line.record));
 }
 
 void shape_table::add(const line_shape& shape, const ulid& id, std::uint32_t span,
-                      std::string_view line) {
+                      std::string_view line, std::string_view service) {
   shape_row* const row = row_for(shape.text);
   if (row == nullptr) return add_ungrouped(1);
   row->count(span, 1);
+  row->count_service(service, 1);
   row->note(id, id, shape.level, line);
 }
 
@@ -170,16 +198,32 @@ void shape_table::pack(std::string& out) const {
   }
 }
 
+void shape_table::pack_services(std::string& out) const {
+  for (const shape_row& row : rows_) {
+    put_varint(out, row.services.size());
+    for (const service_lines& one : row.services) {
+      put_text(out, one.name);
+      put_varint(out, one.lines);
+    }
+  }
+}
+
 bool shape_table::unpack(bytes_reader& in) {
   std::uint64_t ungrouped = 0;
   if (!unpack_counts(in, {&ungrouped, 1})) return false;
   add_ungrouped(ungrouped);
   const std::uint64_t rows = in.take_varint();
   if (rows > rows_max_) return false;
+  std::vector<shape_row> read;
   for (std::uint64_t i = 0; i < rows; ++i) {
-    const auto row = unpack_shape_row(in, spans_);
+    auto row = unpack_shape_row(in, spans_);
     if (!row) return false;
-    add_row(*row);
+    read.push_back(std::move(*row));
+  }
+  const bool with_services = !in.at_end();
+  for (shape_row& row : read) {
+    if (with_services && !unpack_row_services(in, row)) return false;
+    add_row(std::exchange(row, {}));
   }
   return in.ok();
 }

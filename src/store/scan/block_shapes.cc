@@ -115,37 +115,69 @@ bool block_shapes::leave_out(const erased_lines& erased) {
   return std::ranges::count(states, kind_is::without_example) == 0;
 }
 
+// What the labels of a block's streams say: the level of all their lines, and their service.
+class block_shapes::stream_facts {
+ public:
+  stream_facts(std::string_view topic, const stream_labels* labels, time_histogram& counts)
+      : topic_(topic), labels_(labels), counts_(counts), wanted_(counts.shapes() != nullptr) {
+    constexpr std::size_t streams_max = 1024;
+    known_.reserve(wanted_ && labels != nullptr ? std::min(streams_max, 8 * labels->size()) : 1);
+  }
+
+  std::pair<std::optional<line_level>, std::size_t> of(std::uint64_t stream) {
+    if (!wanted_) return {};
+    if (labels_ == nullptr) stream = 0;
+    const std::uint32_t both =
+        known_.get(0, static_cast<std::int64_t>(stream), [&] { return look_up(stream); });
+    if (both % levels == line_levels) return {std::nullopt, both / levels};
+    return {static_cast<line_level>(both % levels), both / levels};
+  }
+  // Empty for those that are too many.
+  std::string_view service(std::size_t number) const {
+    return number < services_.size() ? services_[number] : "";
+  }
+
+ private:
+  static constexpr std::size_t levels = line_levels + 1;  // the last: the labels name none
+  static constexpr std::size_t services_max = 256;
+
+  std::uint32_t look_up(std::uint64_t stream) {
+    const labels_ptr* const known = labels_ != nullptr ? labels_->find(stream) : nullptr;
+    const label_set* const own = known != nullptr ? known->get() : nullptr;
+    const auto level = known != nullptr ? counts_.level_of_stream({topic_, own}) : std::nullopt;
+    const std::string_view named = derived_label(service_name_label, topic_, own).value_or("");
+    const auto number =
+        static_cast<std::size_t>(std::ranges::find(services_, named) - services_.begin());
+    if (number == services_.size() && number < services_max) services_.push_back(named);
+    return static_cast<std::uint32_t>(number * levels +
+                                      (level ? static_cast<std::size_t>(*level) : line_levels));
+  }
+
+  std::string_view topic_;
+  const stream_labels* labels_;
+  time_histogram& counts_;
+  bool wanted_;
+  integer_cache known_;
+  std::vector<std::string_view> services_;
+};
+
 std::uint64_t block_shapes::count(std::string_view topic, const std::vector<id_run>& runs,
                                   const stream_labels* labels, time_histogram& counts) {
   const histogram_axis& axis = counts.axis();
-  const bool labelled = labels != nullptr && counts.shapes() != nullptr;
-  constexpr std::size_t streams_max = 1024;
-  integer_cache stream_levels;
-  stream_levels.reserve(labelled ? std::min(streams_max, 8 * labels->size()) : 1);
-  const auto level_of = [&](std::uint64_t stream) -> std::optional<line_level> {
-    if (!labelled) return std::nullopt;
-    const std::uint32_t level = stream_levels.get(0, static_cast<std::int64_t>(stream), [&] {
-      const labels_ptr* const known = labels->find(stream);
-      const auto found =
-          known != nullptr ? counts.level_of_stream({topic, known->get()}) : std::nullopt;
-      return found ? static_cast<std::uint32_t>(*found) : std::uint32_t{line_levels};
-    });
-    return level == line_levels ? std::nullopt : std::optional(static_cast<line_level>(level));
-  };
+  stream_facts streams(topic, labels, counts);
   std::uint64_t lines = 0;
   std::uint32_t span = 0;
   for (const id_run& run : runs) {
     const bool same = run.ms - axis.begin_of(span) < axis.width_of(span);  // spares a division
     if (const std::uint32_t next = same ? span : axis.bucket_of(run.ms); next != span) {
-      lines += flush(topic, std::exchange(span, next), counts);
+      lines += flush(topic, std::exchange(span, next), streams, counts);
     }
-    note_run(run, level_of);
+    note_run(run, streams);
   }
-  return lines + flush(topic, span, counts);
+  return lines + flush(topic, span, streams, counts);
 }
 
-template <class LevelOf>
-void block_shapes::note_run(const id_run& run, const LevelOf& level_of_stream) {
+void block_shapes::note_run(const id_run& run, stream_facts& streams) {
   for (std::uint32_t i = 0; i < run.count; ++i) {
     kind& k = kinds_[lines_.take_varint()];
     const bool erased = !erased_.empty() && erased_.front().number == next_line_;
@@ -154,12 +186,15 @@ void block_shapes::note_run(const id_run& run, const LevelOf& level_of_stream) {
     if (erased || !k.wanted) continue;
     k.last = ulid::make(run.ms, run.stream, run.seq + i);
     if (k.lines++ == 0) k.first = k.last;
-    k.level = std::max(k.level, level_of_stream(run.stream).value_or(k.shape.level));
+    const auto [level, service] = streams.of(run.stream);
+    k.level = std::max(k.level, level.value_or(k.shape.level));
+    if (service >= k.of_service.size()) k.of_service.resize(service + 1);
+    ++k.of_service[service];
   }
 }
 
 std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t span,
-                                  time_histogram& counts) {
+                                  const stream_facts& streams, time_histogram& counts) {
   shape_table* const table = counts.shapes();
   std::uint64_t all = 0;
   for (kind& k : kinds_) {
@@ -169,6 +204,9 @@ std::uint64_t block_shapes::flush(std::string_view topic, std::uint32_t span,
     if (shape_row* const row = table->row_for(k.shape.text)) {
       row->count(span, lines);
       row->note(k.first, k.last, k.level, k.last_line);
+      for (std::size_t i = 0; i < k.of_service.size(); ++i) {
+        row->count_service(streams.service(i), std::exchange(k.of_service[i], 0));
+      }
     } else {
       table->add_ungrouped(lines);
     }

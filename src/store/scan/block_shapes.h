@@ -68,11 +68,13 @@ class block_shapes {
     ulid first = {};
     ulid last = {};
     line_level level = line_level::none;
+    std::vector<std::uint32_t> of_service = {};  // by its number in the block
   };
+  class stream_facts;
 
-  template <class LevelOf>
-  void note_run(const id_run& run, const LevelOf& level_of_stream);
-  std::uint64_t flush(std::string_view topic, std::uint32_t span, time_histogram& counts);
+  void note_run(const id_run& run, stream_facts& streams);
+  std::uint64_t flush(std::string_view topic, std::uint32_t span, const stream_facts& streams,
+                      time_histogram& counts);
 
   std::vector<kind> kinds_;
   bytes_reader lines_;                   // the number of each one's kind
