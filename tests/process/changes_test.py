@@ -1,0 +1,156 @@
+"""oklog changes on real nodes: its text and commands, and the same findings for assistants and alerts."""
+import base64
+import json
+import os
+import pathlib
+import pty
+import re
+import subprocess
+import time
+import unittest
+from typing import Any, Iterator
+
+import mcp_test
+import oklog
+from alerts_test import AlertCase
+
+PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/changes.md"
+AWKWARD = "O'Neil \"$(touch made)\", *\x1b[2J"
+Lines = Iterator[tuple[int, dict[str, str]]]  # each with its age in seconds
+HISTORY = range(3 * 3600, 0, -4)
+
+
+def checkout() -> Lines:
+    """A new error for 10 minutes, and one customer has been slow for 20."""
+    for ago in HISTORY:
+        customer = (AWKWARD, "birch", "cedar", "delta", "ember")[ago // 4 % 5]
+        took = 4000 if customer == AWKWARD and ago <= 1200 else 40
+        yield ago, {"level": "info", "msg": "quote computed", "customer": customer, "took": f"{took + ago % 7}ms"}
+        if ago <= 600:
+            yield ago, {"level": "error", "msg": "pool is empty", "shift": "early" if ago % 8 else "late"}
+
+
+def steady(error: str = "", until: int = 0) -> Lines:
+    for ago in HISTORY:
+        if ago > until:
+            yield ago, {"level": "info", "msg": "job done"}
+        if error and 1300 < ago <= 1600:
+            yield ago, {"level": "error", "msg": error}
+
+
+class Changes(AlertCase, mcp_test.Case):
+    def begin(self, count: int = 3) -> None:
+        access = self.private_file("access")
+        self.tokens = {who: self.make_token(access, who, "-may", may, "-topics", topics)
+                       for who, may, topics in (("ops", "admin", "*"), ("shop", "alert", "shop"), ("agent", "write", "*"))}
+        keyring = self.private_file("keyring", base64.b64encode(os.urandom(32)).decode())
+        self.cluster = self.three(*["ingeststore"] * count, flags=("-access", access, "-cluster.keyring", keyring))
+        self.n = self.cluster[0]
+        oklog.until(lambda: self.shell("oklog members").stdout.count("alive") == count, "the cluster")
+        now = time.time()
+        streams = (("shop", "checkout", checkout()), ("shop", "mailer", steady(until=900)), ("shop", "search", steady()),
+                   ("bank", "checkout", steady("vault is open")))
+        for i, (topic, service, lines) in enumerate(streams):
+            texts = [json.dumps({"time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now - ago)), **fields})
+                     for ago, fields in lines]
+            self.push(self.cluster[i % count], topic, texts, self.tokens["ops"], f"label.app={service}")
+        oklog.until(lambda: all(n.queue_is_empty() for n in self.cluster), "the stores")
+
+    def settings(self, who: str) -> Any:
+        path = os.path.dirname(os.path.abspath(oklog.BIN)) + os.pathsep + os.environ["PATH"]
+        return oklog.environment({"PATH": path, "OKLOG_TOKEN": self.tokens[who], "OKLOG_STORE": self.n.api})
+
+    def shell(self, command: str, who: str = "ops", codes: tuple[int, ...] = (0,)) -> "subprocess.CompletedProcess[str]":
+        done = subprocess.run(command, shell=True, cwd=self.where, env=self.settings(who), capture_output=True, text=True,
+                              timeout=oklog.PATIENCE, check=False)
+        self.assertIn(done.returncode, codes, f"{command}: {done.stdout}{done.stderr}")
+        return done
+
+    def findings(self, flags: str = "", who: str = "shop") -> dict[str, Any]:
+        """By their kinds, symptoms included."""
+        top = json.loads(self.shell("oklog changes -json " + flags, who).stdout)["findings"]
+        return {f["kind"]: f for one in reversed(top) for f in (*one["symptoms"], one)}
+
+    def test_each_command_shows_exactly_its_lines_also_later(self) -> None:
+        self.begin()
+        found = self.findings(f"-store {self.cluster[1].api}")
+        late = self.findings("-i -not -x 'shift=LATE OR quote'")["new"]
+        self.push(self.n, "shop", ['{"level":"error","msg":"pool is empty"}'], self.tokens["ops"], "label.app=checkout")
+        self.assertEqual((found["slower"]["value"], found["silent"]["service"]), (AWKWARD, "mailer"))
+        for finding, lines, word in ((found["new"], 150, "pool is empty"), (found["slower"], 60, "O'Neil"), (late, 75, "late")):
+            shown = self.shell(finding["command"], "shop").stdout.splitlines()
+            self.assertEqual((finding["lines"], len(shown), sum(word in line for line in shown)), (lines,) * 3, finding)
+        self.assertIn("job done", self.shell(found["silent"]["command"], "shop").stdout)
+        self.assertTrue(found["new"]["command"].endswith(" -store " + self.cluster[1].api))
+        self.assertFalse(os.path.exists(os.path.join(self.where, "made")))
+
+    def test_text_exit_codes_and_the_manual(self) -> None:
+        self.begin(1)
+        text = self.shell("oklog changes", "shop").stdout
+        self.assertRegex(text, r"(?m)^\d checkout: a new error since .*; 150 lines, usually none\n  example +pool is empty")
+        self.assertNotRegex(text, "\x1b|cause|█|" + self.tokens["shop"])
+        self.assertEqual(self.shell("oklog changes app=search", codes=(1,)).stdout, "Nothing stands out.\n")
+        self.assertEqual(self.shell("oklog changes -to 40m", codes=(1,)).stdout, "Nothing stands out.\n")
+        self.assertEqual(self.shell("oklog changes -against 7d", codes=(1,)).stdout, "Too little history to judge.\n")
+        for wrong, said in (("-against 2d", "before, 1d or 7d"), ("-o csv", "text or json"), ("-from 2d -against 1d", "itself")):
+            self.assertIn(said, self.shell("oklog changes " + wrong, codes=(2,)).stderr)
+        for command in re.findall("^oklog .*", PAGE.read_text(encoding="utf-8"), re.M):
+            self.shell(command.replace("https://chat.example/hook", self.hook().url), codes=(1 if "1d" in command else 0,))
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
+        subprocess.run([oklog.BIN, "changes", "app=mailer"], stdout=theirs, env=self.settings("ops"), check=True)
+        screen = b""
+        while b"Compared" not in screen:
+            screen += os.read(ours, 4096)
+        self.assertRegex(screen.decode(), "over time .*█.*·····")
+
+    def test_tokens_erasures_drop_rules_and_dead_nodes(self) -> None:
+        self.begin()
+        self.assertIn("vault", self.shell("oklog changes -o json").stdout)
+        self.assertNotRegex(self.shell("oklog changes -o json", "shop").stdout, "vault|bank")
+        self.shell("oklog changes", "agent", codes=(2,))
+        self.shell("oklog erase -topic bank -q vault -yes")
+        self.assertNotIn("vault", self.shell("oklog changes -o json").stdout)
+        self.shell("oklog drop add chatter -topic shop -search healthz -yes")
+        oklog.until(lambda: "the drop rule chatter" in self.shell("oklog changes").stderr, "the note")
+        self.cluster[2].kill()
+        after_one = self.shell("oklog changes", codes=(0, 3))
+        self.assertIn("150 lines", after_one.stdout)
+        self.assertIn(self.cluster[2].api, after_one.stderr)
+        self.cluster[1].kill()
+        self.assertIn("the answer is partial", self.shell("oklog changes", codes=(3,)).stderr)
+        self.shell("oklog changes -allow-partial", codes=(0, 1))
+
+    def test_an_alert_tells_of_its_own_service_and_topics(self) -> None:
+        self.begin()
+        hook = self.hook()
+        self.shell(f"oklog alert allow chat -topic shop -notify {hook.url}")
+        self.shell("oklog alert add told -q pool -more-than 3 -notify chat -changes", "shop")
+        self.shell("oklog alert add plain -q pool -more-than 3 -notify chat", "shop")
+        oklog.until(lambda: len(hook.calls) >= 2, "the messages")
+        messages = {body["name"]: body for _, body in hook.calls}
+        self.assertNotIn("changes", messages["plain"])
+        self.assertRegex(messages["told"]["text"], r"(?s)What changed:\n```\ncheckout: a new error since .*slower for customer")
+        self.assertNotRegex(json.dumps(messages["told"]), "vault|mailer")
+
+    def test_an_assistant_gets_findings_and_the_services_of_patterns(self) -> None:
+        self.begin()
+        token = self.tokens["shop"]
+        text = self.call(self.n, "find_changes", {"from": "now-30m"}, token)
+        self.assertNotRegex(mcp_test.outside_marks(text), "checkout|Neil")
+        self.assertNotIn("vault", text)
+        its_lines = re.findall(r"slower for customer.*?its lines: ([^\n]*)", mcp_test.data_in(text), re.S)[0]
+        shown = self.call(self.n, "search_lines", {**json.loads(its_lines), "limit": 200}, token)
+        self.assertEqual(shown.count("quote computed"), 60)
+        tool, arguments = mcp_test.SUGGESTION.findall(text)[0]
+        self.call(self.n, tool, json.loads(arguments), token)
+        for node in self.cluster:
+            patterns = self.call(node, "find_patterns", {"from": "now-4h"}, token)
+            self.assertIn('service_name="search","mailer"\n  pattern: job done', patterns)
+            for pattern in json.loads(self.shell(f"oklog patterns -from 4h -o json -store {node.api}").stdout)["patterns"]:
+                self.assertEqual(sum(service["lines"] for service in pattern["services"]), pattern["lines"])
+
+
+if __name__ == "__main__":
+    unittest.main()
