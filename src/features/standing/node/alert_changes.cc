@@ -60,7 +60,7 @@ struct change_lookup {
     return standing::value_conditions(alert.field, alert.value);
   }
 
-  env::awaitable<result<json>> get(std::string route, url_parameters asked) const {
+  env::awaitable<result<std::string>> get(std::string route, url_parameters asked) const {
     const duration back =
         std::clamp(2 * (rule.over + rule.lasting), changes::range_usually, changes_range_max);
     const wall_time to = std::min(now, alert.since + back);
@@ -71,8 +71,7 @@ struct change_lookup {
     all.insert(all.end(), asked.begin(), asked.end());
     const api::call_terms terms{.bytes_max = changes::report_bytes_max};
     auto request = api::get_request(own_api + route + "?" + http::format_query(all));
-    CO_TRY_LET(const std::string body, co_await api::call(client, std::move(request), terms));
-    co_return parse_json(body);
+    co_return co_await api::call(client, std::move(request), terms);
   }
 
   // What the alert's own lines have in a field.
@@ -82,7 +81,8 @@ struct change_lookup {
     for (const auto& [name, value] : question) asked.push_back({name, value});
     for (const std::string& one : own_conditions()) asked.push_back({"where", one});
     if (!rule.list.empty()) asked.push_back({"list", rule.list});
-    CO_TRY_LET(const json answer, co_await get("/store/fields", std::move(asked)));
+    CO_TRY_LET(const std::string body, co_await get("/store/fields", std::move(asked)));
+    const json answer = parse_json(body);
     std::vector<std::string> values;
     for (const json& row : list_in(answer, "values")) values.push_back(text_in(row, "value"));
     co_return values;
@@ -113,8 +113,8 @@ struct change_lookup {
     if (topics.empty()) co_return fail(errc::not_found, "the alert has no recent lines");
     CO_TRY_LET(const auto services, co_await values_of("service_name"));
     CO_TRY_LET(url_parameters asked, scope(topics, services));
-    CO_TRY_LET(const json answer, co_await get("/store/changes", std::move(asked)));
-    co_return top_findings_in(answer);
+    CO_TRY_LET(const std::string body, co_await get("/store/changes", std::move(asked)));
+    co_return top_findings_in(parse_json(body));
   }
 };
 
