@@ -1,0 +1,89 @@
+#include "features/changes/judge/candidate.h"
+
+#include "features/changes/judge/clues.h"
+#include "oklog/query/derived_labels.h"
+
+namespace oklog::changes {
+
+void candidate::choose_value(const field_counts& value) {
+  facts.name = value.name;
+  facts.value = value.value;
+  facts.choice.where.push_back(condition_of(value));
+}
+
+void candidate::choose_shape(const shape_counts& shape) {
+  facts.pattern = shown_shape(shape.text);
+  facts.level = shape.level;
+  gravity = gravity_of(shape);
+  facts.choice.where.push_back("_pattern=" + format(shape.id));
+  for (const shape_counts& other : service->counts->shapes) {
+    if (other.id != shape.id || other.level == shape.level) continue;
+    facts.choice.where.push_back(
+        shape.level == line_level::none ? "!level" : "level=" + std::string(name(shape.level)));
+    return;
+  }
+}
+
+void candidate::choose_errors() {
+  facts.level = gravity = line_level::error;
+  facts.choice.where.emplace_back("level>=error");
+}
+
+candidate make_candidate(finding_kind kind, const scene& all, const service_scene* service,
+                         const shift& change, const span_sums& lines) {
+  candidate c;
+  c.change = change;
+  c.service = service;
+  finding& f = c.facts;
+  f.kind = kind;
+  if (service != nullptr) f.service = service->counts->name;
+  f.since = all.time_of(change.spans.begin);
+  if (change.over) f.until = all.time_of(change.spans.end);
+  f.lines = static_cast<std::uint64_t>(lines.in(change.spans));
+  f.usual_count = ratio_of(lines.in(change.usual), all.time.in(change.usual));
+  f.usual_lines = f.usual_count * all.clock.in(change.spans);
+  f.choice = choice_of(all, service, change.spans);
+  for (int t = all.times.range.begin; t < all.times.range.end; ++t) {
+    f.counts.push_back(static_cast<std::uint64_t>(lines.at(t)));
+  }
+  return c;
+}
+
+line_level gravity_of(const shape_counts& shape) {
+  const bool unmarked = shape.level == line_level::none && !shape.is_access;
+  return unmarked && tells_of_failure(shape.text) ? line_level::warn : shape.level;
+}
+
+bool begin_together(const candidate& a, const candidate& b) {
+  const shift& later = a.change.spans.begin > b.change.spans.begin ? a.change : b.change;
+  const double pause = ratio_of(later.spans.size(), std::max(later.lines, later.expected));
+  return std::abs(a.change.spans.begin - b.change.spans.begin) <= 3 + std::min(3.0, 2 * pause);
+}
+
+bool is_brief(const shift& change, const span_sums& lines, const scene& all) {
+  const int spans = lines.filled_spans(change.spans);
+  return change.over && spans <= 3 && (spans - 1) * all.step() <= std::chrono::minutes(3);
+}
+
+line_choice choice_of(const scene& all, const service_scene* service, stretch spans) {
+  line_choice choice;
+  if (service != nullptr) {
+    choice.where.push_back(std::string(service_name_label) + "=" + service->counts->name);
+  }
+  choice.from = all.time_of(spans.begin);
+  choice.to = all.time_of(spans.end) - std::chrono::milliseconds(1);
+  return choice;
+}
+
+std::string condition_of(const field_counts& value) {
+  return value.name + "=" + value.value;
+}
+
+probe probe_of(const line_choice& choice) {
+  return {.where = choice.where,
+          .extract = choice.extract,
+          .from_ms = static_cast<std::uint64_t>(unix_ms(choice.from)),
+          .to_ms = static_cast<std::uint64_t>(unix_ms(choice.to)) + 1};
+}
+
+}  // namespace oklog::changes

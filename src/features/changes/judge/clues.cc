@@ -1,0 +1,109 @@
+#include "features/changes/judge/clues.h"
+
+#include <string>
+#include <vector>
+
+#include "oklog/base/text.h"
+#include "oklog/query/shape.h"
+
+namespace oklog::changes {
+namespace {
+
+// In lower case. "http.statusCode" has three.
+std::vector<std::string> clue_words(std::string_view text) {
+  std::vector<std::string> words;
+  char last = ' ';
+  for (const char c : text) {
+    if (is_letter(c)) {
+      if (!is_letter(last) || (c <= 'Z' && last >= 'a')) words.emplace_back();
+      words.back() += static_cast<char>(c | ' ');
+    }
+    last = c;
+  }
+  return words;
+}
+
+bool last_word_is_among(std::string_view field, std::string_view list) {
+  std::vector<std::string> words = clue_words(field);
+  if (words.size() > 1 && (words.back() == "name" || words.back() == "id")) words.pop_back();
+  while (!words.empty() && !list.empty()) {
+    if (take_until(list, ' ') == words.back()) return true;
+  }
+  return false;
+}
+
+bool has_word_with_stem(std::string_view text, std::string_view stems) {
+  const std::vector<std::string> words = clue_words(text);
+  while (!stems.empty()) {
+    const std::string_view stem = take_until(stems, ' ');
+    for (const std::string& word : words) {
+      if (word.starts_with(stem)) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+bool names_version(std::string_view field) {
+  return last_word_is_among(field, "version ver release revision rev build image tag commit sha");
+}
+
+bool names_place(std::string_view field) {
+  return last_word_is_among(
+      field, "node host hostname pod instance machine zone az region rack dc datacenter cluster");
+}
+
+bool names_client(std::string_view field) {
+  return last_word_is_among(field, "client ip addr remote rhost src agent ua");
+}
+
+bool names_status(std::string_view field) {
+  return last_word_is_among(field, "status code result outcome");
+}
+
+bool names_sort_of_line(std::string_view field) {
+  return names_message(field) || names_failure(field) ||
+         last_word_is_among(field,
+                            "level lvl severity stream source filename logger caller method");
+}
+
+bool tells_of_change(std::string_view text) {
+  return has_word_with_stem(
+      text,
+      "deploy rollout rollback rolled releas upgrad install flag toggl enabl disabl config reload "
+      "updat chang appli migrat alter dropp rotat renew revok expir scal resiz switch failover "
+      "promot elect restart reboot shutdown shutting stopp paus drain cordon evict kill oom "
+      "maintenance");
+}
+
+bool tells_of_failure(std::string_view text) {
+  return has_word_with_stem(
+      text,
+      "err fail exception panic fatal crash cannot could unable denied refus reject timeout timed "
+      "invalid exceed exhaust corrupt deadlock abort kill oom segfault unavailable unreachable");
+}
+
+bool tells_of_failed_call(std::string_view text) {
+  return has_word_with_stem(text,
+                            "upstream downstream backend dependency call rpc grpc dial timeout "
+                            "timed deadline refused econn etimedout unavailable unreachable "
+                            "returned responded circuit retry");
+}
+
+bool mentions_service(std::string_view text, std::string_view service) {
+  if (service.size() < 2) return false;
+  for (auto at = text.find(service); at != text.npos; at = text.find(service, at + 1)) {
+    const std::string_view before = text.substr(0, at);
+    const std::string_view after = text.substr(at + service.size());
+    const char left = before.empty() || before.ends_with("//") ? ' ' : before.back();
+    const char right = after.empty() ? ' ' : after.front();
+    if (!is_alphanumeric(left) && std::string_view("/.-_").find(left) == text.npos &&
+        !is_letter(right) && right != '_' && right != '=' && !after.starts_with("\":")) {
+      return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace oklog::changes

@@ -1,0 +1,100 @@
+#include "features/changes/judge/details.h"
+
+#include "features/changes/judge/clues.h"
+
+namespace oklog::changes {
+namespace {
+
+constexpr double shared_share_min = 0.7;
+constexpr double shared_evidence_min = 5;
+constexpr std::size_t shared_values_max = 3;
+constexpr std::size_t shared_value_bytes_max = 120;
+
+// Of the service's lines in the candidate's time.
+struct value_spread {
+  double with_value = 0;
+  double with_field = 0;  // zero for a field with too many values to count
+};
+
+value_spread spread_of(const line_value& value, const candidate& c) {
+  value_spread spread;
+  for (const field_counts& v : c.service->counts->values) {
+    if (v.name != value.name) continue;
+    const double lines = span_sums(v.lines).in(c.change.spans);
+    spread.with_field += lines;
+    if (v.value == value.value) spread.with_value += lines;
+  }
+  return spread;
+}
+
+std::vector<shared_value> shared_values_of(const candidate& c, const probe_counts& seen) {
+  const auto lines = static_cast<double>(seen.lines);
+  const double others = c.service->lines.in(c.change.spans) - lines;
+  std::vector<std::pair<double, shared_value>> found;
+  for (const line_value& v : seen.values) {
+    const double own = std::min(lines, static_cast<double>(v.lines));
+    if (own < std::max(3.0, shared_share_min * lines) || v.name == c.facts.name) continue;
+    if (v.value.size() > shared_value_bytes_max || names_sort_of_line(v.name)) continue;
+    const value_spread spread = spread_of(v, c);
+    if (v.is_label && spread.with_field == 0) continue;
+    const double theirs = std::max(0.0, spread.with_value - own);
+    const shared_value shared{v.name, v.value, own / lines, ratio_of(theirs, others)};
+    const double evidence = share_evidence(own, lines, theirs, others);
+    if (evidence < shared_evidence_min || shared.other_share > 0.75 * shared.share) continue;
+    // A field that only these lines have is a part of their message, and sets nobody apart.
+    const bool sets_apart = spread.with_field > spread.with_value && !names_status(v.name);
+    found.emplace_back(sets_apart ? evidence : evidence / 10, shared);
+  }
+  std::stable_sort(found.begin(), found.end(),
+                   [](const auto& a, const auto& b) { return a.first > b.first; });
+  std::vector<shared_value> best;
+  for (auto& [evidence, shared] : found) {
+    if (best.size() < shared_values_max) best.push_back(std::move(shared));
+  }
+  return best;
+}
+
+// One client's requests that are turned away, and are too few to be a load.
+bool looks_like_scanner(const candidate& c, const probe_counts& seen) {
+  if (c.gravity >= line_level::error || c.facts.kind == finding_kind::slower) return false;
+  if (!c.change.over && c.change.lines * 3 > c.service->lines.in(c.change.spans)) return false;
+  return std::any_of(seen.values.begin(), seen.values.end(), [&](const line_value& v) {
+    return !v.is_label && v.lines * 10 >= seen.lines * 7 && names_client(v.name) &&
+           spread_of(v, c).with_value < 0.9 * c.service->lines.in(c.change.spans);
+  });
+}
+
+}  // namespace
+
+probe probe_for_details(const candidate& c) {
+  probe p = probe_of(c.facts.choice);
+  // It selects the same lines, and spares reading the others.
+  if (c.facts.level >= line_level::warn && !c.facts.pattern.empty()) {
+    p.where.push_back("level>=" + std::string(name(c.facts.level)));
+  }
+  return p;
+}
+
+void add_details(candidate& c, const probe_counts& seen) {
+  if (seen.first_lines.empty()) return;
+  finding& f = c.facts;
+  f.example = seen.first_lines.front().text;
+  const wall_time last = from_unix_ms(static_cast<std::int64_t>(seen.last_ms));
+  if (f.kind == finding_kind::silent) {
+    f.since = std::min(f.since, last);
+    return;
+  }
+  f.lines = seen.lines;
+  f.since = from_unix_ms(static_cast<std::int64_t>(seen.first_ms));
+  if (f.until) f.until = last;
+  if (c.service == nullptr) return;
+  f.shared = shared_values_of(c, seen);
+  if (looks_like_scanner(c, seen)) c.demote(c.change.over ? merit::faint : merit::passing);
+  // Shapes mask host names, which only the example has.
+  if (!f.pattern.empty()) c.words = f.pattern + " " + f.example.substr(0, f.example.find('\n'));
+  for (const line_value& v : seen.values) {
+    if (!v.is_label && v.lines * 2 > seen.lines) c.words += " " + v.name + "=" + v.value;
+  }
+}
+
+}  // namespace oklog::changes

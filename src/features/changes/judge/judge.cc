@@ -1,0 +1,94 @@
+#include "features/changes/judge/judge.h"
+
+#include "features/changes/judge/details.h"
+#include "features/changes/judge/just_before.h"
+#include "features/changes/judge/more_lines.h"
+#include "features/changes/judge/other_day.h"
+#include "features/changes/judge/places.h"
+#include "features/changes/judge/ranking.h"
+#include "features/changes/judge/silence.h"
+#include "features/changes/judge/slowness.h"
+
+namespace oklog::changes {
+
+struct candidates::notes {
+  overview both_days;
+  scene all;
+  std::vector<candidate> listed;  // each has a probe, and after them each lead
+  std::vector<event_lead> leads;
+};
+
+namespace {
+
+history_state history_of_scene(const scene& all) {
+  const stretch usual = all.times.usual;
+  if (all.time.in(usual) < usual_spans_min) return history_state::too_little;
+  const bool begins_late = usual.begin > 2 * all.lines.longest_gap(usual) + 1;
+  return begins_late ? history_state::shortened : history_state::enough;
+}
+
+template <class T>
+void append_found(std::vector<T>& all, std::vector<T> more) {
+  std::move(more.begin(), more.end(), std::back_inserter(all));
+}
+
+std::vector<candidate> all_candidates(const scene& all) {
+  std::vector<candidate> found = find_places(all);
+  append_found(found, find_general_silence(all));
+  for (const service_scene& service : all.services) {
+    append_found(found, find_more_lines(all, service));
+    append_found(found, find_silence(all, service));
+    append_found(found, find_slowness(all, service));
+  }
+  return found;
+}
+
+}  // namespace
+
+candidates find_candidates(const overview& now, const overview* earlier) {
+  const auto kept = std::make_shared<candidates::notes>();
+  if (earlier != nullptr) {
+    kept->both_days = join_days(*earlier, now);
+    kept->all = make_scene(kept->both_days, static_cast<int>(earlier->spans));
+  } else {
+    kept->all = make_scene(now, static_cast<int>(now.range_begin));
+  }
+  candidates found{{}, kept};
+  if (history_of_scene(kept->all) == history_state::too_little) return found;
+  kept->listed = shortlist(all_candidates(kept->all));
+  kept->leads = find_event_leads(kept->all, kept->listed);
+  for (const candidate& c : kept->listed) found.wanted.push_back(probe_for_details(c));
+  for (const event_lead& lead : kept->leads) found.wanted.push_back(lead.lines);
+  return found;
+}
+
+report judge(const overview& now, const overview* earlier, const candidates& found,
+             std::span<const probe_counts> seen) {
+  const scene& all = found.kept->all;
+  std::vector<candidate> listed = found.kept->listed;
+  std::vector<sighting> sightings;
+  for (std::size_t i = 0; i < std::min(seen.size(), found.wanted.size()); ++i) {
+    if (i < listed.size()) {
+      add_details(listed[i], seen[i]);
+    } else {
+      append_found(sightings, sightings_of(all, found.kept->leads[i - listed.size()], seen[i]));
+    }
+  }
+  for (candidate& c : listed) c.facts.just_before = events_before(all, c, sightings);
+
+  const overview& usual = earlier != nullptr ? *earlier : now;
+  const wall_time usual_axis = from_unix_ms(static_cast<std::int64_t>(usual.begin_ms));
+  report r;
+  r.findings = rank_and_fold(std::move(listed));
+  r.from = all.time_of(all.times.range.begin);
+  r.to = all.time_of(all.times.range.end);
+  r.span = all.step();
+  r.usual_from = usual_axis + all.times.usual.begin * all.step();
+  r.usual_to = usual_axis + all.times.usual.end * all.step();
+  r.lines = static_cast<std::uint64_t>(all.lines.in(all.times.range));
+  r.history = history_of_scene(all);
+  r.coarse = now.coarse || usual.coarse;
+  return r;
+}
+
+}  // namespace oklog::changes

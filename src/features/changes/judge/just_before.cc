@@ -1,0 +1,204 @@
+#include "features/changes/judge/just_before.h"
+
+#include <cmath>
+
+#include "features/changes/judge/clues.h"
+#include "oklog/base/text.h"
+
+namespace oklog::changes {
+namespace {
+
+using std::chrono::minutes;
+
+constexpr minutes own_version_within{30};
+constexpr minutes related_line_within{10};
+constexpr minutes any_event_within{5};
+constexpr std::size_t event_leads_max = 8;  // of each kind
+constexpr std::size_t events_shown_max = 3;
+constexpr double interest_min = 6;
+constexpr double relation_interest = 2;
+
+double interest_of_line(double similar_lines, std::string_view text, line_level level) {
+  const bool eventful = level == line_level::fatal || tells_of_change(text);
+  return 4 - std::log(std::max(1.0, similar_lines)) + (eventful ? 4 : 0);
+}
+
+stretch spans_before(const scene& all, const candidate& c, minutes within) {
+  return {std::max(0, all.span_at(c.facts.since - within)), c.change.spans.begin + 1};
+}
+
+double lines_ever(const scene& all, const span_sums& lines) {
+  return lines.in({0, all.times.range.end});
+}
+
+void add_version_leads(const scene& all, const candidate& c, bool own,
+                       std::vector<event_lead>& leads) {
+  const stretch spans = spans_before(all, c, own ? own_version_within : any_event_within);
+  // Against another day, what is there from the first span of today on may be hours old.
+  const int seam = all.times.usual.end < all.times.range.begin ? all.times.usual.end : -1;
+  for (const service_scene& s : all.services) {
+    if (own != (&s == c.service)) continue;
+    for (const arrival& a : s.arrivals) {
+      if (!spans.has(a.span) || a.span <= seam || !names_version(a.value->name)) continue;
+      const bool known = std::any_of(leads.begin(), leads.end(),
+                                     [&](const event_lead& l) { return l.version == a.value; });
+      if (known || leads.size() == event_leads_max) continue;
+      // A sample may have missed its first lines.
+      line_choice first = choice_of(all, &s, {a.span - 1, a.span + 1});
+      first.where.push_back(condition_of(*a.value));
+      leads.push_back({&s, a.value, probe_of(first)});
+    }
+  }
+}
+
+// The service's most promising rare shapes in these spans, and the interest of the best.
+std::pair<double, event_lead> rare_lines_lead(const scene& all, const service_scene& s,
+                                              stretch spans) {
+  std::vector<std::pair<double, std::size_t>> rare;
+  // In a service that hardly writes, a word of change may be outside the message.
+  const bool quiet = lines_ever(all, s.lines) <= probe_lines_max;
+  for (std::size_t i = 0; i < s.shapes.size(); ++i) {
+    const shape_counts& shape = s.counts->shapes[i];
+    const double lines = lines_ever(all, s.shapes[i]);
+    if (lines > probe_lines_max || shape.is_access || s.shapes[i].in(spans) == 0) continue;
+    const double interest = interest_of_line(lines, shape.text, shape.level);
+    if (quiet || interest + relation_interest >= interest_min) rare.emplace_back(interest, i);
+  }
+  if (rare.empty()) return {};
+  std::sort(rare.rbegin(), rare.rend());
+  std::string ids;
+  span_sums chosen;
+  for (const auto& [interest, i] : rare) {
+    if (chosen.in(spans) + s.shapes[i].in(spans) > probe_lines_max) continue;
+    chosen.add(s.shapes[i]);
+    ids += (ids.empty() ? "_pattern=" : ",") + format(s.counts->shapes[i].id);
+  }
+  probe lines = probe_of(choice_of(all, &s, chosen.trimmed(spans)));
+  lines.where.push_back(ids);
+  lines.lines_kept = probe_lines_max;
+  return {rare.front().first, {&s, nullptr, lines}};
+}
+
+double rarest_value_lines(const scene& all, const service_scene& s, const probed_line& line) {
+  double rarest = HUGE_VAL;
+  for (const line_value& own : line.values) {
+    if (own.is_label || std::none_of(own.value.begin(), own.value.end(), is_letter)) continue;
+    for (const field_counts& v : s.counts->values) {
+      if (v.name != own.name || v.value != own.value) continue;
+      rarest = std::min(rarest, lines_ever(all, span_sums(v.lines)));
+    }
+  }
+  return rarest;
+}
+
+// False for the lines that every pod writes when it stops or starts.
+bool describe_rare_line(const scene& all, const service_scene& s, const probed_line& line,
+                        sighting& seen) {
+  const auto& shapes = s.counts->shapes;
+  const auto shape = std::find_if(shapes.begin(), shapes.end(),
+                                  [&](const shape_counts& one) { return one.id == line.shape; });
+  if (shape == shapes.end()) return false;
+  const int span = all.span_at(seen.event.at);
+  if (shape->level < line_level::error && s.rolled_out_in({span - 1, span + 2})) return false;
+  const double similar = lines_ever(all, span_sums(shape->lines));
+  seen.pattern = shown_shape(shape->text);
+  seen.interest = interest_of_line(std::min(similar, rarest_value_lines(all, s, line)), line.text,
+                                   shape->level);
+  seen.event.similar_lines = static_cast<std::uint64_t>(similar);
+  seen.event.choice.where.push_back("_pattern=" + format(shape->id));
+  seen.event.choice.to = seen.event.at;
+  return true;
+}
+
+bool concerns_finding(const earlier_event& e, const finding& f) {
+  return e.service == f.service || mentions_service(e.example, f.service) ||
+         mentions_service(e.example, f.value) ||
+         std::any_of(f.shared.begin(), f.shared.end(), [&](const shared_value& v) {
+           return v.value.size() > 3 && mentions_service(e.example, v.value);
+         });
+}
+
+// Zero if it did not come just before.
+double interest_for(const sighting& seen, const finding& f, duration step) {
+  const earlier_event& e = seen.event;
+  const duration ahead = f.since - e.at;
+  // Only a new line has a sharp beginning.
+  if (ahead < (f.kind == finding_kind::new_lines ? duration::zero() : -step)) return 0;
+  if (!e.name.empty()) {
+    if (e.service == f.service) return ahead <= own_version_within ? 2 * interest_min : 0;
+    return ahead <= any_event_within ? interest_min + relation_interest : 0;
+  }
+  if (e.service == f.service && (seen.pattern == f.pattern || e.example == f.example)) return 0;
+  const bool related = concerns_finding(e, f);
+  if (ahead > (related ? related_line_within : any_event_within)) return 0;
+  return seen.interest + (related ? relation_interest : 0);
+}
+
+}  // namespace
+
+std::vector<event_lead> find_event_leads(const scene& all, const std::vector<candidate>& found) {
+  std::vector<event_lead> leads;
+  stretch spans{all.times.range.end, 0};
+  for (const candidate& c : found) add_version_leads(all, c, true, leads);
+  for (const candidate& c : found) {
+    add_version_leads(all, c, false, leads);
+    const stretch own = spans_before(all, c, related_line_within);
+    spans = {std::min(spans.begin, own.begin), std::max(spans.end, own.end)};
+  }
+  std::vector<std::pair<double, event_lead>> rare;
+  for (const service_scene& s : all.services) {
+    auto lead = rare_lines_lead(all, s, spans);
+    if (lead.second.service == nullptr) continue;
+    if (&s == found.front().service) lead.first += relation_interest;
+    rare.push_back(std::move(lead));
+  }
+  std::stable_sort(rare.begin(), rare.end(),
+                   [](const auto& a, const auto& b) { return a.first > b.first; });
+  rare.resize(std::min(rare.size(), event_leads_max));
+  for (auto& [interest, lead] : rare) leads.push_back(std::move(lead));
+  return leads;
+}
+
+std::vector<sighting> sightings_of(const scene& all, const event_lead& lead,
+                                   const probe_counts& seen) {
+  std::vector<sighting> found;
+  for (const probed_line& line : seen.first_lines) {
+    sighting one;
+    earlier_event& e = one.event;
+    e.at = from_unix_ms(static_cast<std::int64_t>(line.ms));
+    e.service = lead.service->counts->name;
+    e.example = line.text;
+    e.choice = choice_of(all, lead.service, all.times.range);
+    e.choice.from = e.at;
+    if (lead.version != nullptr) {
+      e.name = lead.version->name;
+      e.value = lead.version->value;
+      e.choice.where.push_back(condition_of(*lead.version));
+      return {one};
+    }
+    if (describe_rare_line(all, *lead.service, line, one)) found.push_back(std::move(one));
+  }
+  return found;
+}
+
+std::vector<earlier_event> events_before(const scene& all, const candidate& c,
+                                         const std::vector<sighting>& sightings) {
+  std::vector<std::pair<double, const earlier_event*>> near;
+  for (const sighting& seen : sightings) {
+    const double interest = interest_for(seen, c.facts, all.step());
+    if (interest >= interest_min) near.emplace_back(interest, &seen.event);
+  }
+  std::stable_sort(near.begin(), near.end(), [](const auto& a, const auto& b) {
+    return std::pair(a.first, a.second->at) > std::pair(b.first, b.second->at);
+  });
+  std::vector<earlier_event> events;
+  for (const auto& one : near) {
+    const bool taken = std::any_of(events.begin(), events.end(), [&](const earlier_event& e) {
+      return e.service == one.second->service;
+    });
+    if (!taken && events.size() < events_shown_max) events.push_back(*one.second);
+  }
+  return events;
+}
+
+}  // namespace oklog::changes

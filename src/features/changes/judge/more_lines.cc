@@ -1,0 +1,210 @@
+#include "features/changes/judge/more_lines.h"
+
+#include <map>
+
+#include "features/changes/judge/clues.h"
+
+namespace oklog::changes {
+namespace {
+
+constexpr int lasting_spans_min = 5;
+constexpr double handful_of_lines = 20;
+constexpr double outburst_lines = 100;
+
+class rise_finder {
+ public:
+  rise_finder(const scene& all, const service_scene& service) : all_(all), s_(service) {}
+
+  std::vector<candidate> find() && {
+    std::map<line_level, std::vector<std::size_t>> by_level;
+    for (std::size_t i = 0; i < s_.shapes.size(); ++i) by_level[shape(i).level].push_back(i);
+    for (const auto& [level, shapes] : by_level) try_patterns(shapes);
+    try_all_errors();
+    if (!s_.is_new) try_values();
+    try_all_lines();
+    return std::move(found_);
+  }
+
+ private:
+  const shape_counts& shape(std::size_t i) const { return s_.counts->shapes[i]; }
+
+  // A further name in a known family is not new, but a lasting warning can hide there.
+  void try_patterns(const std::vector<std::size_t>& shapes) {
+    std::vector<std::string_view> texts;
+    texts.reserve(shapes.size());
+    for (const std::size_t i : shapes) texts.emplace_back(shape(i).text);
+    std::vector<bool> settled(shapes.size());
+    for (const shape_family& family : merge_shapes(texts)) {
+      span_sums lines;
+      for (const std::size_t m : family.members) lines.add(s_.shapes[shapes[m]]);
+      const shape_counts& one = shape(shapes[family.members.front()]);
+      const bool rose = try_pattern({family.id, family.text, one.level, one.is_access, {}}, lines);
+      for (const std::size_t m : family.members) {
+        settled[m] = rose || one.level < line_level::warn ||
+                     s_.shapes[shapes[m]].filled_spans(s_.times.range) < lasting_spans_min;
+      }
+    }
+    for (std::size_t m = 0; m < shapes.size(); ++m) {
+      if (!settled[m]) try_pattern(shape(shapes[m]), s_.shapes[shapes[m]]);
+    }
+  }
+
+  bool try_pattern(const shape_counts& pattern, const span_sums& lines) {
+    if (lines.in(s_.times.range) < 2) return false;
+    const bool error = pattern.level >= line_level::error;
+    const bool plain = gravity_of(pattern) < line_level::warn;
+    const auto rise =
+        find_rise(lines, s_.busy_time, s_.times,
+                  {.evidence = evidence_min / (plain ? 1 : 2), .ranges_back = error ? 2 : 1});
+    if (!rise || (rise->evidence < evidence_min && rise->expected > 0)) return false;
+    if (plain && lines.filled_spans(rise->spans) < lasting_spans_min) return false;
+    // All lines of a new service are new. Only a large share of them is remarkable.
+    const double share = ratio_of(rise->lines, s_.lines.in(rise->spans));
+    if (s_.is_new && share < (plain ? 0.9 : error ? 0.05 : 0.2)) return false;
+    if (rise->expected == 0 && is_reworded(pattern.level, *rise)) return true;
+
+    const bool told_apart = !s_.counts->lacks_shapes || pattern.level > s_.counts->lacking_level;
+    const bool is_new = rise->expected == 0 && told_apart;
+    candidate& c = add(is_new ? finding_kind::new_lines : finding_kind::more, *rise, lines);
+    c.choose_shape(pattern);
+    c.is_relay = pattern.is_access && pattern.text.find('\n') == std::string::npos;
+    c.worth = plain ? merit_of_plain(c) : merit_of_trouble(c, lines);
+    return true;
+  }
+
+  // After a rollout, another shape of this level lost about as many lines.
+  bool is_reworded(line_level level, const shift& rise) const {
+    if (!s_.rolled_out_in({rise.spans.begin - s_.times.range.size(), rise.spans.begin + 3})) {
+      return false;
+    }
+    const double left_max = level >= line_level::error ? 0.3 : 0.7;
+    for (std::size_t i = 0; i < s_.shapes.size(); ++i) {
+      if (shape(i).level != level) continue;
+      const double usual = expected_in(rise, s_.shapes[i], s_.busy_time);
+      const double left = s_.shapes[i].in(rise.spans);
+      if (left <= left_max * usual && usual - left >= 0.4 * rise.lines) return true;
+    }
+    return false;
+  }
+
+  bool follows_rollout(const shift& rise) const {
+    return s_.rolled_out_in({rise.spans.begin - 3, rise.spans.begin + 3});
+  }
+  double growth_in(const shift& rise) const {
+    return ratio_of(s_.lines.in(rise.spans), expected_in(rise, s_.lines, all_.busy_time));
+  }
+
+  merit merit_of_plain(const candidate& c) const {
+    if (s_.is_new) return merit::passing;
+    if (follows_rollout(c.change) && !c.is_relay && growth_in(c.change) < 2) return merit::faint;
+    if (!c.change.over) return merit::solid;
+    return c.change.expected == 0 || c.change.lines >= 10 * c.change.expected ? merit::passing
+                                                                              : merit::faint;
+  }
+
+  merit merit_of_trouble(const candidate& c, const span_sums& lines) const {
+    const shift& rise = c.change;
+    const bool error = c.gravity >= line_level::error;
+    const bool few = rise.lines < handful_of_lines;
+    const bool brief = is_brief(rise, lines, all_);
+    if (c.gravity == line_level::fatal) return merit::solid;
+    if (rise.evidence < evidence_min) return error && !rise.over ? merit::passing : merit::faint;
+    // Pods complain while they stop and start.
+    if (follows_rollout(rise) && (error ? brief && few : rise.over || few)) return merit::faint;
+    if (!brief) return error || !rise.over ? merit::solid : merit::passing;
+    if (error && rise.lines >= outburst_lines) return merit::solid;
+    return rise.expected == 0 || (error && !few) ? merit::passing : merit::faint;
+  }
+
+  // Whether what was found already, from this level up, makes up half of the rise.
+  bool is_explained(const shift& rise, line_level level) const {
+    double excess = 0;
+    for (const candidate& c : found_) {
+      const stretch spans = c.change.spans;
+      const bool overlaps = spans.begin < rise.spans.end && rise.spans.begin < spans.end;
+      if (overlaps && c.gravity >= level && c.change.evidence >= evidence_min) {
+        excess += c.excess();
+      }
+    }
+    return excess * 2 >= rise.lines - rise.expected;
+  }
+
+  void try_all_errors() {
+    const auto rise = find_rise(s_.errors, s_.busy_time, s_.times, {.ranges_back = 2});
+    if (!rise || is_explained(*rise, line_level::error)) return;
+    if (s_.is_new && rise->lines < 0.05 * s_.lines.in(rise->spans)) return;
+    double relayed = 0;
+    for (std::size_t i = 0; i < s_.shapes.size(); ++i) {
+      if (shape(i).is_access && shape(i).level >= line_level::error) {
+        relayed += s_.shapes[i].in(rise->spans);
+      }
+    }
+    candidate& c = add(finding_kind::more, *rise, s_.errors);
+    c.choose_errors();
+    c.is_relay = relayed * 2 > rise->lines;
+    c.worth = merit_of_trouble(c, s_.errors);
+  }
+
+  // The same message with another outcome (status=429, cache=miss), or a flood from one client.
+  void try_values() {
+    std::map<std::string_view, int> values_of_field;
+    for (const field_counts& value : s_.counts->values) ++values_of_field[value.name];
+    std::optional<candidate> best;
+    for (const field_counts& value : s_.counts->values) {
+      if (value.is_label) continue;
+      std::optional<candidate> c = try_value(value, values_of_field[value.name] <= 3);
+      if (c && (!best || c->change.evidence > best->change.evidence)) best = std::move(c);
+    }
+    if (best) found_.push_back(std::move(*best));
+  }
+
+  std::optional<candidate> try_value(const field_counts& value, bool of_few) const {
+    const span_sums lines(value.lines);
+    const shift range{s_.times.range, s_.times.usual_before(s_.times.earliest(1))};
+    if (lines.in(range.spans) < 1.5 * expected_in(range, lines, s_.lines)) return std::nullopt;
+    const auto rise =
+        find_rise(lines, s_.lines, s_.times, {.line_weight = s_.line_weight, .is_share = true});
+    if (!rise || lines.filled_spans(rise->spans) < lasting_spans_min) return std::nullopt;
+    if (names_version(value.name) || names_sort_of_line(value.name)) return std::nullopt;
+    const bool comes_with_rollout = rise->expected == 0 && follows_rollout(*rise);
+    const bool status = names_status(value.name);
+    const bool refusal =
+        status && value.value.size() == 3 && value.value >= "400" && value.value < "600";
+    const bool flood = growth_in(*rise) >= 1.5 && rise->lines * 3 >= s_.lines.in(rise->spans);
+    const bool outcome = status || (of_few && rise->expected > 0 && !names_place(value.name));
+    if (!refusal && (comes_with_rollout || !(flood || outcome))) return std::nullopt;
+    if (is_explained(*rise, line_level::none)) return std::nullopt;
+    candidate c = make_candidate(finding_kind::more, all_, &s_, *rise, lines);
+    c.choose_value(value);
+    c.is_relay = refusal;
+    if (refusal && value.value >= "500") {
+      c.gravity = line_level::error;
+    } else if (rise->over) {
+      c.worth = merit::faint;
+    }
+    return c;
+  }
+
+  void try_all_lines() {
+    const auto rise = find_rise(s_.lines, all_.busy_time, s_.times);
+    if (!rise || s_.lines.filled_spans(rise->spans) < lasting_spans_min) return;
+    if (is_explained(*rise, line_level::none)) return;
+    add(finding_kind::more, *rise, s_.lines).worth = rise->over ? merit::faint : merit::passing;
+  }
+
+  candidate& add(finding_kind kind, const shift& rise, const span_sums& lines) {
+    return found_.emplace_back(make_candidate(kind, all_, &s_, rise, lines));
+  }
+
+  const scene& all_;
+  const service_scene& s_;
+  std::vector<candidate> found_;
+};
+
+}  // namespace
+
+std::vector<candidate> find_more_lines(const scene& all, const service_scene& service) {
+  return rise_finder(all, service).find();
+}
+
+}  // namespace oklog::changes

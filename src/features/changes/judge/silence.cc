@@ -1,0 +1,99 @@
+#include "features/changes/judge/silence.h"
+
+#include "features/changes/judge/clues.h"
+
+namespace oklog::changes {
+namespace {
+
+constexpr double silent_value_share_min = 0.1;  // of the service's usual lines
+
+candidate silent_candidate(const scene& all, const service_scene* service, const shift& fall,
+                           const span_sums& lines) {
+  candidate c = make_candidate(finding_kind::silent, all, service, fall, lines);
+  // Against another day, the usual spans do not stand for the time that their place suggests.
+  const int real = all.times.usual.end < all.times.range.begin ? all.times.usual.end : 0;
+  c.facts.choice.from = all.time_of(lines.trimmed({real, fall.spans.begin}).end - 1);
+  return c;
+}
+
+// Whether other lines took their place: those with a new wording, or of the remaining pods.
+bool is_made_up_for(const shift& fall, const span_sums& peers, const scene& all) {
+  const shift lately{fall.spans, {std::max(fall.usual.begin, fall.usual.end - 30), fall.usual.end}};
+  const double lost = expected_in(lately, peers, all.slack_time) - peers.in(fall.spans);
+  return lost < 0.6 * (fall.expected - fall.lines);
+}
+
+bool has_successor(const service_scene& s, const shift& fall, line_level level) {
+  for (std::size_t i = 0; i < s.shapes.size(); ++i) {
+    const span_sums& lines = s.shapes[i];
+    if (s.counts->shapes[i].level <= std::max(level, line_level::info) &&
+        lines.in(fall.usual) < lines.in(fall.spans) && lines.in(fall.spans) * 2 >= fall.expected) {
+      return true;
+    }
+  }
+  return false;
+}
+
+void find_silent_patterns(const scene& all, const service_scene& s, std::vector<candidate>& found) {
+  for (std::size_t i = 0; i < s.shapes.size(); ++i) {
+    const shape_counts& shape = s.counts->shapes[i];
+    if (shape.level != line_level::info && shape.level != line_level::none) continue;
+    const auto fall = find_fall(s.shapes[i], all.slack_time, s.times);
+    if (!fall || fall->over || gravity_of(shape) >= line_level::warn) continue;
+    if (has_successor(s, *fall, shape.level)) continue;
+    candidate& c = found.emplace_back(silent_candidate(all, &s, *fall, s.shapes[i]));
+    c.choose_shape(shape);
+    c.is_relay = shape.is_access;
+    if (fall->expected * 3 < expected_in(*fall, s.lines, all.slack_time)) c.demote(merit::passing);
+    if (s.rolled_out_in({fall->spans.begin - 10, fall->spans.begin + 5})) {
+      c.worth = c.worth == merit::solid ? merit::passing : merit::faint;
+    }
+  }
+}
+
+void find_silent_values(const scene& all, const service_scene& s, std::vector<candidate>& found) {
+  for (const field_counts& value : s.counts->values) {
+    if (value.lines.empty() || value.lines.back() > 0) continue;
+    const span_sums lines(value.lines);
+    if (lines.in(s.times.usual) < silent_value_share_min * s.lines.in(s.times.usual)) continue;
+    if (names_version(value.name) || names_sort_of_line(value.name)) continue;
+    const auto fall = find_fall(lines, all.slack_time, s.times, s.line_weight);
+    if (!fall || fall->over) continue;
+    if (s.rolled_out_in({fall->spans.begin - 10, fall->spans.begin + 5})) continue;
+    span_sums peers;
+    for (const field_counts& other : s.counts->values) {
+      if (other.name == value.name) peers.add(span_sums(other.lines));
+    }
+    const bool replaced = is_made_up_for(*fall, peers, all);
+    const bool field_is_gone = peers.in(fall->spans) <= fall->lines;
+    if (field_is_gone || (replaced && !names_place(value.name))) continue;
+    candidate& c = found.emplace_back(silent_candidate(all, &s, *fall, lines));
+    c.choose_value(value);
+    if (replaced) c.demote(merit::faint);
+  }
+}
+
+}  // namespace
+
+std::vector<candidate> find_silence(const scene& all, const service_scene& service) {
+  const stretch usual = service.times.usual;
+  if (service.is_new || service.errors.in(usual)*2 > service.lines.in(usual)) return {};
+  if (const auto fall = find_fall(service.lines, all.slack_time, service.times)) {
+    candidate c = silent_candidate(all, &service, *fall, service.lines);
+    // What came lately and has left again may be a job that is done.
+    if (usual.begin > all.times.usual.begin) c.demote(merit::passing);
+    return {c};
+  }
+  std::vector<candidate> found;
+  find_silent_patterns(all, service, found);
+  find_silent_values(all, service, found);
+  return found;
+}
+
+std::vector<candidate> find_general_silence(const scene& all) {
+  const auto fall = find_fall(all.lines, all.clock, all.times);
+  if (!fall || all.slack_time.in(fall->spans) * 2 > all.clock.in(fall->spans)) return {};
+  return {silent_candidate(all, nullptr, *fall, all.lines)};
+}
+
+}  // namespace oklog::changes

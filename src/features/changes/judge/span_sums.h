@@ -1,0 +1,67 @@
+// A number for each span, kept so that the sum of any stretch takes one subtraction.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace oklog::changes {
+
+// Spans in a row. They may lie outside the axis, where everything is zero.
+struct stretch {
+  int begin = 0;
+  int end = 0;  // excluded
+  int size() const { return end - begin; }
+  bool has(int span) const { return span >= begin && span < end; }
+};
+
+class span_sums {
+ public:
+  span_sums() = default;
+  template <class Number>
+  explicit span_sums(const std::vector<Number>& numbers) {
+    sums_.reserve(numbers.size() + 1);
+    for (const Number n : numbers) append(static_cast<double>(n));
+  }
+  void append(double number) { sums_.push_back(sums_.back() + number), ++spans_; }
+  void add(const span_sums& other) {
+    while (spans_ < other.spans_) append(0);
+    for (int t = 0; t <= spans_; ++t) sums_[t] += other.before(t);
+  }
+
+  double at(int span) const { return in({span, span + 1}); }
+  double in(stretch s) const { return s.end > s.begin ? before(s.end) - before(s.begin) : 0; }
+
+  // Without the empty spans at both ends. If all are empty, it begins where it ends.
+  stretch trimmed(stretch s) const {
+    while (s.size() > 0 && at(s.begin) == 0) ++s.begin;
+    while (s.size() > 0 && at(s.end - 1) == 0) --s.end;
+    return s;
+  }
+  int filled_spans(stretch s) const {
+    int filled = 0;
+    for (int t = s.begin; t < s.end; ++t) filled += at(t) > 0;
+    return filled;
+  }
+  int longest_gap(stretch s) const {
+    int longest = 0;
+    for (int t = s.begin, gap = 0; t < s.end; ++t) {
+      gap = at(t) > 0 ? 0 : gap + 1;
+      longest = std::max(longest, gap);
+    }
+    return longest;
+  }
+
+ private:
+  double before(int span) const { return span <= 0 ? 0 : sums_[span < spans_ ? span : spans_]; }
+
+  std::vector<double> sums_ = {0};
+  int spans_ = 0;
+};
+
+// Zero if there is no whole.
+inline double ratio_of(double part, double whole) {
+  return whole > 0 ? part / whole : 0;
+}
+
+}  // namespace oklog::changes
