@@ -210,9 +210,9 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
 // Builds a receiver from the flags. On a mistake, prints it and returns the exit code.
 std::optional<int> read_receiver(const flags& f, const alert_options& o, standing::receiver& to) {
   for (const char* name :
-       {"q", "and", "not", "regex", "i", "invert", "where", "search", "list", "over", "more-than",
-        "fewer-than", "new", "calc",
-        "above",  "below", "by", "for", "delay", "expect", "template", "changes"}) {
+       {"q",    "and",  "not",       "regex",      "i",        "invert", "where", "search",
+        "list", "over", "more-than", "fewer-than", "new",      "calc",   "above", "below",
+        "by",   "for",  "delay",     "expect",     "template", "changes"}) {
     if (f.typed(name)) return f.wrong(name, "a receiver has only -notify, -set and -topic");
   }
   if (auto code = check_settings(f, o.asked.set)) return code;

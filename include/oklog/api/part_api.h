@@ -88,10 +88,11 @@ struct part_ask {
   query q;
   std::string node;  // whose answer is wanted; empty: that of whoever is there
   bool hashes = false;
-  bool shape_services = false;         // the asker can read them behind the sums of shapes  std::shared_ptr<const grouping> by;             // beside the hashes; may be null
+  bool shape_services = false;                  // the asker can read them behind the sums of shapes
+  std::shared_ptr<const grouping> by;           // beside the hashes; may be null
   std::shared_ptr<const table_question> table;  // in place of `by`; may be null
-  std::shared_ptr<table_memory> memory;           // for its sums, on the node that answers
-  std::optional<sums_ask> sums;                   // only with hashes
+  std::shared_ptr<table_memory> memory;         // for its sums, on the node that answers
+  std::optional<sums_ask> sums;                 // only with hashes
   std::string pin;
   std::vector<partition> partitions;  // ascending; empty: all
 
