@@ -66,6 +66,10 @@ TEST_CASE("changes: a command keeps the asker's search, or is left out") {
 TEST_CASE("changes: an example becomes one short line") {
   CHECK(summarize_line(R"({"ts":1,"level":"error","n":2,"msg":"no tea","error":"empty"})") ==
         "no tea error=empty n=2");
+  CHECK(summarize_line("I1221 10:00:01.5   1 a.go:14] Scaled pid=1 to=3") == "Scaled to=3");
+  CHECK(summarize_line(
+            R"(::1 - - [21/Dec/2026:10:00:01 +0000] "GET /a HTTP/1.1" 502 9 "-" "curl" rt=2)") ==
+        "GET /a 502 rt=2");
   CHECK(summarize_line("2026-12-21 10:00:01 [ERROR] 3 pots are empty") == "3 pots are empty");
   CHECK(summarize_line("2026-12-21T10:00:01Z ERROR 1 --- [main] a.B : Failed\n"
                        "java.io.IOException: no tea\n\tat a.B.c(B.java:1)") ==

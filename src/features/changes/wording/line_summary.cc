@@ -11,10 +11,11 @@
 namespace oklog::changes {
 namespace {
 
-bool is_time_or_level(const text_field& field) {
+bool is_bookkeeping(std::string_view field) {
   constexpr auto names = std::to_array<std::string_view>(
-      {"time", "ts", "timestamp", "@timestamp", "@t", "level", "lvl", "severity", "@l"});
-  return std::ranges::find(names, field.name) != names.end();
+      {"time", "ts", "timestamp", "@timestamp", "@t", "level", "lvl", "severity", "@l", "@i", "pid",
+       "caller", "trace_id", "traceId", "span_id", "spanId", "request_id", "requestId"});
+  return std::ranges::find(names, field) != names.end();
 }
 
 bool is_heading_word(std::string_view word) {
@@ -24,15 +25,42 @@ bool is_heading_word(std::string_view word) {
          word.find_first_not_of("0123456789-+:.,/TZ") == word.npos;
 }
 
-// Without the date and level in front, and without the thread and class that Spring writes.
+// Without the date and level in front, and without the headings of Spring and klog.
 std::string_view without_heading(std::string_view line) {
   const std::size_t spring = line.find(" : ", line.find(" --- ["));
   if (spring != line.npos) return line.substr(spring + 3);
+  const std::size_t klog = line.find("] ", line.find(".go:"));
+  if (klog != line.npos && all_digits(line.substr(1, 4)) && is_letter(line[0])) {
+    return line.substr(klog + 2);
+  }
   if (line.substr(0, line.find('[')).find(':') == line.npos && !line.starts_with('[')) return line;
   for (std::string_view rest = line; is_heading_word(take_until(rest, ' ')) && !rest.empty();) {
     line = rest;
   }
   return line;
+}
+
+std::string without_bookkeeping(std::string_view words) {
+  std::string kept;
+  while (!words.empty()) {
+    const std::string_view word = take_until(words, ' ');
+    const std::size_t sign = word.find('=');
+    if (word.empty() || (sign != word.npos && is_bookkeeping(word.substr(0, sign)))) continue;
+    kept.append(kept.empty() ? "" : " ").append(word);
+  }
+  return kept;
+}
+
+// Of an access line: its request, its status, and what follows the user agent.
+std::string request_with_status(std::string_view line) {
+  const std::size_t request = line.find("] \"");
+  const std::size_t protocol = line.find(" HTTP/", request);
+  const std::size_t status = line.find("\" ", protocol);
+  if (status == line.npos || protocol < request + 3) return std::string(line);
+  std::string text(line.substr(request + 3, protocol - request - 3));
+  const std::size_t last_quote = line.rfind('"');
+  if (last_quote > status) text.append(line.substr(status + 1, 4));
+  return text.append(line.substr(last_quote + 1));
 }
 
 std::string message_with_fields(std::string_view line) {
@@ -45,13 +73,13 @@ std::string message_with_fields(std::string_view line) {
     const std::string_view value = take_until(below, '\n');
     if (message.empty() && names_message(field.name)) {
       message = value;
-    } else if (below.empty() && !is_time_or_level(field)) {
+    } else if (below.empty() && !is_bookkeeping(field.name)) {
       std::string& to = names_failure(field.name) ? failures : others;
       to.append(" ").append(field.name).append("=").append(value);
     }
   }
   if (!message.empty()) return message + failures + others;
-  return std::string(without_heading(take_until(line, '\n')));
+  return without_bookkeeping(without_heading(request_with_status(take_until(line, '\n'))));
 }
 
 // "java.io.IOException: a.txt" becomes "IOException: a.txt".

@@ -65,7 +65,8 @@ std::string title_text(const earlier_event& e) {
 
 std::string figures_text(const finding& f) {
   if (const auto& s = f.slower) {
-    return "p" + std::to_string(s->percentile) + " of " + s->field + " " +
+    const std::string field = f.choice.extract.empty() ? s->field : "its duration";
+    return "p" + std::to_string(s->percentile) + " of " + field + " " +
            duration_figure(s->seconds, s->has_unit) + ", usually " +
            duration_figure(s->usual_seconds, s->has_unit);
   }
