@@ -23,6 +23,7 @@ struct candidate {
   merit worth = merit::solid;
   line_level gravity = line_level::none;  // its level, or the one that its words suggest
   bool is_relay = false;  // it passes on what went wrong elsewhere, as an access log does
+  double slowing = 1;     // by which factor its mean duration grew
   std::string words;      // what most of its lines say
 
   double excess() const { return change.lines - change.expected; }

@@ -37,7 +37,7 @@ bool has_word_with_stem(std::string_view text, std::string_view stems) {
   while (!stems.empty()) {
     const std::string_view stem = take_until(stems, ' ');
     for (const std::string& word : words) {
-      if (word.starts_with(stem)) return true;
+      if (word.starts_with(stem) && word != "caller") return true;
     }
   }
   return false;
@@ -68,13 +68,22 @@ bool names_sort_of_line(std::string_view field) {
                             "level lvl severity stream source filename logger caller method");
 }
 
-bool tells_of_change(std::string_view text) {
+bool tells_of_intervention(std::string_view text) {
   return has_word_with_stem(
       text,
-      "deploy rollout rollback rolled releas upgrad install flag toggl enabl disabl config reload "
-      "updat chang appli migrat alter dropp rotat renew revok expir scal resiz switch failover "
-      "promot elect restart reboot shutdown shutting stopp paus drain cordon evict kill oom "
-      "maintenance");
+      "deploy rollout rollback rolled rolling upgrad install flag feature toggl enabl disabl "
+      "config setting policy reload migrat alter revok switched failover promot restart reboot "
+      "shutdown shutting sigterm paused drain cordon kill oom maintenance");
+}
+
+bool tells_of_change(std::string_view text) {
+  return has_word_with_stem(
+      text, "updat chang applied releas dropp rotat renew scal resiz elect stopp evict");
+}
+
+bool tells_of_bad_answer(std::string_view text) {
+  return has_word_with_stem(text,
+                            "upstream downstream rpc grpc responded returned status unavailable");
 }
 
 bool tells_of_failure(std::string_view text) {
@@ -85,10 +94,10 @@ bool tells_of_failure(std::string_view text) {
 }
 
 bool tells_of_failed_call(std::string_view text) {
-  return has_word_with_stem(text,
-                            "upstream downstream backend dependency call rpc grpc dial timeout "
-                            "timed deadline refused econn etimedout unavailable unreachable "
-                            "returned responded circuit retry");
+  return tells_of_bad_answer(text) ||
+         has_word_with_stem(text,
+                            "backend dependency call dial timeout timed deadline refused econn "
+                            "etimedout unreachable circuit retry");
 }
 
 bool mentions_service(std::string_view text, std::string_view service) {

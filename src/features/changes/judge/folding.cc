@@ -1,6 +1,7 @@
 #include "features/changes/judge/folding.h"
 
 #include "features/changes/judge/clues.h"
+#include "oklog/base/text.h"
 
 namespace oklog::changes {
 namespace {
@@ -26,6 +27,16 @@ bool about_as_many_lines(const finding& lower, const finding& higher) {
          3 * static_cast<double>(higher.lines);
 }
 
+// Too few values for a family leave one message as several shapes.
+std::string pattern_without_values(std::string_view pattern) {
+  std::string text;
+  while (!pattern.empty()) {
+    text += take_until(pattern, '=');
+    take_until(pattern, ' ');
+  }
+  return text;
+}
+
 bool echoes_in_service(const candidate& lower, const candidate& higher) {
   const finding& low = lower.facts;
   const finding& high = higher.facts;
@@ -39,17 +50,39 @@ bool echoes_in_service(const candidate& lower, const candidate& higher) {
          is_part;
 }
 
-bool relays(const candidate& lower, const candidate& higher) {
+bool slowness_follows(const candidate& lower, const candidate& higher) {
   const finding& high = higher.facts;
-  if (!lower.is_relay || higher.worth != merit::solid) return false;
-  if (higher.is_relay) return false;  // time cannot tell which of them is the inner service
-  if (lower.facts.kind != finding_kind::slower) {
-    return higher.gravity >= line_level::error || high.kind == finding_kind::silent;
+  const bool shared = findings_share_value(lower.facts, high);
+  if (high.slower) {
+    const bool linked = shared || (lower.is_relay && !higher.is_relay);
+    return higher.slowing >= (linked ? 0.9 : 2) * lower.slowing;
   }
-  // Others time out because this one is slow, rather than the other way round.
-  return high.kind == finding_kind::slower ||
-         (higher.gravity >= line_level::error && !tells_of_failed_call(high.pattern) &&
-          about_as_many_lines(lower.facts, high));
+  if (higher.is_relay || higher.gravity < line_level::error) return false;
+  // If more requests are slow than fail, it is the others that time out because this one is slow.
+  return (shared || lower.is_relay) && about_as_many_lines(lower.facts, high) &&
+         (!tells_of_failed_call(high.pattern) || mentions_service(lower.words, high.service));
+}
+
+bool follows_other_service(const candidate& lower, const candidate& higher) {
+  const finding& low = lower.facts;
+  const finding& high = higher.facts;
+  if (low.slower) return slowness_follows(lower, higher);
+  // Between two that pass failures on, time cannot tell which is the inner service.
+  const bool passes_on = higher.is_relay || tells_of_failed_call(high.pattern);
+  const bool is_dead =
+      high.kind == finding_kind::silent && high.pattern.empty() && high.name.empty();
+  const bool fails = higher.gravity >= line_level::error || is_dead;
+  if (findings_share_value(low, high) && (!passes_on || !lower.is_trouble())) return true;
+  if (low.kind == finding_kind::silent) {
+    const bool starved =
+        is_dead || (fails && static_cast<double>(high.lines) * 2 >= low.usual_lines);
+    return starved && !passes_on && !(low.pattern.empty() && low.name.empty());
+  }
+  if (lower.is_relay) return fails && !higher.is_relay;
+  if (!low.pattern.empty() && low.pattern == high.pattern) return true;
+  if (low.kind != finding_kind::more) return false;
+  if (!lower.is_trouble()) return !higher.is_trouble();
+  return fails && !passes_on && tells_of_bad_answer(low.pattern);
 }
 
 }  // namespace
@@ -72,18 +105,17 @@ bool echoes(const candidate& lower, const candidate& higher) {
   const bool same_service = lower.service == higher.service;
   const bool both_relay = lower.is_relay && higher.is_relay && lower.gravity == higher.gravity &&
                           low.slower.has_value() == high.slower.has_value();
-  if (same_service && both_relay && comes_during(lower, higher)) return true;
+  const bool siblings = !low.pattern.empty() &&
+                        pattern_without_values(low.pattern) == pattern_without_values(high.pattern);
+  if (same_service && (both_relay || siblings) && comes_during(lower, higher)) return true;
   if (high.kind == finding_kind::place && comes_during(lower, higher)) {
     if (finding_has_value(low, high.name, high.value)) return true;
     const bool resides = std::count(high.services.begin(), high.services.end(), low.service) > 0;
     if (resides && begin_together(lower, higher)) return true;
   }
   if (!begin_together(lower, higher)) return false;
-  if (findings_share_value(low, high)) return true;
-  if (same_service) return echoes_in_service(lower, higher);
-  if (!lower.is_trouble() && !higher.is_trouble() && low.kind == finding_kind::more) return true;
-  const bool same_words = !low.pattern.empty() && low.pattern == high.pattern && !lower.is_relay;
-  return same_words || relays(lower, higher);
+  if (!same_service) return follows_other_service(lower, higher);
+  return findings_share_value(low, high) || echoes_in_service(lower, higher);
 }
 
 }  // namespace oklog::changes

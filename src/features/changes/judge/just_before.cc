@@ -19,8 +19,9 @@ constexpr double interest_min = 6;
 constexpr double relation_interest = 2;
 
 double interest_of_line(double similar_lines, std::string_view text, line_level level) {
-  const bool eventful = level == line_level::fatal || tells_of_change(text);
-  return 4 - std::log(std::max(1.0, similar_lines)) + (eventful ? 4 : 0);
+  const bool eventful = level == line_level::fatal || tells_of_intervention(text);
+  const double of_words = eventful ? 8 : tells_of_change(text) ? 4.5 : 0;
+  return of_words - std::log(std::max(1.0, similar_lines));
 }
 
 stretch spans_before(const scene& all, const candidate& c, minutes within) {
@@ -82,7 +83,9 @@ std::pair<double, event_lead> rare_lines_lead(const scene& all, const service_sc
 double rarest_value_lines(const scene& all, const service_scene& s, const probed_line& line) {
   double rarest = HUGE_VAL;
   for (const line_value& own : line.values) {
-    if (own.is_label || std::none_of(own.value.begin(), own.value.end(), is_letter)) continue;
+    if (own.is_label || own.value.empty() || !is_letter(own.value[0]) ||
+        names_sort_of_line(own.name))
+      continue;
     for (const field_counts& v : s.counts->values) {
       if (v.name != own.name || v.value != own.value) continue;
       rarest = std::min(rarest, lines_ever(all, span_sums(v.lines)));
@@ -102,8 +105,11 @@ bool describe_rare_line(const scene& all, const service_scene& s, const probed_l
   if (shape->level < line_level::error && s.rolled_out_in({span - 1, span + 2})) return false;
   const double similar = lines_ever(all, span_sums(shape->lines));
   seen.pattern = shown_shape(shape->text);
-  seen.interest = interest_of_line(std::min(similar, rarest_value_lines(all, s, line)), line.text,
-                                   shape->level);
+  // Flags are set all day, but this flag may never have been.
+  const double alike = tells_of_intervention(shape->text)
+                           ? std::min(similar, rarest_value_lines(all, s, line))
+                           : similar;
+  seen.interest = interest_of_line(alike, line.text.substr(0, line.text.find('\n')), shape->level);
   seen.event.similar_lines = static_cast<std::uint64_t>(similar);
   seen.event.choice.where.push_back("_pattern=" + format(shape->id));
   seen.event.choice.to = seen.event.at;
@@ -193,6 +199,7 @@ std::vector<earlier_event> events_before(const scene& all, const candidate& c,
   });
   std::vector<earlier_event> events;
   for (const auto& one : near) {
+    if (one.first < std::min(interest_min + relation_interest, near.front().first - 1)) break;
     const bool taken = std::any_of(events.begin(), events.end(), [&](const earlier_event& e) {
       return e.service == one.second->service;
     });

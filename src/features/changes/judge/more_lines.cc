@@ -3,6 +3,7 @@
 #include <map>
 
 #include "features/changes/judge/clues.h"
+#include "oklog/base/text.h"
 
 namespace oklog::changes {
 namespace {
@@ -97,7 +98,9 @@ class rise_finder {
   merit merit_of_plain(const candidate& c) const {
     if (s_.is_new) return merit::passing;
     if (follows_rollout(c.change) && !c.is_relay && growth_in(c.change) < 2) return merit::faint;
-    if (!c.change.over) return merit::solid;
+    if (c.change.lines < handful_of_lines && c.change.over) return merit::faint;
+    const double many = c.change.expected == 0 ? handful_of_lines : outburst_lines;
+    if (!c.change.over) return c.change.lines >= many ? merit::solid : merit::passing;
     return c.change.expected == 0 || c.change.lines >= 10 * c.change.expected ? merit::passing
                                                                               : merit::faint;
   }
@@ -107,13 +110,17 @@ class rise_finder {
     const bool error = c.gravity >= line_level::error;
     const bool few = rise.lines < handful_of_lines;
     const bool brief = is_brief(rise, lines, all_);
-    if (c.gravity == line_level::fatal) return merit::solid;
-    if (rise.evidence < evidence_min) return error && !rise.over ? merit::passing : merit::faint;
+    const int spans = lines.filled_spans(rise.spans);
+    if (c.gravity == line_level::fatal) return spans >= 3 || !few ? merit::solid : merit::passing;
+    if (rise.evidence < evidence_min) return error && spans >= 4 ? merit::passing : merit::faint;
     // Pods complain while they stop and start.
     if (follows_rollout(rise) && (error ? brief && few : rise.over || few)) return merit::faint;
-    if (!brief) return error || !rise.over ? merit::solid : merit::passing;
-    if (error && rise.lines >= outburst_lines) return merit::solid;
-    return rise.expected == 0 || (error && !few) ? merit::passing : merit::faint;
+    // Everyday errors come in clumps, so a few lines must be spread over time.
+    const bool known = rise.expected > 0;
+    if (!rise.over && (!few || spans >= lasting_spans_min + (known ? 3 : 0))) return merit::solid;
+    const double many = brief ? outburst_lines : (known ? 2 : 1) * handful_of_lines;
+    if (error && rise.lines >= many) return merit::solid;
+    return known && (few || (brief && !error)) ? merit::faint : merit::passing;
   }
 
   // Whether what was found already, from this level up, makes up half of the rise.
@@ -170,7 +177,10 @@ class rise_finder {
     const bool status = names_status(value.name);
     const bool refusal =
         status && value.value.size() == 3 && value.value >= "400" && value.value < "600";
-    const bool flood = growth_in(*rise) >= 1.5 && rise->lines * 3 >= s_.lines.in(rise->spans);
+    // A new number is more likely that of a process or a batch than of a client.
+    const bool serial = rise->expected == 0 && all_digits(value.value);
+    const bool flood = !serial && rise->lines >= outburst_lines && growth_in(*rise) >= 1.5 &&
+                       rise->lines * 3 >= s_.lines.in(rise->spans);
     const bool outcome = status || (of_few && rise->expected > 0 && !names_place(value.name));
     if (!refusal && (comes_with_rollout || !(flood || outcome))) return std::nullopt;
     if (is_explained(*rise, line_level::none)) return std::nullopt;

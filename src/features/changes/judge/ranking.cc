@@ -15,6 +15,7 @@ constexpr std::size_t shortlisted_alike_max = 4;  // of one service, kind and le
 constexpr std::size_t symptoms_max = 8;
 // Beyond this, more evidence only tells that a service is busy.
 constexpr double telling_evidence_max = 300;
+constexpr double telling_slow_evidence_max = 40;
 
 double weight_of_kind(const candidate& c) {
   const finding& f = c.facts;
@@ -25,8 +26,7 @@ double weight_of_kind(const candidate& c) {
   }
   if (f.slower) {
     // In a chain of calls, the innermost slows by the largest factor.
-    const double factor = ratio_of(f.slower->seconds, f.slower->usual_seconds);
-    return 2 + 0.15 * std::log2(std::clamp(factor, 1.0, 64.0));
+    return 2 + 0.25 * std::log2(std::clamp(c.slowing, 1.0, 128.0));
   }
   if (c.gravity < line_level::warn) return 1;
   const double weight = c.gravity == line_level::warn ? 2 : c.gravity == line_level::error ? 3 : 4;
@@ -36,7 +36,8 @@ double weight_of_kind(const candidate& c) {
 double score_of_candidate(const candidate& c) {
   const finding& f = c.facts;
   double score = weight_of_kind(c) *
-                 std::log(std::clamp(c.change.evidence, evidence_min, telling_evidence_max));
+                 std::log(std::clamp(c.change.evidence, evidence_min,
+                                     f.slower ? telling_slow_evidence_max : telling_evidence_max));
   if (c.change.over) score *= 0.75;
   if (c.worth != merit::solid) score *= 0.5;
   if (c.is_relay) return score * 0.6;
@@ -58,15 +59,18 @@ void confirm_silent_places(std::vector<candidate>& found) {
   }
   for (const auto& [place, silent] : places) {
     if (silent.size() < 2 || !begin_together(*silent[0], *silent[1])) continue;
-    for (candidate* c : silent) c->worth = merit::solid;
+    for (candidate* c : silent) c->worth = std::max(c->worth, merit::passing);
   }
 }
 
 bool accompanies_trouble(const candidate& c, const std::vector<candidate>& found) {
   return std::any_of(found.begin(), found.end(), [&](const candidate& other) {
-    return other.worth == merit::solid && other.is_trouble() && other.service != nullptr &&
-           (c.worth == merit::passing ? comes_during(other, c) : begin_together(other, c)) &&
-           (other.gravity != line_level::warn || c.service == other.service);
+    if (other.worth != merit::solid || !other.is_trouble() || other.service == nullptr)
+      return false;
+    if (!begin_together(other, c)) return false;
+    if (c.service == other.service) return true;
+    if (c.worth == merit::passing) return other.gravity != line_level::warn;
+    return c.is_trouble() && mentions_service(c.facts.pattern, other.facts.service);
   });
 }
 
@@ -95,12 +99,22 @@ std::vector<std::size_t> find_heads(const std::vector<candidate>& found) {
   return heads;
 }
 
+// A second duration of the same lines, or the pod, node and zone of the same silence.
+bool repeats_symptom(const finding& f, const finding& head) {
+  const auto same = [&](const finding& other) {
+    return other.service == f.service && other.kind == f.kind;
+  };
+  return (f.slower || f.kind == finding_kind::silent) &&
+         std::any_of(head.symptoms.begin(), head.symptoms.end(), same);
+}
+
 // A head ranks as high as its weightiest symptom.
 std::vector<candidate> fold_symptoms(std::vector<candidate> found) {
   const std::vector<std::size_t> heads = find_heads(found);
   for (std::size_t i = 0; i < found.size(); ++i) {
     finding& head = found[heads[i]].facts;
     if (heads[i] == i || head.symptoms.size() == symptoms_max) continue;
+    if (repeats_symptom(found[i].facts, head)) continue;
     head.score = std::max(head.score, found[i].facts.score);
     finding& symptom = head.symptoms.emplace_back(std::move(found[i].facts));
     if (head.just_before.empty() && symptom.since <= head.since)
@@ -123,6 +137,10 @@ void discount_repeats(std::vector<candidate>& found) {
         std::pow(0.7, std::min(seen[{c.facts.service, c.facts.slower.has_value()}]++, 8));
   }
   sort_by_score(found);
+}
+
+bool is_fresh_error(const candidate& c) {
+  return c.gravity >= line_level::error && !c.change.over && c.facts.lines >= 5;
 }
 
 void score_all(std::vector<candidate>& found) {
@@ -151,11 +169,13 @@ std::vector<finding> rank_and_fold(std::vector<candidate> found) {
   score_all(found);
   std::vector<candidate> heads = fold_symptoms(found);
   discount_repeats(heads);
+  const bool any_solid = std::any_of(heads.begin(), heads.end(),
+                                     [](const candidate& c) { return c.worth == merit::solid; });
   std::vector<finding> shown;
   for (const candidate& c : heads) {
     if (shown.size() == findings_max) break;
-    if (c.worth == merit::solid || accompanies_trouble(c, found) ||
-        (c.worth == merit::passing && shown.empty())) {
+    if (c.worth == merit::solid || (shown.size() < 3 && accompanies_trouble(c, found)) ||
+        (c.worth == merit::passing && shown.empty() && (!any_solid || is_fresh_error(c)))) {
       shown.push_back(c.facts);
     }
   }

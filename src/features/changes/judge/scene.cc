@@ -43,6 +43,9 @@ void weigh_cluster_time(scene& all) {
   traffic_meter traffic;
   for (const service_scene& s : all.services) traffic.add(s.lines, s.times.usual);
   const bool known = traffic.size() >= 2;
+  span_sums errors;
+  for (const service_scene& s : all.services) errors.add(s.errors);
+  const double usual_errors = ratio_of(errors.in(all.times.usual), all.times.usual.size());
   for (int t = 0; t < all.times.range.end; ++t) {
     const double length = in_seconds(all.time_of(t + 1) - all.time_of(t)) / in_seconds(all.step());
     const double time = known && all.lines.at(t) == 0 ? 0 : length;
@@ -50,8 +53,10 @@ void weigh_cluster_time(scene& all) {
     all.clock.append(length);
     all.time.append(time);
     all.busy_time.append(std::max(time, low));
+    // While errors are up, a lack of traffic is part of the incident.
+    const double slack = errors.at(t) > 3 * usual_errors + 2 ? time : high;
     all.slack_time.append(
-        known && traffic.all_missing(t) ? 0 : std::clamp(high, slack_traffic_min * time, time));
+        known && traffic.all_missing(t) ? 0 : std::clamp(slack, slack_traffic_min * time, time));
   }
 }
 
@@ -87,7 +92,7 @@ void find_arrivals(service_scene& s) {
     if (span < s.times.usual.begin + usual_spans_min) continue;
     const double lines = span_sums(value.lines).in({span, end});
     const double missed = ratio_of(lines, s.lines.in({span, end})) * s.lines.in({0, span});
-    if (missed < missed_lines_min * s.line_weight) continue;
+    if (missed < missed_lines_min * s.weight_of(value)) continue;
     if (!value.is_label && lines < missed_lines_min) continue;
     if (names_version(value.name) || names_place(value.name)) s.arrivals.push_back({&value, span});
   }

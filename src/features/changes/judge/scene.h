@@ -27,6 +27,8 @@ struct service_scene {
   double line_weight = 1;  // lines that each sampled one stands for
   std::vector<arrival> arrivals;
 
+  // Labels are counted exactly.
+  double weight_of(const field_counts& value) const { return value.is_label ? 1 : line_weight; }
   bool rolled_out_in(stretch spans) const;
 };
 

@@ -57,7 +57,7 @@ void find_silent_values(const scene& all, const service_scene& s, std::vector<ca
     const span_sums lines(value.lines);
     if (lines.in(s.times.usual) < silent_value_share_min * s.lines.in(s.times.usual)) continue;
     if (names_version(value.name) || names_sort_of_line(value.name)) continue;
-    const auto fall = find_fall(lines, all.slack_time, s.times, s.line_weight);
+    const auto fall = find_fall(lines, all.slack_time, s.times, s.weight_of(value));
     if (!fall || fall->over) continue;
     if (s.rolled_out_in({fall->spans.begin - 10, fall->spans.begin + 5})) continue;
     span_sums peers;
@@ -69,7 +69,8 @@ void find_silent_values(const scene& all, const service_scene& s, std::vector<ca
     if (field_is_gone || (replaced && !names_place(value.name))) continue;
     candidate& c = found.emplace_back(silent_candidate(all, &s, *fall, lines));
     c.choose_value(value);
-    if (replaced) c.demote(merit::faint);
+    // Among many values, one pauses by chance.
+    if (replaced || fall->evidence < 2 * evidence_min) c.demote(merit::faint);
   }
 }
 
@@ -93,7 +94,9 @@ std::vector<candidate> find_silence(const scene& all, const service_scene& servi
 std::vector<candidate> find_general_silence(const scene& all) {
   const auto fall = find_fall(all.lines, all.clock, all.times);
   if (!fall || all.slack_time.in(fall->spans) * 2 > all.clock.in(fall->spans)) return {};
-  return {silent_candidate(all, nullptr, *fall, all.lines)};
+  candidate c = silent_candidate(all, nullptr, *fall, all.lines);
+  if (fall->lines * 20 > fall->expected) c.demote(merit::passing);  // it may be the evening
+  return {c};
 }
 
 }  // namespace oklog::changes

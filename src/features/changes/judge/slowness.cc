@@ -52,6 +52,12 @@ double weighted_percentile(std::span<const measure> some, std::uint32_t percent)
   return rest.empty() ? 0 : rest.front().amount;
 }
 
+double weighted_mean(std::span<const measure> some) {
+  double sum = 0;
+  for (const measure& m : some) sum += static_cast<double>(m.amount) * m.weight;
+  return ratio_of(sum, weight_above(some));
+}
+
 // To two digits, since people read it in a command. REQUIRES: positive.
 double rounded_limit(double amount) {
   const double unit = std::pow(10, std::floor(std::log10(amount)) - 1);
@@ -100,6 +106,7 @@ class slowness_finder {
     std::optional<candidate> best;
     double best_contrast = evidence_min / 2;
     for (const measure_group& group : groups_) {
+      if (group.value != nullptr && names_status(group.value->name)) continue;  // an effect
       const measure_list own = with_history(group);
       const std::optional<slow_stretch> slow = test(own);
       if (!slow) continue;
@@ -209,9 +216,8 @@ class slowness_finder {
     const double also_slow = measures_above(theirs, their_limit);
     if (whole_is_slow && (growth >= 2 || also_slow > slow.change.lines) && test(others)) return 0;
     const auto ours = measures_in(own, slow.change.spans);
-    // Of a value and a shape with the same lines, the value says more. A status is an effect.
-    const bool telling = group.value != nullptr && !names_status(group.value->name) &&
-                         !names_sort_of_line(group.value->name);
+    // Of a value and a shape with the same lines, the value says more.
+    const bool telling = group.value != nullptr && !names_sort_of_line(group.value->name);
     return (telling ? 1 : 0.7) * share_evidence(slow.change.lines - slow.change.expected,
                                                 static_cast<double>(ours.size()), also_slow,
                                                 static_cast<double>(theirs.size()));
@@ -259,6 +265,7 @@ class slowness_finder {
     const double unit = has_unit ? field_.unit_seconds : 1;
     c.facts.slower = {field_.name, slow.percent, slow.amount * unit, slow.usual * unit, has_unit};
     const auto now = measures_in(some, slow.change.spans);
+    c.slowing = ratio_of(weighted_mean(now), weighted_mean(measures_in(some, calm_)));
     const auto requests = std::count_if(now.begin(), now.end(), [&](const measure& m) {
       return m.shape < by_shape_.size() && s_.counts->shapes[m.shape].is_access;
     });
