@@ -84,6 +84,30 @@ TEST_CASE("changes: many small errors add up") {
   CHECK(first_finding(flows).choice.where.back() == "level>=error");
 }
 
+TEST_CASE("changes: one message with a few values is one finding") {
+  const finding f = first_finding(
+      {{"cart", "no stock shop=a", err, 2, 10}, {"cart", "no stock shop=b", err, 2, 20}});
+  CHECK(f.pattern == "no stock shop=<*>");
+  CHECK(f.lines == 60);
+}
+
+TEST_CASE("changes: a clump of a known error is no finding") {
+  CHECK(told({{"cart", "no stock", err, 0.1}, {"cart", "no stock", err, 15, 12, 13}}) == "nothing");
+}
+
+TEST_CASE("changes: a name in an error does not put it under its own relay") {
+  CHECK(told({{"cart", "bank gateway timeout", err, 3, 10},
+              {"gateway", "GET / 504", err, 3, 10}}) == "new cart [new gateway]");
+}
+
+TEST_CASE("changes: of slow services, the one that slowed most is the head") {
+  CHECK(told({{"db", "done", info, 5, -150, 10, "", 10},
+              {"db", "done", info, 5, 10, 30, "", 500},
+              {"db", "done", info, 0.02, -150, 0, "", 900'000},
+              {"pay", "paid", info, 20, -150, 10, "", 100},
+              {"pay", "paid", info, 20, 10, 30, "", 590}}) == "slower db [slower pay]");
+}
+
 TEST_CASE("changes: traffic excuses a rise") {
   line_flows flows{{"cart", "no stock", err, 2}, {"cart", "no stock", err, 8, 15}};
   CHECK(told(flows) == "more cart");

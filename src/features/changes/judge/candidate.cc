@@ -11,11 +11,11 @@ void candidate::choose_value(const field_counts& value) {
   facts.choice.where.push_back(condition_of(value));
 }
 
-void candidate::choose_shape(const shape_counts& shape) {
+void candidate::choose_shape(const shape_counts& shape, const std::string& further_ids) {
   facts.pattern = shown_shape(shape.text);
   facts.level = shape.level;
   gravity = gravity_of(shape);
-  facts.choice.where.push_back("_pattern=" + format(shape.id));
+  facts.choice.where.push_back("_pattern=" + format(shape.id) + further_ids);
   for (const shape_counts& other : service->counts->shapes) {
     if (other.id != shape.id || other.level == shape.level) continue;
     facts.choice.where.push_back(

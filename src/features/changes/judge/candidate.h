@@ -23,7 +23,7 @@ struct candidate {
   merit worth = merit::solid;
   line_level gravity = line_level::none;  // its level, or the one that its words suggest
   bool is_relay = false;  // it passes on what went wrong elsewhere, as an access log does
-  double slowing = 1;     // by which factor its mean duration grew
+  double slowing = 1;     // by which factor its typical duration grew
   std::string words;      // what most of its lines say
 
   double excess() const { return change.lines - change.expected; }
@@ -36,7 +36,7 @@ struct candidate {
 
   // Each of these narrows its lines.
   void choose_value(const field_counts& value);
-  void choose_shape(const shape_counts& shape);
+  void choose_shape(const shape_counts& shape, const std::string& further_ids = {});
   void choose_errors();
 };
 

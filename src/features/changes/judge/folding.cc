@@ -1,7 +1,6 @@
 #include "features/changes/judge/folding.h"
 
 #include "features/changes/judge/clues.h"
-#include "oklog/base/text.h"
 
 namespace oklog::changes {
 namespace {
@@ -27,16 +26,6 @@ bool about_as_many_lines(const finding& lower, const finding& higher) {
          3 * static_cast<double>(higher.lines);
 }
 
-// Too few values for a family leave one message as several shapes.
-std::string pattern_without_values(std::string_view pattern) {
-  std::string text;
-  while (!pattern.empty()) {
-    text += take_until(pattern, '=');
-    take_until(pattern, ' ');
-  }
-  return text;
-}
-
 bool echoes_in_service(const candidate& lower, const candidate& higher) {
   const finding& low = lower.facts;
   const finding& high = higher.facts;
@@ -50,12 +39,20 @@ bool echoes_in_service(const candidate& lower, const candidate& higher) {
          is_part;
 }
 
+bool passes_failure_on(const candidate& c) {
+  return c.is_relay || tells_of_bad_answer(c.facts.pattern);
+}
+
 bool slowness_follows(const candidate& lower, const candidate& higher) {
   const finding& high = higher.facts;
   const bool shared = findings_share_value(lower.facts, high);
   if (high.slower) {
-    const bool linked = shared || (lower.is_relay && !higher.is_relay);
-    return higher.slowing >= (linked ? 0.9 : 2) * lower.slowing;
+    if (lower.is_relay && !higher.is_relay) return higher.slowing >= 0.9 * lower.slowing;
+    // A caller is slow only where it makes the call, and by a smaller factor.
+    const std::string& part = lower.facts.name;
+    const bool as_a_whole = part.empty() || names_version(part);
+    if (as_a_whole && !high.name.empty() && !lower.is_relay) return false;
+    return higher.slowing >= (shared ? 1.1 : 2) * lower.slowing || (shared && names_place(part));
   }
   if (higher.is_relay || higher.gravity < line_level::error) return false;
   // If more requests are slow than fail, it is the others that time out because this one is slow.
@@ -68,11 +65,13 @@ bool follows_other_service(const candidate& lower, const candidate& higher) {
   const finding& high = higher.facts;
   if (low.slower) return slowness_follows(lower, higher);
   // Between two that pass failures on, time cannot tell which is the inner service.
-  const bool passes_on = higher.is_relay || tells_of_failed_call(high.pattern);
+  const bool passes_on = passes_failure_on(higher);
   const bool is_dead =
       high.kind == finding_kind::silent && high.pattern.empty() && high.name.empty();
   const bool fails = higher.gravity >= line_level::error || is_dead;
-  if (findings_share_value(low, high) && (!passes_on || !lower.is_trouble())) return true;
+  if (findings_share_value(low, high) &&
+      (!(passes_on || tells_of_failed_call(high.pattern)) || !lower.is_trouble()))
+    return true;
   if (low.kind == finding_kind::silent) {
     const bool starved =
         is_dead || (fails && static_cast<double>(high.lines) * 2 >= low.usual_lines);
@@ -95,6 +94,11 @@ bool blames(const candidate& caller, const candidate& called) {
   if (caller.service == called.service || !comes_during(caller, called)) return false;
   if (!called.is_trouble() || called.worth != merit::solid) return false;
   if (called.gravity == line_level::warn && !begin_together(caller, called)) return false;
+  // "Bank gateway timeout" is not about the service `gateway`, which only shows its effects.
+  const bool shows_effects = called.facts.slower
+                                 ? called.is_relay && called.facts.lines < 2 * caller.facts.lines
+                                 : passes_failure_on(called);
+  if (shows_effects && !passes_failure_on(caller)) return false;
   return mentions_service(caller.words, called.facts.service) &&
          (caller.is_relay || tells_of_failed_call(caller.words));
 }
@@ -105,9 +109,7 @@ bool echoes(const candidate& lower, const candidate& higher) {
   const bool same_service = lower.service == higher.service;
   const bool both_relay = lower.is_relay && higher.is_relay && lower.gravity == higher.gravity &&
                           low.slower.has_value() == high.slower.has_value();
-  const bool siblings = !low.pattern.empty() &&
-                        pattern_without_values(low.pattern) == pattern_without_values(high.pattern);
-  if (same_service && (both_relay || siblings) && comes_during(lower, higher)) return true;
+  if (same_service && both_relay && comes_during(lower, higher)) return true;
   if (high.kind == finding_kind::place && comes_during(lower, higher)) {
     if (finding_has_value(low, high.name, high.value)) return true;
     const bool resides = std::count(high.services.begin(), high.services.end(), low.service) > 0;

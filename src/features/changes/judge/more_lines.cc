@@ -11,10 +11,31 @@ namespace {
 constexpr int lasting_spans_min = 5;
 constexpr double handful_of_lines = 20;
 constexpr double outburst_lines = 100;
+constexpr std::size_t joined_patterns_max = 16;
+
+// A shape, a family, or several of these that differ only in values.
+struct pattern_lines {
+  shape_counts shape;  // without its counts
+  span_sums lines;
+  std::vector<std::size_t> members = {};  // of a family
+  std::string further_ids = {};           // each after a comma
+};
+
+std::string shape_without_values(std::string_view shape) {
+  std::string text;
+  for (auto at = shape.find('='); at != shape.npos; at = shape.find('=')) {
+    text.append(shape.substr(0, at + 1)).append(variable_mark);
+    shape.remove_prefix(std::min(shape.find_first_of(" \n", at), shape.size()));
+  }
+  return text.append(shape);
+}
 
 class rise_finder {
  public:
-  rise_finder(const scene& all, const service_scene& service) : all_(all), s_(service) {}
+  rise_finder(const scene& all, const service_scene& service) : all_(all), s_(service) {
+    for (const shape_counts& one : s_.counts->shapes)
+      messages_.push_back(shape_without_values(one.text));
+  }
 
   std::vector<candidate> find() && {
     std::map<line_level, std::vector<std::size_t>> by_level;
@@ -29,28 +50,65 @@ class rise_finder {
  private:
   const shape_counts& shape(std::size_t i) const { return s_.counts->shapes[i]; }
 
-  // A further name in a known family is not new, but a lasting warning can hide there.
+  pattern_lines lines_of_shape(std::size_t i) const {
+    return {{shape(i).id, shape(i).text, shape(i).level, shape(i).is_access, {}}, s_.shapes[i]};
+  }
+
   void try_patterns(const std::vector<std::size_t>& shapes) {
     std::vector<std::string_view> texts;
     texts.reserve(shapes.size());
     for (const std::size_t i : shapes) texts.emplace_back(shape(i).text);
-    std::vector<bool> settled(shapes.size());
+    std::map<std::string, std::vector<pattern_lines>> siblings;
+    std::vector<bool> in_family(shapes.size());
     for (const shape_family& family : merge_shapes(texts)) {
-      span_sums lines;
-      for (const std::size_t m : family.members) lines.add(s_.shapes[shapes[m]]);
       const shape_counts& one = shape(shapes[family.members.front()]);
-      const bool rose = try_pattern({family.id, family.text, one.level, one.is_access, {}}, lines);
+      pattern_lines all{{family.id, family.text, one.level, one.is_access, {}}, {}};
       for (const std::size_t m : family.members) {
-        settled[m] = rose || one.level < line_level::warn ||
-                     s_.shapes[shapes[m]].filled_spans(s_.times.range) < lasting_spans_min;
+        all.lines.add(s_.shapes[shapes[m]]);
+        all.members.push_back(shapes[m]);
+        in_family[m] = true;
       }
+      siblings[shape_without_values(family.text)].push_back(std::move(all));
     }
     for (std::size_t m = 0; m < shapes.size(); ++m) {
-      if (!settled[m]) try_pattern(shape(shapes[m]), s_.shapes[shapes[m]]);
+      if (!in_family[m]) siblings[messages_[shapes[m]]].push_back(lines_of_shape(shapes[m]));
+    }
+    for (const auto& [text, patterns] : siblings) {
+      if (try_together(text, patterns)) continue;
+      for (const pattern_lines& pattern : patterns) {
+        if (!try_pattern(pattern)) try_members(pattern);
+      }
     }
   }
 
-  bool try_pattern(const shape_counts& pattern, const span_sums& lines) {
+  // Too few values for a family leave one message as several patterns.
+  bool try_together(const std::string& text, const std::vector<pattern_lines>& patterns) {
+    if (patterns.size() < 2 || patterns.size() > joined_patterns_max) return false;
+    pattern_lines all{patterns.front().shape, {}};
+    all.shape.text = text;
+    double largest = 0;
+    for (const pattern_lines& one : patterns) {
+      all.lines.add(one.lines);
+      if (one.shape.id != all.shape.id) all.further_ids += "," + format(one.shape.id);
+      largest = std::max(largest, one.lines.in(s_.times.range));
+    }
+    // If one of them rose among others that go on, it says more by itself.
+    const bool known = all.lines.in(s_.times.usual_before(s_.times.earliest(2))) > 0;
+    return (!known || largest < 0.8 * all.lines.in(s_.times.range)) && try_pattern(all);
+  }
+
+  // A further name in a known family is not new, but a lasting warning can hide there.
+  void try_members(const pattern_lines& family) {
+    if (family.shape.level < line_level::warn) return;
+    for (const std::size_t i : family.members) {
+      if (s_.shapes[i].filled_spans(s_.times.range) >= lasting_spans_min)
+        try_pattern(lines_of_shape(i));
+    }
+  }
+
+  bool try_pattern(const pattern_lines& tried) {
+    const shape_counts& pattern = tried.shape;
+    const span_sums& lines = tried.lines;
     if (lines.in(s_.times.range) < 2) return false;
     const bool error = pattern.level >= line_level::error;
     const bool plain = gravity_of(pattern) < line_level::warn;
@@ -67,25 +125,29 @@ class rise_finder {
     const bool told_apart = !s_.counts->lacks_shapes || pattern.level > s_.counts->lacking_level;
     const bool is_new = rise->expected == 0 && told_apart;
     candidate& c = add(is_new ? finding_kind::new_lines : finding_kind::more, *rise, lines);
-    c.choose_shape(pattern);
+    c.choose_shape(pattern, tried.further_ids);
     c.is_relay = pattern.is_access && pattern.text.find('\n') == std::string::npos;
     c.worth = plain ? merit_of_plain(c) : merit_of_trouble(c, lines);
     return true;
   }
 
-  // After a rollout, another shape of this level lost about as many lines.
+  // After a rollout, another message of this level lost about as many lines.
   bool is_reworded(line_level level, const shift& rise) const {
     if (!s_.rolled_out_in({rise.spans.begin - s_.times.range.size(), rise.spans.begin + 3})) {
       return false;
     }
     const double left_max = level >= line_level::error ? 0.3 : 0.7;
+    std::map<std::string_view, std::pair<double, double>> messages;  // usual lines, and those left
     for (std::size_t i = 0; i < s_.shapes.size(); ++i) {
       if (shape(i).level != level) continue;
-      const double usual = expected_in(rise, s_.shapes[i], s_.busy_time);
-      const double left = s_.shapes[i].in(rise.spans);
-      if (left <= left_max * usual && usual - left >= 0.4 * rise.lines) return true;
+      auto& [usual, left] = messages[messages_[i]];
+      usual += expected_in(rise, s_.shapes[i], s_.busy_time);
+      left += s_.shapes[i].in(rise.spans);
     }
-    return false;
+    return std::any_of(messages.begin(), messages.end(), [&](const auto& message) {
+      const auto [usual, left] = message.second;
+      return left <= left_max * usual && usual - left >= 0.4 * rise.lines;
+    });
   }
 
   bool follows_rollout(const shift& rise) const {
@@ -115,6 +177,8 @@ class rise_finder {
     if (rise.evidence < evidence_min) return error && spans >= 4 ? merit::passing : merit::faint;
     // Pods complain while they stop and start.
     if (follows_rollout(rise) && (error ? brief && few : rise.over || few)) return merit::faint;
+    if (follows_rollout(rise) && !error && !tells_of_failure(c.facts.pattern))
+      return merit::passing;
     // Everyday errors come in clumps, so a few lines must be spread over time.
     const bool known = rise.expected > 0;
     if (!rise.over && (!few || spans >= lasting_spans_min + (known ? 3 : 0))) return merit::solid;
@@ -208,6 +272,7 @@ class rise_finder {
 
   const scene& all_;
   const service_scene& s_;
+  std::vector<std::string> messages_;  // of each shape
   std::vector<candidate> found_;
 };
 

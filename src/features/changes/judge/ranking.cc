@@ -41,7 +41,8 @@ double score_of_candidate(const candidate& c) {
   if (c.change.over) score *= 0.75;
   if (c.worth != merit::solid) score *= 0.5;
   if (c.is_relay) return score * 0.6;
-  return tells_of_failed_call(f.pattern) ? score * 0.8 : score;
+  if (tells_of_bad_answer(f.pattern)) return score * 0.7;
+  return tells_of_failed_call(f.pattern) ? score * 0.85 : score;
 }
 
 void sort_by_score(std::vector<candidate>& found) {

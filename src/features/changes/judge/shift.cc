@@ -93,7 +93,7 @@ bool rise_has_ended(const shift& s, const span_sums& lines, const span_sums& cha
                     const periods& p) {
   const stretch after{s.spans.end, p.range.end};
   const stretch settled{after.begin, after.end - p.lag};
-  if (settled.size() <= lines.longest_gap(s.spans)) return false;
+  if (settled.size() <= 2 * lines.longest_gap(s.spans)) return false;
   const double usual = ratio_of(s.expected, chances.in(s.spans)) * chances.in(after);
   const double going_on = ratio_of(s.lines, chances.in(s.spans)) * chances.in(settled);
   return lines.in(after) <= 2 * usual + 2 && going_on >= 2 * lines.in(settled) + 4;
@@ -157,7 +157,7 @@ std::optional<shift> find_fall(const span_sums& lines, const span_sums& chances,
     return std::nullopt;
   }
   const shift after{{s.spans.end, p.range.end}, s.usual};
-  s.over = lines.in(after.spans) * 2 > expected_in(after, lines, chances);
+  s.over = lines.in(after.spans) * 3 > expected_in(after, lines, chances);
   if (s.over ? s.spans.size() < ended_fall_spans_min : s.spans.size() <= p.lag) return std::nullopt;
   if (!s.over) s.spans.end = p.range.end;
   recount_shift(s, lines, chances);

@@ -52,10 +52,11 @@ double weighted_percentile(std::span<const measure> some, std::uint32_t percent)
   return rest.empty() ? 0 : rest.front().amount;
 }
 
-double weighted_mean(std::span<const measure> some) {
+// Unlike the plain mean, it is not swayed by a few huge amounts. Those below `least` count as that.
+double geometric_mean(std::span<const measure> some, double least) {
   double sum = 0;
-  for (const measure& m : some) sum += static_cast<double>(m.amount) * m.weight;
-  return ratio_of(sum, weight_above(some));
+  for (const measure& m : some) sum += std::log(std::max<double>(m.amount, least)) * m.weight;
+  return std::exp(ratio_of(sum, weight_above(some)));
 }
 
 // To two digits, since people read it in a command. REQUIRES: positive.
@@ -265,14 +266,16 @@ class slowness_finder {
     const double unit = has_unit ? field_.unit_seconds : 1;
     c.facts.slower = {field_.name, slow.percent, slow.amount * unit, slow.usual * unit, has_unit};
     const auto now = measures_in(some, slow.change.spans);
-    c.slowing = ratio_of(weighted_mean(now), weighted_mean(measures_in(some, calm_)));
+    const double least = slow.limit / 100;
+    c.slowing = geometric_mean(now, least) / geometric_mean(measures_in(some, calm_), least);
     const auto requests = std::count_if(now.begin(), now.end(), [&](const measure& m) {
       return m.shape < by_shape_.size() && s_.counts->shapes[m.shape].is_access;
     });
     c.is_relay = requests * 2 > std::ssize(now);
     // Cold caches, a pause for garbage, a rush of requests.
     const bool rush = s_.busy_time.in(slow.change.spans) > 1.5 * all_.time.in(slow.change.spans);
-    if (lines.filled_spans(slow.change.spans) < 3) c.demote(merit::passing);
+    const bool was_mild = slow.change.over && slow.amount < 3 * slow.usual;
+    if (was_mild || lines.filled_spans(slow.change.spans) < 3) c.demote(merit::passing);
     if (is_brief(slow.change, lines, all_) || (slow.change.over && rush)) c.demote(merit::faint);
     return c;
   }

@@ -23,7 +23,10 @@ class span_sums {
     sums_.reserve(numbers.size() + 1);
     for (const Number n : numbers) append(static_cast<double>(n));
   }
-  void append(double number) { sums_.push_back(sums_.back() + number), ++spans_; }
+  void append(double number) {
+    sums_.push_back(sums_.back() + number);
+    ++spans_;
+  }
   void add(const span_sums& other) {
     while (spans_ < other.spans_) append(0);
     for (int t = 0; t <= spans_; ++t) sums_[t] += other.before(t);
