@@ -95,6 +95,12 @@ TEST_CASE("changes: a clump of a known error is no finding") {
   CHECK(told({{"cart", "no stock", err, 0.1}, {"cart", "no stock", err, 15, 12, 13}}) == "nothing");
 }
 
+TEST_CASE("changes: clumps far apart are not one lasting rise") {
+  line_flows flows{{"mail", "lost link", err, 1}, {"cart", "no stock", err, 3, 20}};
+  for (const int at : {2, 7, 12}) flows.push_back({"mail", "lost link", err, 20, at, at + 1});
+  CHECK(told(flows) == "new cart");
+}
+
 TEST_CASE("changes: a name in an error does not put it under its own relay") {
   CHECK(told({{"cart", "bank gateway timeout", err, 3, 10},
               {"gateway", "GET / 504", err, 3, 10}}) == "new cart [new gateway]");

@@ -30,6 +30,16 @@ std::string shape_without_values(std::string_view shape) {
   return text.append(shape);
 }
 
+// A long stretch whose further lines are mostly in three spans.
+bool is_few_clumps(const shift& rise, const span_sums& lines) {
+  if (rise.spans.size() < 8) return false;
+  std::vector<double> excess;
+  for (int t = rise.spans.begin; t < rise.spans.end; ++t)
+    excess.push_back(lines.at(t) - rise.expected / rise.spans.size());
+  std::sort(excess.rbegin(), excess.rend());
+  return excess[0] + excess[1] + excess[2] >= 0.8 * (rise.lines - rise.expected);
+}
+
 class rise_finder {
  public:
   rise_finder(const scene& all, const service_scene& service) : all_(all), s_(service) {
@@ -181,6 +191,8 @@ class rise_finder {
       return merit::passing;
     // Everyday errors come in clumps, so a few lines must be spread over time.
     const bool known = rise.expected > 0;
+    if (known && !few && rise.lines < 10 * rise.expected && is_few_clumps(rise, lines))
+      return merit::passing;
     if (!rise.over && (!few || spans >= lasting_spans_min + (known ? 3 : 0))) return merit::solid;
     const double many = brief ? outburst_lines : (known ? 2 : 1) * handful_of_lines;
     if (error && rise.lines >= many) return merit::solid;
