@@ -36,14 +36,15 @@ import report
 import standing
 import table
 import tls
+from incidents import accuracy
 
-WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
+WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle, "incidents": accuracy,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
              "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops, "changes": changes}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "list", "pods", "alerts", "drops", "changes"}
+                "erase", "incidents", "list", "pods", "alerts", "drops", "changes"}
 NEED_DATA = {"drops", "ingest", "query", "cluster", "forward", "tls", "inputs", "standing"}
 
 
@@ -68,6 +69,7 @@ def arguments():
     parser.add_argument("--day-bytes", type=int, default=500_000_000, help="bucket: bytes of lines in each")
     parser.add_argument("--kind", choices=["json", "mixed", "plain"], default="json", help="bucket: of these lines")
     parser.add_argument("--json")
+    accuracy.add_arguments(parser)
     pods.add_arguments(parser)
     args = parser.parse_args()
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"

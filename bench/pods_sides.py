@@ -47,6 +47,7 @@ class VictoriaNode(Node):
 class Side:
     """One node of oklog, or several that keep two copies."""
     push_route = "/loki/api/v1/push"
+    flags: tuple[str, ...] = ()
 
     def __init__(self, stack: contextlib.ExitStack, program: pathlib.Path, count: int = 1):
         self.nodes: list[Node] = []
@@ -57,7 +58,7 @@ class Side:
 
     def new_node(self, program: pathlib.Path) -> Node:
         peers = [word for node in self.nodes for word in ("-peer", node.at["cluster"])]
-        node = Node(program, "-store.segment-replication-factor", str(self.copies), *peers)
+        node = Node(program, "-store.segment-replication-factor", str(self.copies), *peers, *self.flags)
         node.flags += tuple(word for port in ("api", "cluster") for word in ("-" + port, "tcp://" + node.at[port]))
         return node
 

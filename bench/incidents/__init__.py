@@ -1,0 +1,1 @@
+"""Invented systems, their incidents and their quiet times, to measure how often `oklog changes` is right."""
