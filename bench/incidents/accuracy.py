@@ -25,7 +25,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     group.add_argument("--systems", nargs="*", choices=SYSTEMS, default=list(SYSTEMS))
     group.add_argument("--rounds", type=int, default=1, help="trials of each kind in each system")
     group.add_argument("--volume", type=float, default=1, help="so many times the usual traffic")
-    group.add_argument("--only", type=re.compile, default="", metavar="REGEX", help="trials with such names")
+    group.add_argument("--only", default="", metavar="REGEX", help="trials with such names")
     group.add_argument("--show", choices=["bad", "all"], help="print what `oklog changes` says about these trials")
     where = group.add_mutually_exclusive_group()
     where.add_argument("--three-nodes", action="store_true")
@@ -35,7 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def make(args: argparse.Namespace) -> Iterator[tuple[Trial, list[Stream]]]:
     for seed in range(args.seed, args.seed + args.rounds):
         for system, kind in itertools.product(args.systems, [*INCIDENTS, *QUIET]):
-            if args.only.search(f"{system}-{kind}-{seed}"):
+            if re.search(args.only, f"{system}-{kind}-{seed}"):
                 report.progress(f"loading {system}: {kind}")
                 yield invented(SYSTEMS[system], kind, seed, args.volume)
         if args.lines:
@@ -86,7 +86,7 @@ def run(args: argparse.Namespace, _file: object) -> None:
     with contextlib.ExitStack() as stack:
         nodes = Loaded(stack, args.oklog, 3 if args.three_nodes else 1)
         for trial in prepare(args, nodes):
-            if args.only.search(trial.name):
+            if re.search(args.only, trial.name):
                 groups.setdefault(trial.group, []).append(ask(args, nodes, trial))
     if not groups:
         raise SystemExit("incidents: no trial is chosen")

@@ -14,6 +14,10 @@ from .world import fingerprint
 Finding = dict[str, Any]
 
 
+def seconds_of(time: str) -> float:
+    return datetime.datetime.fromisoformat(time).timestamp()
+
+
 @dataclasses.dataclass
 class Client:
     program: str
@@ -28,7 +32,10 @@ class Client:
 
     def lines_of(self, finding: Finding) -> list[int]:
         _, command, *words = shlex.split(finding["command"])
-        return [fingerprint(json.loads(row)["line"]) for row in self.run(command, "-o", "json", *words).split("\n") if row]
+        rows = [json.loads(row) for row in self.run(command, "-o", "json", *words).split("\n") if row]
+        if finding["kind"] == "silent":  # its command also shows the last lines before the silence
+            rows = [row for row in rows if seconds_of(row["time"]) > seconds_of(finding["since"])]
+        return [fingerprint(row["line"]) for row in rows]
 
 
 @dataclasses.dataclass
@@ -66,7 +73,7 @@ def is_planted(finding: Finding, lines: list[int], truth: Truth, planted: set[in
 
 def judge_details(verdict: Verdict, finding: Finding, truth: Truth, planted: set[int]) -> None:
     if not truth.gradual:
-        verdict.late = (datetime.datetime.fromisoformat(finding["since"]).timestamp() - verdict.trial.since) / 60
+        verdict.late = (seconds_of(finding["since"]) - verdict.trial.since) / 60
     for change in finding.get("just_before", []):
         if truth.trigger and truth.trigger in change.get("value", "") + change.get("example", ""):
             verdict.names_trigger = True

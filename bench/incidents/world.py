@@ -111,7 +111,8 @@ class World:
 
     def faults_of(self, pod: Pod, at: float, request: dict[str, str]) -> list[Fault]:
         facts = (pod.place | request).items()
-        return [fault for fault in self.current[pod.service.name] if fault.begin <= at < fault.end and fault.where.items() <= facts
+        return [fault for fault in self.current[pod.service.name]
+                if fault.begin <= at < fault.end and fault.where.items() <= facts
                 and self.rng.random() < fault.share * fault.strength(at)]
 
     def call(self, chain: list[str], at: float, request: dict[str, str]) -> tuple[float, bool]:
