@@ -68,7 +68,8 @@ def is_planted(finding: Finding, lines: list[int], truth: Truth, planted: set[in
         return bool(finding["kind"] == "silent" and finding["service"] == truth.service)
     if truth.value and truth.value not in [named.get("value") for named in (finding, *finding.get("shared", []))]:
         return False
-    return 2 * sum(line in planted for line in lines) > len(lines)
+    is_its_place = finding["kind"] == "place" and not truth.service  # which also has the errors of callers that run there
+    return 2 * sum(line in planted for line in lines) > len(planted if is_its_place else lines)
 
 
 def judge_details(verdict: Verdict, finding: Finding, truth: Truth, planted: set[int]) -> None:
