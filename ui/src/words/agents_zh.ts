@@ -1,8 +1,6 @@
 // 简体中文: agents and what they read.
 
 export const agentsZh: Record<string, string> = {
-  "Agents": "采集端",
-  "Agents: machines, and what they read": "采集端：机器及其采集的日志",
   "Machines": "机器",
   "Tags": "标签",
   "Inputs": "采集项",
@@ -22,7 +20,6 @@ export const agentsZh: Record<string, string> = {
   "Actions for the selected items": "对所选项的操作",
 
   // States.
-  "late": "延迟",
   "lost": "失联",
   "running": "运行中",
   "failing": "失败",

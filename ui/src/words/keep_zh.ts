@@ -1,19 +1,12 @@
 // 简体中文: retention, drop rules and the bucket.
 
 export const keepZh: Record<string, string> = {
-  "Retention": "保留期限",
-  "Retention by topic": "按主题设置保留期限",
   "Retention by topic is not available on this node.": "此节点不支持按主题设置保留期限。",
   "Kept for": "保留",
-  "On disks": "磁盘",
-  "In the bucket": "存储桶",
   "{time} on disks": "磁盘 {time}",
   "{time} in the bucket": "存储桶 {time}",
   "{to} on disks in {time}": "{time}后磁盘改为 {to}",
   "{to} in the bucket in {time}": "{time}后存储桶改为 {to}",
-  "{size} since {date}": "{size}，始于 {date}",
-  "{size} to upload": "{size} 待上传",
-  "{cost} a month": "每月 {cost}",
   "Topics without a rule: {times}": "没有规则的主题：{times}",
   "Rules take effect once these nodes are upgraded: {nodes}": "这些节点升级后规则才会生效：{nodes}",
   "never; or 90d, 2y": "不上传；或 90d、2y",
@@ -24,9 +17,7 @@ export const keepZh: Record<string, string> = {
   "A shorter time takes effect in {time}, and can be undone until then.": "缩短的期限将在 {time}后生效，在此之前可以撤销。",
   "Then {size} go to the trash.": "届时 {size} 将移入回收区。",
   "{size} of older lines share their hours with other topics, and stay until {time}.": "{size} 的旧日志与其他主题存放在一起，会保留到 {time}。",
-  "Nothing on the disks since {time}. Search the bucket": "磁盘上自 {time} 起没有匹配。搜索存储桶",
   "Drop rules": "丢弃规则",
-  "New drop rule": "新建丢弃规则",
   "Rule": "规则",
   "Lines dropped": "已丢弃行数",
   "Drop these …": "丢弃这类日志…",
@@ -38,5 +29,4 @@ export const keepZh: Record<string, string> = {
   "any rate; or 5MB/s": "任意速率；或 5MB/s",
   "In the last hour it would have dropped {some} of {all} lines ({size}).": "按最近一小时计算，{all} 行中会丢弃 {some} 行（{size}）。",
   "Stored lines stay. Dropped lines cannot be brought back.": "已存储的日志不受影响。丢弃的日志无法恢复。",
-  "Drop rules apply to this time and these topics.": "这段时间和这些主题受丢弃规则影响。",
 };

@@ -1,21 +1,13 @@
 // 简体中文. The key is the English text where it is used; {name} stands for what is put in there.
 
-import { agentsZh } from "./agents_zh.ts";
 import { boxZh } from "./box_zh.ts";
 import { changesZh } from "./changes_zh.ts";
 import { rowsZh } from "./rows_zh.ts";
-import { chartsZh } from "./charts_zh.ts";
-import { keepZh } from "./keep_zh.ts";
-import { standingZh } from "./standing_zh.ts";
 
 export const zh: Record<string, string> = {
   ...boxZh,
   ...changesZh,
-  ...standingZh,
-  ...agentsZh,
   ...rowsZh,
-  ...chartsZh,
-  ...keepZh,
 
   // The bar.
   "Search": "搜索",
@@ -309,4 +301,77 @@ export const zh: Record<string, string> = {
   "Invert: {condition}": "反转：{condition}",
   "Switch on": "启用",
   "Switch off": "停用",
+
+  // Agents, outside their panels.
+  "Agents": "采集端",
+  "Agents: machines, and what they read": "采集端：机器及其采集的日志",
+  "late": "延迟",
+
+  // Alerts, outside their panels.
+  "Alerts": "告警",
+  "Alerts: 1 firing": "告警：1 个触发中",
+  "Alerts: {n} firing": "告警：{n} 个触发中",
+  "Alerts and forwarding": "告警和转发",
+  "Part of the page could not be loaded. Reload the page.": "页面的一部分未能加载，请刷新页面。",
+  "Alert me": "设置告警",
+  "Get notified when there are too many or too few such lines": "当此类日志过多或过少时通知",
+  "Forward matching lines": "持续发送到其他系统",
+  "quiet": "未触发",
+  "paused": "已暂停",
+  "firing": "触发中",
+  "firing since {time}": "自 {time} 起触发",
+  "unknown since {time}": "自 {time} 起无法判断",
+  "1 new pattern": "1 个新模式",
+  "{n} new patterns": "{n} 个新模式",
+  "above": "高于",
+  "below": "低于",
+
+  // Retention, outside its panels.
+  "Retention": "保留期限",
+  "Retention by topic": "按主题设置保留期限",
+  "On disks": "磁盘",
+  "In the bucket": "存储桶",
+  "{size} since {date}": "{size}，始于 {date}",
+  "{size} to upload": "{size} 待上传",
+  "{cost} a month": "每月 {cost}",
+  "Nothing on the disks since {time}. Search the bucket": "磁盘上自 {time} 起没有匹配。搜索存储桶",
+  "New drop rule": "新建丢弃规则",
+  "Drop rules apply to this time and these topics.": "这段时间和这些主题受丢弃规则影响。",
+
+  // Bars and tabs, outside their panels.
+  "Show as": "显示方式",
+  "Patterns": "模式",
+  "Numbers": "数值",
+  "Show lines, patterns or numbers": "显示日志行、模式或数值",
+  "This link has {name}={value}, which must be one of {known}.": "此链接中的 {name}={value} 无效，应为 {known} 之一。",
+  "Split or compare": "分组或对比",
+  "Count by": "按字段计数",
+  "errors": "错误",
+  "{name} first appeared at {time}": "{name} 首次出现于 {time}",
+  "Compare with an earlier time": "与更早的时间对比",
+  "No comparison": "不对比",
+  "An hour before": "一小时前",
+  "A day before": "一天前",
+  "A week before": "一周前",
+  "First": "首次",
+  "1 pattern": "1 种模式",
+  "{n} patterns": "{n} 种模式",
+  "yesterday": "昨天",
+  "average": "平均值",
+  "max": "最大值",
+  "sum": "总和",
+  "{stat} of {field}": "{field} 的 {stat}",
+  "{what} by {by}": "{what}，按 {by} 分组",
+  "count": "行数",
+  "rate": "速率",
+  "distinct values": "去重计数",
+  "Lines per second": "每秒行数",
+  "{n}/s": "{n}/秒",
+  "Find the highest of all": "在全部日志中找最大的",
+  "Chart this field over time": "查看此字段随时间的变化",
+  "No line has a number in {field}.": "没有日志的 {field} 是数值。",
+  "Boards": "看板",
+  "Boards and saved searches": "看板和已保存的搜索",
+  "Pin": "固定",
+  "Pin to a board": "固定到看板",
 };

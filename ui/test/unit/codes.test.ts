@@ -9,6 +9,7 @@ import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
 import { noticesZh, reasonsZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
 import { words } from "../../src/words/words.ts";
+import "../../src/words/panels_zh.ts";
 import { zh } from "../../src/words/zh.ts";
 
 await loadTranslations();

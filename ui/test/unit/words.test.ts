@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { lasting, bytes, rounded } from "../../src/words/quantities.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { number, words } from "../../src/words/words.ts";
+import { panelsZh } from "../../src/words/panels_zh.ts";
 import { saidZh } from "../../src/words/said_zh.ts";
 import { zh } from "../../src/words/zh.ts";
 
@@ -37,6 +38,18 @@ test("words: there is a Chinese text for each that the page says", () => {
   const all = asked();
   assert.ok(all.length > 100);
   assert.deepEqual([...new Set(all)].filter((text) => !(text in zh)), [], "add them to src/words/zh.ts");
+});
+
+test("words: the first screen needs none of the texts that are loaded with the panels", () => {
+  const entries = ["main.tsx", "view/bars/plot.tsx", "view/changes/cards.tsx"];
+  const files = new Set(entries.map((file) => join(process.env.OKLOG_UI!, "src", file)));
+  for (const file of files) {
+    const code = readFileSync(file, "utf8");
+    for (const found of code.matchAll(/^import (?!type )[^;]*?"(\.[^"]*(?<!zh)\.tsx?)";/gm)) files.add(join(file, "..", found[1]!));
+    const late = Object.keys(panelsZh).filter((english) => code.includes(JSON.stringify(english)));
+    assert.deepEqual(late, [], `${file} uses them: move them to src/words/zh.ts`);
+  }
+  assert.ok(files.size > 100);
 });
 
 test("words: a translation has the names and numbers of its text", () => {

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { place } from "../../state/place.ts";
 import { standing } from "../../state/standing.ts";
+import "../../words/panels_zh.ts"; // for all panels, which are built into one file
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { StandingDetails } from "./details.tsx";

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import type { Language } from "../../../src/words/words.ts";
+import "../../../src/words/panels_zh.ts";
 import { zh } from "../../../src/words/zh.ts";
 import { Watched } from "../chromium.ts";
 import { invent } from "./picture.ts";
