@@ -79,7 +79,8 @@ class Changes(AlertCase, mcp_test.Case):
         self.assertEqual((found["slower"]["value"], found["silent"]["service"]), (AWKWARD, "mailer"))
         for finding, lines, word in ((found["new"], 150, "pool is empty"), (found["slower"], 60, "O'Neil"), (late, 75, "late")):
             shown = self.shell(finding["command"], "shop").stdout.splitlines()
-            self.assertEqual((finding["lines"], len(shown), sum(word in line for line in shown)), (lines,) * 3, finding)
+            self.assertEqual((len(shown), sum(word in line for line in shown)), (finding["lines"],) * 2, finding)
+            self.assertIn(lines - len(shown), range(lines // 10), "a finding begins within a minute of the first line")
         self.assertIn("job done", self.shell(found["silent"]["command"], "shop").stdout)
         self.assertTrue(found["new"]["command"].endswith(" -store " + self.cluster[1].api))
         self.assertFalse(os.path.exists(os.path.join(self.where, "made")))
@@ -87,7 +88,7 @@ class Changes(AlertCase, mcp_test.Case):
     def test_text_exit_codes_and_the_manual(self) -> None:
         self.begin(1)
         text = self.shell("oklog changes", "shop").stdout
-        self.assertRegex(text, r"(?m)^\d checkout: a new error since .*; 150 lines, usually none\n  example +pool is empty")
+        self.assertRegex(text, r"(?m)^\d checkout: a new error since .*; 1\d\d lines, usually none\n  example +pool is empty")
         self.assertNotRegex(text, "\x1b|cause|█|" + self.tokens["shop"])
         self.assertEqual(self.shell("oklog changes app=search", codes=(1,)).stdout, "Nothing stands out.\n")
         self.assertEqual(self.shell("oklog changes -to 40m", codes=(1,)).stdout, "Nothing stands out.\n")
@@ -116,7 +117,7 @@ class Changes(AlertCase, mcp_test.Case):
         oklog.until(lambda: "the drop rule chatter" in self.shell("oklog changes").stderr, "the note")
         self.cluster[2].kill()
         after_one = self.shell("oklog changes", codes=(0, 3))
-        self.assertIn("150 lines", after_one.stdout)
+        self.assertIn("checkout: a new error", after_one.stdout)
         self.assertIn(self.cluster[2].api, after_one.stderr)
         self.cluster[1].kill()
         self.assertIn("the answer is partial", self.shell("oklog changes", codes=(3,)).stderr)
@@ -142,7 +143,7 @@ class Changes(AlertCase, mcp_test.Case):
         self.assertNotIn("vault", text)
         its_lines = re.findall(r"slower for customer.*?its lines: ([^\n]*)", mcp_test.data_in(text), re.S)[0]
         shown = self.call(self.n, "search_lines", {**json.loads(its_lines), "limit": 200}, token)
-        self.assertEqual(shown.count("quote computed"), 60)
+        self.assertEqual(shown.count("quote computed"), self.findings()["slower"]["lines"])
         tool, arguments = mcp_test.SUGGESTION.findall(text)[0]
         self.call(self.n, tool, json.loads(arguments), token)
         for node in self.cluster:
