@@ -175,6 +175,7 @@ query cluster_answer::question() const {
 // For a count, hashes are enough to recognise equal records.
 api::part_ask cluster_answer::request(query q) const {
   api::part_ask ask;
+  ask.shape_services = true;
   ask.q = std::move(q);
   ask.hashes = form_.counts != nullptr;
   if (!ask.hashes) return ask;
