@@ -80,7 +80,7 @@ class Changes(AlertCase, mcp_test.Case):
         for finding, lines, word in ((found["new"], 150, "pool is empty"), (found["slower"], 60, "O'Neil"), (late, 75, "late")):
             shown = self.shell(finding["command"], "shop").stdout.splitlines()
             self.assertEqual((len(shown), sum(word in line for line in shown)), (finding["lines"],) * 2, finding)
-            self.assertIn(lines - len(shown), range(lines // 10), "a finding begins within a minute of the first line")
+            self.assertEqual(len(shown), lines)
         self.assertIn("job done", self.shell(found["silent"]["command"], "shop").stdout)
         self.assertTrue(found["new"]["command"].endswith(" -store " + self.cluster[1].api))
         self.assertFalse(os.path.exists(os.path.join(self.where, "made")))
@@ -88,7 +88,7 @@ class Changes(AlertCase, mcp_test.Case):
     def test_text_exit_codes_and_the_manual(self) -> None:
         self.begin(1)
         text = self.shell("oklog changes", "shop").stdout
-        self.assertRegex(text, r"(?m)^\d checkout: a new error since .*; 1\d\d lines, usually none\n  example +pool is empty")
+        self.assertRegex(text, r"(?m)^\d checkout: a new error since .*; 150 lines, usually none\n  example +pool is empty")
         self.assertNotRegex(text, "\x1b|cause|█|" + self.tokens["shop"])
         self.assertEqual(self.shell("oklog changes app=search", codes=(1,)).stdout, "Nothing stands out.\n")
         self.assertEqual(self.shell("oklog changes -to 40m", codes=(1,)).stdout, "Nothing stands out.\n")

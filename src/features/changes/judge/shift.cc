@@ -138,6 +138,9 @@ std::optional<shift> find_rise(const span_sums& lines, const span_sums& chances,
   }
   s.over = rise_has_ended(s, lines, chances, p);
   if (s.expected == 0 && !terms.is_share) s.spans = lines.trimmed({s.usual.end, p.range.end});
+  // The span in which it began has only some of its lines, and may have been too weak to count.
+  if (s.expected == 0 && s.spans.begin > s.usual.end && lines.at(s.spans.begin - 1) > 0)
+    --s.spans.begin;
   if (!s.over) s.spans.end = p.range.end;
   recount_shift(s, lines, chances);
   return s;

@@ -49,9 +49,11 @@ std::string time_in(const json& object, std::string_view member, const time_writ
 
 std::string finding_headline(const json& finding, const time_writer& write) {
   const std::string since = time_in(finding, "since", write);
-  const std::string when = finding.contains("until")
-                               ? " from " + since + " to " + time_in(finding, "until", write)
-                               : " since " + since;
+  std::string when = " since " + since;
+  if (finding.contains("until")) {
+    const std::string until = time_in(finding, "until", write);
+    when = until == since ? " at " + since : " from " + since + " to " + until;
+  }
   return told_services(finding) + told_part(finding, "title") + when + "; " +
          told_part(finding, "figures");
 }

@@ -90,7 +90,9 @@ std::vector<std::string> report_notes(const report& r) {
         "the answer is coarser than usual: there are too many shapes or values to count each one; "
         "a narrower search shows more");
   }
-  if (r.sampled) notes.emplace_back("durations and shares of busy services come from a sample");
+  if (r.sampled)
+    notes.emplace_back(
+        "durations and shares of busy services come from a sample, so faint changes may be missed");
   return notes;
 }
 
