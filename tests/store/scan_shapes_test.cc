@@ -147,6 +147,17 @@ TEST_CASE("patterns: each line counts once, from its text and from cached shapes
   for (const parameters& params : questions) check_shop_patterns(store, params);
 }
 
+TEST_CASE("patterns: only the lines of a pattern are put together from columns", "[store]") {
+  shop_store store(true, false);
+  store.merge();
+  const std::string rare = format(id_of_shape(shape_of(store.records[rare_shop_line].text)));
+  const query_stats stats =
+      check_shop_patterns(store, {{"where", "_pattern=" + rare},
+                                  {"from", format(store.records[rare_shop_line - 900].id)},
+                                  {"to", format(store.records[rare_shop_line + 900].id)}});
+  CHECK(stats.text_bytes == store.records[rare_shop_line].text.size() + 1);
+}
+
 TEST_CASE("patterns: a second question reads no text", "[store]") {
   shop_store store(false, false);
   store.merge();

@@ -90,19 +90,6 @@ result<bool> read_stated_services(columns::reader& block, column_field& field,
   return true;
 }
 
-result<std::optional<std::string>> shapes_of_selected(const block_ref& ref, columns::reader& block,
-                                                      std::span<const std::uint32_t> lines) {
-  file_texts* const cache = ref.file->texts.get();
-  if (const auto cached = cache != nullptr ? cache->find_shapes(ref.offset) : nullptr) {
-    return std::optional(cached->text);
-  }
-  TRY_LET(auto shapes, encode_column_shapes(block, lines));
-  if (shapes && cache != nullptr && lines.size() == ref.records) {
-    cache->keep_shapes(ref.offset, *shapes);
-  }
-  return shapes;
-}
-
 result<shaped_lines::texts> assemble_sample(columns::reader& block,
                                             std::span<const std::uint32_t> lines,
                                             std::string& text) {

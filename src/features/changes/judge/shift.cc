@@ -78,6 +78,10 @@ shift likeliest_shift(const span_sums& lines, const span_sums& chances, const pe
     if (n0 <= 0 || !differs_in({begin, begin + 1})) continue;
     const int inside = std::max(begin, p.range.begin);
     for (int end = inside + 1; end <= p.range.end; ++end) {
+      // Within a run of empty spans, a rise is likelier to end earlier, and a fall later.
+      if (end > inside + 1 && end < p.range.end && lines.in({end - 1, end + 1}) == 0 &&
+          chances.at(end) > 0)
+        continue;
       if (!differs_in({begin, end}) || !differs_in({inside, end})) continue;
       const double k = lines.in({begin, end});
       const double n = chances.in({begin, end});

@@ -19,9 +19,11 @@ class span_sums {
  public:
   span_sums() = default;
   template <class Number>
-  explicit span_sums(const std::vector<Number>& numbers) {
-    sums_.reserve(numbers.size() + 1);
-    for (const Number n : numbers) append(static_cast<double>(n));
+  explicit span_sums(const std::vector<Number>& numbers)
+      : sums_(numbers.size() + 1), spans_(static_cast<int>(numbers.size())) {
+    double sum = 0;
+    for (std::size_t t = 0; t < numbers.size(); ++t)
+      sums_[t + 1] = sum += static_cast<double>(numbers[t]);
   }
   void append(double number) {
     sums_.push_back(sums_.back() + number);

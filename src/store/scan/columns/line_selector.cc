@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "oklog/query/search_filter.h"
+#include "store/scan/block_shapes.h"
+#include "store/scan/columns/column_shapes.h"
 #include "store/scan/columns/column_words.h"
 
 namespace oklog {
@@ -87,6 +89,9 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   if (where.search() != nullptr && has_any()) {
     TRY_LET(const bool tested, keep_searched(block, *where.search()));
     found.exact = found.exact && tested;
+  }
+  for (std::size_t i = 0; i < where.size() && !found.exact; ++i) {
+    TRY(keep_patterns(block, where, i));
   }
   found.verdicts = verdicts_;
   found.lines = lines_with(line_verdict::yes, lines_);
@@ -179,6 +184,35 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
                some.by_fit);
   }
   return all_tested;
+}
+
+// If the condition is on the pattern, this rules out lines by the shapes of their groups. The text
+// decides about the others.
+result<> line_selector::keep_patterns(columnar_block& block, const where_clause& where,
+                                      std::size_t number) {
+  constexpr std::size_t few_lines_share = 32;  // these are sooner put together and shaped
+  const auto by_shape = [number](const open_lines& some) {
+    return (some.open >> number & 1) != 0 && !has_csv_columns(some.labels);
+  };
+  if (where[number].name().shape_form() != pattern_form::whole || open_.empty() ||
+      !std::ranges::all_of(open_, by_shape))
+    return {};
+  const std::span<const std::uint32_t> lines = lines_with(line_verdict::yes, lines_);
+  if (lines.size() <= verdicts_.size() / few_lines_share) return {};
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader == nullptr) return {};
+  TRY_LET(const auto encoded, shapes_of_selected(block.ref(), *reader, lines));
+  if (!encoded) return {};
+  std::vector<line_shape> shapes;
+  const std::vector<std::uint32_t> shape_of = block_shapes(*encoded).list(shapes);
+  std::vector<bool> fails(shapes.size());
+  for (std::size_t i = 0; i < shapes.size(); ++i) {
+    fails[i] = where[number].holds(field_values{truth::yes, {&shapes[i].text, 1}}) == truth::no;
+  }
+  for (const std::uint32_t line : lines) {
+    if (fails[shape_of[line]]) verdicts_[line] = line_verdict::no;
+  }
+  return {};
 }
 
 // Returns false if some of the remaining lines may not match.

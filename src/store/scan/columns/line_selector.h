@@ -57,6 +57,7 @@ class line_selector {
   void keep_range(const std::vector<id_run>& runs, const key_range& ids);
   result<> keep_id_parts(columnar_block& block, const std::vector<std::string>& parts);
   result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
+  result<> keep_patterns(columnar_block& block, const where_clause& where, std::size_t number);
   result<bool> keep_matching(columnar_block& block, const matcher& match);
   result<test_bits> judge_texts(columnar_block& block, const search_filter& search);
   result<bool> keep_searched(columnar_block& block, const search_filter& search);
