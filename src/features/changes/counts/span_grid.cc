@@ -41,7 +41,9 @@ span_grid span_grid::earlier_by(std::uint64_t ms) const {
 }
 
 void span_series::reach(std::uint32_t span) {
+  constexpr std::size_t usual_spans = 8;  // of a block
   if (lines_.empty()) first_ = span;
+  lines_.reserve(usual_spans);
   if (span < first_) {
     lines_.insert(lines_.begin(), first_ - span, 0);
     first_ = span;
@@ -70,6 +72,7 @@ bool span_series::unpack(const span_grid& grid, bytes_reader& in) {
   if (size == 0) return in.ok();
   const std::uint64_t first = in.take_varint() - grid.first;
   if (first >= grid.spans() || size > grid.spans() - first) return false;
+  lines_.reserve(size);
   reach(static_cast<std::uint32_t>(first));
   reach(static_cast<std::uint32_t>(first + size - 1));
   for (std::size_t i = 0; i < size; ++i) lines_[first - first_ + i] += in.take_varint();

@@ -44,7 +44,7 @@ class span_series {
   }
   std::uint64_t total() const;
   span_counts spread(const span_grid& grid) const;
-  std::size_t bytes() const { return sizeof *this + lines_.size() * sizeof(std::uint64_t); }
+  std::size_t bytes() const { return sizeof *this + lines_.capacity() * sizeof(std::uint64_t); }
 
   void pack(const span_grid& grid, std::string& out) const;
   // Adds to this. False if the bytes are invalid.
