@@ -22,13 +22,14 @@ def push_line(side: Side, service: str, text: str, seconds: range) -> None:
     side.post(side.nodes[0], json.dumps({"streams": [stream]}).encode())
 
 
-def ask_repeatedly(args: argparse.Namespace, side: Side, end: int, has_error: bool) -> tuple[float, float]:
-    """After a restart; then with a range that moves, and a line that has just arrived."""
+def ask_repeatedly(args: argparse.Namespace, side: Side, end: int, has_error: bool) -> tuple[float, ...]:
+    """After a restart; then the same range; then one that moves, while lines arrive."""
     side.restart()
     for node in side.nodes:
         wait_until_idle(node, 1)
     times = []
-    for to in range(end - args.runs * MOVES_BY, end + 1, MOVES_BY):
+    ends = range(end - args.runs * MOVES_BY, end + 1, MOVES_BY)
+    for to in (ends[0], *ends):
         first, last = (time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(t)) for t in (to - RANGE, to))
         took, body = pods.ask(side, f"/store/changes?from={first}&to={last}")
         answer = json.loads(body)
@@ -38,7 +39,7 @@ def ask_repeatedly(args: argparse.Namespace, side: Side, end: int, has_error: bo
         report.check(answer["coverage"] == "full", f"changes: {answer['coverage']}, {answer['missing']}")
         times.append(took)
         push_line(side, "clock", "tick", range(end - 60, end - 59))
-    return times[0], statistics.mean(times[1:])
+    return times[0], times[1], statistics.mean(times[2:])
 
 
 def run(args: argparse.Namespace, _file: object) -> None:
@@ -55,6 +56,6 @@ def run(args: argparse.Namespace, _file: object) -> None:
             for title, figures in (("quiet", quiet), ("a new error", ask_repeatedly(args, side, end, True))):
                 name = f"{count} node{'s' * (count > 1)}, {title}"
                 rows.append([name, *(f"{ms:,.0f}" for ms in figures)])
-                for ms, unit in zip(figures, ("ms, first", "ms, later")):
+                for ms, unit in zip(figures, ("ms, first", "ms, again", "ms, later")):
                     report.keep(f"changes, {name}", ms, unit)
-    report.say("\n" + table.markdown(["processor ms of all nodes", "first answer", "mean of later ones"], rows))
+    report.say("\n" + table.markdown(["processor ms of all nodes", "first answer", "the same again", "a moving range"], rows))

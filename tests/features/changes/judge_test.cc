@@ -165,6 +165,32 @@ TEST_CASE("changes: a blip is shown only if nothing else is") {
   CHECK(told({blip, {"cart", "no stock", err, 3, 20}}) == "new cart");
 }
 
+TEST_CASE("changes: of blips against an estimate, only errors are worth a full count") {
+  const line_level level = GENERATE(line_level::warn, line_level::error);
+  const line_flows flows = among_steady({{"mail", "lost link", level, 12, 3, 4}});
+  overview all = overview_of_flows(flows);
+  CHECK(outline(judge_flows(flows, all).findings) == "new mail");
+  for (service_counts& service : all.services) service.is_estimated = true;
+  CHECK(outline(judge_flows(flows, all).findings) == (level == err ? "new mail" : "nothing"));
+}
+
+TEST_CASE("changes: a few sampled errors make no place") {
+  const line_flows flows = among_steady({{"cart", "served", info, 50, -150, 30, "host=b"},
+                                         {"pay", "served", info, 50, -150, 30, "host=b"},
+                                         {"cart", "lost link", err, 3, 10, 30, "host=a"},
+                                         {"pay", "lost link", err, 3, 10, 30, "host=a"}});
+  overview all = overview_of_flows(flows);
+  for (service_counts& service : all.services) {
+    for (field_counts& value : service.values) value.is_label = false;
+  }
+  CHECK(judge_flows(flows, all).findings.at(0).kind == finding_kind::place);
+  for (service_counts& service : all.services) {
+    for (std::size_t span = 0; span < all.spans; ++span)
+      service.sampled[span] = span % 10 == 0 ? 1 : 0;
+  }
+  CHECK(judge_flows(flows, all).findings.at(0).kind != finding_kind::place);
+}
+
 TEST_CASE("changes: a silent service shows its last lines, and lag is no silence") {
   const finding f = first_finding({{"db", "done", info, 50, -150, 20}});
   CHECK(outline({f}) == "silent db");

@@ -68,7 +68,8 @@ bool estimate_service(service_counts& service, std::uint32_t before) {
 std::set<std::string> estimate_skimmed(overview& all) {
   std::set<std::string> names;
   for (service_counts& service : all.services) {
-    if (estimate_service(service, all.range_begin)) names.insert(service.name);
+    service.is_estimated = estimate_service(service, all.range_begin);
+    if (service.is_estimated) names.insert(service.name);
   }
   return names;
 }

@@ -71,6 +71,7 @@ struct service_counts {
   // Some shapes of this level or below were not told apart, so none of these can be called new.
   bool lacks_shapes = false;
   line_level lacking_level = line_level::none;
+  bool is_estimated = false;  // before the range (skimmed.h)
 };
 
 struct overview {

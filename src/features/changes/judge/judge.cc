@@ -40,6 +40,12 @@ std::vector<candidate> all_candidates(const scene& all) {
     append_found(found, find_silence(all, service));
     append_found(found, find_slowness(all, service));
   }
+  // Estimates make many blips, and it would take a full count of a service to dismiss each.
+  for (candidate& c : found) {
+    const bool is_blip =
+        c.worth == merit::passing && c.gravity < line_level::error && !c.facts.slower;
+    if (is_blip && c.service != nullptr && c.service->counts->is_estimated) c.demote(merit::faint);
+  }
   return found;
 }
 

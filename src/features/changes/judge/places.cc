@@ -27,7 +27,8 @@ double gathering_evidence(const resident& r, const shift& rise) {
   if (std::min(further, all_further) < std::max(3.0, here / 2)) return 0;
   if (further < gathered_share_min * all_further) return 0;
   const double lines = span_sums(r.value->lines).in(rise.spans);
-  return share_evidence(here, lines, everywhere - here, s.lines.in(rise.spans) - lines);
+  return share_evidence(here, lines, everywhere - here, s.lines.in(rise.spans) - lines) /
+         s.weight_of(*r.value);
 }
 
 std::optional<candidate> try_place(const scene& all, const std::vector<resident>& residents) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
@@ -216,6 +217,12 @@ result<std::optional<std::string>> shapes_of_selected(const block_ref& ref, colu
   file_texts* const cache = ref.file->texts.get();
   if (const auto cached = cache != nullptr ? cache->find_shapes(ref.offset) : nullptr) {
     return std::optional(cached->text);
+  }
+  std::vector<std::uint32_t> all;
+  if (cache != nullptr && lines.size() > ref.records / 2) {  // all cost little more, and are kept
+    all.resize(ref.records);
+    std::iota(all.begin(), all.end(), 0U);
+    lines = all;
   }
   TRY_LET(auto shapes, encode_column_shapes(block, lines));
   if (shapes && cache != nullptr && lines.size() == ref.records) {

@@ -16,7 +16,7 @@ namespace oklog {
 // REQUIRES: block.rules() == field_rules; `lines` ascend. Errors are those of the block.
 result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
                                                         std::span<const std::uint32_t> lines);
-// The same, or those of all lines if they are cached.
+// The same, or those of all lines, which are cached.
 result<std::optional<std::string>> shapes_of_selected(const block_ref& ref, columns::reader& block,
                                                       std::span<const std::uint32_t> lines);
 
