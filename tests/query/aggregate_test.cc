@@ -8,6 +8,7 @@
 #include "oklog/query/histogram.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/series_question.h"
+#include "oklog/query/shape_table.h"
 #include "query/text_volume.h"
 
 using namespace oklog;
@@ -53,8 +54,9 @@ time_histogram counted_every_way(const count_question& asked) {
     line.text = stand_in;
     one.add_stand_in(line);
     merged.add(one);
-    const std::string packed = one.pack();
+    std::string packed = one.pack();
     CHECK_FALSE(received.add_packed(packed.substr(0, packed.size() - 1)));
+    if (one.shapes() != nullptr) one.shapes()->pack_services(packed);  // as for a current node
     REQUIRE(received.add_packed(packed));
   }
   for (const time_histogram* other : {&merged, &received}) {

@@ -31,7 +31,7 @@ class span_sums {
   }
   void add(const span_sums& other) {
     while (spans_ < other.spans_) append(0);
-    for (int t = 0; t <= spans_; ++t) sums_[t] += other.before(t);
+    for (int t = 0; t <= spans_; ++t) sums_[static_cast<std::size_t>(t)] += other.before(t);
   }
 
   double at(int span) const { return in({span, span + 1}); }
@@ -58,7 +58,9 @@ class span_sums {
   }
 
  private:
-  double before(int span) const { return span <= 0 ? 0 : sums_[span < spans_ ? span : spans_]; }
+  double before(int span) const {
+    return sums_[static_cast<std::size_t>(std::clamp(span, 0, spans_))];
+  }
 
   std::vector<double> sums_ = {0};
   int spans_ = 0;
