@@ -115,16 +115,18 @@ class Forwarder(member.Case):
     def test_a_file_that_is_sent_once_is_dated_as_asked(self):
         node = self.group("ingeststore")[0]
         log = os.path.join(self.where, "old.log")
-        with open(log, "wb") as f:
-            f.write(b"\xef\xbb\xbf2026-12-21 14:03:01,123 ERROR db3\n  at main\n21.12.2026 14:03:02 done\n")
+        then = time.gmtime(time.time() - 2 * 86400)  # within the retention
+        day, dotted = time.strftime("%Y-%m-%d", then), time.strftime("%d.%m.%Y", then)
+        with open(log, "w", encoding="utf-8-sig") as f:
+            f.write(f"{day} 14:03:01,123 ERROR db3\n  at main\n{dotted} 14:03:02 done\n")
         for flags in (["-time", "line", "-zone", "+01:00", "-prefix", "dated"], ["-prefix", "now"]):
             done = oklog.run("forward", *flags, log, node.durable)
             self.assertEqual((done.returncode, done.stderr), (0, b""))
-        dated = node.query("-from", "2026-12-21", "-to", "2026-12-21", "-time", "").stdout.decode().splitlines()
+        dated = node.query("-from", day, "-to", day, "-time", "").stdout.decode().splitlines()
         self.assertEqual(len(dated), 3, dated)
         self.assertEqual([row.split(" dated ")[1] for row in dated],
-                         ["2026-12-21 14:03:01,123 ERROR db3", "  at main", "21.12.2026 14:03:02 done"])
-        found = node.query("-from", "2026-12-21T13:03:01.123Z", "-to", "2026-12-21T13:03:01.123Z", "-c", "").stdout
+                         [f"{day} 14:03:01,123 ERROR db3", "  at main", f"{dotted} 14:03:02 done"])
+        found = node.query("-from", f"{day}T13:03:01.123Z", "-to", f"{day}T13:03:01.123Z", "-c", "").stdout
         self.assertEqual(found.strip(), b"2")
         self.assertEqual(node.query("-from", "5m", "-c", "now").stdout.strip(), b"3")
         refused = oklog.run("forward", "-zone", "UTC", log, node.durable)
