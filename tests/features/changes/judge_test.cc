@@ -79,7 +79,7 @@ TEST_CASE("changes: a known line must triple, and beat its busiest time") {
 TEST_CASE("changes: many small errors add up") {
   line_flows flows;
   for (int i = 0; i < 15; ++i)
-    flows.push_back({"cart", std::string(i + 1, 'x'), err, 1, 15 + i, 16 + i});
+    flows.push_back({"cart", std::string(flows.size() + 1, 'x'), err, 1, 15 + i, 16 + i});
   CHECK(told(flows) == "more cart");
   CHECK(first_finding(flows).choice.where.back() == "level>=error");
 }

@@ -84,8 +84,8 @@ inline overview overview_of_flows(const line_flows& flows, int from = -150, int 
   all.begin_ms = ms_of_minute(from);
   all.step_ms = 60'000;
   all.end_ms = ms_of_minute(to);
-  all.spans = to - from;
-  all.range_begin = -from;
+  all.spans = static_cast<std::uint32_t>(to - from);
+  all.range_begin = static_cast<std::uint32_t>(-from);
   std::map<std::string, service_counts> services;
   for (std::uint32_t span = 0; span < all.spans; ++span) {
     for (const line_flow& flow : flows) {
