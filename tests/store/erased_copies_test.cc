@@ -188,6 +188,32 @@ TEST_CASE("E8: a damaged segment is replaced by copies without its listed record
   CHECK(!hold_all_of(lacking.world.log().live(), *bad.first(), list_of_records(listed)).value());
 }
 
+TEST_CASE("E18: a damaged segment is replaced by copies without its closed range", "[store]") {
+  const std::ptrdiff_t closed_lines = GENERATE(20, 50);  // some of the block, or all of it
+  const bool in_header = GENERATE(true, false);
+  const std::size_t damaged_blocks = GENERATE(1U, 2U);
+  CAPTURE(closed_lines, in_header, damaged_blocks);
+  const plain_records flood = lines(first_ms, 1, 50, "flood", 7);
+  const plain_records other = lines(first_ms, 1, 50, "other", 8);
+  const erased_records closed({}, {{"flood", ulid_min, (flood.begin() + closed_lines - 1)->id}});
+  listing_store bad(joined_records(flood, other));
+  for (std::size_t i = 0; i < damaged_blocks; ++i) {
+    const store_block& b = bad.first()->footer.blocks.at(i);
+    const std::uint64_t at = in_header ? 40 : b.header.header_frame_bytes + 50;
+    bad.disk.bit_flip("/store/" + bad.first()->name, b.offset + at);
+    REQUIRE(!load_block(bad.first()->block(i)));
+  }
+  const auto replaced_by = [&](const plain_records& records) {
+    listing_store copy(records);
+    return hold_all_of(copy.world.log().live(), *bad.first(), closed).value();
+  };
+  const plain_records rest(flood.begin() + closed_lines, flood.end());
+  CHECK(replaced_by(joined_records(rest, other)));
+  CHECK(replaced_by(joined_records(flood, other)));
+  CHECK(!replaced_by(joined_records(rest, {other.begin() + 1, other.end()})));
+  if (!rest.empty()) CHECK(!replaced_by(joined_records({rest.begin() + 1, rest.end()}, other)));
+}
+
 TEST_CASE("E10: a crash while the trash is rewritten leaves a sound file with all other lines",
           "[store]") {
   listing_store s(all_lines);

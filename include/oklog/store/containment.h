@@ -18,7 +18,8 @@ namespace oklog {
 // the footer, and in a file by service its streams. What the others hold there is what it held if,
 // all blocks together, count and sum are those of its footer (rule K2), where need be without some
 // streams that lie between: so nothing is taken on trust, and what cannot be shown counts as not
-// held.
+// held. If a damaged block has records in a closed range (rule E18), nobody knows their hashes any
+// more. Then the others must hold each remaining id of the damaged blocks.
 //
 // Error: io or corruption where the others cannot be read.
 result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_segment& of,

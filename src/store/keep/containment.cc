@@ -31,6 +31,8 @@ class block_remains {
   bool may_have(const record_key& key) const;
   // Nothing else can be.
   bool sure() const { return ids_.has_value(); }
+  // Empty unless sure().
+  std::set<ulid> ids() const { return ids_.value_or(std::set<ulid>()); }
 
  private:
   bool has_text(std::string_view text) const;
@@ -92,12 +94,11 @@ struct held_records {
   // Not in `all`: listed records that were read in the segment, or may lie in a damaged block.
   std::set<record_key> listed;
   std::set<record_key> perhaps_listed;
-  // Nor these: its records in closed ranges, their streams, and those of damaged closed blocks.
+  // Nor these: its readable records in closed ranges.
   set_digest closed;
-  std::set<std::uint64_t> closed_streams;
-  std::uint64_t closed_unread = 0;
-  bool all_others_read = true;  // no other block is damaged
-  bool some_missing = false;    // of a readable block
+  bool closed_unread = false;  // a damaged block has records in a closed range
+  bool all_ids_found = true;   // each id of each damaged block is erased, or held by the others
+  bool some_missing = false;   // of a readable block
   // By damaged block: the hashes of the records that `all` has for it.
   std::map<std::size_t, std::vector<hash128>> of_damaged;
 
@@ -131,7 +132,6 @@ void add_readable(const batch& records, const erased_records& listed, held_recor
   records.for_each([&](const record_view& r) {
     if (listed.closes_all(r.id, r.id, r.topic) != nullptr) {
       held.closed.add(r);
-      held.closed_streams.insert(r.id.stream());
     } else if (listed.has(r)) {
       held.listed.insert(key_of(r));
     } else {
@@ -161,11 +161,16 @@ std::set<hash128> counted_beside(const store_segment& file, const block_ref& of,
 result<> add_damaged(const std::vector<segment_ptr>& others, const store_segment& file,
                      const block_ref& of, const erased_records& listed, held_records& held) {
   if (listed.closes_all(of.min, of.max, of.topic) != nullptr) {
-    held.closed_unread += of.records;
+    held.closed_unread = true;
     return {};
   }
-  held.all_others_read = false;
   const block_remains remains(of);
+  std::set<ulid> sought = remains.ids();
+  if (sought.size() != of.records) held.all_ids_found = false;
+  const auto closed = [&](const ulid& id) {
+    return listed.closes_all(id, id, of.topic) != nullptr;
+  };
+  if (std::erase_if(sought, closed) > 0) held.closed_unread = true;
   std::vector<hash128>& own = held.of_damaged[of.number];
   std::set<hash128> seen = counted_beside(file, of, held);
   std::set<std::uint64_t> foreign;
@@ -174,6 +179,7 @@ result<> add_damaged(const std::vector<segment_ptr>& others, const store_segment
   }
   for (const record_key& key : listed.within(of.min, of.max)) {
     if (!may_have_id(of, key.id) || !seen.insert(key.hash).second) continue;
+    sought.erase(key.id);
     if (remains.may_have(key) && !foreign.contains(key.id.stream()))
       held.perhaps_listed.insert(key);
   }
@@ -182,6 +188,7 @@ result<> add_damaged(const std::vector<segment_ptr>& others, const store_segment
     const hash128 hash = key_of(r).hash;
     if (!seen.insert(hash).second) return;
     own.push_back(hash);
+    sought.erase(r.id);
     held.add(r, remains.sure());
   };
   for (const segment_ptr& s : others) {
@@ -190,6 +197,7 @@ result<> add_damaged(const std::vector<segment_ptr>& others, const store_segment
       records.for_each(look);
     }
   }
+  if (!sought.empty()) held.all_ids_found = false;
   return {};
 }
 
@@ -206,15 +214,15 @@ bool make_up(const std::vector<set_digest>& streams, std::size_t from, const set
 }
 
 // Whether the others know all labels that the segment does. What cannot be read any more is lost
-// already: another store may have it. `erased`: streams of which it holds only listed records.
+// already: another store may have it. Only `kept` streams count: the rest is erased.
 result<bool> know_labels_of(const std::vector<segment_ptr>& others, const store_segment& of,
-                            const std::set<std::uint64_t>& erased) {
+                            const std::set<std::uint64_t>& kept) {
   if (!of.streams) return true;
   const auto wanted = of.streams->get();
   if (!wanted) return true;
   std::set<hash128> missing;
   for (const stream_labels::entry& e : (*wanted)->entries()) {
-    if (erased.contains(e.stream)) continue;
+    if (!kept.contains(e.stream)) continue;
     missing.insert(label_digest(e.stream, hash_of_labels(*e.labels)).sum);
   }
   for (const segment_ptr& s : others) {
@@ -238,13 +246,11 @@ bool adds_up(const set_digest& held, const std::vector<set_digest>& doubtful,
 // The segment may have been written before the erasure, after it, or between two of them.
 bool adds_up_with_listed(const held_records& held, const set_digest& wanted) {
   if (held.some_missing) return false;
+  // A closed range has no hashes, so the sum cannot be known once the other copies are erased.
+  if (held.closed_unread && held.all_ids_found) return true;
   set_digest all = held.all;
   for (const record_key& key : held.listed) all.add(set_digest{1, key.hash});
   all.add(held.closed);
-  // Records of readable blocks were compared one by one, so their number proves enough.
-  if (held.closed_unread > 0) {
-    return held.all_others_read && all.count + held.closed_unread == wanted.count;
-  }
   std::vector<set_digest> doubtful;
   doubtful.reserve(held.doubtful.size());
   for (const auto& [stream, digest] : held.doubtful) doubtful.push_back(digest);
@@ -296,14 +302,7 @@ result<bool> hold_all_of(const std::vector<segment_ptr>& others, const store_seg
                          const erased_records& listed) {
   TRY_LET(const held_records held, held_of(others, of, listed));
   if (!adds_up_with_listed(held, of.footer.digest)) return false;
-  std::set<std::uint64_t> erased;
-  for (const record_key& key : listed.within(of.footer.min, of.footer.max)) {
-    if (!held.streams.contains(key.id.stream())) erased.insert(key.id.stream());
-  }
-  for (const std::uint64_t stream : held.closed_streams) {
-    if (!held.streams.contains(stream)) erased.insert(stream);
-  }
-  return know_labels_of(others, of, erased);
+  return know_labels_of(others, of, held.streams);
 }
 
 result<std::vector<some_records>> record_spans::read(const block_ref& block,
