@@ -3,6 +3,7 @@
 #include "oklog/store/containment.h"
 #include "oklog/store/erased_findings.h"
 #include "oklog/store/erasure_checks.h"
+#include "oklog/store/erasure_files.h"
 #include "oklog/store/segment_rewrite.h"
 #include "store/asked_records.h"
 #include "store/store_world.h"
@@ -212,6 +213,39 @@ TEST_CASE("E18: a damaged segment is replaced by copies without its closed range
   CHECK(replaced_by(joined_records(flood, other)));
   CHECK(!replaced_by(joined_records(rest, {other.begin() + 1, other.end()})));
   if (!rest.empty()) CHECK(!replaced_by(joined_records({rest.begin() + 1, rest.end()}, other)));
+}
+
+erasure erasure_of_listed_lines() {
+  erasure e;
+  e.facts.id = ulid{1, 1};
+  e.list = std::make_shared<const erased_records>(list_of_records(listed_lines));
+  return e;
+}
+
+TEST_CASE("E12: a failed write neither adds an erasure nor takes one away", "[store]") {
+  const bool known = GENERATE(true, false);
+  for (std::uint64_t failing = 1;; ++failing) {
+    CAPTURE(known, failing);
+    sim::disk disk;
+    const erasure_files files(disk, "/store");
+    if (known) REQUIRE(files.write(erasure_of_listed_lines()));
+    const std::uint64_t operation = disk.operations() + failing;
+    disk.fail_operation(operation);
+    const bool written = files.write(erasure_of_listed_lines()).has_value();
+    if (disk.operations() < operation) break;
+    CHECK(files.read().value().intact.size() == (known || written ? 1U : 0U));
+  }
+}
+
+TEST_CASE("E12: a start syncs the erasures that it finds", "[store]") {
+  sim::disk disk;
+  const erasure e = erasure_of_listed_lines();
+  const std::string path = "/store/erasures/" + format(e.facts.id) + ".erasure";
+  disk.plant_file(path + ".tmp", encode_erasure(e));
+  REQUIRE(disk.rename(path + ".tmp", path));
+  REQUIRE(!disk.synced_contents(path));
+  REQUIRE(erasure_files(disk, "/store").tidy({}));
+  CHECK(disk.synced_contents(path));
 }
 
 TEST_CASE("E10: a crash while the trash is rewritten leaves a sound file with all other lines",

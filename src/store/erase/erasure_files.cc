@@ -50,25 +50,33 @@ result<erasure_files::contents> erasure_files::read() const {
 
 result<> erasure_files::tidy(const std::set<ulid>& damaged) const {
   TRY_LET(const auto listed, entries());
-  bool changed = false;
   for (const env::dir_entry& file : listed) {
     const std::string path = dir_ + "/" + file.name;
     const auto live = erasure_named(file.name, erasure_suffix);
     const auto aside = erasure_named(file.name, damaged_erasure_suffix);
     if (live && damaged.contains(*live)) {
       TRY(fs_.rename(path, damaged_path(*live)));
-      changed = true;
     } else if (aside ? !damaged.contains(*aside) : file.name.ends_with(unfinished_erasure_suffix)) {
       TRY(fs_.remove(path));
-      changed = true;
     }
   }
-  return changed ? fs_.sync_dir(dir_) : result<>();
+  // The last process may have died before it synced a name that this one has put in force.
+  return listed.empty() ? result<>() : fs_.sync_dir(dir_);
 }
 
 result<> erasure_files::write(const erasure& e) const {
   TRY(fs_.make_dirs(dir_));
-  return env::write_file(fs_, dir_, format(e.facts.id).append(erasure_suffix), encode_erasure(e));
+  const std::string name = format(e.facts.id).append(erasure_suffix);
+  const auto before = fs_.open_read(dir_ + "/" + name);
+  if (!before && before.error().code != errc::not_found) return before.error();
+  result<> written = env::write_file(fs_, dir_, name, encode_erasure(e));
+  if (written || before) return written;
+  // A new file that stayed would erase lines at the next start, although its command has failed.
+  const result<> removed = fs_.remove(dir_ + "/" + name);
+  if (removed || removed.error().code == errc::not_found) return written;
+  return with_context(
+      "the erasure may still take effect at the next start (" + removed.error().what + ")",
+      written.error());
 }
 
 result<erased_ptr> read_erased(env::filesystem& fs, const std::string& home) {

@@ -44,7 +44,10 @@ erasure_judge::erasure_judge(sim::world& world, fleet& nodes, const plan& p, led
 // Lists
 
 void erasure_judge::on_rename(std::size_t node, const std::string& from, const std::string& to) {
-  if (from.ends_with(".erasure")) wrong_("E12: " + text_of(node) + " gives up " + from);
+  // A name whose first sync has failed was never in force.
+  if (from.ends_with(".erasure") && nodes_.host(node).stored().synced_contents(from)) {
+    wrong_("E12: " + text_of(node) + " gives up " + from);
+  }
   if (!to.ends_with(".erasure")) return;
   const auto e = decode_erasure(nodes_.host(node).stored().contents(from).value_or(""));
   if (!e) return wrong_(text_of(node) + " writes " + to + ": " + e.error().what);
