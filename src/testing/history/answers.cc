@@ -17,6 +17,11 @@ std::string shown(const sent_line& line) {
   std::string text = "\"" + line.text.substr(0, 40) + "\" (sent " +
                      std::to_string(line.times_sent) + " times, last to n" +
                      std::to_string(line.ingester);
+  text += ", topic " + line.topic;
+  if (line.kept != promise::none) {
+    text += line.kept == promise::on_disk ? ", on disk at " : ", in the page cache at ";
+    text += format_duration(line.kept_since);
+  }
   for (const auto& r : line.records) {
     text += ", " + format(r.id) + (r.committed ? " committed" : "");
   }

@@ -472,10 +472,12 @@ void disk_judge::check_after_death(std::size_t i, bool power_lost) {
   const auto queued = lines_in_queue(i);
   for (std::uint64_t n = 0; n < book_.size(); ++n) {
     const sent_line& l = book_[n];
-    const bool owes = l.ingester == i && !l.lost && book_.owed(n, world_.elapsed());
-    if (!owes || queued.contains(n)) continue;
+    // A line that seems erased now is owed again if its id turns out to lie after the erasure.
+    const bool may_vanish = power_lost && l.kept == promise::in_page_cache;
+    const bool matters = may_vanish || book_.owed(n, world_.elapsed());
+    if (l.ingester != i || l.lost || !matters || queued.contains(n)) continue;
     if (elsewhere(n, nodes_.size())) continue;
-    if (power_lost && l.kept == promise::in_page_cache) {
+    if (may_vanish) {
       book_.release(n);
     } else if (!too_old(l)) {
       const std::string where = l.kept == promise::on_disk ? "on the disk" : "with the kernel";

@@ -126,6 +126,7 @@ void fleet::start(std::size_t i) {
 }
 
 void fleet::end_life(machine& m) {
+  if (m.now && m.away) ++m.broken_stops;
   m.away = true;
   if (!m.now) return;
   m.now->process->stop();

@@ -82,6 +82,8 @@ class fleet {
   bool stopping(std::size_t i) const { return machines_[i].now && machines_[i].away; }
   // Of its processes, so far.
   unsigned starts(std::size_t i) const { return machines_[i].starts; }
+  // How often it has died while it was stopping.
+  unsigned broken_stops(std::size_t i) const { return machines_[i].broken_stops; }
 
   void start(std::size_t i);
   // The power goes, or the process dies, or it is asked to stop. Until start() it stays away.
@@ -139,6 +141,7 @@ class fleet {
     bool away = true;           // on purpose
     bool gone = false;
     unsigned starts = 0;
+    unsigned broken_stops = 0;
     bool has_left = false;
   };
   static env::awaitable<void> live(std::shared_ptr<life> l);

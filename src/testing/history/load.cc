@@ -125,11 +125,13 @@ env::awaitable<bool> load::send_batch(std::size_t ingester, std::vector<std::uin
                                       promise wanted, prng& random) {
   const duration patience = 2s + std::chrono::milliseconds(random.below(15'000));
   const std::vector<std::uint64_t> sent = lines;
+  const unsigned broken_stops = nodes_.broken_stops(ingester);
   auto sending = send_lines(ingester, std::move(lines), wanted, random);
   const auto done =
       co_await env::with_timeout(world_.loop(), patience, "sending", std::move(sending));
   // The farewell of a node that stops may cross our half-close: it does not tell of these lines.
   if (!done || nodes_.stopping(ingester)) co_return false;
+  if (nodes_.broken_stops(ingester) != broken_stops) co_return false;
   // One that has just come, or come back, may be behind a cut.
   const bool heard = disks_.heard(ingester);
   for (const std::uint64_t n : sent) book_.kept(n, wanted, world_.elapsed(), heard);
