@@ -34,6 +34,13 @@ std::string kind_in(std::string_view line) {
   return kind_of(line.substr(verb, end - verb));
 }
 
+// The example that such a line gives may be from a directory further down.
+bool calls_unwritable(const std::string& line, const std::string& kind) {
+  constexpr std::string_view write = "write ";
+  return kind.starts_with(write) &&
+         line.find("cannot write to " + kind.substr(write.size()) + ": ") != line.npos;
+}
+
 // What an unfinished write leaves goes at the next start, which says so.
 bool goes_at_the_next_start(const std::string& what) {
   const bool unfinished =
@@ -71,6 +78,7 @@ bool refusals::said(const sim::host& machine, const refusal& r) {
   const std::string kind = kind_of(r.what);
   for (auto line = log.rbegin(); line != log.rend() && line->at >= r.at - stands_for; ++line) {
     if (tells_of(line->text, r.says) || kind_in(line->text) == kind) return true;
+    if (calls_unwritable(line->text, kind)) return true;
   }
   return false;
 }
