@@ -178,7 +178,11 @@ set_digest digest_of_labels(const stream_table& table) {
 result<std::shared_ptr<const stream_table>> segment_streams::load() const {
   std::string bytes(index_.bytes, '\0');
   const auto got = file_->file->read_at(index_.offset, bytes.data(), bytes.size());
-  if (!got) return with_context(file_->path, got.error());
+  if (!got) {
+    // A search that only shows labels goes on without them, so nobody else would report this.
+    if (got.error().code == errc::io) file_->doubt(got.error().what);
+    return with_context(file_->path, got.error());
+  }
   const auto read = [&]() -> result<stream_table> {
     if (*got != bytes.size() || xxh3_64(bytes) != index_.hash) {
       return fail(errc::corruption, "the footer's table of streams differs");
