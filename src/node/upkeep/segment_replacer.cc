@@ -14,6 +14,35 @@ namespace {
 
 constexpr duration look_for_damage_every = std::chrono::seconds(1);
 constexpr std::size_t fetched_max = 10'000;  // pieces for one damaged segment
+constexpr std::uint64_t other_partitions_bytes_max = std::uint64_t{512} << 20;  // from one store
+
+// A segment that is consumed twice may go to other partitions of its hour the second time, if
+// slices or a retention rule came in between. These are searched once the first attempt has failed.
+std::vector<segment_ptr> sound_segments_of_hour(const store_log& log, std::uint64_t window) {
+  std::vector<segment_ptr> all = log.live();
+  std::erase_if(all, [window](const auto& s) { return s->footer.partition.window != window; });
+  for (const segment_ptr& s : log.damaged()) std::erase(all, s);
+  return all;
+}
+
+using placed_piece = std::pair<partition, catalogue_segment>;
+
+// The sound pieces of another store that may have records of a damaged file.
+std::vector<placed_piece> pieces_beside(const store_catalogue& store, const store_footer& bad,
+                                        bool of_whole_hour) {
+  std::vector<placed_piece> found;
+  std::uint64_t room = of_whole_hour ? other_partitions_bytes_max : 0;
+  for (const catalogue_partition& p : store.partitions) {
+    if (p.where.window != bad.partition.window) continue;
+    for (const catalogue_segment& s : p.segments) {
+      const std::uint64_t cost = p.where == bad.partition ? 0 : s.bytes;
+      if (s.damaged || bad.max < s.min || s.max < bad.min || cost > room) continue;
+      room -= cost;
+      found.emplace_back(p.where, s);
+    }
+  }
+  return found;
+}
 
 }  // namespace
 
@@ -130,7 +159,15 @@ env::awaitable<void> segment_replacer::replace(segment_ptr bad, attempt& a) {
 env::awaitable<result<bool>> segment_replacer::replaceable(segment_ptr bad) {
   const std::vector<segment_ptr> others = log_.sound_members(bad->footer.partition);
   const erased_ptr listed = log_.erasures().in_force()->listed;
-  const auto look = [&] { return hold_all_of(others, *bad, *listed); };
+  std::vector<segment_ptr> of_hour;
+  if (attempts_.at(bad->name).retry.failures() > 0) {
+    of_hour = sound_segments_of_hour(log_, bad->footer.partition.window);
+  }
+  const auto look = [&]() -> result<bool> {
+    TRY_LET(const bool in_partition, hold_all_of(others, *bad, *listed));
+    if (in_partition || of_hour.size() <= others.size()) return in_partition;
+    return hold_all_of(of_hour, *bad, *listed);
+  };
   const auto held = co_await env::offload(env_.loop, look, env::lane::search);
   if (!held) {
     env_.log.warn("cannot compare a damaged segment with other segments",
@@ -229,17 +266,16 @@ env::awaitable<std::size_t> segment_replacer::fetch_beside(segment_ptr bad, atte
 env::awaitable<std::size_t> segment_replacer::fetch_from(const std::string& store,
                                                          const std::string& api, segment_ptr bad,
                                                          attempt& a) {
-  const partition where = bad->footer.partition;
+  const std::uint64_t window = bad->footer.partition.window;
   std::size_t came = 0;
-  const auto held = co_await client_.ask(api, store, where.window, where.window);
-  const catalogue_partition* there = held ? held->find(where) : nullptr;
-  if (there == nullptr) co_return came;
-  for (const catalogue_segment& s : there->segments) {
-    const bool beside = s.min <= bad->footer.max && bad->footer.min <= s.max;
+  const auto held = co_await client_.ask(api, store, window, window);
+  if (!held) co_return came;
+  const auto pieces = pieces_beside(*held, bad->footer, a.retry.failures() > 0);
+  for (const auto& [where, s] : pieces) {
     const bool had = a.fetched.contains(s.hash) || a.fetched.size() >= fetched_max;
     const bool stopped = co_await env::is_cancelled();
     if (stopped || disk_.store_full()) break;
-    if (!beside || s.damaged || had || log_.has_piece(where, s.hash)) continue;
+    if (had || log_.has_piece(where, s.hash)) continue;
     const duration limit = copy_patience(pace_, s.bytes);
     auto copying = copier_.copy(where, s.hash, s.name, api, &pace_);
     const auto copied =
