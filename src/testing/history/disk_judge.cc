@@ -422,6 +422,12 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
     // A rewritten file is deleted a moment later, when its successor may be in the trash (E9).
     if (rewritten && h.expired.contains(id)) continue;
+    // Or a bit of the successor has flipped in that moment.
+    const auto later_file_had_it = [&](const auto& f) {
+      return f.first.first == i && f.first.second > name &&
+             std::ranges::count(f.second.records, id) > 0;
+    };
+    if (rewritten && std::ranges::any_of(flipped_, later_file_had_it)) continue;
     if (plan_.sites > 0 && wanted > 1 && !old) check_sites(i, name, id);
     if (!to.empty() && (old || enough)) continue;
     if (!to.empty() && may_leave_for_bucket(id)) {
