@@ -282,6 +282,12 @@ TEST_CASE("cluster stream: an ingester whose clock is behind loses nothing when 
   c.send(1, numbered(8, 10));
   c.world.run_for(2s);
   CHECK(count(s) == 10);
+  // The connection breaks before the stream has seen the new time.
+  c.host(1).step_wall_clock(-2min);
+  c.world.net().reset("node0", "node1");
+  c.send(1, numbered(10, 12));
+  c.world.run_for(2s);
+  CHECK(count(s) == 12);
 }
 
 TEST_CASE("cluster stream: one that was taken for dead and comes back shows nothing twice",
