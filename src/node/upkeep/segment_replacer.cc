@@ -27,18 +27,28 @@ std::vector<segment_ptr> sound_segments_of_hour(const store_log& log, std::uint6
 
 using placed_piece = std::pair<partition, catalogue_segment>;
 
+struct candidate_pieces {
+  std::vector<placed_piece> pieces;
+  std::size_t over_limit = 0;
+};
+
 // The sound pieces of another store that may have records of a damaged file.
-std::vector<placed_piece> pieces_beside(const store_catalogue& store, const store_footer& bad,
-                                        bool of_whole_hour) {
-  std::vector<placed_piece> found;
-  std::uint64_t room = of_whole_hour ? other_partitions_bytes_max : 0;
+candidate_pieces pieces_beside(const store_catalogue& store, const store_footer& bad,
+                               bool of_whole_hour) {
+  candidate_pieces found;
+  std::uint64_t room = other_partitions_bytes_max;
   for (const catalogue_partition& p : store.partitions) {
     if (p.where.window != bad.partition.window) continue;
+    if (p.where != bad.partition && !of_whole_hour) continue;
     for (const catalogue_segment& s : p.segments) {
       const std::uint64_t cost = p.where == bad.partition ? 0 : s.bytes;
-      if (s.damaged || bad.max < s.min || s.max < bad.min || cost > room) continue;
+      if (s.damaged || bad.max < s.min || s.max < bad.min) continue;
+      if (cost > room) {
+        ++found.over_limit;
+        continue;
+      }
       room -= cost;
-      found.emplace_back(p.where, s);
+      found.pieces.emplace_back(p.where, s);
     }
   }
   return found;
@@ -270,8 +280,12 @@ env::awaitable<std::size_t> segment_replacer::fetch_from(const std::string& stor
   std::size_t came = 0;
   const auto held = co_await client_.ask(api, store, window, window);
   if (!held) co_return came;
-  const auto pieces = pieces_beside(*held, bad->footer, a.retry.failures() > 0);
-  for (const auto& [where, s] : pieces) {
+  const candidate_pieces found = pieces_beside(*held, bad->footer, a.retry.failures() > 0);
+  if (found.over_limit > 0) {
+    env_.log.warn("the hour is too large to fetch whole for the repair of a damaged segment",
+                  {{"segment", bad->name}, {"from", store}, {"skipped_pieces", found.over_limit}});
+  }
+  for (const auto& [where, s] : found.pieces) {
     const bool had = a.fetched.contains(s.hash) || a.fetched.size() >= fetched_max;
     const bool stopped = co_await env::is_cancelled();
     if (stopped || disk_.store_full()) break;
