@@ -59,11 +59,11 @@ std::size_t most_in_range(const question& q, const sent_line& line) {
 // Whether at least one record of the line must be in range, wherever its records are.
 bool surely_in_range(const question& q, const answer_claim& says, const sent_line& line) {
   const bool all_time = q.from == ulid_min && q.to == ulid_max;
-  // Known ids come first: a node whose clock is far ahead dates lines by the others' clocks.
-  const bool unseen = line.records.size() < line.times_sent;
-  if (all_time && unseen && line.not_before_ms >= says.owes_from_ms(line)) return true;
-  // All of its records are known, and all are in the range.
   const wanted_records w = wanted(q, says, duration::max(), line);
+  // Known ids come first: a node whose clock is far ahead dates lines by the others' clocks.
+  const bool too_old = w.all_known && w.sure == 0;
+  if (all_time && !too_old && line.not_before_ms >= says.owes_from_ms(line)) return true;
+  // All of its records are known, and all are in the range.
   return w.all_known && w.sure == line.times_sent && w.sure > 0;
 }
 

@@ -92,6 +92,7 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
     if (!plan_.has(fault::bucket_halves) && !as_it_is) {
       wrong_("B1: the new object " + key + " is unreadable");
     }
+    if (as_it_is) damaged_.insert(key);
     // If its partition changes or expires before the next attempt, only an operator gets rid of it.
     has_lost_ = true;
     return note_lost(key);
