@@ -290,6 +290,29 @@ TEST_CASE("cluster stream: an ingester whose clock is behind loses nothing when 
   CHECK(count(s) == 12);
 }
 
+TEST_CASE("cluster stream: nothing is lost if an ingester's clock goes back during a long break",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::ingest, role::store});
+  const seen s = c.watch(0, "q=");
+  c.world.run_for(1s);
+  std::vector<cluster::member> known = c[0].members.all();
+  known[1].state = cluster::state::dead;
+  c[0].members.set(known);
+  c.world.run_for(1s);
+  c.host(1).step_wall_clock(-2min);
+  c.send(1, numbered(0, 5));
+  c.world.run_for(30s);
+  SECTION("the ingester still has the lines") {}
+  SECTION("a store has them") {
+    c.consume_at(2);
+    REQUIRE(c.consume_everything());
+  }
+  REQUIRE(count(s) == 0);
+  c.tell();
+  c.world.run_for(10s);
+  CHECK(count(s) == 5);
+}
+
 TEST_CASE("cluster stream: one that was taken for dead and comes back shows nothing twice",
           "[node][cluster]") {
   some_nodes c({role::store, role::ingest});

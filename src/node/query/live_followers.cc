@@ -24,13 +24,21 @@ ulid shortly_before(std::uint64_t ms) {
   return ulid::lowest(std::min(std::max(ms, back) - back, ulid::ms_max));
 }
 
+// When a break began, by the clock that the ingester has now. Returns nothing unless that is before
+// the time we have asked for, which means that the clock is further behind than we knew.
+std::optional<ulid> earlier_start(const ulid& asked, std::uint64_t now_ms, duration away) {
+  const auto away_ms = static_cast<std::uint64_t>(away / std::chrono::milliseconds(1));
+  const std::uint64_t began_ms = std::max(now_ms, away_ms) - away_ms;
+  return began_ms < asked.ms() ? std::optional(shortly_before(began_ms)) : std::nullopt;
+}
+
 }  // namespace
 
 live_followers::live_followers(env::environment env, const membership& members, query q,
                                live_watcher& into)
     : env_(env), members_(members), q_(std::move(q)), into_(into), tried_(env.loop) {
   const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
-  begun_ = ulid::lowest(std::min(ms, ulid::ms_max));
+  begun_ = {ulid::lowest(std::min(ms, ulid::ms_max)), env_.clock.boot()};
 }
 live_followers::~live_followers() = default;
 
@@ -80,9 +88,9 @@ env::awaitable<void> live_followers::update() {
     auto& f = followers_[address] = std::make_unique<follower>(env_.loop);
     died_.erase(address);
     f->history = !first_;
-    f->since = begun_;
+    f->at = begun_;
     if (const auto back = gone_.find(address); back != gone_.end()) {
-      f->since = back->second;
+      f->at = back->second;
       f->lost = true;
       gone_.erase(back);
     }
@@ -93,7 +101,7 @@ env::awaitable<void> live_followers::update() {
   for (auto& [address, f] : gone) f->tasks.stop();
   for (auto& [address, f] : gone) {
     co_await f->tasks.join();
-    remember(address, f->since);
+    remember(address, f->at);
   }
 }
 
@@ -104,8 +112,8 @@ void live_followers::remember_absent() {
   }
 }
 
-void live_followers::remember(const std::string& address, const ulid& since) {
-  gone_[address] = since;
+void live_followers::remember(const std::string& address, const position& at) {
+  gone_[address] = at;
   std::erase(gone_order_, address);
   gone_order_.push_back(address);
   if (gone_order_.size() <= gone_ingesters_max) return;
@@ -209,34 +217,47 @@ env::awaitable<result<api::part_answer>> live_followers::connect(std::string add
 env::awaitable<result<>> live_followers::read(std::string address, follower& f) {
   query asked = q_;
   asked.labels = q_.needs_labels();
-  asked.from = f.history ? f.since : begun_;
+  const position resumed = f.history ? f.at : begun_;
+  const duration away = env_.clock.boot() - resumed.heard;
+  bool clock_known = !f.history;
+  asked.from = resumed.since;
   asked.from_given = f.history;
   f.history = true;  // the next time
   CO_TRY_LET(auto answer, co_await connect(address, std::move(asked)));
   f.tried = true;
   tried_.notify();
-  if (std::exchange(f.lost, false)) note_gap(address, f.since);
+  if (std::exchange(f.lost, false)) note_gap(address, resumed.since);
   while (true) {
     CO_TRY_LET(auto frame, co_await answer.next());
     if (!frame) co_return result<>{};
-    if (frame->kind == api::part_kind::alive) {
-      if (const auto ms = api::parse_given(frame->bytes)) f.since = shortly_before(*ms);
+    const bool alive = frame->kind == api::part_kind::alive;
+    if (const auto ms = alive ? api::parse_given(frame->bytes) : std::nullopt) {
+      const auto earlier = earlier_start(resumed.since, *ms, away);
+      if (!std::exchange(clock_known, true) && earlier) {
+        f.at = {*earlier, resumed.heard};
+        co_return fail(errc::unavailable, "its clock is behind, so it is asked for earlier lines");
+      }
+      f.at = {shortly_before(*ms), env_.clock.boot()};
     }
     if (frame->kind == api::part_kind::unread) {
       CO_TRY_LET(const auto part, api::parse_unread(frame->bytes));
-      if (part.why == api::late_lines) {
-        late_.insert(address);
-        ++times_late_;
-      } else if (skipped_.size() < skipped_max) {
-        skipped_.insert("ingester " + address + ": " + part.why);
-      }
+      note_unread(address, part.why);
     }
     if (frame->kind != api::part_kind::block) continue;
     const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
     CO_TRY_LET(batch records, co_await env::offload(env_.loop, decode));
     if (records.empty()) continue;
-    f.since = shortly_before(records.min().ms());
+    f.at = {shortly_before(records.min().ms()), env_.clock.boot()};
     into_.push(std::make_shared<const batch>(std::move(records)));
+  }
+}
+
+void live_followers::note_unread(const std::string& address, const std::string& why) {
+  if (why == api::late_lines) {
+    late_.insert(address);
+    ++times_late_;
+  } else if (skipped_.size() < skipped_max) {
+    skipped_.insert("ingester " + address + ": " + why);
   }
 }
 

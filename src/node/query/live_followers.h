@@ -46,33 +46,38 @@ class live_followers {
   std::string unfollowed() const;
 
  private:
+  struct position {
+    ulid since;       // the ingester has given all that is older
+    boot_time heard;  // when we learned that
+  };
   struct follower {
     explicit follower(env::scheduler& loop) : tasks(loop) {}
     bool tried = false;    // followed, or it did not answer
     bool history = false;  // ask for what came since then
     bool lost = false;     // it was followed, and then not
-    ulid since;            // it has given all that is older
+    position at;
     env::task_group tasks;
   };
   env::awaitable<void> update();
   env::awaitable<void> follow(std::string address, follower& f);
   env::awaitable<result<api::part_answer>> connect(std::string address, query asked);
   env::awaitable<result<>> read(std::string address, follower& f);
-  void remember(const std::string& address, const ulid& since);
+  void remember(const std::string& address, const position& at);
   void remember_absent();
   void note_version(const std::string& address, const answer_summary& said);
+  void note_unread(const std::string& address, const std::string& why);
   void note_gap(const std::string& address, const ulid& since);
 
   env::environment env_;
   const membership& members_;
   query q_;
   live_watcher& into_;
-  ulid begun_;
+  position begun_;
   bool first_ = true;
   env::event tried_;
   std::map<std::string, std::unique_ptr<follower>> followers_;
-  std::map<std::string, ulid> gone_;  // and since when
-  std::set<std::string> died_;        // of them, while they were followed
+  std::map<std::string, position> gone_;  // and since when
+  std::set<std::string> died_;            // of them, while they were followed
   std::deque<std::string> gone_order_;
   std::set<std::string> skipped_;     // a sentence each
   std::set<std::string> outdated_;    // too old to understand the query

@@ -16,15 +16,6 @@ namespace {
 
 constexpr std::string_view frames_type = "application/octet-stream";
 
-// A stream that resumes at a time in our future has not heard that our clock is now behind. It gets
-// the lines of the last seconds, in which it has reconnected.
-ulid resume_from(const ulid& asked, wall_time now) {
-  constexpr duration reconnects_within = std::chrono::seconds(10);
-  if (static_cast<std::int64_t>(asked.ms()) <= unix_ms(now)) return asked;
-  const std::int64_t ms = std::max<std::int64_t>(unix_ms(now - reconnects_within), 0);
-  return ulid::lowest(static_cast<std::uint64_t>(ms));
-}
-
 // Writes an answer in frames (api/part_frames.h). As long as the search makes progress, it sends a
 // keep-alive whenever nothing was written for `alive_every`. After begin(), the last call must be
 // end() or give_up().
@@ -342,7 +333,6 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
     co_await slots_.refuse(out, too_many_streams);
     co_return;
   }
-  if (q.from_given) q.from = resume_from(q.from, env_.clock.now());
   api::part_ask what;
   what.q = q;
   what.q.context = {};
