@@ -420,8 +420,8 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
     // Of what it lets go of, others may have thrown away theirs.
     const bool old = to.ends_with(".released") ? expired_somewhere(id) : expired(i, id);
     const bool enough = stores_that_had(id, now, h.id) >= wanted && record_elsewhere(id, i);
-    // A rewritten file is deleted a moment later, when its successor may be in the trash (E9).
-    if (rewritten && h.expired.contains(id)) continue;
+    // A merged or rewritten file may be deleted when its successor is already in the trash.
+    if (to.empty() && h.expired.contains(id)) continue;
     // Or a bit of the successor has flipped in that moment.
     const auto later_file_had_it = [&](const auto& f) {
       return f.first.first == i && f.first.second > name &&
