@@ -193,10 +193,19 @@ result<> agent::admit(const session::welcome& host, const ingester_target& targe
           "intended, start this forwarder with a different address",
           {{"target", format(target.at)}, {"cluster", host.cluster}, {"before", home_->id()}});
     }
+    foreign_ingester_ = format(target.at);
     return fail(errc::conflict, "another cluster");
   }
+  foreign_ingester_.clear();
   learn(host, target);
   return {};
+}
+
+std::string agent::connection_error() const {
+  const std::string last = lane_->error();
+  if (foreign_ingester_.empty()) return last;
+  return "the ingester at " + foreign_ingester_ + " belongs to another cluster" +
+         (last.empty() ? "" : "; " + last);
 }
 
 // False if its address cannot be read.
@@ -511,7 +520,7 @@ duration agent::waited() const {
 
 std::string agent::long_wait() const {
   if (waited() < long_wait_min) return "";
-  std::string why = output_lane_ ? output_lane_->error() : lane_->error();
+  std::string why = output_lane_ ? output_lane_->error() : connection_error();
   if (!output_lane_ && lane_->current()) {
     why = "the ingester at " + format(lane_->current()->place) + " has not acknowledged them";
   }
@@ -587,8 +596,8 @@ fleet::agent_report agent::describe() const {
     r.error = "the spool cannot be written to, so nothing is read: " + sink_->disk_error();
   } else if (output_lane_ && !output_lane_->answers()) {
     r.error = output_lane_->shown() + " takes no lines: " + output_lane_->error();
-  } else if (!lane_->current() && !lane_->error().empty()) {
-    r.error = "no ingester takes lines: " + lane_->error();
+  } else if (!lane_->current() && !connection_error().empty()) {
+    r.error = "no ingester takes lines: " + connection_error();
   } else {
     r.error = long_wait();
   }
@@ -649,6 +658,7 @@ env::awaitable<void> agent::adopt(std::string note) {
   home_->forget();
   learned_.clear();
   logged_other_cluster_ = false;
+  foreign_ingester_.clear();
   if (fleet_) co_await fleet_->adopt();
   const std::string text = home_->text();
   const std::string name(home_cluster::file_name);

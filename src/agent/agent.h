@@ -97,6 +97,7 @@ class agent {
     double lines_a_second = 0;
   };
 
+  std::string connection_error() const;
   result<> admit(const session::welcome& host, const ingester_target& target);
   void learn(const session::welcome& host, const ingester_target& target);
   bool learn_ingester(const session::peer& p);
@@ -156,6 +157,7 @@ class agent {
   std::map<std::string, rate> rates_;  // by source
   std::uint64_t adoption_inode_ = 0;   // so that a file that cannot be removed counts once
   bool logged_other_cluster_ = false;
+  std::string foreign_ingester_;  // of another cluster; empty once one of ours has answered
   bool logged_old_ = false;
   std::optional<seldom> wait_warnings_;  // set while lines have waited for too long
   bool home_changed_ = false;

@@ -531,9 +531,10 @@ TEST_CASE("forward: another cluster gets nothing until a person changes the addr
   world.net().names().addresses["log"] = {theirs.host.ip()};
   a.lines = 10;
   a.tail();
-  world.run_for(30s);
+  world.run_for(90s);
   CHECK(theirs.blocks.empty());
   CHECK(a.logged("another cluster than before"));
+  CHECK(a.logged(": the ingester at tcp://log:7652 belongs to another cluster"));
   a.die(false);
   a.config.targets = {{"theirs", 7652, env::lookup_kind::system}};
   a.tail();

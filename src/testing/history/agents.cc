@@ -39,6 +39,15 @@ void append(sim::disk& d, const std::string& path, const std::string& bytes) {
   must((*file)->sync());
 }
 
+// Then a new cluster may take the place of the first.
+bool may_lose_every_store(const plan& p) {
+  const auto loses_disk = [](const fault_event& e) {
+    return e.what == fault::wipe || e.what == fault::gone;
+  };
+  return std::ranges::count_if(p.events, loses_disk) >=
+         std::ranges::count_if(p.roles, cluster::has_store);
+}
+
 }  // namespace
 
 agents::agents(sim::world& world, fleet& nodes, const plan& p, ledger& book)
@@ -81,7 +90,9 @@ void agents::start_process(machine& m) {
   const std::uint64_t told = 1 + random.below(2);
   for (std::size_t i = 0; i < nodes_.size() && config.targets.size() < told; ++i) {
     if (!cluster::has_ingest(nodes_.role(i))) continue;
-    config.targets.push_back({"n" + std::to_string(i), 7652, env::lookup_kind::system});
+    if (m.redirected && nodes_.gone(i)) continue;
+    const std::string name = m.redirected ? nodes_.host(i).ip() : "n" + std::to_string(i);
+    config.targets.push_back({name, 7652, env::lookup_kind::system});
   }
   config.api = env::endpoint{"0.0.0.0", port};
   config.spool = "/var/lib/oklog-agent";
@@ -243,13 +254,20 @@ void agents::rotate(machine& m, prng& random) {
 }
 
 // Empty if everything that was written is acknowledged.
-env::awaitable<std::string> agents::look(const machine& m) {
+env::awaitable<std::string> agents::look(machine& m) {
   const std::string place = m.host->ip() + ":" + std::to_string(port);
   std::string url = http::url_of(place, "/-/status");
   const reply r = co_await nodes_.ask(http::method::get, std::move(url), reply_patience);
   const auto status = parse_json(r.body);
   if (r.status != 200 || !status.is_object()) co_return m.host->name() + " does not answer";
   const std::uint64_t waiting = status["spool"].value("lines", std::uint64_t{0});
+  const bool foreign =
+      text_in(status["spool"], "warning").find("another cluster") != std::string::npos;
+  if (foreign && may_lose_every_store(plan_) && !std::exchange(m.redirected, true)) {
+    m.host->kill();
+    end_process(m);
+    start_machine(m);
+  }
   if (waiting > 0) co_return m.host->name() + " holds " + std::to_string(waiting) + " lines";
   for (const auto& source : status["inputs"]) {
     const std::uint64_t behind = source.value("behind", std::uint64_t{0});
@@ -267,7 +285,7 @@ env::awaitable<void> agents::look_for_ever(duration every) {
     if (stopped) co_return;
     if (writing_ || !healed_) continue;
     std::string found;
-    for (const machine& m : machines_) {
+    for (machine& m : machines_) {
       if (found.empty()) found = co_await look(m);
     }
     well = found.empty() ? well + 1 : 0;

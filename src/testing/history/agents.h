@@ -67,6 +67,7 @@ class agents {
     std::size_t rotations = 0;
     duration rotates_from{};  // since the world began
     std::vector<written_line> written = {};
+    bool redirected = false;  // a person has given it the addresses of a new cluster
   };
   static env::awaitable<void> live(std::shared_ptr<life> l);
   void start_machine(machine& m);
@@ -81,7 +82,7 @@ class agents {
   std::string some_lines(machine& m, prng& random, bool owed);
   bool is_followed(machine& m);
   void rotate(machine& m, prng& random);
-  env::awaitable<std::string> look(const machine& m);
+  env::awaitable<std::string> look(machine& m);
 
   sim::world& world_;
   fleet& nodes_;
