@@ -135,6 +135,12 @@ void bucket_judge::read_manifest(const std::string& key, const std::string& byte
       figures_.listed += std::exchange(named->second.listed, true) ? 0 : 1;
     }
   }
+  // The bucket has kept half of the day's first list, and nobody can know what that had named.
+  const auto is_unreadable = [&](const std::string& k) {
+    return k != key && !manifests_.contains(k);
+  };
+  has_lost_ |= list->gap == bucket::manifest_gap::open &&
+               std::ranges::any_of(keys_with(key.substr(0, key.rfind('-'))), is_unreadable);
   manifests_[key] = std::move(*list);
 }
 
