@@ -385,6 +385,13 @@ bool bucket_judge::has_damage() const {
   return !damaged_.empty();
 }
 
+bool bucket_judge::has_damaged_copy(const ulid& record) const {
+  return std::ranges::any_of(damaged_, [&](const std::string& key) {
+    const auto at = objects_.find(key);
+    return at != objects_.end() && std::ranges::count(objects_with(record), &at->second) > 0;
+  });
+}
+
 void bucket_judge::delete_damaged(const std::string& named_in) {
   refresh();
   for (const std::string& key : keys_with("/hours/")) {

@@ -53,6 +53,7 @@ class bucket_judge {
   std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);
   // Whether it still has an object in which a bit has flipped.
   bool has_damage() const;
+  bool has_damaged_copy(const ulid& record) const;
   // An operator deletes the damaged objects that this sentence names.
   void delete_damaged(const std::string& named_in);
   // An operator is about to accept all losses: their lines are owed by nobody.

@@ -73,7 +73,10 @@ std::string disk_judge::overdue() {
       const std::string what = format(where) + " of " + text_of(i);
       if (nodes_.overdue(where.window, times.longest())) return what + " is past its time";
       if (times.bucket == duration::zero()) continue;
-      const auto safe = [this](const ulid& id) { return objects_.has(id) || past_time(id); };
+      // Stores read only the footers of objects, so they do not notice a flipped bit (B3).
+      const auto safe = [this](const ulid& id) {
+        return objects_.has(id) || objects_.has_damaged_copy(id) || past_time(id);
+      };
       if (nodes_.overdue(where.window, plan_.settings.st.bucket.timing.upload_after) &&
           !std::ranges::all_of(held.records, safe)) {
         return what + " is not in the bucket";
