@@ -202,7 +202,7 @@ result<> agent::admit(const session::welcome& host, const ingester_target& targe
 }
 
 std::string agent::connection_error() const {
-  const std::string last = lane_->error();
+  std::string last = lane_->error();
   if (foreign_ingester_.empty()) return last;
   return "the ingester at " + foreign_ingester_ + " belongs to another cluster" +
          (last.empty() ? "" : "; " + last);
