@@ -182,6 +182,28 @@ TEST_CASE("identity: an id survives restarts, and a node with an empty disk take
   CHECK(c.all_see(3));
 }
 
+TEST_CASE("identity: a node with an empty disk that restarts can still be taken in", "[node]") {
+  whole_nodes c(3);
+  for (std::size_t i = 0; i < 3; ++i) set_peers(c, i, {"n0"});
+  c.start_all();
+  REQUIRE(one_id(c, {0, 1, 2}, minutes(1)));
+  const std::string id = cluster_id(c, 2);
+  c.cut({0, 1}, {2});
+  for (const std::size_t i : {0, 1}) {
+    c.kill(i);
+    c.host(i).lose_disk();
+  }
+  for (const std::size_t i : {0, 1}) REQUIRE(c.start(i));
+  c.world.run_for(seconds(5));
+  for (const std::size_t i : {0, 1}) {
+    c.kill(i);
+    REQUIRE(c.start(i));
+  }
+  c.world.net().heal();
+  CHECK(one_id(c, {0, 1, 2}, minutes(1)));
+  CHECK(cluster_id(c, 0) == id);
+}
+
 TEST_CASE("identity: a node that was alone joins where an operator sends it, and only there",
           "[node]") {
   whole_nodes c(3);

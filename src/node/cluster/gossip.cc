@@ -389,11 +389,12 @@ void gossip::begin_identity(cluster::member_data& self) const {
   set_identity(self, who);
 }
 
-// A node that has no cluster id yet waits for those that it knows, or is told of.
+// A node that has no cluster id yet waits for those that it knows, or is told of. One that still
+// listens for an older cluster stays open, since all that it knows may be newcomers, too.
 void gossip::look_at_door() {
   const duration up = env_.clock.boot() - started_;
   const bool asked_all = members_.unmet_peers().empty() || up >= newcomer_patience;
-  swim_->set_closed(knows_others_ || !asked_all);
+  swim_->set_closed((knows_others_ && !own_.listening) || !asked_all);
 }
 
 void gossip::draw_cluster_id() {
