@@ -113,7 +113,7 @@ env::awaitable<void> repairer::pass() {
   view.others = co_await ask_others();
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return;
-  view.own = log_.catalogue();
+  view.own = own_catalogue();
   view.factor = stores_.factor();
   if (proof_.number() == number) proof_.look(view);
   co_await plan(view);
@@ -133,6 +133,18 @@ env::awaitable<void> repairer::pass() {
   remember(std::move(view));
   co_await announce();
   show();
+}
+
+// A store that distrusts its clock calls nothing too old for the bucket, but the others know
+// better: nobody will copy what they have discarded.
+store_catalogue repairer::own_catalogue() const {
+  store_catalogue own = log_.catalogue();
+  if (log_.old_by() != wall_time{}) return own;
+  const topic_floors discarded = roster_.roster().floors().discarded;
+  for (catalogue_partition& p : own.partitions) {
+    if (discarded.passed(p.where.window, p.topics)) p.awaits_bucket = false;
+  }
+  return own;
 }
 
 env::awaitable<void> repairer::plan(repair_view& view) {
@@ -231,13 +243,9 @@ env::awaitable<std::vector<store_view>> repairer::ask_others() {
 
 // Only this store's bucket counts: it would not keep what awaits another one.
 std::set<partition> repairer::awaited(const repair_view& view) const {
-  const bool knows_time = log_.old_by() != wall_time{};
-  const topic_floors discarded = roster_.roster().floors().discarded;
   std::set<partition> all;
   for (const catalogue_partition& p : view.own.partitions) {
-    // A store that distrusts its clock calls nothing too old, but the others know better.
-    const bool over = !knows_time && discarded.passed(p.where.window, p.topics);
-    if (p.awaits_bucket && !over) all.insert(p.where);
+    if (p.awaits_bucket) all.insert(p.where);
   }
   for (const store_view& s : view.others) {
     for (const catalogue_partition& p : s.held.partitions) {

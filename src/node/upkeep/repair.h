@@ -79,15 +79,16 @@ class repairer {
   env::awaitable<void> watch();
   void show();
   env::awaitable<void> plan(repair_view& view);
+  store_catalogue own_catalogue() const;
   env::awaitable<std::vector<store_view>> ask_others();
   env::awaitable<void> announce();
   // What lay in quarantine when this process began was on other stores, too, and is again on as
   // many as before; or it may have been the only copy. True once that stands on disk.
   env::awaitable<bool> judge_quarantine();
   void remember(repair_view view);
-  // False where retention would throw away again all that is wanted.
   std::set<partition> awaited(const repair_view& view) const;
   bool would_keep(const repair_task& task, const catalogue_segment& piece) const;
+  // False where retention would throw away again all that is wanted.
   bool has_room_for(const repair_task& task) const;
   env::awaitable<void> mend(repair_task task);
   env::awaitable<outcome> take(partition where, const repair_copy& from,
