@@ -73,7 +73,8 @@ std::vector<file_cut> choose_cuts(const topic_blocks& topics, const ulid& from, 
   return cuts;
 }
 
-bool has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks) {
+result<bool> has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks,
+                                const store_segment*& damaged) {
   const block_header& header = own.block->header;
   std::vector<const topic_block*> rivals;
   std::uint64_t records = 0;
@@ -86,11 +87,18 @@ bool has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& 
   }
   if (rivals.empty()) return true;
   if (records > compared_ids_a_record * header.records) return false;
-  const auto ids = read_runs_of(own);
-  return ids && std::ranges::all_of(rivals, [&ids](const topic_block* rival) {
-           const auto others = read_runs_of(*rival);
-           return others && !have_common_id(*ids, *others);
-         });
+  const auto read = [&damaged](const topic_block& at) -> result<std::vector<id_run>> {
+    auto runs = read_runs_of(at);
+    if (runs) return runs;
+    damaged = at.segment;
+    return with_context(at.name(), runs.error());
+  };
+  TRY_LET(const auto ids, read(own));
+  for (const topic_block* rival : rivals) {
+    TRY_LET(const auto others, read(*rival));
+    if (have_common_id(ids, others)) return false;
+  }
+  return true;
 }
 
 }  // namespace oklog

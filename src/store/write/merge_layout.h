@@ -19,7 +19,8 @@ std::vector<file_cut> choose_cuts(const topic_blocks& topics, const ulid& from, 
                                   std::uint64_t file_bytes);
 
 // Whether one of a topic's `blocks` is shown to share no id with those of other files. Blocking. It
-// holds the ids of two blocks at a time. False if one cannot be read: the merge will report that.
-bool has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks);
+// holds the ids of two blocks at a time. On an error, `damaged` is the file that caused it.
+result<bool> has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks,
+                                const store_segment*& damaged);
 
 }  // namespace oklog

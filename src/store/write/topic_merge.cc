@@ -87,12 +87,11 @@ result<decoded_block> topic_merge::load(const topic_block& at) {
   auto l = checked();
   if (l) return l;
   counts_->damaged = at.segment;
-  const std::string where = at.segment->name + ": block at " + std::to_string(at.block->offset);
-  return with_context(where, l.error());
+  return with_context(at.name(), l.error());
 }
 
 result<> topic_merge::take_next() {
-  const bool may_copy = can_copy(blocks_[next_]);
+  TRY_LET(const bool may_copy, can_copy(blocks_[next_]));
   const topic_block& at = blocks_[next_++];
   TRY_LET(decoded_block block, load(at));
   std::optional<batch> rest;
@@ -108,7 +107,7 @@ result<> topic_merge::take_next() {
 }
 
 // Full, alone in its range, on one side of the seam, and not in the way of a block being filled.
-bool topic_merge::can_copy(const topic_block& at) const {
+result<bool> topic_merge::can_copy(const topic_block& at) const {
   const block_header& header = at.block->header;
   if (header.min < target_->seam && target_->seam <= header.max) return false;
   if (const auto& sizes = writer(header.min).sorting()) return can_copy_by_service(at, *sizes);
@@ -124,11 +123,13 @@ bool topic_merge::can_copy(const topic_block& at) const {
 }
 
 // Rules L2 and L5. The short blocks of a ripe file would gain little from another try.
-bool topic_merge::can_copy_by_service(const topic_block& at, const service_sizes& sizes) const {
+result<bool> topic_merge::can_copy_by_service(const topic_block& at,
+                                              const service_sizes& sizes) const {
   const block_header& header = at.block->header;
   const bool may_grow = header.columnar && !sizes.is_ripe(at.segment->footer);
   if (header.raw_bytes < (may_grow ? sizes.long_block() : sizes.copied_block())) return false;
-  return !writer(header.min).is_cut(topic_, header) && has_ids_of_its_own(at, blocks_);
+  if (writer(header.min).is_cut(topic_, header)) return false;
+  return has_ids_of_its_own(at, blocks_, counts_->damaged);
 }
 
 result<bool> topic_merge::copy(const topic_block& at, decoded_block& l) {

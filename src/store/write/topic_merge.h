@@ -68,6 +68,7 @@ struct topic_block {
   block_ref ref() const {
     return segment->block(static_cast<std::size_t>(block - segment->footer.blocks.data()));
   }
+  std::string name() const { return segment->name + ": block at " + std::to_string(block->offset); }
 };
 
 // The part of a block that is in memory.
@@ -110,8 +111,8 @@ class topic_merge {
   result<decoded_block> load(const topic_block& at);
   // Copies the next block if that is allowed and possible; otherwise it joins the active ones.
   result<> take_next();
-  bool can_copy(const topic_block& at) const;
-  bool can_copy_by_service(const topic_block& at, const service_sizes& sizes) const;
+  result<bool> can_copy(const topic_block& at) const;
+  result<bool> can_copy_by_service(const topic_block& at, const service_sizes& sizes) const;
   result<bool> copy(const topic_block& at, decoded_block& l);
   // The first part from `part` on that has records. `records`: all of the block that are not
   // listed.
