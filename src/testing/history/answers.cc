@@ -42,6 +42,7 @@ wanted_records wanted(const question& q, const answer_claim& says, duration aske
   for (const auto& r : line.records) {
     if (r.id < q.from || r.id > q.to || static_cast<std::int64_t>(r.id.ms()) < from_ms) continue;
     ++w.sure;
+    if (line.with_stranger && line.heard_since > asked) continue;
     if (r.committed && *r.committed <= asked) w.committed.push_back(r.id);
   }
   w.all_known = line.records.size() == line.times_sent;

@@ -313,6 +313,7 @@ void disk_judge::on_ingest_commit(std::size_t i, const std::string& name, bool r
     const auto known =
         line ? book_.committed(*line, r.id, world_.elapsed()) : result<>(line.error());
     if (!known) wrong_("in the queue of " + text_of(i) + ": " + known.error().what);
+    if (line && lone && !heard(i)) book_.kept_by_stranger(*line);
   }
   if (!still_here) ++commits_;
 }

@@ -47,6 +47,13 @@ void ledger::kept(std::uint64_t number, promise how, duration now, bool heard) {
   if (!heard) unheard_.insert(l.ingester);
 }
 
+void ledger::kept_by_stranger(std::uint64_t number) {
+  sent_line& l = lines_[number];
+  l.with_stranger = true;
+  l.heard_since = duration::max();
+  unheard_.insert(l.ingester);
+}
+
 // Of what is lost with its disk nobody hears any more.
 void ledger::heard(std::size_t ingester, duration now) {
   for (sent_line& l : lines_) {

@@ -41,6 +41,7 @@ struct sent_line {
   bool released = false;           // nobody owes it any more
   bool given_up = false;           // by hand, with the only disk that had it
   duration heard_since{};          // when all stores knew that its ingester was there
+  bool with_stranger = false;      // its only copy was made by a node that others did not know
   // Records of it that were seen, and since when an ingester has let go of them: from then on the
   // stores have promised to keep them.
   struct record {
@@ -75,6 +76,7 @@ class ledger {
   void kept(std::uint64_t number, promise how, duration now, bool heard = true);
   // Whether there are lines that it keeps, and of which that is not true yet; now it is.
   bool has_unheard(std::size_t ingester) const { return unheard_.contains(ingester); }
+  void kept_by_stranger(std::uint64_t number);
   void heard(std::size_t ingester, duration now);
   // Error: corruption, where the line has more records than it was sent times.
   result<> seen(std::uint64_t number, const ulid& id);
