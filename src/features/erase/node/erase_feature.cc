@@ -24,7 +24,7 @@ erase_feature::erase_feature(const node_core& core, const bucket_feature& bucket
   if (core.store != nullptr) {
     make_receipts(bucket, cases);
     const erasure_maker::parts making{core.erasures, core.formats, core.queries, core.documents,
-                                      core.auth,     *receipts_,   *core.store};
+                                      core.auth,     *receipts_,   *core.store,  core.env.clock};
     maker_ = std::make_unique<erasure_maker>(core.common_time, making);
     watch_ = std::make_unique<erasure_watch>(core.common_time, core.erasures, *receipts_,
                                              *core.store, core.registry);

@@ -20,6 +20,8 @@ constexpr duration since_preview_patience = std::chrono::seconds(3);
 // Long enough for gossip to notice a node that has just died; a long list gets more time.
 constexpr duration erase_spread_patience = std::chrono::seconds(8);
 constexpr duration erase_spread_per_record = std::chrono::microseconds(50);
+// An erasure may reach this far past the time on the other stores' clocks.
+constexpr duration erase_ahead_max = std::chrono::minutes(5);
 // Every node has them in memory, and searches late lines for each.
 constexpr std::size_t question_lists_bytes_max = 32 * inline_list_bytes_max;
 
@@ -62,6 +64,10 @@ erased_ptr closed_ranges_of(const std::vector<std::string>& topics, const erasur
   closed.reserve(topics.size());
   for (const std::string& topic : topics) closed.push_back({topic, facts.from, facts.to});
   return std::make_shared<erased_records>(std::vector<record_key>(), std::move(closed));
+}
+
+bool takes_late_lines(const erasure_request& what) {
+  return !excludes(what.asked) && !what.once;
 }
 
 cluster::formats format_needed_by(const erasure& e) {
@@ -111,11 +117,28 @@ ulid erasure_maker::last_id_now() const {
   return ulid::highest(static_cast<std::uint64_t>(unix_ms(env_.clock.now())));
 }
 
+// Where no majority corrects our clock, it may be the wrong one. An erasure that ends in the future
+// would then take new lines until that time has come.
+result<> erasure_maker::check_clock(const ulid& until) const {
+  peer_clocks& clocks = of_.store.roster().clocks();
+  clocks.look(of_.own_clock.now(), of_.own_clock.boot());
+  const wall_time theirs = of_.own_clock.now() + clocks.earlier();
+  if (static_cast<std::int64_t>(until.ms()) <= unix_ms(theirs + erase_ahead_max)) return {};
+  const std::string time = format_rfc3339(std::chrono::floor<std::chrono::seconds>(theirs));
+  return fail(errc::conflict,
+              "this node's clock is ahead of another store's, so the erasure could take lines that "
+              "are not written yet: correct the clocks, or add -to " +
+                  time);
+}
+
 env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
                                              http::responder& out) {
   CO_TRY(check_members(cluster::erasure_format));
   CO_TRY(check_members(reading_needed_by(with_reading_mark(what.question))));
   CO_TRY(check_room_for_entries(what.question, of_.keeper));
+  if (takes_late_lines(what)) {
+    CO_TRY(check_clock(std::min(what.asked.to, last_id_now())));
+  }
   const auto pass = co_await of_.queries.slots.admit_query(out);
   if (!pass) co_return result<>{};
   CO_TRY(co_await api::begin_erase_search(out));
@@ -186,7 +209,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   if (e.closes_topics()) e.question.clear();
   erasure_findings& found = e.facts.found;
   found = tally.findings();
-  found.takes_late_lines = !excludes(what.asked) && !what.once;
+  found.takes_late_lines = takes_late_lines(what);
   found.searched_everything = search.reached_all();
   found.missing = search.missing();
   found.cases = co_await of_.receipts.cases_with(e.list);
@@ -239,6 +262,7 @@ env::awaitable<result<>> erasure_maker::write(const http::request& by, waiting_e
   const ulid searched_to = e.facts.to;
   const ulid until = std::min(shown.asked_to, last_id_now());
   if (e.facts.found.takes_late_lines && until > searched_to) {
+    CO_TRY(check_clock(until));
     e.facts.to = until;
     if (e.closes_topics()) {
       e.list = closed_ranges_of(e.closed_topics(), e.facts);

@@ -30,6 +30,7 @@ class erasure_maker final : public api::erase_service {
     authorizer& access;
     const erasure_receipts& receipts;
     storer& store;
+    const env::clock& own_clock;  // not corrected by the cluster
   };
   // The clock of `env` is the one that dates lines.
   erasure_maker(env::environment env, const parts& of) : env_(env), of_(of) {}
@@ -43,6 +44,7 @@ class erasure_maker final : public api::erase_service {
  private:
   result<> check_members(cluster::formats what) const;
   ulid last_id_now() const;
+  result<> check_clock(const ulid& until) const;
   result<> check_room(std::size_t records) const;
   env::awaitable<result<erased_ptr>> list_lines(erasure_search& search, const erasure_tally& tally,
                                                 query q) const;

@@ -132,4 +132,24 @@ TEST_CASE("E18, C2: a closed topic frees a disk that has no room for a copy of i
   CHECK(c.lines(0).size() == 7);
 }
 
+TEST_CASE("E18: one of two stores, whose clock is ahead, cannot erase the future", "[node]") {
+  erasure_cluster c(2);
+  for (auto& node : c.config) node.st.close_topics_from = 0;
+  c.start_cluster();
+  REQUIRE(c.send(0, "earlier\n"));
+  c.world.run_for(std::chrono::seconds(30));
+  const auto preview = c.find({{"topic", "default"}}, 1);
+  REQUIRE(preview);
+  c.host(1).step_wall_clock(std::chrono::hours(3));
+  CHECK(!c.confirm(preview->id, 1));
+  const auto refused = c.find({{"topic", "default"}}, 1);
+  REQUIRE(!refused);
+  const std::string why = refused.error().what;
+  REQUIRE_THAT(why, Catch::Contains("add -to "));
+  c.erase({{"topic", "default"}, {"to", why.substr(why.find("-to ") + 4, 20)}}, 1);
+  c.world.run_for(std::chrono::seconds(5));
+  REQUIRE(c.send(0, "later\n"));
+  CHECK(c.lines(0) == std::vector<std::string>{"later"});
+}
+
 }  // namespace oklog::node_test::closed_topic
