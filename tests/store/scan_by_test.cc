@@ -1,6 +1,7 @@
 // Counting by the values of a field: equal to counting record by record.
 #include <catch2/catch.hpp>
 
+#include "oklog/query/table_memory.h"
 #include "store/scan_world.h"
 
 using namespace oklog;
@@ -71,4 +72,31 @@ TEST_CASE("scan by a field: equal to counting record by record, whatever the blo
       }
     }
   }
+}
+
+TEST_CASE("scan by a field: a large table makes pieces short, but is not merged more often",
+          "[store]") {
+  std::vector<block_ref> blocks;
+  std::uint64_t lines = 0;
+  for (std::uint64_t b = 0; b < 200; ++b) {
+    std::vector<row> rows(b == 0 ? 25'000 : 1);
+    for (row& r : rows) {
+      ++lines;
+      r = {ulid::make(1000 + b, 1, lines), "t", "k=" + std::to_string(lines)};
+    }
+    blocks.push_back(memory_block(rows));
+  }
+  count_question by = count_question::make({"k"}, {}).value();
+  by.memory = std::make_shared<table_memory>(1 << 30);
+  scan s(make_query({}), blocks,
+         time_histogram(histogram_axis::over(ulid::lowest(0), ulid::highest(1999), 1), by));
+  std::size_t pieces = 0;
+  for (; !s.done(); ++pieces) {
+    REQUIRE(s.counts().total() == 0);
+    auto work = s.next_work(1);
+    for (scan_work& piece : work) piece.run();
+    s.absorb(std::move(work));
+  }
+  CHECK(pieces == blocks.size());
+  CHECK(s.counts().total() == lines);
 }

@@ -14,7 +14,7 @@ class counter_pool {
  public:
   struct lease {
     std::unique_ptr<column_counter> counter;
-    unsigned pieces = 0;  // that it has served
+    double pieces = 0;  // that it has served
     std::size_t charged = 0;
   };
 
@@ -26,8 +26,8 @@ class counter_pool {
 
   lease borrow();
   // Adds its counts to the total if they are large, if the node has no room for them, or if
-  // progress should show.
-  void give_back(lease used);
+  // progress should show. `share` is 1 after a full piece of work, and less after a short one.
+  void give_back(lease used, double share);
   // Adds the counts of all that were given back.
   void flush();
 

@@ -33,6 +33,7 @@ struct scan_work::state {
   std::vector<scan_block> blocks;
   std::vector<outcome> outcomes;
   counter_pool::lease counter;
+  double share = 1;                      // of a full piece of work
   std::unique_ptr<overlap_check> check;  // if set, the work is one step of this, without blocks
   std::vector<scan_block> summarized;    // or it counts these by their summaries,
   std::vector<std::size_t> counted;      // and succeeds with those
@@ -202,7 +203,7 @@ void scan::absorb(std::vector<scan_work> works) {
     }
     if (!work.summarized.empty()) {
       for (const std::size_t number : work.counted) s.finished[number] = true;
-      s.counters.give_back(std::move(work.counter));
+      s.counters.give_back(std::move(work.counter), work.share);
       s.checking = false;
       continue;
     }
@@ -210,7 +211,7 @@ void scan::absorb(std::vector<scan_work> works) {
     s.under_way.erase(s.under_way.find(work.blocks.front().first));
     for (auto& outcome : work.outcomes) s.absorb(std::move(outcome), work.wanted);
     s.pace_tables(*work.counter.counter);
-    s.counters.give_back(std::move(work.counter));
+    s.counters.give_back(std::move(work.counter), work.share);
   }
   s.skip_blocks();
   if (s.task->counting) {
@@ -477,6 +478,10 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
     if (full && !work->blocks.empty()) break;
     bytes += more;
     work->blocks.push_back(blocks[next++]);
+  }
+  if (work->blocks.size() == blocks_max) {
+    work->share = std::clamp(static_cast<double>(bytes) / scan_work_bytes_target,
+                             static_cast<double>(blocks_max) / work_blocks_max, 1.0);
   }
   work_blocks = std::min(work_blocks * 2, work_blocks_max);
   return work;
