@@ -27,7 +27,7 @@ std::string cluster_id(whole_nodes& c, std::size_t i) {
 }
 
 // The ids that its running nodes have; "" is none.
-std::set<std::string> cluster_ids(whole_nodes& c, std::vector<std::size_t> nodes) {
+std::set<std::string> cluster_ids(whole_nodes& c, const std::vector<std::size_t>& nodes) {
   std::set<std::string> all;
   for (const std::size_t i : nodes) all.insert(cluster_id(c, i));
   return all;
@@ -189,13 +189,13 @@ TEST_CASE("identity: a node with an empty disk that restarts can still be taken 
   REQUIRE(one_id(c, {0, 1, 2}, minutes(1)));
   const std::string id = cluster_id(c, 2);
   c.cut({0, 1}, {2});
-  for (const std::size_t i : {0, 1}) {
+  for (const std::size_t i : {0U, 1U}) {
     c.kill(i);
     c.host(i).lose_disk();
   }
-  for (const std::size_t i : {0, 1}) REQUIRE(c.start(i));
+  for (const std::size_t i : {0U, 1U}) REQUIRE(c.start(i));
   c.world.run_for(seconds(5));
-  for (const std::size_t i : {0, 1}) {
+  for (const std::size_t i : {0U, 1U}) {
     c.kill(i);
     REQUIRE(c.start(i));
   }
