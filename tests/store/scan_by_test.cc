@@ -74,12 +74,11 @@ TEST_CASE("scan by a field: equal to counting record by record, whatever the blo
   }
 }
 
-TEST_CASE("scan by a field: a large table makes pieces short, but is not merged more often",
-          "[store]") {
+TEST_CASE("scan by a field: pieces are short only while the table grows fast", "[store]") {
   std::vector<block_ref> blocks;
   std::uint64_t lines = 0;
   for (std::uint64_t b = 0; b < 200; ++b) {
-    std::vector<row> rows(b == 0 ? 25'000 : 1);
+    std::vector<row> rows(b < 4 ? 25'000 : 1);
     for (row& r : rows) {
       ++lines;
       r = {ulid::make(1000 + b, 1, lines), "t", "k=" + std::to_string(lines)};
@@ -97,6 +96,6 @@ TEST_CASE("scan by a field: a large table makes pieces short, but is not merged 
     for (scan_work& piece : work) piece.run();
     s.absorb(std::move(work));
   }
-  CHECK(pieces == blocks.size());
+  CHECK(pieces == 4 + 6 + 3);  // the large blocks one by one; then 1, 2, ... 32; then up to 64
   CHECK(s.counts().total() == lines);
 }

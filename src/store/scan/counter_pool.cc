@@ -25,14 +25,13 @@ counter_pool::lease counter_pool::borrow() {
   return next;
 }
 
-void counter_pool::give_back(lease used, double share) {
-  constexpr double pieces_max = 64;
+void counter_pool::give_back(lease used) {
+  constexpr unsigned pieces_max = 64;
   constexpr std::size_t bytes_max = std::size_t{8} * 1024 * 1024;
   column_counter& counter = *used.counter;
-  const std::size_t bytes = counter.bytes();
-  const bool small = bytes < bytes_max && recharge(used, 2 * bytes);
-  used.pieces += share;
-  if (used.pieces < pieces_max && small && !counter.counts().full()) {
+  used.bytes = counter.bytes();
+  const bool small = used.bytes < bytes_max && recharge(used, 2 * used.bytes);
+  if (++used.pieces < pieces_max && small && !counter.counts().full()) {
     idle_.push_back(std::move(used));
   } else {
     (void)recharge(used, 0);

@@ -14,7 +14,8 @@ class counter_pool {
  public:
   struct lease {
     std::unique_ptr<column_counter> counter;
-    double pieces = 0;  // that it has served
+    unsigned pieces = 0;    // that it has served
+    std::size_t bytes = 0;  // its size when it was last given back
     std::size_t charged = 0;
   };
 
@@ -26,8 +27,8 @@ class counter_pool {
 
   lease borrow();
   // Adds its counts to the total if they are large, if the node has no room for them, or if
-  // progress should show. `share` is 1 after a full piece of work, and less after a short one.
-  void give_back(lease used, double share);
+  // progress should show.
+  void give_back(lease used);
   // Adds the counts of all that were given back.
   void flush();
 

@@ -33,7 +33,6 @@ struct scan_work::state {
   std::vector<scan_block> blocks;
   std::vector<outcome> outcomes;
   counter_pool::lease counter;
-  double share = 1;                      // of a full piece of work
   std::unique_ptr<overlap_check> check;  // if set, the work is one step of this, without blocks
   std::vector<scan_block> summarized;    // or it counts these by their summaries,
   std::vector<std::size_t> counted;      // and succeeds with those
@@ -88,7 +87,7 @@ struct scan::state {
   void absorb(scan_work::state::outcome outcome, const key_range& searched);
   void absorb_unread(std::size_t number, const error& failure);
   void count_ready();
-  void pace_tables(const column_counter& used);
+  void pace_tables(const scan_work::state& work);
   std::uint64_t left() const { return q.limit - stats.records_matched; }
 };
 
@@ -203,15 +202,15 @@ void scan::absorb(std::vector<scan_work> works) {
     }
     if (!work.summarized.empty()) {
       for (const std::size_t number : work.counted) s.finished[number] = true;
-      s.counters.give_back(std::move(work.counter), work.share);
+      s.counters.give_back(std::move(work.counter));
       s.checking = false;
       continue;
     }
     ASSERT(work.outcomes.size() == work.blocks.size(), "absorbed work must have run");
     s.under_way.erase(s.under_way.find(work.blocks.front().first));
     for (auto& outcome : work.outcomes) s.absorb(std::move(outcome), work.wanted);
-    s.pace_tables(*work.counter.counter);
-    s.counters.give_back(std::move(work.counter), work.share);
+    s.pace_tables(work);
+    s.counters.give_back(std::move(work.counter));
   }
   s.skip_blocks();
   if (s.task->counting) {
@@ -479,19 +478,19 @@ std::unique_ptr<scan_work::state> scan::state::make_work() {
     bytes += more;
     work->blocks.push_back(blocks[next++]);
   }
-  if (work->blocks.size() == blocks_max) {
-    work->share = std::clamp(static_cast<double>(bytes) / scan_work_bytes_target,
-                             static_cast<double>(blocks_max) / work_blocks_max, 1.0);
-  }
   work_blocks = std::min(work_blocks * 2, work_blocks_max);
   return work;
 }
 
 // The columns of 64 blocks are quickly read, and can fill a table before anybody may stop it. So
-// pieces grow only while their counts stay small.
-void scan::state::pace_tables(const column_counter& used) {
-  constexpr std::size_t small_bytes = std::size_t{1024} * 1024;
-  table_blocks = used.bytes() > small_bytes ? 1 : std::min(table_blocks * 2, work_blocks_max);
+// pieces are short while their table grows fast.
+void scan::state::pace_tables(const scan_work::state& work) {
+  constexpr std::size_t growth_bytes_target = std::size_t{1024} * 1024;
+  const std::size_t bytes = work.counter.counter->bytes();
+  // A table that shrank has dropped values to make room for new ones.
+  const std::size_t growth = bytes < work.counter.bytes ? bytes : bytes - work.counter.bytes;
+  const std::size_t fitting = work.blocks.size() * growth_bytes_target / (growth + 1);
+  table_blocks = std::clamp<std::size_t>(fitting, 1, std::min(table_blocks * 2, work_blocks_max));
 }
 
 void scan::state::absorb_unread(std::size_t number, const error& failure) {
