@@ -89,6 +89,8 @@ void field_measure::add_cell() {
 
 [[gnu::always_inline]] inline void field_measure::summary::extend_to(double number,
                                                                      std::int32_t rest) {
+  if (number > min && number < max) [[likely]]
+    return;
   if (number < min || (rest < min_rest && number == min)) [[unlikely]] {
     min = number;
     min_rest = rest;

@@ -120,8 +120,10 @@ column_condition::part_fit column_condition::test_codes(const field_part& part,
     return std::optional(known_.empty() ? field_fit::absent : known_.front());
   }
   TRY_LET(const std::span<const std::uint16_t> codes, field_.codes(part));
-  std::ranges::transform(codes, items_.begin(),
-                         [known = known_.data()](std::uint16_t code) { return known[code]; });
+  const field_fit* const known = known_.data();
+  field_fit* item = items_.data();
+#pragma GCC unroll 8
+  for (const std::uint16_t code : codes) *item++ = known[code];
   return std::optional<field_fit>();
 }
 

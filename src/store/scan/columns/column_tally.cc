@@ -12,6 +12,10 @@ void column_tally::add(std::span<const column_values> fields, std::span<const st
   span_ = span;
   if (fields.size() > 1) return add_pairs(fields, lines);
   lines_.resize(fields[0].encoded().size());
+  for (const column_values::counted_value& value : fields[0].counted()) {
+    count(value.number, value.lines);
+    lines = lines.first(lines.size() - value.lines);
+  }
   const std::span<const std::uint32_t> numbers = fields[0].numbers();
   for (const std::uint32_t line : lines) count(numbers[line]);
 }

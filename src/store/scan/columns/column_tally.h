@@ -23,8 +23,10 @@ class column_tally {
   const value_dictionary& pairs() const { return pairs_; }
 
  private:
-  void count(std::uint32_t group) {
-    if (lines_[group]++ == 0) counted_.push_back(group);
+  void count(std::uint32_t group, std::uint32_t lines = 1) {
+    if (lines_[group] == 0) [[unlikely]]
+      counted_.push_back(group);
+    lines_[group] += lines;
   }
   void add_pairs(std::span<const column_values> fields, std::span<const std::uint32_t> lines);
 

@@ -40,6 +40,7 @@ void column_values::clear(std::uint32_t lines) {
   numbers_.clear();
   numbers_.resize(lines);
   loose_ = {};
+  counted_.clear();
   any_array_ = false;
   any_cut_ = false;
   only_amounts_ = false;
@@ -75,6 +76,10 @@ result<> column_values::read(columns::reader& block, const line_selection& selec
       loose_ = field.texts(part);
       continue;
     }
+    if (any_order && part.shape == field_shape::coded) {
+      TRY(count_entries(field, part));
+      continue;
+    }
     line_list lines;
     if (any_order || part.every_line) {
       lines = std::span(all_lines_).subspan(placed, part.size);
@@ -87,9 +92,10 @@ result<> column_values::read(columns::reader& block, const line_selection& selec
     } else if (part.shape == field_shape::integers) {
       TRY(read_integers(field, part, lines));
     } else {
-      TRY(any_order ? spread_entries(field, part, lines) : read_codes(field, part, lines));
+      TRY(read_codes(field, part, lines));
     }
   }
+  if (!loose) spread_counted(static_cast<std::uint32_t>(placed));
   return {};
 }
 
@@ -101,21 +107,30 @@ result<> column_values::read_codes(column_field& field, const field_part& part, 
     return entry.missing ? none : number_of({&entry.text, 1});
   });
   // Where an entry is missing, another part may have a value for the line.
+#pragma GCC unroll 4
   for (std::size_t i = 0; i < codes.size(); ++i) numbers_[lines[i]] |= of_entries_[codes[i]];
   return {};
 }
 
-// From the dictionary alone. REQUIRES: the lines are consecutive.
-result<> column_values::spread_entries(column_field& field, const field_part& part,
-                                       line_list lines) {
+// It reads only the dictionary.
+result<> column_values::count_entries(column_field& field, const field_part& part) {
   TRY_LET(const std::span<const field_entry> entries, field.entries(part));
+  std::size_t left = part.size;
   for (const field_entry& entry : entries) {
     if (entry.missing || entry.count == 0) continue;
-    if (entry.count > lines.size()) return fail(errc::corruption, "a dictionary counts too many");
-    set(lines.front(), lines.front() + entry.count, number_of({&entry.text, 1}));
-    lines = lines.subspan(entry.count);
+    if (entry.count > left) return fail(errc::corruption, "a dictionary counts too many");
+    counted_.push_back({number_of({&entry.text, 1}), entry.count});
+    left -= entry.count;
   }
   return {};
+}
+
+void column_values::spread_counted(std::uint32_t first_line) {
+  for (const counted_value& value : counted_) {
+    set(first_line, first_line + value.lines, value.number);
+    first_line += value.lines;
+  }
+  counted_.clear();
 }
 
 result<> column_values::read_integers(column_field& field, const field_part& part,

@@ -23,6 +23,11 @@ class column_values {
   // In place of a number: the line has one plain number, which is in amounts().
   static constexpr std::uint32_t amount = ~0U;
 
+  struct counted_value {
+    std::uint32_t number;
+    std::uint32_t lines;
+  };
+
   // For by.asked()[name]; `by` outlives it. `with_amounts`: plain numbers need no text.
   column_values(const grouping& by, std::size_t name, bool with_amounts);
 
@@ -38,6 +43,8 @@ class column_values {
   // With `any_order` and `loose`, the values of a column of texts get no numbers, and their lines
   // are left over at the end. They seldom repeat, so a number would only cost a second lookup.
   std::span<const std::string_view> loose() const { return loose_; }
+  // The lines that a dictionary has already counted are left over in the same way.
+  std::span<const counted_value> counted() const { return counted_; }
   void set(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
   void set_missing(std::uint32_t begin, std::uint32_t end, std::uint32_t number);
 
@@ -54,7 +61,8 @@ class column_values {
   using line_list = std::span<const std::uint32_t>;  // of each item of a part
 
   result<> read_codes(column_field& field, const field_part& part, line_list lines);
-  result<> spread_entries(column_field& field, const field_part& part, line_list lines);
+  result<> count_entries(column_field& field, const field_part& part);
+  void spread_counted(std::uint32_t first_line);
   result<> read_integers(column_field& field, const field_part& part, line_list lines);
   void read_texts(std::span<const std::string_view> texts, line_list lines,
                   const line_selection& selected);
@@ -78,6 +86,7 @@ class column_values {
   std::vector<double> amounts_;
   std::vector<std::uint32_t> of_entries_;
   std::vector<std::uint32_t> all_lines_;  // 0, 1, 2, ...
+  std::vector<counted_value> counted_;
   std::string buffer_;
   std::span<const std::string_view> loose_;  // valid until the thread reads another field
 };
