@@ -182,6 +182,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"erasure_overdue",
      "erasure {id} is not finished after more than an hour, and waits for {places}; see `oklog "
      "erase list {id}`"},
+    {"erasure_ahead",
+     "erasure {id} reaches into the future, and takes matching new lines until {until}; check the "
+     "clocks, and see `oklog erase list {id}`"},
     {"erasure_full",
      "erasure {id} has reached the limit of listed lines, so matching lines that arrive late are "
      "kept; see `oklog erase list {id}`"},

@@ -20,8 +20,6 @@ constexpr duration since_preview_patience = std::chrono::seconds(3);
 // Long enough for gossip to notice a node that has just died; a long list gets more time.
 constexpr duration erase_spread_patience = std::chrono::seconds(8);
 constexpr duration erase_spread_per_record = std::chrono::microseconds(50);
-// An erasure may reach this far past the time on the other stores' clocks.
-constexpr duration erase_ahead_max = std::chrono::minutes(5);
 // Every node has them in memory, and searches late lines for each.
 constexpr std::size_t question_lists_bytes_max = 32 * inline_list_bytes_max;
 
@@ -68,6 +66,14 @@ erased_ptr closed_ranges_of(const std::vector<std::string>& topics, const erasur
 
 bool takes_late_lines(const erasure_request& what) {
   return !excludes(what.asked) && !what.once;
+}
+
+// The receipt says so up to a minute before a store notes it in the erasure.
+env::awaitable<bool> is_finished(erasure_ptr e, const erasure_receipts& receipts) {
+  if (e->finished()) co_return true;
+  std::vector<ulid> ids(1, e->facts.id);
+  const std::vector<api::erase_receipt> found = co_await receipts.gather(std::move(ids));
+  co_return !found.empty() && found.front().gone;
 }
 
 cluster::formats format_needed_by(const erasure& e) {
@@ -333,7 +339,8 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::end(const http::r
                    "has no question to delete");
   }
   if (!known->question_deleted) {
-    if (!known->finished()) {
+    const bool finished = co_await is_finished(known, of_.receipts);
+    if (!finished) {
       co_return fail(
           errc::conflict,
           "the erasure is not finished, and still needs its question: `oklog erase list " +

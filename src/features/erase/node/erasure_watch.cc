@@ -30,6 +30,12 @@ std::string places_waited_for(const api::erase_receipt& r) {
   return count > places_named_max ? names + ", ..." : names;
 }
 
+// That can only be so if a clock is wrong, or was when the erasure was made.
+bool takes_new_lines(const erasure& e, wall_time now) {
+  const bool open = e.closes_topics() || (e.facts.found.takes_late_lines && !e.question.empty());
+  return open && static_cast<std::int64_t>(e.facts.to.ms()) > unix_ms(now + erase_ahead_max);
+}
+
 }  // namespace
 
 // By the store and the topic that are kept longest, in the bucket too.
@@ -138,11 +144,16 @@ std::vector<api::notice> erasure_watch::attention() const {
   const auto add = [&all](api::notice n) {
     if (all.size() < erasure_notices_max) all.push_back(std::move(n));
   };
+  const auto kept = keeper_.written();
+  for (const auto& [id, e] : kept->all()) {
+    if (!takes_new_lines(*e, env_.clock.now())) continue;
+    const wall_time until = from_unix_ms(static_cast<std::int64_t>(e->facts.to.ms()));
+    add(make_notice("erasure_ahead", {{"id", format(id)}, {"until", format_rfc3339(until)}}));
+  }
   for (const auto& [id, state] : unfinished_) {
     if (state.waits_for.empty() || env_.clock.now() - state.since < erasure_overdue_after) continue;
     add(make_notice("erasure_overdue", {{"id", format(id)}, {"places", state.waits_for}}));
   }
-  const auto kept = keeper_.written();
   for (const auto& [id, e] : kept->all()) {
     if (e->facts.found.takes_late_lines && !e->question.empty() && kept->is_full(*e)) {
       add(make_notice("erasure_full", {{"id", format(id)}}));

@@ -14,6 +14,9 @@ namespace oklog::node {
 
 class storer;
 
+// An erasure may reach this far past the time on the other stores' clocks.
+inline constexpr duration erase_ahead_max = std::chrono::minutes(5);
+
 // No store of the cluster, and no bucket, keeps a record with a lower id.
 ulid oldest_id_taken(storer& store);
 

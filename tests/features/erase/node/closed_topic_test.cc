@@ -152,4 +152,27 @@ TEST_CASE("E18: one of two stores, whose clock is ahead, cannot erase the future
   CHECK(c.lines(0) == std::vector<std::string>{"later"});
 }
 
+TEST_CASE("E18: the status warns while an erasure reaches into the future", "[node]") {
+  const bool closed = GENERATE(false, true);
+  erasure_cluster c(1);
+  if (closed) c.config[0].st.close_topics_from = 0;
+  c.start_cluster();
+  REQUIRE(c.send(0, "earlier\n"));
+  c.world.run_for(30s);
+  c.host(0).step_wall_clock(3h);
+  const ulid id = c.erase({{"topic", "default"}});
+  REQUIRE(c.soon_gone(id));
+  const std::string warning = "erasure " + format(id) + " reaches into the future";
+  CHECK_FALSE(c.says(0, warning));
+  c.host(0).step_wall_clock(-3h);
+  CHECK(c.says(0, warning));
+  if (closed) {
+    c.skip(3h);
+  } else {
+    api::erase_client client = c.admin(0);
+    REQUIRE(c.world.run(client.end(id)));
+  }
+  CHECK_FALSE(c.says(0, warning));
+}
+
 }  // namespace oklog::node_test::closed_topic
