@@ -1,6 +1,6 @@
 // The list of all keys, and the handler for those that work anywhere on the page.
 
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { listen } from "../base/wait.ts";
 import { tabs } from "../search/view.ts";
 import { boardName } from "../state/board.ts";
@@ -41,7 +41,7 @@ export const shortcuts: readonly Shortcut[] = [
 ];
 
 export function useKeys(): void {
-  useEffect(() => listen(document, "keydown", (e) => pressed(e as KeyboardEvent)), []);
+  useLayoutEffect(() => listen(document, "keydown", (e) => pressed(e as KeyboardEvent)), []);
 }
 
 // A board has no search field.

@@ -121,6 +121,42 @@ test("keys: ? lists them, h and s open what they say, and none does while one ty
   await w.close();
 });
 
+// The browser sends a dialog's "close" event some time after the dialog has closed, so on a busy machine the next
+// key can arrive first. This test forces that order by holding the event back.
+test("keys: a dialog stays open if the previous dialog's close event arrives late", async () => {
+  const w = await Watched.open(browser, home);
+  await w.page.evaluate(() => document.addEventListener("close", (e) => e.isTrusted && e.stopPropagation(), true));
+  await w.page.locator("#list").focus();
+  await w.page.keyboard.press("?");
+  const escape = () => w.page.keyboard.press("Escape");
+  const button = () => w.page.getByRole("button", { name: "Close", exact: true }).click();
+  for (const close of [escape, escape, button]) {
+    const previous = await w.page.getByRole("dialog").elementHandle();
+    await close();
+    await w.page.keyboard.press("s");
+    await previous!.evaluate((dialog) => dialog.dispatchEvent(new Event("close")));
+    await w.text("dialog[open] h2", /^Settings$/);
+  }
+  await w.close();
+});
+
+test("keys: a dialog accepts keys as soon as it is rendered", async () => {
+  const w = await Watched.open(browser, home);
+  await w.page.locator("#list").focus();
+  const openWhenRendered = await w.page.evaluate(
+    () =>
+      new Promise((resolve) => {
+        new MutationObserver(() => {
+          const dialog = document.querySelector("dialog");
+          if (dialog) resolve(dialog.open);
+        }).observe(document.body, { childList: true, subtree: true });
+        document.getElementById("settings")!.click();
+      }),
+  );
+  assert.equal(openWhenRendered, true);
+  await w.close();
+});
+
 test("keys: single keys can be turned off, and stay off", async () => {
   const w = await Watched.open(browser, home);
   await w.page.locator("#settings").click();

@@ -1,7 +1,7 @@
 // A modal dialog. Its button, Esc or a click beside it closes it.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import "./dialog.css";
@@ -14,18 +14,26 @@ interface DialogProps {
 
 export function Dialog({ title, onclose, children }: DialogProps): JSX.Element {
   const self = useRef<HTMLDialogElement>(null);
-  useEffect(() => self.current!.showModal(), []);
+  useLayoutEffect(() => self.current!.showModal(), []);
+  // The browser sends the "close" event later, when the user may already have opened another dialog. So the owner
+  // is told immediately, and the event is ignored once this dialog has been removed.
+  const close = () => {
+    if (!self.current) return;
+    self.current.close(); // This restores the focus.
+    onclose();
+  };
   return (
     <dialog
       ref={self}
       aria-label={title}
-      onClose={onclose}
+      onCancel={(e) => e.target === self.current && close()}
+      onClose={close}
       onKeyDown={(e) => e.stopPropagation()}
-      onClick={(e) => e.target === self.current && self.current!.close()}
+      onClick={(e) => e.target === self.current && close()}
     >
       <div class="inside">
         <h2>{title}</h2>
-        <Button class="close" aria-label={t("Close")} onClick={() => self.current!.close()}>×</Button>
+        <Button class="close" aria-label={t("Close")} onClick={close}>×</Button>
         {children}
       </div>
     </dialog>
