@@ -235,8 +235,7 @@ class Alertmanager(AlertCase):
         config = os.path.join(self.where, "alertmanager.yml")
         with open(config, "w", encoding="ascii") as f:
             f.write("route: {receiver: nobody}\nreceivers: [{name: nobody}]\n")
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            self.place = f"127.0.0.1:{s.getsockname()[1]}"
+        self.place = oklog.free_address()
         with open(os.path.join(self.where, "alertmanager.log"), "wb") as log:
             process = subprocess.Popen([tool, "--config.file=" + config, "--storage.path=" + self.where + "/alertmanager",
                                         "--web.listen-address=" + self.place, "--cluster.listen-address="],

@@ -186,8 +186,7 @@ class WithoutNode(oklog.Case):
             self.says(2, r"-cluster.encrypt: require needs a -cluster.keyring", mode, "-cluster.encrypt", "require")
 
     def test_a_dead_store_is_an_error(self):
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            port = s.getsockname()[1]
+        port = oklog.free_port()
         self.says(2, rf"\Aoklog query: -store 127.0.0.1:{port}: .*refused\n\Z", "query", "-store", f"127.0.0.1:{port}")
         self.says(1, rf"\Aoklog stream: -store 127.0.0.1:{port}: .*refused\n\Z", "stream", "-store", f"127.0.0.1:{port}")
         self.says(2, r"\Aoklog query: -store no.such.host.invalid: ", "query", "-store", "no.such.host.invalid")
@@ -202,8 +201,7 @@ class WithoutNode(oklog.Case):
 
     def test_a_store_that_hangs_up_or_talks_nonsense_is_an_error(self):
         for answer in (b"", b"hello\r\n\r\n", b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nshort", b"HTTP/1.1 200 OK\r\n"):
-            with socket.create_server(("127.0.0.1", 0)) as s:
-                asked = self.popen("query", "-store", f"127.0.0.1:{s.getsockname()[1]}", stdout=subprocess.PIPE,
+            asked = oklog.free_address()
                                    stderr=subprocess.PIPE)
                 c, _ = s.accept()
                 with c:

@@ -9,7 +9,7 @@ import unittest
 import urllib.request
 
 import oklog
-from proxy_test import accepts, free_address
+from proxy_test import accepts
 
 QUESTION = "/store/query?from=1h"
 # Where who comes from. The proxy and who asks it are both within what one line of the access file lets in.
@@ -128,7 +128,7 @@ class Clients(oklog.Case):
             self.skipTest("prometheus is not installed")
         told = PROMETHEUS.format(right=self.private_file("right", self.watcher), wrong=self.private_file("wrong", self.wrong),
                                  certs=self.certs, api=self.n.api, named=self.named(self.n.api))
-        address = free_address()
+        address = oklog.free_address()
         with open(self.where + "/prometheus.log", "wb") as log:
             server = subprocess.Popen(["prometheus", "--config.file", self.private_file("prometheus.yml", told),
                                        "--storage.tsdb.path", self.where + "/tsdb", "--web.listen-address", address],
@@ -185,7 +185,7 @@ class Clients(oklog.Case):
         self.assertEqual(self.stored(), f"from {OLD_HOST}\n".encode())
 
     def test_nginx_in_front_lends_its_address_to_nobody(self) -> None:
-        address = free_address()
+        address = oklog.free_address()
         path = self.private_file("nginx.conf", NGINX.format(where=self.where, certs=self.certs, address=address, api=self.n.api,
                                                             proxy=PROXY))
         program = shutil.which("nginx") or "/usr/sbin/nginx"

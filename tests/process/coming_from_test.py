@@ -181,7 +181,7 @@ class ComingFrom(Shown):
 
     def test_logkit(self) -> None:
         master, slave, apply, directory = self.block(PAGE, "from logkit")
-        port = rabbitmq.free_port()
+        port = oklog.free_port()
         where = os.path.join(self.where, "master")
         os.mkdir(where)
         self.env["OKLOG_STORE"] = f"127.0.0.1:{port}"

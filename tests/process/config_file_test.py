@@ -2,7 +2,6 @@
 import base64
 import pathlib
 import re
-import socket
 import unittest
 
 import oklog
@@ -33,8 +32,7 @@ class ConfigFile(oklog.Case):
         """One for each flag: what a default cannot be here."""
         certificates = self.where + "/certificates"
         self.assertEqual(oklog.run("tls", certificates, "localhost").returncode, 0)
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            cluster = f"127.0.0.1:{s.getsockname()[1]}"
+        cluster = oklog.free_address()
         files = {"access": "everyone admin * open\n", "cluster.keyring": base64.b64encode(b"k" * 32).decode(),
                  "ingest.fluent-key": "tea is green\n", "bucket.keys": "aws_access_key_id = a\naws_secret_access_key = b\n"}
         values = {name: self.private_file(name, text) for name, text in files.items()}

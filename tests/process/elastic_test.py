@@ -15,7 +15,6 @@ import npm_clients
 import oklog
 import rsyslog
 import syslog_ng
-from proxy_test import free_address
 
 Answer = tuple[int, http.client.HTTPMessage, bytes]
 PYTHON = "/usr/bin/python3"  # Debian's packages are there for this one alone
@@ -36,7 +35,7 @@ def bulk(*documents: dict[str, object], **action: object) -> bytes:
 class Node(oklog.Case):
     def setUp(self) -> None:
         super().setUp()
-        self.n = self.node("-api", free_address(), *oklog.QUICK).start()
+        self.n = self.node("-api", oklog.free_address(), *oklog.QUICK).start()
 
     def ask(self, method: str, target: str, body: bytes = b"", **headers: str) -> Answer:
         c = http.client.HTTPConnection(*oklog.place(self.n.api), timeout=oklog.PATIENCE)

@@ -9,7 +9,6 @@ import urllib.request
 from typing import Any
 
 import oklog
-from proxy_test import free_address
 
 
 def coded(text: str) -> str:
@@ -25,8 +24,8 @@ class Etcd:
         """`certs`: a directory as `oklog tls` writes it, for 127.0.0.1."""
         self.certs = certs
         self.where = os.path.join(case.where, "etcd")
-        self.address = free_address()
-        self.peers = free_address()
+        self.address = oklog.free_address()
+        self.peers = oklog.free_address()
         self.process: subprocess.Popen[bytes] | None = None
         case.addCleanup(self.kill)
 

@@ -4,7 +4,6 @@ import gzip
 import json
 import os
 import re
-import socket
 import subprocess
 import time
 import unittest
@@ -25,14 +24,8 @@ class FluentCase(oklog.Case):
     def setUp(self) -> None:
         super().setUp()
         # The same port after a restart, as clients expect it.
-        self.port = str(self.free_port())
+        self.port = str(oklog.free_port())
         self.n = self.start()
-
-    @staticmethod
-    def free_port() -> int:
-        with socket.socket() as s:
-            s.bind(("127.0.0.1", 0))
-            return int(s.getsockname()[1])
 
     def start(self, *flags: str) -> oklog.Node:
         return self.node("-ingest.fluent", "tcp://localhost:" + self.port, *oklog.QUICK, *flags).start()

@@ -5,7 +5,6 @@ import os
 import pty
 import random
 import re
-import socket
 import subprocess
 import threading
 import unittest
@@ -251,8 +250,7 @@ class Following(oklog.Case):
         self.assertEqual(p.wait(oklog.PATIENCE), 0)
 
     def test_a_break_loses_nothing_and_shows_nothing_twice(self):
-        n = self.node(*oklog.QUICK).start()
-        port = oklog.place(n.api)[1]
+        n = self.node(*oklog.QUICK, "-api", oklog.free_address()).start()
         p, lines = self.follow(n, "-q", "line")
         sent = []
         for round_ in range(3):
@@ -263,7 +261,6 @@ class Following(oklog.Case):
             sent.append(b"line before the break %d\n" % round_)
             n.forward(sent[-1])
             n.kill()
-            n.flags = [*oklog.QUICK, "-api", f"127.0.0.1:{port}"]
             n.start()
         sent.append(b"line at the end\n")
         n.forward(sent[-1])
@@ -277,14 +274,12 @@ class Following(oklog.Case):
         self.assertEqual(said.count("following again"), 3, said)
 
     def test_a_break_in_what_is_stored_loses_nothing_either(self):
-        n = self.node(*oklog.QUICK).start()
-        port = oklog.place(n.api)[1]
+        n = self.node(*oklog.QUICK, "-api", oklog.free_address()).start()
         sent = [b"%d %s\n" % (i, b"x" * 2000) for i in range(20000)]  # more than a connection holds
         n.forward(b"".join(sent))
         p = self.popen("query", "-store", n.api, "-f", stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         first = p.stdout.readline()
         n.kill()
-        n.flags = [*oklog.QUICK, "-api", f"127.0.0.1:{port}"]
         n.start()
         lines = self.reader(p)
         oklog.until(lambda: len(lines) >= len(sent) - 1, "all lines")
@@ -294,8 +289,7 @@ class Following(oklog.Case):
         self.assertIn("the answer broke off", p.stderr.read().decode())
 
     def test_a_store_that_cannot_be_reached_at_all_is_an_error(self):
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            port = s.getsockname()[1]
+        port = oklog.free_port()
         done = oklog.run("query", "-f", "-store", f"127.0.0.1:{port}")
         self.assertEqual((done.returncode, done.stdout), (2, b""))
 

@@ -9,14 +9,13 @@ import unittest
 import documented
 import journald
 import oklog
-import rabbitmq
 
 
 @unittest.skipUnless(os.path.exists(journald.WRITER), "no systemd-journal-remote: scripts/install-dependencies test")
 class JournalTest(oklog.Case):
     def setUp(self):
         super().setUp()
-        at = f"127.0.0.1:{rabbitmq.free_port()}"  # where it is found again
+        at = oklog.free_address()  # where it is found again
         self.ingester = self.node(*oklog.QUICK, "-ingest.durable", at).start()
         self.journal = os.path.join(self.where, "journal")
         os.mkdir(self.journal)

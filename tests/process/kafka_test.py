@@ -12,7 +12,6 @@ import unittest
 import documented
 import kafka_broker
 import oklog
-import rabbitmq
 
 PASSWORD = "s@f/e-word"
 PARTITIONS = 4
@@ -34,8 +33,7 @@ class KafkaCase(oklog.Case):
         self.broker = kafka_broker.Broker()
         self.addCleanup(self.broker.stop)
         # Forwarders know the ingester by its port, which has to stay.
-        port = rabbitmq.free_port()
-        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", f"127.0.0.1:{port}").start()
+        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", oklog.free_address()).start()
         self.starts = 0
 
     def start_forwarder(self, *flags, spool="spool", env=None):

@@ -12,7 +12,6 @@ from typing import Any
 
 import oklog
 from etcd_server import Etcd
-from proxy_test import free_address
 
 TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "build", "tools", "bin")
 ADMIN_TOKEN = "the-admin"
@@ -47,7 +46,7 @@ class KubeServer:
         self.etcd = Etcd(case)
         self.etcd.program = os.path.join(TOOLS, "etcd")
         self.etcd.start()
-        self.address = free_address()
+        self.address = oklog.free_address()
         self.url = "https://" + self.address
         self.tokens = case.private_file("kube/tokens", ADMIN_TOKEN + ",admin,1,system:masters\n")
         self.kubeconfig = case.private_file("kube/config", json.dumps({

@@ -10,7 +10,6 @@ from typing import Any
 
 import oklog
 from kube_replay import NOW, ReplayedCluster
-from proxy_test import free_address
 
 PODS = "/api/v1/namespaces/shop/pods"
 
@@ -39,7 +38,7 @@ class KubernetesTest(oklog.Case):
 
     def agent(self, name: str, *flags: str) -> Any:
         host, port = self.cluster.address.split(":")
-        self.apis[name] = free_address()
+        self.apis[name] = oklog.free_address()
         return self.popen("forward", "-kubernetes.account", self.account, "-spool", os.path.join(self.where, name),
                           "-api", self.apis[name], *flags, self.store.durable, stderr=subprocess.DEVNULL,
                           env=oklog.environment({"KUBERNETES_SERVICE_HOST": host, "KUBERNETES_SERVICE_PORT": port}))
@@ -156,7 +155,7 @@ class KubernetesTest(oklog.Case):
 
 class FlagsTest(oklog.Case):
     def test_flags_without_effect_are_refused(self) -> None:
-        nowhere = free_address()
+        nowhere = oklog.free_address()
         for flags, words in ((["-kubernetes.namespace=shop"], "is for -kubernetes.events"), ([], "are for -kubernetes.node"),
                              (["-kubernetes.node=n1"], "is for -pod-labels"), (["-kubernetes.node=$(NODE)"], "not a name"),
                              (["-kubernetes.events", "-kubernetes.account=."], "only to https"),

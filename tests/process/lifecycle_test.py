@@ -167,7 +167,7 @@ class Dying(oklog.Case):
             self.assertEqual(invented, set())
 
     def test_forward_finds_the_node_again_after_kill_9(self):
-        n = self.node().start()
+        n = self.node("-ingest.fast", oklog.free_address()).start()
         f = self.popen("forward", n.fast, stdin=subprocess.PIPE, stderr=subprocess.PIPE)
         f.stdin.write(b"x\n")
         f.stdin.flush()
@@ -175,7 +175,6 @@ class Dying(oklog.Case):
         n.kill()
         f.stdin.write(b"y\n")
         f.stdin.close()
-        n.flags += ["-ingest.fast", n.fast]
         n.start()
         self.assertEqual(f.wait(oklog.PATIENCE), 0)
         self.assertEqual(n.lines(), b"x\ny\n")
@@ -184,8 +183,7 @@ class Dying(oklog.Case):
 class Forwarding(oklog.Case):
     def test_lines_survive_a_restart_of_the_node(self):
         """D7: Go's forward lost the line in hand."""
-        n = self.node("-ingest.segment-flush-age", "500ms").start()
-        n.flags += ["-ingest.fast", n.fast]  # the same port again
+        n = self.node("-ingest.segment-flush-age", "500ms", "-ingest.fast", oklog.free_address()).start()
         f = self.popen("forward", "tcp://" + n.fast, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
         lines = numbered("line", 60)
         for i, line in enumerate(lines):
@@ -205,8 +203,7 @@ class Forwarding(oklog.Case):
         self.assertEqual(n.lines(), text(lines))
 
     def test_a_flood_survives_a_restart_of_the_node(self):
-        n = self.node().start()
-        n.flags += ["-ingest.fast", n.fast]
+        n = self.node("-ingest.fast", oklog.free_address()).start()
         f = self.popen("forward", n.fast, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
         count = 300000
 
@@ -227,8 +224,7 @@ class Forwarding(oklog.Case):
 
     def test_another_target_takes_over(self):
         n = self.node().start()
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            dead = "tcp://127.0.0.1:%d" % s.getsockname()[1]
+        dead = "tcp://" + oklog.free_address()
         for i in range(6):  # the order is random
             done = oklog.run("forward", dead, "tcp://" + n.fast, stdin=b"%d\n" % i)
             self.assertEqual(done.returncode, 0)
@@ -236,8 +232,7 @@ class Forwarding(oklog.Case):
 
     def test_metrics_of_forward(self):
         n = self.node().start()
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            dead = "127.0.0.1:%d" % s.getsockname()[1]
+        dead = oklog.free_address()
         file = os.path.join(self.where, "forward.json")
         f = self.popen("forward", "-api", "127.0.0.1:0", "-addr.file", file, n.fast, dead, stdin=subprocess.PIPE,
                        stderr=subprocess.DEVNULL)
@@ -260,8 +255,7 @@ class Forwarding(oklog.Case):
         self.assertEqual(f.wait(oklog.PATIENCE), 0)
 
     def test_a_refusing_port_is_tried_until_sigterm(self):
-        with socket.create_server(("127.0.0.1", 0)) as s:
-            dead = "127.0.0.1:%d" % s.getsockname()[1]
+        dead = oklog.free_address()
         log = os.path.join(self.where, "forward.log")
         with open(log, "wb") as out:
             f = self.popen("forward", dead, stdin=subprocess.PIPE, stderr=out)

@@ -15,10 +15,9 @@ from typing import Any
 import member
 import oklog
 from kube_server import make_certificate, write_account
-from proxy_test import free_address
 
 try:
-    import yaml  # clang-tidy's, which scripts/install-dependencies installs
+    import yaml  # scripts/install-dependencies full installs it
 except ImportError as why:
     raise unittest.SkipTest("python3-yaml is not installed") from why
 
@@ -273,7 +272,7 @@ class Pods(oklog.Case):
         os.mkdir(where)
         agent = Pod(where, 9, of_kind(documents, "DaemonSet")[0]["spec"]["template"]["spec"],
                     {name + "7651": fast})
-        agent.reaches_api_server(free_address(), make_certificate(where)[0], "token")  # which is away
+        agent.reaches_api_server(oklog.free_address(), make_certificate(where)[0], "token")  # which is away
         for file, text in of_kind(documents, "ConfigMap")[0]["data"].items():
             pathlib.Path(agent.folders["/etc/oklog"], file).write_text(agent.here(text), encoding="utf-8")
         agent.log_of_a_container("GET /tea 200")

@@ -3,7 +3,6 @@ import json
 import pathlib
 import re
 import shutil
-import socket
 import subprocess
 import tempfile
 import time
@@ -28,11 +27,6 @@ def alert_expressions() -> list[str]:
     """With 0 or 1 where the rule's own comparison would leave out what is well."""
     expressions = re.findall(r"^ +expr: (.+)$", (PARTS / "alerts.yml").read_text(encoding="utf-8"), re.M)
     return [re.sub(r" (==|<|>=?) ", r" \1 bool ", e).replace(" and ", " * ") for e in expressions]
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return int(s.getsockname()[1])
 
 
 class Rules(unittest.TestCase):
@@ -89,7 +83,7 @@ class Monitoring(ClusterCase):
         config.write_text(json.dumps({
             "global": {"scrape_interval": "500ms"}, "rule_files": [str(PARTS / "alerts.yml")],
             "scrape_configs": [{"job_name": "oklog", "static_configs": [{"targets": targets}]}]}), encoding="utf-8")
-        address = f"127.0.0.1:{free_port()}"
+        address = oklog.free_address()
         with open(pathlib.Path(self.where, "prometheus.log"), "wb") as log:
             server = subprocess.Popen(
                 ["prometheus", f"--config.file={config}", f"--storage.tsdb.path={self.where}/tsdb",

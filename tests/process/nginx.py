@@ -3,7 +3,7 @@ import shutil
 import subprocess
 
 import oklog
-from proxy_test import accepts, free_address
+from proxy_test import accepts
 
 CONFIGURATION = """
 daemon off;
@@ -30,7 +30,7 @@ http {{
 
 def start(case: oklog.Case, server: str, before: str = "") -> str:
     """Its address; it ends with the test. `before`: what stands beside the server, such as a map."""
-    address = free_address()
+    address = oklog.free_address()
     path = case.where + "/nginx.conf"
     with open(path, "w", encoding="ascii") as f:
         f.write(CONFIGURATION.format(where=case.where, address=address, server=server, before=before))

@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import random
 import re
 import shutil
 import signal
@@ -23,6 +24,7 @@ BIN = os.environ.get("OKLOG_BIN", "oklog")
 PATIENCE = float(os.environ.get("OKLOG_TEST_PATIENCE", "60"))
 # A node whose lines reach the store soon, for tests that wait for that.
 QUICK = ("-ingest.segment-flush-age", "100ms", "-store.segment-target-age", "100ms")
+PORTS = range(23000, 27000)  # These are below the ephemeral range, from which the kernel assigns ports.
 
 
 def sanitized():
@@ -65,6 +67,30 @@ def run(*args, stdin=b"", env=None, patience=PATIENCE):
 def place(text):
     host, port = text.rsplit(":", 1)
     return host.strip("[]"), int(port)
+
+
+def free_port():
+    """Reserves a TCP and UDP port until this process ends, so it stays free while a server starts or restarts.
+
+    A port that was found by binding port 0 is not reserved: once it is closed, another test's node can get it.
+    """
+    for port in random.SystemRandom().sample(PORTS, len(PORTS)):
+        lock = socket.socket(socket.AF_UNIX)
+        try:
+            lock.bind(f"\0oklog-test-port-{port}")
+            for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
+                with socket.socket(type=kind) as probe:
+                    probe.bind(("127.0.0.1", port))
+        except OSError:
+            lock.close()
+            continue
+        lock.detach()  # The lock stays open until the process ends.
+        return port
+    raise AssertionError(f"all ports from {PORTS[0]} to {PORTS[-1]} are in use")
+
+
+def free_address():
+    return f"127.0.0.1:{free_port()}"
 
 
 def connect(address):

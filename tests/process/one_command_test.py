@@ -5,7 +5,6 @@ import subprocess
 import unittest
 
 import oklog
-import rabbitmq
 
 
 class OneCommand(oklog.Case):
@@ -82,7 +81,7 @@ class OneCommand(oklog.Case):
         access = self.private_file("access")
         token = self.make_token(access, "ops", "-may", "admin")
         self.write("one\n")
-        port = rabbitmq.free_port()
+        port = oklog.free_port()
         node = self.node("-access", access, "-api", f"127.0.0.1:{port}", "-fleet", f"localhost:{port}", "-agent.id", "me",
                          "-fleet.allow", "all").start()
         private = {"OKLOG_TOKEN": token, "OKLOG_STORE": node.api}

@@ -10,7 +10,6 @@ import unittest
 
 import kafka_broker
 import oklog
-import rabbitmq
 
 WRITTEN = "oklog_ingest_writer_records_written_total"
 
@@ -121,7 +120,7 @@ class Kafka(Outputs):
 
     def test_out_and_back_in(self):
         a = self.cluster("a")
-        b = self.cluster("b", "-ingest.durable", f"127.0.0.1:{rabbitmq.free_port()}")
+        b = self.cluster("b", "-ingest.durable", oklog.free_address())
         a.forward(numbered("a", 3000), "-label", "env=prod")
         t = self.transfer(a, f"kafka://{self.broker.address}/logs", "-set", "message.timeout.ms=3000")
         oklog.until(lambda: len(self.messages("%k\n")) >= 3000, "the messages")

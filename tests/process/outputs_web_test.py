@@ -11,7 +11,6 @@ import unittest
 
 import nginx
 import oklog
-import rabbitmq
 
 LINES = 1000
 
@@ -69,7 +68,7 @@ class Loki(Transfer):
 
 class Syslog(Transfer):
     def test_another_oklog_takes_lines_as_syslog_does(self) -> None:
-        port = rabbitmq.free_port()
+        port = oklog.free_port()
         other = self.make_node("other", "-ingest.syslog", f"tcp://127.0.0.1:{port}")
         self.source.forward(b"plain\nERROR it broke\n", "-label", "host=web1", "-label", "app=tea")
         done = self.transfer(f"syslog://127.0.0.1:{port}")

@@ -3,7 +3,6 @@ import http.client
 import json
 import re
 import shutil
-import socket
 import subprocess
 import threading
 import time
@@ -34,11 +33,6 @@ http {{
 FROM_THE_PAGE = {"Host": "logs.example", "Origin": "https://logs.example"}
 
 
-def free_address() -> str:
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return f"127.0.0.1:{s.getsockname()[1]}"
-
-
 def accepts(address: str) -> bool:
     try:
         oklog.connect(address).close()
@@ -51,7 +45,7 @@ class BehindNginx(oklog.Case):
     def setUp(self) -> None:
         super().setUp()
         self.n = self.node().start()
-        self.proxy = free_address()
+        self.proxy = oklog.free_address()
         path = self.where + "/nginx.conf"
         with open(path, "w", encoding="ascii") as f:
             f.write(CONFIGURATION.format(where=self.where, address=self.proxy, api=self.n.api))

@@ -12,19 +12,14 @@ SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server"
 STARTS_IN = 4 * oklog.PATIENCE  # an Erlang machine boots, on a busy one
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return s.getsockname()[1]
-
-
 class Broker:
     """On loopback, in a directory of its own; its processes end with stop()."""
 
     def __init__(self, where, user="guest", password="guest", config=""):
         self.where = where
         self.login = (user, password)
-        self.port = free_port()
-        self.ports = {"RABBITMQ_DIST_PORT": str(free_port()), "ERL_EPMD_PORT": str(free_port())}
+        self.port = oklog.free_port()
+        self.ports = {"RABBITMQ_DIST_PORT": str(oklog.free_port()), "ERL_EPMD_PORT": str(oklog.free_port())}
         self.process = None
         os.makedirs(where)
         config += f"listeners.tcp.1 = 127.0.0.1:{self.port}\ndefault_user = {user}\ndefault_pass = {password}\n"

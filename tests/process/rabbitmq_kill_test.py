@@ -73,8 +73,7 @@ class RabbitKillTest(rabbitmq_test.RabbitCase):
     def test_none_is_lost(self):
         # The forwarder knows the ingester by its port, which has to stay.
         self.ingester.stop()
-        port = rabbitmq_test.rabbitmq.free_port()
-        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", f"127.0.0.1:{port}").start()
+        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", oklog.free_address()).start()
         self.process, _ = self.forwarder(QUEUE, "-mq=" + self.url())
         publisher = Publisher(self.broker)
         publisher.start()

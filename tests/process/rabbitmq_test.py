@@ -40,7 +40,7 @@ class RabbitCase(oklog.Case):
         cls.folder = tempfile.mkdtemp(prefix="oklog-rabbitmq.")
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
         make_certificates(cls.folder)
-        cls.tls_port = rabbitmq.free_port()
+        cls.tls_port = oklog.free_port()
         config = (f"listeners.ssl.1 = 127.0.0.1:{cls.tls_port}\nssl_options.cacertfile = {cls.folder}/ca.pem\n"
                   f"ssl_options.certfile = {cls.folder}/server.pem\nssl_options.keyfile = {cls.folder}/server.key\n")
         cls.broker = rabbitmq.Broker(os.path.join(cls.folder, "broker"), "me", PASSWORD, config)
@@ -177,8 +177,7 @@ class RabbitTest(RabbitCase):
         bodies = [b"message %d" % i for i in range(100)]
         self.publish("few", bodies, queue_type="quorum", delivery_limit=2)
         self.ingester.stop()
-        port = rabbitmq.free_port()
-        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", f"127.0.0.1:{port}").start()
+        self.ingester = self.node(*oklog.QUICK, "-ingest.durable", oklog.free_address()).start()
         self.ingester.kill()
         for _ in range(4):
             process, api = self.forwarder("few", "-mq=" + self.url())

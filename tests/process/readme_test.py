@@ -18,6 +18,7 @@ import time
 import unittest
 import urllib.request
 
+import oklog
 import s3_servers
 import timestamp_authority
 import tour
@@ -53,23 +54,6 @@ def free_hundred():
             for s in held:
                 s.close()
     raise unittest.SkipTest("no ports are free")
-
-
-def free_ports(count):
-    """For nodes that must know each other's before they start. Taken by nobody a moment ago, for TCP and UDP."""
-    held, ports = [], []
-    while len(ports) < count:
-        tcp = socket.create_server(("127.0.0.1", 0))
-        udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        held += [tcp, udp]
-        try:
-            udp.bind(tcp.getsockname())
-            ports.append(str(tcp.getsockname()[1]))
-        except OSError:
-            pass
-    for s in held:
-        s.close()
-    return ports
 
 
 class Shell:
@@ -192,7 +176,7 @@ class Readme(unittest.TestCase):
         self.follow_on_three_nodes("docs/cluster.md")
 
     def test_what_is_said_of_alerts_is_so(self):
-        self.ports_of_others = {"9000": free_ports(1)[0]}
+        self.ports_of_others = {"9000": str(oklog.free_port())}
         self.follow("docs/alerts.md", 6)
 
     def test_the_steps_to_grafana(self):

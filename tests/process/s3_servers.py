@@ -20,23 +20,6 @@ import npm_clients
 import oklog
 
 BUCKET = "logs"
-PORTS = range(23000, 24000)  # below those that the kernel gives to whoever asks for any port
-reserved = []  # locks that keep other tests from the same port, until this process ends
-
-
-def free_port():
-    """One that stays free while a server is starting, or is stopped for a while."""
-    for port in PORTS:
-        lock = socket.socket(socket.AF_UNIX)
-        try:
-            lock.bind(f"\0oklog-test-port-{port}")
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            lock.close()
-            continue
-        reserved.append(lock)
-        return port
-    raise AssertionError("no port is free")
 
 
 class Server:
@@ -46,7 +29,7 @@ class Server:
 
     def __init__(self, where):
         self.where = where
-        self.port = free_port()
+        self.port = oklog.free_port()
         self.processes = []
         os.makedirs(where, exist_ok=True)
 
@@ -215,7 +198,7 @@ class Ceph(Server):
             conf.write("[global]\n" + "".join(f"{name} = {value}\n" for name, value in settings.items()))
 
     def start(self):
-        cluster, osd, monitor = str(uuid.uuid4()), str(uuid.uuid4()), f"[v2:127.0.0.1:{free_port()}]"
+        cluster, osd, monitor = str(uuid.uuid4()), str(uuid.uuid4()), f"[v2:127.0.0.1:{oklog.free_port()}]"
         self.configure(cluster, monitor)
         everything = ["--cap", "mon", "allow *", "--cap", "osd", "allow *"]
         self.run("ceph-authtool", "--create-keyring", "keyring", "--gen-key", "-n", "mon.", "--cap", "mon", "allow *")

@@ -16,11 +16,6 @@ import syslog_ng
 RSYSLOG = unittest.skipUnless(os.path.exists(rsyslog.PROGRAM), "rsyslog is not installed")
 
 
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return int(s.getsockname()[1])
-
-
 class Syslog(oklog.Case):
     def setUp(self) -> None:
         super().setUp()
@@ -75,7 +70,7 @@ class Syslog(oklog.Case):
 
     @RSYSLOG
     def test_relp_loses_nothing(self) -> None:
-        port = free_port()
+        port = oklog.free_port()
         n = self.start(relp=port)
         sender = rsyslog.Daemon(self, documented.settings("rsyslog omrelp", f"127.0.0.1:{port}", 2514))
         lines = self.lines_over_a_kill(n, sender.send, 20_000)

@@ -18,7 +18,7 @@ def numbered(name, count, start=0):
 class Transfer(oklog.Case):
     def setUp(self):
         super().setUp()
-        self.n = self.node(*oklog.QUICK).start()
+        self.n = self.node(*oklog.QUICK, "-api", oklog.free_address()).start()
         self.out = os.path.join(self.where, "out.log")
         self.state = os.path.join(self.where, "state")
 
@@ -78,12 +78,11 @@ class Transfer(oklog.Case):
         self.assertEqual(len(self.there()), 350)
 
     def test_whoever_is_killed_each_line_is_at_the_other_cluster_once(self):
-        other = self.node(*oklog.QUICK, where=self.make("other")).start()
+        other = self.node(*oklog.QUICK, "-ingest.durable", oklog.free_address(), where=self.make("other")).start()
         to = "tcp://" + other.durable
         rng = random.Random(29)
         started = self.popen(*self.command(to=to), stderr=subprocess.DEVNULL)
         sent = 0
-        api = self.n.api
         for turn in range(9):
             self.n.forward(numbered("line", 2000, sent))
             sent += 2000
@@ -94,11 +93,9 @@ class Transfer(oklog.Case):
                 started = self.popen(*self.command(to=to), stderr=subprocess.DEVNULL)
             elif turn % 3 == 1:
                 self.n.kill()
-                self.n.flags += ["-api", api] if "-api" not in self.n.flags else []
                 self.n.start()
             else:
                 other.kill()
-                other.flags += ["-ingest.durable", other.durable] if "-ingest.durable" not in other.flags else []
                 other.start()
         wanted = sorted(numbered("line", sent).splitlines())
         oklog.until(lambda: int(other.lines("-c") or 0) >= sent, "all lines at the other cluster")
