@@ -119,14 +119,16 @@ class SmallDisk(oklog.Case):
 
         oklog.until(lambda: n.waiting_segments() == [], "consuming")
         self.leave(MIB // 16)
-        sender = self.stuck(n, random_lines(1, 3))
+        # The kernel may free the consumed segment's blocks after its name is gone. So send more than all earlier lines.
+        more = random_lines(3, 3)
+        sender = self.stuck(n, more)
         n.kill()
         with self.assertRaises(ConnectionResetError):
             sender.recv(1)
         self.leave(0)
         n.start()  # on a disk without a free byte
         found = n.lines()  # what was not confirmed may be there, from its first line on
-        self.assertTrue((kept + random_lines(1, 3)).startswith(found) and found.startswith(kept))
+        self.assertTrue((kept + more).startswith(found) and found.startswith(kept))
         kept = found
         os.remove(self.ballast)
         oklog.send(n.durable, b"after\n")
