@@ -19,6 +19,14 @@ const precompress: Plugin = {
   },
 };
 
+// Vite wraps each import() in a helper that preloads the chunk's dependencies. The only one that it could preload
+// is "plot", which the first search loads anyway, so the helper is not worth its size.
+const withoutPreloading: Plugin = {
+  name: "without-preloading",
+  enforce: "pre",
+  load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
+};
+
 // Many small files compress worse than a few large ones. So what is not needed at once is in three: the bars and cards,
 // the translations of the nodes' sentences, and everything that opens on request.
 function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModuleInfo }): string {
@@ -31,7 +39,7 @@ function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModul
 
 export default defineConfig({
   base: "./",
-  plugins: [precompress],
+  plugins: [withoutPreloading, precompress],
   build: {
     target: "es2022",
     minify: "terser",
