@@ -201,7 +201,8 @@ class WithoutNode(oklog.Case):
 
     def test_a_store_that_hangs_up_or_talks_nonsense_is_an_error(self):
         for answer in (b"", b"hello\r\n\r\n", b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nshort", b"HTTP/1.1 200 OK\r\n"):
-            asked = oklog.free_address()
+            with socket.create_server(("127.0.0.1", 0)) as s:
+                asked = self.popen("query", "-store", f"127.0.0.1:{s.getsockname()[1]}", stdout=subprocess.PIPE,
                                    stderr=subprocess.PIPE)
                 c, _ = s.accept()
                 with c:
