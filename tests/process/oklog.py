@@ -45,12 +45,14 @@ def until(condition, what, patience=PATIENCE):
     """The first true value of `condition()`."""
     end = time.monotonic() + patience
     while True:
+        begun = time.monotonic()
         value = condition()
         if value:
             return value
         if time.monotonic() > end:
             raise AssertionError("in vain waited for: " + what)
-        time.sleep(0.02)
+        # Conditions that start a process are polled less often, so that they leave the CPU to the nodes.
+        time.sleep(min(0.2, max(0.02, 3 * (time.monotonic() - begun))))
 
 
 def environment(more=None):
