@@ -12,6 +12,17 @@ const choice = (p: Person, group: string, name: string) =>
   p.page.getByRole("toolbar", { name: p.t(group), exact: true }).getByRole("button", { name, exact: true });
 const openTab = (p: Person, name: string) => p.use(choice(p, "Show as", p.t(name)));
 
+// A node searches earlier lines for only two seconds per request. If that is not enough, the UI says so and offers to
+// check further back, which a user would do. These clicks depend on the machine's speed, so they are not counted.
+async function checkAllEarlierLines(p: Person): Promise<void> {
+  const offer = "Check further back";
+  const finished = new RegExp(`${p.like("All earlier lines were checked.")}|${p.like(offer)}`);
+  for (let clicks = 0; clicks < 10; clicks++) {
+    if (!(await p.watched.text(".tab .summary", finished)).includes(p.t(offer))) return;
+    await Promise.all([p.page.waitForResponse(/store\/patterns/), p.button(offer).click()]);
+  }
+}
+
 export const newSinceYesterday: Job = {
   name: "see what is new since yesterday",
   picture: "new",
@@ -20,6 +31,7 @@ export const newSinceYesterday: Job = {
     await p.use(p.button("yesterday"));
   },
   async sees(p) {
+    await checkAllEarlierLines(p);
     await p.reads(".tab .summary", "All earlier lines were checked.");
     const folded = p.page.locator('.service-name [aria-expanded="false"]');
     while (await folded.count()) await folded.first().click();
