@@ -9,6 +9,7 @@ include(cmake/compiler.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/precompiled.cmake)
 include(cmake/modules.cmake)
+include(cmake/tiers.cmake)
 include(cmake/cold.cmake)
 
 # The core, lowest first. scripts/lint_layers.py holds the same table and is a test.

@@ -21,15 +21,15 @@ target_link_libraries(shapes_accuracy PRIVATE oklog_query)
 
 # The whole benchmark on a little data, so that it cannot rot. What it measures then means nothing.
 if(OKLOG_RELEASE)
-  add_test(NAME bench.smoke
+  oklog_add_test(bench.smoke TIER full
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000
             --runs 1 --samples 5 ingest query)
-  add_test(NAME bench.smoke.cluster
+  oklog_add_test(bench.smoke.cluster TIER full
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000 --quick cluster)
-  add_test(NAME bench.smoke.asked
+  oklog_add_test(bench.smoke.asked TIER full
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 3000000 --quick
             --runs 1 --best-of 1 asked)
-  add_test(NAME bench.smoke.pods
+  oklog_add_test(bench.smoke.pods TIER full
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench.py --build ${CMAKE_BINARY_DIR} --bytes 8000000 --quick
             --runs 1 --metadata --traces pods)
   set_tests_properties(bench.smoke PROPERTIES COST 35)

@@ -1,5 +1,5 @@
 # The program that scripts/package ships: the objects of oklog, linked again so that they need nothing
-# but glibc 2.28. scripts/package and scripts/test download the sources below, on Debian 12 only.
+# but glibc 2.28. scripts/package and scripts/test --full download the sources below, on Debian 12 only.
 file(GLOB_RECURSE prometheus_sources ${CMAKE_SOURCE_DIR}/build/sources/prometheus-cpp/core/src/*.cc)
 if(NOT prometheus_sources OR NOT MOLD OR NOT OKLOG_RELEASE)
   return()

@@ -124,6 +124,7 @@ def tests_of(changed: str) -> Iterator[Test]:
             yield from for_test(path)
         case ("ui", *_):
             yield "ctest", "page.unit"
+            yield "ctest", "page.types"
         case _ if path.suffix == ".md":
             yield from for_page(path)
 

@@ -13,7 +13,7 @@ import unittest
 RELEASED = "18cff1d"  # of the first package
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 PORTABLE = os.environ.get("OKLOG_PORTABLE_BIN")
-needs_portable = unittest.skipUnless(PORTABLE, "scripts/test builds the portable program on Debian 12 only")
+needs_portable = unittest.skipUnless(PORTABLE, "scripts/test --full builds the portable program on Debian 12 only")
 
 
 def output_of(*command, **more):
