@@ -165,6 +165,17 @@ class Changes(AlertCase, mcp_test.Case):
         self.assertRegex(messages["told"]["text"], r"(?s)What changed:\n```\ncheckout: a new error since .*slower for customer")
         self.assertNotRegex(json.dumps(messages["told"]), "vault|mailer")
 
+    def test_a_field_extracted_as_topic_does_not_make_an_alert_read_that_topic(self) -> None:
+        self.begin()
+        hook = self.hook()
+        self.shell(f"oklog alert allow chat -topic shop -notify {hook.url}")
+        self.shell(r"oklog alert add lag -q lagging -extract 'topic (?P<topic>\w+) is lagging by (?P<n>\d+)' -where 'n>100' "
+                   "-more-than 0 -changes -notify chat", "shop")
+        self.push(self.n, "shop", ["the consumer of topic bank is lagging by 500"], self.tokens["ops"], "label.app=checkout")
+        oklog.until(lambda: hook.calls, "the notification")
+        self.assertNotIn("vault", json.dumps(hook.calls[0][1]))
+        self.assertIn("checkout: a new error", hook.calls[0][1]["text"])
+
     def test_an_assistant_gets_findings_and_the_services_of_patterns(self) -> None:
         self.begin()
         token = self.tokens["shop"]

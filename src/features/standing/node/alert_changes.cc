@@ -88,18 +88,29 @@ struct change_lookup {
     co_return values;
   }
 
+  // Returns the topics that have the alert's lines. The node reads them with its own permissions,
+  // so they must never come from the text of a line (rule K40). An empty list means all topics.
+  env::awaitable<result<std::vector<std::string>>> topics_to_read(const query& q) const {
+    if (q.extracted.find("topic")) co_return q.topics;  // The extracted field hides the real topic.
+    CO_TRY_LET(std::vector<std::string> topics, co_await values_of("topic"));
+    std::erase_if(topics, [&q](const std::string& topic) { return !q.wants_topic(topic); });
+    if (topics.empty()) co_return fail(errc::not_found, "the alert has no recent lines");
+    co_return topics;
+  }
+
   // All lines of these services, within these topics.
-  result<url_parameters> scope(const std::vector<std::string>& topics,
-                               const std::vector<std::string>& services) const {
-    TRY_LET(const query q, api::parse_question(rule.question));
+  url_parameters scope(const query& q, const std::vector<std::string>& topics,
+                       const std::vector<std::string>& services) const {
     url_parameters asked;
     for (const std::string& topic : topics) asked.push_back({"topic", topic});
     if (q.ignore_case) asked.push_back({"i", "1"});
     for (const auto& conditions : {q.where.texts(), own_conditions()}) {
       for (const std::string& one : conditions) {
-        if (chooses_surroundings(one)) asked.push_back({"where", one});
+        const bool extracted = q.extracted.find(split_condition(one).name) != nullptr;
+        if (chooses_surroundings(one) && !extracted) asked.push_back({"where", one});
       }
     }
+    if (q.extracted.find("service_name")) return asked;
     if (services.empty() || services.size() > services_of_alert_max) return asked;
     std::string any;
     for (const std::string& one : services) any.append("|").append(escape_regex(one));
@@ -109,10 +120,10 @@ struct change_lookup {
   }
 
   env::awaitable<result<std::vector<std::string>>> run() const {
-    CO_TRY_LET(const auto topics, co_await values_of("topic"));
-    if (topics.empty()) co_return fail(errc::not_found, "the alert has no recent lines");
+    CO_TRY_LET(const query q, api::parse_question(rule.question));
+    CO_TRY_LET(const auto topics, co_await topics_to_read(q));
     CO_TRY_LET(const auto services, co_await values_of("service_name"));
-    CO_TRY_LET(url_parameters asked, scope(topics, services));
+    url_parameters asked = scope(q, topics, services);
     CO_TRY_LET(const std::string body, co_await get("/store/changes", std::move(asked)));
     co_return top_findings_in(parse_json(body));
   }
