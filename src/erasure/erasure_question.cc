@@ -38,6 +38,39 @@ bool matches_any_line(const std::string& name, const std::string& value, bool re
          q->match->matches("x");
 }
 
+// Returns true for a condition such as `user!=`, which is what "user!=$UNSET" becomes.
+bool lacks_value(const std::string& condition) {
+  const condition_text parts = split_condition(condition);
+  return !parts.op.empty() && parts.value.empty();
+}
+
+// The parser reads `user:` as plain text, which is in the lines of every user.
+bool term_lacks_value(const search_term& term, std::string_view search) {
+  if (term.kind == term_kind::text && search.substr(0, term.end).ends_with(':')) return true;
+  const auto child_lacks_value = [search](const search_term& child) {
+    return term_lacks_value(child, search);
+  };
+  return std::ranges::any_of(term.conditions, lacks_value) ||
+         std::ranges::any_of(term.children, child_lacks_value);
+}
+
+// Queries ignore some empty values, but an erasure would then remove more than was meant.
+result<> check_not_empty(const std::string& name, const std::string& value) {
+  const std::string hint = " Check whether a shell variable is unset.";
+  if (value.empty() && name != "q" && name != "and") {  // matches_any_line() reports those two.
+    return fail(errc::invalid, "the value of '" + name + "' is empty." + hint);
+  }
+  bool lacking = name == "where" && lacks_value(value);
+  if (name == "search") {
+    const auto terms = parse_search(value);
+    lacking = terms && term_lacks_value(*terms, value);
+  }
+  if (!lacking) return {};
+  return fail(errc::invalid, "a value is missing in " + shell_word(excerpt(value)) + "." + hint +
+                                 " To select an empty field, use -where 'NAME~^$', and to match "
+                                 "this exact text, use -q.");
+}
+
 // "user=1042" for a condition that asks for that one value; otherwise empty.
 std::string condition_as_text(const std::string& condition) {
   const auto made = field_condition::make(condition, false);
@@ -121,6 +154,7 @@ bool chooses_lines(std::string_view parameter) {
 result<erasure_request> parse_erasure_request(const parameters& params, wall_time now) {
   erasure_request request;
   for (const auto& [name, value] : params) {
+    TRY(check_not_empty(name, value));
     if (name == "from" || name == "to") continue;
     if (name == "once") {
       if (value != "1") return fail(errc::invalid, "'once' must be 1, or be left out");

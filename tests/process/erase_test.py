@@ -9,7 +9,9 @@ import subprocess
 import unittest
 
 import oklog
+from mcp_test import post
 
+FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 LINES = b"".join(b"user=%d paid %d\n" % (1040 + i % 4, i) for i in range(20))
 
 
@@ -122,7 +124,8 @@ class Erase(oklog.Case):
         self.assertRegex(self.erase("user=1042", code=2), "oklog erase -q user=1042 .* oklog erase -where user=1042 ")
         self.assertIn("say which lines", self.erase("-from", "1h", "-yes", code=2))
         self.assertIn("say which lines", self.erase("-yes", code=2, env={"OKLOG_TOPIC": "default"}))
-        self.assertIn("a pattern is empty", self.erase("-q", "", "-topic", "default", "-yes", code=2))
+        self.assertIn("-q: the value is empty", self.erase("-q", "", "-topic", "default", "-yes", code=2))
+        self.assertIn("matches every line", self.erase("-regex", "-q", ".*", "-topic", "default", "-yes", code=2))
         self.assertIn("no terminal", self.erase("-q", "paid", code=1))
         self.assertIn("nothing to erase", self.erase("-q", "paid", "-not", "user", "-yes", code=1))
         self.assertIn("oklog erase: -from 1M is read as minutes", self.erase("-q", "paid", "-from", "1M", code=1))
@@ -130,6 +133,27 @@ class Erase(oklog.Case):
         self.assertIn("no erasure with that id", self.erase("list", "01KAHX3V5Q8ZP4M2T7RB6N9CWD", code=1))
         self.assertEqual(self.count(), 20)
         self.assertEqual(self.erase("list"), "Nothing has been erased.")
+
+    def test_an_empty_value_is_refused_in_every_flag_that_selects_lines(self):
+        self.start()
+        whole_topic = ("-topic", "default", "-yes")
+        for flag in ("q", "and", "not", "search", "where", "extract", "topic", "list", "from", "to"):
+            for empty in (("-" + flag, ""), ("--" + flag, " ")):
+                self.assertIn(f"-{flag}: the value is empty", self.erase(*whole_topic, *empty, code=2))
+            self.assertIn("looks like the next flag", self.erase(*whole_topic, "-" + flag, "-dry-run", code=2))
+        self.assertIn("OKLOG_ERASE_Q is empty", self.erase(*whole_topic, code=2, env={"OKLOG_ERASE_Q": ""}))
+        self.assertIn("dry run", self.erase("-q=-yes", "-not", "-other", "-dry-run"))
+        self.assertIn("'not' is empty", self.erase(*whole_topic, "-not", "paid\n\nfailed", code=2))
+        for flag, value in (("where", "user="), ("where", "user!="), ("where", "user~"), ("search", "user="),
+                            ("search", "paid (a OR user:)"), ("search", 'user!=""')):
+            self.assertIn("value is missing", self.erase(*whole_topic, "-" + flag, value, code=2))
+        for name in ("not", "from", "to"):
+            status, _, body = post(self.n, "/-/erase/find", f"topic=default&{name}=", FORM)
+            self.assertEqual((status, "is empty" in body), (400, True), body)
+        self.assertEqual(self.count(), 20)
+        self.n.forward(b'user="" left\n')
+        self.erase("-where", "user~^$", "-yes")
+        self.assertEqual((self.count(), self.count("-q", "left")), (20, 0))
 
     def test_it_needs_an_admin(self):
         access = self.private_file("access", "agents write * open\n")

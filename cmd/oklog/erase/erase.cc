@@ -1,6 +1,8 @@
 // oklog erase: removes lines from every answer and every disk, and shows the receipts.
+#include <algorithm>
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/erase/erase_screen.h"
@@ -13,6 +15,7 @@
 #include "cmd/oklog/yes_or_no.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/base/size_text.h"
+#include "oklog/base/text.h"
 #include "oklog/env/real.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/terminal.h"
@@ -21,6 +24,8 @@ namespace oklog::cmd {
 namespace {
 
 constexpr std::array newer_erase_flags{"once", "list"};
+constexpr std::array selecting_erase_flags{
+    "q", "and", "not", "search", "where", "topic", "extract", "list", "list-column", "from", "to"};
 
 struct erase_options {
   query_options search;  // the node, the range, and the flags that choose lines
@@ -181,6 +186,44 @@ std::optional<int> check_erase_verb(const flags& f, erase_options& o) {
   return std::nullopt;
 }
 
+// Returns NAME for -NAME, --NAME and -NAME=VALUE, and "" for other arguments.
+std::string flag_name_in(const std::string& argument) {
+  if (!argument.starts_with('-')) return "";
+  return std::string(trim_left(std::string_view(argument).substr(0, argument.find('=')), "-"));
+}
+
+std::string about_flag_as_value(const std::string& name, const std::string& value) {
+  return "its value, " + value +
+         ", looks like the next flag. Check whether a shell variable is unset. If you mean this "
+         "text, write -" +
+         name + "=" + value + ".";
+}
+
+// An unset shell variable leaves an empty value if it is quoted. Otherwise the next flag becomes
+// the value, so `-not $UNSET -dry-run` would erase for real.
+std::optional<int> check_unset_variables(const flags& f, const std::vector<std::string>& args) {
+  const std::string empty = " is empty. Check whether a shell variable is unset.";
+  for (const std::string name : selecting_erase_flags) {
+    const char* const exported = std::getenv(f.variable(name).c_str());
+    if (exported != nullptr && trim(exported).empty() && !f.typed(name)) {
+      return f.wrong(name, f.variable(name) + empty);
+    }
+  }
+  for (std::size_t i = 0; i < args.size() && args[i] != "--"; ++i) {
+    const std::string name = flag_name_in(args[i]);
+    if (std::ranges::count(selecting_erase_flags, name) == 0) continue;
+    const std::size_t equals = args[i].find('=');
+    const bool separate = equals == std::string::npos;
+    if (separate && i + 1 == args.size()) break;  // It was the value of another flag.
+    const std::string value = separate ? args[++i] : args[i].substr(equals + 1);
+    if (trim(value).empty()) return f.wrong(name, "the value" + empty);
+    if (separate && f.has(flag_name_in(value))) {
+      return f.wrong(name, about_flag_as_value(name, value));
+    }
+  }
+  return std::nullopt;
+}
+
 // -search is sent as it was typed, so that the receipt shows it that way.
 std::optional<int> make_erase_question(const flags& f, erase_options& o, env::environment env) {
   const wall_time now = env.clock.now();
@@ -224,6 +267,7 @@ int run_erase(const std::vector<std::string>& args) {
       "[flags] | list [ID] | end ID");
   declare_erase(f, o);
   if (auto code = f.parse(args)) return *code;
+  if (auto code = check_unset_variables(f, args)) return *code;
   if (!o.words.empty() && o.words.front() == "remove") {
     return say("erase",
                "an erasure cannot be removed or undone; to stop it from taking late lines: oklog "
