@@ -357,6 +357,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"open_line_nodes",
      "these nodes cannot authenticate yet, and depend on the 'open' line: {nodes}; upgrade them, "
      "and give them the same -cluster.keyring"},
+    {"identities_ignored",
+     "requests from {ip} carry both the token {name} and a person's identity (X-ID-Token). The "
+     "identity is ignored, so everybody gets the token's permissions. In Grafana's data source, "
+     "either remove the token and use -oidc.issuer, or turn off Forward OAuth Identity"},
     {"tokens_unencrypted",
      "tokens are sent unencrypted by {clients}: others on the network can read them; use https:// "
      "and tls:// addresses"},

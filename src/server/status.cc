@@ -258,6 +258,7 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
     s.access = access_now(*of_.auth, env_.clock.boot());
     add_notices(s.attention, access_attention(*s.access));
     add_notices(s.attention, of_.auth->skewed_clocks());
+    add_notices(s.attention, of_.auth->ignored_identities());
   }
   if (of_.open_to_others) s.notes.push_back(*of_.open_to_others);
 }

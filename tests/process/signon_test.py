@@ -54,6 +54,19 @@ class SignOn(cluster.ClusterCase):
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         return self.enterContext(direct.open(request, timeout=oklog.PATIENCE))
 
+    def test_the_status_warns_if_a_shared_token_overrules_a_persons_identity(self) -> None:
+        shared = self.make_token(self.file, "grafana", "-may", "read", "-topics", "*")
+        node = self.node(*self.closed, *self.sso.flags).start()
+        identity = {"X-ID-Token": self.sso.token(ANA, ["shop-devs"])}
+
+        def name_for(headers: dict[str, str]) -> Any:
+            return json.loads(node.get("/-/login", headers)[2])["name"]
+        oklog.until(lambda: self.who(node, identity["X-ID-Token"]) == ANA, "the issuer's keys")
+        self.assertEqual((name_for(bearer("opaque") | identity), name_for(bearer(shared))), (ANA, "grafana"))
+        self.assertNotIn("X-ID-Token", self.run_as(self.ops, node, "status"))
+        self.assertEqual(name_for(bearer(shared) | identity), "grafana")
+        self.warns(node, "carry both the token grafana and a person's identity")
+
     def test_only_valid_tokens_of_the_issuer_count(self) -> None:
         rsa, short = issuer.Key(self.where, "rsa", 2048), issuer.Key(self.where, "short", 1024)
         sealing = issuer.Key(self.where, "sealing")

@@ -19,6 +19,8 @@ using http::refusal;
 
 // Nodes ask each other every few seconds.
 constexpr duration skew_remembered = std::chrono::minutes(2);
+constexpr duration ignored_identity_remembered = std::chrono::minutes(15);
+constexpr std::size_t ignored_identities_shown = 3;
 
 // What a client is listed as doing if it uses the routes between nodes.
 constexpr std::string_view as_node = "node";
@@ -304,6 +306,9 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
   verdict found = admit_by_rules(a, from.ip, from.encrypted);
   if (const auto* no = std::get_if<refusal>(&found)) return skewed ? denied::clock_skew : *no;
   r.who = std::get<principal_ptr>(std::move(found));
+  if (access::is_token(token) && access::is_signed_token(r.header("X-ID-Token").value_or(""))) {
+    (void)with_ignored_identity_.note({r.who->name, from.ip, ""}, env_.clock.boot());
+  }
   if (changes(to.needs) && r.header("Origin") && !r.who->by_token()) {
     return refuse(denied::page_needs_token, from.ip, r.path);
   }
@@ -376,6 +381,16 @@ std::vector<api::notice> authorizer::skewed_clocks() const {
   for (const auto& [ip, s] : skewed_) {
     if (env_.clock.boot() - s.last > skew_remembered) continue;
     out.push_back(make_notice("peer_clock_refused", {{"ip", ip}, {"reason", s.why}}));
+  }
+  return out;
+}
+
+std::vector<api::notice> authorizer::ignored_identities() const {
+  const boot_time now = env_.clock.boot();
+  std::vector<api::notice> out;
+  for (const client_history::visit& v : with_ignored_identity_.recent(now)) {
+    if (now - v.last > ignored_identity_remembered || out.size() == ignored_identities_shown) break;
+    out.push_back(make_notice("identities_ignored", {{"name", v.who.name}, {"ip", v.who.from}}));
   }
   return out;
 }

@@ -193,6 +193,8 @@ class authorizer final : public http::gate {
   std::vector<client_history::visit> tokens_in_clear() const;
   // Nodes whose proofs are refused because their clocks are too far from ours.
   std::vector<api::notice> skewed_clocks() const;
+  // Returns warnings about recent requests in which a shared token overruled a person's ID token.
+  std::vector<api::notice> ignored_identities() const;
   // Members that would be refused without the open line.
   std::vector<std::string> without_proof() const;
 
@@ -222,6 +224,7 @@ class authorizer final : public http::gate {
   failed_token_limiter failed_tokens_;
   client_history by_open_line_;
   client_history in_clear_;
+  client_history with_ignored_identity_;
   std::map<ulid, boot_time> proven_;  // when each member last authenticated
   struct skewed_peer {
     std::string why;
