@@ -180,7 +180,7 @@ bool shelf::past_is_full() const {
   return all >= past_bytes_max || saved >= saved_past_bytes_max;
 }
 
-result<edition> shelf::write(const title& of, edition next, const ulid& fresh) {
+result<edition> shelf::write(const title& of, edition next, const ulid& fresh, bool keeps_state) {
   if (!valid_name(of.kind) || !valid_name(of.name)) {
     return fail(errc::invalid,
                 "a name has up to 64 letters, digits and . _ - and begins with a letter or digit");
@@ -200,7 +200,7 @@ result<edition> shelf::write(const title& of, edition next, const ulid& fresh) {
     TRY(has_room(of, next));
   }
   if (last != nullptr) next.before = last->at;
-  next.born = now == nullptr ? fresh : now->born;
+  next.born = now != nullptr && keeps_state ? now->born : fresh;
   next.at = {next.before.number + 1, fresh};
   std::vector<edition>& editions = documents_[of];
   editions.insert(editions.begin(), next);

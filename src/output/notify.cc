@@ -56,6 +56,7 @@ ordered_json all_parts(const notice& n) {
   j["text"] = full_text(n);
   j["name"] = n.rule;
   j["state"] = n.fires ? "firing" : "resolved";
+  if (n.replaced) j["replaced"] = true;
   if (!n.problem.empty()) j["problem"] = n.problem;
   if (!n.field.empty()) {
     for (const auto& [field, value] : split_combined(n.field, n.value)) {
@@ -179,6 +180,13 @@ result<std::string> manager_url(const std::string& address) {
   return url;
 }
 
+// Alertmanager routes by labels, so a value from a log line must not replace a configured label. It
+// gets the prefix that Prometheus uses for such conflicts, which keeps the alerts distinct.
+std::string unconfigured_label(std::string name, const settings& how) {
+  while (how.contains(std::string(label_setting) + name)) name.insert(0, "exported_");
+  return name;
+}
+
 ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) {
   ordered_json labels;
   for (const auto& [name, value] : how) {
@@ -186,10 +194,10 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   }
   if (!n.field.empty() && n.problem.empty()) {
     for (const auto& [field, value] : split_combined(n.field, n.value)) {
-      if (value) labels[label_name(field)] = *value;
+      if (value) labels[unconfigured_label(label_name(field), how)] = *value;
     }
   }
-  if (!n.entry.empty()) labels["list_entry"] = n.entry;
+  if (!n.entry.empty()) labels[unconfigured_label("list_entry", how)] = n.entry;
   if (!n.problem.empty()) labels["problem"] = n.problem;
   if (n.of_shapes) labels["message"] = n.id;  // or it would take them all for one alert
   labels["alertname"] = n.rule;
@@ -202,6 +210,7 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   notice firing = n;  // the summary stays the same once it is resolved
   firing.fires = true;
   j["annotations"] = {{"summary", headline(firing)}};
+  if (n.replaced) j["annotations"]["replaced"] = "The rule was replaced.";
   if (!lines.empty()) j["annotations"]["lines"] = lines;
   if (!changed.empty()) j["annotations"]["changes"] = changed;
   if (!n.link.empty()) j["generatorURL"] = n.link;

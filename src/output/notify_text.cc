@@ -65,6 +65,7 @@ std::string as_code_block(const std::vector<std::string>& lines) {
 std::string headline(const notice& n) {
   const std::string who = n.rule + about_whom(n);
   if (n.fires) return "Firing: " + who + ": " + why_firing(n);
+  if (n.replaced) return "Resolved: " + who + ": the rule was replaced";
   const std::string after = ", after " + seconds_between(n.since, n.until);
   if (n.problem == "unjudged") return "Resolved: " + who + ": it can be judged again" + after;
   if (n.problem == "excess") return "Resolved: " + who + ": it is within its limits again" + after;

@@ -226,6 +226,21 @@ class NewPatterns(AlertCase):
         self.assertRegex(self.alert(other, "list")[0], r"^odd +paused +patterns not seen in 7d")
 
 
+class Replacing(AlertCase):
+    def test_the_new_rules_alert_has_a_new_id_even_if_the_same_line_fires_it(self):
+        node, hook = self.node(*oklog.QUICK).start(), self.hook()
+        rest = ("-over", "1h", "-more-than", "0", "-notify", hook.url)
+        self.alert(node, "add", "pay", "-q", "card", *rest)
+        node.forward(b"card declined\n")
+        oklog.until(lambda: hook.calls, "the alert to fire")
+        self.alert(node, "add", "pay", "-replace", "-q", "declined", *rest)
+        oklog.until(lambda: len(hook.calls) == 3, "the new alert")
+        self.assertEqual(hook.states("pay"), ["firing", "resolved", "firing"])
+        old, resolved, new = (body["id"] for _, body in hook.calls)
+        self.assertEqual(resolved, old)
+        self.assertNotEqual(new, old)
+
+
 class Alertmanager(AlertCase):
     def setUp(self):
         super().setUp()
@@ -261,6 +276,24 @@ class Alertmanager(AlertCase):
         self.assertEqual(alert["annotations"]["lines"], "app=web1 OutOfMemory")
         self.assertIn("/ui/?q=OutOfMemory", alert["generatorURL"])
         oklog.until(lambda: self.alerts() == [], "Alertmanager to hear of its end")
+
+    def test_a_value_from_a_line_does_not_replace_a_configured_label(self):
+        node = self.node(*oklog.QUICK).start()
+        self.alert(node, "add", "declined", "-q", "declined", "-by", "team", "-more-than", "0",
+                   "-notify", "alertmanager://" + self.place, "-set", "label.team=shop")
+        node.forward(b"team=billing declined\nteam=legal declined\n")
+        oklog.until(lambda: len(self.alerts()) == 2, "both alerts")
+        self.assertCountEqual([alert["labels"] for alert in self.alerts()],
+                              [{"alertname": "declined", "team": "shop", "exported_team": t} for t in ("billing", "legal")])
+
+    def test_replacing_the_query_resolves_old_alerts_and_fires_new_ones_with_the_same_labels(self):
+        node = self.node(*oklog.QUICK).start()
+        rest = ("-by", "app", "-over", "1h", "-more-than", "0", "-notify", "alertmanager://" + self.place)
+        self.alert(node, "add", "pay", "-q", "accepted", *rest)
+        node.forward(b"app=a accepted\napp=b accepted\napp=a declined\n")
+        oklog.until(lambda: len(self.alerts()) == 2, "both alerts")
+        self.alert(node, "add", "pay", "-replace", "-q", "declined", *rest)
+        oklog.until(lambda: [a["annotations"].get("lines") for a in self.alerts()] == ["app=a declined"], "only the new alert")
 
 
 if __name__ == "__main__":

@@ -64,6 +64,27 @@ class Teams(AlertCase):
         deletion = oklog.until(lambda: self.ask("ops", "GET /store/query?from=1h&topic=oklog-audit&q=deletes&and=oom")[1], "it")
         self.assertRegex(deletion, r"who\W+shop")
 
+    def test_an_alert_that_is_narrowed_to_a_team_shows_nothing_of_its_old_topics(self) -> None:
+        self.begin(3)
+        ops, team = self.hook(), self.hook()
+
+        def send(topic: str, line: str) -> None:
+            sent = oklog.run("forward", "-topic", topic, "tcp://" + self.cluster[1].fast, stdin=line.encode() + b"\n",
+                             env={"OKLOG_TOKEN": self.tokens["ops"]})
+            self.assertEqual(sent.returncode, 0, sent.stderr)
+        self.says("ops", f"alert allow chat -topic shop -notify {team.url}")
+        self.says("ops", f"alert add boom -q boom -by user -more-than 0 -notify {ops.url}")
+        send("bank", "boom user=secret card=4111")
+        oklog.until(lambda: ops.calls, "the alert to fire")
+        self.says("ops", "alert add boom -replace -topic shop -q boom -by user -more-than 0 -notify chat", node=2)
+        send("shop", "boom user=ana")
+        oklog.until(lambda: team.calls and ops.states("boom")[-1] == "resolved", "both receivers")
+        self.assertEqual([body["lines"] for _, body in team.calls], [["boom user=ana"]])
+        self.assertNotIn("secret", self.says("shop", "alert show boom") + self.ask("shop", "GET /standing")[1])
+        fired, resolved = ops.calls[0][1], ops.calls[-1][1]
+        self.assertEqual((resolved["id"], resolved["replaced"], resolved["lines"]), (fired["id"], True, []))
+        self.assertIn("Resolved: boom, user secret: the rule was replaced", resolved["text"])
+
     def test_rules_about_other_topics_are_out_of_reach(self) -> None:
         self.begin()
         self.says("bank", "alert add theirs -q hush -more-than 0")

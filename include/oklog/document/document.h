@@ -50,7 +50,7 @@ result<version> parse_version(std::string_view text);
 struct edition {
   version at;
   version before;  // the version that it was meant to replace
-  ulid born;       // id of the first version since the name was free; saved state is keyed by it
+  ulid born;       // Identifies the saved state. It is the id of the first version that used it.
   std::string author;  // a name from the access file, or an address
   std::uint64_t written_ms = 0;
   bool deleted = false;  // then there is no text
@@ -97,8 +97,9 @@ class shelf {
 
   // Puts a new version in force, and fills in its `at` and `born`. `next.before` must be the
   // version in force, or empty if there is none. Errors: conflict (it is not), not_found (nothing
-  // to delete), invalid (name, size), no_space (the limits above).
-  result<edition> write(const title& of, edition next, const ulid& fresh);
+  // to delete), invalid (name, size), no_space (the limits above). The new version gets a new
+  // `born` if the name was free, or if `keeps_state` is false.
+  result<edition> write(const title& of, edition next, const ulid& fresh, bool keeps_state = true);
   // True if this shelf has changed.
   bool merge(const shelf& other);
 

@@ -28,6 +28,7 @@ struct notice {
   std::string entry;                 // of the rule's list, if it has one
   std::string id;                    // of this message; a retry has the same
   std::vector<std::string> changes;  // findings around it; each may have several lines
+  bool replaced = false;             // It is resolved only because its rule was replaced.
 };
 
 // One sentence; and the same with the lines and the link, for a chat.

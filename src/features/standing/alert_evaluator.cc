@@ -73,6 +73,10 @@ void alert_evaluator::load_state(const alert_state& before) {
   if (judging->second.is.fires() || recent) complete_to_ = std::min(complete_to_, end);
 }
 
+void alert_evaluator::avoid_ids_of(const alert_state& replaced) {
+  for (const auto& [about, record] : replaced.alerts) used_starts_.emplace(about, record.since);
+}
+
 std::int64_t alert_evaluator::wants_from(std::int64_t now) const {
   return now - delay_ - 2 * terms_.over_ms;
 }
@@ -418,6 +422,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   }
   r.turn = r.fired = next_turn(r.turn, now, true);
   r.since = r.held.last().begin;
+  while (used_starts_.contains({about, r.since})) ++r.since;
   r.resolved = 0;
   for (const std::string& target : targets_) r.told.emplace(target, 0);
   changed_.insert(about);

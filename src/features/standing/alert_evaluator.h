@@ -17,6 +17,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "features/standing/alert_source.h"
@@ -42,6 +43,9 @@ class alert_evaluator final : public alert_source {
   alert_evaluator(alert_rule rule, std::int64_t now);
 
   void load_state(const alert_state& before) override;
+  // A notification's id is derived from the alert's key and start time. This makes new alerts avoid
+  // the start times of a replaced rule's alerts, so that receivers do not take them for duplicates.
+  void avoid_ids_of(const alert_state& replaced);
   // It needs all matches from this time on, to continue as if it had never stopped.
   std::int64_t wants_from(std::int64_t now) const;
   // Records that a value was seen during `when`. Only for silence by a field.
@@ -142,6 +146,7 @@ class alert_evaluator final : public alert_source {
   std::set<std::string> changed_recent_;
   std::set<std::string> suspected_silent_;
   std::set<alert_key> changed_;
+  std::set<std::pair<alert_key, std::int64_t>> used_starts_;
   std::set<std::string> newly_seen_;
   std::size_t ids_ = 0;
   std::size_t line_bytes_ = 0;

@@ -22,6 +22,8 @@ class alert_source {
  public:
   virtual ~alert_source() = default;
   virtual const alert_rule& rule() const = 0;
+  // Returns true if the alerts end only because their rule was replaced (replaced_alerts.h).
+  virtual bool is_replaced() const { return false; }
 
   // Loads the state that this or another node saved. Call it before anything else.
   virtual void load_state(const alert_state& before) = 0;

@@ -215,8 +215,11 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
     if (!next.deleted) {
       TRY(check_room(rules, all, of));
     }
+    const document::edition* const now = all.find(of);
+    const bool keeps_state = rules.keeps_state == nullptr || now == nullptr || next.deleted ||
+                             rules.keeps_state(now->text, next.text);
     TRY_LET(done, saved ? api::write_saved(all, of, next, fresh, by.who->topics)
-                        : all.write(of, next, fresh));
+                        : all.write(of, next, fresh, keeps_state));
     // Older nodes would make room for it by dropping old versions of alerts and inputs (rule K30).
     if (mixed && all.past_is_full()) return document::saved_needs_upgrade.with({});
     return true;

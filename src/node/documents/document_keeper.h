@@ -64,6 +64,12 @@ class document_keeper final : public api::document_service,
     kinds_.at(kind).most = most;
     kinds_.at(kind).why_no_more = std::move(why);
   }
+  // By default, a new version of a document continues with the saved state of the previous one. For
+  // this kind it does so only if `test` returns true for the two texts. `test` runs on the pool.
+  using state_test = bool (*)(std::string_view before, std::string_view after);
+  void keep_state_if(const std::string& kind, state_test test) {
+    kinds_.at(kind).keeps_state = test;
+  }
   // Saved searches and boards. `upgraded` says whether all nodes know these kinds.
   void add_saved_kinds(std::function<bool()> upgraded);
   // `dir`: the data directory of this node, whose id is `own`. A damaged file is renamed, since the
@@ -116,6 +122,7 @@ class document_keeper final : public api::document_service,
     bool is_private = false;
     std::size_t most = 0;  // 0: only the limits of all documents hold
     std::string why_no_more = {};
+    state_test keeps_state = nullptr;
   };
   using change_fn = std::function<result<bool>(document::shelf&)>;
 

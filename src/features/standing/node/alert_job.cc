@@ -6,6 +6,7 @@
 #include "features/standing/node/alert_feed.h"
 #include "features/standing/node/alert_sender.h"
 #include "features/standing/node/calc_feed.h"
+#include "features/standing/node/replacement_notifier.h"
 #include "features/standing/node/shape_feed.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/document/refusals.h"
@@ -22,6 +23,8 @@ constexpr duration show_every = std::chrono::seconds(5);
 constexpr std::size_t loose_pieces_min = std::size_t{256} * 1024;
 // Time for notifications in flight once the job is stopping; less than job_stop_timeout.
 constexpr duration final_send_timeout = std::chrono::seconds(4);
+// New notifications wait at most this long for those of a replaced rule.
+constexpr duration replacement_head_start = std::chrono::seconds(5);
 
 struct alert_gauges {
   gauge firing;
@@ -44,7 +47,9 @@ class alert_job final : public standing_job {
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
         changed_(env.loop),
-        sight_(env.clock) {}
+        sight_(env.clock) {
+    if (how.replaced) find_replaced(how);
+  }
   ~alert_job() override { clear_gauges(); }
 
   env::awaitable<void> run() override;
@@ -57,6 +62,8 @@ class alert_job final : public standing_job {
 
  private:
   standing::alert_source& make_evaluator(standing::alert_rule rule);
+  void find_replaced(const alert_setup& how);
+  env::awaitable<void> wait_for_replaced();
   std::unique_ptr<alert_input> make_feed();
   env::awaitable<void> judge();
   env::awaitable<void> show_regularly();
@@ -86,6 +93,7 @@ class alert_job final : public standing_job {
   rule_sight sight_;
   std::unique_ptr<alert_input> feed_;
   std::vector<std::unique_ptr<alert_sender>> senders_;
+  std::vector<std::unique_ptr<replacement_notifier>> replaced_;
   standing::alert_state unwritten_;
   std::size_t whole_bytes_ = 0;
   std::string journal_trouble_;
@@ -101,6 +109,30 @@ standing::alert_source& alert_job::make_evaluator(standing::alert_rule rule) {
   return counts_.emplace(std::move(rule), now);
 }
 
+void alert_job::find_replaced(const alert_setup& how) {
+  const document::title of{"alert", who_.name};
+  for (standing::replaced_rule& old : how.replaced(of)) {
+    std::unique_ptr<state_journal> journal = how.open_journal(of, old.born);
+    replaced_.push_back(std::make_unique<replacement_notifier>(env_, who_, std::move(old),
+                                                               std::move(journal), changed_));
+  }
+}
+
+// Alertmanager identifies an alert by its labels, so an old alert that is resolved after the new
+// one has fired would resolve the new one.
+env::awaitable<void> alert_job::wait_for_replaced() {
+  const boot_time until = env_.clock.boot() + replacement_head_start;
+  const auto is_done = [](const auto& old) { return old->done(); };
+  while (!stopping_ && !std::ranges::all_of(replaced_, is_done) && env_.clock.boot() < until) {
+    (void)co_await changed_.wait_for(until - env_.clock.boot());
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
+  for (const auto& old : replaced_) {
+    if (counts_) counts_->avoid_ids_of(old->old_state());
+  }
+}
+
 std::unique_ptr<alert_input> alert_job::make_feed() {
   const feed_setup with{lines_, client_, own_api_, changed_, sight_};
   if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
@@ -109,11 +141,13 @@ std::unique_ptr<alert_input> alert_job::make_feed() {
 }
 
 env::awaitable<void> alert_job::run() {
-  env::task_group showing(env_.loop);
-  showing.spawn(env::every(env_.loop, show_every, [this] { return show_regularly(); }));
+  env::task_group beside(env_.loop);
+  beside.spawn(env::every(env_.loop, show_every, [this] { return show_regularly(); }));
+  for (const auto& old : replaced_) beside.spawn(old->run());
+  co_await wait_for_replaced();
   co_await judge();
-  showing.stop();
-  co_await showing.join();
+  beside.stop();
+  co_await beside.join();
 }
 
 // A rule becomes unjudged while nothing happens.
@@ -284,6 +318,12 @@ api::standing_status alert_job::status() const {
     note(t->trouble(), t->trouble_since());
   }
   note(journal_trouble_, trouble_at_);
+  if (std::ranges::any_of(replaced_, [](const auto& old) { return old->is_failing(); })) {
+    note(
+        "cannot send \"resolved\" to a receiver of this rule's previous version; see the node's "
+        "log",
+        env_.clock.boot());
+  }
   for (const std::string& address : evaluator_.rule().notify) {
     s.to += (s.to.empty() ? "" : ", ") + output::shown(address);
   }

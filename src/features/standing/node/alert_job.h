@@ -8,6 +8,7 @@
 
 #include "features/standing/alert_api.h"
 #include "features/standing/node/standing_job.h"
+#include "features/standing/replaced_alerts.h"
 #include "node/erasures/erasure_source.h"
 #include "node/rule_source.h"
 #include "oklog/api/list_api.h"
@@ -23,6 +24,9 @@ struct alert_setup {
   rule_source* lines = nullptr;        // outlives the jobs; only alert_tester() does without it
   erasure_source* erasures = nullptr;  // outlives the jobs; may be null
   api::list_service* lists = nullptr;  // outlives the jobs; null: alerts cannot have lists
+  // Returns the rules that an alert has recently replaced. If it is set, `open_journal` must be.
+  std::function<std::vector<standing::replaced_rule>(const document::title&)> replaced = nullptr;
+  journal_factory open_journal = nullptr;
 };
 
 // `metrics` outlives the jobs.

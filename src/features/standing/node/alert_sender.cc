@@ -138,6 +138,7 @@ std::vector<output::notice> alert_sender::notices_for(
     evaluator_.count_again(n.about, unix_ms(env_.clock.now()));
     notices.push_back(
         notice_of(who_, evaluator_.rule(), n.about, evaluator_.record(n.about), n.fires));
+    notices.back().replaced = evaluator_.is_replaced();
     findings_.add_to(notices.back());
   }
   return notices;

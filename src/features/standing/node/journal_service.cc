@@ -105,11 +105,11 @@ result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::journa
 }
 
 // The journal of a transfer has only ids, so it needs none.
-piece_filter journal_service::filter_for_alert(const document::title& of) const {
+piece_filter journal_service::filter_for_alert(const api::journal_id& which) const {
   if (erasures_ == nullptr || erasures_->in_force()->listed->empty()) return {};
   erased_ptr list = erasures_->in_force()->listed;
   if (text_of_ && !list->closed().empty()) {
-    const auto rule = standing::parse_alert(text_of_(of));
+    const auto rule = standing::parse_alert(text_of_(which));
     if (rule) list = api::erased_for(rule->question, list);
   }
   return [list](std::string& bytes) {
@@ -123,7 +123,7 @@ piece_filter journal_service::filter_for_alert(const document::title& of) const 
 std::shared_ptr<journal_disk> journal_service::make_disk(const api::journal_id& which) {
   auto disk = std::make_shared<journal_disk>(env_, directory_, file_name(which));
   if (which.title.kind == "alert")
-    disk->set_filter([this, of = which.title] { return filter_for_alert(of); });
+    disk->set_filter([this, which] { return filter_for_alert(which); });
   return disk;
 }
 

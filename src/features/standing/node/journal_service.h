@@ -28,8 +28,8 @@ class journal_service final : public api::journal_host {
  public:
   // Whether node `a` ranks before node `b` for this job (job_scheduler.h).
   using before = std::function<bool(const document::title& of, const ulid& a, const ulid& b)>;
-  // The text of a document; empty if there is none.
-  using reader = std::function<std::string(const document::title& of)>;
+  // Returns the text of the current document that uses this journal, or "" if there is none.
+  using reader = std::function<std::string(const api::journal_id& which)>;
   using gone = std::function<bool(const api::journal_id& which)>;
 
   // `members` outlives it.
@@ -57,7 +57,7 @@ class journal_service final : public api::journal_host {
 
  private:
   result<std::shared_ptr<journal_disk>> disk_of(const api::journal_id& which);
-  piece_filter filter_for_alert(const document::title& of) const;
+  piece_filter filter_for_alert(const api::journal_id& which) const;
   std::shared_ptr<journal_disk> make_disk(const api::journal_id& which);
   env::awaitable<result<std::set<api::journal_id>>> list_journals();
   std::vector<journal_peer> others(const document::title& of) const;

@@ -56,6 +56,7 @@ void standing_feature::add_document_kinds() {
   };
   core_.documents.add_kind("alert", with_list_check(with_search_check(check_any_alert, formats),
                                                     core_.lists, formats, cluster::lists_format));
+  core_.documents.keep_state_if("alert", standing::watches_the_same);
   const std::size_t rules = core_.queries.slots.limits().rules;
   core_.documents.limit_kind(
       "alert", rules,
@@ -70,9 +71,9 @@ void standing_feature::make_journals() {
   };
   journals_ =
       std::make_unique<journal_service>(core_.env, core_.members, core_.home, comes_before, gone);
-  journals_->use_documents([this](const document::title& of) {
-    const document::edition* const is = core_.documents.shelf().find(of);
-    return is != nullptr ? is->text : std::string();
+  journals_->use_documents([this](const api::journal_id& which) {
+    const document::edition* const is = core_.documents.shelf().find(which.title);
+    return is != nullptr && is->born == which.born ? is->text : std::string();
   });
   scrubber_ = std::make_unique<job_scrubber>(core_.env, core_.erasures, *journals_, core_.home);
   core_.erasures.add_place(*scrubber_);
@@ -81,7 +82,16 @@ void standing_feature::make_journals() {
 }
 
 alert_setup standing_feature::setup_of_alerts() const {
-  return {core_.own_url(), core_.page_url, &core_.queries.rules, &core_.erasures, core_.lists};
+  alert_setup how{core_.own_url(), core_.page_url, &core_.queries.rules, &core_.erasures,
+                  core_.lists};
+  how.replaced = [this](const document::title& of) {
+    return standing::replaced_rules_in(core_.documents.shelf().history(of),
+                                       unix_ms(core_.env.clock.now() - journal_retention));
+  };
+  how.open_journal = [this](const document::title& of, const ulid& born) {
+    return journals_->open(of, born);
+  };
+  return how;
 }
 
 void standing_feature::start(env::task_group& tasks) {

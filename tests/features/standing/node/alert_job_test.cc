@@ -158,6 +158,46 @@ using state_list = std::vector<std::string>;
 
 }  // namespace
 
+TEST_CASE("K40: a replaced rule's receiver is told once, even if it and the node were down",
+          "[node]") {
+  one_node n(5);
+  REQUIRE(n.start());
+  hook_host hook(n.world);
+  const auto save = [&n](const std::string& parts, const std::string& version) {
+    http::client_request what;
+    what.method = http::method::put;
+    what.url = "/documents/alert/pay";
+    what.headers.push_back({version.empty() ? "If-None-Match" : "If-Match",
+                            version.empty() ? std::string("*") : version});
+    what.body = R"({"over":"1h",)" + parts + "}";
+    const auto answer = n.world.run(n.asking(std::move(what)));
+    REQUIRE(answer.status == 200);
+    return text_in(parse_json(answer.body), "version");
+  };
+  const auto restart = [&n] {
+    REQUIRE(n.stop() == 0);
+    REQUIRE(n.start());
+    n.world.run_for(2min);
+  };
+  std::string version = save(R"("question":"q=bad","more_than":0,"notify":["http://hook/"])", "");
+  REQUIRE(n.send(n.fast(), "bad 1\nbad 2\n"));
+  n.world.run_for(30s);
+  version = save(R"("question":"q=bad","more_than":1,"notify":["http://hook/"])", version);
+  n.world.run_for(30s);
+  CHECK(hook.states() == state_list{"firing"});  // A new threshold keeps the state.
+
+  hook.status = 503;
+  save(R"("question":"q=worse","more_than":0)", version);
+  n.world.run_for(30s);
+  restart();
+  hook.status = 200;
+  n.world.run_for(2min);
+  restart();
+  REQUIRE(hook.states() == state_list{"firing", "resolved"});
+  CHECK(hook.calls[1].body["replaced"] == true);
+  CHECK(hook.calls[1].body["lines"].empty());
+}
+
 TEST_CASE("alert job: the webhook hears within two seconds of the line, and that it is over",
           "[node]") {
   one_node n(5);

@@ -1,0 +1,58 @@
+// Handles an alert rule that is replaced by one with another meaning. The new rule starts without
+// state, because the old state may contain lines and values from other topics (rule K40). The old
+// rule's alerts are resolved at the old rule's receivers. Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "features/standing/alert_source.h"
+#include "oklog/document/document.h"
+
+namespace oklog::standing {
+
+// Returns true if two alert documents watch the same lines and group them in the same way. The
+// order of flags, thresholds, windows, receivers and the entries of a list do not matter.
+bool watches_the_same(std::string_view before, std::string_view after);
+
+struct replaced_rule {
+  alert_rule rule;
+  ulid born;  // This identifies its saved state.
+  std::int64_t replaced_ms = 0;
+};
+
+// Returns the rules in a document's history, which begins with the newest version, that were
+// replaced at or after `since_ms` and whose state the newest version does not use.
+std::vector<replaced_rule> replaced_rules_in(const std::vector<document::edition>& history,
+                                             std::int64_t since_ms);
+
+// The notifications that a replaced rule still owes. They are all "resolved", and have no lines.
+class replaced_alerts final : public alert_source {
+ public:
+  explicit replaced_alerts(replaced_rule old);
+
+  const alert_rule& rule() const override { return old_.rule; }
+  bool is_replaced() const override { return true; }
+  void load_state(const alert_state& before) override;
+  alert_state take_changes() override;
+  alert_state everything() const override { return state_; }
+  void hide(const erased_ptr& /*list*/) override {}
+  std::vector<pending_notice> pending_notices() const override;
+  void mark_notified(const pending_notice& news) override;
+  void count_again(const alert_key& /*about*/, std::int64_t /*now*/) override {}
+  const alert_record& record(const alert_key& about) const override {
+    return state_.alerts.at(about);
+  }
+  std::vector<alert_key> firing() const override { return {}; }
+
+ private:
+  replaced_rule old_;
+  std::vector<std::string> targets_;  // These are their keys in alert_record::told.
+  alert_state state_;
+  std::set<alert_key> changed_;
+};
+
+}  // namespace oklog::standing
