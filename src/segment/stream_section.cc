@@ -1,6 +1,7 @@
 #include "segment/stream_section.h"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 #include <map>
 #include <span>
@@ -91,28 +92,45 @@ result<> read_stream_rows(bytes_reader& in, std::size_t sets, std::size_t topics
   return {};
 }
 
-// Remembers the label sets of the last file that a thread has loaded, because consecutive files
-// often have exactly the same ones.
+// Remembers the label sets of the last file that a thread has loaded. Consecutive files have mostly
+// the same ones, and a lookup in the shared dictionary takes a lock and misses the CPU's caches.
 struct recent_sets {
   std::weak_ptr<const origin_dictionary> dictionary;
-  std::string bytes;
-  std::vector<std::string_view> sets;
+  std::vector<char> bytes;
+  std::vector<std::string_view> sets;         // These point into `bytes`.
   std::vector<const stream_origin*> origins;  // For each set, starting with "unknown".
 
   result<> read(bytes_reader& in, const std::shared_ptr<origin_dictionary>& of) {
     const std::string_view rest = bytes_reader(in).take(in.left());
-    if (bytes.empty() || !rest.starts_with(bytes) || dictionary.lock() != of) {
-      bytes.clear();
+    if (dictionary.lock() != of) *this = {};
+    if (bytes.empty() || !rest.starts_with({bytes.data(), bytes.size()})) {
+      recent_sets next{of, {}, {}, {}};
       bytes_reader ahead = in;
-      TRY_LET(sets, split_label_sets(ahead));
-      bytes = rest.substr(0, rest.size() - ahead.left());
-      for (std::string_view& set : sets)
-        set = {bytes.data() + (set.data() - rest.data()), set.size()};
-      origins.assign(sets.size() + 1, nullptr);
-      dictionary = of;
+      TRY_LET(next.sets, split_label_sets(ahead));
+      next.bytes.assign(rest.data(), rest.data() + (rest.size() - ahead.left()));
+      for (std::string_view& set : next.sets)
+        set = {next.bytes.data() + (set.data() - rest.data()), set.size()};
+      next.origins = known_origins_of(next.sets);
+      *this = std::move(next);
     }
     in.take(bytes.size());
     return {};
+  }
+
+  // Returns a list like `origins`. It omits some known sets, because a slot holds only one.
+  std::vector<const stream_origin*> known_origins_of(
+      const std::vector<std::string_view>& others) const {
+    std::vector<std::uint32_t> slots(std::bit_ceil(8 * sets.size()));
+    const auto slot_of = [&slots](std::string_view set) -> std::uint32_t& {
+      return slots[xxh3_64(set) & (slots.size() - 1)];
+    };
+    for (std::uint32_t i = 0; i < sets.size(); ++i) slot_of(sets[i]) = i + 1;
+    std::vector<const stream_origin*> found(others.size() + 1);
+    for (std::size_t i = 0; i < others.size(); ++i) {
+      const std::uint32_t number = slot_of(others[i]);
+      if (number > 0 && sets[number - 1] == others[i]) found[i + 1] = origins[number];
+    }
+    return found;
   }
 };
 

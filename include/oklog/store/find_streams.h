@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "oklog/query/query.h"
@@ -39,7 +40,7 @@ class stream_finder {
   void add(const store_segment& segment);
   void add(const block_ref& unconsumed);
 
-  stream_costs take() { return std::move(found_); }
+  stream_costs take();
   // Returns one message for each index or block that could not be read.
   const std::vector<std::string>& failures() const { return failures_; }
 
@@ -50,6 +51,11 @@ class stream_finder {
     stream_costs::spans spans = {};
   };
   using wanted_streams = std::map<std::uint64_t, wanted_stream>;  // One topic's streams, by ID.
+
+  struct recent_stream {
+    stream_costs::name name;
+    stream_costs::spans spans;
+  };
 
   // Summarizes the blocks of one topic in a segment.
   struct topic_blocks {
@@ -72,6 +78,8 @@ class stream_finder {
                             const erased_shares& erased) const;
   void add_topic(const store_segment& segment, std::uint32_t topic, const stream_table* table,
                  const erased_shares& erased);
+  void add_recent(std::uint64_t id, const wanted_stream& stream);
+  void flush_recent();
   void count_ids(const block_ref& block, bool as_one_stream, wanted_streams& streams);
   std::map<std::uint32_t, double> lines_by_span(const store_footer& footer,
                                                 const topic_blocks& blocks) const;
@@ -84,6 +92,10 @@ class stream_finder {
   histogram_axis axis_;
   stream_reading_limits left_;
   stream_costs found_;
+  // A stream usually occurs in many consecutive segments. Its counts are collected here by ID,
+  // because looking up its labels in `found_` is slow.
+  std::unordered_map<std::uint64_t, recent_stream> recent_;
+  std::size_t recent_spans_ = 0;
   std::vector<std::string> failures_;
   std::string buffer_;
 };

@@ -159,8 +159,34 @@ void stream_finder::add_topic(const store_segment& segment, std::uint32_t topic,
   }
   for (auto& [id, s] : streams) {
     for (auto& [span, cost] : s.spans) cost = some_lines_of(s.whole, cost.lines);
-    found_.add(s.name, s.spans);
+    add_recent(id, s);
   }
+}
+
+void stream_finder::add_recent(std::uint64_t id, const wanted_stream& stream) {
+  constexpr std::size_t streams_max = 8192;
+  constexpr std::size_t spans_max = 100'000;
+  if (recent_.size() >= streams_max || recent_spans_ >= spans_max) flush_recent();
+  const auto& [topic, labels] = stream.name;
+  const auto [at, fresh] = recent_.try_emplace(id);
+  auto& [name, spans] = at->second;
+  if (fresh) name = {std::string(topic), labels != nullptr ? std::optional(*labels) : std::nullopt};
+  const bool same =
+      name.topic == topic && (labels != nullptr ? name.labels == *labels : !name.labels);
+  if (!same) return found_.add(stream.name, stream.spans);
+  for (const auto& [span, cost] : stream.spans) spans[span].add(cost);
+  recent_spans_ += stream.spans.size();
+}
+
+void stream_finder::flush_recent() {
+  for (const auto& [id, stream] : recent_) found_.add(stream.name, stream.spans);
+  recent_.clear();
+  recent_spans_ = 0;
+}
+
+stream_costs stream_finder::take() {
+  flush_recent();
+  return std::move(found_);
 }
 
 void stream_finder::count_ids(const block_ref& block, bool as_one_stream, wanted_streams& streams) {

@@ -214,14 +214,18 @@ std::span<const stream_kind* const> file_streams::kinds_of(const stream_list& st
   return of_list_;
 }
 
-std::shared_ptr<const stream_labels> file_streams::labels() {
-  if (topic_->labels || !topic_->streams) return topic_->labels;
-  const auto& [ids, origins] = *topic_->streams;
+std::shared_ptr<const stream_labels> file_streams::labels_of(std::span<const id_run> runs) {
+  if (!topic_->streams) return nullptr;
   auto table = std::make_shared<stream_labels>();
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (origins[i]->labels) table->add(origins[i]->topic, ids[i], origins[i]->labels);
+  listed_.assign(topic_->streams->ids.size(), false);
+  for (const id_run& run : runs) {
+    const std::optional<std::size_t> index = index_of(run.stream);
+    if (!index || listed_[*index]) continue;
+    listed_[*index] = true;
+    const stream_origin& origin = *topic_->streams->origins[*index];
+    if (origin.labels) table->add(origin.topic, run.stream, origin.labels);
   }
-  return topic_->labels = std::move(table);
+  return table;
 }
 
 }  // namespace oklog

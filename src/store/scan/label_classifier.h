@@ -76,8 +76,7 @@ struct classified_streams {
   std::vector<const stream_kind*> kinds;         // These are distinct, and there is at least one.
   std::vector<std::uint32_t> kind_numbers;       // For each stream, an index into `kinds`.
   bool any_opaque = false;
-  std::vector<std::uint32_t> slots = {};                  // A hash table from stream ID to index.
-  std::shared_ptr<const stream_labels> labels = nullptr;  // See file_streams::labels().
+  std::vector<std::uint32_t> slots = {};  // A hash table from stream ID to index.
 };
 
 // Looks up the kinds of streams, in one topic of one file at a time. Each thread needs its own.
@@ -100,8 +99,8 @@ class file_streams {
   const stream_kind& kind_of(std::uint64_t stream);
   // Returns the distinct kinds of these streams.
   std::span<const stream_kind* const> kinds_of(const stream_list& streams);
-  // Returns the first label set of each of the topic's streams, or null if no labels are known.
-  std::shared_ptr<const stream_labels> labels();
+  // Returns the first label set of each stream in `runs`, or null if the topic has no labels.
+  std::shared_ptr<const stream_labels> labels_of(std::span<const id_run> runs);
 
  private:
   classified_streams classify(const std::shared_ptr<const topic_streams>& streams);
@@ -118,6 +117,7 @@ class file_streams {
   std::map<std::string, classified_streams, std::less<>> without_labels_;  // By topic.
   std::vector<const stream_kind*> of_list_;
   std::vector<std::uint8_t> seen_;  // By kind.
+  std::vector<bool> listed_;        // By stream.
 };
 
 }  // namespace oklog

@@ -43,13 +43,8 @@ result<> stream_chooser::load_labels(const block_ref& ref, const block_columns& 
   result<> loaded = streams_.set_file(ref.labels);
   classified_ = streams_.is_classified() && columns.labels.empty() && columns.topics.size() == 1;
   if (classified_) streams_.set_topic(columns.topics.front());
-  // Building a table is only worthwhile for few streams. For many, the file's own table is cached.
-  constexpr std::size_t few_streams = 1024;
-  const bool few = classified_ && streams_.records().size() <= few_streams;
   file_ = nullptr;
-  if (few && !streams_.topic().any_opaque) {
-    if (q_.shows_labels()) file_ = streams_.labels();
-  } else if (loaded && (classified_ ? q_.shows_labels() : q_.needs_labels())) {
+  if (loaded && !has_plain_streams() && (classified_ ? q_.shows_labels() : q_.needs_labels())) {
     auto file = labels_of_file(ref);
     if (file) file_ = std::move(*file);
     if (!file) loaded = file.error();
@@ -85,7 +80,7 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const bool searched = q_.where.search() != nullptr;
   bool open = false;
   where_clause::condition_bits by_text = ~where_clause::condition_bits{0};
-  const bool by_kind = classified_ && ref.absent_tests == 0 && !streams_.topic().any_opaque;
+  const bool by_kind = has_plain_streams() && ref.absent_tests == 0;
   constexpr std::size_t origins_max = 1024;
   std::vector<where_clause::choice> decided;
   integer_cache numbers;  // Maps each stream and topic to an index into `decided`.
@@ -125,8 +120,7 @@ std::vector<std::uint32_t> stream_chooser::find_alike(const block_ref& ref,
   std::vector<std::uint32_t> alike(streams.runs.size());
   if (!q_.needs_labels()) return alike;
   (void)load_labels(ref, streams);  // After a failure, no two streams are treated as alike.
-  if (classified_ && streams_.topic().kinds.size() == 1 && !streams_.topic().any_opaque)
-    return alike;
+  if (has_plain_streams() && streams_.topic().kinds.size() == 1) return alike;
   std::unordered_map<const stream_kind*, std::uint32_t> first;
   for (std::uint32_t i = 0; i < alike.size(); ++i) {
     const stream_kind* const kind =
@@ -139,6 +133,8 @@ std::vector<std::uint32_t> stream_chooser::find_alike(const block_ref& ref,
 // Usually there is one table with one set per stream, which is shown as it is. Otherwise each
 // stream gets the set that matched.
 labels_table stream_chooser::shown(const block_choice& choice, const block_columns& columns) {
+  // Loading each file's whole table would evict the compact ones from the cache in a long query.
+  if (has_plain_streams()) return streams_.labels_of(columns.runs);
   const bool one_table = !file_ || columns.labels.empty();
   const std::uint64_t further = (file_ ? file_->conflicts() : 0) + columns.labels.conflicts();
   const bool one_set = further == 0 || !q_.where.asks_labels();

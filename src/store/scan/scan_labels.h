@@ -52,12 +52,14 @@ class stream_chooser {
   where_clause::choice decide(const block_ref& ref, const block_columns& columns,
                               const id_run& run);
   labels_table shown(const block_choice& choice, const block_columns& columns);
+  // Returns true if `streams_` alone describes the current block's streams.
+  bool has_plain_streams() const { return classified_ && !streams_.topic().any_opaque; }
 
   const query& q_;
   file_streams streams_;
   // The blocks of ingesters carry their own labels, so they are evaluated without `streams_`.
   bool classified_ = false;
-  labels_table file_;  // The labels of the block's topic or file, if they are needed as a table.
+  labels_table file_;  // The labels of the block's file, if they are needed as a table.
 };
 
 // Returns the readable labels of a block's streams for display, or null if none are known.
