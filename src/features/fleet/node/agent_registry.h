@@ -29,7 +29,9 @@ struct heard_agent {
   // process that reported with this ID. `returned` is when the two processes last alternated.
   std::uint64_t other_life = 0;
   std::optional<boot_time> returned{};
-  std::string config_warning = {};  // Set only on the node that received the report.
+  // These warnings are set only on the node that received the report.
+  std::string config_warning = {};
+  std::string input_warning = {};  // Describes the first input that cannot run.
 };
 // Returns true if two agents are running with the same ID, as can happen on a cloned machine.
 bool is_twice(const heard_agent& a, boot_time now);

@@ -42,6 +42,24 @@ std::vector<std::string> inputs_had(const fleet::agent_report& how) {
   return names;
 }
 
+// An input that was rolled back is not reported, because its previous version still reads lines.
+std::string warning_about_inputs(const fleet::agent_report& how) {
+  for (const fleet::input_report& i : how.inputs) {
+    if (i.state != "failed" && i.state != "refused") continue;
+    const std::string input = i.name.empty() ? "an input" : "the input " + i.name;
+    return input + (i.state == "failed" ? " has failed" : " is not allowed") + " on the agent " +
+           how.id + ". Run `oklog agents show " + how.id + "` to see why";
+  }
+  return {};
+}
+
+void add_first_of(std::vector<std::string>& out, const std::vector<std::string>& warnings) {
+  if (warnings.empty()) return;
+  const std::size_t more = warnings.size() - 1;
+  out.push_back(warnings.front() +
+                (more == 0 ? "" : " (`oklog agents` lists " + std::to_string(more) + " more)"));
+}
+
 // A topic template is allowed if it could expand to one of the token's topics. Ingesters still
 // check each topic that it actually produces.
 bool may_write_some_of(const access::topic_limit& limit, std::string_view topic) {
@@ -139,9 +157,11 @@ fleet_manager::counts fleet_manager::count() const {
     const bool of_late = now - a.at < lost_of_late_for;
     if (state == api::agent_state::lost && of_late) ++all.lost_of_late;
     if (is_twice(a, now)) all.twice.push_back(id);
-    if (state == api::agent_state::ok && !a.config_warning.empty()) {
+    if (state != api::agent_state::ok) continue;
+    if (!a.config_warning.empty()) {
       all.config_warnings.push_back("agent " + id + ": " + a.config_warning);
     }
+    if (!a.input_warning.empty()) all.input_warnings.push_back(a.input_warning);
   }
   return all;
 }
@@ -161,10 +181,8 @@ std::vector<std::string> fleet_manager::attention() const {
                                                std::to_string(now.twice.size() - 1) + " more)") +
                   ". Start one of them with a different -agent.id");
   }
-  if (const std::size_t n = now.config_warnings.size(); n > 0) {
-    out.push_back(now.config_warnings.front() +
-                  (n == 1 ? "" : " (`oklog agents` lists " + std::to_string(n - 1) + " more)"));
-  }
+  add_first_of(out, now.config_warnings);
+  add_first_of(out, now.input_warnings);
   if (lost == 0 || (lost < many_lost && 10 * lost < all)) return out;
   out.push_back(std::to_string(lost) + " of " + std::to_string(all) +
                 " agents have not reported for at least a minute. Run `oklog agents` to list them, "
@@ -240,6 +258,7 @@ env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::reques
   heard_agent a{on_one_line(by.body) ? by.body : fleet::to_json(how), how.leaving, node(),
                 authorizer_.ip_of(by), env_.clock.boot()};
   a.config_warning = how.config_warning;
+  a.input_warning = warning_about_inputs(how);
   (void)agents_.note(how.id, std::move(a));
   const std::vector<std::string> has = inputs_had(how);
   const boot_time until = env_.clock.boot() + wait;

@@ -32,7 +32,7 @@ class fleet_manager final : public api::fleet_service {
   // Immediately tells waiting agents to try another node, and rejects further reports.
   env::awaitable<void> close();
 
-  // Returns warnings if the agents that this node counts include clones or many lost agents.
+  // Returns warnings about the agents that this node counts, such as clones and failed inputs.
   std::vector<std::string> attention() const;
 
   // --- api::fleet_service
@@ -52,6 +52,7 @@ class fleet_manager final : public api::fleet_service {
     std::uint64_t lost_of_late = 0;
     std::vector<std::string> twice;  // IDs that two agents are using at the same time.
     std::vector<std::string> config_warnings;
+    std::vector<std::string> input_warnings;
   };
   counts count() const;
   result<> can_answer(bool leaving) const;

@@ -378,6 +378,28 @@ TEST_CASE(
   CHECK(c.write(0, "input", "x", share(50), mended->is.at));
 }
 
+TEST_CASE("fleet: the status warns about an input for as long as it cannot run on an agent") {
+  fleet_nodes c(1);
+  c.start_fleet();
+  const auto warnings_after = [&c](const std::string& id, const char* state) {
+    fleet::agent_report how = agent(id);
+    how.inputs.push_back(input_of("nginx", {}));
+    how.inputs[0].state = state;
+    REQUIRE(c.tell(0, how));
+    return nlohmann::json::parse(c.get(0, "/-/status"))["attention"].dump();
+  };
+  using Catch::Contains;
+  for (const char* harmless : {"running", "paused", "returned"}) {
+    CHECK_THAT(warnings_after("web7", harmless), !Contains("nginx"));
+  }
+  CHECK_THAT(warnings_after("web7", "failed"),
+             Contains("the input nginx has failed on the agent web7"));
+  CHECK_THAT(warnings_after("web8", "refused"), Contains("lists 1 more"));
+  CHECK_THAT(warnings_after("web7", "running"),
+             Contains("the input nginx is not allowed on the agent web8"));
+  CHECK_THAT(warnings_after("web8", "running"), !Contains("nginx"));
+}
+
 TEST_CASE(
     "fleet: sending agent reports, listing agents and removing agents each require the appropriate "
     "permission") {
