@@ -125,6 +125,7 @@ class Hints(oklog.Case):
                          ("logs -xeg oom", 0, KERNEL, "add -i"),
                          ("logs -l app=tea --tail 1", 0, PROXY, "-where pod=NAME"),
                          ("logs --until yesterday -S 3d zebra", 1, "", "--until 'yesterday 00:00:00'"),
+                         ("logs --unit system.slice", 1, "", "units in the slice"),
                          ("logs -k --unit nginx", 1, "", "source=kernel OR"),
                          ("logs _PID=1 + _PID=2", 1, "", "source=kernel OR"),
                          ('query {app="tea"}', 1, "", "LogQL"),

@@ -111,6 +111,12 @@ void hint_at_differences(const std::vector<std::string>& args, const log_choice&
               "pod, add -where pod=NAME",
               exit_done);
   }
+  if (std::ranges::any_of(choice.units, [](const auto& u) { return u.ends_with(".slice"); })) {
+    (void)say("logs",
+              "--unit shows only systemd's messages about a slice. To see the lines of the units "
+              "in the slice, repeat --unit for each unit, or use a pattern such as 'session-*'",
+              exit_done);
+  }
   const bool whole_day = o.to == "today" || o.to == "yesterday" ||
                          (o.to.size() == 10 && o.to[4] == '-' && o.to[7] == '-');
   if (whole_day && (is_spelled(args, "until") || is_spelled(args, "U"))) {
