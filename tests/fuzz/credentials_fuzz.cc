@@ -1,5 +1,5 @@
-// Fuzzes single sign-on tokens, key sets and the responses that carry an IAM role's keys. The first
-// byte selects the parser.
+// Fuzzes single sign-on tokens, an issuer's configuration and key set, and the responses that carry
+// an IAM role's keys. The first byte selects the parser.
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "features/bucket/s3/pod_role.h"
+#include "features/signon/issuer_keys.h"
 #include "features/signon/node/signed_token.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/base64.h"
@@ -102,6 +103,15 @@ void check_key_set(std::string_view text) {
   if (const auto keys = signon::key_set::parse(text)) admits(token, *keys);
 }
 
+void check_discovery(std::string_view text) {
+  const auto url = signon::address_of_keys(text, "https://id.example");
+  if (url) {
+    ASSERT(url->starts_with("https://"), "the keys of an HTTPS issuer are fetched over HTTPS");
+  } else {
+    ASSERT(!hides_controls(url.error().what), "the error has no control characters");
+  }
+}
+
 void check_role_response(std::string_view body, bool web_identity) {
   constexpr std::string_view token = "hush-hush";
   bucket::pod_role role;
@@ -126,6 +136,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   if (data[0] == 't') check_signed_claims(text);
+  if (data[0] == 'd') check_discovery(text);
   if (data[0] == 'k') check_key_set(text);
   if (data[0] == 'c' || data[0] == 'w') check_role_response(text, data[0] == 'w');
   return 0;

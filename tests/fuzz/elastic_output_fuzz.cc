@@ -1,6 +1,6 @@
 // Converts a line to an Elasticsearch document, and also parses it as a response to _bulk. A JSON
 // line must remain valid JSON after oklog adds its fields. Each document must take exactly two
-// lines, whatever it contains.
+// lines, whatever it contains. The input is also read as any destination's reason for a rejection.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +11,7 @@
 
 #include "output/elastic_answer.h"
 #include "output/elastic_document.h"
+#include "output/rejections.h"
 
 namespace {
 
@@ -41,5 +42,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const auto answer = output::read_bulk_answer(text, 1);
   check(!answer || answer->size() <= 1);
+  const std::string reason = output::without_quoted_labels(text);
+  check(output::without_quoted_labels(reason) == reason);
+  (void)output::blames_age_or_size(reason);
+  (void)output::blames_tls(text);
   return 0;
 }

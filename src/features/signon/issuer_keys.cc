@@ -27,6 +27,8 @@ std::string with_oidc_flag(std::string why) {
   return why;
 }
 
+}  // namespace
+
 result<std::string> address_of_keys(std::string_view discovery, const std::string& issuer) {
   const json said = parse_json(discovery);
   std::string url = text_in(said, "jwks_uri");
@@ -41,8 +43,6 @@ result<std::string> address_of_keys(std::string_view discovery, const std::strin
   }
   return url;
 }
-
-}  // namespace
 
 bool is_safe_source(std::string_view url) {
   const auto where = http::parse_url(url);

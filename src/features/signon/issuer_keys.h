@@ -15,6 +15,10 @@ namespace oklog::signon {
 // Returns true if responses from the URL cannot be altered in transit (HTTPS or loopback).
 bool is_safe_source(std::string_view url);
 
+// Returns the URL of the key set that the issuer's OpenID configuration names. Fails with
+// errc::invalid if the configuration belongs to another issuer, or if the URL is not safe.
+result<std::string> address_of_keys(std::string_view discovery, const std::string& issuer);
+
 class issuer_keys {
  public:
   issuer_keys(env::environment env, const node::oidc_options& options, std::string directory);
