@@ -1,5 +1,6 @@
 """Tests the banner and messages that `oklog forward` prints on a terminal. Also tests piping lines to it without a
 node address, and the output of `oklog agents`."""
+import base64
 import os
 import pathlib
 import pty
@@ -62,14 +63,16 @@ class Banner(OnTerminal):
         self.assertNotIn("pattern=", self.see(f"{self.where}/logs/*.log"))
 
     def test_a_node_prints_no_routine_log_messages_after_its_startup_banner(self) -> None:
-        node = self.node()
+        # Without a keyring, the second node would cause a warning, after which all messages are shown.
+        keyring = "-cluster.keyring", self.private_file("keyring", base64.b64encode(os.urandom(32)).decode())
+        node = self.node(*keyring)
         node.process = subprocess.Popen(node.command(), stderr=self.terminal, env=oklog.environment())
         node.wait_until_ready()
         self.see("Next")
-        other = self.node("-peer", node.addresses["cluster"], where=self.where + "/other")
+        other = self.node(*keyring, "-peer", node.addresses["cluster"], where=self.where + "/other")
         os.mkdir(other.where)
         other.start()
-        oklog.until(lambda: "columns" in other.log(), "the cluster to enable columns")
+        oklog.until(lambda: node.metric("oklog_store_writes_columns"), "the cluster to enable columns")
         while select.select([self.screen], [], [], 0)[0]:
             self.shown += os.read(self.screen, 65536)
         self.assertNotIn(b"level=info", self.shown)

@@ -179,7 +179,7 @@ class OneNode(oklog.Case):
             done = self.n.query(*flags, "-q", "o")
             self.assertEqual((done.returncode, done.stdout), (0, out), flags)
             plan = r"plan +return all .+\n(?: .+\n)+shortcut .+\n(?: .+\n)+(?:also used .+\n(?: .+\n)*)?"
-            table = r"blocks +\d(?:.+\n){9}" + plan if method == "GET" else ""
+            table = r"blocks +\d(?:.+\n){6}(?: +cached .+\n)?(?:.+\n){3}" + plan if method == "GET" else ""
             self.assertRegex(done.stderr.decode(), r"\A" + block.format(method=method, kind=kind, ulid=ULID) + table + r"\Z", flags)
         done = self.n.query("-nocopy", "-q", "o")
         self.assertEqual((done.returncode, done.stdout, done.stderr), (0, b"", b""))
