@@ -14,7 +14,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <unordered_map>
 
 #include "bench/pod_services.h"
 #include "oklog/base/json.h"
@@ -61,76 +60,112 @@ struct pod {
   std::size_t service;
   std::string name;
   json labels;
-  std::string labels_text = {};  // Empty until it is needed.
-  std::string values = {};       // The unsent entries, each with a separating comma.
+  std::string labels_text = {};      // Empty until it is needed.
+  std::string values = {};           // The unsent entries, each with a separating comma.
+  bool quiet = false, busy = false;  // These mark the pods whose lines the queries list.
 };
 
 // Computes the expected query results for one time range while the lines are generated.
 class answers {
  public:
-  answers(std::uint64_t from_ms, std::uint64_t span_ms, std::uint64_t bucket_ms)
-      : from_ms_(from_ms), span_ms_(span_ms), bucket_ms_(bucket_ms) {}
+  answers(std::uint64_t from_ms, std::uint64_t span_ms, std::uint64_t bucket_ms,
+          std::size_t services)
+      : from_ms_(from_ms), span_ms_(span_ms), bucket_ms_(bucket_ms), services_(services) {}
 
   bool covers(std::uint64_t ms) const { return ms >= from_ms_ && ms - from_ms_ < span_ms_; }
-  std::string bucket_of(std::uint64_t ms) const { return std::to_string(ms / bucket_ms_); }
 
-  void count(const char* table, const std::string& key) { ++counts_[table][key]; }
-
-  void note_last(const char* table, std::uint64_t ms) {
-    std::deque<std::uint64_t>& times = last_[table];
-    times.push_back(ms);
-    if (times.size() > last_lines) times.pop_front();
+  // REQUIRES: lines are added in the order of their timestamps.
+  void add(const pod& p, const pod_line& line, std::uint64_t ms) {
+    if (buckets_.empty() || ms >= (buckets_.back().first + 1) * bucket_ms_)
+      buckets_.emplace_back(ms / bucket_ms_, services_);
+    tally& of_service = buckets_.back().second[p.service];
+    ++of_service.by_level[line.level];
+    if (line.failure.ends_with("imeout")) ++of_service.timeouts;  // With "t" or "T".
+    note_last(last_, ms);
+    if (line.failure.find("deadline") != std::string_view::npos) note_last(last_word_, ms);
+    if (p.quiet) note_last(last_quiet_, ms);
+    if (p.quiet) note_listed("quiet", ms, line);
+    if (p.busy) note_listed("busy", ms, line);
+    if (line.status.empty()) return;
+    if (line.status == "502") ++counts_["502"]["lines"];
+    ++by_path_[line.path];
+    if (p.service == json_service) durations_[line.path].push_back(line.duration);
   }
 
-  void note_listed(const char* table, std::uint64_t ms, std::string_view text) {
+  void note_listed(const char* table, std::uint64_t ms, const pod_line& line) {
+    const auto text = parse_json('"' + std::string(line.escaped) + '"').get<std::string>();
     boost::crc_32_type crc;
     crc.process_bytes(text.data(), text.size());
-    count(table, "lines");
+    ++counts_[table]["lines"];
     counts_[table]["sum"] += ms ^ crc.checksum();
   }
 
-  void note_duration(const pod_line& line) { ++durations_[line.path][line.duration]; }
-
-  json all() const {
-    json out = {{"from_ms", from_ms_}};
-    for (const auto& [table, counts] : counts_) out[std::string(table)] = counts;
-    for (const auto& [table, times] : last_) out[std::string(table)] = times;
-    for (const auto& [path, values] : durations_) out["p95"][path] = p95_of(values);
+  // Call this only once.
+  json finish(const std::deque<bench::pod_service>& services) {
+    for (const auto& [bucket, tallies] : buckets_) {
+      for (std::size_t i = 0; i < tallies.size(); ++i)
+        count_tally(std::to_string(bucket), i, services[i].name, tallies[i]);
+    }
+    json out = {{"from_ms", from_ms_},
+                {"last", last_},
+                {"last word", last_word_},
+                {"last quiet", last_quiet_}};
+    for (std::size_t i = 0; i < by_path_.size(); ++i)
+      count("paths", bench::request_paths[i], by_path_[i]);
+    for (auto& [path, values] : durations_) out["p95"][bench::request_paths[path]] = p95_of(values);
+    out.update(counts_);
     return out;
   }
 
  private:
-  using counts_by_text = std::unordered_map<std::string, std::uint64_t>;
+  // Counts the lines of one service in one time bucket.
+  struct tally {
+    std::array<std::uint64_t, std::size(bench::levels)> by_level{};
+    std::uint64_t timeouts = 0;
+  };
+
+  void count(const char* table, const std::string& key, std::uint64_t lines) {
+    if (lines > 0) counts_[table][key] += lines;
+  }
+
+  void count_tally(const std::string& bucket, std::size_t service, const std::string& app,
+                   const tally& t) {
+    count("timeouts", bucket, t.timeouts);
+    if (service == json_service) count("app timeouts", bucket, t.timeouts);
+    for (std::size_t i = 0; i < t.by_level.size(); ++i) {
+      const std::uint64_t lines = t.by_level[i];
+      const std::string level(bench::levels[i]);
+      const std::string with_level = (bucket + " ").append(level);
+      count("buckets", bucket, lines);
+      count("levels", with_level, lines);
+      count("apps", app, lines);
+      if (service % namespaces == 0) count("namespace", level, lines);
+      if (service == logfmt_service) count("app levels", with_level, lines);
+      if (service == json_service) count("app", "lines", lines);
+    }
+  }
+
+  static void note_last(std::deque<std::uint64_t>& times, std::uint64_t ms) {
+    times.push_back(ms);
+    if (times.size() > last_lines) times.pop_front();
+  }
 
   // Returns two adjacent values, because definitions of a percentile differ by one rank.
-  static json p95_of(const counts_by_text& values) {
-    std::map<double, std::uint64_t> sorted;
-    for (const auto& [text, lines] : values) sorted[std::stod(text)] += lines;
-    std::map<std::uint64_t, double> by_end_rank;
-    std::uint64_t total = 0;
-    for (const auto& [value, lines] : sorted) by_end_rank[total += lines] = value;
-    const std::uint64_t rank = (total - 1) * 95 / 100;
-    return {by_end_rank.upper_bound(rank)->second,
-            by_end_rank.upper_bound(std::min(rank + 1, total - 1))->second};
+  static json p95_of(std::vector<std::uint32_t>& hundredths) {
+    std::ranges::sort(hundredths);
+    const std::size_t last = hundredths.size() - 1;
+    const std::size_t rank = last * 95 / 100;
+    return {hundredths[rank] / 100.0, hundredths[std::min(rank + 1, last)] / 100.0};
   }
 
   std::uint64_t from_ms_, span_ms_, bucket_ms_;
-  std::unordered_map<std::string_view, counts_by_text> counts_;
-  std::map<std::string_view, std::deque<std::uint64_t>> last_;
-  std::unordered_map<std::string, counts_by_text> durations_;
+  std::size_t services_;
+  std::vector<std::pair<std::uint64_t, std::vector<tally>>> buckets_;
+  std::vector<std::uint64_t> by_path_ = std::vector<std::uint64_t>(bench::request_paths.size());
+  std::map<std::string, std::map<std::string, std::uint64_t>> counts_;
+  std::deque<std::uint64_t> last_, last_word_, last_quiet_;
+  std::map<std::size_t, std::vector<std::uint32_t>> durations_;  // Indexed by path.
 };
-
-void append_escaped(std::string& out, std::string_view text) {
-  std::size_t size = out.size();
-  out.resize(size + 2 * text.size());
-  char* const bytes = out.data();
-  for (const char c : text) {
-    bytes[size] = '\\';
-    size += c == '"' || c < ' ' ? 1 : 0;
-    bytes[size++] = c == '\n' ? 'n' : c == '\t' ? 't' : c;
-  }
-  out.resize(size);
-}
 
 class pod_cluster {
  public:
@@ -140,14 +175,16 @@ class pod_cluster {
         choice_(s.services),
         pods_of_(s.services),
         machines_((s.pods + pods_per_machine - 1) / pods_per_machine) {
-    for (std::size_t i = 0; i < s.services; ++i) services_.emplace_back(i, s.traces != 0, random_);
+    for (std::size_t i = 0; i < s.services; ++i)
+      services_.emplace_back(i, s.traces != 0, s.metadata == 0, random_);
     for (std::size_t i = 0; i < s.pods; ++i) add_pod(i % s.services);
     for (std::string& id : trace_ids_) id = new_id();
     remember_names();
-    answers_.emplace_back(s.from_ms, s.span_ms, s.bucket_ms);
+    answers_.emplace_back(s.from_ms, s.span_ms, s.bucket_ms, s.services);
     if (s.span_ms < 2 * day_ms) return;
-    answers_.emplace_back(s.from_ms + s.span_ms / 2 / day_ms * day_ms, day_ms, hour_ms);
-    answers_.emplace_back(s.from_ms + s.span_ms / 2 / hour_ms * hour_ms, hour_ms, minute_ms);
+    answers_.emplace_back(s.from_ms + s.span_ms / 2 / day_ms * day_ms, day_ms, hour_ms, s.services);
+    answers_.emplace_back(s.from_ms + s.span_ms / 2 / hour_ms * hour_ms, hour_ms, minute_ms,
+                          s.services);
   }
 
   void write_all() {
@@ -158,9 +195,10 @@ class pod_cluster {
       for (const std::vector<pod*>& machine : machines_) send(machine);
       if (current_day() != day_) replace_pods();
     }
-    json facts = answers_[0].all();
+    json facts = answers_[0].finish(services_);
     if (answers_.size() > 1)
-      facts.update({{"day", answers_[1].all()}, {"hour", answers_[2].all()}});
+      facts.update(
+          {{"day", answers_[1].finish(services_)}, {"hour", answers_[2].finish(services_)}});
     facts["names"] = {{"trace", sought_id_},
                       {"quiet", quiet_name_},
                       {"busy", busy_name_},
@@ -188,6 +226,7 @@ class pod_cluster {
     if (day_ < s_.span_ms / 2 / day_ms || !quiet_name_.empty()) return;
     quiet_name_ = pods_of_.back().front()->name;
     busy_name_ = pods_.front().name;
+    pods_of_.back().front()->quiet = pods_.front().busy = true;
   }
 
   // REQUIRES: all lines have been sent.
@@ -197,6 +236,7 @@ class pod_cluster {
       p.name = new_name(p.service);
       if (s_.metadata == 0) p.labels["pod"] = p.name;
       p.labels_text.clear();
+      p.quiet = p.busy = false;
     }
     remember_names();
   }
@@ -218,7 +258,7 @@ class pod_cluster {
 
   // Each trace ID appears in about four lines. The ID that the benchmark searches for first appears
   // halfway through the output.
-  std::string next_trace_id() {
+  std::string_view next_trace_id() {
     std::string& id = trace_ids_[random_.below(trace_ids_.size())];
     if (!random_.chance(1, 4)) return id;
     id = new_id();
@@ -226,13 +266,16 @@ class pod_cluster {
     return id;
   }
 
-  std::string time_of(std::uint64_t us) {
-    if (second_text_.empty() || us / 1'000'000 != second_) {
+  void set_time(std::uint64_t us) {
+    if (time_.empty() || us / 1'000'000 != second_) {
       second_ = us / 1'000'000;
-      second_text_ = format_rfc3339(wall_time(std::chrono::seconds(second_)));
-      second_text_.back() = '.';
+      time_ = format_rfc3339(wall_time(std::chrono::seconds(second_)));
+      time_.insert(time_.size() - 1, ".000000");
+      entry_start_ = "[\"" + std::to_string(second_) + "000000000\",\"";
     }
-    return second_text_ + std::to_string(1'000'000 + us % 1'000'000).substr(1) + "Z";
+    // The microseconds are followed by one character in `time_`, and by six in `entry_start_`.
+    for (int i = 0; i < 6; ++i, us /= 10)
+      time_.rbegin()[1 + i] = entry_start_.rbegin()[6 + i] = static_cast<char>('0' + us % 10);
   }
 
   void write_line() {
@@ -240,77 +283,56 @@ class pod_cluster {
     pod& p = *replicas[random_.below(replicas.size())];
     bench::pod_service& service = services_[p.service];
     const std::uint64_t us = now_us();
-    const std::string id = service.has_trace_ids() ? next_trace_id() : "";
-    const pod_line line = service.write(time_of(us), s_.metadata != 0 ? "" : id);
-    p.values.append("[\"").append(std::to_string(us)).append("000\",\"");
-    append_escaped(p.values, line.text);
+    set_time(us);
+    const std::string_view id = service.has_trace_ids() ? next_trace_id() : "";
+    const pod_line line = service.write(time_, id);
+    p.values.append(entry_start_).append(line.escaped);
     if (s_.metadata != 0) {
       p.values.append(R"(",{"pod":")").append(p.name);
       if (!id.empty()) p.values.append(R"(","trace_id":")").append(id);
     }
     p.values += s_.metadata != 0 ? "\"}]," : "\"],";
-    written_ += line.text.size() + 1;
+    written_ += line.bytes + 1;
     for (answers& expected : answers_) {
       if (!expected.covers(us / 1000)) continue;
-      if (!id.empty() && id == sought_id_) expected.note_listed("trace", us / 1000, line.text);
-      note(p, line, us / 1000, expected);
+      if (!id.empty() && id == sought_id_) expected.note_listed("trace", us / 1000, line);
+      expected.add(p, line, us / 1000);
     }
   }
 
-  void note(const pod& p, const pod_line& line, std::uint64_t ms, answers& expected) const {
-    const std::string bucket = expected.bucket_of(ms);
-    const std::string with_level = bucket + " " + std::string(line.level);
-    const bool timeout = line.text.find("imeout") != std::string::npos;  // With "t" or "T".
-    expected.note_last("last", ms);
-    if (line.text.find("deadline") != std::string::npos) expected.note_last("last word", ms);
-    if (p.name == quiet_name_) expected.note_last("last quiet", ms);
-    if (p.name == quiet_name_) expected.note_listed("quiet", ms, line.text);
-    if (p.name == busy_name_) expected.note_listed("busy", ms, line.text);
-    expected.count("buckets", bucket);
-    expected.count("levels", with_level);
-    expected.count("apps", services_[p.service].name);
-    if (line.status == "502") expected.count("502", "lines");
-    if (!line.path.empty()) expected.count("paths", line.path);
-    if (timeout) expected.count("timeouts", bucket);
-    if (p.service % namespaces == 0) expected.count("namespace", std::string(line.level));
-    if (p.service == logfmt_service) expected.count("app levels", with_level);
-    if (p.service != json_service) return;
-    expected.count("app", "lines");
-    if (timeout) expected.count("app timeouts", bucket);
-    if (!line.path.empty()) expected.note_duration(line);
-  }
-
-  void send(const std::vector<pod*>& machine) const {
-    std::string streams;
+  void send(const std::vector<pod*>& machine) {
+    streams_.clear();
     for (pod* const p : machine) {
       if (p->values.empty()) continue;
       p->values.back() = ']';
       if (p->labels_text.empty()) p->labels_text = p->labels.dump();
-      streams.append(streams.empty() ? "" : ",").append(R"({"stream":)").append(p->labels_text);
-      streams.append(R"(,"values":[)").append(p->values).append("}");
+      streams_.append(streams_.empty() ? "" : ",").append(R"({"stream":)").append(p->labels_text);
+      streams_.append(R"(,"values":[)").append(p->values).append("}");
       p->values.clear();
     }
-    if (streams.empty()) return;
+    if (streams_.empty()) return;
     std::printf("%s {\"streams\":[", std::to_string(now_us() / 1000).c_str());
-    std::fwrite(streams.data(), 1, streams.size(), stdout);
+    std::fwrite(streams_.data(), 1, streams_.size(), stdout);
     std::fputs("]}\n", stdout);
   }
 
   const settings s_;
-  prng random_;
+  bench::pod_random random_;
   bench::skewed_choice choice_;
   std::deque<bench::pod_service> services_;
   std::deque<pod> pods_;
   std::vector<std::vector<pod*>> pods_of_;  // Indexed by service.
   std::vector<std::vector<pod*>> machines_;
   std::array<std::string, 64> trace_ids_;  // The trace IDs of the requests in progress.
+  std::string streams_;                    // The buffer for a request.
   std::string sought_id_;
   std::string quiet_name_;
   std::string busy_name_;
   std::uint64_t day_ = 0;  // The day of the current pods, counted from `from_ms`.
   std::uint64_t written_ = 0;
   std::uint64_t second_ = 0;
-  std::string second_text_;
+  std::string time_;
+  std::string entry_start_;  // The JSON that precedes a line, including its time in nanoseconds.
   std::vector<answers> answers_;  // For the whole range, and then for one day and one hour.
 };
 
