@@ -16,6 +16,7 @@
 #include "oklog/store/slices.h"
 #include "store/summary/summarize.h"
 #include "store/write/column_maker.h"
+#include "store/write/unconverted_files.h"
 
 namespace oklog {
 
@@ -1055,7 +1056,9 @@ std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t roo
     for (const auto& [name, segment] : state.members) {
       if (damaged_.count(name) == 0) segments.push_back(segment);
     }
-    if (segments.size() < 2) {
+    const bool may_convert = segments.size() == 1 && directory_->columns_in_force() &&
+                             may_be_unconverted(*segments.front(), clock_->now());
+    if (segments.size() < 2 && !may_convert) {
       state.planned = state.settled = true;
       continue;
     }

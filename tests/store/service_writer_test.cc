@@ -63,6 +63,15 @@ struct sorting_store : erasing_store {
     REQUIRE(consume({ingest_bytes(records, 0, 2500, known)}));
     taken.insert(taken.end(), records.begin(), records.end());
   }
+  void take_during_backlog(const plain_records& records) {
+    std::vector<consume_input> inputs;
+    inputs.push_back({{"ingester", "late"}, ingest_bytes(records, 0, 2500, labels_of_replicas())});
+    consume_job job = log().begin_consume(std::move(inputs), {{log().store_id()}, 1}, true);
+    job.run();
+    REQUIRE(log().end_consume(std::move(job)));
+    taken.insert(taken.end(), records.begin(), records.end());
+    REQUIRE(layout() == "by time");
+  }
   // Merges until nothing is left to merge, and returns the result of the last merge.
   compacted merge_to_the_end() {
     compacted last;
@@ -164,6 +173,45 @@ TEST_CASE(
   REQUIRE(done.outputs.size() == 1);
   CHECK_FALSE(done.outputs[0]->footer.by_service);
   CHECK_FALSE(done.outputs[0]->footer.has_columnar_blocks());
+  store.check_records();
+}
+
+TEST_CASE("L5: a file from a backlog is converted even if there is nothing to merge it with",
+          "[store]") {
+  sorting_store store;
+  SECTION("several services are grouped, also after a restart") {
+    store.take_during_backlog(replica_lines(0, 9000, 3));
+    if (GENERATE(false, true)) {
+      REQUIRE(store.open(store.disk));
+      store.merge_to_the_end();  // A node enables columns shortly after it starts.
+      store.log().write_columns(true);
+      store.log().write_by_service(true);
+    }
+    CHECK(store.merge_to_the_end().inputs.empty());  // More files may still arrive.
+    store.settle();
+    CHECK(store.layout() == "c1 c1 t1");
+  }
+  SECTION("services without fields are grouped") {
+    plain_records all = replica_lines(0, 18'000, 6);
+    std::erase_if(all, [](const plain_record& r) { return r.text.starts_with('{'); });
+    store.take_during_backlog(all);
+    store.settle();
+    CHECK(store.layout() == "t1 t1");
+  }
+  SECTION("one service with fields gets columns") {
+    store.take_during_backlog(replica_lines(0, 9000, 1));
+    store.settle();
+    CHECK(store.log().live().at(0)->footer.has_columnar_blocks());
+  }
+  SECTION("one service without fields is not rewritten") {
+    store.take_during_backlog(replica_lines(0, 9000, 1, 2));
+    CHECK(store.settle().inputs.empty());
+  }
+  SECTION("a file that was written over a day ago is not rewritten") {
+    store.take_during_backlog(replica_lines(0, 9000, 3));
+    store.clock.pass(24h);
+    CHECK(store.settle().inputs.empty());
+  }
   store.check_records();
 }
 

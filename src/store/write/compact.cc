@@ -6,6 +6,7 @@
 #include "store/write/piece_writer.h"
 #include "store/write/service_census.h"
 #include "store/write/topic_merge.h"
+#include "store/write/unconverted_files.h"
 
 namespace oklog {
 
@@ -102,6 +103,14 @@ compact_job::compact_job(env::filesystem& fs, std::string dir, ulid unique, comp
 
 void compact_job::run() {
   compact_plan plan = plan_compaction(segments_, at_rest_, config_, merged_);
+  if (plan.kind == compact_kind::none && at_rest_ && maker_) {
+    const wall_time now = from_unix_ms(static_cast<std::int64_t>(unique_.ms()));
+    const auto file = std::ranges::find_if(segments_, [&](const segment_ptr& s) {
+      return !merged_.contains(s->name) && may_be_unconverted(*s, now) &&
+             gains_from_conversion(*s, *maker_, sorts_in_);
+    });
+    if (file != segments_.end()) plan = {compact_kind::sequential, {*file}};
+  }
   segments_.clear();
   kind_ = plan.kind;
   inputs_ = plan.inputs.size();

@@ -1,0 +1,39 @@
+#include "store/write/unconverted_files.h"
+
+#include "store/write/column_maker.h"
+#include "store/write/service_census.h"
+
+namespace oklog {
+
+bool may_be_unconverted(const store_segment& file, wall_time now) {
+  constexpr duration age_max = std::chrono::hours(24);
+  const store_footer& footer = file.footer;
+  if (footer.by_service || footer.raw_bytes < block_bytes_target || footer.has_columnar_blocks())
+    return false;
+  const auto name = parse_store_name(file.name);
+  if (!name) return false;
+  const auto id = parse_ulid(name->id);
+  return id && static_cast<std::int64_t>(id->ms()) > unix_ms(now - age_max);
+}
+
+bool gains_from_conversion(const store_segment& file, column_maker& maker,
+                           data_directory* sorts_in) {
+  constexpr std::size_t samples_max = 8;
+  const store_footer& footer = file.footer;
+  const auto table = file.streams ? file.streams->table() : std::make_shared<const stream_table>();
+  if (!table) return false;
+  service_census census((*table)->labels, maker);
+  for (std::size_t i = 0; i < footer.blocks.size(); i += footer.blocks.size() / samples_max + 1) {
+    const result<batch> records = load_block(file.block(i));
+    if (!records) return false;
+    if (maker.finds_fields(*records) && maker.wants(*records)) return true;
+    census.add_lines(*records);
+  }
+  if (sorts_in == nullptr) return false;
+  for (const stream_share& s : (*table)->shares)
+    census.add_stream(footer.topics[s.topic], s.stream);
+  const result<bool> sorts = census.decide(*sorts_in);
+  return sorts && *sorts;
+}
+
+}  // namespace oklog
