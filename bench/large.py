@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import time
 
+import cluster
 import cold
 import memory_limit
 import pods
@@ -21,6 +22,9 @@ from pods_sides import Side, until
 DAYS, PODS = 30, 3000
 DISK_SHARE, DISK_RESERVE = 0.3, 2e9  # The space needed for the stored lines, for merges and for the ingester's queue.
 IDLE_SECONDS = 60
+# An ingester accepts lines faster than a store can convert them. To measure the rate that the node can sustain, the
+# benchmark pauses while the ingester's queue holds more segments than this.
+QUEUED_SEGMENTS_MAX = 8
 # A query may cost this much more per line at a larger size.
 GROWTH_FACTOR, GROWTH_MS = 1.5, 10
 
@@ -39,13 +43,18 @@ class LargeSide(Side):
 
 
 class Progress:
-    """Records the wall time and the node's CPU time whenever another tenth of the lines has been sent."""
+    """Records the wall time and the node's CPU time whenever another tenth of the lines has been sent. Also
+    delays the sender while the node's queue is long."""
 
     def __init__(self, side: Side):
         self.side, self.marks = side, [(time.monotonic(), side.cpu())]
-        self.open_files = 0
+        self.open_files, self.next_check = 0, 0.0
 
     def __call__(self, fraction: float) -> None:
+        if time.monotonic() >= self.next_check:
+            until(lambda: cluster.metric(self.side.nodes[0], "oklog_ingest_unconsumed_segments") <= QUEUED_SEGMENTS_MAX,
+                  "the store to catch up")
+            self.next_check = time.monotonic() + 1
         while fraction >= len(self.marks) / 10 - 1e-6 and len(self.marks) <= 10:
             self.marks.append((time.monotonic(), self.side.cpu()))
             self.open_files = max(self.open_files, open_files(self.side))
@@ -120,6 +129,7 @@ def ask_all(args: argparse.Namespace, side: Side, facts: Facts) -> tuple[Times, 
     peak = 0
     ranges = ("1 hour", facts["hour"], HOUR), ("1 day", facts["day"], DAY), ("30 days", facts, DAYS * DAY)
     for name, expected, seconds in ranges:
+        report.say(f"  Running the queries over {name}.")
         begin = expected["from_ms"] / 1000
         counts = pods_questions.counts(facts["names"], pods_questions.bucket_for(seconds))
         for question in pods_questions.listings(facts["names"]) + counts:
@@ -138,15 +148,19 @@ def ask_all(args: argparse.Namespace, side: Side, facts: Facts) -> tuple[Times, 
     return times, peak
 
 
-def measure(args: argparse.Namespace, size: int) -> tuple[Rows, Times]:
+def measure(args: argparse.Namespace, gigabytes: float) -> Times:
+    def show(rows: Rows) -> None:
+        for title, value in rows.items():
+            report.figure(f"large, {gigabytes:g} GB: {title}", value, "")
     with contextlib.ExitStack() as stack:
         program = stack.enter_context(memory_limit.limited(args.oklog, args.memory, args.work)) if args.memory else args.oklog
         side = LargeSide(stack, program, 1, DAYS + 1)
-        rows, facts = load(args, side, size, time.time() // HOUR * HOUR - DAYS * DAY)
-        rows["from kill -9 to a complete result, s"] = recover(args, side, sum(facts["apps"].values()))
+        rows, facts = load(args, side, int(gigabytes * 1e9), time.time() // HOUR * HOUR - DAYS * DAY)
+        show(rows)
+        show({"from kill -9 to a complete result, s": recover(args, side, sum(facts["apps"].values()))})
         times, peak = ask_all(args, side, facts)
-        rows["peak memory during queries, MB"] = peak / 1e6
-    return rows, times
+        show({"peak memory during queries, MB": peak / 1e6})
+    return times
 
 
 def check_free_disk(args: argparse.Namespace) -> None:
@@ -160,12 +174,10 @@ def run(args: argparse.Namespace, _file: object) -> None:
     check_free_disk(args)
     if not os.access(cold.DROP, os.W_OK):
         report.say(f"  The page cache stays warm, because only root can write {cold.DROP}.")
-    measured: dict[float, tuple[Rows, Times]] = {}
+    measured: dict[float, Times] = {}
     for gigabytes in sorted(args.gigabytes):
         report.say(f"large: {gigabytes:g} GB from {PODS:,} pods over {DAYS} days")
-        rows, times = measured[gigabytes] = measure(args, int(gigabytes * 1e9))
-        for title, value in rows.items():
-            report.figure(f"large, {gigabytes:g} GB: {title}", value, "")
+        times = measured[gigabytes] = measure(args, gigabytes)
         cells = [[title, *(" / ".join(f"{ms:,.0f}" for ms in of_range[title]) for of_range in times.values())]
                  for title in times["1 hour"]]
         report.say("\n" + table.markdown(["ms: first wall time / first CPU time / repeated CPU time", *times], cells) + "\n")
@@ -175,7 +187,7 @@ def run(args: argparse.Namespace, _file: object) -> None:
                     report.keep(f"large, {gigabytes:g} GB, {name}: {title}", value, unit)
     small, large = min(measured), max(measured)
     if small < large:
-        before, after = (measured[size][1]["1 hour"] for size in (small, large))
+        before, after = (measured[size]["1 hour"] for size in (small, large))
         over = [f"{title} ({after[title][1]:,.0f} against {cpu:,.0f} ms)" for title, (_, cpu, _) in before.items()
                 if after[title][1] > GROWTH_FACTOR * cpu * large / small + GROWTH_MS]
         report.say(f"Queries about one hour that cost more than {GROWTH_FACTOR} times as much per line at {large:g} GB, "
