@@ -27,6 +27,8 @@ struct stream_reading_limits {
   std::uint64_t inner_ids = 8'000'000;  // IDs in all other segments.
   // Limits the text read from queued blocks, whose index has no byte counts per stream.
   std::uint64_t text_bytes = std::uint64_t{64} * 1024 * 1024;
+  // If false, stream tables are not read, and each topic in a segment is counted as one stream.
+  bool stream_tables = true;
 };
 
 // Applies the query's time range, topics and labels, but ignores its text patterns. Streams with

@@ -77,7 +77,7 @@ result<block_columns> stream_finder::read_columns(const block_ref& block, line_c
 void stream_finder::add(const store_segment& segment) {
   if (segment.footer.max < q_.from || q_.to < segment.footer.min) return;
   std::shared_ptr<const stream_table> table;
-  if (segment.streams) {
+  if (segment.streams && left_.stream_tables) {
     auto read = segment.streams->table();
     if (read) table = std::move(*read);
     if (!read) failures_.push_back(segment.name + ": " + read.error().what);

@@ -25,7 +25,13 @@ void keep_last(std::vector<T>& all, std::size_t most) {
   all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), most)));
 }
 
-// This function blocks. It skips unreadable files, because their reader already reports the damage.
+// Returns true if writes fail for lack of space, which can happen on a small disk with free bytes.
+bool refuses_for_want_of_room(const disk_watch::data_path& p) {
+  return !p.trouble.empty() && !p.space.read_only && p.space.free_bytes < p.space.used_bytes;
+}
+
+}  // namespace
+
 std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
                                      const std::vector<block_ref>& queued, const ulid& latest,
                                      double least_share) {
@@ -38,25 +44,28 @@ std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
   for (const segment_ptr& s : segments) include(s->footer.min, s->footer.max);
   for (const block_ref& block : queued) include(block.min, block.max);
   if (last < first) return {};
-  first = last - std::min<std::uint64_t>(last - first, stream_spans_max - 1);
-  const histogram_axis hours{first * window_ms, window_ms,
-                             static_cast<std::uint32_t>(last - first + 1)};
-  query everything;
-  everything.from = ulid::lowest(hours.begin_ms);
-  everything.to = latest;
-  stream_finder finder(everything, hours, {.text_bytes = 0});
-  for (const block_ref& block : queued) finder.add(block);
-  // If there are too many streams, the oldest are left out.
-  for (auto s = segments.rbegin(); s != segments.rend(); ++s) finder.add(**s);
-  return growth_notices(finder.take(), hours, least_share);
+  histogram_axis hours;
+  const auto count = [&](std::vector<std::string> topics, std::uint32_t since) {
+    query q;
+    q.topics = std::move(topics);
+    q.from = ulid::lowest(hours.begin_ms + since * window_ms);
+    q.to = latest;
+    stream_finder finder(q, hours, {.text_bytes = 0, .stream_tables = !q.topics.empty()});
+    for (const block_ref& block : queued) finder.add(block);
+    for (auto s = segments.rbegin(); s != segments.rend(); ++s) finder.add(**s);
+    return finder.take();
+  };
+  const auto lookup = [&](const std::string& topic, std::uint32_t since) {
+    return count({topic}, since);
+  };
+  // If the counts were truncated, old hours would seem empty and every topic would seem to have
+  // grown. A shorter period is examined instead.
+  for (auto n = std::min<std::uint64_t>(last - first + 1, stream_spans_max);; n /= 2) {
+    hours = {(last + 1 - n) * window_ms, window_ms, static_cast<std::uint32_t>(n)};
+    const stream_costs topics = count({}, 0);
+    if (!topics.cut() || n == 1) return growth_notices(topics, hours, lookup, least_share);
+  }
 }
-
-// Returns true if writes fail for lack of space, which can happen on a small disk with free bytes.
-bool refuses_for_want_of_room(const disk_watch::data_path& p) {
-  return !p.trouble.empty() && !p.space.read_only && p.space.free_bytes < p.space.used_bytes;
-}
-
-}  // namespace
 
 bool growth_watch::is_short_of_room() const {
   const std::optional<duration> left = disk_.full_in();

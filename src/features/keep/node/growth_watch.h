@@ -16,6 +16,12 @@
 
 namespace oklog::node {
 
+// Returns the growth_notices() for the lines up to `latest`. This function blocks. It skips
+// unreadable files, because their reader already reports the damage.
+std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
+                                     const std::vector<block_ref>& queued, const ulid& latest,
+                                     double least_share);
+
 class growth_watch {
  public:
   // All arguments must outlive this object. `in` or `st` is null if the node lacks that role.

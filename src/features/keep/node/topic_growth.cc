@@ -14,6 +14,7 @@ namespace {
 constexpr std::size_t growers_named_max = 3;        // The limit on topics, and on hosts per topic.
 constexpr std::uint32_t growth_recent_hours = 2;    // The last hour may have just begun.
 constexpr std::uint64_t growth_noticed_parts = 10;  // Growth below a tenth of the total is ignored.
+constexpr std::uint32_t growth_host_hours = 24;
 
 using bytes_by_hour = stream_costs::spans;
 
@@ -56,14 +57,18 @@ topic_growth growth_of(const std::string& topic, const bytes_by_hour& hours, std
   return growth;
 }
 
-// "web1 (80 %), web2 (15 %)"
-std::string busiest_hosts(const stream_costs& streams, const topic_growth& of) {
+// Returns text such as "web1 (80 %), web2 (15 %)". Only the topic's latest hours are examined,
+// because reading a month of stream tables takes seconds and empties the index cache.
+std::string busiest_hosts(const topic_stream_lookup& lookup, const topic_growth& of,
+                          const bytes_by_hour& own) {
+  const std::uint32_t end = own.rbegin()->first + 1;
+  const std::uint32_t since = std::max(of.since, end - std::min(end, growth_host_hours));
+  const stream_costs streams = lookup(of.topic, since);
   std::map<std::string, std::uint64_t> by_host;
   std::uint64_t all = 0;
   for (const auto& [stream, hours] : streams.all()) {
-    if (stream.topic != of.topic) continue;
     const std::string* const host = stream.labels ? stream.labels->find("host") : nullptr;
-    const std::uint64_t bytes = bytes_since(hours, of.since);
+    const std::uint64_t bytes = bytes_since(hours, since);
     by_host[host != nullptr ? excerpt(*host) : "unknown hosts"] += bytes;
     all += bytes;
   }
@@ -93,23 +98,23 @@ std::string megabytes_text(std::uint64_t bytes) {
          std::to_string(1000 + kb % 1000).substr(1, kb < 100 ? 3 : 1);
 }
 
-api::notice grown_notice(const topic_growth& growth, const stream_costs& streams,
-                         const histogram_axis& hours) {
+api::notice grown_notice(const topic_growth& growth, const bytes_by_hour& own,
+                         const topic_stream_lookup& lookup, const histogram_axis& hours) {
   const std::string since = start_of_hour(hours, growth.since);
   return make_notice("topic_grew",
                      {{"topic", growth.topic},
                       {"mb", megabytes_text(growth.bytes)},
                       {"since", since},
-                      {"hosts", busiest_hosts(streams, growth)},
+                      {"hosts", busiest_hosts(lookup, growth, own)},
                       {"command", "oklog erase -topic " + growth.topic + " -from " + since}});
 }
 
 // Returns a notice with a command that erases the older half of the topic's time range.
 api::notice largest_notice(const std::string& topic, const bytes_by_hour& own,
-                           const stream_costs& streams, const histogram_axis& hours) {
+                           const topic_stream_lookup& lookup, const histogram_axis& hours) {
   const std::uint32_t middle = std::midpoint(own.begin()->first, own.rbegin()->first) + 1;
   return make_notice("topic_largest", {{"topic", topic},
-                                       {"hosts", busiest_hosts(streams, {topic})},
+                                       {"hosts", busiest_hosts(lookup, {topic}, own)},
                                        {"command", "oklog erase -topic " + topic + " -to " +
                                                        start_of_hour(hours, middle)}});
 }
@@ -117,7 +122,7 @@ api::notice largest_notice(const std::string& topic, const bytes_by_hour& own,
 }  // namespace
 
 std::vector<api::notice> growth_notices(const stream_costs& streams, const histogram_axis& hours,
-                                        double least_share) {
+                                        const topic_stream_lookup& lookup, double least_share) {
   std::map<std::string, bytes_by_hour> topics;
   bytes_by_hour all;
   for (const auto& [stream, spans] : streams.all()) {
@@ -144,14 +149,14 @@ std::vector<api::notice> growth_notices(const stream_costs& streams, const histo
     const auto size_of = [](const auto& one) { return bytes_since(one.second, 0); };
     const auto largest = std::ranges::max_element(topics, {}, size_of);
     if (!makes_room(size_of(*largest))) return {};
-    return {largest_notice(largest->first, largest->second, streams, hours)};
+    return {largest_notice(largest->first, largest->second, lookup, hours)};
   }
   std::ranges::stable_sort(grown, std::greater(), &topic_growth::bytes);
   grown.resize(std::min(grown.size(), growers_named_max));
   std::vector<api::notice> notices;
   for (const topic_growth& growth : grown) {
     if (growth.bytes * growth_noticed_parts < grown.front().bytes) break;
-    notices.push_back(grown_notice(growth, streams, hours));
+    notices.push_back(grown_notice(growth, topics.at(growth.topic), lookup, hours));
   }
   return notices;
 }

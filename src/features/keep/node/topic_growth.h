@@ -4,6 +4,8 @@
 // its hourly median. These hours must include one of the last two hours that have any lines.
 #pragma once
 
+#include <functional>
+#include <string>
 #include <vector>
 
 #include "oklog/api/status_api.h"
@@ -12,10 +14,15 @@
 
 namespace oklog::node {
 
+// Returns the streams of a topic that have lines in the hour `since` of the axis, or later.
+using topic_stream_lookup =
+    std::function<stream_costs(const std::string& topic, std::uint32_t since)>;
+
 // Returns a notice for each of the topics that grew most or, if none grew, for the largest topic.
-// Erasing is suggested only if it would free at least `least_share` of the stored bytes. REQUIRES:
-// the buckets of `hours` are whole hours, and the last one has lines.
+// Erasing is suggested only if it would free at least `least_share` of the stored bytes. `streams`
+// needs no labels, because hosts are found with `lookup`.
+// REQUIRES: the buckets of `hours` are whole hours, and the last one has lines.
 std::vector<api::notice> growth_notices(const stream_costs& streams, const histogram_axis& hours,
-                                        double least_share = 0);
+                                        const topic_stream_lookup& lookup, double least_share = 0);
 
 }  // namespace oklog::node

@@ -233,24 +233,25 @@ TEST_CASE(
     for (std::uint32_t hour = from; hour < to; ++hour) spans[hour] = {1, mb * 1'000'000};
     streams.add({topic, nullptr}, spans);
   };
+  const auto no_hosts = [](const std::string&, std::uint32_t) { return stream_costs(); };
   add("web", 0, 48, 100);
   add("app", 0, 48, 10);
   add("cron", 47, 48, 1);
-  std::vector<api::notice> found = growth_notices(streams, hours);
+  std::vector<api::notice> found = growth_notices(streams, hours, no_hosts);
   REQUIRE(codes_of_notices(found) == std::vector<std::string>{"topic_largest"});
   CHECK(found[0].values.at("command") ==
         "oklog erase -topic web -to " + format_rfc3339(plan_now + 24h));
   add("app", 20, 21, 500);  // This burst has already ended.
   add("app", 44, 47, 200);
-  found = growth_notices(streams, hours);
+  found = growth_notices(streams, hours, no_hosts);
   REQUIRE(codes_of_notices(found) == std::vector<std::string>{"topic_grew"});
   CHECK(found[0].values.at("mb") == "600");
   CHECK(found[0].values.at("command") ==
         "oklog erase -topic app -from " + format_rfc3339(plan_now + 44h));
   // Erasing is suggested only if it would free enough space.
-  found = growth_notices(streams, hours, 0.5);
+  found = growth_notices(streams, hours, no_hosts, 0.5);
   REQUIRE(codes_of_notices(found) == std::vector<std::string>{"topic_largest"});
-  CHECK(growth_notices(streams, hours, 0.9).empty());
+  CHECK(growth_notices(streams, hours, no_hosts, 0.9).empty());
 }
 
 TEST_CASE(
