@@ -42,13 +42,14 @@ std::vector<std::string> inputs_had(const fleet::agent_report& how) {
   return names;
 }
 
-// An input that was rolled back is not reported, because its previous version still reads lines.
+// An input that was rolled back is reported only if it has no previous version to read its lines.
 std::string warning_about_inputs(const fleet::agent_report& how) {
   for (const fleet::input_report& i : how.inputs) {
-    if (i.state != "failed" && i.state != "refused") continue;
+    const bool failed = i.state == "failed" || (i.state == "returned" && i.version.empty());
+    if (!failed && i.state != "refused") continue;
     const std::string input = i.name.empty() ? "an input" : "the input " + i.name;
-    return input + (i.state == "failed" ? " has failed" : " is not allowed") + " on the agent " +
-           how.id + ". Run `oklog agents show " + how.id + "` to see why";
+    return input + (failed ? " has failed" : " is not allowed") + " on the agent " + how.id +
+           ". Run `oklog agents show " + how.id + "` to see why";
   }
   return {};
 }

@@ -381,10 +381,12 @@ TEST_CASE(
 TEST_CASE("fleet: the status warns about an input for as long as it cannot run on an agent") {
   fleet_nodes c(1);
   c.start_fleet();
-  const auto warnings_after = [&c](const std::string& id, const char* state) {
+  bool has_working_version = true;
+  const auto warnings_after = [&](const std::string& id, const char* state) {
     fleet::agent_report how = agent(id);
     how.inputs.push_back(input_of("nginx", {}));
     how.inputs[0].state = state;
+    if (!has_working_version) how.inputs[0].version.clear();
     REQUIRE(c.tell(0, how));
     return nlohmann::json::parse(c.get(0, "/-/status"))["attention"].dump();
   };
@@ -398,6 +400,9 @@ TEST_CASE("fleet: the status warns about an input for as long as it cannot run o
   CHECK_THAT(warnings_after("web7", "running"),
              Contains("the input nginx is not allowed on the agent web8"));
   CHECK_THAT(warnings_after("web8", "running"), !Contains("nginx"));
+  has_working_version = false;
+  CHECK_THAT(warnings_after("web7", "returned"),
+             Contains("the input nginx has failed on the agent web7"));
 }
 
 TEST_CASE(
