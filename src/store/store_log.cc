@@ -40,6 +40,10 @@ store_log::store_log(env::filesystem& fs, const env::clock& clock, store_config 
     : fs_(&fs), clock_(&clock), config_(std::move(config)), metrics_(&metrics), log_(&log) {
   rules_ = keep_rules({config_.retention.retain, {}}, {});
   erasures_ = std::make_shared<erasure_checks>(fs, config_.path, std::move(config_.erasures));
+  // A query whose indexes do not all fit has to load them again on every run, so a store that may
+  // cache more lines also keeps more indexes. There is a cap because this cache never shrinks.
+  indexes_ = std::make_shared<index_cache>(
+      std::clamp(config_.cache_bytes, index_cache_bytes, 4 * index_cache_bytes));
   if (config_.cache_bytes > 0) {
     cache_ = std::make_shared<text_cache>(config_.cache_bytes, metrics.cache);
   }

@@ -94,4 +94,24 @@ TEST_CASE("many streams: lines are counted by their labels, even if a stream ID 
   CHECK(found == expected);
 }
 
+TEST_CASE("many streams: the index cache grows with the block cache, from 128 to 512 MiB",
+          "[store]") {
+  const auto keeps = [](std::size_t cache_mib, std::size_t index_mib) {
+    store_config config;
+    config.cache_bytes = cache_mib * test::MiB;
+    sim::disk disk;
+    test::store_world store(config);
+    REQUIRE(store.open(disk));
+    REQUIRE(store.consume(test::lines(test::first_ms, 0, 1)));
+    const auto file = store.log().live().at(0)->file;
+    const auto index = std::make_shared<int>();
+    file->indexes->keep(index, index_mib * test::MiB, file);
+    return index.use_count() > 1;
+  };
+  CHECK(keeps(0, 128));
+  CHECK(keeps(200, 200));
+  CHECK_FALSE(keeps(200, 201));
+  CHECK_FALSE(keeps(8000, 513));
+}
+
 }  // namespace oklog::pod_layouts
