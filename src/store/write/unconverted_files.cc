@@ -1,5 +1,6 @@
 #include "store/write/unconverted_files.h"
 
+#include "oklog/segment/names.h"
 #include "store/write/column_maker.h"
 #include "store/write/service_census.h"
 

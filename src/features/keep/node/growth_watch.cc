@@ -83,7 +83,7 @@ std::optional<growth_watch::full_disk> growth_watch::fullest_disk() const {
   for (const disk_watch::data_path& p : paths) {
     if (!p.asked || p.space.free_bytes >= p.reserve) continue;
     // Add a margin, because otherwise the next few lines would fill the disk again.
-    const std::uint64_t margin = std::min<std::uint64_t>(p.reserve / 20, 64 * 1024);
+    const std::uint64_t margin = std::min(p.reserve / 20, std::uint64_t{64} * 1024);
     full_disk d{p.path, p.reserve - p.space.free_bytes + margin};
     std::uint64_t overhead = 0;  // This node's trash and preallocated space.
     if (in_ != nullptr && paths.front().space.device == p.space.device) {
