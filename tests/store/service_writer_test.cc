@@ -68,7 +68,8 @@ struct sorting_store : erasing_store {
     inputs.push_back({{"ingester", "late"}, ingest_bytes(records, 0, 2500, labels_of_replicas())});
     consume_job job = log().begin_consume(std::move(inputs), {{log().store_id()}, 1}, true);
     job.run();
-    REQUIRE(log().end_consume(std::move(job)));
+    const result<consumed> done = log().end_consume(std::move(job));
+    REQUIRE(done);
     taken.insert(taken.end(), records.begin(), records.end());
     REQUIRE(layout() == "by time");
   }
