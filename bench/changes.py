@@ -62,4 +62,4 @@ def run(args: argparse.Namespace, _file: object) -> None:
                 rows.append([name, *(f"{ms:,.0f}" for ms in figures)])
                 for ms, unit in zip(figures, ("ms, first", "ms, again", "ms, later")):
                     report.keep(f"changes, {name}", ms, unit)
-    report.say("\n" + table.markdown(["processor ms of all nodes", "first answer", "the same again", "a moving range"], rows))
+    report.say("\n" + table.markdown(["CPU ms of all nodes", "first run", "same range", "moving range"], rows))

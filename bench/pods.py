@@ -20,7 +20,7 @@ SPAN = 50 * 60  # The number of seconds that the lines cover by default.
 QUIET = 8  # A server counts as idle after this many seconds without work.
 VISIBLE_AFTER = 3  # Seconds to wait before querying, because VictoriaLogs buffers new lines.
 
-INGESTION, DISK, MEAN = "taking in, with merges, s", "disk of one copy, MB", "geometric mean of the questions"
+INGESTION, DISK, MEAN = "ingestion and merges, CPU s", "disk space of one replica, MB", "geometric mean of all queries"
 INGESTION_MEMORY, QUERY_MEMORY = "peak memory of a node, MB", "peak memory of a node during queries, MB"
 FIRST, REPEATED = 0, 1
 
@@ -88,6 +88,8 @@ def check(name: str, side: Side, question: Question, path: str, bodies: set[byte
     if isinstance(side, Victoria):
         if fact and not all(bodies):
             report.disagree(f"VictoriaLogs finds nothing: {question.title}")
+        elif question.is_right is pods_questions.last_lines and any(body.count(b"\n") != len(fact) for body in bodies):
+            report.disagree(f"VictoriaLogs returns a different number of lines: {question.title}")
         return
     if question.is_right is pods_questions.all_lines and len(bodies) == 1:
         bodies = {side.get(path + "&bare=1")}  # Fetch the lines as they were sent, without metadata.
@@ -96,7 +98,7 @@ def check(name: str, side: Side, question: Question, path: str, bodies: set[byte
 
 def measure(args: argparse.Namespace, name: str, side: Side, begin: float, seconds: float) -> tuple[Figures, list[str]]:
     """Returns the figures, and the titles of the queries that count lines."""
-    report.progress(f"{name}: taking in")
+    report.progress(f"{name}: ingesting")
     before = side.cpu()
     facts = take_in(args, side, begin, seconds)
     if not args.live and not args.quick:
@@ -178,7 +180,7 @@ def run_span(args: argparse.Namespace, days: int) -> None:
             rows.setdefault(row, [row]).append(" / ".join(f"{value:,.1f}" for value in values))
             for value, unit in zip(values, ("ms, first", "ms, later") if len(values) == 2 else ("",)):
                 report.keep(f"{title}, {setup.name}: {row}", value, unit)
-    report.say("\n" + table.markdown(["processor ms: first answer / best later one", *measured], rows.values()) + "\n")
+    report.say("\n" + table.markdown(["CPU ms: first run / best repeated run", *measured], rows.values()) + "\n")
     ratios = [[f"{a.name} against {b.name}", *compare(measured[a.name], measured[b.name], limit, counts)]
               for a, b, limit in pairs]
     if ratios:

@@ -85,14 +85,13 @@ def patterns(body: bytes, fact: dict[str, int]) -> bool:
 def listings(names: dict[str, str]) -> list[Question]:
     trace, quiet, busy = names["trace"], names["quiet"], names["busy"]
     last: dict[str, object] = {"order": "desc", "limit": 100}
-    newest = " | sort by (_time desc) limit 100"
     return [
         Question("one trace id", LINES, {"q": trace}, f'trace_id:="{trace}" OR ctx.trace_id:="{trace}" OR "{trace}"',
                  all_lines, "trace"),
-        Question("last 100 lines", LINES, last, "*" + newest, last_lines, "last"),
+        Question("last 100 lines", LINES, last, "*", last_lines, "last"),
         Question("last 100 lines with a word", LINES, {"q": "deadline", **last},
-                 "(deadline OR error:deadline OR ctx.error:deadline)" + newest, last_lines, "last word"),
-        Question("last 100 lines of a quiet pod", LINES, {"where": "pod=" + quiet, **last}, f'pod:="{quiet}"' + newest,
+                 "(deadline OR error:deadline OR ctx.error:deadline)", last_lines, "last word"),
+        Question("last 100 lines of a quiet pod", LINES, {"where": "pod=" + quiet, **last}, f'pod:="{quiet}"',
                  last_lines, "last quiet"),
         Question("all lines of a quiet pod", LINES, {"where": "pod=" + quiet}, f'pod:="{quiet}"', all_lines, "quiet"),
         Question("all lines of a busy pod", LINES, {"where": "pod=" + busy}, f'pod:="{busy}"', all_lines, "busy"),

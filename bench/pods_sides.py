@@ -179,4 +179,8 @@ class Victoria(Side):
         return int(json.loads(self.get("/select/logsql/query?query=" + urllib.parse.quote("* | stats count() n")))["n"])
 
     def path_of(self, question: Question, begin: str, end: str) -> str:
-        return "/select/logsql/query?" + urllib.parse.urlencode({"query": question.logsql, "start": begin, "end": end})
+        parameters: dict[str, object] = {"query": question.logsql, "start": begin, "end": end}
+        if question.parameters.get("order") == "desc":
+            # This parameter selects the newest lines. A `sort` pipe would be unfair, because it reads all lines.
+            parameters["limit"] = question.parameters["limit"]
+        return "/select/logsql/query?" + urllib.parse.urlencode(parameters)
