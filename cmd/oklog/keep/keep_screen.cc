@@ -103,6 +103,10 @@ std::string cost_lines(const api::keep_plan& plan) {
       wrapped(bytes_text(plan.bytes_a_day) +
                   " per day including replicas, measured over the last " + wait_text(plan.measured),
               "  rate:    ");
+  // The node averages over at least an hour, even if the first line arrived a minute ago.
+  if (plan.measured <= std::chrono::hours(1)) {
+    out += "           The topic has less than an hour of recent lines, so this may be too low.\n";
+  }
   out += wrapped(size_change(plan.cost_before.disk_bytes, plan.cost_after.disk_bytes) +
                      ", including " + format_long_duration(plan.trash) + " in the trash; " +
                      bytes_text(plan.disk_free_bytes) + " is free",
