@@ -414,6 +414,32 @@ TEST_CASE("amqp: messages that a broker redelivers after it crashes are recogniz
   CHECK(stored.count("ping") >= published.count("ping"));
 }
 
+TEST_CASE("amqp: the agent warns when it skips redelivered messages", "[input]") {
+  sim::world world(1);
+  sim::host& host = world.add_host("agent");
+  const env::environment env = host.env();
+  test_broker broker(env, 0);
+  env::task_group tasks(env.loop);
+  tasks.spawn(broker.run());
+  test_spool spool;
+  agent running(env, broker, spool);
+  const auto warnings = [&] {
+    return std::ranges::count_if(host.log(), [](const sim::log_line& line) {
+      return line.text.find("skipping redelivered messages") != std::string::npos;
+    });
+  };
+  for (int i = 0; i < 100; ++i) broker.publish("message " + std::to_string(i));
+  CHECK(world.run_until([&] { return spool.records.size() >= 50 && broker.open() > 0; }, 1h));
+  CHECK(warnings() == 0);
+
+  broker.crash();
+  CHECK(world.run_until([&] { return broker.empty(); }, 1h));
+  CHECK(spool.records.size() == 100);
+  CHECK(warnings() == 1);
+  end(world, running.tasks);
+  end(world, tasks);
+}
+
 TEST_CASE("amqp: messages stay in the broker's queue while the agent's buffer is full", "[input]") {
   sim::world world(1);
   const env::environment env = world.add_host("agent").env();

@@ -118,6 +118,15 @@ void amqp_input::note_returns(const amqp_event& message) {
   }
 }
 
+void amqp_input::note_duplicate() {
+  if (duplicates_.note(env_.clock.boot()) == 0) return;
+  env_.log.warn(
+      "skipping redelivered messages that are identical to messages already received; if your "
+      "publishers send identical messages, give each a unique message_id so that none is skipped "
+      "by mistake",
+      {{"queue", queue_}});
+}
+
 void amqp_input::note(const amqp_event& news) {
   switch (news.is) {
     case amqp_event::kind::connected:
@@ -179,7 +188,11 @@ env::awaitable<result<>> amqp_input::take_messages(sink& to, std::vector<amqp_ev
       bytes = 0;
     }
     const bool known = m.again && ledger_.has(m.content, env_.clock.boot());
-    if (!known) bytes += size;
+    if (known) {
+      note_duplicate();
+    } else {
+      bytes += size;
+    }
     some.push_back({std::move(m), known});
     if (known || some.back().message.text.size() <= message_bytes_max) continue;
     arrival large = std::move(some.back());

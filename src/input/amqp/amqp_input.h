@@ -44,6 +44,7 @@ class amqp_input final : public input {
   std::uint16_t wanted_messages(std::uint64_t room) const;
   void note(const amqp_event& news);
   void note_returns(const amqp_event& message);
+  void note_duplicate();
   position position_of(const std::vector<arrival>& some,
                        const std::vector<std::uint64_t>& contents);
   env::awaitable<result<>> take_messages(sink& to, std::vector<amqp_event> messages);
@@ -72,6 +73,7 @@ class amqp_input final : public input {
   seldom refusals_;
   seldom returns_;
   seldom packed_;
+  seldom duplicates_;
 };
 
 }  // namespace oklog::input
