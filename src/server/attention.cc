@@ -62,8 +62,12 @@ void add_trash(const api::node_status& s, notice_list& out) {
 }
 
 void add_disks(const std::vector<api::disk_status>& disks, notice_list& out) {
+  const api::disk_status* reported = nullptr;
   for (const api::disk_status& d : disks) {
     if (!d.full_in || *d.full_in > full_soon || d.free <= d.reserve) continue;
+    // Each data directory has its own entry, and identical figures mean that they share a disk.
+    if (reported != nullptr && reported->total == d.total && reported->free == d.free) continue;
+    reported = &d;
     out.push_back(make_notice("disk_filling", {{"path", d.path}, {"time", in_words(*d.full_in)}}));
   }
 }

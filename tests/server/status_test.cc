@@ -363,6 +363,15 @@ TEST_CASE("status: what wants attention is said in plain sentences, the most urg
   CHECK(warnings_in(s).size() == expected.size() + 1);
 }
 
+TEST_CASE("status: a filling disk gets one warning even if it holds both directories", "[node]") {
+  api::node_status s;
+  s.disks.push_back({"data/ingest", 1000, 500, 50, std::chrono::hours(3)});
+  s.disks.push_back({"data/store", 1000, 500, 50, std::chrono::hours(3)});
+  CHECK(warnings_in(s).size() == 1);
+  s.disks.back().free = 400;
+  CHECK(warnings_in(s).size() == 2);
+}
+
 TEST_CASE("status: segments whose files are gone: how they come back, or are given up", "[node]") {
   api::node_status s;
   s.disks.push_back({"data/store", 1000, 500, 50, {}});
