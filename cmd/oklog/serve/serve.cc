@@ -181,7 +181,8 @@ void declare_store(serve_flags& s) {
   s.f.add("store.path", log.path, "data directory of the store");
   s.f.add("store.cache", s.cache,
           "memory for caching decoded blocks, which speeds up repeated searches, such as 2GB, "
-          "512MiB or 0 for no cache (default: a tenth of the machine's memory)");
+          "512MiB or 0 for no cache. A second cache for indexes gets the same amount, but at least "
+          "128MiB and at most 512MiB (default: a tenth of the machine's memory)");
   s.f.add("store.columns", s.columns,
           "store structured lines as columns (on), or store all lines as text (off). The setting "
           "is saved and applies to the whole cluster; if stores disagree, off takes precedence "
