@@ -77,7 +77,7 @@ duration json_seconds_in(const json& of, const char* key) {
   constexpr double seconds_max = 1e9;
   const double s = number_in(of, key);
   if (!(s >= 0 && s < seconds_max)) return {};
-  return std::chrono::microseconds(static_cast<std::int64_t>(s * 1e6 + 0.5));
+  return std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(s));
 }
 
 ordered_json profile_json(const query_profile& p) {

@@ -92,8 +92,7 @@ TEST_CASE("event time: the timestamps of common loggers are parsed at the start 
 TEST_CASE("event time: less common timestamp formats are parsed at the start of a line",
           "[input]") {
   const std::vector<std::string> same_second{
-      "\xEF\xBB\xBF"
-      "2026-12-21 06:45:07 started",
+      "\uFEFF2026-12-21 06:45:07 started",
       "2026-12-21 07:45:07 CET started",
       "2026-12-21\t06:45:07\tFRA56-C1\t1045\t10.1.2.3\tGET",
       "21.12.2026 06:45:07 ERROR started",

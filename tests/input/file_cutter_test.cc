@@ -167,7 +167,7 @@ TEST_CASE("file cutter: a stack trace from PHP, Ruby, .NET or another language f
     INFO(trace);
     const std::string before = "2026-12-22 09:00:00 INFO before";
     const std::string next = "2026-12-22 10:00:01 INFO next";
-    const std::string text = before + "\n" + trace + "\n" + next + "\n";
+    const std::string text = (before + "\n").append(trace + "\n").append(next + "\n");
     CHECK(cut_lines_of(text, "auto", true) == strings{before, trace, next});
   }
 }
@@ -328,7 +328,7 @@ TEST_CASE(
     // another line.
     const std::size_t most = docker || zeros > 0 ? line.size() : line.find(" stderr");
     const std::string torn = line.substr(0, random.below(most + 1));
-    const std::string text = torn + std::string(zeros, '\0') + line + "\n";
+    const std::string text = std::string(torn).append(zeros, '\0').append(line + "\n");
     INFO(text);
     const auto out = cut_in_steps(text, 1 + random.below(text.size()), format_of(text), quiet);
     REQUIRE(out.at.offset == text.size());

@@ -100,8 +100,8 @@ env::awaitable<int> swap_a_link(env::environment e, const machine_folder* in) {
 env::awaitable<int> follow_link(env::environment e, const machine_folder* in, std::string name) {
   const std::string log = in->path + "/log/app/";
   const auto begin = [&](const std::string& mark) {
-    for (int i = 0; i < 100; ++i)
-      write_line(log + name + mark, "of" + mark + " " + std::to_string(i));
+    const std::string path = log + name + mark;
+    for (int i = 0; i < 100; ++i) write_line(path, "of" + mark + " " + std::to_string(i));
     std::filesystem::remove(log + name);
     std::filesystem::create_symlink(name + mark, log + name);
   };

@@ -57,12 +57,13 @@ TEST_CASE("frames: NUL-terminated messages can contain line feeds") {
 }
 
 TEST_CASE("frames: a long message is kept whole, but one that never ends is split into parts") {
-  const std::string text(10 * 1024 * 1024, 'x');
-  CHECK(cut<syslog_frames>(text + "\n", 256 * 1024) == std::vector<std::string>{text + "\n"});
+  constexpr std::size_t mib = std::size_t{1024} * 1024;
+  const std::string text(10 * mib, 'x');
+  CHECK(cut<syslog_frames>(text + "\n", mib / 4) == std::vector<std::string>{text + "\n"});
   const std::string counted = std::to_string(text.size() + 3) + " <1>" + text;
-  CHECK(cut<syslog_frames>(counted, 256 * 1024) == std::vector<std::string>{counted});
+  CHECK(cut<syslog_frames>(counted, mib / 4) == std::vector<std::string>{counted});
   const std::string endless(frame_bytes_max + 10, 'x');
-  const auto parts = cut<syslog_frames>(endless, 1024 * 1024);
+  const auto parts = cut<syslog_frames>(endless, mib);
   REQUIRE(parts.size() == 2);
   CHECK(parts[0].size() == frame_bytes_max);
   CHECK(cut<syslog_frames>("999999999 <1>a", 64) ==

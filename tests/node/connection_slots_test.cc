@@ -144,8 +144,7 @@ TEST_CASE(
     "connections") {
   crowded_port p(4, connection_slots::eviction::reset);
   quiet_stream* const other = p.come("b");
-  std::vector<quiet_stream*> greedy;
-  for (int i = 0; i < 3; ++i) greedy.push_back(p.come("a"));
+  const std::vector<quiet_stream*> greedy{p.come("a"), p.come("a"), p.come("a")};
   for (quiet_stream* s : greedy) p.speak(s);
   CHECK(p.come("a") == nullptr);  // Address "a" has the most slots, and all are busy.
   REQUIRE(p.come("c") != nullptr);
@@ -155,10 +154,10 @@ TEST_CASE(
 }
 
 TEST_CASE("memory limits: the limits for clients scale with the memory available to the process") {
-  constexpr std::uint64_t mib = 1024 * 1024;
+  constexpr std::uint64_t mib = std::uint64_t{1024} * 1024;
   const memory_limits unknown = limits_for(0);
   CHECK(unknown.queries == queries_max);
-  CHECK(limits_for(64 * 1024 * mib).streams == streams_max);
+  CHECK(limits_for(mib * 1024 * 64).streams == streams_max);
   for (const std::uint64_t total : {128 * mib, 256 * mib, 1024 * mib, 4096 * mib}) {
     const memory_limits m = limits_for(total);
     INFO(total / mib);

@@ -56,7 +56,8 @@ struct followed_log : whole_nodes {
     r.url = "http://" + host(0).ip() + ":7650" + target;
     r.headers = {{"Content-Type", "application/json"}, {"If-None-Match", "*"}};
     r.body = body;
-    REQUIRE(world.run(status_of(std::move(r))) / 100 == 2);
+    const auto status = world.run(status_of(std::move(r)));
+    REQUIRE(status / 100 == 2);
     world.run_for(10s);
   }
 

@@ -106,11 +106,11 @@ TEST_CASE("prediction: a missing node is no longer reported once all its lines h
   cluster::ingester_entry gone;
   gone.id = D;
   gone.api = "10.0.0.9:7650";
-  gone.away_ms = gone.low_water.ms = w.to_ms - 10 * 24 * window_ms;
+  gone.away_ms = gone.low_water.ms = w.to_ms - window_ms * 24 * 10;
   REQUIRE(w.roster.put(gone));
   CHECK(missing_member_notices(w).size() == 1);
   cluster::store_entry e = *w.roster.store(A);
-  e.floor = w.to_ms / window_ms - 7 * 24;
+  e.floor = w.to_ms / window_ms - std::uint64_t{7} * 24;
   ++e.revision;
   REQUIRE(w.roster.put(e));
   CHECK(missing_member_notices(w).empty());

@@ -360,7 +360,7 @@ TEST_CASE("notify: different alerts are always sent to Alertmanager with differe
     REQUIRE(s.world.run((*to)->send(all)));
     std::set<std::string> distinct;
     for (json alert : parse_json(s.seen.back().body)) {
-      for (const json& value : alert["labels"]) REQUIRE(value != "");
+      for (const json& value : alert["labels"]) REQUIRE_FALSE(value.get<std::string>().empty());
       REQUIRE(alert["labels"]["alertname"] == "oom");
       REQUIRE(alert["labels"]["severity"] == "page");
       distinct.insert(json_text(alert["labels"]));

@@ -53,6 +53,7 @@ TEST_CASE(
 TEST_CASE("labels: the host and source labels are kept when there are too many labels",
           "[record]") {
   std::vector<label> many;
+  many.reserve(42);
   for (int i = 0; i < 40; ++i) many.push_back({"a" + std::to_string(i), std::string(10, 'x')});
   many.push_back({"source", "/var/log/syslog"});
   many.push_back({"host", "web1"});

@@ -51,7 +51,7 @@ TEST_CASE("labels: the labels of a thousand containers take only a few bytes eac
   const std::size_t without = encode_block(b, block_compression_level).bytes.size();
   for (std::uint64_t s = 0; s < 1000; ++s) b.label("", s * 977 + 1, numbered(s));
   const std::size_t with = encode_block(b, block_compression_level).bytes.size();
-  CHECK(with - without < 1000 * 20);
+  CHECK(with - without < std::size_t{1000} * 20);
 }
 
 TEST_CASE("labels: a block can be rebuilt without recompressing its text", "[segment]") {

@@ -68,7 +68,7 @@ TEST_CASE("cache: a segment's blocks are evicted after the segment is merged int
   cached_store store;
   REQUIRE(store.world.consume(mixed_lines(1, 500)));
   REQUIRE(store.world.consume(mixed_lines(400, 500)));
-  CHECK(store.ask({{"q", "error"}}).text.size() > 0);
+  CHECK_FALSE(store.ask({{"q", "error"}}).text.empty());
   CHECK(store.held() > 0);
   // A search that has already started keeps reading, but does not refill the cache.
   const auto before = store.world.log().snapshot(ulid_min, ulid_max);
@@ -76,7 +76,7 @@ TEST_CASE("cache: a segment's blocks are evicted after the segment is merged int
   CHECK(store.world.compact_all() > 0);
   CHECK(store.held() == 0);
   const query q = scan_world::make_query({{"q", "error"}});
-  CHECK(scan_world::answer(scan(q, before.blocks(ulid_min, ulid_max))).text.size() > 0);
+  CHECK_FALSE(scan_world::answer(scan(q, before.blocks(ulid_min, ulid_max))).text.empty());
   CHECK(store.held() == 0);
 }
 

@@ -23,7 +23,7 @@ struct three_day_store : erasing_store {
   // Also checks that the cache gives the same result as the plain catalogue.
   catalogue_days checked_days(std::uint64_t from = first_hour_of_days,
                               std::uint64_t to = end_of_days) {
-    const catalogue_days days = log().catalogue_by_day(from, to);
+    catalogue_days days = log().catalogue_by_day(from, to);
     const store_catalogue held = log().catalogue(from, to);
     CHECK(pack_days(days, {}) == pack_days(split_by_day(held, extents_of(log(), held)), {}));
     return days;

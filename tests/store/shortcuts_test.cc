@@ -300,9 +300,9 @@ class trial_query {
   std::vector<time_part> divide(const opened_store& data, shortcut_set disabled,
                                 query_profile& profile) const {
     const std::size_t blocks_max = number("blocks", 100'000);
-    const std::vector<time_part> even = divide_time(q_, data.segments, blocks_max);
+    std::vector<time_part> even = divide_time(q_, data.segments, blocks_max);
     if (q_.limit == no_limit || disabled.has(shortcut::growing_ranges)) return even;
-    const std::vector<time_part> growing = divide_time(q_, data.segments, blocks_max, true);
+    std::vector<time_part> growing = divide_time(q_, data.segments, blocks_max, true);
     if (growing.size() > even.size()) profile.note(shortcut::growing_ranges, 1);
     return growing;
   }
@@ -323,7 +323,9 @@ class trial_query {
         text += s.take_output();
       }
     }
-    REQUIRE(s.covered().missing == std::vector<std::string>());
+    const std::vector<std::string> missing = s.covered().missing;
+    CAPTURE(missing);
+    REQUIRE(missing.empty());
   }
 
   // Shows everything that a table holds, in an order that does not depend on how it was filled.
@@ -453,7 +455,8 @@ std::string describe_trial(const trial& asked) {
   constexpr std::array kinds{"lines",        "records",   "blocks", "counts", "patterns",
                              "new patterns", "sightings", "series", "census"};
   std::string text = kinds.at(static_cast<std::size_t>(asked.kind));
-  for (const auto& [key, value] : asked.params) text.append(" ").append(key + "=" + value);
+  for (const auto& [key, value] : asked.params)
+    text.append(" ").append(key).append("=").append(value);
   return text;
 }
 

@@ -177,7 +177,7 @@ env::awaitable<result<>> segment_backup::copy_partition(partition where,
     const auto is_stale = [](const auto& one) { return one.second.code == errc::not_found; };
     if (attempt == partition_attempts_max || std::ranges::none_of(failed, is_stale)) break;
     const std::string hour = std::to_string(where.window);
-    const std::string range = "?from=" + hour + "&to=" + hour;
+    const std::string range = ("?from=" + hour).append("&to=").append(hour);
     replicas_by_partition again = co_await list_replicas(range);
     // If the partition disappeared before it expired, it may have moved to a new store.
     if (!again.contains(where) && !cutoffs_.passed(where.window, replicas.front().held.topics))

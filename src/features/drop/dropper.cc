@@ -158,11 +158,12 @@ std::map<std::string, std::vector<batch>> dropper::take_markers() {
     for (const auto& [key, g] : topics) {
       const auto& [topic, for_value] = key;
       if (g.size.lines == 0) continue;
-      const std::string text = "oklog: " + std::to_string(g.size.lines) +
-                               (g.size.lines == 1 ? " line is" : " lines are") +
-                               " missing from here to " + marker_date(g.last_ms) + ": the rule " +
-                               name + " dropped " + bytes_text(g.size.bytes) + " above " +
-                               bytes_text(g.above) + "/s" + for_value;
+      std::string text = "oklog: " + std::to_string(g.size.lines) +
+                         (g.size.lines == 1 ? " line is" : " lines are") +
+                         " missing from here to " + marker_date(g.last_ms) + ": the rule " + name +
+                         " dropped " + bytes_text(g.size.bytes) + " above " + bytes_text(g.above) +
+                         "/s";
+      text += for_value;
       const std::uint64_t stream = xxh3_64(topic, salt_ ^ g.first.stream()) & ulid::stream_max;
       const ulid id = ulid::make(g.first.ms(), stream, ++markers_);
       all[name].emplace_back().add({id, topic, text, false, g.labels ? &g.labels : nullptr});

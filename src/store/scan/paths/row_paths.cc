@@ -22,7 +22,7 @@ result<std::size_t> row_finder::find_in_block(block_view& view, const matcher& m
 result<std::size_t> row_finder::find_in_lines(block_view& view, const matcher& match,
                                               std::string_view text) {
   // A regular expression can be slow, so the search checks this often whether it was cancelled.
-  constexpr std::size_t slice_bytes = 32 * 1024;
+  constexpr std::size_t slice_bytes = std::size_t{32} * 1024;
   lines_.clear();
   hits_.clear();
   const scan_timer timed = view.time(&query_stats::search_time);
