@@ -4,6 +4,7 @@
 
 #include "node/rights.h"
 #include "node/whole_nodes.h"
+#include "oklog/cluster/heard_marks.h"
 #include "oklog/query/text_masks.h"
 
 using namespace oklog;
@@ -136,12 +137,30 @@ TEST_CASE(
   const duration began = n.world.elapsed();
   CHECK(push(n, "one\n").status == 503);
   CHECK(n.world.elapsed() - began < 10s);
-  CHECK(push(n, "one\n").status == 503);
+  const answer again = push(n, "one\n");
+  CHECK(again.status == 503);
+  CHECK_THAT(again.body, Catch::Contains("the disk is too slow"));
   n.host.disk().fail_syncs(false);
   CHECK(push(n, "one\n").body == "1\n");
   CHECK(n.lines() == lines{"one"});
   CHECK(push(n, "one\n").status == 200);  // This is a new request with the same body.
   CHECK(n.lines() == lines{"one", "one"});
+}
+
+TEST_CASE("pushed: a request that waits for a failed store does not blame the disk", "[node]") {
+  whole_nodes c(3);
+  c.start_all();
+  REQUIRE(c.all_see(3));
+  c.world.run_for(10s);
+  c.kill(2);
+  const duration killed = c.world.elapsed();
+  const std::int64_t old = unix_ms(c.host(0).env().clock.now() - 1h);
+  const std::string body = "{\"ts\":" + std::to_string(old) + "}\n";
+  CHECK(c.post(0, "/ingest/lines", body) == 503);
+  CHECK_THAT(c.get(0, "/-/status"), Catch::Contains("a store has stopped responding"));
+  // Rule K27 limits how long an ingester waits for a store.
+  c.world.run_for(killed + cluster::mark_forgotten - c.world.elapsed());
+  CHECK(c.post(0, "/ingest/lines", body) == 200);
 }
 
 TEST_CASE("pushed: a sender that exceeds its rate limit gets 429 and Retry-After", "[node]") {

@@ -18,6 +18,9 @@ constexpr duration ready_within = std::chrono::seconds(2);
 constexpr duration labels_within = std::chrono::seconds(5);
 
 constexpr std::string_view busy = "this node is busy; try again";
+constexpr std::string_view disk_too_slow = "the disk is too slow; try again";
+constexpr std::string_view store_not_responding =
+    "a store has stopped responding, which briefly delays lines with old timestamps; try again";
 // This message does not mention tokens, because the protocols on these ports cannot carry one.
 constexpr std::string_view no_way_in =
     "the access file does not admit this client. Clients of this port need an entry with from: or "
@@ -275,8 +278,13 @@ env::awaitable<api::intake_answer> inlet::answer_once_safe(const http::request& 
   const duration left = std::max(until - env.clock.boot(), duration(1));
   const auto kept = co_await env::with_timeout(env.loop, left, "the disk", std::move(keeping));
   if (kept) co_return std::move(what.answer);
+  const kept_mark mark = what.mark;
   unanswered_.note(name_of(r, by), r.body, std::move(what), env.clock.boot());
-  co_return refuse(by, {503, "the disk is too slow; try again"});
+  // If the lines are already on disk, the request was waiting for a store instead (rule K27).
+  auto writing = in_.until_kept(mark.before, mark.serial, mark.as);
+  const auto written =
+      co_await env::with_timeout(env.loop, duration(1), "the disk", std::move(writing));
+  co_return refuse(by, {503, std::string(written ? store_not_responding : disk_too_slow)});
 }
 
 kept_mark inlet::mark_now(promise as) const {
