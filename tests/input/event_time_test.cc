@@ -100,11 +100,10 @@ TEST_CASE("event time: less common timestamp formats are parsed at the start of 
       "21/12/2026 06:45:07 started",
       "12/21/2026 6:45:07 AM started",
       "Dez 21 06:45:07 web1 sshd[42]: started",
-      "d\xC3\xA9"
-      "c. 21 06:45:07 web1 sshd[42]: started",
+      "d\u00E9c. 21 06:45:07 web1 sshd[42]: started",
       "Mo 21. Dez 07:45:07 CET 2026 started",
-      "[pid: 7|app: 0|req: 1/1] 10.1.2.3 () {42 vars in 675 bytes} [Mon Dec 21 06:45:07 2026] GET "
-      "/",
+      ("[pid: 7|app: 0|req: 1/1] 10.1.2.3 () {42 vars in 675 bytes} "
+       "[Mon Dec 21 06:45:07 2026] GET /"),
   };
   for (const std::string& line : same_second) {
     INFO(line);
