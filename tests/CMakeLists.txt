@@ -9,6 +9,7 @@ if(OKLOG_UNIT_TESTS)
   oklog_test(features/loki/logql oklog_logql)
   oklog_test(erasure oklog_erasure)
   oklog_test(env oklog_env oklog_sim)
+  oklog_test(loss oklog_loss oklog_sim)
   oklog_test(columns oklog_store)  # for its rules of fields
   oklog_test(segment oklog_segment oklog_sim)
   oklog_test(ingest COST 30 oklog_ingest oklog_sim)

@@ -181,6 +181,16 @@ struct embedded_status_json {
   }
 };
 
+struct loss_entry_json {
+  static ordered_json write(const loss::entry& e) {
+    ordered_json j = loss::to_json(e);
+    j["text"] = loss::sentence_of(e);
+    j["remedy"] = loss::remedy_of(e);
+    return j;
+  }
+  static bool read(const json& from, loss::entry& to) { return loss::read_entry(from, to); }
+};
+
 constexpr json_struct node_status_json([](auto& f, auto& s) {
   f("node", s.node);
   f("role", s.role);
@@ -203,6 +213,7 @@ constexpr json_struct node_status_json([](auto& f, auto& s) {
   f("notes", s.notes, notice_text_json{});
   f.derived("attention_codes", s.attention, notice_code_json);
   f.derived("note_codes", s.notes, notice_code_json);
+  f.optional("losses", s.losses, loss_entry_json{});
 });
 
 std::string failure_of(const member_status& m, const ordered_json& said) {
@@ -241,6 +252,7 @@ node_status without_totals(node_status s) {
   s.agent.clear();
   s.attention.clear();
   s.notes.clear();
+  s.losses.clear();
   return s;
 }
 

@@ -1,25 +1,10 @@
 #include "node/notices.h"
 
-#include "oklog/base/text.h"
-
 namespace oklog::node {
 
 api::notice make_notice(notice_code code, api::notice::value_map values) {
   const notice_template& known = notice_templates[code.index];
-  std::string text;
-  for (std::string_view rest = known.text; !rest.empty();) {
-    text += take_until(rest, '{');
-    if (rest.empty()) break;
-    const std::vector<std::string_view> parts = split(take_until(rest, '}'), '|');
-    const auto value = values.find(parts[0]);
-    if (value == values.end()) {
-      text += '?';
-    } else if (parts.size() == 3) {
-      text += parts[value->second == "1" ? 1 : 2];
-    } else {
-      text += value->second;
-    }
-  }
+  std::string text = fill_in(known.text, values);
   return {std::move(text), std::string(known.code), std::move(values)};
 }
 

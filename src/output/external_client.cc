@@ -195,7 +195,7 @@ struct external_client::impl {
         proxied(how.contains("proxy")),
         self(setting(how, "plain") == "yes", proxied),
         proxy(e, {}),
-        env{e.clock, e.fs, proxied ? proxy : e.net, e.loop, e.random, e.log, &self} {}
+        env{e.clock, e.fs, proxied ? proxy : e.net, e.loop, e.random, e.log, &self, e.losses} {}
 
   env::awaitable<result<>> prepare(bool by_tls);
   result<> complete(http::client_request& what, bool by_tls);

@@ -51,6 +51,7 @@ constexpr duration leave_patience = std::chrono::seconds(2);
 constexpr duration free_space_every = std::chrono::seconds(30);
 constexpr duration host_name_every = std::chrono::seconds(2);
 constexpr duration clock_check_every = std::chrono::seconds(1);
+constexpr duration losses_every = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -113,6 +114,7 @@ env::awaitable<result<>> process::impl::open() {
   documents_->add_saved_kinds(
       [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
   CO_TRY(co_await open_lists(home));
+  co_await losses_.open(home);
   if (storer_) slices_ = std::make_unique<slice_keeper>(core(home));
   features_.emplace(core(home));
   for (const auto& f : *features_) {
@@ -336,6 +338,7 @@ env::awaitable<result<>> process::impl::start() {
   }
   loops_.spawn(env::every(env_.loop, free_space_every, [this] { return publish_free_space(); }));
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
+  loops_.spawn(env::every(env_.loop, losses_every, [this] { return losses_.tick(); }));
   if (config_.in.host_name) {
     loops_.spawn(env::every(env_.loop, host_name_every, [this] { return follow_host_name(); }));
   }
@@ -491,6 +494,7 @@ env::awaitable<bool> process::impl::drain() {
   co_await loops_.join();
   co_await gossiping_.join();
   co_await serving_.join();
+  co_await losses_.flush();
   co_await retire_if_drained(left_with_records);
   if (ingester_) {
     const auto left = ingester_->log().queue();

@@ -29,6 +29,7 @@
 #include "oklog/api/members_api.h"
 #include "oklog/base/version.h"
 #include "oklog/http/server.h"
+#include "oklog/loss/log.h"
 #include "ports/port.h"
 #include "server/feature_set.h"
 #include "server/node.h"
@@ -43,15 +44,16 @@ class process::impl {
  public:
   impl(env::environment env, config c, std::unique_ptr<local_inputs> local)
       : config_(std::move(c)),
-        disk_(env, config_.disk_reserve, registry_),
-        tls_(env, config_.tls, registry_),
-        env_(tls_.environment(disk_.environment())),
         time_(env.clock),
+        losses_({time_, env.fs, env.net, env.loop, env.random, env.log}, registry_),
+        disk_(losses_.environment(env), config_.disk_reserve, registry_),
+        tls_(losses_.environment(env), config_.tls, registry_),
+        env_(tls_.environment(disk_.environment())),
         http_metrics_(registry_),
         members_(env.loop),
         keys_(config_.access.own_key),
         caller_(env_, config_, members_, keys_, [this] { return tls_.files().keys(); }),
-        authorizer_(env, config_, keys_, members_, registry_),
+        authorizer_(losses_.environment(env), config_, keys_, members_, registry_),
         gossip_(env, config_.gossip, members_, registry_),
         loops_(env.loop),
         taking_(env.loop),
@@ -102,7 +104,7 @@ class process::impl {
   env::awaitable<void> follow_host_name();
   // Returns an environment with the cluster-corrected clock, which is used to timestamp lines.
   env::environment in_common_time() {
-    return {time_, env_.fs, env_.net, env_.loop, env_.random, env_.log, env_.self};
+    return {time_, env_.fs, env_.net, env_.loop, env_.random, env_.log, env_.self, env_.losses};
   }
   void look_at_clock();
   env::awaitable<void> check_clock();
@@ -130,10 +132,11 @@ class process::impl {
 
   config config_;
   metrics_registry registry_;
+  common_clock time_;
+  loss::log losses_;
   disk_watch disk_;
   tls_ports tls_;
   env::environment env_;  // Routes file access through `disk_` and listeners through `tls_`.
-  common_clock time_;
   http::server_metrics http_metrics_;
   http::server_limits limits_;
   http::router routes_;

@@ -13,8 +13,10 @@
 #include "node/intake/label_topics.h"
 #include "node/notices.h"
 #include "node/query/old_hours.h"
+#include "oklog/api/loss_notices.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/repeat.h"
+#include "oklog/loss/log.h"
 #include "server/attention.h"
 #include "server/feature_set.h"
 #include "server/site_status.h"
@@ -191,6 +193,8 @@ api::node_status status_reporter::now() const {
     add_site_status(who.roster, *of_.members, *of_.formats, s);
   }
   for (const auto& f : *of_.features) f->add_status(s);
+  s.losses = env_.losses->entries();
+  api::add_loss_notices(s.losses, s.attention, s.notes);
   for (auto* notices : {&s.attention, &s.notes}) {
     for (api::notice& n : *notices)
       n.text = cluster::with_node_names(std::move(n.text), of_.members->all());

@@ -7,6 +7,7 @@
 #include "node/access/refusals.h"
 #include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
+#include "oklog/loss/kinds.h"
 
 namespace oklog::node_test {
 
@@ -15,12 +16,16 @@ TEST_CASE("codes: tests/data/node_codes.json lists every message code with its E
   std::ifstream file(OKLOG_SOURCE_DIR "/tests/data/node_codes.json");
   json ours;
   for (const auto& [code, text] : node::notice_templates) ours["notices"][std::string(code)] = text;
+  for (const loss::kind& k : loss::all_kinds()) {
+    const std::string_view gap = k.remedy.empty() ? "" : ". ";
+    ours["notices"][std::string(k.code)] = std::string(k.sentence).append(gap).append(k.remedy);
+  }
   for (const http::refusal& r : node::denied::all)
     ours["refusals"][std::string(r.code)] = r.sentence;
   for (const document::refusal_template& r : document::refusal_templates)
     ours["document_refusals"][std::string(r.code)] = r.text;
   CHECK(json::diff(json::parse(file), ours).dump(2) == "[]");
-  CHECK(ours["notices"].size() == node::notice_templates.size());
+  CHECK(ours["notices"].size() == node::notice_templates.size() + loss::all_kinds().size());
   CHECK(ours["refusals"].size() == node::denied::all.size());
   CHECK(ours["document_refusals"].size() == document::refusal_templates.size());
 }

@@ -14,6 +14,7 @@
 #include "oklog/cluster/member.h"
 #include "oklog/env/env.h"
 #include "oklog/http/router.h"
+#include "oklog/loss/entry.h"
 #include "oklog/query/coverage.h"
 #include "oklog/store/share.h"
 
@@ -137,9 +138,9 @@ struct access_status {
   std::vector<held_sender> held_back;         // senders over their limit
 };
 
-// A warning or a note. Nodes make them from the table in node/notices.h.
+// A warning or a note. Nodes make them from the tables in node/notices.h and loss/kinds.cc.
 struct notice {
-  using value_map = std::map<std::string, std::string, std::less<>>;
+  using value_map = named_values;
 
   std::string text;  // in English
   std::string code = {};
@@ -166,6 +167,8 @@ struct node_status {
   std::vector<notice> notes;      // worth knowing, but nothing is wrong
   std::optional<bucket_status> bucket;  // none without -bucket
   std::optional<store_share> share;  // none before the stores have compared, and from older nodes
+  // The node's loss log. `attention` and `notes` include notices that are made from it.
+  std::vector<loss::entry> losses;
 };
 
 // One entry of ?nodes=1.

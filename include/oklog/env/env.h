@@ -10,6 +10,10 @@
 #include "oklog/env/net.h"
 #include "oklog/env/scheduler.h"
 
+namespace oklog::loss {
+class log;
+}
+
 namespace oklog::env {
 
 class caller;
@@ -23,6 +27,8 @@ struct environment {
   logger& log;
   // Who we are to those we call. Null: nobody, and all connections are plain.
   caller* self = nullptr;
+  // Receives the reports of loss/report.h. If it is null, they are only logged.
+  loss::log* losses = nullptr;
 };
 
 }  // namespace oklog::env

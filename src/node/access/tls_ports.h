@@ -13,7 +13,7 @@ class tls_ports final : public env::network {
   tls_ports(env::environment env, const tls_options& options, metrics_registry& registry);
   // Returns a copy of `e` that uses this object as its network.
   env::environment environment(const env::environment& e) {
-    return {e.clock, e.fs, *this, e.loop, e.random, e.log, e.self};
+    return {e.clock, e.fs, *this, e.loop, e.random, e.log, e.self, e.losses};
   }
 
   result<std::unique_ptr<env::listener>> listen(const env::endpoint& at) override;

@@ -43,7 +43,7 @@ class disk_watch {
   // The same world with a disk whose failures are noted here: for all that write to the data
   // directories. It lives as long as this does.
   env::environment environment() {
-    return {env_.clock, watched_, env_.net, env_.loop, env_.random, env_.log};
+    return {env_.clock, watched_, env_.net, env_.loop, env_.random, env_.log, nullptr, env_.losses};
   }
 
   struct data_path {

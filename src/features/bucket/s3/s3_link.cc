@@ -56,7 +56,7 @@ env::environment with_caller(env::environment env, env::caller& self) {
 }
 
 env::environment with_network(env::environment env, env::network& net) {
-  return {env.clock, env.fs, net, env.loop, env.random, env.log, env.self};
+  return {env.clock, env.fs, net, env.loop, env.random, env.log, env.self, env.losses};
 }
 
 // Makes TLS errors suggest -bucket.ca, because -tls.ca also controls who may connect to a node.

@@ -1,0 +1,119 @@
+#include "oklog/loss/entry.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "oklog/base/json_fields.h"
+#include "oklog/base/size_text.h"
+#include "oklog/loss/kinds.h"
+
+namespace oklog::loss {
+namespace {
+
+constexpr json_struct entry_json([](auto& f, auto& e) {
+  f("code", e.code);
+  f("subject", e.subject);
+  f.optional("topic", e.topic);
+  f.optional("agent", e.agent);
+  f.optional("host", e.host);
+  f("id", e.id);
+  f.optional("values", e.values);
+  f("lines", e.lines);
+  f.optional("uncounted", e.uncounted);
+  f("times", e.times);
+  f("from", e.from);
+  f("to", e.to);
+  f("began", e.began);
+  f("last", e.last);
+  f.optional("overflow", e.overflow);
+  f.optional("held", e.held);
+  f.optional("ongoing", e.ongoing);
+  f.optional("lasted_s", e.lasted, in_whole_seconds);
+  f.optional("problem", e.problem);
+  f.optional("nodes", e.nodes);
+});
+
+std::string lines_in_words(const entry& e) {
+  if (e.lines == 0) return "some lines";
+  return (e.uncounted ? "at least " : "") + with_commas(e.lines) +
+         (e.lines == 1 ? " line" : " lines");
+}
+
+auto subject_key(const entry& e) {
+  return std::tie(e.code, e.overflow, e.agent, e.subject, e.topic);
+}
+
+}  // namespace
+
+void entry::add(const entry& other) {
+  if (other.last >= last) values = other.values;
+  lines += other.lines;
+  uncounted |= other.uncounted;
+  times += other.times;
+  from = std::min(from, other.from);
+  to = std::max(to, other.to);
+  began = std::min(began, other.began);
+  last = std::max(last, other.last);
+  ongoing |= other.ongoing;
+  lasted = std::max(lasted, other.lasted);
+  problem |= other.problem;
+  for (const std::string& node : other.nodes) {
+    if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
+  }
+}
+
+std::vector<entry> merged(std::vector<entry> all) {
+  std::ranges::stable_sort(all, {}, [](const entry& e) {
+    return std::tuple_cat(subject_key(e), std::tie(e.id, e.last));
+  });
+  std::vector<entry> out;
+  for (entry& e : all) {
+    entry* const before =
+        !out.empty() && subject_key(out.back()) == subject_key(e) ? &out.back() : nullptr;
+    if (before != nullptr && !e.agent.empty() && before->id == e.id) {
+      *before = std::move(e);  // The agent has moved to another node, and sent its totals again.
+    } else if (before != nullptr && e.agent.empty() && e.began - before->last <= episode_gap) {
+      before->add(e);
+    } else {
+      out.push_back(std::move(e));
+    }
+  }
+  std::ranges::stable_sort(out, std::greater(),
+                           [](const entry& e) { return std::tie(e.problem, e.last); });
+  return out;
+}
+
+named_values values_of(const entry& e) {
+  named_values values = e.values;
+  values["subject"] = e.subject;
+  values["lines"] = lines_in_words(e);
+  values["times"] = with_commas(e.times);
+  if (!e.topic.empty()) values.emplace("topic", e.topic);
+  return values;
+}
+
+std::string sentence_of(const entry& e) {
+  const kind* const k = find_kind(e.code);
+  const std::string place = e.agent.empty() ? "" : "agent " + e.host + ": ";
+  if (e.overflow) {
+    return place + "the loss log has no room for more entries of the kind " + e.code +
+           ", which affect " + lines_in_words(e);
+  }
+  return place + fill_in(k != nullptr ? k->sentence : "{lines} of {subject}", values_of(e));
+}
+
+std::string remedy_of(const entry& e) {
+  const kind* const k = find_kind(e.code);
+  if (k == nullptr) return "Use a newer version of oklog to see the details";
+  return e.overflow ? "" : fill_in(k->remedy, values_of(e));
+}
+
+ordered_json to_json(const entry& e) {
+  return entry_json.write(e);
+}
+
+bool read_entry(const json& from, entry& to) {
+  return entry_json.read(from, to);
+}
+
+}  // namespace oklog::loss

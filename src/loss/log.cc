@@ -1,0 +1,384 @@
+#include "oklog/loss/log.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "oklog/base/assert.h"
+#include "oklog/base/utf8.h"
+#include "oklog/env/task_group.h"
+#include "oklog/loss/kinds.h"
+
+namespace oklog::loss {
+namespace {
+
+constexpr const char* file_name = "losses.json";
+constexpr std::uint64_t file_bytes_max = std::uint64_t{4} * 1024 * 1024;
+constexpr duration save_changes_every = std::chrono::seconds(10);
+constexpr duration log_kind_every = std::chrono::seconds(10);
+constexpr std::size_t name_bytes_max = 256;
+// This limits the names and values of an entry together.
+constexpr std::size_t values_bytes_max = 1000;
+
+const kind& kind_of(std::string_view code) {
+  const kind* const k = find_kind(code);
+  ASSERT(k != nullptr, "the code is not in the table of kinds");
+  return *k;
+}
+
+// Keeps both ends of a long text, because paths and error messages often differ only at the end.
+std::string shortened(std::string_view text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max) return std::string(text);
+  constexpr std::string_view gap = "...";
+  const std::size_t half = (std::max(bytes_max, gap.size()) - gap.size()) / 2;
+  return std::string(text.substr(0, half)).append(gap).append(text.substr(text.size() - half));
+}
+
+void limit_size(entry& e) {
+  for (std::string* text : {&e.subject, &e.topic, &e.agent, &e.host}) {
+    // Otherwise a subject would change when it is saved as JSON, and then get a second entry.
+    *text = with_replacements(shortened(*text, name_bytes_max));
+  }
+  std::size_t room = values_bytes_max;
+  for (const auto& [key, value] : std::exchange(e.values, {})) {
+    if (key.size() >= room) continue;
+    room -= key.size();
+    const std::size_t size = std::min({value.size(), room, values_bytes_max * 3 / 4});
+    e.values.emplace(key, shortened(value, size));
+    room -= size;
+  }
+}
+
+entry entry_of(std::string_view code, event from, wall_time now) {
+  entry e;
+  e.code = kind_of(code).code;
+  e.subject = std::move(from.subject);
+  e.topic = std::move(from.topic);
+  e.id = static_cast<std::uint64_t>(unix_ms(now));
+  e.values = std::move(from.values);
+  e.lines = from.lines;
+  e.uncounted = from.lines == 0;
+  e.times = 1;
+  e.to = from.to.value_or(now);
+  e.from = std::min(from.from.value_or(now), e.to);
+  e.began = e.last = now;
+  limit_size(e);
+  return e;
+}
+
+bool has_same_subject(const entry& a, const entry& b) {
+  return std::tie(a.code, a.agent, a.subject, a.topic, a.overflow) ==
+         std::tie(b.code, b.agent, b.subject, b.topic, b.overflow);
+}
+
+bool is_own_overflow(const entry& e) {
+  return e.overflow && e.agent.empty();
+}
+
+bool is_dismissed(const entry& e, const std::vector<dismissal>& all) {
+  return std::ranges::any_of(all, [&](const auto& d) { return d.covers(e) && e.last <= d.at; });
+}
+
+bool is_remembered(const entry& e) {
+  return !e.held && kind_of(e.code).effect != effect::stalled;
+}
+
+void log_entry(logger& to, const entry& e, std::uint64_t events) {
+  to.warn(sentence_of(e), {{"kind", e.code}, {"events", events}, {"advice", remedy_of(e)}});
+}
+
+}  // namespace
+
+bool dismissal::covers(const entry& e) const {
+  return !e.held && (code.empty() || code == e.code) &&
+         (subject.empty() || subject == e.subject || subject == e.host);
+}
+
+void report(const env::environment& env, std::string_view code, event e) {
+  if (env.losses != nullptr) return env.losses->report(code, std::move(e));
+  log_entry(env.log, entry_of(code, std::move(e), env.clock.now()), 1);
+}
+
+void report_end(const env::environment& env, std::string_view code, std::string_view subject) {
+  if (env.losses != nullptr) env.losses->report_end(code, subject);
+}
+
+stall::stall(const env::environment& env, std::string_view code)
+    : env_(env), code_(kind_of(code).code) {
+  if (env_.losses != nullptr) env_.losses->stalls_.push_back(this);
+}
+
+stall::~stall() {
+  if (env_.losses != nullptr) std::erase(env_.losses->stalls_, this);
+}
+
+void stall::begin(event e) {
+  const auto [at, is_new] = subjects_.try_emplace(e.subject);
+  if (is_new) at->second.since = env_.clock.boot() - e.lasted;
+  if (is_new && env_.losses == nullptr) report(env_, code_, e);
+  at->second.details = std::move(e);
+}
+
+void stall::assign(std::vector<event> all) {
+  std::map<std::string, state> before = std::exchange(subjects_, {});
+  for (event& e : all) {
+    subjects_.insert(before.extract(e.subject));
+    begin(std::move(e));
+  }
+}
+
+log::log(const env::environment& env, metrics_registry& registry) : env_(env), saved_(env.loop) {
+  for (const kind& k : all_kinds()) {
+    const metric_labels by{{"kind", std::string(k.code)}};
+    counters_[std::string(k.code)] = {
+        registry.make_counter(
+            "oklog_loss_events_total",
+            "Events in which lines were lost, skipped, rejected, altered or stalled.", by),
+        registry.make_counter("oklog_loss_lines_total",
+                              "Lines that those events affected, if their number is known.", by)};
+  }
+}
+
+log::~log() {
+  for (stall* holder : stalls_) holder->env_.losses = nullptr;
+}
+
+env::environment log::environment(env::environment e) {
+  e.losses = this;
+  return e;
+}
+
+// If the log is full, this moves the least important entry of the largest kind to that kind's
+// overflow entry. A flood of one kind therefore never displaces the entries of another.
+void log::insert(std::vector<slot>& slots, slot added) const {
+  const boot_time now = env_.clock.boot();
+  std::erase_if(slots, [&](const slot& s) {
+    return s.until <= now && (!is_remembered(s.e) || env_.clock.now() - s.e.last > remembered_for);
+  });
+  slots.push_back(std::move(added));
+  std::map<std::string, std::size_t> sizes;
+  std::size_t total = 0;
+  for (const slot& s : slots) {
+    if (is_own_overflow(s.e)) continue;
+    ++sizes[s.e.code];
+    ++total;
+  }
+  const auto largest = std::ranges::max_element(sizes, {}, [](const auto& s) { return s.second; });
+  if (total == 0 || (largest->second <= entries_per_kind_max && total <= entries_max)) return;
+  // Among ongoing conditions, the newest one goes, so that the others can reach their threshold.
+  const auto least = std::ranges::min_element(slots, {}, [&](const slot& s) {
+    const bool ongoing = s.until > now;
+    const duration rank = ongoing ? now - s.since : s.e.last.time_since_epoch();
+    return std::tuple(is_own_overflow(s.e) || s.e.code != largest->first, ongoing, rank);
+  });
+  slot moved = std::move(*least);
+  slots.erase(least);
+  // An agent sends its totals repeatedly, so they cannot be added up.
+  if (!moved.e.agent.empty()) {
+    moved.e.lines = moved.e.times = 0;
+    moved.e.uncounted = true;
+  }
+  moved.e.subject = moved.e.topic = moved.e.agent = moved.e.host = {};
+  moved.e.values.clear();
+  moved.e.overflow = true;
+  const auto sum =
+      std::ranges::find_if(slots, [&](const slot& s) { return has_same_subject(s.e, moved.e); });
+  if (sum == slots.end()) return slots.push_back(std::move(moved));
+  sum->e.add(moved.e);
+  if (sum->until <= now || moved.heard - moved.since > sum->heard - sum->since) {
+    std::tie(sum->since, sum->heard, sum->until, sum->silenced) =
+        std::tie(moved.since, moved.heard, moved.until, moved.silenced);
+  }
+}
+
+void log::count(const entry& e) {
+  counters& of_kind = counters_.at(e.code);
+  of_kind.events.add();
+  of_kind.lines.add(static_cast<double>(e.lines));
+}
+
+void log::report(std::string_view code, event from) {
+  const boot_time now = env_.clock.boot();
+  const boot_time since = now - from.lasted;
+  const entry e = entry_of(code, std::move(from), env_.clock.now());
+  count(e);
+  const std::uint64_t events = state_.with([&](state& s) {
+    slot added{e, since, now, now + kind_of(code).ends_after};
+    const auto is_same = [&e](const slot& one) { return has_same_subject(one.e, e); };
+    const auto known = std::find_if(s.slots.rbegin(), s.slots.rend(), is_same);
+    if (known != s.slots.rend() && std::exchange(known->until, {}) > now) {
+      added.since = std::min(since, known->since);
+      added.silenced = known->silenced;
+    }
+    const bool continues = known != s.slots.rend() && e.last - known->e.last <= episode_gap &&
+                           !is_dismissed(known->e, s.dismissals);
+    if (continues) {
+      added.e = std::move(known->e);
+      added.e.add(e);
+      *known = std::move(added);
+    } else {
+      insert(s.slots, std::move(added));
+    }
+    if (is_remembered(e)) s.changed = true;
+    // A flood of subjects must not cause a write every second.
+    s.has_new_entry |= !continues && s.slots.size() < entries_per_kind_max;
+    return s.log_rates.try_emplace(e.code, log_kind_every).first->second.note(now);
+  });
+  if (events > 0) log_entry(env_.log, e, events);
+}
+
+void log::report_end(std::string_view code, std::string_view subject) {
+  state_.with([&](state& s) {
+    for (slot& one : s.slots) {
+      if (one.e.code == code && one.e.subject == subject && one.e.agent.empty()) one.until = {};
+    }
+  });
+}
+
+void log::accept(const std::string& agent, const std::string& host, std::vector<entry> all) {
+  const boot_time now = env_.clock.boot();
+  state_.with([&](state& s) {
+    for (slot& one : s.slots) {
+      if (one.e.agent == agent) one.until = {};
+    }
+    for (entry& e : all) {
+      const kind* const k = find_kind(e.code);
+      if (k == nullptr || k->origin != origin::agent) continue;
+      e.agent = agent;
+      e.host = host.empty() ? agent : host;
+      e.nodes.clear();
+      e.last = std::clamp(e.last, wall_time{}, env_.clock.now());
+      e.began = std::clamp(e.began, wall_time{}, e.last);
+      e.lasted = std::min(e.lasted, env_.clock.now().time_since_epoch());
+      limit_size(e);
+      slot added{e, now - e.lasted, now, e.ongoing ? now + 3 * agents_repeat_every : boot_time{}};
+      added.silenced = std::ranges::any_of(s.dismissals, [&](const dismissal& d) {
+        return d.covers(e) && env_.clock.now() - e.lasted <= d.at;
+      });
+      const auto known = std::ranges::find_if(s.slots, [&](const slot& one) {
+        return has_same_subject(one.e, added.e) && (one.e.id == e.id || one.e.held);
+      });
+      s.changed |= is_remembered(e) && (known == s.slots.end() || known->e.times != e.times);
+      if (known != s.slots.end()) {
+        *known = std::move(added);
+      } else {
+        insert(s.slots, std::move(added));
+      }
+    }
+  });
+}
+
+void log::set_dismissals(std::vector<dismissal> all) {
+  state_.with([&](state& s) {
+    for (slot& one : s.slots) {
+      const wall_time since = env_.clock.now() - (env_.clock.boot() - one.since);
+      for (const dismissal& d : all) one.silenced |= d.covers(one.e) && since <= d.at;
+    }
+    s.dismissals = std::move(all);
+  });
+}
+
+log::slot log::slot_of(const stall& holder, const stall::state& held) const {
+  const boot_time now = env_.clock.boot();
+  slot s{entry_of(holder.code_, held.details, env_.clock.now()), held.since, now, boot_time::max()};
+  s.e.held = true;
+  s.e.id = 0;
+  s.e.began -= now - held.since;
+  if (!held.details.from) s.e.from = std::min(s.e.began, s.e.to);
+  return s;
+}
+
+std::vector<entry> log::entries() {
+  std::vector<slot> slots = state_.with([](const state& s) {
+    std::vector<slot> shown = s.slots;
+    std::erase_if(shown, [&s](const slot& one) { return is_dismissed(one.e, s.dismissals); });
+    return shown;
+  });
+  for (const stall* holder : stalls_) {
+    for (const auto& [subject, held] : holder->subjects_) insert(slots, slot_of(*holder, held));
+  }
+  std::vector<entry> all;
+  for (slot& s : slots) {
+    entry& e = s.e;
+    e.ongoing = s.until > env_.clock.boot();
+    e.lasted = e.ongoing ? s.heard - s.since : duration::zero();
+    const auto& threshold = kind_of(e.code).problem_after;
+    e.problem = e.ongoing && !s.silenced && threshold && e.lasted >= *threshold;
+    const bool is_recent = is_remembered(e) && env_.clock.now() - e.last <= remembered_for;
+    if (e.ongoing || is_recent) all.push_back(std::move(e));
+  }
+  std::ranges::stable_sort(all, std::greater(),
+                           [](const entry& e) { return std::tie(e.problem, e.last); });
+  return all;
+}
+
+env::awaitable<void> log::open(std::string dir) {
+  const std::string path = dir + "/" + file_name;
+  const auto read = [&] { return env::read_file(env_.fs, path, file_bytes_max); };
+  const auto text = co_await env::offload(env_.loop, read);
+  dir_ = std::move(dir);
+  if (!text && text.error().code == errc::not_found) co_return;
+  const json saved = parse_json(text ? *text : "");
+  if (!member_in(saved, "losses").is_array()) {
+    env_.log.warn("cannot read the loss log, so the status omits earlier losses",
+                  {{"path", path}, {"err", text ? "it is not valid" : text.error().what}});
+  }
+  state_.with([&](state& s) {
+    std::vector<slot> newer = std::exchange(s.slots, {});
+    for (const json& one : list_in(saved, "losses")) {
+      entry e;
+      if (read_entry(one, e) && find_kind(e.code) != nullptr) insert(s.slots, {std::move(e)});
+    }
+    for (slot& one : newer) insert(s.slots, std::move(one));
+  });
+}
+
+env::awaitable<void> log::tick() {
+  const boot_time now = env_.clock.boot();
+  for (stall* holder : stalls_) {
+    const duration threshold = kind_of(holder->code_).problem_after.value_or(duration::zero());
+    std::uint64_t due = 0;
+    entry example;
+    for (auto& [subject, held] : holder->subjects_) {
+      if (now - held.since < threshold || std::exchange(held.logged, true)) continue;
+      example = slot_of(*holder, held).e;
+      count(example);
+      ++due;
+    }
+    if (due > 0) log_entry(env_.log, example, due);
+  }
+  const bool is_urgent = state_.with([](const state& s) { return s.has_new_entry; });
+  if ((is_urgent && !save_failed_) || now - saved_at_ >= save_changes_every) co_await flush();
+}
+
+env::awaitable<void> log::flush() {
+  while (saving_) {
+    co_await saved_.wait();
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
+  if (dir_.empty()) co_return;
+  const std::string text = state_.with([](state& s) {
+    s.has_new_entry = false;
+    if (!std::exchange(s.changed, false)) return std::string();
+    ordered_json all = {{"losses", ordered_json::array()}};
+    for (const slot& one : s.slots) {
+      if (is_remembered(one.e)) all["losses"].push_back(to_json(one.e));
+    }
+    return json_text(all) + "\n";
+  });
+  if (text.empty()) co_return;
+  saving_ = true;
+  const auto write = [&] { return env::write_file(env_.fs, dir_, file_name, text); };
+  const auto written = co_await env::offload(env_.loop, write);
+  saving_ = false;
+  saved_.notify();
+  saved_at_ = env_.clock.boot();
+  if (!written) state_.with([](state& s) { s.changed = true; });
+  if (!std::exchange(save_failed_, !written) && !written) {
+    env_.log.warn("cannot save the loss log, so a restart would forget recent losses",
+                  {{"err", written.error().what}});
+  }
+}
+
+}  // namespace oklog::loss
