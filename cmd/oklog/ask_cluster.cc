@@ -183,7 +183,8 @@ void drop_answers_of_others(std::vector<member_answer>& answers) {
     const std::string other = other_speaker(a.member, *a.said);
     if (other.empty()) continue;
     a.said.reset();
-    a.failure = std::string(other_node) + other + ", is responding at this node's address " +
+    a.is_other_node = true;
+    a.failure = "another node, " + other + ", is responding at this node's address " +
                 a.member.api +
                 ". Restart one of the two nodes with different ports or a different "
                 "-cluster.advertise-addr";

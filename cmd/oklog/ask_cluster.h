@@ -54,6 +54,7 @@ struct member_answer {
   std::optional<ordered_json> said;
   std::string failure;  // where it said nothing
   bool denied = false;  // The member responded, but with 401 or 403.
+  bool is_other_node = false;  // A different node responded at the member's address.
 };
 // `target` ("/-/status") of all that are in service, some at once; the others are left out.
 // Behind a proxy, one node collects the statuses, because the members may be out of reach.
@@ -70,8 +71,7 @@ env::awaitable<void> complete_statuses(env::environment env, std::string base,
 // that gave this answer of /-/status; empty if that is the member itself, or it does not say.
 std::string other_speaker(const seen_member& asked, const ordered_json& said);
 
-// Turns such answers into failures, which start with `other_node` and name who answered.
-inline constexpr std::string_view other_node = "another node, ";
+// Turns such answers into failures, which name who answered.
 void drop_answers_of_others(std::vector<member_answer>& answers);
 
 }  // namespace oklog::cmd

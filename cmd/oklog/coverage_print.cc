@@ -1,7 +1,6 @@
 #include "cmd/oklog/coverage_print.h"
 
 #include <algorithm>
-#include <array>
 #include <string>
 
 #include "cmd/oklog/flags.h"
@@ -36,29 +35,25 @@ void say_given_up(const char* verb, const coverage& c) {
   for (const std::string& s : c.given_up) {
     if (std::ranges::count(said, s) == 0) (void)say(verb, printable(s), exit_done);
   }
-  said = c.given_up;
+  said = gap_sentences(c.given_up);
 }
 
 void say_coverage(const coverage& c) {
   say_given_up(running_verb(), c);
   if (c.since) (void)say(running_verb(), c.since_sentence(), exit_error);
   if (c.state == coverage_state::degraded) {
-    list("the result is complete, although some nodes did not respond", c.missing);
+    list("the result is complete, although some nodes did not respond", gap_sentences(c.missing));
   } else if (c.state == coverage_state::partial) {
-    std::vector<std::string> missing = c.missing;
+    std::vector<std::string> missing = gap_sentences(c.missing);
     if (missing.empty()) missing.emplace_back("the store did not report which lines are missing");
     list("the result is partial, so some lines may be missing", missing);
   }
 }
 
 bool status_can_help(const coverage& c) {
-  // These are parts of the sentences that all versions send.
-  constexpr std::array<std::string_view, 4> of_query{
-      "lines with unknown labels are left out", "lines were erased during the query",
-      "context: more than fits one", "(-bucket.query-max)"};
-  const auto is_of_query = [&](const std::string& sentence) {
-    return std::ranges::any_of(of_query,
-                               [&](auto part) { return sentence.find(part) != std::string::npos; });
+  const auto is_of_query = [](const coverage_gap& gap) {
+    return gap.kind == gap_kind::unknown_labels || gap.kind == gap_kind::erasure ||
+           gap.kind == gap_kind::context_limit || gap.kind == gap_kind::bucket_limit;
   };
   return c.missing.empty() || !std::ranges::all_of(c.missing, is_of_query);
 }

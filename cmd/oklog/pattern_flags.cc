@@ -311,7 +311,8 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
   }
   if (const auto w = where_clause::make(p.where, p.ignore_case, p.extracted()); !w) {
     constexpr std::string_view of_http = "parsing 'where': ";
-    return f.wrong("where", w.error().what.substr(of_http.size()));
+    const std::string& why = w.error().what;
+    return f.wrong("where", why.starts_with(of_http) ? why.substr(of_http.size()) : why);
   }
   if (const auto all = p.conditions(); !all) return f.wrong("search", all.error().what);
   if (has_stray_regex_flag(p)) {

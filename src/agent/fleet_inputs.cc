@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/document/document.h"
@@ -151,18 +152,15 @@ env::awaitable<bool> fleet_inputs::give() {
   }
   if (given.error().code == errc::cancelled) co_return false;
   impossible_ = std::move(all);
-  blame(given.error().what);
+  blame(given.error());
   co_return true;
 }
 
-// Records the failure of an input. `why` begins with that input's name.
-void fleet_inputs::blame(const std::string& why) {
-  env_.log.warn("a fleet input failed on this machine", {{"why", why}});
-  std::string worst;
-  for (const auto& one : memory.tried.to_run()) {
-    if (why.starts_with(one.name + ": ") && one.name.size() > worst.size()) worst = one.name;
-  }
-  if (!worst.empty()) memory.tried.refuse(worst, fleet::trials::refusal::does_not_work, why);
+// Records the failure of the input that the error names.
+void fleet_inputs::blame(const oklog::error& why) {
+  env_.log.warn("a fleet input failed on this machine", {{"why", why.what}});
+  const std::string name = cause_value(why, causes::invalid_input, "name");
+  if (!name.empty()) memory.tried.refuse(name, fleet::trials::refusal::does_not_work, why.what);
 }
 
 // Runs as a separate task, because a reset waits for a spool write and the disk may be full.

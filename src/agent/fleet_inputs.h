@@ -67,7 +67,7 @@ class fleet_inputs {
   env::awaitable<bool> write_memory();
   bool refuse_forbidden();
   env::awaitable<bool> give();
-  void blame(const std::string& why);
+  void blame(const oklog::error& why);
 
   env::environment env_;
   const fleet_options& how_;

@@ -4,6 +4,8 @@
 
 #include "oklog/env/caller.h"
 #include "oklog/http/refusals.h"
+#include "oklog/http/url.h"
+#include "oklog/query/older_sentences.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -43,10 +45,14 @@ std::string describe_proxy_response(const http::response_head& head) {
   return text;
 }
 
-bool is_unknown_route(const http::response_head& head, std::string_view line) {
-  if (const auto code = head.header(http::refusal_header)) return *code == http::unknown_route_code;
-  // Versions before 0.4.0 do not send an error code for unknown routes.
-  return head.status == 405 || (head.status == 404 && line == "there is nothing at this path");
+error_cause cause_in(const http::response_head& head, std::string_view line) {
+  const auto code = head.header(http::refusal_header);
+  error_cause cause = code ? error_cause{std::string(*code)} : older_cause(head.status, line);
+  cause.is_remote = true;
+  if (auto values = http::parse_query(head.header(http::refusal_values_header).value_or(""))) {
+    for (http::parameter& p : *values) cause.values.emplace(std::move(p.name), std::move(p.value));
+  }
+  return cause;
 }
 
 std::string with_status(const refusal& why) {
@@ -86,11 +92,12 @@ http::client_request question(std::string url, std::string body) {
 env::awaitable<refusal> read_refusal(env::environment env, const http::response_head& head,
                                      std::string_view body) {
   const std::string_view line = body.substr(0, body.find('\n'));
-  refusal why{head.status, refusal::origin::node, excerpt(line, refusal_shown_max)};
+  refusal why{head.status, refusal::origin::node, excerpt(line, refusal_shown_max),
+              cause_in(head, line)};
   if (is_page_of_proxy(head, body) || !redirect_target(head).empty()) {
     why.from = refusal::origin::proxy;
     why.sentence = describe_proxy_response(head);
-  } else if (is_unknown_route(head, line)) {
+  } else if (why.cause.code == http::unknown_route_code) {
     why.from = refusal::origin::unknown_route;
   } else if ((why.status == 401 || why.status == 403) && env.self != nullptr) {
     std::string advice = co_await env.self->refused(why.status);
@@ -125,7 +132,8 @@ error error_of(const refusal& why, const call_terms& terms) {
   if (has_rule && !rule->sentence.empty()) return fail(rule->code, std::string(rule->sentence));
   const errc code = has_rule ? rule->code : why.status < 500 ? terms.other_4xx : errc::unavailable;
   const bool explained = code != errc::unavailable || why.from == refusal::origin::access;
-  return fail(code, explained && !why.sentence.empty() ? why.sentence : with_status(why));
+  error e = fail(code, explained && !why.sentence.empty() ? why.sentence : with_status(why));
+  return why.cause.code.empty() ? e : with_cause(std::move(e), why.cause);
 }
 
 env::awaitable<result<http::client_response>> open_call(http::client by, http::client_request what,

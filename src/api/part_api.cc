@@ -391,8 +391,8 @@ env::awaitable<result<near_answer>> ask_near(http::client by, std::string addres
     if (frame->kind == part_kind::end) {
       CO_TRY_LET(const answer_summary summary, parse_summary(frame->bytes));
       got.covered = summary.covered;
-      const auto& missing = summary.covered.missing;
-      got.cut = std::find(missing.begin(), missing.end(), near_cut) != missing.end();
+      got.cut =
+          std::ranges::count(got.covered.missing, gap_kind::context_limit, &coverage_gap::kind) > 0;
     } else if (frame->kind == part_kind::block) {
       const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
       CO_TRY_LET(batch records, co_await env::offload(loop, decode));

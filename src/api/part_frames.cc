@@ -1,12 +1,17 @@
 #include "oklog/api/part_frames.h"
 
 #include "oklog/base/bytes.h"
+#include "oklog/query/gap_json.h"
+#include "oklog/query/older_sentences.h"
 #include "oklog/segment/block.h"
 
 namespace oklog::api {
 namespace {
 
 constexpr std::size_t head_bytes = 5;
+// In an `unread` frame, this window means that the shard is a `gap_kind`. Such a frame is never
+// about a store's partition, so older nodes ignore both numbers.
+constexpr std::uint64_t window_before_kind = ~std::uint64_t{0};
 constexpr std::size_t unread_head_bytes = 28;
 
 }  // namespace
@@ -33,8 +38,9 @@ std::uint32_t records_in_block(std::string_view bytes) {
 
 std::string pack_unread(const unread_part& part) {
   std::string out;
-  put_int(out, part.where.window);
-  put_int(out, part.where.shard);
+  const bool has_kind = part.kind != gap_kind::unreadable;
+  put_int(out, has_kind ? window_before_kind : part.where.window);
+  put_int(out, has_kind ? static_cast<std::uint32_t>(part.kind) : part.where.shard);
   put_int(out, part.from.hi);
   put_int(out, part.from.lo);
   out.append(part.why);
@@ -51,6 +57,11 @@ result<unread_part> parse_unread(std::string_view bytes) {
   part.from = {get_int<std::uint64_t>(bytes.data() + 12),
                get_int<std::uint64_t>(bytes.data() + 20)};
   part.why = std::string(bytes.substr(unread_head_bytes));
+  if (part.where.window == window_before_kind) {
+    part.kind = gap_kind_numbered(std::exchange(part.where, {}).shard);
+  } else if (const gap_kind kind = older_gap(part.why).kind; kind != gap_kind::other) {
+    part.kind = kind;
+  }
   return part;
 }
 

@@ -7,6 +7,7 @@
 #include "oklog/base/json_fields.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/node_name.h"
+#include "oklog/query/gap_json.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -26,15 +27,14 @@ constexpr json_struct member_counts_json([](auto& f, auto& m) {
 // Not a json_struct: a state that this version does not know must not be read as "full".
 struct expected_coverage_json {
   static ordered_json write(const coverage& c) {
-    ordered_json missing = ordered_json::array();
-    for (const std::string& sentence : c.missing) {
-      if (missing.size() == missing_sentences_max) break;
-      missing.push_back(printable(sentence));
-    }
-    return {{"coverage", name(c.state)}, {"missing", std::move(missing)}};
+    coverage_gaps shown = c.missing;
+    shown.resize(std::min(shown.size(), missing_sentences_max));
+    ordered_json j{{"coverage", name(c.state)}};
+    write_gaps(j, "missing", shown);
+    return j;
   }
   static bool read(const json& from, coverage& to) {
-    to.missing = texts_in(from, "missing");
+    (void)read_gaps(from, "missing", to.missing);  // The state is useful even without the gaps.
     for (const auto state :
          {coverage_state::full, coverage_state::degraded, coverage_state::partial}) {
       to.state = state;

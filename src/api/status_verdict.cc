@@ -76,7 +76,7 @@ std::optional<coverage> worst_coverage(const node_reports& all) {
 }
 
 status_verdict::node describe_node(const node_report& r, const node_reports& all,
-                                   const std::vector<std::string>& missing) {
+                                   const coverage_gaps& missing) {
   std::string label = printable(r.id).substr(0, id_characters_shown);
   if (!r.name.empty()) {
     const bool unique = std::ranges::count(all, r.name, &node_report::name) == 1;
@@ -85,8 +85,8 @@ status_verdict::node describe_node(const node_report& r, const node_reports& all
   if (is_running(r)) return {label, r.status ? "up" : "unreachable"};
   if (r.state != "left") return {label, "down"};
   // After a clean shutdown, a node is listed as "stopped" until its data is available elsewhere.
-  const auto names_it = [&r](const std::string& s) { return s.find(r.id) != s.npos; };
-  return {label, r.kept_records || std::ranges::any_of(missing, names_it) ? "stopped" : ""};
+  const bool is_missed = std::ranges::count(missing, r.id, &coverage_gap::node) > 0;
+  return {label, r.kept_records || is_missed ? "stopped" : ""};
 }
 
 // Returns true if replicas are placed by site, and at most one site has stores that are down.
@@ -105,13 +105,10 @@ bool is_within_one_site(const node_reports& all) {
   return by_site;
 }
 
-void count_replicas(const node_reports& all, const std::vector<std::string>& missing,
-                    status_verdict& v) {
+void count_replicas(const node_reports& all, const coverage_gaps& missing, status_verdict& v) {
   std::set<std::string> absent;
-  for (const std::string& who : missing) {
-    constexpr std::string_view kind = "store ";  // node/coverage/verdict.cc names stores like this.
-    if (!who.starts_with(kind)) continue;
-    absent.insert(who.substr(kind.size(), who.find_first_of(" :", kind.size()) - kind.size()));
+  for (const coverage_gap& gap : missing) {
+    if (gap.role == "store") absent.insert(gap.node);
   }
   for (const node_report& r : all) {
     if (r.status) absent.erase(r.id);
@@ -211,50 +208,51 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
   return merged;
 }
 
-std::string with_short_names(std::string text, const node_reports& all, const status_verdict& v) {
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    const std::string full = all[i].id + " (" + v.nodes[i].label + ")";
-    if (const auto at = text.find(full); at != text.npos) {
-      text.replace(at, full.size(), v.nodes[i].label);
-    }
-  }
-  return text;
+bool is_absence(const coverage_gap& gap) {
+  return gap.kind == gap_kind::node_down || gap.kind == gap_kind::node_left;
 }
 
 // The range of an absent ingester's lines ends in the future, to allow for clock skew. That end
-// matters to a query, but here it would only confuse, so this function removes it.
-std::string without_end_of_range(std::string text) {
-  constexpr std::string_view received = ", so lines that it received ";
-  const std::size_t at = text.find(received);
-  const std::size_t end = text.rfind(" may be missing");
-  if (at == text.npos || end == text.npos || end < at + received.size()) return text;
-  const std::size_t begin = at + received.size();
-  const std::string range = text.substr(begin, end - begin);
-  constexpr std::string_view between = "between ";
-  if (!range.starts_with(between)) return text.erase(begin - 1, range.size() + 1);
-  const std::string first = range.substr(between.size(), range.find(" and ") - between.size());
-  return text.replace(begin, range.size(), "after " + first);
+// matters to a query, but here it would only confuse, so this function omits it.
+std::string effect_of_absence(const coverage_gap& gap) {
+  if (gap.to_ms == 0) return "";
+  const std::string after = gap.from_ms == 0 ? "" : " after " + gap_time_text(gap.from_ms);
+  return ", so lines that it received" + after + " may be missing";
 }
 
-// Query coverage describes an absent node twice, as an ingester and as a store. This merges those
-// sentences, and moves the result into the problem's own sentence if that just says "is down".
-void merge_details(status_problem& p, const std::string& api) {
-  const std::string place = " at " + api + " ";
-  std::vector<std::string> merged;
-  for (std::string& detail : p.details) {
-    const bool of_role = detail.starts_with("ingester ") || detail.starts_with("store ");
-    if (of_role && detail.find(place) != detail.npos) detail.replace(0, detail.find(' '), "node");
-    const auto says_it = [&detail](const std::string& s) { return s.starts_with(detail); };
-    if (std::ranges::none_of(merged, says_it)) merged.push_back(std::move(detail));
+// Returns the gap's sentence, with the node's name in place of its ID.
+std::string describe_gap(const coverage_gap& gap, const node_reports& all,
+                         const status_verdict& v) {
+  const auto known = std::ranges::find(all, gap.node, &node_report::id);
+  const bool has_name = known != all.end() && !known->name.empty();
+  const std::string name =
+      has_name ? v.nodes[static_cast<std::size_t>(known - all.begin())].label : gap.node;
+  if (is_absence(gap)) {
+    const std::string place = gap.address.empty() ? " " : " at " + gap.address + " ";
+    return printable(gap.role + " " + name + place + absence_text(gap) + effect_of_absence(gap));
   }
-  p.details = std::move(merged);
-  const std::string is_down = place + "is down";
-  const std::size_t at = p.text.find(is_down);
-  if (at == p.text.npos || p.details.empty()) return;
-  const std::size_t since = p.details.front().find(place + "has been down since ");
-  if (since == std::string::npos) return;
-  p.text.replace(at, is_down.size(), p.details.front().substr(since));
-  p.details.erase(p.details.begin());
+  std::string text = printable(gap.text);
+  const std::string full = gap.node + " (" + name + ")";
+  if (const auto at = text.find(full); at != text.npos) text.replace(at, full.size(), name);
+  return text;
+}
+
+// If the notice's first sentence already states that the node is absent, this function adds the
+// gap's time and effect to that sentence and returns true.
+bool merge_absence(const coverage_gap& gap, const notice& n, std::string& text) {
+  const bool restates = n.code == "member_dead" || n.code == "member_stopped";
+  if (!restates && n.code != "member_kept_lines" && n.code != "member_not_seen") return false;
+  const std::string place = " " + printable(value_in(n, "api")) + " ";
+  const std::size_t at = text.find(place);
+  const std::size_t end = text.find(". ", at);
+  if (end == text.npos) return false;
+  text.insert(end, effect_of_absence(gap));
+  if (!restates || gap.down_since_ms == 0) return true;
+  const std::size_t begin = at + place.size();
+  const bool stopped = n.code == "member_stopped";
+  text.replace(begin, end - begin,
+               stopped ? "was stopped at " + gap_time_text(gap.down_since_ms) : absence_text(gap));
+  return true;
 }
 
 // Returns true if the notice only counts nodes that are already listed as not responding.
@@ -276,21 +274,24 @@ void list_problems(const node_reports& all, const coverage& worst, status_verdic
   const std::string effect = worst.state == coverage_state::partial
                                  ? "query results may be incomplete: "
                                  : "query results are complete without ";
-  for (const std::string& who : worst.missing) {
-    const auto has_remedy = [&](const notice& n) {
-      const std::string id = value_in(n, "id");
-      return is_about_absent_node(n) && !id.empty() && who.find(id) != who.npos;
-    };
-    const std::string text = without_end_of_range(with_short_names(printable(who), all, v));
-    const auto at = std::ranges::find_if(notices, has_remedy);
-    if (at == notices.end()) {
-      v.problems.push_back({effect + text});
-    } else {
-      v.problems[static_cast<std::size_t>(at - notices.begin())].details.push_back(text);
+  std::set<std::string> absent;
+  for (coverage_gap gap : worst.missing) {
+    const auto at = std::ranges::find_if(notices, [&](const notice& n) {
+      return is_about_absent_node(n) && !gap.node.empty() && value_in(n, "id") == gap.node;
+    });
+    if (is_absence(gap)) {
+      // A node is absent as an ingester, which also has a time range, and then again as a store.
+      if (!absent.insert(gap.node).second) continue;
+      const auto of_node = std::ranges::count(worst.missing, gap.node, &coverage_gap::node);
+      if (of_node > 1) gap.role = "node";
     }
-  }
-  for (std::size_t i = 0; i < notices.size(); ++i) {
-    merge_details(v.problems[i], value_in(notices[i], "api"));
+    if (at == notices.end()) {
+      v.problems.push_back({effect + describe_gap(gap, all, v)});
+      continue;
+    }
+    status_problem& p = v.problems[static_cast<std::size_t>(at - notices.begin())];
+    if (is_absence(gap) && merge_absence(gap, *at, p.text)) continue;
+    p.details.push_back(describe_gap(gap, all, v));
   }
   for (std::size_t i = all.size(); i-- > 0;) {
     if (v.nodes[i].condition != "unreachable") continue;

@@ -1,29 +1,10 @@
 #include "oklog/document/refusals.h"
 
 #include "oklog/base/assert.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 
 namespace oklog::document {
-namespace {
-
-std::optional<refusal_values> values_in(std::string_view sentence, std::string_view pattern) {
-  const std::string_view start = take_until(pattern, '{');
-  if (!sentence.starts_with(start)) return std::nullopt;
-  sentence.remove_prefix(start.size());
-  refusal_values values;
-  while (!pattern.empty()) {
-    const std::string_view name = take_until(pattern, '}');
-    const std::string_view words = take_until(pattern, '{');
-    const std::size_t end = pattern.empty() ? sentence.rfind(words) : sentence.find(words);
-    if (end == sentence.npos) return std::nullopt;
-    values.emplace(name, sentence.substr(0, end));
-    sentence.remove_prefix(end + words.size());
-  }
-  if (!sentence.empty()) return std::nullopt;
-  return values;
-}
-
-}  // namespace
 
 error refusal_template::with(const refusal_values& values) const {
   std::string_view rest = text;
@@ -33,14 +14,13 @@ error refusal_template::with(const refusal_values& values) const {
     ASSERT(value != values.end(), "a refusal has all its values");
     sentence.append(value->second).append(take_until(rest, '{'));
   }
-  return fail(errc::invalid, std::move(sentence));
+  return with_cause(fail(errc::invalid, std::move(sentence)), {std::string(code), values});
 }
 
 std::optional<coded_refusal> identify_refusal(const error& e) {
   if (e.code != errc::invalid) return std::nullopt;
   for (const refusal_template& known : refusal_templates) {
-    auto values = values_in(e.what, known.text);
-    if (values) return coded_refusal{known.code, std::move(*values), known.status};
+    if (has_cause(e, known.code)) return coded_refusal{known.code, e.cause->values, known.status};
   }
   return std::nullopt;
 }

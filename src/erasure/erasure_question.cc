@@ -4,6 +4,7 @@
 #include <array>
 #include <cctype>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/erasure/erasure_reading.h"
@@ -162,7 +163,8 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
       continue;
     }
     if (!chooses_lines(name)) {
-      return fail(errc::invalid, "an erasure does not take '" + excerpt(name) + "'");
+      return with_cause(fail(errc::invalid, "an erasure does not take '" + excerpt(name) + "'"),
+                        {causes::unknown_parameter, {{"name", excerpt(name)}}});
     }
     request.question.emplace_back(name, value);
   }

@@ -6,6 +6,7 @@
 
 #include "http/grpc.h"
 #include "http/strict_head.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
 
@@ -25,6 +26,16 @@ constexpr refusal page_of_unknown_host{
 bool is_busy(const refusal& why) {
   return why.status == 503 && why.sentence != slow_head.sentence &&
          why.sentence != slow_body.sentence && why.sentence != needs_tls.sentence;
+}
+
+void set_cause(const error_cause& cause, responder& out) {
+  constexpr std::size_t values_bytes_max = 1024;  // Proxies limit the size of headers.
+  out.set(refusal_header, cause.code);
+  std::vector<parameter> values;
+  values.reserve(cause.values.size());
+  for (const auto& [name, value] : cause.values) values.push_back({name, value});
+  const std::string text = format_query(values);
+  if (!text.empty() && text.size() <= values_bytes_max) out.set(refusal_values_header, text);
 }
 
 bool is_reading(scope s) {
@@ -173,6 +184,8 @@ bool admission::is_to_move(const route* to) const {
 env::awaitable<void> run_route(const route& found, const request& req, responder& out) {
   const result<> handled = co_await found.handle(req, out);
   if (!handled && !out.begun()) {
+    const auto& cause = handled.error().cause;
+    if (cause != nullptr && !cause->is_remote) set_cause(*cause, out);
     (void)co_await out.send_error(status_of(handled.error().code), handled.error().what);
   }
 }

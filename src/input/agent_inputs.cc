@@ -7,6 +7,7 @@
 #include "input/config_entry.h"
 #include "input/config_values.h"
 #include "input/configured_set.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/config.h"
@@ -111,7 +112,7 @@ class combined_inputs final : public agent_inputs {
     std::vector<given_part> given;
     for (given_input& g : all) {
       auto read = read_new(g);
-      if (!read) co_return with_context(g.name, read.error());
+      if (!read) co_return error_of_input(g.name, read.error());
       given.push_back({std::move(g), std::move(*read)});
     }
     if (tasks_ == nullptr) {  // Before run() starts, apply the change directly.
@@ -148,6 +149,10 @@ class combined_inputs final : public agent_inputs {
   }
   std::vector<journal_rule> wanted_journals() const {
     return unite(typed_journals_, config_.journals, &agent_config::journals, given_);
+  }
+
+  static error error_of_input(const std::string& name, const error& why) {
+    return with_cause(with_context(name, why), {causes::invalid_input, {{"name", name}}});
   }
 
   // Parses and validates a fleet input, reusing the earlier result if the input is unchanged.

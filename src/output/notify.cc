@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 #include "output/kinds.h"
@@ -144,7 +145,9 @@ result<> check_notifiers(const std::vector<std::string>& addresses, const settin
     TRY(check_secret_has_one_server(addresses, name));
   }
   if (!body_template.empty() && std::ranges::none_of(addresses, is_early_receiver)) {
-    return fail(errc::invalid, "template: only webhooks (http:// or https://) use a template");
+    return with_cause(
+        fail(errc::invalid, "template: only webhooks (http:// or https://) use a template"),
+        {causes::invalid_template});
   }
   return check_template(body_template, how);
 }

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
@@ -71,8 +72,9 @@ error template_mistake(std::string_view text, std::size_t at, const std::string&
   const auto column = std::ranges::count_if(before.substr(before.rfind('\n') + 1), [](char c) {
     return (static_cast<unsigned char>(c) & 0xc0U) != 0x80;
   });
-  return fail(errc::invalid, "template, line " + std::to_string(line) + ", column " +
-                                 std::to_string(column + 1) + ": " + why);
+  const error e = fail(errc::invalid, "template, line " + std::to_string(line) + ", column " +
+                                          std::to_string(column + 1) + ": " + why);
+  return with_cause(e, {causes::invalid_template});
 }
 
 result<template_part> parse_placeholder(std::string_view text, std::size_t open) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "oklog/base/json.h"
+#include "oklog/query/gap_json.h"
 #include "oklog/query/terminal.h"
 #include "query/profile_json.h"
 
@@ -15,28 +16,29 @@ namespace {
 // trailers, of which they bear 16 KiB.)
 constexpr std::size_t sentences_bytes_max = 4 << 10;
 
-// Names of files are bytes, JSON is UTF-8. What is too much is counted.
-ordered_json list_of(const std::vector<std::string>& sentences, std::size_t bytes_max) {
-  ordered_json list = ordered_json::array();
+// What is too much is counted.
+coverage_gaps first_gaps(const coverage_gaps& gaps, std::size_t bytes_max) {
+  coverage_gaps list;
   std::size_t bytes = 0;
-  for (const std::string& sentence : sentences) {
-    std::string shown = printable(sentence);
+  for (coverage_gap gap : gaps) {
+    const std::string shown = printable(gap.text);
     bytes += shown.size();
     if (list.empty() && bytes > bytes_max) {
-      shown = excerpt(shown, bytes_max);
+      gap.text = excerpt(shown, bytes_max);
     } else if (bytes > bytes_max) {
-      list.push_back("and " + std::to_string(sentences.size() - list.size()) + " more");
+      const std::string more = std::to_string(gaps.size() - list.size());
+      list.push_back({gap_kind::other, "and " + more + " more"});
       break;
     }
-    list.push_back(std::move(shown));
+    list.push_back(std::move(gap));
   }
   return list;
 }
 
-void add_new(std::vector<std::string>& to, const std::vector<std::string>& sentences) {
+void add_new(coverage_gaps& to, const coverage_gaps& gaps) {
   const std::set<std::string> known(to.begin(), to.end());
-  std::copy_if(sentences.begin(), sentences.end(), std::back_inserter(to),
-               [&known](const std::string& s) { return !known.contains(s); });
+  std::copy_if(gaps.begin(), gaps.end(), std::back_inserter(to),
+               [&known](const coverage_gap& gap) { return !known.contains(gap.text); });
 }
 
 }  // namespace
@@ -99,19 +101,26 @@ std::string coverage::since_sentence() const {
                         : " are past their retention period");
 }
 
-void coverage::add_missing(std::string sentence) {
+void coverage::add_missing(coverage_gap gap) {
   state = coverage_state::partial;
-  missing.push_back(std::move(sentence));
+  missing.push_back(std::move(gap));
+}
+
+void coverage::add_missing(gap_kind kind, std::string sentence) {
+  add_missing({kind, std::move(sentence)});
 }
 
 void coverage::add_without_added_parts(const std::string& who) {
-  add_missing(who +
-              ": this node's version cannot separate added metadata from the original line, so its "
-              "lines may still contain the metadata");
+  add_missing(
+      gap_kind::old_version,
+      who +
+          ": this node's version cannot separate added metadata from the original line, so its "
+          "lines may still contain the metadata");
 }
 
 void coverage::add_unlabelled() {
   add_missing(
+      gap_kind::unknown_labels,
       "lines with unknown labels are left out. These lines were stored before labels were "
       "introduced, arrived through an older node, or have pod_labels=unknown. Search without "
       "'where' to find them");
@@ -143,11 +152,13 @@ ordered_json sources_json(const source_coverage& s, bool partial) {
 // `echo`: how many of the conditions of each kind were understood.
 std::string render(const coverage& c, const query_stats& s, std::size_t sentences_max,
                    const std::map<std::string, std::uint64_t>& echo = {},
-                   const std::string& erased = {}) {
+                   const std::string& erased = {}, bool only_kinds = false) {
   ordered_json j;
   j["coverage"] = name(c.state);
-  j["missing"] = list_of(c.missing, sentences_max);
-  if (!c.given_up.empty()) j["given_up"] = list_of(c.given_up, sentences_max);
+  write_gaps(j, "missing", first_gaps(c.missing, sentences_max), only_kinds);
+  if (!c.given_up.empty()) {
+    write_gaps(j, "given_up", first_gaps(c.given_up, sentences_max), only_kinds);
+  }
   if (c.since) j["since"] = format_rfc3339(*c.since);
   if (c.cut_by_size()) j["cut_by_size"] = true;
   if (c.on_disks_since) j["on_disks_since"] = format_rfc3339(*c.on_disks_since);
@@ -213,9 +224,9 @@ std::string to_json(const answer_summary& s) {
 std::string to_trailer(const coverage& c, const query_stats& s) {
   std::size_t sentences_max = trailer_bytes_max / 2;
   std::string text = render(c, s, sentences_max);
-  while (text.size() > trailer_bytes_max && sentences_max > 0) {
-    sentences_max /= 2;
-    text = render(c, s, sentences_max);
+  // The nodes and time ranges of the gaps are omitted before any sentence is.
+  for (; text.size() > trailer_bytes_max && sentences_max > 0; sentences_max /= 2) {
+    text = render(c, s, sentences_max, {}, {}, true);
   }
   return text;
 }
@@ -268,15 +279,6 @@ query_stats stats_of(const json& j) {
   return s;
 }
 
-bool read_sentences(const json& from, std::vector<std::string>& to) {
-  if (!from.is_array()) return false;
-  for (const json& sentence : from) {
-    if (!sentence.is_string()) return false;
-    to.push_back(sentence.get<std::string>());
-  }
-  return true;
-}
-
 // Nothing if the member is missing.
 result<std::optional<wall_time>> optional_time_in(const json& of, const char* key) {
   if (!of.contains(key)) return std::optional<wall_time>();
@@ -312,9 +314,9 @@ result<answer_summary> parse_summary(std::string_view text) {
   if (!j.is_object()) return wrong;
   answer_summary s;
   const auto state = state_of(text_in(j, "coverage"));
-  if (!state || !read_sentences(member_in(j, "missing"), s.covered.missing)) return wrong;
+  if (!state || !read_gaps(j, "missing", s.covered.missing)) return wrong;
   s.covered.state = *state;
-  if (j.contains("given_up") && !read_sentences(j["given_up"], s.covered.given_up)) return wrong;
+  if (j.contains("given_up") && !read_gaps(j, "given_up", s.covered.given_up)) return wrong;
   if (j.contains("since") && !j["since"].is_string()) return wrong;
   TRY_LET(s.covered.since, optional_time_in(j, "since"));
   if (flag_in(j, "cut_by_size")) s.covered.size_floor = s.covered.since;

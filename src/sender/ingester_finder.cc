@@ -66,8 +66,7 @@ void ingester_finder::failed(const env::address& target, const error& why, bool 
   silence& last = silent_[format(target)];
   if (now < last.until) return;
   last.until = now + warning_pauses.after(last.warnings++);
-  // cmd/oklog/serve/log_sentences.h recognises this message and "connected".
-  env_.log.warn("cannot connect to an ingester",
+  env_.log.warn(connect_failure_message,
                 {{"target", format(target)},
                  {"err", why.what},
                  {"retrying", !may_be_final || why.code == errc::timeout}});
@@ -86,7 +85,8 @@ void ingester_finder::found(const env::address& target, const env::endpoint& pla
   // Once is no news: who pipes a line by hand wants to see none.
   const bool again = std::exchange(connected_, true) || !silent_.empty();
   const auto say = again ? &logger::info : &logger::debug;
-  (env_.log.*say)("connected", {{"target", format(target)}, {"address", format(place)}});
+  (env_.log.*say)(connect_success_message,
+                  {{"target", format(target)}, {"address", format(place)}});
   silent_.clear();
   last_failure_.clear();
 }

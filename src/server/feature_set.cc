@@ -46,10 +46,10 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
   add<mcp_feature>(core_);
   if (core_.knows(cluster::teams_format)) add<signon_feature>(core_);
   core_.queries.local.use_notes([drops, backups](const query& q) {
-    std::vector<std::string> notes;
-    if (backups != nullptr) notes = backups->notes_for(q);
+    coverage_gaps notes;
+    if (backups != nullptr) notes = gaps_of_kind(gap_kind::lost, backups->notes_for(q));
     if (drops == nullptr) return notes;
-    for (std::string& note : drop::notes_for(q, drops->rules())) notes.push_back(std::move(note));
+    for (coverage_gap& note : drop::notes_for(q, drops->rules())) notes.push_back(std::move(note));
     return notes;
   });
 }

@@ -86,14 +86,16 @@ void add_store(env::filesystem& fs, const member& m, archive& out) {
       opened->file->indexes = indexes;
       out.segments.push_back(std::make_shared<const store_segment>(std::move(*opened)));
     } else {
-      out.covered.add_missing(opened.error().what);
+      out.covered.add_missing(gap_kind::unreadable, opened.error().what);
     }
   }
   const auto lying = count_quarantined(fs, m.path);
-  if (!lying) out.covered.add_missing(m.path + "/quarantine cannot be listed");
+  if (!lying)
+    out.covered.add_missing(gap_kind::unreadable, m.path + "/quarantine cannot be listed");
   if (lying && lying->uncompared > 0) {
-    out.covered.add_missing(std::to_string(lying->uncompared) +
-                            " damaged files are in the store's quarantine directory");
+    out.covered.add_missing(gap_kind::unreadable,
+                            std::to_string(lying->uncompared) +
+                                " damaged files are in the store's quarantine directory");
   }
 }
 
@@ -104,19 +106,22 @@ void add_ingest(env::filesystem& fs, const member& m, archive& out) {
     const std::string path = m.path + "/" + e.name;
     auto found = scan_ingest_segment(fs, path, false);
     if (!found) {
-      out.covered.add_missing(path + ": " + found.error().what);
+      out.covered.add_missing(gap_kind::unreadable, path + ": " + found.error().what);
       continue;
     }
     if (name->state == segment_state::packing && !found->trailer) continue;  // a copy, unfinished
-    for (const std::string& damage : found->damage) out.covered.add_missing(path + ": " + damage);
+    for (const std::string& damage : found->damage)
+      out.covered.add_missing(gap_kind::unreadable, path + ": " + damage);
     out.blocks.insert(out.blocks.end(), std::make_move_iterator(found->blocks.begin()),
                       std::make_move_iterator(found->blocks.end()));
   }
   const auto lying = lost_in_quarantine(fs, m.path);
-  if (!lying) out.covered.add_missing(m.path + "/quarantine cannot be listed");
+  if (!lying)
+    out.covered.add_missing(gap_kind::unreadable, m.path + "/quarantine cannot be listed");
   if (lying && !lying->empty()) {
-    out.covered.add_missing(std::to_string(lying->size()) +
-                            " damaged segments are in the ingester's quarantine directory");
+    out.covered.add_missing(gap_kind::unreadable,
+                            std::to_string(lying->size()) +
+                                " damaged segments are in the ingester's quarantine directory");
   }
 }
 
@@ -132,8 +137,9 @@ result<> add_erasures(env::filesystem& fs, const member& m, archive& out) {
   (void)all.merge(found.intact);
   add_erased(all.in_force()->listed, out);
   for (const ulid& id : found.damaged) {
-    out.covered.add_missing(m.path + ": the list of lines for erasure " + format(id) +
-                            " is damaged, so erased lines may appear in the results");
+    out.covered.add_missing(gap_kind::unreadable,
+                            m.path + ": the list of lines for erasure " + format(id) +
+                                " is damaged, so erased lines may appear in the results");
   }
   return {};
 }

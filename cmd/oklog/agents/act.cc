@@ -23,7 +23,7 @@ ulid fresh_id(const env::environment& env) {
 }
 
 std::string done_text(const std::string& what) {
-  if (what == "stop") return "is stopped on";
+  if (what == "stop") return is_stopped_on;
   if (what == "start") return "is running on";
   return what == "reset" ? "is being read again by" : "was removed from";
 }

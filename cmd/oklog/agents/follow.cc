@@ -97,7 +97,7 @@ env::awaitable<int> follow(const agents_call& c, std::string what, std::vector<w
     int code = exit_done;
     for (std::size_t i = 0; i < all.size(); ++i) {
       (void)write_out(follow_text(what, all[i], how[i]) + "\n");
-      if (how[i].stopped > 0 && what != "is stopped on") {
+      if (how[i].stopped > 0 && what != is_stopped_on) {
         (void)say_agents(still_stopped_text(all[i].name, how[i].stopped), exit_done);
       }
       if (how[i].others.empty()) continue;

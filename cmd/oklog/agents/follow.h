@@ -27,6 +27,8 @@ std::vector<std::string> concerned_by_text(const agents_options& o, const api::f
                                            const std::string& name,
                                            const fleet::input_document& next);
 
+inline constexpr const char* is_stopped_on = "is stopped on";
+
 // Prints how many agents have applied the change, such as "nginx is stopped on 11 of 12 agents",
 // and lists the other agents with a reason for each. Returns the exit code.
 env::awaitable<int> follow(const agents_call& c, std::string what, std::vector<written_input> all);

@@ -89,7 +89,7 @@ std::string about_export(const finished_export& e, wall_time now) {
                            {"version", OKLOG_VERSION},
                            {"lines", e.lines.count},
                            {"coverage", name(e.lines.covered.state)},
-                           {"missing", e.lines.covered.missing},
+                           {"missing", gap_sentences(e.lines.covered.missing)},
                            {"additions", std::move(additions)}};
   return json_text(about, 2) + "\n";
 }

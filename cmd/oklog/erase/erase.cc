@@ -13,6 +13,7 @@
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "cmd/oklog/yes_or_no.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/text.h"
@@ -147,7 +148,7 @@ env::awaitable<int> erase_lines(env::environment env, std::string base, erase_op
   api::erase_client::progress_fn progress = show_erase_progress;
   auto preview = co_await client.find(o.question, o.dry_run, std::move(progress));
   for (const char* flag : newer_erase_flags) {
-    if (preview || !preview.error().what.ends_with("does not take '" + std::string(flag) + "'"))
+    if (preview || cause_value(preview.error(), causes::unknown_parameter, "name") != flag)
       continue;
     co_return say("erase",
                   std::string("the node runs an older version that does not support -") + flag,

@@ -64,14 +64,7 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
                                 std::vector<http::parameter> asked) {
   const bool of_one = !o.names.empty();
   const auto said = co_await ask_costs(env, base, o.name(), std::move(asked));
-  if (!said) {
-    const bool old = said.error().what.find("404") != std::string::npos;
-    co_return say(
-        "labels",
-        said.error().what +
-            (old ? ". Check that the node is a store and runs this version of oklog" : ""),
-        exit_error);
-  }
+  if (!said) co_return say("labels", said.error().what, exit_error);
   if (!write_out(o.json ? costs_json(*said, of_one) : text_of(*said, of_one))) co_return exit_done;
   if (said->unknown.lines > 0) {
     (void)say("labels",

@@ -193,7 +193,8 @@ env::awaitable<archive_answer> scan_archive(env::environment e, query q, const a
   answer.covered.add(s.covered());
   if (answer.stats.unlabelled) answer.covered.add_unlabelled();
   if (around) {
-    for (std::string& why : around->take_failures()) answer.covered.add_missing(std::move(why));
+    for (std::string& why : around->take_failures())
+      answer.covered.add_missing(gap_kind::unreadable, std::move(why));
   }
   co_return answer;
 }

@@ -106,7 +106,8 @@ class bucket_source final : public archive_source {
     auto read = co_await bucket::read_erased(env_, client_, from_window, to_window);
     if (!read) co_return with_context(format(client_.where()), read.error());
     if (!read->listed->empty()) erased_ = read->listed;
-    for (std::string& why : read->unreadable) covered_.add_missing(std::move(why));
+    for (std::string& why : read->unreadable)
+      covered_.add_missing(gap_kind::unreadable, std::move(why));
     co_return result<>{};
   }
 

@@ -34,7 +34,8 @@ env::awaitable<archive_answer> bucket_scan::run() {
   answer_.covered.add(objects_.covered());
   if (answer_.stats.unlabelled) answer_.covered.add_unlabelled();
   if (context_cut_) {
-    answer_.covered.add_missing("some context lines were omitted because they are too large");
+    answer_.covered.add_missing(gap_kind::context_limit,
+                                "some context lines were omitted because they are too large");
   }
   co_return std::move(answer_);
 }

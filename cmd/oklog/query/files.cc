@@ -199,7 +199,7 @@ bool file_counts::take(std::size_t, const searched_piece& found) {
 }
 
 void file_counts::trouble(std::size_t file, const std::string& why) {
-  covered_.add_missing(files_[file].name + ": " + why);
+  covered_.add_missing(gap_kind::unreadable, files_[file].name + ": " + why);
 }
 
 env::awaitable<int> count_texts(env::environment e, const query_options& o, grep_task task) {

@@ -36,7 +36,7 @@ class file_sightings final : public grep_sink {
   }
   bool end_file(std::size_t) override { return true; }
   void trouble(std::size_t file, const std::string& why) override {
-    covered_.add_missing(files_[file].name + ": " + why);
+    covered_.add_missing(gap_kind::unreadable, files_[file].name + ": " + why);
   }
 
   const time_histogram& counts() const { return counts_; }

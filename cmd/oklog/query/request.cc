@@ -210,7 +210,7 @@ coverage covered_by(const http::client_response& r) {
   coverage covered;
   const auto last = http::find(r.trailers(), "X-Oklog-Coverage");
   covered.state = state_named(last.value_or(""));
-  if (!last) covered.missing.emplace_back(no_end);
+  if (!last) covered.missing.push_back({gap_kind::cut_off, no_end});
   return covered;
 }
 
@@ -222,7 +222,7 @@ int verdict(const query_session& s, const coverage& covered, bool found) {
   if (o.pattern.disks_only) say_bucket_left_out(running_verb(), said);
   say_coverage(said);
   say_sources(said, s.env.clock.now());
-  const bool cut = !covered.missing.empty() && covered.missing.back() == no_end;
+  const bool cut = !covered.missing.empty() && covered.missing.back().kind == gap_kind::cut_off;
   if (covered.state == coverage_state::partial && !cut && !s.of_go && status_can_help(covered)) {
     (void)complain("run `oklog status -store " + o.store + "` to see the cause and how to fix it");
   }
@@ -304,7 +304,7 @@ coverage covered_by_go(const http::client_response& r) {
   coverage covered;
   const std::string errors(r.header("X-Oklog-Error-Count").value_or("0"));
   if (r.status() == partial_content || parse_number<std::uint64_t>(errors).value_or(0) > 0) {
-    covered.add_missing(errors + " of the cluster's stores did not respond");
+    covered.add_missing(gap_kind::node_failed, errors + " of the cluster's stores did not respond");
   }
   return covered;
 }

@@ -11,7 +11,7 @@ bool stream_status::take(std::string_view line) {
   const auto now = parse_summary(line);
   if (!now) return true;
   say_given_up(verb_.c_str(), now->covered);
-  const std::vector<std::string>& missing = now->covered.missing;
+  const std::vector<std::string> missing = gap_sentences(now->covered.missing);
   if (now->covered.state != coverage_state::partial) {
     say_whole();
   } else if (missing.size() > missing_) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "oklog/base/log.h"
+#include "oklog/sender/ingester_finder.h"
 
 namespace oklog::cmd {
 
@@ -20,8 +21,8 @@ struct log_entry {
   // Returns "message (key: value): reason." with control characters escaped.
   std::string sentence() const;
   // These two functions recognise messages that `ingester_finder` logs.
-  bool is_connect_failure() const { return message == "cannot connect to an ingester"; }
-  bool is_connect_success() const { return message == "connected"; }
+  bool is_connect_failure() const { return message == node::connect_failure_message; }
+  bool is_connect_success() const { return message == node::connect_success_message; }
 
   std::string message;
   std::vector<std::pair<std::string, std::string>> fields;

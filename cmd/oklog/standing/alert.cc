@@ -27,6 +27,7 @@
 #include "features/standing/standing_api.h"
 #include "oklog/api/document_api.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/env.h"
@@ -234,7 +235,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   if (std::ranges::any_of(rule.notify, document::valid_name)) rule.notify.clear();
   const auto told = output::check_notifiers(rule.notify, rule.settings, rule.body_template);
   if (!told)
-    return f.wrong(told.error().what.starts_with("template") ? "template" : "notify",
+    return f.wrong(has_cause(told.error(), causes::invalid_template) ? "template" : "notify",
                    told.error().what);
   return std::move(*read);
 }

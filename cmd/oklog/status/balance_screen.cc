@@ -63,13 +63,15 @@ std::string share_remark(const std::optional<store_share>& share) {
 
 }  // namespace
 
-std::string balance_screen(const cluster_status& s, const node_statuses& nodes) {
+std::string balance_screen(const cluster_status& s, const node_statuses& nodes,
+                           bool stores_missing) {
   const store_balance b = balance_of(s, nodes);
   if (b.stores.size() < 2 || b.most == 0) return "";
   const auto has_share = [](const filled_store& f) {
     return f.share && f.share->missing_bytes == 0 && f.share->surplus_bytes == 0;
   };
   const bool settled = std::ranges::all_of(b.stores, has_share);
+  if (settled && stores_missing) return "";  // Data will move when a store returns or is replaced.
   std::string out = "Data is spread evenly across the stores.";
   if (b.percent_above_average > 0) {
     out = "The stores hold between " + bytes_text(b.least) + " and " + bytes_text(b.most) + " each";

@@ -67,7 +67,7 @@ api::status_verdict verdict_from(const cluster_status& s, const node_statuses& n
     const bool wants_token = a.denied && s.asked_without_token.contains(a.member.name);
     if (a.said || wants_token) reports[i].status = nodes[i];
     // Suggest a restart here, because the other nodes take several seconds to report a failed node.
-    const bool is_running = a.denied || a.failure.starts_with(other_node);
+    const bool is_running = a.denied || a.is_other_node;
     reports[i].failure = is_running ? a.failure : a.failure + ". If it is down, restart it";
   }
   return api::verdict_of(reports);
@@ -262,9 +262,10 @@ std::string status_screen(const cluster_status& s, bool wrap) {
   }
   std::string out = v.state == "ok" ? "OK: " : v.state == "problem" ? "PROBLEM: " : "UNKNOWN: ";
   out += v.summary + "\n";
+  const std::string balance = balance_screen(s, nodes, v.missing_stores > 0);
   for (const std::string& part :
-       {problems_text(v, wrap), totals_text(nodes, v), node_table(s, nodes, v),
-        balance_screen(s, nodes), input_screen(nodes), access_screen(nodes), notes}) {
+       {problems_text(v, wrap), totals_text(nodes, v), node_table(s, nodes, v), balance,
+        input_screen(nodes), access_screen(nodes), notes}) {
     if (!part.empty()) out += "\n" + part;
   }
   return out;

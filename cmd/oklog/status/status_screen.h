@@ -37,7 +37,8 @@ std::string status_sentence(const std::string& head, std::string text, bool wrap
 std::string bucket_screen(const node_statuses& nodes);
 // How evenly the stores are filled, and how much each has of its share. The JSON is null if no
 // store answered.
-std::string balance_screen(const cluster_status& s, const node_statuses& nodes);
+std::string balance_screen(const cluster_status& s, const node_statuses& nodes,
+                           bool stores_missing = false);
 ordered_json balance_json(const cluster_status& s, const node_statuses& nodes);
 // A row for each input that was busy or refused lines recently, and the quiet ones in one line.
 std::string input_screen(const node_statuses& nodes);

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/scheduler.h"
 #include "oklog/http/client.h"
@@ -38,6 +39,7 @@ struct refusal {
   unsigned status = 0;
   origin from = origin::node;
   std::string sentence;  // A one-line message that is safe to print. May be empty.
+  error_cause cause = {};  // Its code is empty if the node gave none.
 };
 env::awaitable<refusal> read_refusal(env::environment env, http::client_response& answer);
 // This overload is for a response whose body has already been read.

@@ -62,6 +62,7 @@ class list_service;
 
 enum class half { ingest, store };
 
+// Nodes up to 0.5.0 recognize `late_lines` and `near_cut` by their text, so do not reword them.
 inline constexpr std::string_view late_lines =
     "lines that came in over ten minutes after their date are not shown live: query for them";
 

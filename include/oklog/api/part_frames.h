@@ -78,6 +78,7 @@ struct unread_part {
   partition where;
   ulid from;
   std::string why;
+  gap_kind kind = gap_kind::unreadable;  // With any other kind, `where` is not sent.
 };
 // The bytes of an `unread` frame. Error: corruption.
 std::string pack_unread(const unread_part& part);

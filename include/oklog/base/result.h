@@ -8,6 +8,7 @@
 
 #include <boost/system/result.hpp>
 #include <iosfwd>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,9 +31,12 @@ enum class errc {
 
 std::string_view name(errc code);
 
+struct error_cause;
+
 struct error {
   errc code;
-  std::string what;
+  std::string what;  // This is only for people. Code must not search it.
+  std::shared_ptr<const error_cause> cause = {};  // May be null. See error_cause.h.
 };
 
 // The same error with "context: " in front.

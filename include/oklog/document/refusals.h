@@ -16,7 +16,7 @@ using refusal_values = std::map<std::string, std::string, std::less<>>;
 
 struct refusal_template {
   std::string_view code;
-  std::string_view text;  // May contain {name} placeholders, but must not end with one.
+  std::string_view text;  // May contain {name} placeholders.
   unsigned status = 400;
 
   // Returns an `errc::invalid` error. REQUIRES: `values` has a value for every placeholder.
@@ -110,7 +110,7 @@ struct coded_refusal {
   refusal_values values;
   unsigned status = 400;
 };
-// Recovers the code and values from an error that with() built. Returns nullopt for other errors.
+// Returns the code and values of an error that with() built. Returns nullopt for other errors.
 std::optional<coded_refusal> identify_refusal(const error& e);
 
 }  // namespace oklog::document

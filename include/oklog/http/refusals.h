@@ -8,6 +8,8 @@
 namespace oklog::http {
 
 inline constexpr std::string_view refusal_header = "X-Oklog-Refusal";
+// Holds the values that belong to the code, encoded like a query string.
+inline constexpr std::string_view refusal_values_header = "X-Oklog-Refusal-Values";
 // The error code for an unknown path, or for a method that the path does not support.
 inline constexpr std::string_view unknown_route_code = "unknown_route";
 

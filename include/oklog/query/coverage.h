@@ -9,6 +9,7 @@
 
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
+#include "oklog/query/coverage_gap.h"
 #include "oklog/query/query_profile.h"
 #include "oklog/query/source_coverage.h"
 
@@ -52,8 +53,8 @@ std::string_view name(coverage_state s);
 // range. Of a cluster: node/coverage/verdict.h.
 struct coverage {
   coverage_state state = coverage_state::full;
-  std::vector<std::string> missing;        // sentences for people: which source, why
-  std::vector<std::string> given_up;       // by hand or by a rule, and so not missed: sentences
+  coverage_gaps missing;                   // which source, why
+  coverage_gaps given_up;                  // by hand or by a rule, and so not missed
   std::optional<wall_time> since;          // complete from here on: the retention floor
   std::optional<source_coverage> sources;  // none: nothing is claimed of those who write
   // Set if the range begins earlier, and the node has a bucket: older lines are read from there.
@@ -68,7 +69,8 @@ struct coverage {
   // twice.
   void add(const coverage& other);
   // Notes one source that is missing for good: the state becomes partial.
-  void add_missing(std::string sentence);
+  void add_missing(coverage_gap gap);
+  void add_missing(gap_kind kind, std::string sentence);
   // Notes that records were passed over because nobody knows their labels (rule K28).
   void add_unlabelled();
   // Notes that added parts were asked for, and that this source is too old to give them (rule K32).

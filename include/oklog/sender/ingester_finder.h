@@ -21,6 +21,10 @@
 
 namespace oklog::node {
 
+// Commands recognize these log messages, so that they can reword them for a terminal.
+inline constexpr std::string_view connect_failure_message = "cannot connect to an ingester";
+inline constexpr std::string_view connect_success_message = "connected";
+
 struct ingester_target {
   env::address at;
   std::optional<ulid> id;  // who must answer there, where another ingester has told us of it

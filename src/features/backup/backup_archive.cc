@@ -25,13 +25,15 @@ archive open_listed_files(env::filesystem& fs, const std::string& dir, const con
     if (file.path.starts_with("erasures/")) {
       auto one = read_listed_erasure(fs, dir, file);
       if (one) erasures.push_back(std::move(*one));
-      if (!one) opened.covered.add_missing(file.path + " is damaged, so erased lines may be shown");
+      if (!one)
+        opened.covered.add_missing(gap_kind::unreadable,
+                                   file.path + " is damaged, so erased lines may be shown");
     } else if (const auto lost = gap_without(file)) {
       auto segment = open_store_segment(fs, dir, file.path);
       if (!segment) {
         if (!lost->overlaps(from_ms, to_ms)) continue;
-        opened.covered.add_missing(segment.error().what + ", so lines " + range_text(*lost) +
-                                   " are missing");
+        opened.covered.add_missing(gap_kind::unreadable, segment.error().what + ", so lines " +
+                                                             range_text(*lost) + " are missing");
         continue;
       }
       segment->file->indexes = indexes;
@@ -47,8 +49,8 @@ archive open_listed_files(env::filesystem& fs, const std::string& dir, const con
 result<archive> open_data(env::filesystem& fs, const std::string& dir, std::uint64_t from_ms,
                           std::uint64_t to_ms) {
   TRY_LET(archive opened, open_archive(fs, dir));
-  opened.covered.given_up =
-      restored_gap_notes(overlapping(read_restored_gaps(fs, dir), from_ms, to_ms));
+  opened.covered.given_up = gaps_of_kind(
+      gap_kind::lost, restored_gap_notes(overlapping(read_restored_gaps(fs, dir), from_ms, to_ms)));
   return opened;
 }
 
@@ -72,16 +74,19 @@ result<archive> open_backup_or_data(env::filesystem& fs, const std::string& dir,
   damage = found->rebuilt ? "" : found->damage;
   const manifest& listed = found->listed;
   const gap_list gaps = overlapping(listed.gaps, from_ms, to_ms);
-  for (std::string& why : describe_gaps(gaps, false)) opened.covered.add_missing(std::move(why));
-  opened.covered.given_up = describe_gaps(gaps, true);
+  for (std::string& why : describe_gaps(gaps, false))
+    opened.covered.add_missing(gap_kind::lost, std::move(why));
+  opened.covered.given_up = gaps_of_kind(gap_kind::lost, describe_gaps(gaps, true));
   const auto complete_ms = static_cast<std::uint64_t>(unix_ms(listed.complete_to));
   if (found->rebuilt) {
-    opened.covered.add_missing(found->damage + ", and missing files cannot be detected");
+    opened.covered.add_missing(gap_kind::unreadable,
+                               found->damage + ", and missing files cannot be detected");
   } else if (!listed.complete && to_ms >= complete_ms) {
-    opened.covered.add_missing("the last run of `oklog backup` was incomplete" +
-                               (complete_ms == 0 ? ""
-                                                 : ", so the backup is complete only up to " +
-                                                       format_rfc3339(listed.complete_to)));
+    opened.covered.add_missing(gap_kind::cut_off,
+                               "the last run of `oklog backup` was incomplete" +
+                                   (complete_ms == 0 ? ""
+                                                     : ", so the backup is complete only up to " +
+                                                           format_rfc3339(listed.complete_to)));
   }
   return opened;
 }

@@ -80,8 +80,8 @@ std::optional<terms> shown_to(const query& q, terms what) {
   return without_entries(std::move(what));
 }
 
-std::vector<std::string> notes_for(const query& q, const rules& all) {
-  std::vector<std::string> notes;
+coverage_gaps notes_for(const query& q, const rules& all) {
+  coverage_gaps notes;
   std::vector<std::string> names;
   for (const auto& [name, one] : all) {
     bool undescribed = false;
@@ -91,12 +91,13 @@ std::vector<std::string> notes_for(const query& q, const rules& all) {
       if (notes.size() == described_periods_max || std::ranges::count(one.traces, p) > 0) {
         undescribed = true;
       } else {
-        notes.push_back(period_sentence(name, p, *shown));
+        notes.push_back({gap_kind::drop_rule, period_sentence(name, p, *shown), p.from_ms,
+                         p.to_ms == open_end ? 0 : p.to_ms});
       }
     }
     if (undescribed) add_rule_name(names, name);
   }
-  notes.insert(notes.end(), names.begin(), names.end());
+  for (std::string& list : names) notes.push_back({gap_kind::drop_rule, std::move(list)});
   return notes;
 }
 

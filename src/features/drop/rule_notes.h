@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "features/drop/drop_rule.h"
+#include "oklog/query/coverage_gap.h"
 
 namespace oklog::drop {
 
@@ -19,8 +20,8 @@ std::string flags_of(const terms& what);
 // that the client may not read are removed.
 std::optional<terms> shown_to(const query& q, terms what);
 
-// Returns a note for each rule that affects the query's time range and topics. Every note begins
-// with "the drop rule", which the web UI uses to distinguish these notes from data loss.
-std::vector<std::string> notes_for(const query& q, const rules& all);
+// Returns a note for each rule that affects the query's time range and topics. Every note must
+// begin with "the drop rule", because the manual tells programs to match that prefix.
+coverage_gaps notes_for(const query& q, const rules& all);
 
 }  // namespace oklog::drop

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/terminal.h"
 
@@ -29,7 +30,18 @@ void object_reader::refuse(std::string_view name, const std::string& why) {
 }
 
 void object_reader::take(const result<>& checked) {
-  if (!checked && wrong_.empty()) wrong_ = where_ + checked.error().what;
+  if (checked || !wrong_.empty()) return;
+  wrong_ = where_ + checked.error().what;
+  if (checked.error().cause == nullptr) return;
+  error_cause cause = *checked.error().cause;
+  cause.values["member"].insert(0, where_);
+  cause_ = std::make_shared<const error_cause>(std::move(cause));
+}
+
+void object_reader::take_error_of(const object_reader& inner) {
+  if (!wrong_.empty()) return;
+  wrong_ = inner.wrong_;
+  cause_ = inner.cause_;
 }
 
 const ordered_json* object_reader::find(const char* name) const {
@@ -40,7 +52,7 @@ const ordered_json* object_reader::find(const char* name) const {
 
 result<> object_reader::done() const {
   if (wrong_.empty()) return {};
-  return fail(errc::invalid, wrong_);
+  return error{errc::invalid, wrong_, cause_};
 }
 
 std::string object_reader::text(const char* name, std::size_t bytes_max) {

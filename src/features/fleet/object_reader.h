@@ -34,7 +34,7 @@ class object_reader {
     for (std::size_t i = 0; i < list->size() && wrong_.empty(); ++i) {
       object_reader one((*list)[i], where_ + name + "[" + std::to_string(i) + "]");
       fn(one);
-      if (wrong_.empty()) wrong_ = one.wrong_;
+      take_error_of(one);
     }
   }
   // Calls fn(object_reader&) for the nested object `name`, if it exists.
@@ -44,7 +44,7 @@ class object_reader {
     if (inner == nullptr) return;
     object_reader one(*inner, where_ + name);
     fn(one);
-    if (wrong_.empty()) wrong_ = one.wrong_;
+    take_error_of(one);
   }
 
   // Records an error if the object has a key that is not in `names`.
@@ -56,10 +56,12 @@ class object_reader {
 
  private:
   bool is_list(const char* name, const ordered_json& value, std::size_t most);
+  void take_error_of(const object_reader& inner);
 
   const ordered_json& object_;
   std::string where_;  // Empty, or ends with a dot.
   std::string wrong_;
+  std::shared_ptr<const error_cause> cause_;  // Belongs to `wrong_`, and may be null.
 };
 
 }  // namespace oklog::fleet

@@ -33,7 +33,7 @@ std::string amount_text(double amount, bool in_seconds) {
 result<std::string> missing_in_calc(const json& answer) {
   TRY_LET(const answer_summary summary, parse_summary(json_text(member_in(answer, "coverage"))));
   if (summary.covered.state != coverage_state::partial) return std::string();
-  const std::vector<std::string>& who = summary.covered.missing;
+  const std::vector<std::string> who = gap_sentences(summary.covered.missing);
   return "some nodes did not respond" + (who.empty() ? "" : ": " + who.front());
 }
 

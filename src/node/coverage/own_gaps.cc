@@ -18,11 +18,13 @@ void add_missing_segments(const store_log& log, std::uint64_t from_ms, std::uint
   for (const listed_segment& s : log.missing()) {
     if (s.max.ms() < from_ms || to_ms < s.min.ms()) continue;
     if (++met <= named_max) {
-      covered.add_missing("the file is missing for segment " + in_words(s));
+      covered.add_missing({gap_kind::unreadable, "the file is missing for segment " + in_words(s),
+                           s.min.ms(), s.max.ms()});
     }
   }
   if (met > named_max) {
-    covered.add_missing(std::to_string(met - named_max) + " more segment files are missing");
+    covered.add_missing(gap_kind::unreadable,
+                        std::to_string(met - named_max) + " more segment files are missing");
   }
 }
 
@@ -36,26 +38,28 @@ void add_gaps(storer& st, std::uint64_t from_ms, std::uint64_t to_ms, coverage& 
   add_missing_segments(st.log(), from_ms, to_ms, covered);
   const std::size_t unreadable = st.log().unreadable();
   if (unreadable > 0) {
-    covered.add_missing(std::to_string(unreadable) +
-                        " of the store's files could not be read at startup");
+    covered.add_missing(
+        gap_kind::unreadable,
+        std::to_string(unreadable) + " of the store's files could not be read at startup");
   }
   const std::size_t quarantined = st.log().quarantined() - unreadable;
   if (quarantined > 0) {
-    covered.add_missing(std::to_string(quarantined) +
-                        (quarantined == 1 ? " damaged file is" : " damaged files are") +
-                        " in the store's quarantine");
+    covered.add_missing(gap_kind::unreadable,
+                        std::to_string(quarantined) +
+                            (quarantined == 1 ? " damaged file is" : " damaged files are") +
+                            " in the store's quarantine");
   }
   const std::string doubt = st.roster().doubt();
-  if (!doubt.empty()) covered.add_missing(doubt);
+  if (!doubt.empty()) covered.add_missing(gap_kind::unknown_nodes, doubt);
 }
 
 void add_gaps(ingester& in, storer* st, std::uint64_t from_ms, std::uint64_t to_ms,
               coverage& covered) {
   const std::string lost = in.log().lost().sentence();
-  if (!lost.empty()) covered.add_missing(lost);
+  if (!lost.empty()) covered.add_missing(gap_kind::unreadable, lost);
   // Others know of it by this store's roster, which its disk may have refused.
   const std::string gone = st != nullptr ? st->roster().lost_queue(from_ms, to_ms) : "";
-  if (!gone.empty()) covered.add_missing(gone);
+  if (!gone.empty()) covered.add_missing(gap_kind::unreadable, gone);
 }
 
 std::vector<std::string> own_damage(storer& st) {
@@ -77,6 +81,7 @@ std::vector<std::string> own_damage(storer& st) {
 void add_twin(const membership& members, boot_time now, coverage& covered) {
   if (!members.shares_id(now)) return;
   covered.add_missing(
+      gap_kind::unknown_nodes,
       "two nodes have the same ID because a data directory was copied, so only one of them is "
       "queried");
 }
@@ -84,10 +89,14 @@ void add_twin(const membership& members, boot_time now, coverage& covered) {
 coverage expected_coverage(const accounting& who, const membership& members, storer& st,
                            ingester* in) {
   coverage c = predict_coverage(who, own_damage(st));
-  if (!members.doubt().empty()) c.add_missing(members.doubt());
+  const std::size_t predicted = c.missing.size();
+  if (!members.doubt().empty()) c.add_missing(gap_kind::unknown_nodes, members.doubt());
   add_twin(members, who.boot, c);
   add_gaps(st, c);
   if (in != nullptr) add_gaps(*in, &st, who.from_ms, who.to_ms, c);
+  for (std::size_t i = predicted; i < c.missing.size(); ++i) {
+    c.missing[i].node = format(who.members.front().id);
+  }
   return c;
 }
 

@@ -16,7 +16,7 @@ coverage predict_coverage(const accounting& who, const std::vector<std::string>&
     if (has_store(m.data.role)) all.expect_store(format(m.id), "");
   }
   for (const std::string& why : own_damage) {
-    all.store_failed(format(who.members.front().id), why);
+    all.store_failed(format(who.members.front().id), why, gap_kind::unreadable);
   }
   return verdict(all, who);
 }
@@ -133,10 +133,7 @@ api::notice advice_on_queue(const accounting& who, const cluster::ingester_entry
 std::vector<api::notice> missing_member_notices(const accounting& who) {
   const coverage expected = predict_coverage(who);
   const auto named = [&expected](const ulid& id) {
-    const auto names_it = [name = format(id)](const std::string& sentence) {
-      return sentence.find(name) != sentence.npos;
-    };
-    return std::any_of(expected.missing.begin(), expected.missing.end(), names_it);
+    return std::ranges::count(expected.missing, format(id), &coverage_gap::node) > 0;
   };
   std::vector<api::notice> notices;
   for (const cluster::member& m : who.members) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -19,7 +18,7 @@ class response_tally {
   // One half of one member: a store, or an ingester.
   struct entry {
     std::string who;                 // "store 01H... at 10.0.0.3:7650"
-    std::vector<std::string> why;    // it did not answer in full; empty: it did
+    coverage_gaps why;               // it did not answer in full; empty: it did
     std::optional<wall_time> since;  // its part is complete from here on
     bool fully() const { return why.empty(); }
   };
@@ -30,23 +29,28 @@ class response_tally {
     ingesters_[id].who = std::move(who);
   }
   // REQUIRES: expected.
-  void store_failed(const std::string& id, std::string why) { fail(stores_[id], std::move(why)); }
-  void ingester_failed(const std::string& id, std::string why) {
-    fail(ingesters_[id], std::move(why));
+  void store_failed(const std::string& id, std::string why, gap_kind kind = gap_kind::node_failed) {
+    fail(stores_[id], {kind, std::move(why)});
+  }
+  void ingester_failed(const std::string& id, std::string why,
+                       gap_kind kind = gap_kind::node_failed) {
+    fail(ingesters_[id], {kind, std::move(why)});
   }
   // What the half says of its own part: where that is not full, it did not answer in full.
   void store_said(const std::string& id, const coverage& c) { say(stores_[id], c); }
   // These two functions do the same for either half of a node.
-  void failed(api::half h, const ulid& id, std::string why) { fail(of(h, id), std::move(why)); }
+  void failed(api::half h, const ulid& id, std::string why, gap_kind kind = gap_kind::node_failed) {
+    fail(of(h, id), {kind, std::move(why)});
+  }
   void said(api::half h, const ulid& id, const coverage& c) { say(of(h, id), c); }
   // Something is doubtful that belongs to nobody.
-  void doubt(std::string sentence) { doubts_.insert(std::move(sentence)); }
+  void doubt(gap_kind kind, std::string sentence) { doubts_.emplace(std::move(sentence), kind); }
 
   bool has_store_failed(const std::string& id) const { return has_failed(stores_, id); }
   bool has_ingester_failed(const std::string& id) const { return has_failed(ingesters_, id); }
   const entries& stores() const { return stores_; }
   const entries& ingesters() const { return ingesters_; }
-  const std::set<std::string>& doubts() const { return doubts_; }
+  const std::map<std::string, gap_kind>& doubts() const { return doubts_; }
 
  private:
   entry& of(api::half h, const ulid& id) {
@@ -56,20 +60,20 @@ class response_tally {
     const auto found = all.find(id);
     return found != all.end() && !found->second.fully();
   }
-  static void fail(entry& e, std::string why) {
-    const bool known = std::find(e.why.begin(), e.why.end(), why) != e.why.end();
+  static void fail(entry& e, coverage_gap why) {
+    const bool known = std::ranges::count(e.why, why.text, &coverage_gap::text) > 0;
     if (!known) e.why.push_back(std::move(why));
   }
   static void say(entry& e, const coverage& c) {
     if (c.since && (!e.since || *e.since < *c.since)) e.since = c.since;
-    for (const std::string& sentence : c.missing) fail(e, sentence);
+    for (const coverage_gap& gap : c.missing) fail(e, gap);
     if (c.missing.empty() && c.state != coverage_state::full)
-      fail(e, "it reported a partial result without giving a reason");
+      fail(e, {gap_kind::other, "it reported a partial result without giving a reason"});
   }
 
   entries stores_;
   entries ingesters_;
-  std::set<std::string> doubts_;
+  std::map<std::string, gap_kind> doubts_;
 };
 
 }  // namespace oklog::node

@@ -15,9 +15,13 @@
 namespace oklog::node {
 namespace {
 
-std::string text_of(std::uint64_t ms) {
-  return format_rfc3339(wall_time(std::chrono::seconds(ms / 1000)));
-}
+// Identifies the store or ingester that a gap is about.
+struct gap_source {
+  std::string role;
+  std::string id;
+  std::string address;
+  std::string who;  // The subject of the gap's sentence. It is empty for this node.
+};
 
 bool ingester_answered(const response_tally& called, const ulid& id) {
   const auto at = called.ingesters().find(format(id));
@@ -29,7 +33,7 @@ class judge {
   judge(const response_tally& called, const accounting& who) : called_(called), who_(who) {}
 
   coverage run() {
-    for (const std::string& sentence : called_.doubts()) covered_.add_missing(sentence);
+    for (const auto& [sentence, kind] : called_.doubts()) covered_.add_missing(kind, sentence);
     covered_.add(who_.of_bucket);
     look_at_own_store();
     for (const response_tally::entries* half : {&called_.ingesters(), &called_.stores()}) {
@@ -43,7 +47,7 @@ class judge {
     look_at_losses();
     // A node with two halves may lack the same twice.
     std::set<std::string> said;
-    std::erase_if(covered_.missing, [&said](const auto& s) { return !said.insert(s).second; });
+    std::erase_if(covered_.missing, [&said](const auto& s) { return !said.insert(s.text).second; });
     return std::move(covered_);
   }
 
@@ -75,6 +79,7 @@ class judge {
       look_at_unknown_members();
     } else if (has_store(self.data.role) && others && (own == nullptr || !own->admitted)) {
       covered_.add_missing(
+          gap_kind::unknown_nodes,
           "this node's store has not been admitted to the cluster yet, so it may not know about "
           "all other stores");
     }
@@ -86,22 +91,27 @@ class judge {
     std::string peers;
     for (const std::string& p : who_.unmet_peers) peers += (peers.empty() ? "" : ", ") + p;
     if (!peers.empty()) {
-      covered_.add_missing("-peer " + peers +
-                           " has never been reached, and may hold lines that no other node knows "
-                           "about. Start it, check its keyring and clock, or remove it from -peer");
+      covered_.add_missing(
+          gap_kind::unknown_nodes,
+          "-peer " + peers +
+              " has never been reached, and may hold lines that no other node knows "
+              "about. Start it, check its keyring and clock, or remove it from -peer");
     }
     for (const cluster::member& m : who_.members) {
       const bool known =
           who_.roster.store(m.id) != nullptr || who_.roster.retirements().contains(m.id);
       if (known || in_service(m) || !has_store(m.data.role)) continue;
-      miss(name_of("store", m.id, format(m.data.api())),
-           {why_away(m.id) +
-            ", and may hold lines that no other node knows about. Start it, or if it is "
-            "permanently lost, run `oklog forget -accept-loss " +
-            format(m.id) + "`"});
+      coverage_gap gap = why_away(m.id);
+      gap.kind = gap_kind::unknown_nodes;
+      gap.text +=
+          ", and may hold lines that no other node knows about. Start it, or if it is "
+          "permanently lost, run `oklog forget -accept-loss " +
+          format(m.id) + "`";
+      miss(name_of("store", m.id, format(m.data.api())), {gap});
     }
     if (covered_.missing.size() == before) {
       covered_.add_missing(
+          gap_kind::unknown_nodes,
           "this node has not discovered all other nodes yet, which takes half a minute in a new "
           "cluster");
     }
@@ -116,20 +126,33 @@ class judge {
   }
   std::uint64_t now_ms() const { return static_cast<std::uint64_t>(unix_ms(who_.now)); }
 
-  std::string why_away(const ulid& id) const {
-    const cluster::member* m = member(id);
-    if (m == nullptr) return "it has not been seen for a day, or since this node started";
-    if (in_service(*m)) return "it was not queried";
-    const std::string since = text_of(*away_since(id));
-    return (m->state == cluster::state::dead ? "it has been down since "
-                                             : "it left the cluster at ") +
-           since;
+  static coverage_gap absence(gap_kind kind, std::uint64_t since_ms) {
+    coverage_gap gap{.kind = kind, .text = "it ", .down_since_ms = since_ms};
+    gap.text += absence_text(gap);
+    return gap;
   }
 
-  std::string name_of(std::string_view kind, const ulid& id, const std::string& api) const {
+  coverage_gap why_away(const ulid& id) const {
+    const cluster::member* m = member(id);
+    if (m == nullptr) return absence(gap_kind::node_down, 0);
+    if (in_service(*m)) return {gap_kind::node_failed, "it was not queried"};
+    const bool dead = m->state == cluster::state::dead;
+    return absence(dead ? gap_kind::node_down : gap_kind::node_left, *away_since(id));
+  }
+
+  gap_source name_of(const std::string& role, const ulid& id, const std::string& api) const {
     const cluster::member* const m = member(id);
-    if (m != nullptr && !api.empty()) return std::string(kind) + " " + describe_member(*m);
-    return std::string(kind) + " " + format(id) + (api.empty() ? "" : " at " + api);
+    if (m == nullptr || api.empty()) {
+      return {role, format(id), api, role + " " + format(id) + (api.empty() ? "" : " at " + api)};
+    }
+    return {role, format(id), format(m->data.api()), role + " " + describe_member(*m)};
+  }
+
+  // Identifies a store or ingester that was queried.
+  gap_source name_of(const std::string& role, const response_tally::entries::value_type& e) const {
+    const auto id = parse_ulid(e.first);
+    const cluster::member* const m = id ? member(*id) : nullptr;
+    return {role, e.first, m == nullptr ? "" : format(m->data.api()), e.second.who};
   }
 
   // What is older is too old for some store, and not promised. Where topics have rules, `since` is
@@ -150,10 +173,10 @@ class judge {
   // --- ingesters
 
   void look_at_ingesters() {
-    for (const auto& [id, e] : called_.ingesters()) {
-      const auto parsed = parse_ulid(id);
+    for (const auto& e : called_.ingesters()) {
+      const auto parsed = parse_ulid(e.first);
       const bool known = parsed && who_.roster.ingesters().contains(*parsed);
-      if (!known && !e.fully()) miss(e.who, e.why);
+      if (!known) miss(name_of("ingester", e), e.second.why);
     }
     for (const auto& [id, e] : who_.roster.ingesters()) look_at_ingester(e);
     for (const cluster::member& m : who_.members) {
@@ -171,16 +194,18 @@ class judge {
   }
 
   // It may be back with another directory, and so as another ingester.
-  std::string why_forgotten(const cluster::ingester_entry& e) const {
-    const std::string away = "it has been down since " + text_of(e.away_ms);
+  coverage_gap why_forgotten(const cluster::ingester_entry& e) const {
+    coverage_gap away = absence(gap_kind::node_down, e.away_ms);
     const auto there = [&e](const cluster::member& m) {
       return in_service(m) && has_ingest(m.data.role) && format(m.data.api()) == e.api;
     };
     if (std::none_of(who_.members.begin(), who_.members.end(), there)) return away;
-    return away +
-           ", and another directory is in its place (mount the original -ingest.path, or run "
-           "`oklog forget -accept-loss " +
-           format(e.id) + "`)";
+    away.kind = gap_kind::node_replaced;
+    away.text +=
+        ", and another directory is in its place (mount the original -ingest.path, or run "
+        "`oklog forget -accept-loss " +
+        format(e.id) + "`)";
+    return away;
   }
 
   // Gossip is faster than rosters: who has just said so on leaving may not be in one yet. One that
@@ -207,48 +232,52 @@ class judge {
     const std::uint64_t newest =
         std::max({there ? now_ms() : *since, e.low_water.ms, e.away_ms}) + clock_skew_max_ms;
     if (who_.to_ms < oldest || newest < covers_from_ms()) return;
-    const std::string begin = oldest == 0 ? "up to " : "between " + text_of(oldest) + " and ";
-    const std::string range = " that it received " + begin + text_of(newest) + " may be missing";
-    std::string who = asked && !called->second.who.empty() ? called->second.who
-                                                           : name_of("ingester", e.id, e.api);
-    std::vector<std::string> why = asked ? called->second.why : std::vector<std::string>();
+    const std::string begin = oldest == 0 ? "up to " : "between " + gap_time_text(oldest) + " and ";
+    coverage_gaps why = asked ? called->second.why : coverage_gaps();
     const char* const lines = why.empty() ? ", so lines" : ". Lines";
     if (why.empty()) why.push_back(forgotten ? why_forgotten(e) : why_away(e.id));
-    why.back() += lines + range;
-    miss(who, why);
+    why.back().text +=
+        lines + (" that it received " + begin) + gap_time_text(newest) + " may be missing";
+    why.back().from_ms = oldest;
+    why.back().to_ms = newest;
+    const bool named = asked && !called->second.who.empty();
+    miss(named ? name_of("ingester", *called) : name_of("ingester", e.id, e.api), why);
   }
 
-  // Puts the node's name in front of a reason, or in place of its subject "it".
-  static std::string about(const std::string& who, const std::string& reason) {
-    if (who.empty()) return reason;
-    return reason.starts_with("it ") ? who + reason.substr(2) : who + ": " + reason;
+  // Adds the node to a gap. Its name goes in front of the reason, or in place of the subject "it".
+  static coverage_gap about(const gap_source& of, coverage_gap gap) {
+    gap.node = of.id;
+    gap.address = of.address;
+    gap.role = of.role;
+    if (of.who.empty()) return gap;
+    gap.text = of.who + (gap.text.starts_with("it ") ? gap.text.substr(2) : ": " + gap.text);
+    return gap;
   }
 
-  void miss(const std::string& who, const std::vector<std::string>& why) {
-    for (const std::string& sentence : why) covered_.add_missing(about(who, sentence));
+  void miss(const gap_source& of, const coverage_gaps& why) {
+    for (const coverage_gap& gap : why) covered_.add_missing(about(of, gap));
   }
 
   // --- stores
 
   void look_at_stores() {
-    std::vector<std::string> sentences;
+    coverage_gaps gaps;
     std::vector<ulid> missing;
-    const auto add = [&](const ulid& id, const std::string& who,
-                         const std::vector<std::string>& why) {
+    const auto add = [&](const ulid& id, const gap_source& of, const coverage_gaps& why) {
       missing.push_back(id);
-      for (const std::string& sentence : why) sentences.push_back(about(who, sentence));
+      for (const coverage_gap& gap : why) gaps.push_back(about(of, gap));
     };
     for (const cluster::store_entry* e : who_.roster.counted()) {
       const auto called = called_.stores().find(format(e->id));
       if (called == called_.stores().end()) {
         add(e->id, name_of("store", e->id, e->api), {why_away(e->id)});
       } else if (!called->second.fully()) {
-        add(e->id, called->second.who, called->second.why);
+        add(e->id, name_of("store", *called), called->second.why);
       }
     }
     // Those that are not in the roster can be counted neither upon nor off.
-    for (const auto& [id, e] : called_.stores()) {
-      if (!e.fully() && !counted(id)) miss(e.who, e.why);
+    for (const auto& e : called_.stores()) {
+      if (!counted(e.first)) miss(name_of("store", e), e.second.why);
     }
     for (const cluster::member& m : who_.members) {
       const bool unknown = who_.roster.store(m.id) == nullptr;
@@ -266,7 +295,7 @@ class judge {
     const coverage_state state =
         others_have_it ? coverage_state::degraded : coverage_state::partial;
     covered_.state = std::max(covered_.state, state);
-    for (std::string& s : sentences) covered_.missing.push_back(std::move(s));
+    for (coverage_gap& gap : gaps) covered_.missing.push_back(std::move(gap));
   }
 
   bool counted(const std::string& id) const {
@@ -288,20 +317,22 @@ class judge {
       span& s = lost[loss.id];
       s = {std::min(s.from_ms, loss.from_ms), std::max(s.to_ms, loss.to_ms)};
     }
-    if (!lost.empty()) covered_.given_up.push_back(sentence_of(lost));
+    if (!lost.empty()) covered_.given_up.push_back(gap_of(lost));
   }
 
-  static std::string sentence_of(const std::map<ulid, span>& lost) {
+  static coverage_gap gap_of(const std::map<ulid, span>& lost) {
     span all;
     std::string names;
     for (const auto& [id, s] : lost) {
       names += (names.empty() ? "" : ", ") + format(id);
       all = {std::min(all.from_ms, s.from_ms), std::max(all.to_ms, s.to_ms)};
     }
-    return names + (lost.size() == 1 ? " was" : " were") +
-           " declared lost by an operator, so lines that no other node held are missing" +
-           (all.from_ms == 0 ? " up to " : " between " + text_of(all.from_ms) + " and ") +
-           text_of(all.to_ms);
+    std::string text =
+        names + (lost.size() == 1 ? " was" : " were") +
+        " declared lost by an operator, so lines that no other node held are missing" +
+        (all.from_ms == 0 ? " up to " : " between " + gap_time_text(all.from_ms) + " and ") +
+        gap_time_text(all.to_ms);
+    return {gap_kind::lost, std::move(text), all.from_ms, all.to_ms, lost.size() == 1 ? names : ""};
   }
 
   const response_tally& called_;

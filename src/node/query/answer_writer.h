@@ -24,7 +24,7 @@ struct stream_state {
 
   coverage with_late() const {
     coverage all = covered;
-    for (const std::string& sentence : late) all.add_missing(sentence);
+    for (const std::string& sentence : late) all.add_missing(gap_kind::late_lines, sentence);
     return all;
   }
 };

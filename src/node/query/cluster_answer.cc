@@ -53,7 +53,7 @@ cluster_answer::cluster_answer(env::environment env, const membership& members, 
       near_({sources_.peers, members, own, memory / 4, tally_, silent_, bucket_.get()}, q_, round_,
             sources_.answered),
       tasks_(env.loop) {
-  if (!members_.doubt().empty()) tally_.doubt(members_.doubt());
+  if (!members_.doubt().empty()) tally_.doubt(gap_kind::unknown_nodes, members_.doubt());
 }
 cluster_answer::~cluster_answer() = default;
 
@@ -71,7 +71,8 @@ env::awaitable<void> cluster_answer::open() {
     const bool learned = co_await learn_erasures();
     if (!learned) break;
     if (attempt == attempts_max) {
-      tally_.doubt("new erasures kept arriving while the query was starting. Run the query again");
+      tally_.doubt(gap_kind::erasure,
+                   "new erasures kept arriving while the query was starting. Run the query again");
       break;
     }
     for (const auto& s : sources_.all) s->close();
@@ -82,7 +83,7 @@ env::awaitable<void> cluster_answer::open() {
   co_await ask_stores();
   // If another node has responded, its erasures have been compared with this node's.
   const std::string doubt = own_.erasures().doubt();
-  if (nodes_queried() == 1 && !doubt.empty()) tally_.doubt(doubt);
+  if (nodes_queried() == 1 && !doubt.empty()) tally_.doubt(gap_kind::node_failed, doubt);
   if (form_.counts != nullptr) {
     merge_.emplace(q_, 0, *form_.counts);
   } else {
@@ -132,7 +133,7 @@ env::awaitable<bool> cluster_answer::learn_erasures() {
   if (others.empty()) co_return false;
   const known_erasures known = own_.erasures();
   std::vector<std::string> failures = co_await known.learn(env_.loop, std::move(others));
-  for (std::string& why : failures) tally_.doubt(std::move(why));
+  for (std::string& why : failures) tally_.doubt(gap_kind::node_failed, std::move(why));
   // This updates a copy, so that step() still hides the new records after the last attempt.
   co_return erasure_barrier(erasures_).update(known, q_);
 }
@@ -196,7 +197,7 @@ void cluster_answer::ask_store(store_request r) {
   const store_round::store& store = round_.stores()[r.store];
   if (sources_.open_sources() >= 2 * members_asked_max || sources_.all.size() >= sources_max) {
     // Nobody will read these copies, so the result is partial however many replicas exist.
-    tally_.doubt(store.who + ": the query would need too many requests");
+    tally_.doubt(gap_kind::node_failed, store.who + ": the query would need too many requests");
     return;
   }
   api::part_ask ask = request(r.range);
@@ -340,15 +341,16 @@ coverage cluster_answer::covered() const {
   }
   if (q_.limit != no_limit && merge_ && merge_->hidden() > 0) {
     c.add_missing(
+        gap_kind::erasure,
         "lines were erased during the query, so other matching lines may be missing. Run the query "
         "again");
   }
   if (!unlabelled()) return c;
   for (const auto& s : sources_.all) {
     if (!s->progress().terms.outdated || !s->progress().sent_blocks) continue;
-    c.add_missing(
-        s->target.who +
-        " runs a version that does not support labels, so its lines cannot be filtered by label");
+    c.add_missing(gap_kind::old_version, s->target.who +
+                                             " runs a version that does not support labels, so its "
+                                             "lines cannot be filtered by label");
   }
   c.add_unlabelled();
   return c;
@@ -468,20 +470,21 @@ void cluster_answer::replace_unread(std::size_t number,
   const source_target& to = sources_.all[number]->target;
   const std::size_t total = sources_.all[number]->progress().unread_parts;
   if (to.half == api::half::ingest) {  // No other node has an ingester's or the bucket's data.
-    for (const api::unread_part& part : parts) tally_.ingester_failed(format(to.member), part.why);
+    for (const api::unread_part& part : parts)
+      tally_.ingester_failed(format(to.member), part.why, part.kind);
   } else if (to.bucket) {
     // The summary has all reasons, but a limit may end the query before it arrives.
-    if (total == parts.size()) bucket_->note_missing(parts.front().why);
+    if (total == parts.size()) bucket_->note_missing({parts.front().kind, parts.front().why});
   } else if (total > unread_parts_max) {
     // The disk is probably failing, so avoid a separate request for each of its partitions.
-    tally_.store_failed(format(to.member), parts.front().why);
+    tally_.store_failed(format(to.member), parts.front().why, gap_kind::unreadable);
     (void)hand_over(number, trouble::failed);
   } else {
     const auto partition_of = [this](std::size_t n) { return round_.plan().copies()[n].where; };
     for (const api::unread_part& part : parts) {
       const auto copy = std::ranges::find(to.request.copies, part.where, partition_of);
       if (copy == to.request.copies.end()) continue;
-      tally_.store_failed(format(to.member), part.why);
+      tally_.store_failed(format(to.member), part.why, gap_kind::unreadable);
       const ulid at = planner_.later(part.from, reached(number));
       (void)take_over(to.request.store, trouble::failed, {*copy}, at);
     }

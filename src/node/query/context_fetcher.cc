@@ -85,7 +85,7 @@ bool context_fetcher::round::take(const holder& who, const api::near_answer& got
     too_much_ = true;
     return true;
   }
-  for (const std::string& why : got.covered.missing) note_failure(who, why);
+  for (const coverage_gap& gap : got.covered.missing) note_failure(who, gap.text, gap.kind);
   of_.found_.learn(got.records);
   return got.covered.missing.empty();
 }

@@ -42,7 +42,7 @@ class cost_round final : part_round {
 };
 
 env::awaitable<said_costs> cost_round::run() {
-  if (!in_.members.doubt().empty()) in_.tally.doubt(in_.members.doubt());
+  if (!in_.members.doubt().empty()) in_.tally.doubt(gap_kind::unknown_nodes, in_.members.doubt());
   std::vector<cluster::member> ingesters = in_.members.others(serves_ingest);
   for (const cluster::member& m : ingesters) {
     in_.tally.expect_ingester(format(m.id), "ingester " + describe_member(m));
@@ -50,7 +50,7 @@ env::awaitable<said_costs> cost_round::run() {
   co_await ask_all(what_.q.from, what_.q.to, std::move(ingesters));
   stores_.add_differing(what_.q.erased, differing_);
   const std::string doubt = in_.own.erasures().doubt();
-  if (!compared_ && !doubt.empty()) in_.tally.doubt(doubt);
+  if (!compared_ && !doubt.empty()) in_.tally.doubt(gap_kind::node_failed, doubt);
   said_costs all{std::move(costs_), {}};
   accounting who = account_now(in_.peers.environment(), in_.members, stores_.roster(), what_.q);
   if (in_.bucket != nullptr) in_.bucket->add_to(who);
@@ -148,7 +148,7 @@ env::awaitable<said_costs> gather_any_costs(env::environment env, const membersh
   const known_erasures known = local.erasures();
   std::vector<std::string> failures = co_await known.learn(env.loop, others);
   said_costs said = co_await ask_costs_once(env, members, local, what, name, memory, others);
-  for (std::string& why : failures) said.covered.add_missing(std::move(why));
+  for (std::string& why : failures) said.covered.add_missing(gap_kind::node_failed, std::move(why));
   co_return std::move(said);
 }
 

@@ -91,7 +91,7 @@ void data_searcher::note_unread(const std::string& why) {
 void data_searcher::note_unread(std::vector<std::string> reasons, coverage& covered) {
   for (std::string& why : reasons) {
     note_unread(why);
-    covered.add_missing(std::move(why));
+    covered.add_missing(gap_kind::unreadable, std::move(why));
   }
 }
 
@@ -121,7 +121,7 @@ env::awaitable<result<answer_summary>> data_searcher::send_matches(const api::pa
   CO_TRY_LET(answer_summary all, co_await sender.send());
   // A store has already reported its gaps when it was pinned.
   if (stored == nullptr) {
-    for (const std::string& why : p.covered.missing) all.covered.add_missing(why);
+    for (const coverage_gap& gap : p.covered.missing) all.covered.add_missing(gap);
   }
   co_return std::move(all);
 }
@@ -181,7 +181,7 @@ env::awaitable<api::near_answer> data_searcher::find_near(const query& q, const 
     const bool whole = give_neighbours(*finder, asks, api::near_bytes_max, got.records);
     failures = finder->take_failures();
     got.cut = !whole;
-    if (!whole) got.covered.add_missing(std::string(api::near_cut));
+    if (!whole) got.covered.add_missing(gap_kind::context_limit, std::string(api::near_cut));
   };
   co_await env::offload(env_.loop, look, env::lane::search);
   note_unread(std::move(failures), got.covered);

@@ -124,7 +124,7 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   const ulid from = ulid::lowest(r.first * window_ms);
   const ulid to = ulid::highest(std::min((r.last + 1) * window_ms - 1, ulid::ms_max));
   response_tally responses;
-  if (!members_.doubt().empty()) responses.doubt(members_.doubt());
+  if (!members_.doubt().empty()) responses.doubt(gap_kind::unknown_nodes, members_.doubt());
   std::vector<const store_catalogue*> held;
   const auto mine = own_.pin(api::half::store, from, to, 0);
   if (mine) {

@@ -136,13 +136,17 @@ void live_followers::add_missing(coverage& covered) const {
     if (f->tried && f->lost) who.insert(address);
   }
   for (const std::string& address : who) {
-    covered.add_missing("ingester " + address +
-                        " cannot be reached. Its lines will be shown when it is reachable again");
+    covered.add_missing(
+        gap_kind::node_failed,
+        "ingester " + address +
+            " cannot be reached. Its lines will be shown when it is reachable again");
   }
-  for (const std::string& gap : skipped_) covered.add_missing(gap);
+  for (const std::string& gap : skipped_) covered.add_missing(gap_kind::node_failed, gap);
   for (const std::string& address : outdated_) {
-    covered.add_missing("ingester " + address +
-                        " runs a version that does not support labels, so its lines are left out");
+    covered.add_missing(
+        gap_kind::old_version,
+        "ingester " + address +
+            " runs a version that does not support labels, so its lines are left out");
   }
   for (const std::string& address : lack_added_) {
     covered.add_without_added_parts("ingester " + address);
@@ -243,7 +247,7 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
     }
     if (frame->kind == api::part_kind::unread) {
       CO_TRY_LET(const auto part, api::parse_unread(frame->bytes));
-      note_unread(address, part.why);
+      note_unread(address, part);
     }
     if (frame->kind != api::part_kind::block) continue;
     const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
@@ -254,12 +258,12 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
   }
 }
 
-void live_followers::note_unread(const std::string& address, const std::string& why) {
-  if (why == api::late_lines) {
+void live_followers::note_unread(const std::string& address, const api::unread_part& part) {
+  if (part.kind == gap_kind::late_lines) {
     late_.insert(address);
     ++times_late_;
   } else if (skipped_.size() < skipped_max) {
-    skipped_.insert("ingester " + address + ": " + why);
+    skipped_.insert("ingester " + address + ": " + part.why);
   }
 }
 

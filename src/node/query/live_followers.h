@@ -65,7 +65,7 @@ class live_followers {
   void remember(const std::string& address, const position& at);
   void remember_absent();
   void note_version(const std::string& address, const answer_summary& said);
-  void note_unread(const std::string& address, const std::string& why);
+  void note_unread(const std::string& address, const api::unread_part& part);
   void note_gap(const std::string& address, const ulid& since);
 
   env::environment env_;

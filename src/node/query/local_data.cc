@@ -74,7 +74,7 @@ bool local_data::can_read_directly(const query& q) const {
 
 // The cluster may have nodes that this node has not discovered yet (rule K19).
 void local_data::add_doubt(coverage& covered) const {
-  if (!members_.doubt().empty()) covered.add_missing(members_.doubt());
+  if (!members_.doubt().empty()) covered.add_missing(gap_kind::unknown_nodes, members_.doubt());
 }
 
 void local_data::add_notes(const query& q, coverage& to) const {
@@ -125,7 +125,8 @@ pinned_data local_data::pin_all(const query& q, api::breadth b) const {
     add_doubt(p.covered);
     add_notes(q, p.covered);
   }
-  if (std::string why = erasures_.doubt(); !why.empty()) p.covered.add_missing(std::move(why));
+  if (std::string why = erasures_.doubt(); !why.empty())
+    p.covered.add_missing(gap_kind::node_failed, std::move(why));
   if (bucket_) p.covered.add(bucket_->note_for_disks(q));
   return p;
 }

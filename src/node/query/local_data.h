@@ -61,7 +61,7 @@ class local_data final : public own_parts {
   // Hides the erased records from all later results. `source` must outlive this object.
   void use_erasures(erasure_source& source) { erasures_ = known_erasures(source); }
   // Later results include the messages from `notes` in coverage::given_up.
-  using note_source = std::function<std::vector<std::string>(const query&)>;
+  using note_source = std::function<coverage_gaps(const query&)>;
   void use_notes(note_source notes) { notes_ = std::move(notes); }
   data_searcher& searcher() { return *searcher_; }
   // REQUIRES: the node has a store.

@@ -116,7 +116,8 @@ env::awaitable<result<>> match_sender::send_span(span_search& search) {
       given = co_await send_unread(from, *parts, to_);
     } else if (said < from.covered().missing.size()) {
       api::unread_part lacks;
-      lacks.why = from.covered().missing[said++];
+      lacks.kind = from.covered().missing[said].kind;
+      lacks.why = from.covered().missing[said++].text;
       given = co_await to_.unread(std::move(lacks));
     }
     while (given && from.has_output()) {

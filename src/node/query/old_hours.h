@@ -28,7 +28,7 @@ class old_hours_visit {
   // Reports that the query has returned all matches newer than `id` and needs more.
   virtual void arrive_at(const ulid& id) = 0;
   virtual bool may_end_early() const = 0;
-  virtual void note_missing(std::string why) = 0;
+  virtual void note_missing(coverage_gap gap) = 0;
 
   virtual void add_to(accounting& who) const = 0;
   virtual void add_to(query_stats& stats) const = 0;

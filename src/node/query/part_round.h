@@ -47,8 +47,8 @@ class part_round {
   virtual query_plan::shares choose_shares() = 0;
   virtual bool abandoned() const { return false; }
 
-  void note_failure(const holder& who, std::string why) {
-    in_.tally.failed(who.half, who.member, std::move(why));
+  void note_failure(const holder& who, std::string why, gap_kind kind = gap_kind::node_failed) {
+    in_.tally.failed(who.half, who.member, std::move(why), kind);
   }
   env::scheduler& loop() const { return in_.peers.environment().loop; }
 

@@ -157,6 +157,7 @@ class late_notes {
     said_ = watcher.late();
     said_at_ = now;
     api::unread_part late;
+    late.kind = gap_kind::late_lines;
     late.why = api::late_lines;
     co_return co_await to.unread(std::move(late));
   }

@@ -168,7 +168,7 @@ env::awaitable<result<>> result_source::read_first_frame() {
   if (got_.summary.now_ms == 0) co_return result<>{};
   const std::int64_t now = std::max<std::int64_t>(unix_ms(set_.env.clock.now()), 0);
   const std::string why = clock_doubt(set_.q, static_cast<std::uint64_t>(now), got_.summary.now_ms);
-  if (!why.empty()) set_.tally.doubt(target.who + ": " + why);
+  if (!why.empty()) set_.tally.doubt(gap_kind::clock_skew, target.who + ": " + why);
   co_return result<>{};
 }
 

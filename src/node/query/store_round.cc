@@ -56,7 +56,8 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
     co_await ask_all(from, to, stores_max, own.roster(), roll, silent);
     if (env_.clock.boot() - begun <= own.round_max()) break;
     if (n + 1 == rounds_max)
-      roll.doubt("the stores were changing too quickly to read a consistent list of segments");
+      roll.doubt(gap_kind::node_failed,
+                 "the stores were changing too quickly to read a consistent list of segments");
   }
   // Of those that have left between two tries nothing is pinned any more.
   for (const store& s : stores_) answered.erase(s.member);

@@ -539,7 +539,8 @@ void scan::state::absorb_unread(std::size_t number, const error& failure) {
   if (options.unread_apart) {
     unread.push_back({block.ref.file, block.ref.min, block.ref.max, std::move(why)});
   } else {
-    covered.add_missing(std::move(why));
+    covered.add_missing(
+        {gap_kind::unreadable, std::move(why), block.ref.min.ms(), block.ref.max.ms()});
   }
 }
 

@@ -148,14 +148,14 @@ env::awaitable<backup::node_report> backup_feature::own_report(bool wait) {
     coverage gaps;
     add_gaps(*core_.in, core_.store, 0, ulid::ms_max, gaps);
     if (core_.in->log().refused())
-      gaps.add_missing("the node cannot write incoming lines to its disk");
-    report.ingester_gaps = std::move(gaps.missing);
+      gaps.add_missing(gap_kind::node_failed, "the node cannot write incoming lines to its disk");
+    report.ingester_gaps = gap_sentences(gaps.missing);
   }
   if (core_.store != nullptr) {
     coverage gaps;
     add_gaps(*core_.store, gaps);
     add_twin(core_.members, core_.env.clock.boot(), gaps);
-    report.store_gaps = std::move(gaps.missing);
+    report.store_gaps = gap_sentences(gaps.missing);
   }
   report.id = core_.members.self().id;
   report.name = cluster::describe_member(core_.members.self());
@@ -233,7 +233,7 @@ env::awaitable<result<>> backup_feature::send_survey(const http::request& r, htt
   auto answers = co_await ask_members(core_.env.loop, std::move(members), limit, question);
 
   response_tally tally;
-  if (!core_.members.doubt().empty()) tally.doubt(core_.members.doubt());
+  if (!core_.members.doubt().empty()) tally.doubt(gap_kind::unknown_nodes, core_.members.doubt());
   for (auto& one : answers) {
     tally_report(one, tally);
     if (one.answer) found.nodes.push_back(std::move(*one.answer));
@@ -242,7 +242,7 @@ env::awaitable<result<>> backup_feature::send_survey(const http::request& r, htt
       account_now(core_.common_time, core_.members, core_.store->roster().roster(), 0,
                   static_cast<std::uint64_t>(unix_ms(found.begun)));
   found.cluster = cluster::identity_of(core_.members.self().data).cluster;
-  found.missing = verdict(tally, who).missing;
+  found.missing = gap_sentences(verdict(tally, who).missing);
   found.complete_to = last_complete_time(tally, who);
   for (const backup::node_report& report : found.nodes) {
     if (report.queued_since) found.complete_to = std::min(found.complete_to, *report.queued_since);

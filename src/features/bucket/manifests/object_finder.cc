@@ -96,9 +96,9 @@ void object_finder::add_entry(const stored_day& day, const manifest_entry& entry
                          format(object.name.where) +
                          " were damaged before they were uploaded to the bucket";
   if (entry.lost_records_accepted) {
-    found_.covered.given_up.push_back(std::move(sentence));
+    found_.covered.given_up.push_back({gap_kind::lost, std::move(sentence)});
   } else {
-    found_.covered.add_missing(std::move(sentence));
+    found_.covered.add_missing(gap_kind::lost, std::move(sentence));
   }
 }
 
@@ -132,9 +132,10 @@ void object_finder::note_restores(const stored_cluster& cluster) {
     if (!life.restored || !newest || what_.to <= *newest) continue;
     if (what_.from > static_cast<std::uint64_t>(unix_ms(life.adopted)) / window_ms) continue;
     found_.covered.given_up.push_back(
-        "the lines that cluster " + format(life.cluster) +
-        " had not uploaded are lost. Its last partition in the bucket ends at " +
-        format_rfc3339(start_of_window(*newest + 1)));
+        {gap_kind::lost,
+         "the lines that cluster " + format(life.cluster) +
+             " had not uploaded are lost. Its last partition in the bucket ends at " +
+             format_rfc3339(start_of_window(*newest + 1))});
   }
 }
 
@@ -163,16 +164,18 @@ void object_finder::note_since(const stored_cluster& cluster, const topic_floors
 void object_finder::write_sentences() {
   coverage& covered = found_.covered;
   if (unlisted_days_.count > 0) {
-    covered.add_missing("the bucket has no readable daily object list for " +
-                        unlisted_days_.names());
+    covered.add_missing(gap_kind::unreadable, "the bucket has no readable daily object list for " +
+                                                  unlisted_days_.names());
   }
   const std::string gap =
       "objects may be missing because the bucket has lost the daily object list for ";
-  if (days_with_gap_.count > 0) covered.add_missing(gap + days_with_gap_.names());
-  if (accepted_days_.count > 0) covered.given_up.push_back(gap + accepted_days_.names());
+  if (days_with_gap_.count > 0) covered.add_missing(gap_kind::lost, gap + days_with_gap_.names());
+  if (accepted_days_.count > 0)
+    covered.given_up.push_back({gap_kind::lost, gap + accepted_days_.names()});
   const std::string lost = "the bucket has lost ";
-  if (lost_objects_.count > 0) covered.add_missing(lost + lost_objects_.names());
-  if (accepted_objects_.count > 0) covered.given_up.push_back(lost + accepted_objects_.names());
+  if (lost_objects_.count > 0) covered.add_missing(gap_kind::lost, lost + lost_objects_.names());
+  if (accepted_objects_.count > 0)
+    covered.given_up.push_back({gap_kind::lost, lost + accepted_objects_.names()});
 }
 
 bool object_finder::wants(const object_name& name) const {

@@ -87,7 +87,7 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
     found.span.since = found.span.on_disks_since;
     return found;
   }
-  if (!fresh) found.gaps.add_missing(why_unlisted());
+  if (!fresh) found.gaps.add_missing(gap_kind::unreadable, why_unlisted());
   found.contents = context_.index.current();
   if (!found.contents) return found;
 
@@ -182,11 +182,12 @@ coverage shown_gaps(const query* asked, coverage gaps) {
   if (asked == nullptr || !asked->without_totals) return gaps;
   if (!gaps.missing.empty()) {
     gaps.missing = {
-        "some older lines cannot be read from the bucket. An operator can find the cause with "
-        "`oklog status`"};
+        {gap_kind::unreadable,
+         "some older lines cannot be read from the bucket. An operator can find the cause with "
+         "`oklog status`"}};
   }
   if (!gaps.given_up.empty())
-    gaps.given_up = {"some older lines in the bucket are permanently lost"};
+    gaps.given_up = {{gap_kind::lost, "some older lines in the bucket are permanently lost"}};
   return gaps;
 }
 
@@ -203,6 +204,7 @@ std::vector<copy_digest> bucket_holder::beyond(const std::vector<const store_cat
   // Omit the object names, because clients that may read only some topics also see this message.
   if (found.gaps.state == coverage_state::partial) {
     who.of_bucket.add_missing(
+        gap_kind::unreadable,
         "older partitions in the bucket may be missing. Run `oklog status` for details");
   }
   std::vector<copy_digest> copies;

@@ -135,7 +135,7 @@ env::awaitable<api::near_answer> bucket_part::give_near(api::part_ask what,
   co_await visit_.excuse_expired(*around);
   visit_.note(around->covered());
   api::near_answer got{std::move(found.records), {}, found.cut};
-  if (got.cut) got.covered.add_missing(std::string(api::near_cut));
+  if (got.cut) got.covered.add_missing(gap_kind::context_limit, std::string(api::near_cut));
   co_return std::move(got);
 }
 
@@ -144,10 +144,12 @@ void bucket_part::keep_newest(std::vector<bucket::object_ptr>& objects) {
   const std::uint64_t last_left_out =
       objects[objects.size() - objects_for_costs_max - 1]->name.where.window;
   std::erase_if(objects, [&](const auto& o) { return o->name.where.window <= last_left_out; });
-  visit_.note_missing("lines before " + format_rfc3339(bucket::start_of_window(last_left_out + 1)) +
-                      " are not counted, because one request reads labels from at most " +
-                      std::to_string(objects_for_costs_max) +
-                      " objects in the bucket. Use a shorter time range");
+  visit_.note_missing({gap_kind::bucket_limit,
+                       "lines before " +
+                           format_rfc3339(bucket::start_of_window(last_left_out + 1)) +
+                           " are not counted, because one request reads labels from at most " +
+                           std::to_string(objects_for_costs_max) +
+                           " objects in the bucket. Use a shorter time range"});
 }
 
 env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::string name) {
@@ -160,7 +162,8 @@ env::awaitable<said_costs> bucket_part::give_costs(api::part_ask what, std::stri
   const result<> found = co_await env::with_timeout(visit_.context().env.loop, bucket_costs_wait,
                                                     "the bucket", std::move(finding));
   if (!found)
-    visit_.note_missing("the labels of older lines may be missing: " + found.error().what);
+    visit_.note_missing(
+        {gap_kind::unreadable, "the labels of older lines may be missing: " + found.error().what});
   co_await visit_.excuse_expired(*counted);
   visit_.note(counted->covered());
   co_return std::move(said);

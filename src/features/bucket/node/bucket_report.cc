@@ -2,6 +2,7 @@
 
 #include "features/bucket/node/turns.h"
 #include "node/notices.h"
+#include "oklog/base/error_cause.h"
 
 namespace oklog::node {
 namespace {
@@ -95,14 +96,12 @@ std::optional<api::notice> bucket_report::access_problem() const {
   const std::optional<error>& failure = listing ? listing : watch_.writing_error();
   if (!failure) return std::nullopt;
   api::notice::value_map values{{"url", url()}, {"reason", failure->what}};
-  const auto mentions = [&](const char* text) {
-    return failure->what.find(text) != std::string::npos;
-  };
   // The bucket was never contacted, so advice about its address or permissions would mislead.
-  if (mentions("cannot get access keys")) return make_notice("bucket_refuses", std::move(values));
+  if (has_cause(*failure, causes::no_access_keys))
+    return make_notice("bucket_refuses", std::move(values));
   if (failure->code != errc::invalid) return make_notice("bucket_away", std::move(values));
   if (!listing) return make_notice("bucket_read_only", std::move(values));
-  const bool denied = mentions("s3:ListBucket") || mentions("(403");
+  const bool denied = has_cause(*failure, causes::bucket_forbidden);
   if (denied && watch_.writable()) return make_notice("bucket_not_listable", std::move(values));
   return make_notice("bucket_refuses", std::move(values));
 }

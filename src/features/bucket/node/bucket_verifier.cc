@@ -145,7 +145,7 @@ void bucket_verifier::compare_manifests(run& r, const bucket::contents& known) {
     all.listed_before = std::max(all.listed_before, (*last + 1) * bucket::windows_in_day);
   }
   const api::verify_damage gaps{format(context_.client.where()), "",
-                                known.find(all).covered.missing};
+                                gap_sentences(known.find(all).covered.missing)};
   if (gaps.what.empty()) return;
   ++r.so_far.damaged;
   r.unsent += to_line(gaps);

@@ -85,8 +85,9 @@ void bucket_visit::add_to(accounting& who) const {
   const std::optional<error>& ended = fetcher_.ended();
   if (q_.without_totals && ended && ended->code == errc::no_space) {
     who.of_bucket.missing = {
-        "the search reached the limit on how much data it may read from the bucket. Use a shorter "
-        "time range"};
+        {gap_kind::bucket_limit,
+         "the search reached the limit on how much data it may read from the bucket. Use a shorter "
+         "time range"}};
   }
 }
 

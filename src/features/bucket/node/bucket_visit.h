@@ -26,7 +26,7 @@ class bucket_visit final : public old_hours_visit {
   std::optional<ulid> gate() const override { return gate_; }
   void arrive_at(const ulid& id) override;
   bool may_end_early() const override { return may_end_early_; }
-  void note_missing(std::string why) override { covered_.add_missing(std::move(why)); }
+  void note_missing(coverage_gap gap) override { covered_.add_missing(std::move(gap)); }
   void add_to(accounting& who) const override;
   void add_to(query_stats& stats) const override;
 

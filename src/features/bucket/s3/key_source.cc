@@ -1,6 +1,7 @@
 #include "features/bucket/s3/key_source.h"
 
 #include "features/bucket/s3/key_file.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
@@ -97,8 +98,9 @@ env::awaitable<result<expiring_keys>> key_source::read() {
   if (of_role && options_.role.is_web_identity() && sts) {
     why += ". The request was sent to " + sts->host + ", which AWS_ENDPOINT_URL_STS can override";
   }
-  // bucket_report::access_problem() recognizes this error by its first words.
-  co_return fail(errc::unavailable, "cannot get access keys from " + from + ": " + why);
+  error e = fail(errc::unavailable, "cannot get access keys from " + from + ": " + why);
+  error_cause cause{causes::no_access_keys};
+  co_return with_cause(std::move(e), std::move(cause));
 }
 
 env::awaitable<result<expiring_keys>> key_source::ask_role() {

@@ -4,6 +4,7 @@
 
 #include "features/bucket/s3/xml_answers.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
@@ -128,7 +129,8 @@ refusal read_refusal(operation what, unsigned status, const http::header_list& h
   const bool forbidden = status == 403 && (said.code.empty() || said.code == "AccessDenied");
   const remedy next = forbidden && what == operation::get ? remedy::look_it_up : remedy::none;
   if (forbidden && is_bare_denial(said)) {
-    return {fail(errc::invalid, std::string(denied(what))), next};
+    return {with_cause(fail(errc::invalid, std::string(denied(what))), {causes::bucket_forbidden}),
+            next};
   }
   if (status >= 300 && status < 400) {
     return {fail(errc::invalid,
@@ -142,7 +144,8 @@ refusal read_refusal(operation what, unsigned status, const http::header_list& h
                  "-bucket.endpoint with https://")};
   }
   // A 404 without NoSuchKey may come from a proxy, so it must not be treated as a lost object.
-  return {fail(errc::invalid, "the server rejected the request (" + code + ")" + message), next};
+  const error e = fail(errc::invalid, "the server rejected the request (" + code + ")" + message);
+  return {status == 403 ? with_cause(e, {causes::bucket_forbidden}) : e, next};
 }
 
 }  // namespace oklog::bucket

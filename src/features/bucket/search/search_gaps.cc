@@ -57,8 +57,12 @@ coverage search_gaps::covered(const std::vector<object_ptr>& objects, const traf
                               std::uint64_t bytes_max) const {
   coverage all;
   if (stop_) {
-    const bool with_cost = stop_->why.code == errc::no_space && !q_.without_totals;
-    all.add_missing(stop_sentence(bytes_max) + (with_cost ? cost_of_rest(objects, used) : ""));
+    const bool at_limit = stop_->why.code == errc::no_space;
+    coverage_gap gap{at_limit ? gap_kind::bucket_limit : gap_kind::unreadable,
+                     stop_sentence(bytes_max)};
+    if (at_limit && !q_.without_totals) gap.text += cost_of_rest(objects, used);
+    (descending() ? gap.to_ms : gap.from_ms) = stop_->ms;
+    all.add_missing(std::move(gap));
   }
   add_unreadable_to(all);
   return all;
@@ -69,7 +73,8 @@ void search_gaps::add_unreadable_to(coverage& covered) const {
   for (const auto& [name, u] : unreadable_) by_kind[u.why.code].push_back(&u);
   for (const auto& [kind, some] : by_kind) {
     const unreadable& first = *some.front();
-    covered.add_missing(gap_sentence(*first.object, *some.back()->object, some.size(), first.why));
+    covered.add_missing(gap_kind::unreadable,
+                        gap_sentence(*first.object, *some.back()->object, some.size(), first.why));
   }
 }
 

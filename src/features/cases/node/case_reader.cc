@@ -42,12 +42,12 @@ env::awaitable<pinned_data> open_case_files(env::environment env, hashed_files& 
     if (segment) {
       opened.stored.segments.push_back(std::move(*segment));
     } else if (++failed <= case_gaps_named) {
-      opened.covered.add_missing(case_gap(each.second, segment.error()));
+      opened.covered.add_missing(gap_kind::unreadable, case_gap(each.second, segment.error()));
     }
   }
   if (failed > case_gaps_named) {
-    opened.covered.add_missing(std::to_string(failed - case_gaps_named) +
-                               " more files of the case cannot be read");
+    opened.covered.add_missing(gap_kind::unreadable, std::to_string(failed - case_gaps_named) +
+                                                         " more files of the case cannot be read");
   }
   const auto earlier = [](const segment_ptr& a, const segment_ptr& b) {
     return a->footer.min < b->footer.min;

@@ -27,7 +27,7 @@ error no_such_case(const std::string& name, const std::vector<std::string>& unhe
 void describe_coverage(const coverage& covered, api::case_addition& to) {
   to.coverage = name(covered.state);
   to.since = covered.since;
-  std::vector<std::string> all = covered.missing;
+  coverage_gaps all = covered.missing;
   all.insert(all.end(), covered.given_up.begin(), covered.given_up.end());
   for (const std::string& why : all) {
     if (to.missing.size() == case_missing_kept) {
@@ -42,17 +42,18 @@ error nothing_for_case(const coverage& covered) {
   std::string why = "no lines match in that time range, so nothing was added";
   if (covered.state != coverage_state::partial) return fail(errc::not_found, std::move(why));
   why += ". However, the search result was partial";
-  if (!covered.missing.empty()) why += ": " + covered.missing.front();
+  if (!covered.missing.empty()) why += ": " + covered.missing.front().text;
   return fail(errc::unavailable, std::move(why));
 }
 
 // Marks the result as partial if every replica of an addition may be on an unreachable store (K19).
 coverage coverage_without(const std::vector<std::string>& unheard, unsigned copies) {
   coverage covered;
-  covered.missing = unheard;
+  covered.missing = gaps_of_kind(gap_kind::node_failed, unheard);
   if (!unheard.empty()) covered.state = coverage_state::degraded;
   if (unheard.size() >= copies)
-    covered.add_missing("the case may contain more lines that only the unavailable stores have");
+    covered.add_missing(gap_kind::node_failed,
+                        "the case may contain more lines that only the unavailable stores have");
   return covered;
 }
 
@@ -291,7 +292,7 @@ env::awaitable<result<>> cases_feature::search(const http::request& r, std::stri
     const scoped_count counted(opening_);
     data = co_await open_case_files(env_, files_, c->files);
   }
-  for (const std::string& gap : c->gaps) data.covered.add_missing(gap);
+  for (const std::string& gap : c->gaps) data.covered.add_missing(gap_kind::unreadable, gap);
   data.covered.add(coverage_without(unheard, copies_.wanted()));
   const ulid first = ulid::lowest(c->first().ms());
   co_return co_await search_case_data(env_, core_.queries, core_.lists, std::move(data), first,

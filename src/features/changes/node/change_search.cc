@@ -175,7 +175,8 @@ env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_a
     if (seen.size() == changes::probes_max) break;
     result<query> q = query_of_probe(q_, wanted);
     if (!q) {
-      covered_->add_missing("cannot look up the lines for a finding: " + q.error().what);
+      covered_->add_missing(gap_kind::other,
+                            "cannot look up the lines for a finding: " + q.error().what);
       seen.emplace_back();
       continue;
     }

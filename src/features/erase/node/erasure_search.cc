@@ -76,7 +76,7 @@ void erasure_search::note_gaps(const coverage& covered) {
   // Keep only the first search's messages, because later searches would repeat them.
   if (covered.state != coverage_state::partial || !reached_all_) return;
   reached_all_ = false;
-  missing_ = covered.missing;
+  missing_ = gap_sentences(covered.missing);
   missing_.resize(std::min(missing_.size(), erase_missing_max));
 }
 

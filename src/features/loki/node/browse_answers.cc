@@ -16,9 +16,9 @@ std::vector<std::string> warnings_about_streams(const said_costs& found,
                                                 const logql::stream_list& streams) {
   std::vector<std::string> warnings = api::loki::warnings_of(found.covered);
   if (found.streams->cut()) {
-    warnings.push_back("partial: there are too many streams to list (at most " +
-                       std::to_string(listed_streams_max) +
-                       "); select fewer streams, or use a shorter range or a longer step");
+    warnings.push_back(api::loki::partial_warning(
+        "there are too many streams to list (at most " + std::to_string(listed_streams_max) +
+        "); select fewer streams, or use a shorter range or a longer step"));
   }
   if (streams.unknown_lines() > 0) {
     warnings.push_back("the labels of " + std::to_string(streams.unknown_lines()) +
@@ -107,8 +107,8 @@ env::awaitable<result<std::string>> browse_answers::detect_fields(
   CO_TRY(co_await read_matches(*matches, take, env::lane::search, enough));
   std::vector<std::string> warnings = api::loki::warnings_of(matches->covered());
   if (summary.full()) {
-    warnings.push_back("partial: the fields are so large that only the newest " +
-                       std::to_string(lines) + " lines were read");
+    warnings.push_back(api::loki::partial_warning("the fields are so large that only the newest " +
+                                                  std::to_string(lines) + " lines were read"));
   }
   CO_TRY(api::loki::check_complete(q.lines.by, warnings));
   const auto render = [&] { return q.answer(summary, warnings); };

@@ -164,8 +164,9 @@ env::awaitable<result<>> pattern_search::count_levels(logql::pattern_sampler& sa
 std::vector<std::string> pattern_search::warnings(std::uint64_t ungrouped) const {
   std::vector<std::string> all = api::loki::warnings_of(covered_);
   if (ungrouped > 0) {
-    all.push_back("partial: there are too many distinct lines, so " + std::to_string(ungrouped) +
-                  " lines were not assigned to a pattern");
+    all.push_back(api::loki::partial_warning("there are too many distinct lines, so " +
+                                             std::to_string(ungrouped) +
+                                             " lines were not assigned to a pattern"));
   }
   if (counts_.axis().width_ms != step_ms()) {
     const auto width = static_cast<std::int64_t>(counts_.axis().width_ms);

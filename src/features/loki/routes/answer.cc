@@ -10,6 +10,7 @@
 namespace oklog::api::loki {
 namespace {
 
+constexpr std::string_view partial_mark = "partial: ";
 constexpr std::size_t error_bytes_max = 4096;
 constexpr std::size_t missing_things_named_max = 20;
 
@@ -59,27 +60,31 @@ std::string error_message(const error& e) {
   return e.code == errc::timeout ? text : hyphenate_timeouts(text);
 }
 
+std::string partial_warning(const std::string& sentence) {
+  return std::string(partial_mark) + sentence;
+}
+
 std::vector<std::string> warnings_of(const coverage& covered) {
-  std::vector<std::string> warnings = covered.given_up;
+  std::vector<std::string> warnings = gap_sentences(covered.given_up);
   if (covered.since) warnings.push_back(covered.since_sentence());
   if (covered.state != coverage_state::partial) return warnings;
   const std::size_t named = std::min(covered.missing.size(), missing_things_named_max);
   warnings.reserve(warnings.size() + named + 1);
-  for (std::size_t i = 0; i < named; ++i) warnings.push_back("partial: " + covered.missing[i]);
-  if (named == 0) warnings.emplace_back("partial: lines may be missing");
+  for (std::size_t i = 0; i < named; ++i) warnings.push_back(partial_warning(covered.missing[i]));
+  if (named == 0) warnings.push_back(partial_warning("lines may be missing"));
   if (named < covered.missing.size()) {
-    warnings.push_back("partial: and " + std::to_string(covered.missing.size() - named) + " more");
+    warnings.push_back(
+        partial_warning("and " + std::to_string(covered.missing.size() - named) + " more"));
   }
   return warnings;
 }
 
 result<> check_complete(const asker& by, const std::vector<std::string>& warnings) {
   if (by.partial == partial_results::allowed) return {};
-  constexpr std::string_view mark = "partial: ";
   std::string missing;
   for (const std::string& sentence : warnings) {
-    if (!sentence.starts_with(mark)) continue;
-    missing += (missing.empty() ? "" : "; ") + sentence.substr(mark.size());
+    if (!sentence.starts_with(partial_mark)) continue;
+    missing += (missing.empty() ? "" : "; ") + sentence.substr(partial_mark.size());
   }
   if (missing.empty()) return {};
   // The advice comes first, because long messages are truncated.

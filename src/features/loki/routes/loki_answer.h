@@ -26,6 +26,8 @@ inline constexpr std::string_view allow_partial_tag = "partial=allow";
 inline constexpr std::string_view partial_header = "X-Oklog-Partial";
 // Fails with errc::unavailable if the result is partial and the client does not accept that.
 result<> check_complete(const asker& by, const std::vector<std::string>& warnings);
+// Marks a warning as a reason why the result is partial, which check_complete() may then refuse.
+std::string partial_warning(const std::string& sentence);
 // Appends `,"warnings":[...]` if there are any warnings.
 void append_warnings(std::string& out, const std::vector<std::string>& warnings);
 

@@ -221,7 +221,7 @@ found_matches read_entries(const batch& records, const entry_list& list, const g
   return found;
 }
 
-std::vector<std::string> some_of(const std::vector<std::string>& sentences) {
+std::vector<std::string> some_of(const coverage_gaps& sentences) {
   std::vector<std::string> few(
       sentences.begin(),
       sentences.begin() + static_cast<std::ptrdiff_t>(std::min(missing_named, sentences.size())));

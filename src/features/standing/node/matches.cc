@@ -125,7 +125,8 @@ env::awaitable<result<api::hour_digests>> matches::ask_for_digests() {
              co_await api::ask_hours(reader_.client(), what_.node, what_.from_ms / window_ms,
                                      last / window_ms));
   digests_lack_.clear();
-  if (all.covered.state == coverage_state::partial) digests_lack_ = all.covered.missing;
+  if (all.covered.state == coverage_state::partial)
+    digests_lack_ = gap_sentences(all.covered.missing);
   // Hours before the retention cutoff of the query's topics are neither tracked nor read.
   if (all.by_topic) all.floor = lowest_floor(*all.by_topic, what_.question);
   std::erase_if(all.hours, [&all](const api::hour_digest& h) { return h.hour < all.floor; });
@@ -238,7 +239,7 @@ void matches::settle(const part& what, const match_reader::found& found) {
     return;
   }
   open_hour& o = open_[what.hour];
-  o.missing = found.covered.missing;
+  o.missing = gap_sentences(found.covered.missing);
   o.not_before = env_.clock.boot();
   if (found.covered.state != coverage_state::partial) return;  // Retry without a delay.
   const duration first = bounded() ? std::chrono::seconds(1) : open_wait_min;
@@ -305,7 +306,7 @@ env::awaitable<result<>> matches::follow_on(api::records_answer& from) {
 void matches::hear(const coverage& covered) {
   stream_lacks_.clear();
   if (covered.state != coverage_state::partial) return;
-  stream_lacks_ = covered.missing;
+  stream_lacks_ = gap_sentences(covered.missing);
   note_gap((now_ms() - hour_late_ms) / window_ms * window_ms);
 }
 

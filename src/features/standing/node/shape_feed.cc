@@ -107,7 +107,7 @@ env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t 
   live_ = true;
   const coverage& covered = piece.said->covered;
   const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
-  trouble_ = partial ? "some nodes did not respond: " + covered.missing.front() : "";
+  trouble_ = partial ? "some nodes did not respond: " + covered.missing.front().text : "";
   co_return result<>{};
 }
 
