@@ -78,8 +78,8 @@ struct tls_terms {
   std::function<std::shared_ptr<const tls_keys>()> keys;
   bool plain_too = true;  // If false, clients without TLS get an unencrypted error.
   tls_counters counters;
-  // Unless this is `never`, plain HTTP/2 is passed on even if `plain_too` is false, and the server
-  // must refuse its requests. An HTTP/2 client shows an error only if it is a proper response.
+  // Unless this is `never`, plain HTTP/2 and POST requests are passed on even if `plain_too` is
+  // false, and the server must refuse them. OTLP clients show only errors in their own protocol.
   http2_choice http2 = http2_choice::never;
 };
 
