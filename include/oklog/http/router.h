@@ -79,9 +79,10 @@ class router {
   // That first word is never what "/*" stands for, though nothing here may begin with it.
   void reserve(std::string_view word) { words_.emplace(word); }
   // The opposite: "/*" stands for that word wherever no route that begins with it takes the
-  // request.
+  // request. A pattern such as "*/_doc" instead shares every first word for paths of that form.
   void share(std::string_view word) { shared_words_.emplace(word); }
   // Makes the 404 response for `path` explain why it is not served. `why` must be a constant.
+  // `path` may also be a pattern such as "*/_search".
   void explain(std::string_view path, std::string_view why) { explanations_.emplace(path, why); }
 
   // Encodes the errors of some requests in their own protocol, including errors that occur before a
