@@ -22,6 +22,40 @@ BANNED = [
     (r"\bthrow\b(?! away)", "return a result<T>"),
 ]
 
+# Code must not search oklog's own messages, because rewording one would then change behaviour.
+MESSAGE = r"(\b(what|why|sentence|failure|not_ready)|\bgap\w*\.text|\b(missing|given_up)(\[\w*\]|\.\w+\(\w*\))\.text)"
+MESSAGE_SEARCH = re.compile(MESSAGE + r"\)?\.(r?find|starts_with|ends_with|contains|compare)\((?![')])" + r'|(\.|->)what [!=]= "')
+OLDER_SENTENCES = "src/query/older_sentences.cc"
+# These tables give the number of lines in each file that may search a message nevertheless.
+SEARCHES_OF_OTHER_TEXT = {  # The text comes from another program, from a library or from the user.
+    "cmd/oklog/local_node.cc": 1,
+    "cmd/oklog/serve/log_sentences.cc": 1,
+    "cmd/oklog/standing/alert.cc": 1,
+    "src/document/document.cc": 3,
+    "src/input/amqp/amqp_connection.cc": 1,
+    "src/input/etcd/etcd_gateway.cc": 2,
+    "src/input/kafka/kafka_failure.cc": 2,
+    "src/node/disk/disk_watch.cc": 2,
+    "src/output/confirmed_file.cc": 1,
+}
+SEARCHES_FOR_DISPLAY = {  # The search only shortens a message, or adds a name or line number to it.
+    "cmd/oklog/access/token.cc": 2,
+    "cmd/oklog/agents/file.cc": 1,
+    "cmd/oklog/config/files.cc": 4,
+    "cmd/oklog/config/object.cc": 1,
+    "cmd/oklog/pattern_flags.cc": 1,
+    "src/cluster/node_name.cc": 2,
+    "src/features/bucket/s3/s3_link.cc": 1,
+    "src/features/fleet/node/fleet_kinds.cc": 3,
+    "src/features/loki/logql/regex.cc": 1,
+    "src/features/signon/issuer_keys.cc": 1,
+    "src/input/file/file_input.cc": 1,
+    "src/node/coverage/verdict.cc": 1,
+    "src/output/external_client.cc": 1,
+    "src/output/smtp.cc": 1,
+}
+SEARCHES_FOR_MARKS = {"src/features/loki/routes/answer.cc": 1}  # The file searches for a constant that it adds itself.
+
 
 def code_only(line):
     return re.sub(r'"(\\.|[^"\\])*"', '""', line).split("//")[0]
@@ -41,6 +75,17 @@ def complaints(path, lines):
                 if re.search(pattern, code):
                     yield f"{where}: {re.search(pattern, code).group(0)} is not allowed here. Instead, {instead}"
     yield from long_functions(path, lines)
+    yield from message_searches(path, lines)
+
+
+def message_searches(path, lines):
+    if not path.startswith(("include/", "src/", "cmd/")) or path.startswith("src/testing/") or path == OLDER_SENTENCES:
+        return
+    numbers = [number for number, line in enumerate(lines, 1) if MESSAGE_SEARCH.search(code_only(line))]
+    if len(numbers) > {**SEARCHES_OF_OTHER_TEXT, **SEARCHES_FOR_DISPLAY, **SEARCHES_FOR_MARKS}.get(path, 0):
+        for number in numbers:
+            yield (f"{path}:{number}: do not search a message. Test the error's cause or the gap's kind instead, and "
+                   f"parse the sentences of older nodes in {OLDER_SENTENCES}")
 
 
 def long_functions(path, lines):
@@ -78,6 +123,8 @@ def main():
             found += complaints(name, (TOP / name).read_text(errors="replace").split("\n"))
     assert list(complaints("src/node/x.cc", ["auto t = std::chrono::steady_clock::now();"]))
     assert list(complaints("src/node/x.cc", ["void f() {"] + [""] * 80 + ["}"]))
+    for search in ('e.what.find("404")', 'done.error().what == "no"', 'c.missing.back().text.starts_with(store)'):
+        assert list(complaints("cmd/oklog/x.cc", [search])) and not list(complaints(OLDER_SENTENCES, [search]))
     print("\n".join(found) or f"All {files} files follow the style rules.")
     return 1 if found else 0
 

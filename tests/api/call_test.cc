@@ -47,6 +47,20 @@ TEST_CASE("call: the client recognizes an unknown-route error from both current 
   }
 }
 
+TEST_CASE("call: an error has the code and values that the node sent, whatever its message is",
+          "[api]") {
+  const error reworded = error_for(
+      400, "reworded",
+      {{"X-Oklog-Refusal", "unknown_parameter"}, {"X-Oklog-Refusal-Values", "name=once"}});
+  const error of_older_node = error_for(400, "an erasure does not take 'once'\n");
+  for (const error& e : {reworded, of_older_node, with_context("n2", reworded)}) {
+    CHECK(cause_value(e, causes::unknown_parameter, "name") == "once");
+    REQUIRE(e.cause != nullptr);
+    CHECK(e.cause->is_remote);
+  }
+  CHECK(error_for(400, "something else").cause == nullptr);
+}
+
 TEST_CASE("call: an error page from a proxy is reported as a proxy error rather than a node error",
           "[api]") {
   for (const error& e : {error_for(404, "Not here", {{"Content-Type", "text/html; charset=utf-8"}}),

@@ -11,7 +11,7 @@ namespace {
 api::store_pin sample_pin() {
   api::store_pin pin;
   pin.token = "00112233445566778899aabbccddeeff";
-  pin.said.covered.add_missing("2 damaged files, \"here\"");
+  pin.said.covered.add_missing(gap_kind::unreadable, "2 damaged files, \"here\"");
   pin.held.store_id = "01ARZ3NDEKTSV4RRFFQ69G5FAV";
   pin.held.floor = 12;
   for (std::uint32_t shard : {0U, 3U}) {
@@ -86,6 +86,15 @@ TEST_CASE("part frames: an unread partition is read as it was written", "[api]")
   CHECK(read->from == part.from);
   CHECK(read->why == part.why);
   CHECK_FALSE(api::parse_unread(std::string_view(bytes).substr(0, 27)));
+}
+
+TEST_CASE("part frames: an unread frame keeps its kind, whatever its sentence is", "[api]") {
+  const api::unread_part late{{}, {}, "reworded", gap_kind::late_lines};
+  CHECK(api::parse_unread(api::pack_unread(late)).value().kind == gap_kind::late_lines);
+  const std::string of_older_node =
+      std::string(28, '\0') +
+      "lines that came in over ten minutes after their date are not shown live: query for them";
+  CHECK(api::parse_unread(of_older_node).value().kind == gap_kind::late_lines);
 }
 
 TEST_CASE("part frames: a stream's sign of life says up to when all was given", "[api]") {

@@ -11,7 +11,7 @@ api::hour_digests some_hours() {
   api::hour_digests all;
   all.floor = 480'000;
   all.hours = {{480'001, {1, 2}}, {480'005, {~0ULL, 0}}};
-  all.covered.add_missing("store \"n2\": it did not respond");
+  all.covered.add_missing(gap_kind::unreadable, "store \"n2\": it did not respond");
   return all;
 }
 

@@ -295,21 +295,71 @@ TEST_CASE("status: the clients that different nodes have seen share one warning"
       "PROBLEM: The cluster needs attention because access still depends on the 'open' line. "));
 }
 
-TEST_CASE("status: a crashed node is described once, without a time in the future", "[cmd]") {
+namespace {
+
+// Returns a cluster whose first node reports this warning and this coverage about the node C.
+cluster_status with_absent_node(const std::string& state, const std::string& code,
+                                const std::string& warning, const char* answers) {
   cluster_status s = two_nodes();
-  s.members.push_back(member("C", "dead"));
+  s.members.push_back(member("C", state));
   ordered_json& said = *s.answers[0].said;
-  said["attention"] = ordered_json::array({"node C at c:1 is down. Restart it"});
-  said["attention_codes"] =
-      ordered_json::parse(R"([{"code":"member_dead","values":{"id":"C","api":"c:1"}}])");
-  said["answers"]["coverage"] = "partial";
-  said["answers"]["missing"] = ordered_json::array(
-      {"ingester C at c:1 has been down since 08:50, so lines that it received between 08:44 and "
-       "08:55 may be missing",
-       "store C at c:1 has been down since 08:50"});
-  CHECK(attention_of(s) ==
-        std::vector<std::string>{"01AAAAAAAA: node C at c:1 has been down since 08:50, so lines "
-                                 "that it received after 08:44 may be missing. Restart it"});
+  said["attention"] = ordered_json::array({warning});
+  said["attention_codes"] = ordered_json::parse(R"([{"values":{"id":"C","api":"c:1"}}])");
+  said["attention_codes"][0]["code"] = code;
+  said["answers"] = ordered_json::parse(answers);
+  return s;
+}
+
+}  // namespace
+
+TEST_CASE("status: a crashed node is described once, without a time in the future", "[cmd]") {
+  const char* const of_older_node =
+      R"({"coverage":"partial","missing":[)"
+      R"("ingester C at c:1 has been down since 1970-01-01T08:50:00Z, so lines that it received )"
+      R"(between 1970-01-01T08:44:00Z and 1970-01-01T08:55:00Z may be missing",)"
+      R"("store C at c:1 has been down since 1970-01-01T08:50:00Z"]})";
+  const char* const reworded = R"({"coverage":"partial","missing":["one","two"],"missing_details":[
+      {"kind":"node_down","node":"C","address":"c:1","role":"ingester","down_since_ms":31800000,
+       "from_ms":31440000,"to_ms":32100000},
+      {"kind":"node_down","node":"C","address":"c:1","role":"store","down_since_ms":31800000}]})";
+  for (const char* answers : {of_older_node, reworded}) {
+    const cluster_status s =
+        with_absent_node("dead", "member_dead", "node C at c:1 is down. Restart it", answers);
+    CHECK(attention_of(s) ==
+          std::vector<std::string>{
+              "01AAAAAAAA: node C at c:1 has been down since 1970-01-01T08:50:00Z, so lines that "
+              "it received after 1970-01-01T08:44:00Z may be missing. Restart it"});
+  }
+}
+
+TEST_CASE("status: a stopped node is described once, and no claim is made about rebalancing",
+          "[cmd]") {
+  const char* const of_older_node = R"({"coverage":"degraded","missing":[
+      "store C at c:1 left the cluster at 1970-01-01T08:50:00Z"]})";
+  const char* const reworded = R"({"coverage":"degraded","missing":["one"],"missing_details":[
+      {"kind":"node_left","node":"C","address":"c:1","role":"store","down_since_ms":31800000}]})";
+  for (const char* answers : {of_older_node, reworded}) {
+    cluster_status s = with_absent_node("left", "member_stopped",
+                                        "node C at c:1 was stopped. Restart it", answers);
+    for (member_answer& a : s.answers) {
+      (*a.said)["share"] = {{"held_bytes", 1U}, {"missing_bytes", 0U}, {"surplus_bytes", 0U}};
+    }
+    CHECK(attention_of(s) ==
+          std::vector<std::string>{
+              "01AAAAAAAA: node C at c:1 was stopped at 1970-01-01T08:50:00Z. Restart it"});
+    CHECK_THAT(status_screen(s), Catch::StartsWith("PROBLEM: 1 of 3 nodes is down (C). "));
+    CHECK_THAT(status_screen(s), !Catch::Contains("No rebalancing"));
+    (*s.answers[0].said)["answers"] = ordered_json::parse(R"({"coverage":"full","missing":[]})");
+    CHECK_THAT(status_screen(s), Catch::Contains("No rebalancing"));
+  }
+}
+
+TEST_CASE("status: a sentence that resembles one about an absent store is not taken for one",
+          "[cmd]") {
+  const cluster_status s = with_absent_node("left", "other", "look", R"({"coverage":"partial",
+      "missing":["store C at c:1 left the cluster at 1970-01-01T08:50:00Z"],
+      "missing_details":[{"kind":"unreadable"}]})");
+  CHECK_THAT(status_screen(s), Catch::StartsWith("PROBLEM: The cluster needs attention"));
 }
 
 TEST_CASE("status: a node's refusal is shown in full, without advice to restart it", "[cmd]") {

@@ -47,7 +47,12 @@ void read_partitions(std::string_view bytes) {
 
 void read_unread(std::string_view bytes) {
   const auto read = api::parse_unread(bytes);
-  if (read) must(api::pack_unread(*read) == bytes);
+  if (!read) return;
+  const std::string packed = api::pack_unread(*read);
+  // A frame that has a kind, or an older node's sentence that implies one, names no partition.
+  const bool names_partition = read->kind == gap_kind::unreadable && read->where != partition{};
+  const std::size_t skipped = names_partition ? 0 : 12;
+  must(packed.substr(skipped) == bytes.substr(skipped));
 }
 
 void read_pin(std::string_view bytes) {

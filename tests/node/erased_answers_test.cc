@@ -387,7 +387,7 @@ TEST_CASE("E5: erasures also apply when a data directory is read without a runni
   CHECK(all.erased->size() == 5);
   CHECK(all.covered.state == coverage_state::full);
   REQUIRE(env::write_file(disk, home + "/erasures", format(id) + ".erasure", "damaged"));
-  CHECK(has(open_archive(disk, home)->covered.missing.at(0), "erased lines may appear"));
+  CHECK(has(open_archive(disk, home)->covered.missing.at(0).text, "erased lines may appear"));
 }
 
 TEST_CASE("E5 history 9: a node that has just restarted does not return the erased lines",

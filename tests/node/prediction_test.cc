@@ -73,7 +73,7 @@ TEST_CASE(
   const coverage c = predict_coverage(w);
   CHECK(c.state == coverage_state::degraded);
   REQUIRE(c.missing.size() == 1);
-  CHECK(c.missing[0].find(format(C)) != std::string::npos);
+  CHECK(c.missing[0].node == format(C));
   const auto said = missing_member_notices(w);
   REQUIRE(said.size() == 1);
   CHECK(said[0].text.find("`oklog forget " + format(C) + "`") != std::string::npos);

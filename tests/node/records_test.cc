@@ -237,7 +237,7 @@ TEST_CASE("records: a live stream periodically reports whether its results are c
   die(c, 1);
   c.world.run_for(10s);
   CHECK(s->said.back().state == coverage_state::partial);
-  CHECK(has(s->said.back().missing.front(), "cannot be reached"));
+  CHECK(has(s->said.back().missing.front().text, "cannot be reached"));
 }
 
 TEST_CASE(

@@ -40,17 +40,19 @@ TEST_CASE("roll call: who did not answer is named, with the reason", "[node]") {
   CHECK_FALSE(r.stores().at("B").fully());
   const coverage c = verdict(r);
   CHECK(c.state == coverage_state::partial);
-  CHECK(c.missing ==
+  CHECK(gap_sentences(c.missing) ==
         std::vector<std::string>{"ingester C at c:1: silent", "store B at b:1: refused"});
 }
 
 TEST_CASE("K20: a store that says that it lacks something has not answered in full", "[node]") {
   response_tally r = three();
   coverage own;
-  own.add_missing("2 damaged files");
+  own.add_missing(gap_kind::unreadable, "2 damaged files");
   r.store_said("A", own);
   CHECK_FALSE(r.stores().at("A").fully());
   CHECK(verdict(r).state == coverage_state::partial);
+  CHECK(verdict(r).missing.at(0).kind == gap_kind::unreadable);
+  CHECK(verdict(r).missing.at(0).node == "A");
   response_tally other = three();
   coverage silent;
   silent.state = coverage_state::degraded;
@@ -66,8 +68,8 @@ TEST_CASE("roll call: the same of both halves of a node is said once, doubts com
   r.store_failed("A", "dead since then");
   r.ingester_failed("A", "dead since then");
   r.store_failed("A", "dead since then");
-  r.doubt("nobody is known");
-  CHECK(verdict(r).missing ==
+  r.doubt(gap_kind::unknown_nodes, "nobody is known");
+  CHECK(gap_sentences(verdict(r).missing) ==
         std::vector<std::string>{"nobody is known", "ingeststore A at a:1: dead since then"});
 }
 

@@ -156,5 +156,5 @@ TEST_CASE("K18: a store that is known to one of those that answer alone is misse
   const coverage covered = node::verdict(a.roll, who);
   CHECK(covered.state != coverage_state::full);
   REQUIRE(covered.missing.size() == 1);
-  CHECK(has(covered.missing.front(), format(third)));
+  CHECK(has(covered.missing.front().text, format(third)));
 }

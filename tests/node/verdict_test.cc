@@ -188,7 +188,8 @@ TEST_CASE("K19: an ingester that left with an empty queue is not missed, one tha
   w.who.roster.put(in);
   CHECK(w.state_of() == coverage_state::full);
   REQUIRE(w.judged().given_up.size() == 1);
-  CHECK(w.judged().given_up.front().starts_with(format(I) + " was declared lost by an operator"));
+  CHECK(w.judged().given_up.front().text.starts_with(format(I) +
+                                                     " was declared lost by an operator"));
   w.who.to_ms = now_ms - 20 * minute_ms;  // it had handed over what is so old
   CHECK(w.judged().given_up.empty());
 }
@@ -204,6 +205,13 @@ TEST_CASE(
   REQUIRE(w.who.roster.put(in));
   CHECK(w.state_of() == coverage_state::partial);
   CHECK(w.names(format(I) + " has been down since "));
+  const coverage_gap gap = w.judged().missing.at(0);
+  CHECK(gap.kind == gap_kind::node_down);
+  CHECK(gap.node == format(I));
+  CHECK(gap.role == "ingester");
+  CHECK(gap.down_since_ms == in.away_ms);
+  CHECK(gap.from_ms < gap.to_ms);
+  CHECK(gap.to_ms > in.away_ms);
   w.who.from_ms = now_ms - 4 * minute_ms;
   // Its last word was later than its death is said to be: the later one holds.
   CHECK(w.state_of() == coverage_state::partial);
@@ -288,8 +296,8 @@ TEST_CASE("K15: a loss that is accepted is said once, and not where others had a
   w.who.roster.put(in);
   w.who.roster.retire(C, {1, now_ms});
   REQUIRE(w.judged().given_up.size() == 1);
-  CHECK(w.judged().given_up.front().starts_with(format(C) + ", " + format(I) +
-                                                " were declared lost"));
+  CHECK(w.judged().given_up.front().text.starts_with(format(C) + ", " + format(I) +
+                                                     " were declared lost"));
 }
 
 TEST_CASE("K14: a store that is not admitted yet promises nothing") {
@@ -324,7 +332,7 @@ TEST_CASE("K19: new stores that have met each other alone promise nothing") {
 
 TEST_CASE("K19: a doubt, and a store that nobody lists and that fails, make it partial") {
   judged_world doubtful;
-  doubtful.called.doubt("no peer has answered");
+  doubtful.called.doubt(gap_kind::unknown_nodes, "no peer has answered");
   CHECK(doubtful.state_of() == coverage_state::partial);
   judged_world w;
   w.called.expect_store(format(D), "store D");

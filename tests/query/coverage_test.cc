@@ -11,11 +11,11 @@ TEST_CASE("coverage: of two the worse state, all that is missing, the later floo
   coverage b;
   b.state = coverage_state::degraded;
   b.since = from_unix_ms(2000);
-  b.missing = {"store x does not answer"};
+  b.missing = {{gap_kind::node_failed, "store x does not answer"}};
   a.add(b);
   CHECK(a.state == coverage_state::degraded);
   CHECK(a.since == from_unix_ms(2000));
-  a.add_missing("block at 32 of y: hash differs");
+  a.add_missing(gap_kind::unreadable, "block at 32 of y: hash differs");
   a.add(coverage{});
   CHECK(a.state == coverage_state::partial);
   CHECK(a.missing.size() == 2);
@@ -23,7 +23,7 @@ TEST_CASE("coverage: of two the worse state, all that is missing, the later floo
 
 TEST_CASE("coverage: its JSON is one line of UTF-8, whatever a file is called", "[query]") {
   coverage c;
-  c.add_missing("block at 32 of \xff\n\"x\": torn");
+  c.add_missing(gap_kind::unreadable, "block at 32 of \xff\n\"x\": torn");
   c.since = from_unix_ms(1000);
   query_stats s;
   s.records_matched = 7;
@@ -45,18 +45,19 @@ TEST_CASE("coverage: thousands of things that are missing fit into a trailer, an
           "[query]") {
   coverage c;
   for (int i = 0; i < 3000; ++i) {
-    c.add_missing("store 1: segment " + std::to_string(i) + " \"is\" damaged");
-    c.given_up.push_back("ingester " + std::to_string(i) + " was forgotten");
+    c.add_missing(gap_kind::unreadable,
+                  "store 1: segment " + std::to_string(i) + " \"is\" damaged");
+    c.given_up.push_back({gap_kind::lost, "ingester " + std::to_string(i) + " was forgotten"});
   }
   const std::string text = to_json(c, {});
-  CHECK(text.size() < 12 << 10);
+  CHECK(text.size() < 16 << 10);
   const auto read = parse_summary(text);
   REQUIRE(read);
   CHECK(read->covered.state == coverage_state::partial);
   REQUIRE(read->covered.missing.size() > 50);
-  CHECK(read->covered.missing.front() == "store 1: segment 0 \"is\" damaged");
+  CHECK(read->covered.missing.front().text == "store 1: segment 0 \"is\" damaged");
   const std::size_t left = 3000 - (read->covered.missing.size() - 1);
-  CHECK(read->covered.missing.back() == "and " + std::to_string(left) + " more");
+  CHECK(read->covered.missing.back().text == "and " + std::to_string(left) + " more");
 }
 
 TEST_CASE(
@@ -76,7 +77,7 @@ TEST_CASE(
   c.add(earlier);
   CHECK(c.sources->until == from_unix_ms(4000));
 
-  c.add_missing("store x does not answer");
+  c.add_missing(gap_kind::unreadable, "store x does not answer");
   const auto partial = parse_summary(to_json(c, {}));
   REQUIRE(partial->covered.sources);
   CHECK_FALSE(partial->covered.sources->until);
@@ -98,6 +99,7 @@ TEST_CASE("coverage: the longest names of hosts fit into a trailer", "[query]") 
   for (std::size_t i = 0; i < source_coverage::named_max; ++i) {
     c.sources->holding.push_back({std::string(103, '"'), ~0ULL, from_unix_ms(1001), true});
   }
-  for (int i = 0; i < 100; ++i) c.add_missing("store " + std::to_string(i) + " does not answer");
+  for (int i = 0; i < 100; ++i)
+    c.add_missing(gap_kind::unreadable, "store " + std::to_string(i) + " does not answer");
   CHECK(to_trailer(c, {}).size() <= trailer_bytes_max);
 }

@@ -53,7 +53,7 @@ TEST_CASE(
     "line costs: log volume statistics survive encoding and decoding, and invalid data is rejected",
     "[query]") {
   coverage lacks;
-  lacks.add_missing("a disk");
+  lacks.add_missing(gap_kind::unreadable, "a disk");
   const std::string packed = pack_costs(two_hosts(), lacks);
   const auto read = parse_costs(packed, "");
   REQUIRE(read);

@@ -41,7 +41,7 @@ TEST_CASE("parameters: what another node is told asks the same, whenever it is r
 
 TEST_CASE("summary: what is written is read again", "[query]") {
   coverage c;
-  c.add_missing("a \"sentence\"");
+  c.add_missing(gap_kind::unreadable, "a \"sentence\"");
   c.since = from_unix_ms(1'700'000'000'000);
   query_stats s;
   s.records_matched = 1;

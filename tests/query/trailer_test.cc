@@ -15,8 +15,8 @@ TEST_CASE(
       coverage c;
       c.since = from_unix_ms(1000);
       for (std::size_t i = 0; i < n; ++i) {
-        c.add_missing(std::to_string(i) + sentence);
-        c.given_up.push_back(std::to_string(i) + sentence);
+        c.add_missing(gap_kind::unreadable, std::to_string(i) + sentence);
+        c.given_up.push_back({gap_kind::lost, std::to_string(i) + sentence});
       }
       const std::string text = to_trailer(c, {});
       CHECK(text.size() <= trailer_bytes_max);

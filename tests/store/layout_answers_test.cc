@@ -296,7 +296,7 @@ TEST_CASE(
          {std::pair("by time", &by_time), {"by service", &by_service}, {"mixture", &mixture}}) {
       INFO("round " << round << ", question " << i << ", " << kind << ":" << asked.described);
       const scan_world::answered got = ask_layout(*held, asked);
-      CAPTURE(got.covered.missing);
+      CAPTURE(gap_sentences(got.covered.missing));
       REQUIRE(got.covered.missing.empty());
       const std::string difference = difference_of_answers(got.text, right.text);
       if (!difference.empty()) FAIL(difference);

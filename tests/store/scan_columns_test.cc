@@ -104,7 +104,8 @@ answered answer_with_context(const query& q, const std::vector<block_ref>& block
     for (bool more = true; more || s.has_output();) more = writer.take_from(s, a.text);
   }
   a.stats = s.stats();
-  for (std::string& why : writer.take_failures()) a.covered.add_missing(std::move(why));
+  for (std::string& why : writer.take_failures())
+    a.covered.add_missing(gap_kind::unreadable, std::move(why));
   return a;
 }
 
@@ -557,7 +558,7 @@ TEST_CASE("K20: a damaged column is reported and never produces a wrong result",
       const bool partial = a.covered.state == coverage_state::partial;
       REQUIRE(a.text == (partial ? without : whole));
       REQUIRE(second.file->take_doubt().has_value() == partial);
-      if (partial) CHECK(a.covered.missing.front().starts_with("block at "));
+      if (partial) CHECK(a.covered.missing.front().text.starts_with("block at "));
       noticed += partial ? 1 : 0;
     }
     CHECK(noticed > 10);

@@ -95,8 +95,8 @@ TEST_CASE("scan: a damaged block is an error and a sentence, once, and the other
       CHECK(got.stats.error_count == 1);
       CHECK(got.covered.state == coverage_state::partial);
       REQUIRE(got.covered.missing.size() == 1);
-      CHECK(got.covered.missing[0].starts_with("block at offset " + std::to_string(bad.offset) +
-                                               " of x.flushed: "));
+      CHECK(got.covered.missing[0].text.starts_with(
+          "block at offset " + std::to_string(bad.offset) + " of x.flushed: "));
     }
   }
 }

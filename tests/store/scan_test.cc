@@ -220,7 +220,7 @@ TEST_CASE("scan: a block that holds other ids than its index says is an error (K
   CHECK(got.stats.error_count == 1);
   CHECK(got.covered.state == coverage_state::partial);
   REQUIRE(got.covered.missing.size() == 1);
-  CHECK(got.covered.missing[0].find("IDs do not match the index") != std::string::npos);
+  CHECK(got.covered.missing[0].text.find("IDs do not match the index") != std::string::npos);
 }
 
 TEST_CASE("scan: a block that cannot be read is told of, also when nobody wants the rest",

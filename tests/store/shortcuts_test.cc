@@ -323,7 +323,7 @@ class trial_query {
         text += s.take_output();
       }
     }
-    const std::vector<std::string> missing = s.covered().missing;
+    const std::vector<std::string> missing = gap_sentences(s.covered().missing);
     CAPTURE(missing);
     REQUIRE(missing.empty());
   }

@@ -155,7 +155,7 @@ TEST_CASE_METHOD(indexed_bucket,
   fill(3);
   erase(objects[1]->key());
   refresh();
-  CHECK(find(3).covered.missing ==
+  CHECK(gap_sentences(find(3).covered.missing) ==
         std::vector<std::string>{"the bucket has lost " + objects[1]->key()});
   CHECK(find(3, {.to = day0 * 24 + 23}).covered.missing.empty());
   CHECK(find(3, {.to = ~0ULL, .topic = [](std::string_view t) { return t == "db"; }})
@@ -177,7 +177,7 @@ TEST_CASE_METHOD(
         ->second.bytes += "x";
   if (!damaged) erase(list_of(day));
   refresh();
-  CHECK_THAT(find(4).covered.missing.at(0), Catch::Contains(bucket::format_day(day0 + day)));
+  CHECK_THAT(find(4).covered.missing.at(0).text, Catch::Contains(bucket::format_day(day0 + day)));
   CHECK(find(4).covered.since == start_of(0));
   CHECK(find(day).covered.missing.empty());
   CHECK(find(4).objects.size() == 4);

@@ -81,7 +81,8 @@ TEST_CASE_METHOD(
   news.accept_loss = true;
   write({part, whole});
   CHECK(find().covered.state == coverage_state::full);
-  CHECK(find().covered.given_up == std::vector<std::string>{"the bucket has lost " + other.key()});
+  CHECK(find().covered.given_up ==
+        coverage_gaps{{gap_kind::lost, "the bucket has lost " + other.key()}});
 
   day.objects.push_back({other.name, other.bytes, made_up_noon + 1h});
   CHECK(find().objects.size() == 3);
@@ -99,7 +100,7 @@ TEST_CASE_METHOD(
   news.contained[part.name] = whole.name.hash;
   write({part, whole, other});
   CHECK(state_of(part) == object_state::live);
-  CHECK_THAT(find().covered.missing.at(0),
+  CHECK_THAT(find().covered.missing.at(0).text,
              Catch::StartsWith("2 lines of partition 2024-10-04T01Z"));
   news.accept_loss = true;
   write({part, whole, other});

@@ -81,7 +81,7 @@ TEST_CASE_METHOD(object_bench,
              Contains("content does not match its name"));
   const searched found = find({});
   CHECK(count_lines_of(found.text) == 100);
-  CHECK_THAT(found.covered.missing.at(0), Contains("is damaged: " + objects[0]->key()));
+  CHECK_THAT(found.covered.missing.at(0).text, Contains("is damaged: " + objects[0]->key()));
   for (const std::size_t size : {3000U, 5U, 0U}) {
     stored(objects[0]).bytes.resize(size);
     CHECK(footer_of(objects[0]->name, objects[0]->bytes).error().code == errc::corruption);
@@ -192,7 +192,7 @@ TEST_CASE_METHOD(
   CHECK(count_lines_of(found.text) == 4900);
   CHECK(found.covered.state == coverage_state::partial);
   REQUIRE(found.covered.missing.size() == 1);
-  CHECK_THAT(found.covered.missing[0],
+  CHECK_THAT(found.covered.missing[0].text,
              Contains("is damaged") && Contains("block at " + std::to_string(block.offset)));
   byte ^= 1;
   CHECK(finds_all({}));  // The cache still holds the damaged block.
@@ -217,7 +217,7 @@ TEST_CASE_METHOD(
   const searched found = find({});
   CHECK(count_lines_of(found.text) == 20'000 - replaced->header.records);
   CHECK(found.covered.state == coverage_state::partial);
-  CHECK_THAT(found.covered.missing.at(0),
+  CHECK_THAT(found.covered.missing.at(0).text,
              Contains("is damaged") && Contains("the hash in the object's footer"));
 }
 
@@ -242,8 +242,8 @@ TEST_CASE_METHOD(object_bench,
   const searched found = find({});
   CHECK(count_lines_of(found.text) == 2);
   REQUIRE(found.covered.missing.size() == 2);
-  CHECK_THAT(found.covered.missing[0], Contains("200 objects") && Contains("are missing"));
-  CHECK_THAT(found.covered.missing[1], Contains("199 objects") && Contains("archive"));
+  CHECK_THAT(found.covered.missing[0].text, Contains("200 objects") && Contains("are missing"));
+  CHECK_THAT(found.covered.missing[1].text, Contains("199 objects") && Contains("archive"));
   CHECK(found.took < 2s);
 }
 
@@ -272,7 +272,7 @@ TEST_CASE_METHOD(object_bench,
   server.on_request([this](const auto&) { server.faults().away = server.requests().size() > 100; });
   const searched found = find({});
   REQUIRE(found.covered.missing.size() <= 2);
-  CHECK_THAT(found.covered.missing.at(0), Contains("the bucket did not respond"));
+  CHECK_THAT(found.covered.missing.at(0).text, Contains("the bucket did not respond"));
   CHECK(count_lines_of(found.text) >= 160);
   CHECK(found.took < 3 * one_request);
 }

@@ -70,7 +70,7 @@ TEST_CASE_METHOD(
     const plain_records found = fetch_all([&] { upload(blocks_of(all, 700)); });
     CHECK(found.size() == all.size() - 502);
     REQUIRE(covered.missing.size() == 1);
-    CHECK_THAT(covered.missing[0], Catch::Contains("while it was being read"));
+    CHECK_THAT(covered.missing[0].text, Catch::Contains("while it was being read"));
   }
 }
 

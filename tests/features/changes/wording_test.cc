@@ -151,7 +151,7 @@ TEST_CASE("changes: if no changes are found, the result states which data could 
   CHECK(texts_in(answer_of(r), "notes").empty());
   r.coarse = true;
   CHECK_THAT(texts_in(answer_of(r), "notes").at(0), Catch::Contains("less detailed"));
-  r.covered.add_missing("a store");
+  r.covered.add_missing(gap_kind::unreadable, "a store");
   CHECK_THAT(without_findings(answer_of(r)), Catch::EndsWith("that could be read"));
   r.history = history_state::too_little;
   CHECK(without_findings(answer_of(r)) == "There is too little history to compare with");

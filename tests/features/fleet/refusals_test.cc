@@ -7,9 +7,7 @@
 using namespace oklog;
 using namespace oklog::fleet;
 
-TEST_CASE(
-    "refusals: the error code, key and value are extracted from the error message for an invalid "
-    "document") {
+TEST_CASE("refusals: the error for an invalid document has a code, a key and a value") {
   const auto tag = document::identify_refusal(parse_input_document(R"({"tags":["a b"]})").error());
   REQUIRE(tag);
   CHECK(tag->code == "invalid_tag");
@@ -23,17 +21,13 @@ TEST_CASE(
   CHECK_FALSE(document::identify_refusal(fail(errc::invalid, "")));
 }
 
-TEST_CASE(
-    "refusals: a value is extracted correctly from an error message even if it resembles the "
-    "message's own text") {
-  const std::string words(
-      document::share_cannot_grow.text.substr(document::share_cannot_grow.text.find("{who}")));
-  const document::refusal_values values{{"version", "7.A"}, {"who", "web1: " + words}};
+TEST_CASE("refusals: the code and values of an error do not depend on its message") {
+  const document::refusal_values values{{"version", "7.A"}, {"who", "web1"}};
   error e = document::share_cannot_grow.with(values);
+  CHECK_FALSE(document::identify_refusal(fail(errc::invalid, e.what)));
+  e.what = "reworded";
   const auto found = document::identify_refusal(e);
   REQUIRE(found);
   CHECK(found->code == "share_cannot_grow");
   CHECK(found->values == values);
-  e.what += ", and more";
-  CHECK_FALSE(document::identify_refusal(e));
 }

@@ -73,7 +73,8 @@ TEST_CASE("B11: after all nodes are lost, new nodes can search everything that w
   CHECK(c.soon_answers("20 full", 1));
   CHECK_FALSE(c.says(1, "other cluster"));
   CHECK(c.soon([&] { return c.listed_objects() == 2; }));
-  CHECK_THAT(c.found().covered.given_up.at(0), Catch::Contains("ends at 2025-12-31T21:00:00Z"));
+  CHECK_THAT(c.found().covered.given_up.at(0).text,
+             Catch::Contains("ends at 2025-12-31T21:00:00Z"));
   CHECK(adopt_at(c, 1, first) == 200);
 
   // The second cluster is lost too, and a third one adopts its data.

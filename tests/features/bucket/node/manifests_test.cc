@@ -153,7 +153,7 @@ TEST_CASE(
   c.idle(c.day_of_waiting);
   CHECK(c.keys(c.list_of(window)).size() == 1);
   CHECK(c.listed_objects() == 1);
-  CHECK_THAT(c.found().covered.missing.at(0), Catch::Contains(c.object_of(window)));
+  CHECK_THAT(c.found().covered.missing.at(0).text, Catch::Contains(c.object_of(window)));
 }
 
 TEST_CASE(

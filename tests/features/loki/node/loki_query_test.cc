@@ -199,7 +199,7 @@ TEST_CASE("Loki errors: an error message mentions a timeout only if the query re
 TEST_CASE("Loki answers: missing data is reported as warnings alongside the result", "[api]") {
   coverage covered;
   covered.state = coverage_state::degraded;
-  covered.missing = {"n2 did not answer"};
+  covered.missing = {{gap_kind::node_failed, "n2 did not answer"}};
   CHECK(warnings_of(covered).empty());
   covered.state = coverage_state::partial;
   answer_cost cost{{}, 500ms, 3};
@@ -211,7 +211,7 @@ TEST_CASE("Loki answers: missing data is reported as warnings alongside the resu
         R"("totalLinesProcessed":4,"execTime":0.5,"queueTime":0,"totalEntriesReturned":3}}},)"
         R"("warnings":["partial: n2 did not answer"]})"
         "\n");
-  covered.missing.resize(500, "another");
+  covered.missing.resize(500, {gap_kind::other, "another"});
   CHECK(warnings_of(covered).back() == "partial: and 480 more");
 }
 
