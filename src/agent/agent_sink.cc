@@ -13,6 +13,7 @@
 #include "oklog/forward/split_block.h"
 #include "oklog/input/input.h"
 #include "oklog/input/topics.h"
+#include "oklog/loss/log.h"
 #include "oklog/record/label_filter.h"
 #include "oklog/record/text_filter.h"
 #include "oklog/record/topic_template.h"
@@ -472,6 +473,9 @@ void agent_sink::put_long_record(input::stream_number to, const input::piece& p)
     rest.remove_prefix(part.size());
   }
   if (parts != to) batcher_.close(parts);
+  const labels_ptr& labels = origins_.at(to).labels;
+  const std::string* source = labels ? labels->find(source_label) : nullptr;
+  loss::report(env_, "input_line_split", {source ? *source : "an input", 1, batcher_.topic_of(to)});
 }
 
 env::awaitable<result<std::uint64_t>> agent_sink::kept_since_ms() {

@@ -4,6 +4,7 @@
 
 #include "input/event_time.h"
 #include "input/file/file_dates.h"
+#include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
 
 namespace oklog::input {
@@ -36,7 +37,8 @@ struct line_input::dater {
 
 line_input::line_input(const env::environment& env, std::unique_ptr<env::stream> from,
                        std::string prefix, std::optional<own_dates> dates)
-    : from_(std::move(from)),
+    : env_(env),
+      from_(std::move(from)),
       dater_(dates ? std::make_unique<dater>(env.clock, *dates) : nullptr),
       prefix_(std::move(prefix)),
       reading_(env.loop) {}
@@ -60,6 +62,7 @@ env::awaitable<result<>> line_input::run(sink& to) {
   line_piece last;
   if (splitter_->finish(last)) co_await pass_on(last, &to);
   co_await hand_over_held(&to);
+  if (dater_ && dater_->times.unclear()) report(to, "input_dates_ambiguous");
   to.close(stream_);
   co_return outcome_;
 }
@@ -102,6 +105,7 @@ env::awaitable<void> line_input::pass_on(line_piece next, sink* to) {
   }
   piece p;
   p.continuation = next.kind == line_piece::kind::continuation;
+  if (p.continuation) report(*to, "input_line_split");
   p.text = next.text;
   p.ms = date(next.text, p.continuation);
   if (!prefix_.empty() && !p.continuation) {
@@ -173,6 +177,11 @@ env::awaitable<void> line_input::hand_over_held(sink* to) {
         co_await to->add(stream_, std::span<const piece>(&h.p, 1), std::move(nowhere));
     if (!added) outcome_ = added.error();
   }
+}
+
+void line_input::report(const sink& to, std::string_view code) const {
+  const std::string* source = of_.labels ? of_.labels->find(source_label) : nullptr;
+  report_loss(env_, to, code, {.subject = source ? *source : "standard input", .topic = of_.topic});
 }
 
 std::vector<source_status> line_input::status() const {

@@ -1,7 +1,9 @@
 #include <algorithm>
 #include <list>
+#include <utility>
 
 #include "input/machine_origin.h"
+#include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
 #include "oklog/env/address.h"
@@ -98,7 +100,10 @@ class socket_input final : public input {
       auto packet = co_await port_->receive();
       if (packet) {
         ended = co_await take(to, stream, std::move(packet->bytes));
-        status_.dropped = port_->lost();
+        const std::uint64_t before = std::exchange(status_.dropped, port_->lost());
+        if (status_.dropped <= before) continue;
+        report_loss(env_, to, "socket_overflow",
+                    {status_.name, status_.dropped - before, origin_.topic});
       } else {
         ended = packet.error();
       }

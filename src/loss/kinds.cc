@@ -29,6 +29,72 @@ constexpr auto kind_table = std::to_array<kind>({
     {"input_failing", stalled, origin::agent, "the input {subject} is not being read: {reason}",
      "Fix the cause on that machine, and the agent will continue where it stopped", 30s,
      "an agent cannot read an input"},
+    {"file_deleted", lost, origin::agent,
+     "a file of {subject} was deleted or truncated before the agent had read its last {bytes} "
+     "bytes",
+     "Keep rotated files for longer, and check whether a rate limit or a full spool delays the "
+     "agent"},
+    {"file_replaced", lost, origin::agent,
+     "{subject} was replaced, truncated or deleted while the agent was stopped or paused, so the "
+     "agent may have missed its last lines",
+     "Rotate the file by renaming it, and keep the old file until the agent has read it"},
+    {"file_skipped", skipped, origin::agent, "the agent skipped {lines} of {subject}: {reason}",
+     "If you need those lines, pipe them to `oklog forward` as plain text. Otherwise, add the path "
+     "to the input's `exclude` patterns"},
+    {"file_too_old", skipped, origin::agent,
+     "when the agent began to follow {subject}, it skipped the existing lines of files that were "
+     "more than a day old, such as {file}",
+     "If you need those lines, pipe the files to `oklog forward -time line`. For new inputs, use "
+     "-start to choose where reading begins"},
+    {"file_redated", altered, origin::agent,
+     "the agent gave {lines} of {subject} a later timestamp, because the original one was older "
+     "than the retention period",
+     "To keep such timestamps, extend the retention period with `oklog keep` before you send old "
+     "files"},
+    {"input_dates_ambiguous", altered, origin::agent,
+     "the agent ignored the timestamps in {subject}, because their format is ambiguous (03/04/2026 "
+     "could be March 4 or April 3)",
+     "Make the program write dates such as 2026-03-04"},
+    {"input_line_split", altered, origin::agent,
+     "some lines of {subject} were stored in several parts, because they were too long or were "
+     "finished much later",
+     "Make the program write shorter lines, each in one piece. A search finds only text that lies "
+     "within one part"},
+    {"journal_gap", lost, origin::agent,
+     "the agent could not read {lines} from {subject}: {reason}",
+     "Check the journal with `journalctl --verify`. If it is intact, raise SystemMaxUse in "
+     "journald.conf, so that entries are kept for longer"},
+    {"journal_suppressed", lost, origin::agent,
+     "journald discarded {lines} from {subject}, which was logging too quickly",
+     "Raise LogRateLimitBurst in the service's unit file, or log_buf_len for the kernel"},
+    {"journal_truncated", altered, origin::agent,
+     "the agent truncated {lines} from {subject} in the journal, because a field exceeded 4 KiB or "
+     "the message exceeded 16 MiB",
+     "Use `journalctl --all -o verbose` on that machine to see the whole entries"},
+    {"broker_deleted", lost, origin::agent,
+     "the agent could not read {lines} from {subject} in time: {reason}",
+     "Make the broker keep messages for longer, and check whether the agent was stopped or is too "
+     "slow"},
+    {"kafka_recreated", lost, origin::agent,
+     "the Kafka topic was recreated, so the agent reads {subject} from the beginning and may have "
+     "missed the old topic's last messages",
+     "Before you delete a topic, wait until `oklog status -agent` shows no unread messages"},
+    {"message_skipped", skipped, origin::agent,
+     "the agent could not store {lines} from {subject}: {reason}",
+     "Check the program that publishes these messages"},
+    {"message_not_decompressed", altered, origin::agent,
+     "the agent could not decompress {lines} from {subject}, and stored the raw bytes instead: "
+     "{reason}",
+     "Make the publisher set content_encoding to the compression that it uses"},
+    {"redelivery_skipped", skipped, origin::agent,
+     "the agent skipped {lines} that RabbitMQ redelivered from {subject}, because it had already "
+     "received identical messages",
+     "This is harmless unless your publishers send identical messages. If they do, give each "
+     "message a unique message_id"},
+    {"socket_overflow", lost, origin::agent,
+     "the kernel dropped {lines} on {subject}, because datagrams arrived faster than the agent "
+     "could read them",
+     "Send the lines over TCP, and check whether a full spool delays the agent"},
 });
 
 }  // namespace

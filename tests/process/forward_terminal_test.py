@@ -53,6 +53,7 @@ class Banner(OnTerminal):
         for path in old:
             self.assertIn(path, text.split("Skipped")[1])
         self.assertNotIn("msg=", text)
+        self.assertNotIn("more than a day old", text)  # The loss log's warning would repeat the banner.
         oklog.until(lambda: node.lines("-from", "7d") == b"fresh\n", "the new file")
         command = next(line for line in self.shown.decode().splitlines() if "-time line" in line)
         subprocess.run(command.replace("oklog", oklog.BIN, 1), shell=True, check=True, env=oklog.environment())

@@ -190,7 +190,8 @@ class JournalTest(oklog.Case):
         self.assertIn("damaged", reported["damaged.journal"]["error"])
         self.assertIn(f"-journal {self.journal}/remote", reported["remote"]["note"])
         self.assertIn("Unless another input reads them", reported["remote"]["note"])
-        self.assertEqual(self.log().count("skipping a journal"), 4)
+        self.assertEqual(self.log().count("skipping a journal"), 3)
+        self.assertRegex(self.log(), "could not read some lines from .*damaged.journal.*kind=journal_gap")
 
     def test_the_commands_in_the_manual_work(self):
         """Runs the documented commands with the test's journal in place of this machine's journal."""
@@ -226,7 +227,7 @@ class JournalTest(oklog.Case):
         self.forwarder()
         self.wait_for(2)
         self.assertEqual(self.texts(), ["read", "after"])
-        self.assertIn("some journal entries are missing", self.log())
+        self.assertRegex(self.log(), "could not read .* from systemd journal .*removed.*kind=journal_gap")
 
     def test_entries_in_a_damaged_part_of_a_file_are_reported(self):
         self.write("system", [f"entry {i} of many" for i in range(100)])
@@ -236,7 +237,14 @@ class JournalTest(oklog.Case):
         self.write("later", ["last"])
         self.forwarder()
         self.wait_for(1, "last")
-        self.assertIn("some journal entries are missing", self.log())
+        self.assertRegex(self.log(), "could not read .* from systemd journal .*damaged.*kind=journal_gap")
+
+    def test_messages_that_journald_suppressed_are_reported(self):
+        self.write("system", ["Suppressed 1234 messages from web.service"], MESSAGE_ID="a596d6fe7bfa4994828e72309e95d61e",
+                   N_DROPPED=1234, OBJECT_SYSTEMD_UNIT="web.service", _UID=0, _SYSTEMD_UNIT="systemd-journald.service")
+        self.forwarder("-journal.unit", "web")
+        self.wait_for(1)
+        self.assertIn("journald discarded 1,234 lines from web.service", self.log())
 
     def test_entries_are_read_once_after_the_machine_boots_with_an_earlier_clock(self):
         def run_until(text, count):

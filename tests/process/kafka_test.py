@@ -166,10 +166,20 @@ class KafkaTest(KafkaCase):
         # Send more data than the mock keeps per partition.
         self.broker.send("large", *(b"%d" % i + os.urandom(500_000).hex().encode() for i in range(8)))
         _, api = self.forwarder("-kafka.topic=large")
-        oklog.until(lambda: "Kafka deleted messages before oklog read them" in self.log(), "a warning")
-        missing = int(re.search(r"messages=(\d+) offsets=\"1 to ", self.log())[1])
+        oklog.until(lambda: "kind=broker_deleted" in self.log(), "a warning")
+        missing = int(re.search(r"could not read (\d+) lines? from kafka .*: Kafka deleted offsets 1 to ", self.log())[1])
         self.assertEqual(len(self.wait_for_records(9 - missing)), 9 - missing)
         self.assertEqual(self.inputs(api)[0]["dropped"], missing)
+
+    def test_a_batch_that_cannot_be_decoded_is_reported_and_not_skipped(self):
+        self.broker.make_topic("orders")
+        self.broker.send("orders", b"one")
+        self.broker.end_transaction("orders")  # The mock writes this batch with a wrong checksum.
+        self.broker.send("orders", b"two")
+        _, api = self.forwarder("-kafka.topic=orders", "-kafka.set", "check.crcs=true")
+        self.wait_for_records(1)
+        oklog.until(lambda: "CRC" in self.inputs(api)[0].get("error", ""), "the error")
+        self.assertEqual(self.count(), 1)
 
     def test_a_kafka_transaction_commit_marker_does_not_count_as_an_unread_message(self):
         self.broker.make_topic("orders")

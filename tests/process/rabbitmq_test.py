@@ -224,7 +224,7 @@ class RabbitTest(RabbitCase):
         self.forwarder("packed", "-mq=" + self.url())
         self.assertEqual(sorted(r["line"] for r in self.wait_for_records(6)),
                          ["käse", "no gzip", "of gzip", "of zlib", "with a colon", "with a comma"])
-        self.assertIn("cannot decompress some messages", self.log())
+        self.assertIn("could not decompress 1 line from queue packed", self.log())
 
     def test_messages_that_a_broker_redelivers_after_a_crash_are_stored_once(self):
         bodies = [b"message %d" % i for i in range(20000)]

@@ -138,7 +138,7 @@ class StoppedAgent(member.Case):
         stored = [line.decode() for line in rotated.stored(node)]
         for path, lines in self.written.items():
             self.assertEqual([line for line in stored if line.startswith(os.path.basename(path))], lines, agent.log())
-        self.assertNotIn("may hold missed lines", agent.log())
+        self.assertNotRegex(agent.log(), "may hold missed lines|kind=file_")
 
     def test_a_probable_copy_that_is_skipped_appears_in_the_log_and_the_status(self):
         node = self.node(*oklog.QUICK).start()
@@ -153,7 +153,7 @@ class StoppedAgent(member.Case):
         self.write(path)
         agent.spawn()
         oklog.until(lambda: len(rotated.stored(node)) >= 200, "the new lines")
-        self.assertRegex(agent.log(), "level=warn.*may hold missed lines.*app-2.log")
+        self.assertRegex(agent.log(), "level=warn.*app-2.log: the file may be a rotated copy.*kind=file_skipped")
         oklog.until(lambda: b"may be a rotated copy" in b" ".join(oklog.run("status", "-agent", api).stdout.split()),
                     "the status")
         self.assertEqual([line.decode() for line in rotated.stored(node)], self.written[path])

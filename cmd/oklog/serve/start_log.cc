@@ -26,7 +26,11 @@ void start_log::release_held() {
 
 void start_log::write(log_level level, std::string_view line) {
   const log_entry entry(line);
-  const bool notable = level >= log_level::warn || reports_skipped_files(entry);
+  // The file input logs these files itself, and a terminal should show them only once.
+  const bool repeats =
+      entry.field("kind") == "file_too_old" || entry.field("kind") == "file_skipped";
+  if (repeats && quiet_) return;
+  const bool notable = (level >= log_level::warn && !repeats) || reports_skipped_files(entry);
   const std::lock_guard lock(mutex_);
   if (entry.is_connect_success()) {
     std::erase_if(held_, [](const auto& h) { return log_entry(h.second).is_connect_failure(); });

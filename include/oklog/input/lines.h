@@ -46,6 +46,7 @@ class line_input final : public input {
   std::uint64_t date(std::string_view record, bool continuation);
   env::awaitable<void> hand_over(piece p, sink* to);
   env::awaitable<void> hand_over_held(sink* to);
+  void report(const sink& to, std::string_view code) const;
 
   struct held_piece {
     std::string text;
@@ -54,6 +55,7 @@ class line_input final : public input {
 
   struct dater;
 
+  env::environment env_;
   std::unique_ptr<env::stream> from_;
   std::unique_ptr<dater> dater_;  // If null, lines get the time at which the sink accepts them.
   std::string prefix_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "input/report_loss.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 
@@ -80,7 +81,7 @@ env::awaitable<result<>> amqp_input::take_news(sink& to) {
       // Process a connection's messages before handling its failure.
       std::vector<amqp_event> before = std::exchange(messages, {});
       CO_TRY(co_await take_messages(to, std::move(before)));
-      note(n);
+      note(to, n);
     }
     CO_TRY(co_await take_messages(to, std::move(messages)));
   }
@@ -118,16 +119,7 @@ void amqp_input::note_returns(const amqp_event& message) {
   }
 }
 
-void amqp_input::note_duplicate() {
-  if (duplicates_.note(env_.clock.boot()) == 0) return;
-  env_.log.warn(
-      "skipping redelivered messages that are identical to messages already received; if your "
-      "publishers send identical messages, give each a unique message_id so that none is skipped "
-      "by mistake",
-      {{"queue", queue_}});
-}
-
-void amqp_input::note(const amqp_event& news) {
+void amqp_input::note(const sink& to, const amqp_event& news) {
   switch (news.is) {
     case amqp_event::kind::connected:
       ledger_.connected(env_.clock.boot());
@@ -151,14 +143,14 @@ void amqp_input::note(const amqp_event& news) {
       break;
     case amqp_event::kind::deleted:
       status_.dropped += news.tag.number;
-      env_.log.warn("RabbitMQ deleted messages from a stream before oklog read them",
-                    {{"queue", queue_}, {"messages", news.tag.number}});
+      report_loss(env_, to, "broker_deleted",
+                  {.subject = status_.name,
+                   .lines = news.tag.number,
+                   .values = {{"reason", "RabbitMQ deleted the oldest part of the stream"}}});
       break;
     case amqp_event::kind::packed:
-      if (const auto times = packed_.note(env_.clock.boot())) {
-        env_.log.warn("cannot decompress some messages; storing them unchanged",
-                      {{"queue", queue_}, {"err", news.text}, {"messages", times}});
-      }
+      report_loss(env_, to, "message_not_decompressed",
+                  {.subject = status_.name, .lines = 1, .values = {{"reason", news.text}}});
       break;
     case amqp_event::kind::message:
       break;
@@ -176,6 +168,7 @@ piece amqp_input::make_piece(const amqp_event& message) const {
 env::awaitable<result<>> amqp_input::take_messages(sink& to, std::vector<amqp_event> messages) {
   std::vector<arrival> some;
   std::size_t bytes = 0;
+  std::uint64_t duplicates = 0;
   for (amqp_event& m : messages) {
     note_returns(m);
     if (!m.again) ledger_.has_new();
@@ -189,7 +182,7 @@ env::awaitable<result<>> amqp_input::take_messages(sink& to, std::vector<amqp_ev
     }
     const bool known = m.again && ledger_.has(m.content, env_.clock.boot());
     if (known) {
-      note_duplicate();
+      ++duplicates;
     } else {
       bytes += size;
     }
@@ -205,6 +198,7 @@ env::awaitable<result<>> amqp_input::take_messages(sink& to, std::vector<amqp_ev
     bytes = 0;
     CO_TRY(co_await refuse(to, std::move(large), "the message is larger than 16 MiB"));
   }
+  if (duplicates > 0) report_loss(env_, to, "redelivery_skipped", {status_.name, duplicates});
   if (some.empty()) co_return result<>{};
   CO_TRY(co_await add(to, std::move(some)));
   co_return result<>{};
@@ -267,12 +261,9 @@ env::awaitable<result<>> amqp_input::add_each(sink& to, std::vector<arrival> som
 
 env::awaitable<result<>> amqp_input::refuse(sink& to, arrival one, std::string why) {
   const bool keep = !set_aside_.empty();
-  if (const auto times = refusals_.note(env_.clock.boot())) {
-    env_.log.warn(
-        keep ? "cannot store a message; saved it to a local file instead"
-             : "cannot store a message; rejected it",
-        {{"queue", queue_}, {"err", why}, {"bytes", one.message.text.size()}, {"messages", times}});
-  }
+  why += keep ? ", so it is set aside in " + set_aside_ : ", so it was rejected";
+  report_loss(env_, to, "message_skipped",
+              {.subject = status_.name, .lines = 1, .values = {{"reason", why}}});
   ++status_.dropped;
   if (!keep) {
     source_->reject(one.message.tag);

@@ -42,9 +42,8 @@ class amqp_input final : public input {
   env::awaitable<result<>> take_news(sink& to);
   env::awaitable<void> limit_messages(const sink& to);
   std::uint16_t wanted_messages(std::uint64_t room) const;
-  void note(const amqp_event& news);
+  void note(const sink& to, const amqp_event& news);
   void note_returns(const amqp_event& message);
-  void note_duplicate();
   position position_of(const std::vector<arrival>& some,
                        const std::vector<std::uint64_t>& contents);
   env::awaitable<result<>> take_messages(sink& to, std::vector<amqp_event> messages);
@@ -70,10 +69,7 @@ class amqp_input final : public input {
   bool noted_ = false;   // True if the sink has a non-empty saved state for this input.
   env::event taken_;     // Notified when messages are added to the ledger.
   source_status status_;
-  seldom refusals_;
   seldom returns_;
-  seldom packed_;
-  seldom duplicates_;
 };
 
 }  // namespace oklog::input

@@ -13,6 +13,7 @@
 #include "input/file/file_origins.h"
 #include "input/file/file_rules.h"
 #include "input/file/file_table.h"
+#include "input/report_loss.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/seldom.h"
 #include "oklog/base/text.h"
@@ -74,6 +75,8 @@ class file_input::impl {
   void log_unused_patterns();
   void take_skipped(const file_scope& scope, const skipped_paths& found);
   void add_skipped(std::vector<source_status>& all) const;
+  void report(std::string_view code, std::size_t rule, loss::event e);
+  void report_skipped(std::size_t rule, const std::string& path, const std::string& why);
 
   void restore();
   env::awaitable<void> follow();
@@ -101,9 +104,8 @@ class file_input::impl {
   boot_time all_seen(boot_time told) const;
   void look_at_clocks();
   boot_time look_at(followed_file& f, boot_time now);
-  void log_deleted(followed_file& f);
+  void report_gone(followed_file& f);
   env::awaitable<void> add_loss_notices();
-  static duration last_line_wait(const followed_file& f);
   std::optional<boot_time> read_to(const followed_file& f, boot_time now) const;
 
   env::awaitable<void> read_live();
@@ -167,6 +169,7 @@ class file_input::impl {
   std::optional<boot_time> read_until_;
   boot_time ticked_{};
   std::deque<std::string> lost_;  // The IDs of deleted files whose unread bytes must be reported.
+  std::deque<std::string> gone_;  // The IDs of files whose disappearance has yet to be saved.
   std::size_t open_files_ = 0;
   std::deque<std::string> backlog_;  // File IDs, in the order in which to read them.
   std::vector<std::string> buffers_;
@@ -199,12 +202,6 @@ void add_to(source_status& sum, const source_status& s) {
   sum.behind += s.behind;
   sum.held_back += s.held_back;
   if (sum.error.empty()) sum.error = s.error;
-}
-
-// Older versions saved only "1" to indicate that a pattern had been used.
-pattern_look parse_look(std::string_view noted, std::uint64_t now) {
-  const std::uint64_t since = take_number<std::uint64_t>(noted).value_or(0);
-  return since > 1 ? pattern_look{since, true, since} : pattern_look{now, false, 0};
 }
 
 }  // namespace
@@ -278,6 +275,7 @@ void file_input::impl::restore() {
     }
   }
   for (const std::string& source : useless) sink_->forget(source);
+  table_.mark_unwatched(looks_);
 }
 
 env::awaitable<result<>> file_input::impl::run(sink& to) {
@@ -374,12 +372,6 @@ void file_input::impl::look_at_clocks() {
   if (least != boot_time()) read_until_ = std::max(read_until_.value_or(least), least);
 }
 
-// Returns how long to wait before a final line without a line feed counts as complete.
-duration file_input::impl::last_line_wait(const followed_file& f) {
-  if (f.gone) return gone_wait;
-  return f.rotated() || f.tried < 2 ? quiet_wait : written_wait;
-}
-
 // Handles a file's timeouts. Returns the time of the next check if the file does not change.
 boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
   const bool had_news = f.news;
@@ -408,7 +400,8 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
   if (!f.news && is_over(f.grown, f.gone ? 2 * gone_wait : kept_open)) f.opened.reset();
   if (f.gone && !f.opened) {
     const bool unread = !f.told_lost && f.left() > 0;
-    if (unread && is_over(*f.gone, gone_wait)) log_deleted(f);
+    if (!f.told_gone && is_over(*f.gone, gone_wait)) report_gone(f);
+    if (!f.told_gone) next = std::min(next, now + gone_wait);
     if (unread && is_over(*f.gone, search_time)) {
       f.told_lost = true;
       lost_.push_back(f.id);
@@ -420,17 +413,40 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
   return next;
 }
 
-// Logs a deletion, unless the file may still reappear under another name, as after compression.
-void file_input::impl::log_deleted(followed_file& f) {
+// Reports lost lines, unless the file may still reappear under another name, as after compression.
+void file_input::impl::report_gone(followed_file& f) {
   const bool looked = f.looked_for && found_all_ && agenda_.clear();
-  if (!looked || std::exchange(f.told_gone, true)) return;
-  env_.log.warn("a file was deleted before it was completely read",
-                {{"file", f.path}, {"unread_bytes", f.left()}});
+  if (!looked && env_.clock.boot() - *f.gone < search_time) return;
+  f.told_gone = true;
+  gone_.push_back(f.id);
+  const std::string& source = f.state->source;
+  const auto matches = [&source](const active_rule& r) { return rule_matches(r.is, source); };
+  const auto first = std::ranges::find_if(rules_, matches);
+  const std::size_t rule = f.active ? f.rule : static_cast<std::size_t>(first - rules_.begin());
+  if (f.passed_over || rule == rules_.size()) return;
+  loss::event lost{.subject = source};
+  const std::uint64_t last_read = f.state->dates.last;
+  if (last_read != 0) lost.from = from_unix_ms(static_cast<std::int64_t>(last_read));
+  if (f.left() > 0) {
+    lost.values["bytes"] = std::to_string(f.left());
+    report("file_deleted", rule, std::move(lost));
+  } else if (table_.may_have_grown_unseen(f, wall_ms_of(f.read_to))) {
+    report("file_replaced", rule, std::move(lost));
+  }
 }
 
 // Adds a notice line for each deleted file that is no longer expected to reappear, so that a search
-// of that time range shows that lines are missing.
+// of that time range shows that lines are missing. Also saves which files are known to be gone, so
+// that the next run does not assume that they disappeared while the agent was stopped.
 env::awaitable<void> file_input::impl::add_loss_notices() {
+  for (; !gone_.empty(); gone_.pop_front()) {
+    const followed_file* f = table_.find(gone_.front());
+    if (f == nullptr || !f->gone || !f->state->was_read()) continue;
+    file_state last = *f->state;
+    last.booted = 0;
+    position at{f->id, to_text(last)};
+    co_await note(std::move(at));
+  }
   while (!lost_.empty()) {
     const std::string id = std::exchange(lost_.front(), {});
     lost_.pop_front();
@@ -506,13 +522,27 @@ void file_input::impl::log_unused_patterns() {
   }
 }
 
+void file_input::impl::report(std::string_view code, std::size_t rule, loss::event e) {
+  e.topic = rules_[rule].is.topic;
+  report_loss(env_, *sink_, code, std::move(e));
+}
+
+void file_input::impl::report_skipped(std::size_t rule, const std::string& path,
+                                      const std::string& why) {
+  // The loss log writes only one warning every few seconds, but every path should be logged.
+  env_.log.info("skipping a path", {{"path", path}, {"why", why}});
+  report("file_skipped", rule, {.subject = path, .values = {{"reason", why}}});
+}
+
 // Logs a skipped path only when it is first skipped.
 void file_input::impl::take_skipped(const file_scope& scope, const skipped_paths& found) {
   const skipped_paths before = skipped_;
   skipped_.update(scope, found);
   for (const auto& [path, skipped] : skipped_.all()) {
     if (before.all().contains(path)) continue;
-    if (skipped.is_copy) {
+    if (skipped.is_error && (skipped.is_copy || skipped.is_over_limit)) {
+      report_skipped(skipped.rule, path, skipped.why);
+    } else if (skipped.is_copy) {
       env_.log.warn("skipping a file that may hold missed lines",
                     {{"file", path}, {"why", skipped.why}});
     } else if (skipped.is_error) {
@@ -877,6 +907,10 @@ env::awaitable<bool> file_input::impl::take(followed_file& f, file_reading& read
     for (const piece& p : part.pieces) f.lines_read += std::max<std::uint32_t>(p.lines, 1);
     move_on(f, part.after);
     if (!f.active) co_return true;  // The rules changed during add().
+    // Only the first piece of a part can continue an earlier line.
+    if (!part.pieces.empty() && part.pieces.front().continuation) {
+      report("input_line_split", f.rule, {.subject = f.state->source});
+    }
   }
   if (!reading.skipped.empty() && reading.after->offset > 0) co_await settle_taken(f, reading);
   co_return true;
@@ -927,8 +961,8 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
     case outcome::changed:
       return take_other_text(f);
     case outcome::no_text:
-      env_.log.warn("skipping a file", {{"file", f.path}, {"why", reading.why}});
-      return f.will_not_be_read(reading.why.substr(0, reading.why.find(". Try: ")));
+      f.will_not_be_read(reading.why.substr(0, reading.why.find(". Try: ")));
+      return report_skipped(f.rule, f.path, reading.why);
     case outcome::failed:
       f.trouble = reading.why;
       f.failed_at = env_.clock.boot();
@@ -940,10 +974,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
       return;
   }
   if (reading.unclear_dates && troubles_.insert(f.path).second) {
-    env_.log.warn(
-        "ignoring the timestamps in a file because its date format is ambiguous (03/04/2026 could "
-        "be March 4 or April 3)",
-        {{"file", f.path}});
+    report("input_dates_ambiguous", f.rule, {.subject = f.path});
   }
   const boot_time now = env_.clock.boot();
   if (f.bytes != reading.facts.bytes) {
@@ -956,6 +987,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   f.other.reset();
   f.trouble = reading.why;
   f.failures = 0;
+  f.unwatched = false;
   f.waits_for_limit = false;
   f.opened = reading.opened;
   const bool moved = f.state->offset != before || !reading.parts.empty();
@@ -965,7 +997,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
     f.state = std::make_shared<const file_state>(std::move(done));
     f.opened.reset();
     if (!reading.why.empty()) {
-      env_.log.warn("a compressed file is damaged", {{"file", f.path}, {"why", reading.why}});
+      report_skipped(f.rule, f.path, "the compressed file is damaged (" + reading.why + ")");
     }
     return;
   }
@@ -1333,17 +1365,23 @@ bool file_input::impl::starts_at_end(const surveyed& s) const {
   return start == file_start::end || s.file.facts.modified + old_file < env_.clock.now();
 }
 
-// Logs the files whose existing lines are skipped because of the default value of `start`. `at_end`
-// holds indexes into `fresh`.
+// Reports the files whose existing lines are skipped because of the default value of `start`.
+// `at_end` holds indexes into `fresh`.
 void file_input::impl::log_old_files(const std::vector<surveyed>& fresh,
                                      const std::vector<std::size_t>& at_end) {
   std::vector<std::string> old;
   for (const std::size_t i : at_end) {
     const found_file& f = fresh[i].file;
     const bool by_default = rules_[f.rule].is.start == file_start::automatic && !fresh[i].at_end;
-    if (by_default && f.facts.bytes > 0) old.push_back(f.path);
+    if (!by_default || f.facts.bytes == 0) continue;
+    old.push_back(f.path);
+    const std::string& pattern =
+        f.pattern == no_pattern ? f.path : rules_[f.rule].is.paths[f.pattern];
+    report("file_too_old", f.rule,
+           {.subject = pattern, .to = f.facts.modified, .values = {{"file", f.path}}});
   }
   if (old.empty()) return;
+  // The startup banner is made from this message.
   env_.log.info(
       "skipping existing lines in files that are more than a day old; use -start to change this",
       {{"files", old.size()}, {"first", old.front()}});

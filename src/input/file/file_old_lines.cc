@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::input {
 namespace {
@@ -13,7 +14,6 @@ constexpr std::uint64_t always_kept_ms = 60'000;
 // The search for an unexpired line stops after this many bytes. The expired lines then get the
 // timestamp date_limits::earliest.
 constexpr std::uint64_t look_ahead_bytes_max = std::uint64_t{1024} * 1024 * 1024;
-constexpr duration old_lines_logged_each = std::chrono::minutes(1);
 
 // Returns the first timestamp that `wanted` accepts, or 0 if there is none.
 template <class Predicate>
@@ -67,7 +67,7 @@ env::awaitable<void> file_old_lines::redate(const env::environment& env, sink& t
   if (order.state->offset == 0) date_ = 0;
   const auto may_be_old = [&order](std::uint64_t ms) { return ms + always_kept_ms < order.stamp; };
   date_limits limits;
-  if (first_date_in(reading, may_be_old) != 0) limits = co_await to.limits_for(std::move(topic));
+  if (first_date_in(reading, may_be_old) != 0) limits = co_await to.limits_for(topic);
   const auto is_old = [&limits](std::uint64_t ms) { return ms < limits.since; };
   if (date_ == 0 && first_date_in(reading, is_old) != 0) {
     date_ = first_kept_in(reading, limits.since);
@@ -78,11 +78,12 @@ env::awaitable<void> file_old_lines::redate(const env::environment& env, sink& t
     }
     date_ = std::clamp(date_, limits.earliest, limits.latest);
   }
+  const wall_time first = from_unix_ms(static_cast<std::int64_t>(date_));
   const std::uint64_t lines = apply(limits, reading);
+  if (lines == 0) co_return;
   to.count_redated(lines);
-  unlogged_ += lines;
-  const bool more_may_follow = lines > 0 && !reading.after->at_end;
-  if (!more_may_follow) log(env, order.state->place);
+  const wall_time last = from_unix_ms(static_cast<std::int64_t>(date_));
+  loss::report(env, "file_redated", {order.state->source, lines, topic, first, last});
 }
 
 // An expired line that follows unexpired lines gets the timestamp of the last unexpired line.
@@ -99,15 +100,6 @@ std::uint64_t file_old_lines::apply(const date_limits& limits, file_reading& rea
     }
   }
   return lines;
-}
-
-void file_old_lines::log(const env::environment& env, const std::string& file) {
-  if (unlogged_ == 0 || env.clock.boot() < log_again_) return;
-  log_again_ = env.clock.boot() + old_lines_logged_each;
-  env.log.warn(
-      "some lines in a file are older than the retention period, so they were stored with a later "
-      "timestamp",
-      {{"file", file}, {"lines", std::exchange(unlogged_, 0)}});
 }
 
 }  // namespace oklog::input

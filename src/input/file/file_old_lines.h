@@ -14,19 +14,16 @@ namespace oklog::input {
 // repeated after a restart.
 class file_old_lines {
  public:
-  // Replaces expired timestamps in `reading`, which is the result of `order`, and logs how many
-  // changed. `topic` is as in `origin`. The caller must await the result immediately.
+  // Replaces expired timestamps in `reading`, which is the result of `order`, and reports how
+  // many changed. `topic` is as in `origin`. The caller must await the result immediately.
   env::awaitable<void> redate(const env::environment& env, sink& to, std::string topic,
                               const read_order& order, file_reading& reading);
 
  private:
   // Returns the number of lines whose timestamp was changed.
   std::uint64_t apply(const date_limits& limits, file_reading& reading);
-  void log(const env::environment& env, const std::string& file);
 
-  std::uint64_t date_ = 0;      // The timestamp for the next expired line, or 0 if not yet known.
-  std::uint64_t unlogged_ = 0;  // The number of changed lines that have not been logged yet.
-  boot_time log_again_{};
+  std::uint64_t date_ = 0;  // The timestamp for the next expired line, or 0 if not yet known.
 };
 
 }  // namespace oklog::input

@@ -46,4 +46,9 @@ std::uint64_t log_order::last_timestamp_before(const followed_file& f) const {
   return last;
 }
 
+duration last_line_wait(const followed_file& f) {
+  if (f.gone) return gone_wait;
+  return f.rotated() || f.tried < 2 ? quiet_wait : written_wait;
+}
+
 }  // namespace oklog::input

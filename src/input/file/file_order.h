@@ -36,4 +36,7 @@ struct log_order {
   bool may_overtake(const followed_file& older, const followed_file& f) const;
 };
 
+// Returns how long to wait before a final line without a line feed counts as complete.
+duration last_line_wait(const followed_file& f);
+
 }  // namespace oklog::input

@@ -232,7 +232,7 @@ class reader {
   bool go_back() {
     const std::uint64_t apart =
         std::max(state_.booted, order_.booted) - std::min(state_.booted, order_.booted);
-    if (apart <= same_boot_seconds || state_.notes.empty()) return false;
+    if (apart <= same_boot_seconds || state_.booted == 0 || state_.notes.empty()) return false;
     const std::uint64_t since =
         state_.notes.back().ms - std::min(state_.notes.back().ms, final_minute_ms);
     while (!state_.notes.empty() && state_.notes.back().ms >= since) {

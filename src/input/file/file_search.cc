@@ -122,9 +122,8 @@ class walk {
   void enter(const std::string& directory, std::size_t part, std::size_t depth) {
     if (!scope_.touches(directory)) return;
     if (depth > depth_max) {
-      return skip(directory,
-                  "the directory is nested more than " + std::to_string(depth_max) + " levels deep",
-                  true);
+      return skip_over_limit(directory, "the directory is nested more than " +
+                                            std::to_string(depth_max) + " levels deep");
     }
     if (!visited_.emplace(directory, part).second) return;
     const std::string pattern = parts_[part];  // Copied because `parts_` changes below.
@@ -165,6 +164,12 @@ class walk {
            "explicitly");
     } else if (last) {
       take_file(path, entry.kind);
+    }
+  }
+
+  void skip_over_limit(const std::string& path, std::string why) {
+    if (scope_.holds(path) && !excluded(path)) {
+      skipped_.add(path, {now_.first, std::move(why), true, false, true});
     }
   }
 
@@ -285,8 +290,8 @@ class walk {
       return skip(path, "the path is a pipe, socket or device");
     used_.insert(now_);
     if (files_.size() >= found_max) {
-      return skip(path, "an agent can follow at most " + std::to_string(found_max) + " files",
-                  true);
+      return skip_over_limit(path,
+                             "an agent can follow at most " + std::to_string(found_max) + " files");
     }
     if (own_.contains({facts->device, facts->inode})) return skip(path, std::string(own_output));
     found_file file{path, place_of(path, listed), *facts, now_.first, now_.second};

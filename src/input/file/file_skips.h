@@ -16,6 +16,7 @@ struct skipped_path {
   bool is_error = false;  // If false, the skip may be intentional, as with a hidden file.
   // True for a file that matches no pattern, but probably holds lines of a followed log.
   bool is_copy = false;
+  bool is_over_limit = false;
 };
 
 class skipped_paths {

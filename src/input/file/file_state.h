@@ -50,6 +50,7 @@ struct file_state {
   std::uint64_t device = 0;
   std::uint64_t inode = 0;
   // The machine's boot time in seconds, which reveals a reboot that may have truncated the file.
+  // It is saved as 0 once the file is known to be gone.
   std::uint64_t booted = 0;
   std::uint64_t modified = 0;  // The file's modification time at the last read, in Unix ms.
 

@@ -7,6 +7,7 @@
 #include "input/file/file_archives.h"
 #include "input/file/file_likeness.h"
 #include "input/file/file_scan.h"
+#include "oklog/base/text.h"
 
 namespace oklog::input {
 namespace {
@@ -427,6 +428,12 @@ void file_scan::keep_earlier_findings() {
     const auto is_read = [&at = path](const surveyed& s) { return s.file.path == at; };
     if (std::ranges::none_of(out_.files, is_read)) out_.skipped.add(path, skipped);
   }
+}
+
+// Older versions saved only "1" to indicate that a pattern had been used.
+pattern_look parse_look(std::string_view noted, std::uint64_t now) {
+  const std::uint64_t since = take_number<std::uint64_t>(noted).value_or(0);
+  return since > 1 ? pattern_look{since, true, since} : pattern_look{now, false, 0};
 }
 
 const known_file* find_known(const std::vector<known_file>& known, const std::string& id) {

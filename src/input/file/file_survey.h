@@ -50,6 +50,7 @@ struct pattern_look {
   bool complete = false;    // True if all files that existed at that time are known.
   std::uint64_t noted = 0;  // When `since` was last saved, in Unix ms.
 };
+pattern_look parse_look(std::string_view noted, std::uint64_t now);
 
 struct survey_order {
   std::vector<file_rule> rules;

@@ -12,6 +12,10 @@ namespace {
 
 // A file with at most this much unread text is read with the live files instead of in the backlog.
 constexpr std::uint64_t small_bytes = std::uint64_t{1024} * 1024;
+// A file that is left unread for this long may have lines that the agent does not know about.
+constexpr duration unwatched_after = std::chrono::minutes(2);
+// If a file is deleted after it has been idle for this long, its writer had probably finished.
+constexpr std::uint64_t finished_after_ms = 3'600'000;
 
 known_file as_known(const followed_file& f, boot_time now) {
   const bool lost = f.gone && now - *f.gone > search_time;
@@ -142,6 +146,25 @@ void file_table::restore(std::string id, file_state state) {
   f.state = std::make_shared<const file_state>(std::move(state));
   reorder(f);
   wake(f);
+}
+
+void file_table::mark_unwatched(const std::map<std::string, pattern_look>& looks) {
+  for (const auto& [pattern, look] : looks) stopped_ms_ = std::max(stopped_ms_, look.since);
+  for (auto& [id, f] : files_) {
+    const auto is_newer = [modified = f.state->modified](const followed_file* other) {
+      return other->state->modified > modified;
+    };
+    f.unwatched = f.state->booted != 0 && std::ranges::none_of(all_of_log(f), is_newer);
+  }
+}
+
+bool file_table::may_have_grown_unseen(const followed_file& f, std::uint64_t read_to_ms) const {
+  const bool paused = f.read_to != boot_time() && *f.gone - f.read_to > unwatched_after;
+  if (!f.unwatched && !paused) return false;
+  if (!f.state->was_read() || f.state->complete || has_rotated_name(*f.state)) return false;
+  if (is_there(f.state->place)) return true;  // Another file has taken its place.
+  const std::uint64_t watched_until = paused ? read_to_ms : stopped_ms_;
+  return !f.from_container() && f.state->modified + finished_after_ms > watched_until;
 }
 
 // Call this when a file's order within its log may have changed.
@@ -383,6 +406,7 @@ void file_table::place(followed_file& f, const found_file& found, boot_time now)
   f.pattern = found.pattern;
   f.active = true;
   f.gone.reset();
+  f.told_gone = false;
   f.awaits_scan = false;
   if (changed) {
     if (found.facts.bytes < f.bytes) f.passed_over = false;

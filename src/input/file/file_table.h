@@ -53,6 +53,8 @@ struct followed_file {
   std::uint8_t tried = 0;      // Timeouts handled since the last change (see look_at()).
   std::uint64_t ended_at = 0;  // The file size at the last read that found no new line.
   bool passed_over = false;    // True if the file is skipped because it is not text.
+  // True if the file was its log's newest when the agent stopped, and has not been read since.
+  bool unwatched = false;
   bool told_gone = false;
   bool told_lost = false;          // True if the agent has stopped looking for the file.
   std::optional<boot_time> gone;   // When the file disappeared.
@@ -128,6 +130,11 @@ using file_set = std::set<followed_file*, by_id>;
 class file_table {
  public:
   void restore(std::string id, file_state state);
+  // Call this once all files have been restored, with the saved state of the patterns.
+  void mark_unwatched(const std::map<std::string, pattern_look>& looks);
+  // Returns true if a file that is gone was in use while the agent was stopped or paused.
+  // `read_to_ms` is `f.read_to` in Unix ms.
+  bool may_have_grown_unseen(const followed_file& f, std::uint64_t read_to_ms) const;
 
   // Returns the live and rotated files of the log that `f` belongs to, oldest first. Files that
   // cannot contain part of the log are omitted. The result is valid until the table changes.
@@ -213,6 +220,7 @@ class file_table {
   file_set backlog_;
   std::set<std::pair<boot_time, std::string>> alarms_;  // Alarm times and file IDs.
   boot_time all_read_to_{};
+  std::uint64_t stopped_ms_ = 0;  // The previous run watched the files until at least this time.
 };
 
 }  // namespace oklog::input

@@ -18,6 +18,9 @@ struct journal_field {
 
 class journal_entry {
  public:
+  // Longer fields are truncated when they are read.
+  static constexpr std::size_t value_bytes_max = std::size_t{16} << 20;
+
   std::string cursor;
   std::uint64_t usec = 0;  // When the journal received the entry, in Unix microseconds.
 

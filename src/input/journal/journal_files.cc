@@ -37,7 +37,7 @@ result<std::unique_ptr<journal_files>> journal_files::open(const journal_library
   const std::string what = "cannot open the journal" + (place.empty() ? "" : " " + place);
   TRY(outcome_of(what.c_str(), status));
   TRY(outcome_of("cannot set the journal's field size limit",
-                 library.set_data_threshold(made->journal_, value_bytes_max)));
+                 library.set_data_threshold(made->journal_, journal_entry::value_bytes_max)));
   // Get the descriptor before reading any entry, or libsystemd will not notice new files.
   TRY_LET(made->descriptor_,
           outcome_of("cannot watch the journal", library.get_fd(made->journal_)));
@@ -177,7 +177,7 @@ result<> journal_files::read_fields(journal_entry& to) {
     TRY_LET(const int more, outcome_of("cannot read an entry", next_field(journal_, &data, &size)));
     if (more == 0) return {};
     // Truncate the value here, because libsystemd treats its own size limit only as a hint.
-    to.add({static_cast<const char*>(data), std::min(size, value_bytes_max)});
+    to.add({static_cast<const char*>(data), std::min(size, journal_entry::value_bytes_max)});
   }
 }
 

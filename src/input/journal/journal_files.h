@@ -14,9 +14,6 @@ namespace oklog::input {
 
 class journal_files {
  public:
-  // Longer values are truncated.
-  static constexpr std::size_t value_bytes_max = std::size_t{16} << 20;
-
   // See journal_rule for `place`. All functions here can fail with `corruption` or `unavailable`.
   static result<std::unique_ptr<journal_files>> open(const journal_library& library,
                                                      const std::string& place);

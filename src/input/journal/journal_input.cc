@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "input/report_loss.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::input {
@@ -15,11 +16,12 @@ constexpr duration writing_takes = std::chrono::seconds(1);
 }  // namespace
 
 journal_input::journal_input(env::environment env, const std::string& place, starter start,
-                             std::vector<std::string> names)
+                             std::vector<std::string> names, std::optional<std::string> topic)
     : env_(env),
       name_("journal:" + place + "#"),
       start_(std::move(start)),
-      names_(std::move(names)) {
+      names_(std::move(names)),
+      topic_(std::move(topic)) {
   for (const std::string& name : names_) by_name_.try_emplace(name);
   status_.name = "systemd journal" + (place.empty() ? "" : " " + place);
 }
@@ -99,7 +101,7 @@ env::awaitable<result<>> journal_input::take_news(sink& to) {
         const auto noted = co_await to.add(0, none, std::move(after));
         if (!noted) co_return noted.error();
       } else {
-        note(next);
+        note(to, next);
       }
       ++at;
     }
@@ -124,6 +126,10 @@ env::awaitable<result<std::size_t>> journal_input::add_run(sink& to,
     p.ms = n.record.ms;
     p.number = n.record.number;
     pieces.push_back(p);
+    if (const journal_loss& l = n.record.loss; !l.code.empty()) {
+      const wall_time when = from_unix_ms(static_cast<std::int64_t>(p.ms));
+      report_loss(env_, to, l.code, {l.subject, l.lines, n.record.from->topic, when, when});
+    }
   }
   position after{name_ + first.machine, news[at - 1].cursor};
   const stream_number stream = stream_of(to, first.record.from);
@@ -150,17 +156,21 @@ void journal_input::close_streams(sink& to) {
   streams_.clear();
 }
 
-void journal_input::note(const journal_event& news) {
+void journal_input::report_gap(const sink& to, loss::event gap, const std::string& reason) {
+  gap.values["reason"] = reason;
+  if (!topic_) return loss::report(env_, "journal_gap", std::move(gap));
+  gap.topic = *topic_;
+  report_loss(env_, to, "journal_gap", std::move(gap));
+}
+
+void journal_input::note(const sink& to, const journal_event& news) {
   switch (news.is) {
     case journal_event::kind::opened:
       if (!broken_.empty()) env_.log.info("resumed reading the journal", {{"of", status_.name}});
       broken_.clear();
       break;
     case journal_event::kind::missing:
-      if (const auto times = gaps_.note(env_.clock.boot())) {
-        env_.log.warn("some journal entries are missing; continuing with the next available entry",
-                      {{"of", status_.name}, {"why", news.text}, {"times", times}});
-      }
+      report_gap(to, {status_.name, news.missing, "", news.from, news.to}, news.text);
       break;
     case journal_event::kind::trouble:
       trouble_ = news.text;
@@ -171,7 +181,11 @@ void journal_input::note(const journal_event& news) {
     case journal_event::kind::skipped:
       for (const skipped_journal& one : news.skipped) {
         if (std::ranges::count(skipped_, one) > 0) continue;
-        env_.log.warn("skipping a journal", {{"path", one.path}, {"why", one.why}});
+        if (one.is_error) {
+          report_gap(to, {.subject = one.path}, one.why);
+        } else {
+          env_.log.warn("skipping a journal", {{"path", one.path}, {"why", one.why}});
+        }
       }
       skipped_ = news.skipped;
       break;

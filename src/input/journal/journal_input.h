@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "input/journal/journal_source.h"
-#include "oklog/base/seldom.h"
 #include "oklog/env/env.h"
 #include "oklog/input/input.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::input {
 
@@ -21,8 +21,9 @@ class journal_input final : public input {
       std::function<result<std::unique_ptr<journal_source>>(const journal_places& places)>;
 
   // See journal_rule for `place`. `names` holds the input name of each rule, in order.
+  // `topic` is the rules' topic, if they all have the same.
   journal_input(env::environment env, const std::string& place, starter start,
-                std::vector<std::string> names = {""});
+                std::vector<std::string> names = {""}, std::optional<std::string> topic = {});
 
   env::awaitable<result<>> run(sink& to) override;
   env::awaitable<result<mark>> forget_places(sink& to) override;
@@ -37,7 +38,8 @@ class journal_input final : public input {
 
   journal_places places_in(const sink& to) const;
   env::awaitable<result<>> take_news(sink& to);
-  void note(const journal_event& news);
+  void note(const sink& to, const journal_event& news);
+  void report_gap(const sink& to, loss::event gap, const std::string& reason);
   // Adds the consecutive records from `at` that share a stream. Returns the index after them.
   env::awaitable<result<std::size_t>> add_run(sink& to, const std::vector<journal_event>& news,
                                               std::size_t at);
@@ -54,12 +56,12 @@ class journal_input final : public input {
   std::vector<skipped_journal> skipped_;
   source_status status_;  // The status of the journal as a whole.
   std::vector<std::string> names_;
+  std::optional<std::string> topic_;
   struct counts {
     std::uint64_t lines = 0;
     std::uint64_t bytes = 0;
   };
   std::map<std::string, counts> by_name_;
-  seldom gaps_;
   std::optional<boot_time> reached_;
 };
 

@@ -20,6 +20,9 @@ constexpr std::size_t field_value_bytes_max = std::size_t{4} * 1024;  // Longer 
 constexpr std::size_t levelled_bytes_max = std::size_t{1} << 20;
 constexpr std::string_view all_own_fields = "*";
 constexpr std::string_view no_fields = "none";
+// The values of MESSAGE_ID for journald's "Suppressed N messages" and "Missed N kernel messages".
+constexpr std::string_view suppressed_id = "a596d6fe7bfa4994828e72309e95d61e";
+constexpr std::string_view kernel_missed_id = "e9bf28e6e834481bb6f48f548ad13606";
 
 std::optional<unsigned> priority_of(const journal_entry& entry) {
   const std::string_view text = entry.find("PRIORITY");
@@ -80,7 +83,7 @@ bool names(const std::vector<std::string>& fields, std::string_view name) {
 }
 
 void add_fields(std::string& to, const journal_entry& entry, const std::vector<std::string>& wanted,
-                bool all_own) {
+                bool all_own, bool& truncated) {
   all_own = all_own || names(wanted, all_own_fields);
   std::vector<journal_field> some;
   for (std::size_t i = 0; i < entry.size(); ++i) {
@@ -90,15 +93,16 @@ void add_fields(std::string& to, const journal_entry& entry, const std::vector<s
   // Sort the fields, because the journal returns them in no particular order.
   std::sort(some.begin(), some.end());
   for (const journal_field& f : some) {
+    truncated = truncated || f.value.size() > field_value_bytes_max;
     intake::append_field(to, f.name, f.value.substr(0, field_value_bytes_max));
   }
 }
 
 std::string text_with_fields(const journal_rule& rule, const journal_entry& entry,
-                             std::string_view message, line_level level) {
+                             std::string_view message, line_level level, bool& truncated) {
   std::string fields;
   // If the message is empty, add all of the program's fields, because they are the only content.
-  add_fields(fields, entry, rule.fields, message.empty());
+  add_fields(fields, entry, rule.fields, message.empty(), truncated);
   const std::string_view pid = entry.find("_PID");
   const std::string_view told_pid = pid.empty() ? entry.find("SYSLOG_PID") : pid;
   // Omit the PID for a container's line, because it is the PID of Docker.
@@ -109,9 +113,9 @@ std::string text_with_fields(const journal_rule& rule, const journal_entry& entr
 
 // Adds only the requested fields, and puts them first so that a JSON object stays at the end.
 std::string text_alone(const journal_rule& rule, const journal_entry& entry,
-                       std::string_view message) {
+                       std::string_view message, bool& truncated) {
   std::string out;
-  if (!names(rule.fields, no_fields)) add_fields(out, entry, rule.fields, false);
+  if (!names(rule.fields, no_fields)) add_fields(out, entry, rule.fields, false, truncated);
   if (!out.empty()) out += ' ';
   return out.append(message);
 }
@@ -131,6 +135,19 @@ std::string all_messages_of(const journal_entry& entry) {
     out += without_last_feed(f.value);
   }
   return out;
+}
+
+journal_loss loss_in(const journal_entry& entry, const journal_units& units, bool truncated) {
+  const auto source = [&] { return std::string(source_of(entry, units)); };
+  const std::string_view id = entry.find("MESSAGE_ID");
+  if (id == suppressed_id) {
+    const auto lines = parse_number<std::uint64_t>(entry.find("N_DROPPED"));
+    return {"journal_suppressed", source(), lines.value_or(0)};
+  }
+  if (id == kernel_missed_id) return {"journal_suppressed", "the kernel"};
+  if (truncated) return {"journal_truncated", source(), 1};
+  if (entry.find("_LINE_BREAK") == "line-max") return {"input_line_split", source()};
+  return {};
 }
 
 bool holds_matches(const std::vector<std::string>& matches, const journal_entry& entry) {
@@ -176,8 +193,10 @@ journal_record journal_recorder::record(const journal_entry& entry) {
   journal_record out;
   // If no fields may be appended to the text, the level becomes a label instead.
   out.from = make_origin(*rule, entry, units, alone ? level : line_level::none);
-  out.text =
-      alone ? text_alone(*rule, entry, message) : text_with_fields(*rule, entry, message, level);
+  bool truncated = message.size() + sizeof("MESSAGE=") > journal_entry::value_bytes_max;
+  out.text = alone ? text_alone(*rule, entry, message, truncated)
+                   : text_with_fields(*rule, entry, message, level, truncated);
+  out.loss = loss_in(entry, units, truncated);
   out.ms = std::max<std::uint64_t>(entry.usec / 1000, 1);
   out.number = number_of(entry.cursor).number;
   out.rule = static_cast<std::size_t>(rule - rules_.data());

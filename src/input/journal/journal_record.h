@@ -46,12 +46,20 @@ journal_number number_of(std::string_view cursor);
 
 using origin_ptr = std::shared_ptr<const origin>;
 
+// A loss or an alteration that an entry shows.
+struct journal_loss {
+  std::string_view code;  // Empty if there is none.
+  std::string subject = {};
+  std::uint64_t lines = 0;
+};
+
 struct journal_record {
   origin_ptr from;  // Null if no rule matches the entry.
   std::string text;
   std::uint64_t ms = 0;
   std::uint64_t number = 0;
   std::size_t rule = 0;  // The index of the rule that matched.
+  journal_loss loss = {};
 };
 
 class journal_recorder {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,10 @@ struct journal_event {
   std::string cursor;     // The position up to which entries have been read.
   boot_time at{};
   std::vector<skipped_journal> skipped = {};
+  // The number of missing entries and their time range, as far as they are known.
+  std::uint64_t missing = 0;
+  std::optional<wall_time> from = {};
+  std::optional<wall_time> to = {};
 };
 
 // A special cursor value that causes the journal to be read from the beginning.

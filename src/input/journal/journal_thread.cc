@@ -48,6 +48,7 @@ class journal_thread final : public journal_source {
     std::string told;        // The last cursor that was passed to the event loop.
     std::uint64_t usec = 0;  // The timestamp of the last entry that was read.
     bool late = false;       // If true, read from the start, as for a newly added machine.
+    bool removed = false;    // True if entries after `cursor` may have been removed.
   };
 
   // Selects the boots to read. It applies only if the journal has a single machine.
@@ -129,12 +130,14 @@ std::string_view cursor_part(std::string_view cursor, std::string_view prefix) {
   return {};
 }
 
-// Returns true if the sequence numbers show that entries between these two cursors were skipped.
-bool has_gap_between(std::string_view before, std::string_view after) {
+// Returns the number of entries between these two cursors, or 0 if their numbers do not show it.
+std::uint64_t entries_between(std::string_view before, std::string_view after) {
   const journal_number last = oklog::input::number_of(before);
   const journal_number next = oklog::input::number_of(after);
-  return last.number != 0 && last.series == next.series && next.number > last.number + 1 &&
-         cursor_part(before, "b=") == cursor_part(after, "b=");
+  const bool has_gap = last.number != 0 && last.series == next.series &&
+                       next.number > last.number + 1 &&
+                       cursor_part(before, "b=") == cursor_part(after, "b=");
+  return has_gap ? next.number - last.number - 1 : 0;
 }
 
 // Warns about filters that are written in another tool's syntax, because they select nothing.
@@ -318,10 +321,7 @@ result<> journal_thread::place(journal_files& files, row& r) {
   } else if (r.cursor.empty()) {
     TRY(begin(files, r));
   } else {
-    TRY_LET(const bool missing, files.go_behind(r.cursor));
-    if (missing)
-      tell_of(journal_event::kind::missing,
-              "the entries were removed from the journal before oklog read them");
+    TRY_LET(r.removed, files.go_behind(r.cursor));
   }
   placed_ = rows_.size() == 1;
   return {};
@@ -374,10 +374,17 @@ void journal_thread::take(row& r) {
   // libsystemd skips damaged entries without an error. Gaps are expected if only a part of the
   // journal is being read.
   const bool reads_all = rows_.size() == 1 && trouble_.empty() && !place_.ends_with(".journal");
-  if (reads_all && has_gap_between(before, r.cursor)) {
-    tell_of(journal_event::kind::missing,
-            "the entries are damaged, or are in a journal file that was removed. To check the "
-            "files, run `journalctl --verify`");
+  const std::uint64_t missing = reads_all ? entries_between(before, r.cursor) : 0;
+  if (std::exchange(r.removed, false) || missing > 0) {
+    journal_event news;
+    news.is = journal_event::kind::missing;
+    news.text = missing > 0 ? "the entries were removed from the journal or are damaged"
+                            : "the entries after its saved position may have been removed";
+    news.missing = missing;
+    const auto last_read = parse_number<std::uint64_t>(cursor_part(before, "t="), 16);
+    news.from = wall_time(std::chrono::microseconds(last_read.value_or(r.usec)));
+    news.to = wall_time(std::chrono::microseconds(r.usec));
+    tell(std::move(news));
   }
   if (parts_.join(entry_, before, env_.clock.boot())) tell_entry(r, entry_);
 }
@@ -477,8 +484,10 @@ result<std::unique_ptr<input>> make_journal_input(env::environment env,
   const std::string place = rules.front().place;
   std::vector<std::string> names;
   names.reserve(rules.size());
+  std::optional<std::string> topic = rules.front().topic;
   for (const journal_rule& r : rules) {
     names.push_back(r.name);
+    if (r.topic != topic) topic.reset();
     warn_about_journal_filters(env, r);
   }
   auto start = [env, library, rules = std::move(rules)](
@@ -488,7 +497,7 @@ result<std::unique_ptr<input>> make_journal_input(env::environment env,
     return std::unique_ptr<journal_source>(std::move(thread));
   };
   return std::unique_ptr<input>(
-      std::make_unique<journal_input>(env, place, std::move(start), std::move(names)));
+      std::make_unique<journal_input>(env, place, std::move(start), std::move(names), topic));
 }
 
 }  // namespace oklog::input

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "input/report_loss.h"
 #include "oklog/base/hash.h"
 #include "oklog/env/task_group.h"
 #include "oklog/record/given_stream.h"
@@ -34,7 +35,7 @@ env::awaitable<result<>> kafka_input::run(sink& to) {
   CO_TRY_LET(source_, start_(std::move(known)));
   env::task_group tasks(env_.loop);
   tasks.spawn(commit_safe(to));
-  tasks.spawn(take_notes());
+  tasks.spawn(take_notes(to));
   const result<> ended = co_await take_news(to);
   tasks.stop();
   co_await tasks.join();
@@ -81,15 +82,15 @@ void kafka_input::hear(sink& to, const kafka_event& news) {
   if (news.is == kafka_event::kind::lost) leave_all(to);
 }
 
-env::awaitable<void> kafka_input::take_notes() {
+env::awaitable<void> kafka_input::take_notes(sink& to) {
   while (true) {
     const std::vector<kafka_event> some = co_await source_->notes();
     if (some.empty()) co_return;
-    for (const kafka_event& n : some) note(n);
+    for (const kafka_event& n : some) note(to, n);
   }
 }
 
-void kafka_input::note(const kafka_event& news) {
+void kafka_input::note(const sink& to, const kafka_event& news) {
   switch (news.is) {
     case kafka_event::kind::behind:
       behind_[{news.of->topic, news.of->number}] = news.number;
@@ -106,11 +107,13 @@ void kafka_input::note(const kafka_event& news) {
       trouble_.clear();
       break;
     case kafka_event::kind::deleted:
-      note_deleted(news);
+      by_topic_[news.of->topic].deleted += news.number;
+      report(to, "broker_deleted", news,
+             "Kafka deleted offsets " + news.text + " of partition " +
+                 std::to_string(news.of->number));
       break;
     case kafka_event::kind::recreated:
-      env_.log.warn("the Kafka topic was recreated, so its partition is read from the beginning",
-                    {{"topic", news.of->topic}, {"partition", news.of->number}});
+      report(to, "kafka_recreated", news, "");
       break;
     case kafka_event::kind::warning:
       note_warning(news.text);
@@ -139,12 +142,11 @@ void kafka_input::note_warning(const std::string& said) {
   env_.log.warn("librdkafka reported a warning", {{"broker", how_.broker}, {"said", said}});
 }
 
-void kafka_input::note_deleted(const kafka_event& news) {
-  by_topic_[news.of->topic].deleted += news.number;
-  env_.log.warn("Kafka deleted messages before oklog read them", {{"topic", news.of->topic},
-                                                                  {"partition", news.of->number},
-                                                                  {"messages", news.number},
-                                                                  {"offsets", news.text}});
+void kafka_input::report(const sink& to, std::string_view code, const kafka_event& news,
+                         std::string reason) {
+  loss::event e{"kafka " + how_.broker + "/" + news.of->topic, news.number, how_.topic};
+  if (!reason.empty()) e.values["reason"] = std::move(reason);
+  report_loss(env_, to, code, std::move(e));
 }
 
 void kafka_input::log_partitions(std::size_t before) {

@@ -58,12 +58,12 @@ class kafka_input final : public input {
   };
 
   env::awaitable<result<>> take_news(sink& to);
-  env::awaitable<void> take_notes();
+  env::awaitable<void> take_notes(sink& to);
   void hear(sink& to, const kafka_event& news);
-  void note(const kafka_event& news);
+  void note(const sink& to, const kafka_event& news);
   void note_trouble(const std::string& why);
   void note_warning(const std::string& said);
-  void note_deleted(const kafka_event& news);
+  void report(const sink& to, std::string_view code, const kafka_event& news, std::string reason);
   void log_partitions(std::size_t before);
   env::awaitable<result<>> take_messages(sink& to, std::vector<kafka_event> messages);
   env::awaitable<result<>> add(sink& to, stream_number stream, std::vector<piece> pieces,
