@@ -29,8 +29,7 @@ std::string bar(double share, std::size_t width) {
   return "[" + std::string(full, '#') + std::string(width - full, '.') + "]";
 }
 
-std::string wrapped(std::string_view text, const std::string& head) {
-  constexpr std::size_t width = 100;
+std::string wrapped(std::string_view text, const std::string& head, std::size_t width) {
   std::string out;
   std::string line = head;
   for (text = trim(text); !text.empty(); text = trim_left(text)) {

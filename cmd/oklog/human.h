@@ -18,9 +18,9 @@ std::string hour_text(const std::optional<wall_time>& time);
 // Of `width` characters, so much of which is full: "[####......]". `share` from 0 to 1.
 std::string bar(double share, std::size_t width);
 
-// Breaks `text` between words into lines of at most 100 columns, each with its line feed; line
+// Breaks `text` between words into lines of at most `width` columns, each with its line feed; line
 // feeds in it count as spaces. The first line begins with `head`, the others are indented as far.
-std::string wrapped(std::string_view text, const std::string& head = "");
+std::string wrapped(std::string_view text, const std::string& head = "", std::size_t width = 100);
 
 // Columns as wide as they need to be, two spaces apart; the last one ends where it ends.
 std::string columns(const std::vector<std::vector<std::string>>& rows);

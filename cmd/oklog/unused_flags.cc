@@ -81,6 +81,7 @@ constexpr unused_rule unused_rules[] = {
     {"verify", "rate", "fast"},
     {"drain", "no-wait", "cancel"},
     {"status,health", "store", "agent"},
+    {"status,health", "losses", "dismiss"},
     {"transfer", "again", "state=none"},
 
     // These flags apply only when lines come from a different source.

@@ -35,6 +35,7 @@ int run_bucket(const std::vector<std::string>& args);
 int run_forget(const std::vector<std::string>& args);
 int run_members(const std::vector<std::string>& args);
 int run_status(const std::vector<std::string>& args);
+int run_health(const std::vector<std::string>& args);
 int run_tls(const std::vector<std::string>& args);
 int run_segment(const std::vector<std::string>& args);
 int run_restore(const std::vector<std::string>& args);

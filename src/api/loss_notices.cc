@@ -41,7 +41,10 @@ notice notice_of(const loss::entry& e, bool names_nodes) {
   notice n{loss::sentence_of(e), e.code, loss::values_of(e)};
   if (!e.agent.empty()) n.values["agent"] = e.host;
   if (e.overflow) n.values["overflow"] = "1";
-  if (names_nodes && e.nodes.size() == 1 && e.agent.empty()) n.text.insert(0, e.nodes[0] + ": ");
+  if (names_nodes && e.nodes.size() == 1 && e.agent.empty()) {
+    n.values["reporter"] = e.nodes[0];
+    n.text.insert(0, e.nodes[0] + ": ");
+  }
   if (!e.held) n.text += (e.times > 1 ? " (most recently at " : " (at ") + in_seconds(e.last) + ")";
   if (const std::string remedy = loss::remedy_of(e); !remedy.empty()) n.text += ". " + remedy;
   return n;
@@ -66,13 +69,21 @@ void add_loss_notices(const std::vector<loss::entry>& entries, std::vector<notic
   }
 }
 
-void remove_loss_notices(node_status& s) {
-  const auto is_from_entry = [&s](const notice& n) {
-    return loss::find_kind(n.code) != nullptr &&
+void remove_loss_notices(node_status& s, bool even_unknown) {
+  const auto is_from_entry = [&](const notice& n) {
+    return (even_unknown || loss::find_kind(n.code) != nullptr) &&
            std::ranges::count(s.losses, n.code, &loss::entry::code) > 0;
   };
   std::erase_if(s.attention, is_from_entry);
   std::erase_if(s.notes, is_from_entry);
+}
+
+ordered_json loss_json(const loss::entry& e) {
+  ordered_json j = loss::to_json(e);
+  if (const loss::kind* const k = loss::find_kind(e.code)) j["effect"] = name(k->effect);
+  j["text"] = loss::sentence_of(e);
+  j["remedy"] = loss::remedy_of(e);
+  return j;
 }
 
 }  // namespace oklog::api

@@ -243,6 +243,8 @@ constexpr route_entry for_operators[] = {
     {get, "/metrics", watch, every_node, "", "Returns [metrics](metrics.md) for Prometheus."},
     {get, "/-/status", watch, every_node, "nodes",
      "Returns the status of this node or of all nodes, as shown by `oklog status`."},
+    {post, "/-/losses/dismiss", admin, every_node, "kind subject",
+     "Hides entries of the [loss log](losses.md) on all nodes, as `oklog status -dismiss` does."},
     {get, "/-/cluster", watch, every_node, "",
      "Lists the nodes of the cluster, as seen from this node."},
     {get, "/-/keep", read, every_node, "",

@@ -2,6 +2,7 @@
 
 #include "api/guest_query.h"
 #include "oklog/api/call.h"
+#include "oklog/api/loss_notices.h"
 #include "oklog/api/route_list.h"
 #include "oklog/api/status_verdict.h"
 #include "oklog/base/json_fields.h"
@@ -182,12 +183,7 @@ struct embedded_status_json {
 };
 
 struct loss_entry_json {
-  static ordered_json write(const loss::entry& e) {
-    ordered_json j = loss::to_json(e);
-    j["text"] = loss::sentence_of(e);
-    j["remedy"] = loss::remedy_of(e);
-    return j;
-  }
+  static ordered_json write(const loss::entry& e) { return loss_json(e); }
   static bool read(const json& from, loss::entry& to) { return loss::read_entry(from, to); }
 };
 
@@ -213,7 +209,7 @@ constexpr json_struct node_status_json([](auto& f, auto& s) {
   f("notes", s.notes, notice_text_json{});
   f.derived("attention_codes", s.attention, notice_code_json);
   f.derived("note_codes", s.notes, notice_code_json);
-  f.optional("losses", s.losses, loss_entry_json{});
+  f("losses", s.losses, loss_entry_json{});  // Only a node without a loss log omits this.
 });
 
 std::string failure_of(const member_status& m, const ordered_json& said) {
@@ -241,7 +237,8 @@ ordered_json member_status_json(const member_status& m) {
 }
 
 // For clients that may see only some topics: nothing that reveals volumes or senders.
-node_status without_totals(node_status s) {
+node_status visible_to(const access::principal& who, node_status s) {
+  if (sees_totals(who)) return s;
   s.disks.clear();
   s.ingest.reset();
   s.inputs.clear();
@@ -252,12 +249,15 @@ node_status without_totals(node_status s) {
   s.agent.clear();
   s.attention.clear();
   s.notes.clear();
-  s.losses.clear();
+  const access::topic_limit own = who.topics_for(access::scope::read);
+  std::erase_if(s.losses, [&](const auto& e) { return e.topic.empty() || !own.allows(e.topic); });
+  add_loss_notices(s.losses, s.attention, s.notes);
   return s;
 }
 
 std::string to_json_with_nodes(const node_status& s, const std::vector<member_status>& nodes,
-                               bool with_totals) {
+                               const access::principal& who) {
+  const bool with_totals = sees_totals(who);
   ordered_json j = node_status_json.write(s);
   j["nodes"] = ordered_json::array();
   std::vector<node_report> reports;
@@ -269,9 +269,7 @@ std::string to_json_with_nodes(const node_status& s, const std::vector<member_st
     node_report r{format(m.member.id), node_name_of(data), std::string(name(m.member.state)),
                   has_store(data.role), data.kept_records};
     r.failure = failure_of(m, said);
-    if (r.failure.empty()) {
-      r.status = with_totals ? read_status(said) : without_totals(read_status(said));
-    }
+    if (r.failure.empty()) r.status = visible_to(who, read_status(said));
     // The error may contain the node's address, so hide it from callers who may not see totals.
     r.failure =
         with_totals ? r.failure + ". If it is down, restart it" : "ask an admin to check it";
@@ -290,11 +288,10 @@ void read_codes(const json& from, const char* key, std::vector<notice>& to) {
 env::awaitable<result<>> handle_status(status_service& service, const http::request& r,
                                        http::responder& out) {
   const bool of_all = r.param("nodes").value_or("") == "1";
-  const bool with_totals = sees_totals(*r.who);
   std::vector<member_status> nodes;
   if (of_all) nodes = co_await service.all();
-  const node_status own = with_totals ? service.now() : without_totals(service.now());
-  std::string text = of_all ? to_json_with_nodes(own, nodes, with_totals) : to_json(own);
+  const node_status own = visible_to(*r.who, service.now());
+  std::string text = of_all ? to_json_with_nodes(own, nodes, *r.who) : to_json(own);
   co_return co_await out.send_json(200, std::move(text), http::json_headers::utf8);
 }
 

@@ -5,7 +5,9 @@
 #include <map>
 #include <set>
 
+#include "oklog/api/loss_notices.h"
 #include "oklog/base/text.h"
+#include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -203,9 +205,31 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
     notice& n = merged[i];
     const std::vector<std::string>& who = reporters[i];
     if (who.size() > 1 || is_about_replica_count(n)) continue;
-    if (std::ranges::count_if(all, is_running) > 1) n.text.insert(0, who.front() + ": ");
+    if (std::ranges::count_if(all, is_running) < 2) continue;
+    n.text.insert(0, who.front() + ": ");
+    n.values["reporter"] = who.front();
   }
   return merged;
+}
+
+// Merges the nodes' loss logs into the verdict, and returns the warnings for them. These replace
+// the nodes' own notices, each of which counts only one node's share of a loss.
+std::vector<notice> merge_losses(node_reports& all, status_verdict& v) {
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!all[i].status) continue;
+    remove_loss_notices(*all[i].status);
+    for (const loss::entry& e : all[i].status->losses) {
+      v.losses.emplace_back(e).nodes = {v.nodes[i].label};
+    }
+  }
+  v.losses = loss::merged(std::move(v.losses));
+  for (loss::entry& e : v.losses) std::ranges::sort(e.nodes);
+  std::vector<notice> warnings;
+  add_loss_notices(v.losses, warnings, v.loss_notes, std::ranges::count_if(all, is_running) > 1);
+  for (auto* notices : {&warnings, &v.loss_notes}) {
+    for (notice& n : *notices) n.text = printable(n.text);
+  }
+  return warnings;
 }
 
 bool is_absence(const coverage_gap& gap) {
@@ -262,15 +286,15 @@ bool repeats_unreachable_nodes(const notice& n, const node_reports& all) {
          value_in(n, "n") == std::to_string(std::ranges::count_if(all, is_listed));
 }
 
-void list_problems(const node_reports& all, const coverage& worst, status_verdict& v) {
-  std::vector<notice> notices = merged_notices(all, v, &node_status::attention);
+void list_problems(const node_reports& all, std::vector<notice> notices, const coverage& worst,
+                   status_verdict& v) {
   std::erase_if(notices, [&all](const notice& n) { return repeats_unreachable_nodes(n, all); });
   const auto is_about_absent_node = [](const notice& n) {
     return n.code.starts_with("member_") || n.code.ends_with("_copies") ||
            n.code == "only_copy_missing";
   };
   std::stable_partition(notices.begin(), notices.end(), is_about_absent_node);
-  for (const notice& n : notices) v.problems.push_back({n.text});
+  for (const notice& n : notices) v.problems.push_back({n});
   const std::string effect = worst.state == coverage_state::partial
                                  ? "query results may be incomplete: "
                                  : "query results are complete without ";
@@ -286,7 +310,7 @@ void list_problems(const node_reports& all, const coverage& worst, status_verdic
       if (of_node > 1) gap.role = "node";
     }
     if (at == notices.end()) {
-      v.problems.push_back({effect + describe_gap(gap, all, v)});
+      v.problems.push_back({{effect + describe_gap(gap, all, v)}});
       continue;
     }
     status_problem& p = v.problems[static_cast<std::size_t>(at - notices.begin())];
@@ -296,7 +320,7 @@ void list_problems(const node_reports& all, const coverage& worst, status_verdic
   for (std::size_t i = all.size(); i-- > 0;) {
     if (v.nodes[i].condition != "unreachable") continue;
     const std::string text = "node " + v.nodes[i].label + " did not respond: " + all[i].failure;
-    v.problems.insert(v.problems.begin(), status_problem{printable(text)});
+    v.problems.insert(v.problems.begin(), status_problem{{printable(text)}});
   }
 }
 
@@ -329,6 +353,8 @@ std::string some_nodes_are(const std::vector<std::string>& names, std::size_t of
 }
 
 std::string_view reason_for(const notice& n) {
+  const loss::kind* const kind = loss::find_kind(n.code);
+  if (kind != nullptr && !kind->summary.empty()) return kind->summary;
   for (const summary_reason& reason : summary_reasons) {
     for (const std::string_view part : split(reason.code_parts, ' ')) {
       if (n.code.find(part) != n.code.npos) return reason.text;
@@ -338,8 +364,7 @@ std::string_view reason_for(const notice& n) {
 }
 
 // Returns a clause such as "disk space is running out and a clock is wrong".
-std::string why_attention_is_needed(const node_reports& all, const status_verdict& v) {
-  const std::vector<notice> notices = merged_notices(all, v, &node_status::attention);
+std::string why_attention_is_needed(const std::vector<notice>& notices) {
   std::vector<std::string_view> reasons;
   for (const notice& n : notices) {
     const std::string_view reason = reason_for(n);
@@ -352,12 +377,14 @@ std::string why_attention_is_needed(const node_reports& all, const status_verdic
   return reasons.size() > reasons_in_summary_max ? out + ", among other problems" : out;
 }
 
-std::string summary_of(const node_reports& all, const status_verdict& v) {
+std::string summary_of(const node_reports& all, const std::vector<notice>& warnings,
+                       const status_verdict& v) {
   const std::vector<std::string> down = nodes_not_up(v);
   const std::size_t up = nodes_that_are(v, {"up"}).size();
   const std::size_t total = up + down.size();
   const bool complete = v.coverage == "full" || v.coverage == "degraded";
-  const bool has_gaps = std::ranges::count(v.notes, "restored_with_gaps", &notice::code) > 0;
+  const bool has_gaps = std::ranges::count(v.notes, "restored_with_gaps", &notice::code) > 0 ||
+                        std::ranges::count(v.losses, "restored_with_gaps", &loss::entry::code) > 0;
   const std::string are_complete =
       has_gaps ? "are complete except for known gaps." : "are complete.";
   std::string results = "Query results " + (complete ? are_complete : "may be incomplete.");
@@ -379,12 +406,12 @@ std::string summary_of(const node_reports& all, const status_verdict& v) {
   }
   if (!not_ready.empty()) return some_nodes_are(not_ready, total, "not ready") + results;
   return std::string(total == 1 ? "The node" : "The cluster") + " needs attention because " +
-         why_attention_is_needed(all, v) + ". " + results;
+         why_attention_is_needed(warnings) + ". " + results;
 }
 
 }  // namespace
 
-status_verdict verdict_of(const node_reports& reports) {
+status_verdict verdict_of(node_reports reports) {
   status_verdict v;
   const std::optional<coverage> reported = worst_coverage(reports);
   const coverage worst = reported.value_or(coverage());
@@ -392,7 +419,10 @@ status_verdict verdict_of(const node_reports& reports) {
   v.coverage = reported ? name(worst.state) : "unknown";
   if (!nodes_that_are(v, {"unreachable"}).empty()) v.coverage = "partial";
   count_replicas(reports, worst.missing, v);
-  list_problems(reports, worst, v);
+  const std::vector<notice> of_losses = merge_losses(reports, v);
+  std::vector<notice> warnings = merged_notices(reports, v, &node_status::attention);
+  warnings.insert(warnings.end(), of_losses.begin(), of_losses.end());
+  list_problems(reports, warnings, worst, v);
   v.notes = merged_notices(reports, v, &node_status::notes);
   // A node omits both its store and its ingester from the status only for a topic-restricted token.
   const auto is_withheld = [](const node_report& r) {
@@ -400,7 +430,7 @@ status_verdict verdict_of(const node_reports& reports) {
   };
   v.state = std::ranges::any_of(reports, is_withheld) ? "unknown" : "ok";
   if (!v.problems.empty()) v.state = "problem";
-  v.summary = summary_of(reports, v);
+  v.summary = summary_of(reports, warnings, v);
   return v;
 }
 
@@ -425,6 +455,21 @@ ordered_json verdict_json(const status_verdict& v) {
   const bool counted = v.replicas > 0 && (v.partitions > 0 || v.missing_stores == 0);
   j["under_replicated"] = counted ? ordered_json(v.under_replicated) : ordered_json();
   j["problems"] = sentences_of(v);
+  for (const char* key : {"problem_codes", "notes", "note_codes", "losses"}) {
+    j[key] = ordered_json::array();
+  }
+  const auto add_code = [&j](const char* key, const notice& n) {
+    j[key].push_back({{"code", n.code}, {"values", n.values}});
+  };
+  for (const status_problem& p : v.problems) {
+    add_code("problem_codes", p);
+    for (std::size_t i = 0; i < p.details.size(); ++i) add_code("problem_codes", {});
+  }
+  for (const notice& n : v.notes) {
+    j["notes"].push_back(n.text);
+    add_code("note_codes", n);
+  }
+  for (const loss::entry& e : v.losses) j["losses"].push_back(loss_json(e));
   return j;
 }
 

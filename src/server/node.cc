@@ -327,6 +327,7 @@ env::awaitable<result<>> process::impl::start() {
     server_->on_failure(
         refused_pushes(ingester_->book(), authorizer_, std::move(addresses), env_.clock));
   }
+  loops_.spawn(dismissals_->run());
   serving_.spawn(server_->run());
   authorizer_.start(loops_);
   loops_.spawn(disk_.run());
@@ -591,14 +592,18 @@ std::string process::impl::page_address() const {
 
 void process::impl::add_routes() {
   api::add_health_routes(routes_, [this] { return not_ready(); });
-  api::add_metrics_route(
-      routes_, [this] { return registry_.text() + (agent_ ? agent_->source_metrics() : ""); });
+  api::add_metrics_route(routes_, [this] {
+    status_->count_warnings();
+    return registry_.text() + (agent_ ? agent_->source_metrics() : "");
+  });
   api::add_forget_route(routes_, [this](ulid id, bool loss) {
     return forget_member(storer_.get(), members_, gossip_, id, loss);
   });
   add_login_routes(routes_, authorizer_);
   api::add_search_route(routes_);
   api::add_status_route(routes_, *status_);
+  const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
+  dismissals_ = std::make_unique<dismissal_keeper>(core(home), *status_, routes_);
   api::add_members_route(
       routes_, [this] { return members_now(); }, env_.clock);
   api::add_top_route(routes_, {.takes_lines = config_.ingest, .has_page = config_.store});

@@ -31,6 +31,7 @@
 #include "oklog/http/server.h"
 #include "oklog/loss/log.h"
 #include "ports/port.h"
+#include "server/dismissal_keeper.h"
 #include "server/feature_set.h"
 #include "server/node.h"
 #include "server/slice_keeper.h"
@@ -166,6 +167,7 @@ class process::impl {
   std::unique_ptr<upkeep> upkeep_;
   std::unique_ptr<verifier> verifier_;
   std::unique_ptr<status_reporter> status_;
+  std::unique_ptr<dismissal_keeper> dismissals_;
   std::unique_ptr<env::listener> api_;
   std::unique_ptr<env::listener> otlp_;  // Null without -ingest.otlp.
   std::unique_ptr<http::server> server_;

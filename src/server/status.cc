@@ -67,6 +67,7 @@ status_reporter::status_reporter(env::environment env, parts of, metrics_registr
                                     "Expected coverage of a query over all data, as seen by this "
                                     "node: 0 is full, 1 is degraded (complete, although stores are "
                                     "missing), and 2 is partial (lines may be missing).")),
+      registry_(registry),
       queue_moved_(since_),
       round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }) {}
 
@@ -202,6 +203,20 @@ api::node_status status_reporter::now() const {
   return s;
 }
 
+void status_reporter::count_warnings() {
+  const api::node_status s = now();
+  for (auto& [code, n] : warnings_) n = 0;
+  for (const api::notice& n : s.attention) ++warnings_[n.code];
+  // The verdict also lists each gap in the coverage as a problem.
+  if (s.answers && !s.answers->missing.empty()) ++warnings_["data_unavailable"];
+  constexpr const char* help =
+      "Number of this node's current warnings with this code. While any node has one, `oklog "
+      "status` reports a PROBLEM.";
+  for (const auto& [code, n] : warnings_) {
+    registry_.make_gauge("oklog_status_warnings", help, {{"code", code}}).set(n);
+  }
+}
+
 void status_reporter::note_queue() {
   if (of_.in == nullptr) return;
   const double committed = of_.in->metrics().committed_segments.value();
@@ -327,6 +342,16 @@ env::awaitable<void> status_reporter::run() {
 env::awaitable<std::vector<api::member_status>> status_reporter::all() {
   co_await round_.refresh();
   co_return of_members_;
+}
+
+env::awaitable<std::vector<loss::entry>> status_reporter::current_losses() {
+  co_await ask_all_members();
+  std::vector<loss::entry> entries;
+  for (const api::member_status& m : of_members_) {
+    const api::node_status s = api::read_status(parse_json(m.said));
+    entries.insert(entries.end(), s.losses.begin(), s.losses.end());
+  }
+  co_return loss::merged(std::move(entries));
 }
 
 env::awaitable<void> status_reporter::ask_all_members() {

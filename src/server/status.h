@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,10 @@ class status_reporter final : public api::status_service {
   // Sorted by id, without members that left and kept no records. However many clients ask, the
   // other members are asked at most once in two seconds.
   env::awaitable<std::vector<api::member_status>> all() override;
+  // Returns the merged loss logs of all running nodes. It also refreshes the result of all().
+  env::awaitable<std::vector<loss::entry>> current_losses();
+  // Counts this node's current warnings for /metrics.
+  void count_warnings();
   // Updates the rates and the coverage gauge. While nothing is consumed, logs every ten minutes
   // how much is waiting, and how long the disk will last.
   env::awaitable<void> run();
@@ -110,6 +115,9 @@ class status_reporter final : public api::status_service {
   parts of_;
   boot_time since_;
   gauge coverage_;
+  metrics_registry& registry_;
+  // Every code that has had a warning keeps its gauge. One is preset so that the metric exists.
+  std::map<std::string, unsigned> warnings_{{"not_ready", 0}};
   recent_growth received_;
   recent_growth taken_over_;
   recent_growth refused_;

@@ -30,7 +30,7 @@ constexpr std::string_view released_status =
 }  // namespace
 
 TEST_CASE(
-    "status: parsing and re-encoding a previous release's status JSON only adds codes and kinds",
+    "status: parsing and re-encoding a previous release's status JSON only adds the newer keys",
     "[api]") {
   node_status s = read_status(parse_json(released_status));
   REQUIRE(s.attention.size() == 1);
@@ -41,6 +41,7 @@ TEST_CASE(
   expected["attention_codes"] = parse_ordered_json(R"([{"code":"a_code","values":{"n":"2"}}])");
   expected["answers"]["missing_details"] = parse_ordered_json(R"([{"kind":"other"}])");
   expected["note_codes"] = ordered_json::array();
+  expected["losses"] = ordered_json::array();
   CHECK(to_json(s) == expected.dump(2) + "\n");
 }
 

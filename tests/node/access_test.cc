@@ -135,6 +135,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/-/cases/", scope::admin},
     {"/-/cases/_files", scope::internal},
     {"/-/drain", scope::admin},
+    {"/-/losses/dismiss", scope::admin},
     {"/-/forget", scope::admin},
     {"/-/bucket", scope::watch},
     {"/-/bucket/adopt", scope::admin},

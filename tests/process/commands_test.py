@@ -18,7 +18,7 @@ from tour import read_tour
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 PAGES = [TOP / "README.md", *sorted(TOP.glob("docs/**/*.md"))]
-WRITTEN = {TOP / f"docs/reference/{name}.md" for name in ("flags", "metrics", "routes")}  # oklog generates these pages.
+WRITTEN = {TOP / f"docs/reference/{name}.md" for name in ("flags", "losses", "metrics", "routes")}  # These are generated.
 # This matches code blocks in every language. If it skipped some, it would mistake their closing fences for opening
 # ones.
 BLOCK = re.compile(r"^```([^\n]*)\n(.*?)^```", re.S | re.M)

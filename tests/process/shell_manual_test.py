@@ -59,7 +59,7 @@ class Manual(unittest.TestCase):
         done = subprocess.run([TOP / "scripts/reference", "--binary", oklog.BIN, "--output", self.where], capture_output=True,
                               text=True, timeout=oklog.PATIENCE, check=False, env={**os.environ, "LOGS": self.where + "/logs"})
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        for name in ("flags.md", "metrics.md"):
+        for name in ("flags.md", "metrics.md", "losses.md"):
             written = pathlib.Path(self.where, name).read_text(encoding="utf-8")
             self.assertEqual((TOP / "docs/reference" / name).read_text(encoding="utf-8"), written,
                              "docs/reference is out of date: run scripts/reference")

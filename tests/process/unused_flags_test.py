@@ -72,6 +72,7 @@ COMBINATIONS = [
     ("rate", "verify -rate 1MB -fast", "verify -rate 1MB"),
     ("no-wait", "drain a -no-wait -cancel", "drain a -no-wait"),
     ("store", "status -store {nobody} -agent {nobody}", "status -store {nobody}"),
+    ("losses", "status -losses -dismiss all", "status -losses"),
     ("again", "transfer -again -state none", "transfer -again"),
     ("include", "grep -include a -store {nobody} tea", "grep -r -include a tea {file}"),
     ("config.expand-env", "store -config.expand-env -filesystem no", "store -config.expand-env -filesystem no -config /dev/null"),

@@ -32,8 +32,8 @@ std::string completion_for(std::string_view shell, const command_list& all);
 
 // Implements `oklog completion SHELL`.
 int run_completion(const std::vector<std::string>& args, const command_list& all);
-// Implements `oklog manual`. `markdown` and `routes` print the pages of docs/reference, and `man
-// DIR` writes a man page for each command.
+// Implements `oklog manual`. `markdown`, `routes` and `losses` print the text for docs/reference,
+// and `man DIR` writes a man page for each command.
 int run_manual(const std::vector<std::string>& args, const command_list& all);
 
 }  // namespace oklog::cmd

@@ -311,8 +311,11 @@ constexpr command_guide command_guides[] = {
   oklog status                            # check the cluster
   oklog status -agent web7:7650           # check an agent that was started with -api
   oklog status || echo 'needs attention'  # use the exit code in a script
+  oklog status -losses                    # list lines that were lost, rejected or stalled
+  oklog status -dismiss all               # hide those entries after you have dealt with them
 )",
-     .groups = {{"FLAGS", "agent json"}}},
+     .words = "SUBJECT limits -dismiss to the entries with this subject, or from this agent.",
+     .groups = {{"FLAGS", "losses dismiss agent json"}}},
     {.verb = "members",
      .examples = R"(
   oklog members -store node-1  # list the nodes in node-1's cluster

@@ -6,7 +6,9 @@
 #include "cmd/oklog/manual/commands.h"
 #include "cmd/oklog/manual/guide.h"
 #include "cmd/oklog/manual/help.h"
+#include "oklog/base/text.h"
 #include "oklog/base/version.h"
+#include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -66,7 +68,7 @@ std::string section_of(const described_command& one,
   const command_facts& facts = one.facts;
   std::string out = "\n## " + one.name + "\n\n";
   if (one.name != facts.verb)
-    return out + "This command is an alias for " + link_to_command(facts.verb) + ".\n";
+    return out + "This command is a variant of " + link_to_command(facts.verb) + ".\n";
   out += code("oklog " + facts.verb + " " + facts.arguments) + "\n\n" +
          markdown_text(facts.summary) + "\n";
   const std::string_view words = guide_of(facts.verb).words;
@@ -75,6 +77,31 @@ std::string section_of(const described_command& one,
   const std::vector<std::string> notes = notes_on_flags(facts, "`");
   if (!notes.empty()) out += "\n";
   for (const std::string& note : notes) out += note + "\n";
+  return out;
+}
+
+// Shows each placeholder of a template in italics, and uses the plural where it offers a choice.
+std::string template_markdown(std::string_view text) {
+  named_values values;
+  for (const std::string_view part : split(text, '{')) {
+    const std::string name(part.substr(0, part.find_first_of("|}")));
+    values[name] = "_" + name + "_";
+  }
+  return markdown_text(fill_in(text, values));
+}
+
+std::string loss_kinds_markdown() {
+  std::string out = "| Kind | Effect | Problem | Meaning | Remedy |\n|---|---|---|---|---|\n";
+  for (const loss::kind& k : loss::all_kinds()) {
+    std::string when = k.problem_after ? "at once" : "never";
+    if (k.problem_after > duration::zero())
+      when = "after " + format_long_duration(*k.problem_after);
+    for (const std::string& cell : {code(k.code), std::string(name(k.effect)), when,
+                                    template_markdown(k.sentence), template_markdown(k.remedy)}) {
+      out.append("| ").append(cell).append(" ");
+    }
+    out += "|\n";
+  }
   return out;
 }
 
@@ -114,7 +141,7 @@ constexpr const char* completion_help =
     "Run 'oklog completion SHELL' to print a tab completion script. SHELL is bash, zsh or fish.\n"
     "To enable completion in the current bash session, run: source <(oklog completion bash)";
 constexpr const char* manual_help =
-    "usage: oklog manual markdown, oklog manual routes, or oklog manual man DIR";
+    "usage: oklog manual markdown|routes|losses, or oklog manual man DIR";
 
 bool write_page(const std::string& dir, const std::string& name, const std::string& text) {
   const std::string path = dir + "/" + name + ".1";
@@ -188,6 +215,10 @@ int run_manual(const std::vector<std::string>& args, const command_list& all) {
   }
   if (args.size() == 1 && args.front() == "routes") {
     std::fputs(routes_markdown().c_str(), stdout);
+    return exit_done;
+  }
+  if (args.size() == 1 && args.front() == "losses") {
+    std::fputs(loss_kinds_markdown().c_str(), stdout);
     return exit_done;
   }
   if (args.size() != 2 || args.front() != "man") return say("manual", manual_help, exit_usage);

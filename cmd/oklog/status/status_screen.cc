@@ -5,6 +5,8 @@
 #include <set>
 
 #include "cmd/oklog/human.h"
+#include "oklog/api/loss_notices.h"
+#include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -54,23 +56,6 @@ std::vector<seen_member> listed_members(const cluster_status& s) {
     if (!m.in_service()) all.push_back(m);
   }
   return all;
-}
-
-api::status_verdict verdict_from(const cluster_status& s, const node_statuses& nodes) {
-  std::vector<api::node_report> reports;
-  for (const seen_member& m : listed_members(s)) {
-    reports.push_back({m.name, m.node_name, m.state, m.has_store(), m.kept_records});
-  }
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const member_answer& a = s.answers[i];
-    // A node that merely asked for the token is up, although its status is unknown.
-    const bool wants_token = a.denied && s.asked_without_token.contains(a.member.name);
-    if (a.said || wants_token) reports[i].status = nodes[i];
-    // Suggest a restart here, because the other nodes take several seconds to report a failed node.
-    const bool is_running = a.denied || a.is_other_node;
-    reports[i].failure = is_running ? a.failure : a.failure + ". If it is down, restart it";
-  }
-  return api::verdict_of(reports);
 }
 
 std::string with_noun(std::uint64_t n, const std::string& noun) {
@@ -195,6 +180,23 @@ std::string problems_text(const api::status_verdict& v, bool wrap) {
   return out;
 }
 
+// The notes about losses come before the tables, because the verdict may be OK despite them.
+std::string loss_notes_text(const api::status_verdict& v, bool wrap) {
+  std::set<loss::effect> effects;
+  for (const loss::entry& e : v.losses) {
+    if (const loss::kind* const k = loss::find_kind(e.code)) effects.insert(k->effect);
+  }
+  effects.erase(loss::effect::stalled);
+  std::string out;
+  for (const loss::effect effect : effects) {
+    out += out.empty() ? "Some lines were " : effect == *effects.rbegin() ? " or " : ", ";
+    out += name(effect);
+  }
+  if (!out.empty()) out += ". For details, run `oklog status -losses`.\n";
+  for (const api::notice& note : v.loss_notes) out += status_sentence("Note: ", note.text, wrap);
+  return out;
+}
+
 }  // namespace
 
 node_statuses statuses_of(const cluster_status& s) {
@@ -203,6 +205,27 @@ node_statuses statuses_of(const cluster_status& s) {
     nodes.push_back(a.said ? api::read_status(*a.said) : api::node_status());
   }
   return nodes;
+}
+
+api::status_verdict verdict_from(const cluster_status& s, const node_statuses& nodes) {
+  std::vector<api::node_report> reports;
+  for (const seen_member& m : listed_members(s)) {
+    reports.push_back({m.name, m.node_name, m.state, m.has_store(), m.kept_records});
+  }
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const member_answer& a = s.answers[i];
+    // A node that merely asked for the token is up, although its status is unknown.
+    const bool wants_token = a.denied && s.asked_without_token.contains(a.member.name);
+    if (a.said || wants_token) reports[i].status = nodes[i];
+    if (a.said && s.ignores_losses) {
+      api::remove_loss_notices(*reports[i].status, true);
+      reports[i].status->losses.clear();
+    }
+    // Suggest a restart here, because the other nodes take several seconds to report a failed node.
+    const bool is_running = a.denied || a.is_other_node;
+    reports[i].failure = is_running ? a.failure : a.failure + ". If it is down, restart it";
+  }
+  return api::verdict_of(std::move(reports));
 }
 
 std::vector<std::string> attention_of(const cluster_status& s) {
@@ -238,6 +261,7 @@ ordered_json status_json(const cluster_status& s) {
   j["attention"] = api::sentences_of(v);
   j["notes"] = ordered_json::array();
   for (const api::notice& note : v.notes) j["notes"].push_back(note.text);
+  for (const api::notice& note : v.loss_notes) j["notes"].push_back(note.text);
   j["verdict"] = api::verdict_json(v);
   return j;
 }
@@ -264,8 +288,8 @@ std::string status_screen(const cluster_status& s, bool wrap) {
   out += v.summary + "\n";
   const std::string balance = balance_screen(s, nodes, v.missing_stores > 0);
   for (const std::string& part :
-       {problems_text(v, wrap), totals_text(nodes, v), node_table(s, nodes, v), balance,
-        input_screen(nodes), access_screen(nodes), notes}) {
+       {problems_text(v, wrap), loss_notes_text(v, wrap), totals_text(nodes, v),
+        node_table(s, nodes, v), balance, input_screen(nodes), access_screen(nodes), notes}) {
     if (!part.empty()) out += "\n" + part;
   }
   return out;

@@ -16,11 +16,14 @@ struct cluster_status {
   std::vector<member_answer> answers;  // of those in service
   // The IDs of the members to which the token was not sent, because the connection is unencrypted.
   std::set<std::string> asked_without_token = {};
+  bool ignores_losses = false;  // If true, the loss log has no effect on the verdict or the screen.
 };
 
 // One for each of `s.answers`; a member that did not answer has an empty one.
 using node_statuses = std::vector<api::node_status>;
 node_statuses statuses_of(const cluster_status& s);
+// The verdict's nodes are in the order of `s.answers`, followed by those that are not running.
+api::status_verdict verdict_from(const cluster_status& s, const node_statuses& nodes);
 
 // Sentences; empty: all is well.
 std::vector<std::string> attention_of(const cluster_status& s);

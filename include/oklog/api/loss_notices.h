@@ -14,6 +14,10 @@ void add_loss_notices(const std::vector<loss::entry>& entries, std::vector<notic
                       std::vector<notice>& notes, bool names_nodes = false);
 
 // Removes the notices that add_loss_notices() made from `s.losses`.
-void remove_loss_notices(node_status& s);
+// Those of kinds that only a newer version knows are kept, unless `even_unknown` is set.
+void remove_loss_notices(node_status& s, bool even_unknown = false);
+
+// Returns the entry as JSON, with its effect, its sentence and its remedy.
+ordered_json loss_json(const loss::entry& e);
 
 }  // namespace oklog::api

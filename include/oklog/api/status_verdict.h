@@ -21,12 +21,13 @@ struct node_report {
   std::string failure = {};  // Why the status could not be fetched, with a suggested remedy.
 };
 
-struct status_problem {
-  std::string text;
+// The code is empty unless a node reported the problem as a warning.
+struct status_problem : notice {
   std::vector<std::string> details = {};  // Describes the data that this problem makes unavailable.
 };
 
-// All strings are safe to print on a terminal.
+// All sentences and labels are safe to print on a terminal, but `losses` and notices' values are
+// not.
 struct status_verdict {
   struct node {
     std::string label;  // The node's name, with the start of its ID if the name is not unique.
@@ -44,10 +45,12 @@ struct status_verdict {
   std::uint64_t missing_stores = 0;      // The number of stores with data that are unavailable.
   bool may_lack_all_replicas = false;    // True if some lines may exist only on missing stores.
   std::vector<status_problem> problems;  // The most urgent problem comes first.
-  std::vector<notice> notes;
+  std::vector<notice> notes;             // These do not include `loss_notes`.
+  std::vector<loss::entry> losses;       // The merged loss logs of all nodes.
+  std::vector<notice> loss_notes;
 };
 
-status_verdict verdict_of(const std::vector<node_report>& reports);
+status_verdict verdict_of(std::vector<node_report> reports);
 // Returns each problem and each of its details as a separate sentence.
 std::vector<std::string> sentences_of(const status_verdict& v);
 ordered_json verdict_json(const status_verdict& v);

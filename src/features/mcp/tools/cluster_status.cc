@@ -10,7 +10,7 @@
 namespace oklog::mcp {
 namespace {
 
-constexpr std::size_t warning_bytes_max = 500;
+constexpr std::size_t warning_bytes_max = 2000;  // This leaves room for the whole remedy.
 
 result<http::target> ask_for_status(const tool_call&) {
   return http::target{"/-/status", {{"nodes", "1"}}};
@@ -51,6 +51,12 @@ std::string member_row(const json& member) {
 
 // Adds each warning only once, because nodes often report the same problem. Returns their number.
 std::size_t add_warning_rows(const json& status, tool_answer& out) {
+  if (const json& verdict = member_in(status, "verdict"); verdict.is_object()) {
+    const std::vector<std::string> all = texts_in(verdict, "problems");
+    for (const auto& text : all) out.add_row("warning: " + shortened(text, warning_bytes_max).text);
+    return all.size();
+  }
+  // An older node sends no verdict.
   std::set<std::string> seen;
   const auto add_those_of = [&](const json& node) {
     for (const std::string& sentence : texts_in(node, "attention")) {
@@ -62,6 +68,20 @@ std::size_t add_warning_rows(const json& status, tool_answer& out) {
   add_those_of(status);
   for (const json& member : list_in(status, "nodes")) add_those_of(member_in(member, "status"));
   return seen.size();
+}
+
+std::string loss_row(const json& entry) {
+  std::string row = "loss kind=" + text_in(entry, "code");
+  row += flag_in(entry, "problem") ? " problem" : flag_in(entry, "ongoing") ? " ongoing" : " ended";
+  for (const char* name : {"effect", "topic", "from", "to"}) {
+    if (entry.contains(name)) row.append(" ").append(name).append("=").append(text_in(entry, name));
+  }
+  if (count_in(entry, "lines") > 0) {
+    append_number(row, flag_in(entry, "uncounted") ? "at_least_lines" : "lines", entry, "lines");
+  }
+  for (const std::string& node : texts_in(entry, "nodes")) row += " node=" + quoted_value(node);
+  const std::string text = text_in(entry, "text") + ". " + text_in(entry, "remedy");
+  return row + ": " + shortened(text, warning_bytes_max).text;
 }
 
 std::string members_summary(const json& members) {
@@ -90,6 +110,9 @@ result<> tell_status(const tool_call& call, const http::held_response& response,
     summary += " Warnings: " + std::to_string(add_warning_rows(status, out)) + ".";
     for (const json& member : list_in(status, "nodes")) out.add_row(member_row(member));
   }
+  const json& losses = list_in(member_in(status, "verdict"), "losses");
+  if (!losses.empty()) summary += " Loss log entries: " + std::to_string(losses.size()) + ".";
+  for (const json& entry : losses) out.add_row(loss_row(entry));
   out.set_summary(std::move(summary));
   out.suggest("List the hosts that have sent lines recently", "count_lines",
               {{"from", "15m"}, {"by", "host"}});
@@ -102,8 +125,8 @@ tool cluster_status_tool() {
   return {"cluster_status",
           "Show the state of the log cluster",
           "Shows the health of oklog itself (not of the systems that send logs): its nodes, disks "
-          "and warnings, and whether results are currently complete. Use it if a result is "
-          "incomplete or lines seem to be missing.",
+          "and warnings, recently lost or rejected lines, and whether results are complete. Use it "
+          "if a result is incomplete or lines seem to be missing.",
           {},
           ask_for_status,
           tell_status};
