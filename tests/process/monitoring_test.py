@@ -14,6 +14,7 @@ import urllib.request
 import oklog
 import s3_servers
 from cluster import ClusterCase
+from status_losses_test import cut_labels, restart_with
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 PARTS = TOP / "scripts/package.d/monitoring"
@@ -71,6 +72,39 @@ class Rules(unittest.TestCase):
         used = set(re.findall(r"\boklog_[a-z_]+\b", " ".join(dashboard_expressions() + alert_expressions())))
         self.assertGreater(len(used), 20)
         self.assertEqual({re.sub("_(bucket|count|sum)$", "", name) for name in used} - described, set())
+
+
+class Agreement(oklog.Case):
+    def assert_pages(self, metrics: str, *alerts: str) -> None:
+        """Checks which critical and warning alerts fire if a node exports these metrics for 13 hours."""
+        samples = re.findall(r"^(oklog_\w+)(?:\{(.*)\})? (\S+)$", metrics, re.M)
+        series = [{"series": f'{name}{{instance="n1",{labels}}}', "values": f"{value}+0x200"} for name, labels, value in samples
+                  if name in (PARTS / "alerts.yml").read_text(encoding="utf-8")]
+        test = {"rule_files": [str(PARTS / "alerts.yml")], "evaluation_interval": "4m", "tests": [{
+            "interval": "4m", "input_series": series,
+            "promql_expr_test": [{"expr": 'group by (alertname) (ALERTS{severity!="info",alertstate="firing"})',
+                                  "eval_time": "13h",
+                                  "exp_samples": [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in alerts]}]}]}
+        done = subprocess.run(["promtool", "test", "rules", self.private_file("test.yml", json.dumps(test))],
+                              capture_output=True, text=True, timeout=oklog.PATIENCE, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_rules_page_exactly_while_the_verdict_is_a_problem(self) -> None:
+        if shutil.which("promtool") is None:
+            self.skipTest("promtool is not installed")
+        node = restart_with(self.node().start(), cut_labels("web1"))
+
+        def metrics_at(exit_code: int) -> str:
+            oklog.until(lambda: oklog.run("status", "-store", node.api).returncode == exit_code, "the verdict")
+            return str(node.get("/metrics")[2].decode())
+
+        self.assert_pages(metrics_at(0))
+        self.assertEqual(node.request("POST", "/-/drain")[0], 200)
+        self.assert_pages(metrics_at(1), "OklogNeedsAttention")
+        self.assertEqual(node.request("POST", "/-/drain?cancel=1")[0], 200)
+        self.assert_pages(metrics_at(0))
+        # None of these is a problem by itself.
+        self.assert_pages('oklog_agents{state="lost"} 1\noklog_bucket_waiting_partitions 2\noklog_standing_behind_seconds 900\n')
 
 
 class Monitoring(ClusterCase):

@@ -108,6 +108,9 @@ class Verdict(ClusterCase):
                                                                         "oklog_disk_full", "oklog_store_short_of_stores")]
                 if [bool(m) for m in seen["metrics"]] != [want.under_replicated, situation == "full disk", want.unreadable]:
                     return False
+                seen["warnings"] = re.findall(r"(?m)^oklog_status_warnings\S+ [^0]", self.http(node, "/metrics"))
+                if bool(seen["warnings"]) != (want.state == "problem"):
+                    return False
             first = seen["screen"].stdout.decode().splitlines()[0]
             return (verdict_matches(seen["own"], want) and set(want.codes) <= seen["codes"]
                     and first == f"{want.state.upper()}: {verdict['summary']}" and seen["own"]["state"] == verdict["state"])

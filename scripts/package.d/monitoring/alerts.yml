@@ -1,7 +1,17 @@
 # Prometheus alert rules for oklog. Each summary is the heading in docs/operating.md that explains what to do.
+#
+# OklogNeedsAttention and OklogDown together fire whenever `oklog status` reports a PROBLEM. The other critical and warning
+# rules single out some of those problems. Rules with the severity "info" can fire while the verdict is OK, so do not page on them.
 groups:
   - name: oklog
     rules:
+      - alert: OklogNeedsAttention
+        expr: max without (instance) (oklog_status_warnings) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Check the cluster's health
+          description: "The cluster reports the problem {{ $labels.code }}. Run oklog status to see the details and the remedy."
       - alert: OklogDown
         # This matches every target that was an oklog node in the last two days, whatever its job name is.
         expr: (up == 0) and on (job, instance) count_over_time(oklog_cluster_size[2d])
@@ -41,7 +51,7 @@ groups:
       - alert: OklogLinesWait
         expr: oklog_ingest_unconsumed_bytes > 1e9 and deriv(oklog_ingest_unconsumed_bytes[10m]) > 0
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: info}
         annotations:
           summary: Lines are queued but not stored
           description: "The queue on {{ $labels.instance }} has reached {{ $value | humanize1024 }}B and is still growing."
@@ -89,21 +99,21 @@ groups:
       - alert: OklogBucketBehind
         expr: oklog_bucket_waiting_partitions > 0
         for: 12h
-        labels: {severity: warning}
+        labels: {severity: info}
         annotations:
           summary: The bucket is failing
           description: "{{ $labels.instance }} has been behind with its uploads for 12 hours, and {{ $value }} partitions are waiting."
       - alert: OklogStandingBehind
         expr: oklog_standing_behind_seconds > 600
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: info}
         annotations:
           summary: A managed output or alert is behind
           description: "The managed output or alert {{ $labels.name }} is {{ $value | humanizeDuration }} behind."
       - alert: OklogAgentLost
         expr: max by (state) (oklog_agents{state="lost"}) > 0
         for: 1h
-        labels: {severity: warning}
+        labels: {severity: info}
         annotations:
           summary: An agent has stopped reporting
           description: "The agents on {{ $value }} machines have not reported for an hour. Run oklog agents to list them."
