@@ -67,10 +67,10 @@ TEST_CASE("ui: the page holds nothing inline, so that a strict policy can serve 
   CHECK(page.find("https://") == std::string_view::npos);
 }
 
-TEST_CASE("ui: all files of the page together are under 176 kB, compressed with Brotli", "[ui]") {
+TEST_CASE("ui: all files of the page together are under 190 kB, compressed with Brotli", "[ui]") {
   std::size_t bytes = 0;
   for (const auto& a : oklog::ui::assets()) bytes += a.brotli.size();
-  CHECK(bytes < 176'000);
+  CHECK(bytes < 190'000);
 }
 
 TEST_CASE("ui: the files of the first load are there, and under 110 kB even with gzip", "[ui]") {

@@ -51,7 +51,7 @@ function translatedNotice({ text, code = "", values = {}, node }: Notice): strin
   const all = translations();
   if (!all) return node ? `${node}: ${text}` : text;
   const template = [all.noticesZh, all.refusalsZh, all.reasonsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
-  const sentence = template ? filled(template, values) : translated(text);
+  const sentence = template ? filled(all.extended(template, code, values), values) : translated(text);
   return node ? `${node}：${sentence}` : sentence;
 }
 

@@ -57,6 +57,7 @@ export interface ClusterState {
   coverage: string; // The coverage of query results ("full", "degraded" or "partial"), or empty if unknown.
   attention: Notice[];
   notes: Notice[]; // Informational messages that do not indicate a problem.
+  losses: unknown[]; // The entries of the loss log. The panel that shows them parses them (see losses.ts).
   nodes: NodeState[];
   inputs: Input[];
   bucket?: BucketState;
@@ -81,7 +82,10 @@ export function readStatus(j: unknown): ClusterState {
   const [up, down] = verdict
     ? [count(verdict, "up"), list(verdict, "down").length]
     : [inGossip, away.reduce<number>((sum, n) => sum + (n ?? 0), 0)];
-  const attention: Notice[] = [
+  // The verdict lists each fact once. An older node's verdict has no codes, so the nodes' own notices are used instead.
+  const isMerged = part(verdict, "problem_codes");
+  const losses = list(verdict, "losses");
+  const attention: Notice[] = isMerged ? merged([verdict], "problems", "problem_codes") : [
     ...merged(statuses, "attention", "attention_codes").sort((a, b) => urgency(a) - urgency(b)),
     ...unreachable.map(unheard),
     ...texts(answers, "missing").map((who) => ({ text: lack(expected) + who })),
@@ -92,13 +96,14 @@ export function readStatus(j: unknown): ClusterState {
   const state = text(verdict, "state") || (attention.length > 0 ? "problem" : isWithheld ? "unknown" : "ok");
   const factors = statuses.map((s) => part(s, "store")).map((s) => (part(s, "lone") ? 1 : (count(s, "factor_in_force") ?? 0)));
   return {
-    level: levelOf(state, nodes, coverage),
+    level: levelOf(state, nodes, coverage === "partial" || losses.some(isLosingLines)),
     alive: up,
     members: up && up + down,
     copies: count(verdict, "replicas") ?? (Math.max(0, ...factors) || undefined),
     coverage,
     attention,
-    notes: merged(statuses, "notes", "note_codes"),
+    notes: merged(isMerged ? [verdict] : statuses, "notes", "note_codes"),
+    losses,
     nodes: nodes.filter((n) => n.name !== ""),
     inputs: readInputs(statuses),
     bucket: readBucket(statuses.map((s) => part(s, "bucket")).filter(Boolean)),
@@ -123,10 +128,12 @@ function alone(j: unknown): unknown {
 }
 
 // A problem is an error (red) if lines are lost, rejected or missing from results, and a warning otherwise.
-function levelOf(state: string, nodes: NodeState[], coverage: string): Level {
+function levelOf(state: string, nodes: NodeState[], lacksLines: boolean): Level {
   if (state !== "problem") return state === "ok" ? "well" : "unknown";
-  return coverage === "partial" || nodes.some((n) => n.level === "error") ? "error" : "warning";
+  return lacksLines || nodes.some((n) => n.level === "error") ? "error" : "warning";
 }
+
+const isLosingLines = (entry: unknown) => part(entry, "problem") && part(entry, "effect") !== "stalled";
 
 function readNode(n: unknown): NodeState {
   const s = part(n, "status");

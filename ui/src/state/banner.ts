@@ -21,8 +21,8 @@ const dismissed = signal<readonly unknown[]>([]);
 const expandedFor = signal<Results | undefined>(undefined);
 const isNew = (cause: unknown) => !dismissed.value.includes(cause);
 
-// Counts, sizes and durations are left out, because they change while the problem stays the same.
-const causeOf = ({ text, node = "" }: Problem) => `${cluster.value!.level} ${node} ${text.replace(/(?<!\S)[\d.,]+(%|[smhd]\b| \w+)/g, "")}`;
+// Counts, sizes, durations and times are left out, because they change while the problem stays the same.
+const causeOf = ({ text, node = "" }: Problem) => `${cluster.value!.level} ${node} ${text.replace(/(?<!\S)[\d.,]+(%|[smhd]\b| \w+|-\S+Z)/g, "")}`;
 const problems = computed(() => cluster.value?.attention.map(causeOf) ?? []);
 
 // The cluster's first problem that has not been dismissed, or its first problem if all have been dismissed.

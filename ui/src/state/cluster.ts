@@ -29,7 +29,7 @@ export function watchCluster(): void {
   poll({ ask: askStatus, pauseMs, restartOn: () => [missingAccess.value, isWatched()] });
 }
 
-async function askStatus(stopped: AbortSignal): Promise<void> {
+export async function askStatus(stopped: AbortSignal): Promise<void> {
   if (refused && missingAccess.value) return;
   const { response, json } = await getJson("../-/status?nodes=1", { stopped, fetcher: askOnce });
   const lacks = response && (await lackOf(response));

@@ -6,8 +6,9 @@ import "./cards_zh.ts";
 import { chartsZh } from "./charts_zh.ts";
 import { differencesZh } from "./differences_zh.ts";
 import { keepZh } from "./keep_zh.ts";
+import { lossesZh } from "./losses_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 import { zh } from "./zh.ts";
 
-export const panelsZh: Record<string, string> = { ...agentsZh, ...chartsZh, ...differencesZh, ...keepZh, ...standingZh };
+export const panelsZh: Record<string, string> = { ...agentsZh, ...chartsZh, ...differencesZh, ...keepZh, ...lossesZh, ...standingZh };
 Object.assign(zh, panelsZh);

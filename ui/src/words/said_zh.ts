@@ -227,6 +227,7 @@ export const saidZh: Record<string, string> = {
   "the drop rules that apply include {names}": "生效的丢弃规则包括 {names}",
   "query results may be incomplete: {who}": "查询结果可能不完整：{who}",
   "query results are complete without {who}": "查询结果仍完整，但缺少{who}",
+  "node {id} did not respond: ask an admin to check it": "节点 {id} 未响应；请让管理员检查",
   "node {id} did not respond: {why}. If it is down, restart it": "节点 {id} 未响应：{why}；如已停止，请重新启动",
   "nothing is consumed: {alive} accepts copies, {wanted} are wanted, and {advice}":
     "日志暂未入库：{alive}可接收副本，需要 {wanted} 个；接收节点会保留收到的日志。请启动缺少的存储节点，或添加新节点。若只想保留单个存储节点，请设置 -store.segment-replication-factor 1",
@@ -314,11 +315,13 @@ export const saidZh: Record<string, string> = {
   "ingeststore {id} at {api}: {why}": "节点 {id}（{api}）：{why}",
   "store {id} at {api}: {why}": "存储节点 {id}（{api}）：{why}",
   "ingester {id} at {api}: {why}": "接收节点 {id}（{api}）：{why}",
+  "node {id} at {api} {why}": "节点 {id}（{api}）：{why}",
   "store {id} at {api} {why}": "存储节点 {id}（{api}）：{why}",
   "ingester {id} at {api} {why}": "接收节点 {id}（{api}）：{why}",
   "{why}, so lines that it received {range} may be missing": "{why}；可能缺少它在 {range} 接收的日志",
   "{why}. Lines that it received {range} may be missing": "{why}；可能缺少它在 {range} 接收的日志",
   "between {first} and {last}": "{first} 至 {last}",
+  "after {first}": "{first} 之后",
   "up to {last}": "{last} 之前",
   "{why}: what it took from {first} to {last} may be missing":
     "{why}；可能缺少它在 {first} 至 {last} 接收的日志",
@@ -469,3 +472,15 @@ export const reasonsZh: Record<string, string> = {
   keeps_case: "{text} 区分大小写",
   any_case: "忽略大小写则有匹配的行",
 };
+
+// Adds the parts that a node puts around a notice's template: who reported it, and how many similar entries there are.
+export function extended(template: string, code: string, { reporter, agent, overflow, more, lines = "" }: Record<string, string>): string {
+  const [found, atLeast, n] = /^(?:some|(at least )?([\d,]+)) lines?$/.exec(lines) ?? [];
+  const sentence = overflow ? `${code} 类条目过多，未单独列出的条目涉及{lines}` : template;
+  return [
+    reporter && "{reporter}：",
+    agent && !sentence.includes("{agent}") && "采集端 {agent}：",
+    found ? sentence.replaceAll("{lines}", n ? `${atLeast ? "至少 " : ""}${n} 行日志` : "部分日志") : sentence,
+    more && !sentence.includes("{more}") && "。`oklog status -losses` 还列出了 {more} 个同类条目",
+  ].filter(Boolean).join("");
+}

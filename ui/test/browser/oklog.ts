@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -24,9 +24,13 @@ export class Oklog {
   }
   private addresses: Addresses = { api: "", fast: "", durable: "", cluster: "" };
 
-  // `peer`: a node of the cluster that it is to join; `flags`: further ones.
-  static async start(program: string, peer?: Oklog, flags: readonly string[] = []): Promise<Oklog> {
+  // `peer`: a node of the cluster that it is to join; `flags`: further ones; `files`: put into its store directory.
+  static async start(program: string, peer?: Oklog, flags: readonly string[] = [], files: Record<string, string> = {}): Promise<Oklog> {
     const dir = mkdtempSync(join(tmpdir(), "oklog-ui-"));
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(join(dir, "store"), { recursive: true, mode: 0o700 });
+      writeFileSync(join(dir, "store", name), text);
+    }
     const file = join(dir, "addresses");
     const any = "tcp://127.0.0.1:0";
     const child = spawn(

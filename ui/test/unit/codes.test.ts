@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, test } from "node:test";
 import { readRefusal } from "../../src/node/documents.ts";
+import { readLoss } from "../../src/node/losses.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
 import { noticesZh, reasonsZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
@@ -44,6 +45,16 @@ test("codes: the translation of a notice is looked up by its code, or by its Eng
   assert.equal(said(notice), "N1：按当前速度，N1 的接收空间还能维持 30 小时");
   assert.equal(said({ text: "new words", code: "constructor" }), "new words");
   assert.equal(said({ text: "2 members do not answer" }), "2 个节点未响应");
+});
+
+test("codes: the translation of a loss includes its agent, its node and the number of similar entries", () => {
+  words.value = zh;
+  const values = { sender: "web1", input: "Loki", labels: "pod", reporter: "n2", more: "4" };
+  assert.match(said({ text: "", code: "labels_cut", values }), /^n2：来自 web1.*还列出了 4 个同类条目$/);
+  const { notice, dismissal } = readLoss({ code: "labels_cut", host: "db1", overflow: true, lines: 1200, uncounted: true });
+  assert.match(said(notice), /^采集端 db1：labels_cut 类条目过多.*至少 1,200 行日志$/);
+  assert.deepEqual(dismissal, { kind: "labels_cut", subject: "db1" });
+  assert.equal(readLoss({ code: "input_failing", held: true }).dismissal, undefined);
 });
 
 test("codes: each error for a rejected document has a translation with the same placeholders", () => {

@@ -100,6 +100,16 @@ test("cluster: a token that cannot see warnings still sees the verdict's problem
   assert.deepEqual([s.level, s.alive, s.members, shown(s)], ["error", 1, 2, problems]);
 });
 
+test("cluster: the verdict's merged problems and notes replace those of the nodes", () => {
+  const nodes = ["A", "B"].map((name) => member(said(name, { attention: [`as ${name} sees it`], notes: [`noted by ${name}`] })));
+  const codes = [{ code: "repairing", values: {} }];
+  const merged = { ...verdict, state: "problem", problems: ["one fact"], problem_codes: codes, notes: ["one note"], note_codes: codes };
+  const s = readStatus({ ...said("A"), nodes, verdict: merged });
+  assert.deepEqual([shown(s), s.notes.map(inWords), s.attention[0]!.code], [["one fact"], ["one note"], "repairing"]);
+  const levelWith = (effect: string) => readStatus({ ...said("A"), nodes, verdict: { ...merged, losses: [{ problem: true, effect }] } }).level;
+  assert.deepEqual(["stalled", "rejected"].map(levelWith), ["warning", "error"]);
+});
+
 test("cluster: an unrecognized verdict is not shown as healthy", () => {
   assert.equal(readStatus({ ...said("A"), verdict: { ...verdict, state: "a_newer_state" } }).level, "unknown");
 });
