@@ -20,8 +20,64 @@ constexpr auto kind_table = std::to_array<kind>({
      "Send fewer labels, or put the values in the lines themselves"},
 
     // Stored data and retention
+    {"lines_dropped_by_rule", skipped, origin::node, "the drop rule {subject} dropped {lines}",
+     "To keep such lines, run `oklog drop remove {subject}`"},
+    {"lines_too_old", lost, origin::node,
+     "the stores discarded {lines} on arrival, because the retention period had already passed",
+     "Check the senders' clocks and backlogs, or keep the topic longer with `oklog keep`"},
+    {"retention_paused", stalled, origin::node,
+     "expired lines are not being deleted yet, because the stored lines have a gap of more than a "
+     "day, which can mean that the clock is wrong",
+     "Check the clock. Deletion resumes one hour after the node's start"},
+    {"retention_shortened", lost, origin::node,
+     "-store.segment-retain was shortened from {from} to {to}, so some stored lines expire early",
+     "If this was a mistake, set it back and recover the *.trashed files before "
+     "-store.segment-purge has passed"},
+    {"size_limit_deleted", lost, origin::node,
+     "the size limit deleted {lines} before the end of the retention period",
+     "Raise -store.segment-retain-size, or shorten the retention period"},
+    {"segments_lost", lost, origin::node,
+     "damaged or missing segment files could not be restored from a replica, so {lines} may be "
+     "lost",
+     "Check the disk, and restore the files from a backup if you have one"},
+    {"queue_lines_lost", lost, origin::node,
+     "files in the ingester's queue could not be read completely, so {lines} may be lost",
+     "Check the disk that holds -ingest.path"},
+    {"node_lines_lost", lost, origin::node,
+     "node {subject} was removed with -accept-loss, and may have held the only replica of {lines}",
+     "If the senders still have the lines, send them again"},
+    {"bucket_lines_lost", lost, origin::node,
+     "the loss of {lines} in missing or damaged objects was accepted with `oklog bucket "
+     "accept-loss`",
+     "Make sure that no lifecycle rule or other program deletes objects from the bucket"},
+    {"restored_with_gaps", lost, origin::node, "{detail}",
+     "If the senders still have the lines, send them again"},
 
     // Outputs and alerts
+    {"output_missed_lines", lost, origin::node,
+     "the output {subject} may have missed lines from {from} to {to}, because they were deleted "
+     "before it had sent them",
+     "Keep lines for longer than the output can be paused or its destination can be down"},
+    {"output_lines_rejected", rejected, origin::node,
+     "the destination of the output {subject} permanently rejected {lines} with {reason}",
+     "`oklog standing show {subject}` names the file that holds those lines and the reasons"},
+    {"output_rejecting", stalled, origin::node,
+     "the destination of the output {subject} is rejecting most of its lines",
+     "Run `oklog standing show {subject}` to find the reasons, and fix the destination", 1min,
+     "a destination is rejecting an output's lines", 5min},
+    {"output_labels_dropped", altered, origin::agent,
+     "the index at {subject} rejected the labels or the topic of some lines, so these lines were "
+     "stored without those fields",
+     "Install the index template from docs/reference/elasticsearch.md"},
+    {"output_paused", stalled, origin::node,
+     "the output {subject} is paused, and will miss any lines that expire in the meantime",
+     "To continue, run `oklog standing resume {subject}`"},
+    {"alert_lines_late", skipped, origin::node,
+     "the alert {subject} ignored {lines} that arrived after its grace period",
+     "If its senders are often late, increase the alert's -delay"},
+    {"notification_given_up", lost, origin::node,
+     "the alert {subject} gave up on a notification to {receiver}",
+     "Find the reason in the node's log, and check the receiver with `oklog alert test {subject}`"},
 
     // Agents and their spools
 

@@ -5,6 +5,7 @@
 
 #include "oklog/base/seldom.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 #include "oklog/query/terminal.h"
 #include "output/elastic_answer.h"
 #include "output/elastic_document.h"
@@ -358,12 +359,8 @@ void elastic::take_rejection(bulk_work& work, unsent d, const bulk_item& item,
 void elastic::note_accepted(const unsent& d) {
   ++accepted_;
   if (d.form.labels == labels_form::fields) return;
-  const auto times = label_warnings_.note(env_.clock.boot());
-  if (times == 0) return;
-  env_.log.warn(
-      "the index rejected the labels or the topic of some lines, so these lines were stored "
-      "without those fields. Install the index template from docs/reference/elasticsearch.md",
-      {{"to", shown_}, {"lines", times}});
+  if (label_warnings_.note(env_.clock.boot()) == 0) return;
+  loss::report(env_, "output_labels_dropped", {.subject = shown_});
 }
 
 result<> check_elastic(const std::string& address, const settings& how) {

@@ -6,6 +6,7 @@
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
+#include "node/coverage/declared_losses.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/label_gate.h"
 #include "node/lists/list_shelf.h"
@@ -40,8 +41,8 @@ env::awaitable<void> take_new_ids(env::environment env, storer& st, ingester* in
 
 // A member that is gone for good is given up by hand, and so may be what it alone had.
 // `st`: null where this node has none. Errors: conflict, with what to do; not_found.
-env::awaitable<result<>> forget_member(storer* st, const membership& members, gossip& others,
-                                       ulid id, bool accept_loss);
+env::awaitable<result<>> forget_member(env::environment env, storer* st, const membership& members,
+                                       gossip& others, ulid id, bool accept_loss);
 
 namespace {
 
@@ -597,7 +598,7 @@ void process::impl::add_routes() {
     return registry_.text() + (agent_ ? agent_->source_metrics() : "");
   });
   api::add_forget_route(routes_, [this](ulid id, bool loss) {
-    return forget_member(storer_.get(), members_, gossip_, id, loss);
+    return forget_member(env_, storer_.get(), members_, gossip_, id, loss);
   });
   add_login_routes(routes_, authorizer_);
   api::add_search_route(routes_);
@@ -671,8 +672,8 @@ cluster::member process::impl::self() const {
   return m;
 }
 
-env::awaitable<result<>> forget_member(storer* st, const membership& members, gossip& others,
-                                       ulid id, bool accept_loss) {
+env::awaitable<result<>> forget_member(env::environment env, storer* st, const membership& members,
+                                       gossip& others, ulid id, bool accept_loss) {
   if (st == nullptr)
     co_return fail(errc::conflict,
                    "this node has no store. Send the request to a node that has one");
@@ -685,6 +686,14 @@ env::awaitable<result<>> forget_member(storer* st, const membership& members, go
   // On disk first: others take from gossip that it left, and would not say what is lost.
   const auto given_up = co_await st->roster().give_up(id);
   if (!given_up && given_up.error().code != errc::not_found) co_return given_up;
+  for (const declared_loss& lost : declared_losses(st->roster().roster())) {
+    if (lost.id != id) continue;
+    const std::uint64_t from_ms = std::max(lost.from_ms, st->log().promised().lowest() * window_ms);
+    loss::report(env, "node_lines_lost",
+                 {.subject = format(id),
+                  .from = from_unix_ms(static_cast<std::int64_t>(from_ms)),
+                  .to = from_unix_ms(static_cast<std::int64_t>(lost.to_ms))});
+  }
   const auto gossiped = others.forget(id);
   const bool unknown = !given_up && given_up.error().code == errc::not_found;
   co_return unknown ? gossiped : given_up;

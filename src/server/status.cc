@@ -219,6 +219,11 @@ void status_reporter::count_warnings() {
 
 void status_reporter::note_queue() {
   if (of_.in == nullptr) return;
+  const ingest::lost_segments& damaged = of_.in->log().lost();
+  if (std::exchange(damaged_in_queue_, damaged.count()) < damaged.count()) {
+    const wall_time oldest = from_unix_ms(static_cast<std::int64_t>(damaged.begin_ms()));
+    loss::report(env_, "queue_lines_lost", {.from = oldest});
+  }
   const double committed = of_.in->metrics().committed_segments.value();
   const bool moved = std::exchange(committed_, committed) != committed;
   // Too few stores have a warning of their own.

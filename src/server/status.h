@@ -121,6 +121,7 @@ class status_reporter final : public api::status_service {
   recent_growth received_;
   recent_growth taken_over_;
   recent_growth refused_;
+  std::size_t damaged_in_queue_ = 0;  // The number of segments at the last check.
   double committed_ = 0;   // segments, at the last check
   boot_time queue_moved_;  // when the queue was last seen empty, or with a new commit
   std::optional<boot_time> log_shortage_at_;

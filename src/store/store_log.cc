@@ -24,7 +24,6 @@ namespace {
 
 // File ids: the moment, a number for this run of the process, a counter of jobs.
 constexpr std::uint64_t ids_a_job = 1 << 16;
-constexpr duration too_old_said_every = std::chrono::minutes(10);
 
 std::uint64_t run_number(const std::string& store_id, wall_time wall, boot_time boot) {
   std::string bytes = store_id;
@@ -254,12 +253,6 @@ void store_log::note_too_old(const consumed& done) {
   if (done.too_old == 0) return;
   for (const auto& [topic, below] : done.too_old_below) remember_removed(below, {{topic}, false});
   metrics_->too_old_records.add(static_cast<double>(done.too_old));
-  too_old_unsaid_ += done.too_old;
-  if (clock_->boot() < say_too_old_) return;
-  say_too_old_ = clock_->boot() + too_old_said_every;
-  log_->warn(
-      "discarded incoming lines that are older than their topic's retention period",
-      {{"lines", std::exchange(too_old_unsaid_, 0)}, {"topic", done.too_old_below.begin()->first}});
 }
 
 segment_ptr store_log::find(const std::string& name) const {

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 import unittest
+import urllib.request
 
 import kafka_broker
 import oklog
@@ -108,6 +109,28 @@ class Files(Outputs):
 
 
 @unittest.skipUnless(kafka_broker.there(), "there is no librdkafka: scripts/install-dependencies test")
+class Expiry(Outputs):
+    def test_a_transfer_reports_once_that_lines_expired_before_it_could_send_them(self):
+        n = self.cluster("a")
+        lines = "".join('{"ts":%d}\n' % (time.time() - hours * 3600) for hours in (10, 1))
+        urllib.request.urlopen(f"http://{n.api}/ingest/lines", lines.encode(), oklog.PATIENCE).close()
+        oklog.until(n.queue_is_empty, "the lines to be stored")
+        flags = ("-name", "copy", "-from", "1d", "-to", "now")
+        stuck = self.transfer(n, f"http://127.0.0.1:{oklog.free_port()}/", *flags)
+        self.until(lambda: "cannot send lines" in self.log(), "the first attempt")
+        self.finish(stuck)
+        n.stop()
+        n.flags += ["-store.segment-retain", "3h"]
+        n.start()
+        oklog.until(lambda: n.metric("oklog_store_segments") == 1, "the old line to expire")
+        copy = os.path.join(self.where, "copy.log")
+        for code in (3, 0):
+            self.assertEqual(self.transfer(n, "file:" + copy, *flags).wait(oklog.PATIENCE), code, self.log())
+            self.assertEqual(self.log().count("may have missed lines from"), 1, self.log())
+        with open(copy) as f:
+            self.assertEqual(len(f.readlines()), 1)
+
+
 class Kafka(Outputs):
     def setUp(self):
         super().setUp()

@@ -174,7 +174,8 @@ env::awaitable<int> transfer_all(env::environment e, node::transfer& t, bool end
   if (!failure.empty()) co_return complain_of_transfer(failure);
   say_summary(s, e.clock.boot() - begun);
   const bool rejected = s.refused > 0;
-  if (interrupted || s.missing.empty()) co_return rejected ? exit_failed : exit_done;
+  const int without_rejections = s.expired ? exit_partial : exit_done;
+  if (interrupted || s.missing.empty()) co_return rejected ? exit_failed : without_rejections;
   co_return complain_of_transfer(
       listed("the result is partial, so lines may be missing. The next run will query them again",
              s.missing),

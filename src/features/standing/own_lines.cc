@@ -21,6 +21,7 @@ constexpr auto messages_about_rules = std::to_array<std::string_view>({
     R"(cannot send a notification: giving up" alert=)",
     R"(cannot finish notifying the receivers of a replaced alert rule" alert=)",
     R"(part of an alert's saved state cannot be read: notifications may be sent again" alert=)",
+    "the alert ",  // The loss log's sentences continue after the name.
     R"(cannot save the state of an alert: after a restart notifications may be sent again" alert=)",
 });
 
@@ -31,7 +32,8 @@ std::string own_line_pattern(const std::string& name) {
   }
   return R"((?-i)^((\w{3} +\d+ [\d:]{8}|[\dT:.+Z-]+) \S+ oklog\[\d+\]: )?)"
          R"(ts=[\dT:.-]+Z level=(info|warning|error) msg="()" +
-         messages + ")" + escape_regex(name) + R"(( (version|step|store|err)=[^\n]*)?$)";
+         messages + ")" + escape_regex(name) +
+         R"(( (version=|step=|store=|err=|ignored |gave up )[^\n]*)?$)";
 }
 
 }  // namespace

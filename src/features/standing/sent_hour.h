@@ -48,6 +48,7 @@ class sent_hour {
 
   void note_looked_at(const hash128& digest);
   bool looked_at(const hash128& digest) const;
+  const std::vector<hash128>& digests() const { return looked_at_; }
 
   // Returns the number of IDs, which may be too high if streams repeat sequence numbers.
   std::uint64_t size() const { return size_; }

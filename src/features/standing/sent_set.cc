@@ -17,6 +17,14 @@ constexpr std::uint8_t sent_set_format = 1;
 // At most this many hours are decoded at once. The rest stay encoded, using a tenth of the memory.
 constexpr std::size_t open_hours_max = 6;
 constexpr std::size_t places_max = 100'000;
+// The backlog is stored as a digest of the last possible hour, so that older versions can read the
+// set. The upper half of that digest is a version number.
+constexpr std::uint64_t backlog_hour = ulid::ms_max / window_ms;
+
+hash128 newest_backlog(const sent_hour* hour) {
+  if (hour == nullptr || hour->digests().empty()) return {0, ~0ULL};
+  return std::ranges::max(hour->digests(), {}, &hash128::hi);
+}
 
 // At least one of `open` and `bytes` is set.
 struct hour_slot {
@@ -149,6 +157,18 @@ void sent_set::note_looked_at(std::uint64_t hour, const hash128& digest) {
 bool sent_set::looked_at(std::uint64_t hour, const hash128& digest) const {
   const sent_hour* const at = state_->find(hour);
   return at != nullptr && at->looked_at(digest);
+}
+
+void sent_set::set_backlog(const backlog& hours, sent_set& news) {
+  const hash128 next{newest_backlog(state_->find(backlog_hour)).hi + 1,
+                     std::uint64_t{hours[0]} << 32 | hours[1]};
+  note_looked_at(backlog_hour, next);
+  news.note_looked_at(backlog_hour, next);
+}
+
+backlog sent_set::last_backlog() const {
+  const std::uint64_t both = newest_backlog(state_->find(backlog_hour)).lo;
+  return {static_cast<std::uint32_t>(both >> 32), static_cast<std::uint32_t>(both)};
 }
 
 void sent_set::forget_before(std::uint64_t hour) {

@@ -6,6 +6,7 @@
 // senders can generate. This class does no I/O and is not thread-safe.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -17,6 +18,11 @@
 #include "oklog/base/ulid.h"
 
 namespace oklog::standing {
+
+// The oldest hours that an output has yet to send, counting from the lowest and from the highest
+// retention cutoff of its topics. Lines may be lost if a cutoff moves past its hour.
+using backlog = std::array<std::uint32_t, 2>;
+inline constexpr backlog no_backlog{~0U, ~0U};
 
 class sent_set {
  public:
@@ -39,6 +45,10 @@ class sent_set {
   // of its contents and the query (api::hour_digest). The last few digests of each hour are kept.
   void note_looked_at(std::uint64_t hour, const hash128& digest);
   bool looked_at(std::uint64_t hour, const hash128& digest) const;
+
+  // Replaces the backlog in this set and in `news`, which holds the changes that are not saved yet.
+  void set_backlog(const backlog& hours, sent_set& news);
+  backlog last_backlog() const;
 
   void forget_before(std::uint64_t hour);
   std::uint64_t size() const;  // The number of IDs.

@@ -6,6 +6,7 @@
 #include "node/erasures/erasure_source.h"
 #include "node/store/cache_room.h"
 #include "oklog/env/repeat.h"
+#include "oklog/loss/report.h"
 #include "oklog/store/count_warmer.h"
 #include "oklog/store/erasure_checks.h"
 
@@ -20,6 +21,68 @@ constexpr duration clock_wait = std::chrono::seconds(5);     // for another stor
 constexpr duration erasures_wait = std::chrono::seconds(5);  // for those of other nodes
 // A store that cannot take a roster, perhaps for a full disk, must not fill the others' disks too.
 constexpr duration telling_patience = std::chrono::minutes(10);
+
+wall_time start_of_hour(std::uint64_t window) {
+  return from_unix_ms(static_cast<std::int64_t>(window * window_ms));
+}
+
+// Returns the range of the stored lines that are older than `period`, if there are any.
+std::optional<loss::event> lines_older_than(duration period, const store_log& log, wall_time now) {
+  const store_totals stored = log.totals();
+  const std::uint64_t cutoff = oldest_window(now, period);
+  if (stored.partitions == 0 || stored.oldest_window >= cutoff) return std::nullopt;
+  return loss::event{.from = start_of_hour(stored.oldest_window), .to = start_of_hour(cutoff)};
+}
+
+// `saved` must still be the entry of the previous start. With retention rules or a bucket, it holds
+// only the longest period, which cannot be compared with the flag.
+void report_shorter_retention(const env::environment& env, const store_log& log,
+                              const cluster::store_entry& saved) {
+  const duration before = std::chrono::milliseconds(saved.retain_ms);
+  const duration period = log.rules().longest().longest();
+  if (saved.removed || log.floors_come_first() || period + std::chrono::seconds(1) > before) return;
+  auto early = lines_older_than(period, log, env.clock.now());
+  if (!early) return;
+  early->values = {{"from", format_long_duration(before)}, {"to", format_long_duration(period)}};
+  loss::report(env, "retention_shortened", std::move(*early));
+}
+
+// Returns the expired lines that are kept because the store has not confirmed its clock. A clock
+// jump and a hold have their own notices.
+std::optional<loss::event> lines_kept_in_doubt(const store_log& log, wall_time now) {
+  const bool has_notice = log.retention_held() || log.frozen_for() > duration::zero();
+  if (has_notice || log.clock_jumped() || log.old_by() != wall_time{}) return std::nullopt;
+  duration shortest = log.rules().others().disk;
+  for (const auto& [topic, time] : log.rules().topics()) shortest = std::min(shortest, time.disk);
+  return lines_older_than(shortest, log, now);
+}
+
+// Every store deletes its own replicas, so the entries have no counts.
+void report_size_cuts(const env::environment& env, const store_log& log,
+                      const topic_floors& before) {
+  const topic_floors& cuts = log.sizes().cuts().floors;
+  const auto report = [&](const std::string& topic) {
+    if (cuts.of(topic) <= before.of(topic)) return;
+    const std::uint64_t oldest = std::max(before.of(topic), log.totals().oldest_window);
+    loss::report(
+        env, "size_limit_deleted",
+        {.topic = topic, .from = start_of_hour(oldest), .to = start_of_hour(cuts.of(topic))});
+  };
+  report("");
+  for (const auto& [topic, cutoff] : cuts.named()) report(topic);
+}
+
+// Only the store that merges an ingester's segment sees these lines, so they are counted once.
+void report_too_old(const env::environment& env, const consumed& done) {
+  const auto& topics = done.too_old_below;
+  const auto by_hour = [](const auto& a, const auto& b) { return a.second < b.second; };
+  const auto [first, last] = std::minmax_element(topics.begin(), topics.end(), by_hour);
+  loss::report(env, "lines_too_old",
+               {.lines = done.too_old,
+                .topic = topics.size() == 1 ? topics.begin()->first : "",
+                .from = start_of_hour(first->second - 1),
+                .to = start_of_hour(last->second)});
+}
 
 void describe_retention(const store_log& log, cluster::store_entry& e) {
   const auto longest =
@@ -98,6 +161,7 @@ env::awaitable<result<>> storer::open() {
                               options_.repair_after,
                               [this](cluster::store_entry& e) {
                                 hear_clocks();
+                                report_shorter_retention(env_, *log_, e);
                                 describe_retention(*log_, e);
                                 if (members_.hold().on) e.retain_ms = 0;  // No line is too old.
                               }};
@@ -179,11 +243,18 @@ env::awaitable<void> storer::list_segments(bool last) {
 }
 
 env::awaitable<void> storer::retention_loop() {
+  loss::stall paused(env_, "retention_paused");
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
     const bool heard = hear_clocks();
     co_await retain();
+    auto kept = lines_kept_in_doubt(*log_, env_.clock.now());
+    if (kept && heard) {
+      paused.begin(std::move(*kept));
+    } else {
+      paused.end();
+    }
     duration rest = heard && !log_->retention_held() ? retain_every : clock_wait;
     if (log_->has_bucket()) rest = std::min(rest, options_.bucket.timing.hold);
     retained_at_ = env_.clock.boot();
@@ -195,7 +266,10 @@ env::awaitable<void> storer::retention_loop() {
 
 env::awaitable<void> storer::retain() {
   bool told = false;
-  if (log_->raise_floors()) told = co_await tell_floors();
+  const topic_floors cuts_before = log_->sizes().cuts().floors;
+  const bool must_tell = log_->raise_floors();
+  report_size_cuts(env_, *log_, cuts_before);
+  if (must_tell) told = co_await tell_floors();
   turn slot(retention_jobs_);
   const result<> waited = co_await slot.wait();
   if (!waited) co_return;
@@ -466,6 +540,7 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
     feed(consumer::in::merge_failed{});
     co_return;
   }
+  if (done->too_old > 0) report_too_old(env_, *done);
   for (const consumed_segment& s : done->segments) {
     if (s.damaged_blocks == 0) continue;
     damaged_.insert(s.what);

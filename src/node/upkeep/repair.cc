@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 #include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
@@ -15,6 +16,18 @@ constexpr duration plan_lasts = std::chrono::minutes(1);
 constexpr duration gone_look_every = std::chrono::seconds(1);
 constexpr duration retry_pause = std::chrono::minutes(1);
 constexpr duration unsound_pause_max = std::chrono::minutes(10);
+
+// The range of a quarantined file is unknown, so it may be anywhere in the retention period.
+void report_lost_files(const env::environment& env, const store_log& log) {
+  const auto report = [&env](std::uint64_t from_ms, std::uint64_t to_ms) {
+    loss::report(env, "segments_lost",
+                 {.from = from_unix_ms(static_cast<std::int64_t>(from_ms)),
+                  .to = from_unix_ms(static_cast<std::int64_t>(to_ms))});
+  };
+  for (const listed_segment& s : log.missing()) report(s.min.ms(), s.max.ms());
+  const auto now_ms = static_cast<std::uint64_t>(unix_ms(env.clock.now()));
+  if (log.quarantined() > 0) report(log.promised().lowest() * window_ms, now_ms);
+}
 
 }  // namespace
 
@@ -200,6 +213,7 @@ env::awaitable<bool> repairer::judge_quarantine() {
   if (!job) co_return false;
   co_await env::offload(env_.loop, [&job] { job->run(); });
   const auto done = log_.end_damage(std::move(*job));
+  if (done) report_lost_files(env_, log_);
   if (done && compared) {
     env_.log.info("other stores hold all the lines that were in the quarantined files",
                   {{"not_known", log_.quarantined()}});

@@ -6,6 +6,7 @@
 #include "node/disk/check_slice.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 #include "oklog/store/containment.h"
 #include "oklog/store/erasure_checks.h"
 
@@ -167,6 +168,16 @@ env::awaitable<void> segment_replacer::replace(segment_ptr bad, attempt& a) {
         "cannot repair a damaged segment because no store has all of its lines; the readable part "
         "stays in use",
         {{"segment", bad->name}});
+  }
+  // A store that is down may still have a replica.
+  const auto is_down = [](const cluster::member& m) {
+    return has_store(m.data.role) && m.state == cluster::state::dead;
+  };
+  if (!whole && std::ranges::none_of(members_.all(), is_down) && !std::exchange(a.reported, true)) {
+    loss::report(env_, "segments_lost",
+                 {.topic = bad->footer.topics.size() == 1 ? bad->footer.topics.front() : "",
+                  .from = from_unix_ms(static_cast<std::int64_t>(bad->footer.min.ms())),
+                  .to = from_unix_ms(static_cast<std::int64_t>(bad->footer.max.ms()))});
   }
   a.next = env_.clock.boot() + a.retry.next();
 }

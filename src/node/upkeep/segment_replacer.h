@@ -37,6 +37,7 @@ class segment_replacer {
     backoff retry{std::chrono::minutes(1), std::chrono::hours(1)};
     bool refused = false;         // by the disk, when it was to be read again
     bool rescued = false;         // its good blocks are in a segment of their own
+    bool reported = false;        // in the loss log
     std::set<hash128> fetched;    // pieces
     std::set<std::string> asked;  // stores that were there at the last attempt
   };

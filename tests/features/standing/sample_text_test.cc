@@ -78,6 +78,7 @@ TEST_CASE(
   CHECK(own.contains("Jan  5 12:00:00 web1 oklog[42]: " + line));
   const std::string warning = "ts=2027-01-15T12:00:00.123456Z level=warning msg=\"";
   CHECK(own.contains(warning + "cannot send a notification: trying again\" alert=a.b err=\"x y\""));
+  CHECK(own.contains(warning + "the alert a.b ignored 1 line\" kind=alert_lines_late events=1"));
   for (const std::string& other :
        {line + "c", line + " version=1\npanic", line + " panic", "GET /" + line,
         "Jan  5 12:00:00 web1 sshd[1]: oklog[42]: " + line, head + "it failed\" alert=a.b",

@@ -11,7 +11,6 @@
 #include "node/coverage/own_gaps.h"
 #include "node/documents/document_keeper.h"
 #include "node/erasures/erasure_keeper.h"
-#include "node/notices.h"
 #include "node/query/old_hours.h"
 #include "node/query/query_services.h"
 #include "oklog/api/call.h"
@@ -129,8 +128,13 @@ std::vector<std::string> backup_feature::notes_for(const query& q) const {
   return backup::restored_gap_notes(backup::overlapping(retained_gaps(), q.from.ms(), q.to.ms()));
 }
 
-void backup_feature::add_status(api::node_status& s) const {
-  add_notices(s.notes, "restored_with_gaps", backup::restored_gap_notes(retained_gaps()));
+// The entry is held, so that it lasts as long as the gaps are retained and cannot be dismissed.
+void backup_feature::add_status(api::node_status& /*s*/) const {
+  const backup::gap_list gaps = retained_gaps();
+  if (gaps.empty()) return gaps_.end();
+  gaps_.begin({.from = std::ranges::min(gaps, {}, &backup::gap::from).from,
+               .to = std::ranges::max(gaps, {}, &backup::gap::to).to,
+               .values = {{"detail", backup::restored_gap_notes(gaps).front()}}});
 }
 
 void backup_feature::add_routes(http::router& routes) {

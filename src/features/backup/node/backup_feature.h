@@ -4,6 +4,7 @@
 
 #include "features/backup/backup_api.h"
 #include "node/feature.h"
+#include "oklog/loss/report.h"
 #include "oklog/query/query.h"
 
 namespace oklog::node {
@@ -31,6 +32,7 @@ class backup_feature final : public feature {
 
   const node_core& core_;
   http::client client_;
+  mutable loss::stall gaps_{core_.env, "restored_with_gaps"};  // add_status() updates this.
 };
 
 }  // namespace oklog::node

@@ -4,6 +4,7 @@
 
 #include "features/bucket/manifests/garbage.h"
 #include "features/bucket/search/footer.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -317,8 +318,13 @@ env::awaitable<result<>> manifest_writer::accept_losses(ulid id, const age_judge
     api::bucket_losses losses;
     add_losses(id, *day, losses);
     const bool resized = day->named && !bucket::unread_objects(*day).empty();
-    if (losses.empty() && !resized && !news_for(plan, *day).gap) continue;
+    const bool has_gap = news_for(plan, *day).gap;
+    if (losses.empty() && !resized && !has_gap) continue;
     CO_TRY(co_await write(plan, number, &accepted));
+    if (losses.empty() && !has_gap) continue;
+    const wall_time begin = wall_time() + std::chrono::days(number);
+    loss::report(context_.env, "bucket_lines_lost",
+                 {.from = begin, .to = begin + std::chrono::days(1)});
   }
   co_return result<>();
 }

@@ -7,6 +7,7 @@
 #include "node/ingest/ingester.h"
 #include "node/notices.h"
 #include "oklog/base/size_text.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -66,6 +67,7 @@ env::awaitable<result<>> rule_follower::open() {
     core_.env.log.warn("cannot read the saved counts of dropped lines, so they restart from 0",
                        {{"path", path}, {"err", found.error().what}});
   }
+  reported_ = counts();
   add_metrics();
   core_.in->log().inbox().set_screen(this);
   co_return result<>{};
@@ -171,6 +173,7 @@ env::awaitable<void> rule_follower::run() {
     }
     if (!stopped && core_.env.clock.boot() < save_at) continue;
     save_at = core_.env.clock.boot() + takings_saved_every;
+    report_drops();
     co_await save();
   }
 }
@@ -234,6 +237,20 @@ env::awaitable<void> rule_follower::report_traces() {
     if (written) continue;
     traces_due_ = true;
     log_failure(written.error());
+  }
+}
+
+void rule_follower::report_drops() {
+  for (const auto& [name, its] : book_.by_rule) {
+    const std::uint64_t lines = its.sum.lines - std::exchange(reported_[name], its.sum).lines;
+    if (lines == 0 || its.spans.empty()) continue;
+    const drop::period& latest = its.spans.back().lines;
+    loss::report(core_.env, "lines_dropped_by_rule",
+                 {.subject = name,
+                  .lines = lines,
+                  .topic = latest.what.topics.size() == 1 ? latest.what.topics.front() : "",
+                  .from = from_unix_ms(static_cast<std::int64_t>(latest.from_ms)),
+                  .to = from_unix_ms(static_cast<std::int64_t>(latest.to_ms))});
   }
 }
 

@@ -35,6 +35,7 @@ class rule_follower final : private ingest::line_screen {
   void note_informed();
   void write_markers();
   env::awaitable<void> report_traces();
+  void report_drops();
   env::awaitable<void> save();
   void log_failure(const error& why);
 
@@ -46,6 +47,7 @@ class rule_follower final : private ingest::line_screen {
   bool traces_due_ = false;
   drop::takings book_;
   std::string saved_;
+  std::map<std::string, drop::taken> reported_;  // The counts that the loss log has, by rule.
   seldom save_failures_;
   drop::dropper dropper_;
   bool marking_ = false;  // True while writing gap markers, which must not be dropped.

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "features/standing/alert_rule.h"
+#include "features/standing/only_topic.h"
 #include "features/standing/sample_text.h"
 #include "oklog/api/call.h"
 #include "oklog/api/saved_question.h"
@@ -18,6 +19,7 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
+#include "oklog/loss/report.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/coverage.h"
 #include "oklog/query/line_groups.h"
@@ -393,10 +395,19 @@ env::awaitable<void> alert_feed::take(const batch& records) {
   } else {
     read();
   }
+  const std::uint64_t late_before = evaluator_.late();
   for (const found_match& m : found.all) {
     if (with_.ignored.contains(m.text)) continue;
     const standing::sample_fields* fields = found.fields.empty() ? nullptr : &found.fields[m.id];
     evaluator_.add({m.id, m.value, m.text, stored, fields}, at);
+  }
+  if (!stored && evaluator_.late() > late_before) {
+    loss::report(env_, "alert_lines_late",
+                 {.subject = with_.name,
+                  .lines = evaluator_.late() - late_before,
+                  .topic = standing::only_topic(evaluator_.rule().question),
+                  .from = from_unix_ms(static_cast<std::int64_t>(records.min().ms())),
+                  .to = from_unix_ms(static_cast<std::int64_t>(records.max().ms()))});
   }
   without_field_ += found.without;
   with_.changed.notify();

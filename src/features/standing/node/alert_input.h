@@ -19,6 +19,7 @@ struct feed_setup {
   // After a clock jump, the input must stop evaluating, because the job is about to restart.
   const env::clock_steps& steps;
   standing::own_lines& ignored;
+  std::string name;  // The name of the rule.
 };
 
 class alert_input {

@@ -167,7 +167,7 @@ env::awaitable<void> alert_job::send_after_replaced(alert_sender& sender) {
 }
 
 std::unique_ptr<alert_input> alert_job::make_feed() {
-  const feed_setup with{lines_, client_, own_api_, changed_, sight_, steps_, own_lines_};
+  const feed_setup with{lines_, client_, own_api_, changed_, sight_, steps_, own_lines_, who_.name};
   if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
   if (evaluator_.rule().of_calc()) return std::make_unique<calc_feed>(env_, with, counts_.value());
   return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);

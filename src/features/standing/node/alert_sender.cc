@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "features/standing/alert_rule.h"
+#include "features/standing/only_topic.h"
 #include "features/standing/shape_evaluator.h"
 #include "oklog/base/hash.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
+#include "oklog/output/output.h"
 
 namespace oklog::node {
 namespace {
@@ -191,8 +194,17 @@ env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> ne
     failure_ = postponed_.empty() ? failure::given_up : failure::of_notification;
     env_.log.warn("cannot send a notification: giving up",
                   {{"alert", who_.name}, {"err", trouble_}});
+    report_given_up();
   }
   changed_.notify();
+}
+
+// The report omits the receiver's response, which may quote a line.
+void alert_sender::report_given_up() const {
+  loss::report(env_, "notification_given_up",
+               {.subject = who_.name,
+                .topic = standing::only_topic(evaluator_.rule().question),
+                .values = {{"receiver", output::shown(address())}}});
 }
 
 // An alert that is rejected because of its content must not delay the other alerts.
@@ -222,6 +234,7 @@ void alert_sender::note_if_given_up() {
   if (std::ranges::any_of(evaluator_.pending_notices(), is_mine)) return;
   postponed_.clear();
   failure_ = failure::given_up;
+  report_given_up();
 }
 
 std::vector<standing::pending_notice> alert_sender::to_repeat() const {

@@ -46,6 +46,7 @@ class alert_sender {
   // Returns false if there is no error, or if the notification that failed has been given up.
   bool is_retrying() const { return !trouble_.empty() && failure_ != failure::given_up; }
   boot_time trouble_since() const { return trouble_at_; }
+  void report_given_up() const;
 
  private:
   enum class failure { of_notification, of_repeat, given_up };

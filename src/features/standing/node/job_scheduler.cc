@@ -7,6 +7,8 @@
 
 #include "features/standing/alert_rule.h"
 #include "features/standing/node/old_nodes.h"
+#include "features/standing/only_topic.h"
+#include "oklog/base/json.h"
 #include "oklog/env/clock_steps.h"
 #include "oklog/env/env.h"
 #include "oklog/store/placement.h"
@@ -332,7 +334,10 @@ duration job_scheduler::rest() const {
 
 void job_scheduler::look() {
   const std::pair versions(documents_.version(), members_.version());
-  if (seen_ != versions) find_wanted();
+  if (seen_ != versions) {
+    find_wanted();
+    report_paused();
+  }
   seen_ = versions;
   end_unwanted();
   const bool told = documents_.caught_up() || env_.clock.boot() - since_ > documents_sync_wait;
@@ -356,6 +361,17 @@ void job_scheduler::find_wanted() {
       if (ours) wanted_.emplace(of, *is);
     }
   }
+}
+
+// No node runs a paused output, so every node reports it, and the status merges their entries.
+void job_scheduler::report_paused() {
+  std::vector<loss::event> all;
+  for (const auto& [name, is] : documents_.shelf().all("transfer")) {
+    if (!document::is_paused(is->text)) continue;
+    const std::string question = text_in(parse_json(is->text), "question");
+    all.push_back({.subject = name, .topic = standing::only_topic(question)});
+  }
+  paused_.assign(std::move(all));
 }
 
 // A job that now belongs to another node keeps running until that node requests a handover.

@@ -24,6 +24,7 @@
 #include "oklog/base/metrics.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 
@@ -77,6 +78,7 @@ class job_scheduler {
 
   void look();
   void find_wanted();
+  void report_paused();
   void end_unwanted();
   void begin_wanted();
   bool is_yielded(const document::title& of);
@@ -106,6 +108,7 @@ class job_scheduler {
   boot_time since_{};
   boot_time jobs_due_{};  // When the running jobs are next checked.
   bool draining_ = false;
+  loss::stall paused_{env_, "output_paused"};
   env::event moved_;  // Wakes up run().
   env::task_group running_;
   env::task_group asking_;

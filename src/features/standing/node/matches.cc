@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "features/standing/only_topic.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/window.h"
 #include "oklog/env/repeat.h"
+#include "oklog/loss/report.h"
 #include "oklog/query/asked_floors.h"
 
 namespace oklog::node {
@@ -132,7 +134,39 @@ env::awaitable<result<api::hour_digests>> matches::ask_for_digests() {
   std::erase_if(all.hours, [&all](const api::hour_digest& h) { return h.hour < all.floor; });
   progress_.forget_before(all.floor);
   std::erase_if(open_, [&all](const auto& o) { return o.first < all.floor; });
+  cutoffs_ = {all.floor, all.by_topic ? highest_floor(*all.by_topic, &what_.question) : all.floor};
+  report_expired();
+  unread_ = {(now_ms() - (state_.live ? 0 : hour_late_ms)) / window_ms};
+  for (const api::hour_digest& h : all.hours) {
+    if (is_news(part_of(h))) unread_.insert(h.hour);
+  }
+  update_unread();
   co_return std::move(all);
+}
+
+// The lines are gone, so neither their number nor whether they matched the query can be known.
+void matches::report_expired() {
+  for (std::size_t i = 0; i < cutoffs_.size(); ++i) {
+    const std::uint64_t from = std::max(what_.from_ms, progress_.unread()[i] * window_ms);
+    const std::uint64_t to = std::min(what_.to_ms.value_or(ulid::ms_max), cutoffs_[i] * window_ms);
+    if (from >= to) continue;
+    state_.expired = true;
+    loss::event missed{.subject = what_.output,
+                       .topic = standing::only_topic(what_.name),
+                       .from = from_unix_ms(static_cast<std::int64_t>(from)),
+                       .to = from_unix_ms(static_cast<std::int64_t>(to))};
+    missed.values = {{"from", format_rfc3339(*missed.from)}, {"to", format_rfc3339(*missed.to)}};
+    loss::report(env_, "output_missed_lines", std::move(missed));
+    if (cutoffs_[0] == cutoffs_[1]) return;
+  }
+}
+
+void matches::update_unread() {
+  const auto first_from = [this](std::uint64_t cutoff) {
+    const auto first = unread_.lower_bound(cutoff);
+    return static_cast<std::uint32_t>(first != unread_.end() ? *first : cutoff);
+  };
+  progress_.set_unread({first_from(cutoffs_[0]), first_from(cutoffs_[1])}, to_.mark());
 }
 
 // Returns the hours whose digests indicate records that may not have been sent yet.
@@ -236,6 +270,12 @@ void matches::settle(const part& what, const match_reader::found& found) {
     if (what.sealed) progress_.looked_at(what.hour, what.seal, to_.mark());
     open_.erase(what.hour);
     read_.insert(what.hour);
+    // A slow output may read an hour after it has expired, which report_expired() must still see.
+    const auto since =
+        static_cast<std::uint64_t>(unix_ms(found.covered.since.value_or(wall_time())));
+    const bool expired = since > std::max(what.from_ms, cutoffs_[1] * window_ms);
+    if (!expired && what.hour < *unread_.rbegin()) unread_.erase(what.hour);
+    update_unread();
     return;
   }
   open_hour& o = open_[what.hour];

@@ -5,6 +5,7 @@
 // the stores instead.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -28,6 +29,7 @@ struct reading {
   std::string name;  // The query's canonical text.
   std::uint64_t from_ms = 0;
   std::optional<std::uint64_t> to_ms;  // Inclusive. If unset, reading never ends.
+  std::string output = {};             // Names the output in the loss log.
 };
 
 struct reading_state {
@@ -35,6 +37,7 @@ struct reading_state {
   bool live = false;                 // True while following new records.
   std::optional<error> trouble;      // Unset as long as the node responds.
   std::vector<std::string> missing;  // Warnings about records that may be missing.
+  bool expired = false;              // True if records may have expired before they were read.
 };
 
 // Returns a hash of the arguments, which an output saves to record that it has sent this range.
@@ -75,6 +78,9 @@ class matches {
   bool is_news(const part& p) const;
   std::vector<part> parts_of_range(const api::hour_digests& all) const;
 
+  void report_expired();
+  void update_unread();
+
   env::awaitable<result<>> go_on();
   env::awaitable<result<api::hour_digests>> ask_for_digests();
   env::awaitable<result<std::vector<part>>> ask_for_changes();
@@ -101,6 +107,8 @@ class matches {
   reading_state state_;
   std::set<std::uint64_t> read_;  // The hours that this process has read.
   std::map<std::uint64_t, open_hour> open_;
+  std::array<std::uint64_t, 2> cutoffs_{};  // The lowest and highest cutoff of the query's topics.
+  std::set<std::uint64_t> unread_;  // The hours to be read, including the first unfinished one.
   std::vector<std::string> digests_lack_;
   std::vector<std::string> stream_lacks_;
   std::uint64_t live_from_ms_;  // Records after this time may not have been seen yet.

@@ -90,6 +90,7 @@ env::awaitable<result<>> replacement_notifier::notify_receivers() {
       break;
     } else if (is_overdue()) {
       outcome = fail(errc::timeout, "a receiver has not accepted the notification for an hour");
+      senders_.at(alerts_.pending_notices().front().target)->report_given_up();
       break;
     } else {
       (void)co_await changed_.wait_for(give_up_at_ - env_.clock.boot());

@@ -54,6 +54,7 @@ result<> transfer::impl::open() {
   }
   reading what;
   what.node = config_.node;
+  what.output = output::shown(config_.to);
   what.question = config_.question;
   what.name = api::format_question(config_.question);
   what.from_ms = config_.from_ms;
@@ -79,6 +80,7 @@ transfer_state transfer::impl::state() const {
   s.note_trouble = loop_->note_trouble();
   s.refused_path = loop_->refused_path();
   s.missing = read.missing;
+  s.expired = read.expired;
   return s;
 }
 

@@ -38,6 +38,7 @@ struct transfer_state {
   std::string note_trouble;
   std::string refused_path;
   std::vector<std::string> missing;  // Warnings about records that may be missing.
+  bool expired = false;              // True if records may have expired before they were sent.
 };
 
 class transfer {

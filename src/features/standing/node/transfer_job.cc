@@ -72,6 +72,7 @@ result<> transfer_job::make_loop() {
   TRY_LET(auto to, open_output(env_, rule.to, rule.settings));
   reading what;
   what.node = own_api_;
+  what.output = name_;
   what.name = api::format_question(question);
   what.question = standing::without_own_audit(std::move(question));
   what.from_ms = static_cast<std::uint64_t>(unix_ms(rule.from));

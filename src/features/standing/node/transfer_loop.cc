@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "features/standing/only_topic.h"
 #include "oklog/env/repeat.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -11,11 +13,19 @@ constexpr duration final_batch_timeout = std::chrono::seconds(4);
 constexpr duration pace_every = std::chrono::seconds(1);
 constexpr std::size_t measures = 10;
 
+// Returns only the HTTP status and error type, because the rest of the reason may quote the line.
+std::string status_in(const std::string& reason) {
+  const bool has_status = reason.find_first_not_of("0123456789") >= 3;
+  return has_status ? "status " + reason.substr(0, reason.find(':')) : "no status code";
+}
+
 }  // namespace
 
 transfer_loop::transfer_loop(env::environment env, reading what, std::unique_ptr<output::output> to,
                              std::unique_ptr<output::refused_records> refused, state_journal& kept)
     : env_(env),
+      name_(what.output),
+      topic_(standing::only_topic(what.name)),
       output_(std::move(to)),
       refused_(std::move(refused)),
       progress_(env, kept),
@@ -29,10 +39,23 @@ output::batch_sender_hooks transfer_loop::hooks() {
   h.erased = [this] { return erasures_ != nullptr ? erasures_->in_force()->listed : nullptr; };
   if (refused_) {
     h.keep = [this](const batch& from, const std::vector<output::refused_record>& which) {
+      report_rejected(from, which);
       return refused_->keep(from, which);
     };
   }
   return h;
+}
+
+void transfer_loop::report_rejected(const batch& from,
+                                    const std::vector<output::refused_record>& which) const {
+  if (env_.losses == nullptr) return;  // `oklog transfer` prints its own count.
+  loss::report(env_, "output_lines_rejected",
+               {.subject = name_,
+                .lines = which.size(),
+                .topic = topic_,
+                .from = from_unix_ms(static_cast<std::int64_t>(from.min().ms())),
+                .to = from_unix_ms(static_cast<std::int64_t>(from.max().ms())),
+                .values = {{"reason", status_in(which.front().why)}}});
 }
 
 env::awaitable<result<>> transfer_loop::run() {
@@ -55,6 +78,7 @@ env::awaitable<result<>> transfer_loop::run() {
   co_await giving.join();
   progress_.stop();
   co_await noting.join();
+  loss::report_end(env_, "output_rejecting", name_);
   co_return ended_.value_or(result<>{});
 }
 
@@ -75,15 +99,24 @@ env::awaitable<void> transfer_loop::read_all() {
 }
 
 env::awaitable<void> transfer_loop::measure() {
-  counts_.emplace_back(env_.clock.boot(), sender_.state().given);
+  const sample now{env_.clock.boot(), sender_.state().given, sender_.state().refused};
+  if (now.refused > 0 && !counts_.empty() && env_.losses != nullptr) {
+    const std::uint64_t sent = now.given - counts_.front().given;
+    const bool mostly_rejected = 2 * (now.refused - counts_.front().refused) > sent;
+    if (mostly_rejected && now.refused > counts_.back().refused) {
+      loss::report(env_, "output_rejecting", {.subject = name_, .topic = topic_});
+    }
+    if (!mostly_rejected && sent > 0) loss::report_end(env_, "output_rejecting", name_);
+  }
+  counts_.push_back(now);
   if (counts_.size() > measures) counts_.pop_front();
   co_return;
 }
 
 double transfer_loop::given_a_second() const {
   if (counts_.empty()) return 0;
-  const duration since = env_.clock.boot() - counts_.front().first;
-  const auto more = static_cast<double>(sender_.state().given - counts_.front().second);
+  const duration since = env_.clock.boot() - counts_.front().at;
+  const auto more = static_cast<double>(sender_.state().given - counts_.front().given);
   return more / std::max(1.0, in_seconds(since));
 }
 

@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "features/standing/node/matches.h"
@@ -48,8 +47,17 @@ class transfer_loop {
   env::awaitable<void> read_all();
   env::awaitable<void> measure();
   output::batch_sender_hooks hooks();
+  void report_rejected(const batch& from, const std::vector<output::refused_record>& which) const;
+
+  struct sample {
+    boot_time at;
+    std::uint64_t given;  // This includes the rejected records.
+    std::uint64_t refused;
+  };
 
   env::environment env_;
+  std::string name_;
+  std::string topic_;
   const erasure_source* erasures_ = nullptr;
   std::unique_ptr<output::output> output_;
   std::unique_ptr<output::refused_records> refused_;
@@ -57,7 +65,7 @@ class transfer_loop {
   output::batch_sender sender_;
   matches matches_;
   std::optional<result<>> ended_;  // The result of read_all().
-  std::deque<std::pair<boot_time, std::uint64_t>> counts_;
+  std::deque<sample> counts_;
   bool stopping_ = false;
   env::event news_;
 };

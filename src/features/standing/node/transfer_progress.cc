@@ -31,6 +31,7 @@ env::awaitable<result<>> transfer_progress::read() {
     accepted_.merge(*some);
     whole_bytes_ = std::max(whole_bytes_, piece.size());
   }
+  unread_ = saved_backlog_ = accepted_.last_backlog();
   co_return result<>{};
 }
 
@@ -76,6 +77,23 @@ void transfer_progress::forget_before(std::uint64_t hour) {
   if (!shut_) accepted_.forget_before(hour);  // During compaction, a later call does this.
 }
 
+void transfer_progress::set_unread(const standing::backlog& hours, std::uint64_t mark) {
+  if (hours == unread_) return;
+  undelivered_.emplace_back(std::exchange(unread_, hours), mark);
+  changed_.notify();
+}
+
+void transfer_progress::update_backlog(const output::batch_sender& to) {
+  std::erase_if(undelivered_, [&to](const auto& earlier) { return to.passed(earlier.second); });
+  standing::backlog oldest = unread_;
+  for (const auto& [hours, mark] : undelivered_) {
+    oldest = {std::min(oldest[0], hours[0]), std::min(oldest[1], hours[1])};
+  }
+  if (std::exchange(saved_backlog_, oldest) == oldest) return;
+  accepted_.set_backlog(oldest, news_);
+  any_news_ = true;
+}
+
 void transfer_progress::taken(const batch& records) {
   for (const id_run& run : records.runs()) {
     news_.add_run(ulid::make(run.ms, run.stream, run.seq), run.count);
@@ -95,6 +113,7 @@ void transfer_progress::take_passed_looks(const output::batch_sender& to) {
 env::awaitable<void> transfer_progress::run(const output::batch_sender& to) {
   while (true) {
     take_passed_looks(to);
+    update_backlog(to);
     bool noted = true;
     if (any_news_) noted = co_await write_news();
     const bool cancelled = co_await env::is_cancelled();

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <string>
+#include <utility>
 
 #include "features/standing/node/state_journal.h"
 #include "features/standing/sent_set.h"
@@ -31,6 +32,10 @@ class transfer_progress {
   void looked_at(std::uint64_t hour, const hash128& digest, std::uint64_t mark);
   bool was_looked_at(std::uint64_t hour, const hash128& digest) const;
   void forget_before(std::uint64_t hour);
+  // Tracks the oldest hours that have not been read. The saved backlog advances only once all
+  // batches up to `mark` are delivered, because a restart discards the queued ones.
+  void set_unread(const standing::backlog& hours, std::uint64_t mark);
+  const standing::backlog& unread() const { return unread_; }
 
   // Records that the destination has accepted these records.
   void taken(const batch& records);
@@ -50,6 +55,7 @@ class transfer_progress {
   };
 
   void take_passed_looks(const output::batch_sender& to);
+  void update_backlog(const output::batch_sender& to);
   env::awaitable<bool> write_news();
   env::awaitable<void> write_whole(const output::batch_sender& to);
   bool settled(const output::batch_sender& to) const;
@@ -61,6 +67,10 @@ class transfer_progress {
   bool any_news_ = false;
   std::deque<look> looks_;       // Hours that are waiting for the sender to pass their mark.
   std::size_t whole_bytes_ = 0;  // The size of the last compacted journal entry.
+  standing::backlog unread_ = standing::no_backlog;
+  standing::backlog saved_backlog_ = standing::no_backlog;
+  // Earlier values of `unread_`, each of which applies until the sender has passed its mark.
+  std::deque<std::pair<standing::backlog, std::uint64_t>> undelivered_;
   boot_time whole_not_before_;
   bool shut_ = false;
   bool stopping_ = false;

@@ -1,0 +1,466 @@
+// Provokes the losses of stored data, outputs and alerts, and checks that normal operation does not
+// look like one.
+#include "features/backup/restored_gaps.h"
+#include "features/bucket/node/manifest_cluster.h"
+#include "node/loss_scenarios.h"
+#include "oklog/api/status_api.h"
+#include "oklog/http/server.h"
+
+namespace oklog::node_test {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Stores that keep lines for two days, and a destination for their outputs at http://sink/.
+class output_cluster : public manifest_cluster {
+ public:
+  struct response {
+    unsigned status = 200;
+    std::string body = {};
+  };
+
+  explicit output_cluster(std::size_t count = 1) : manifest_cluster(count) {
+    for (node::config& c : config) {
+      c.st.bucket.client = {};
+      c.st.keep_delay = 1s;
+    }
+    listener_ = sink_.env().net.listen({sink_.ip(), 80}).value();
+    mail_listener_ = sink_.env().net.listen({sink_.ip(), 25}).value();
+    routes_.add(http::route(
+        http::method::post, "/*", http::scope::write,
+        [this](const http::request& r, http::responder& out) { return receive(r, out); }));
+    server_.emplace(sink_.env(), *listener_, routes_, limits_, metrics_);
+    tasks_.spawn(server_->run());
+    tasks_.spawn(reject_one_mail());
+    start_cluster();
+  }
+  ~output_cluster() {
+    tasks_.stop();
+    (void)world.run_until([this] { return tasks_.size() == 0; }, 1h);
+  }
+
+  void put(const std::string& target, const json& body = json::object()) {
+    http::client_request request;
+    request.method = http::method::put;
+    request.url = "http://" + host(0).ip() + ":7650" + target;
+    std::string& version = versions_[target];
+    request.headers.push_back(
+        {version.empty() ? "If-None-Match" : "If-Match", version.empty() ? "*" : version});
+    request.body = body.dump();
+    const response done = world.run(write(std::move(request), version));
+    INFO(done.body);
+    REQUIRE(done.status / 100 == 2);
+    world.run_for(5s);
+  }
+  void put_output(const json& changes = json::object()) {
+    json rule{
+        {"question", "topic=web"}, {"from", "2025-01-01T00:00:00Z"}, {"to", "http://sink/in"}};
+    rule.update(changes);
+    put("/documents/transfer/out", rule);
+  }
+  void put_alert(const json& changes = json::object()) {
+    json rule{{"question", "topic=web"},
+              {"over", "10s"},
+              {"delay", "2s"},
+              {"more_than", 0},
+              {"notify", json::array({"http://sink/in"})}};
+    rule.update(changes);
+    put("/documents/alert/oom", rule);
+  }
+  void send_lines(const std::string& text, std::uint64_t count = 1, duration age = {}) {
+    const auto ms = static_cast<std::uint64_t>(unix_ms(client_env().clock.now() - age));
+    batch lines;
+    for (std::uint64_t i = 0; i < count; ++i) {
+      lines.add({ulid::make(ms, 9000, ++sequence_), "web", text});
+    }
+    REQUIRE(send_records(0, lines));
+    world.run_for(1s);
+  }
+  void send_old_hours(const std::string& topic = "web") {
+    for (const unsigned age : {10U, 1U}) send_hour(0, hour() - age, 10, secret, topic);
+    world.run_for(15s);
+  }
+  void restart_with_retention(duration period) {
+    for (std::size_t i = 0; i < config.size(); ++i) {
+      config[i].st.log.retention.retain = period;
+      restart(i);
+    }
+    world.run_for(30s);
+  }
+  void set_destination_up(bool up) {
+    respond = [up](const std::string&) { return response{up ? 200U : 503U}; };
+  }
+  // The destination quotes the request in its error message.
+  void reject_secrets() {
+    respond = [this](const std::string& body) {
+      return body.find(secret) == body.npos ? response{} : response{400, "cannot parse " + body};
+    };
+  }
+  void send_mostly_secrets(int rounds) {
+    for (int i = 0; i < rounds; ++i) {
+      send_lines(secret, 3);
+      send_lines("fine");
+      world.run_for(3s);
+    }
+  }
+  std::string file_in(std::size_t i, const std::string& directory, std::string_view ending) {
+    for (const std::string& path : host(i).disk().files()) {
+      if (path.find(directory) != path.npos && path.ends_with(ending)) return path;
+    }
+    FAIL("no such file in " << directory);
+    return "";
+  }
+  void damage(const std::string& path) {
+    host(0).disk().bit_flip(path, host(0).disk().contents(path)->size() / 4);
+  }
+
+  json report(std::size_t i = 0) { return parse_json(get(i, "/-/status?nodes=1")); }
+  // Returns the merged entries of that kind from all running nodes.
+  std::vector<loss::entry> entries(std::string_view code) {
+    std::vector<loss::entry> all;
+    for (std::size_t i = 0; i < config.size(); ++i) {
+      if (!runs(i)) continue;
+      for (loss::entry& e : api::read_status(status(i)).losses) {
+        if (e.code == code) all.push_back(std::move(e));
+      }
+    }
+    return loss::merged(std::move(all));
+  }
+  loss::entry only(std::string_view code) {
+    const std::vector<loss::entry> all = entries(code);
+    INFO(code);
+    REQUIRE(all.size() == 1);
+    return all.front();
+  }
+  wall_time hours_ago(std::uint64_t n) { return wall_time() + std::chrono::hours(hour() - n); }
+
+  const std::string secret{private_word};
+  std::function<response(const std::string&)> respond = [](const std::string&) {
+    return response{};
+  };
+  std::size_t accepted = 0;  // The number of lines that the destination has accepted.
+
+ private:
+  awaitable<response> write(http::client_request request, std::string& version) {
+    http::client client(client_env());
+    auto got = co_await client.send(std::move(request));
+    if (!got) co_return response{0, got.error().what};
+    answer seen;
+    seen.headers = got->headers();
+    version = seen.header("ETag");
+    auto body = co_await got->read_all(1 << 20);
+    co_return response{got->status(), body ? *body : ""};
+  }
+  awaitable<result<>> receive(const http::request& r, http::responder& out) {
+    response chosen = respond(r.body);
+    if (chosen.status == 200)
+      accepted += static_cast<std::size_t>(std::ranges::count(r.body, '\n'));
+    http::header_list none;
+    co_return co_await out.send(chosen.status, std::move(none), std::move(chosen.body));
+  }
+  awaitable<void> reject_one_mail() {
+    auto session = co_await mail_listener_->accept();
+    if (!session) co_return;
+    const std::vector<std::string> replies{"220 sink\r\n", "250 sink\r\n", "250 ok\r\n",
+                                           "550 " + secret + "\r\n", "221 bye\r\n"};
+    std::string command(1000, ' ');
+    for (const std::string& reply : replies) {
+      (void)co_await (*session)->write(reply);
+      (void)co_await (*session)->read_some(command.data(), command.size());
+    }
+  }
+
+  sim::host& sink_ = world.add_host("sink");
+  std::map<std::string, std::string> versions_;
+  std::uint64_t sequence_ = 0;
+  http::server_limits limits_;
+  metrics_registry registry_;
+  http::server_metrics metrics_{registry_};
+  http::router routes_;
+  std::unique_ptr<env::listener> listener_;
+  std::unique_ptr<env::listener> mail_listener_;
+  std::optional<http::server> server_;
+  env::task_group tasks_{world.loop()};
+};
+
+const loss_scenario dropped_by_rule_scenario("lines_dropped_by_rule", [] {
+  output_cluster c;
+  c.put("/-/drop?name=quiet&topic=web&search=noise");
+  c.world.run_for(15s);
+  c.send_lines("noise " + c.secret, 3);
+  c.world.run_for(6s);
+  c.restart(0);
+  c.send_lines("noise", 2);
+  c.world.run_for(6s);
+  CHECK(c.only("lines_dropped_by_rule").lines == 5);
+  CHECK(c.only("lines_dropped_by_rule").topic == "web");
+  return c.report();
+});
+
+const loss_scenario too_old_scenario("lines_too_old", [] {
+  output_cluster c(2);
+  c.put("/-/keep?topic=web&disk=2h");
+  c.world.run_for(30s);
+  c.send_hour(0, c.hour() - 10, 7, c.secret);
+  c.world.run_for(5s);
+  const loss::entry e = c.only("lines_too_old");
+  CHECK(e.lines == 7);
+  CHECK(e.topic == "web");
+  CHECK(e.from == c.hours_ago(10));
+  return c.report(api::read_status(c.status(0)).losses.empty() ? 1 : 0);
+});
+
+const loss_scenario retention_paused_scenario("retention_paused", [] {
+  output_cluster c;
+  for (const unsigned age : {40U, 1U}) c.send_hour(0, c.hour() - age, 10, c.secret);
+  c.restart_with_retention(48h);
+  CHECK(c.entries("retention_paused").empty());  // Nothing has expired.
+  c.restart_with_retention(24h);
+  json paused = c.report();
+  c.idle(1h, 3);
+  CHECK(c.hours_on_disk(0).size() == 1);
+  CHECK(c.entries("retention_paused").empty());
+  return paused;
+});
+
+const loss_scenario retention_shortened_scenario("retention_shortened", [] {
+  output_cluster c;
+  c.send_old_hours();
+  c.restart_with_retention(24h);
+  CHECK(c.entries("retention_shortened").empty());  // All lines are younger than that.
+  c.restart_with_retention(2h);
+  c.restart(0);
+  const loss::entry e = c.only("retention_shortened");
+  CHECK(e.times == 1);
+  CHECK(e.from == c.hours_ago(10));
+  CHECK(e.to == c.hours_ago(2));
+  return c.report();
+});
+
+const loss_scenario size_limit_scenario("size_limit_deleted", [] {
+  output_cluster c;
+  c.send_old_hours();
+  c.config[0].st.log.retention.retain_bytes = 1;
+  c.restart_with_retention(48h);
+  CHECK(c.only("size_limit_deleted").from == c.hours_ago(10));
+  CHECK(c.only("size_limit_deleted").to == c.hours_ago(9));
+  return c.report();
+});
+
+const loss_scenario segments_lost_scenario("segments_lost", [] {
+  output_cluster c;
+  c.send_hour(0, c.hour() - 5, 500, c.secret);
+  c.world.run_for(15s);
+  c.damage(c.file_in(0, "/store/2", ".flushed"));
+  (void)c.get(0, "/store/query?from=10h");
+  c.world.run_for(5s);
+  CHECK(c.only("segments_lost").from == c.hours_ago(5) + 1s);
+  return c.report();
+});
+
+const loss_scenario queue_lost_scenario("queue_lines_lost", [] {
+  output_cluster c;
+  c.config[0].store = false;  // The lines stay in the queue.
+  c.config[0].in.path += "-alone";
+  c.restart(0);
+  std::string lines;
+  for (int i = 0; i < 500; ++i) lines.append(c.secret).append(std::to_string(i)).append("\n");
+  REQUIRE(c.send(0, lines));
+  c.stop(0);
+  c.damage(c.file_in(0, "-alone/", ".flushed"));
+  REQUIRE(c.start(0));
+  (void)c.get(0, "/store/query?from=10h");
+  c.world.run_for(15s);
+  return c.report();
+});
+
+const loss_scenario node_lost_scenario("node_lines_lost", [] {
+  output_cluster c(2);
+  const std::string id = c.id(1);
+  c.kill(1);
+  REQUIRE(c.all_see(1, "dead", 2min));
+  REQUIRE(c.post(0, "/-/forget?accept-loss&name=" + id) / 100 == 2);
+  CHECK(c.only("node_lines_lost").subject == id);
+  return c.report();
+});
+
+const loss_scenario bucket_lost_scenario("bucket_lines_lost", [] {
+  manifest_cluster c(1);
+  c.start_cluster();
+  const std::uint64_t first = c.hour() - 200;
+  c.move_to_bucket({first, first + 1});
+  c.erase(c.object_of(first));
+  REQUIRE(c.post(0, "/-/bucket/accept-loss") == 200);
+  return parse_json(c.get(0, "/-/status?nodes=1"));
+});
+
+const loss_scenario restored_gaps_scenario("restored_with_gaps", [] {
+  output_cluster c;
+  c.stop(0);
+  document::shelf documents;
+  const backup::gap gap{c.hours_ago(5), c.hours_ago(4), "restored"};
+  REQUIRE(backup::record_restored_gaps(documents, {gap}, ulid::make(c.hour() * window_ms, 1, 1)));
+  REQUIRE(env::write_file(c.host(0).stored(), c.config[0].st.log.path, "documents.json",
+                          documents.to_json()));
+  REQUIRE(c.start(0));
+  CHECK(c.only("restored_with_gaps").from == gap.from);
+  return c.report();
+});
+
+const loss_scenario output_missed_scenario("output_missed_lines", [] {
+  output_cluster c;
+  c.send_old_hours();
+  c.set_destination_up(false);
+  c.put_output();
+  c.restart_with_retention(2h);
+  c.set_destination_up(true);
+  c.restart_with_retention(2h);
+  CHECK(c.accepted == 10);
+  const loss::entry e = c.only("output_missed_lines");
+  CHECK(e.times == 1);
+  CHECK(e.topic == "web");
+  CHECK(e.from == c.hours_ago(10));
+  CHECK(e.to == c.hours_ago(2));
+  return c.report();
+});
+
+const loss_scenario output_rejected_scenario("output_lines_rejected", [] {
+  output_cluster c;
+  c.reject_secrets();
+  c.put_output();
+  for (int i = 0; i < 15; ++i) {
+    c.send_lines("fine", 3);
+    c.send_lines(c.secret);
+    c.world.run_for(3s);
+  }
+  CHECK(c.only("output_lines_rejected").lines == 15);
+  CHECK(c.only("output_lines_rejected").values.at("reason") == "status 400");
+  CHECK(c.entries("output_rejecting").empty());
+  return c.report();
+});
+
+const loss_scenario output_rejecting_scenario("output_rejecting", [] {
+  output_cluster c;
+  c.reject_secrets();
+  c.put_output();
+  c.send_mostly_secrets(1);
+  c.world.run_for(70s);
+  CHECK(c.status(0)["attention"].empty());  // One request with bad lines is not a problem.
+  c.send_mostly_secrets(14);
+  json rejecting = c.report();
+  c.send_lines("fine");
+  c.world.run_for(12s);
+  CHECK(c.status(0)["attention"].empty());
+  return rejecting;
+});
+
+const loss_scenario output_labels_scenario("output_labels_dropped", [] {
+  output_cluster c;
+  c.respond = [requests = 0](const std::string&) mutable {
+    return output_cluster::response{
+        200, ++requests > 1 ? R"({"errors":false,"items":[]})"
+                            : R"({"errors":true,"items":[{"create":{"status":400,"error":{)"
+                              R"("type":"mapper_parsing_exception","reason":"[labels.host]"}}}]})"};
+  };
+  c.put_output({{"to", "es://sink:80/logs"}});
+  c.send_lines(c.secret);
+  c.world.run_for(5s);
+  return c.report();
+});
+
+const loss_scenario output_paused_scenario("output_paused", [] {
+  output_cluster c(2);
+  c.put_output({{"paused", true}});
+  CHECK(c.only("output_paused").topic == "web");
+  json paused = c.report();
+  c.put_output();
+  CHECK(c.entries("output_paused").empty());
+  return paused;
+});
+
+const loss_scenario alert_late_scenario("alert_lines_late", [] {
+  output_cluster c;
+  c.put_alert();
+  c.send_lines("punctual");
+  c.send_lines(c.secret, 3, 100s);
+  c.restart_with_retention(48h);
+  CHECK(c.only("alert_lines_late").lines == 3);
+  return c.report();
+});
+
+const loss_scenario given_up_scenario("notification_given_up", [] {
+  output_cluster c;
+  c.put_alert({{"notify", json::array({"smtp://sink:25/ops@example.com"})},
+               {"over", "10m"},
+               {"settings", {{"smtp.plain", "yes"}, {"smtp.from", "oklog@example.com"}}}});
+  c.send_lines(c.secret);
+  c.world.run_for(10s);
+  c.restart(0);  // The job's own state shows the receiver's response until then.
+  return c.report();
+});
+
+}  // namespace
+
+TEST_CASE("losses: an output that is up to date misses nothing when lines expire", "[node]") {
+  output_cluster c(2);
+  c.put_output();
+  c.send_old_hours();
+  REQUIRE(c.soon([&] { return c.accepted == 20; }));
+  c.restart_with_retention(2h);
+  for (int i = 0; i < 5; ++i) c.idle(1h);
+  CHECK(c.hours_on_disk(0).empty());
+  CHECK(c.entries("output_missed_lines").empty());
+}
+
+TEST_CASE("losses: lines that expire in an output's queue are missed only after a restart",
+          "[node]") {
+  output_cluster c;
+  c.restart_with_retention(12h);
+  c.set_destination_up(false);
+  c.put_output();
+  c.send_lines("blocks the queue");
+  c.send_old_hours();
+  for (int i = 0; i < 3; ++i) c.idle(1h, 3);
+  REQUIRE_FALSE(c.hours_on_disk(0).contains(c.hour() - 13));
+  const bool restarts = GENERATE(false, true);
+  if (restarts) c.restart(0);
+  c.set_destination_up(true);
+  c.world.run_for(1min);
+  CHECK(c.accepted == (restarts ? 11 : 21));
+  CHECK(c.entries("output_missed_lines").size() == (restarts ? 1 : 0));
+}
+
+TEST_CASE("losses: an output that was paused for too long reports the range that expired",
+          "[node]") {
+  output_cluster c;
+  c.put_output({{"question", ""}});
+  SECTION("all topics have the same retention period") {
+    c.restart_with_retention(2h);
+  }
+  SECTION("only one of the output's topics has expired") {
+    c.put("/-/keep?anyway&topic=web&disk=2h");
+  }
+  c.put_output({{"question", ""}, {"paused", true}});
+  c.send_lines("missed");
+  c.idle(4h, 3);
+  c.put_output({{"question", ""}});
+  c.world.run_for(15s);
+  CHECK(c.accepted == 0);
+  CHECK(c.only("output_missed_lines").from <= c.hours_ago(4));
+  CHECK(c.only("output_missed_lines").to >= c.hours_ago(3));
+}
+
+TEST_CASE("losses: a deleted segment file is a loss only if no other store has a replica",
+          "[node]") {
+  const std::size_t stores = GENERATE(1U, 2U);
+  output_cluster c(stores);
+  c.send_hour(0, c.hour() - 5, 10);
+  c.world.run_for(1min);
+  c.stop(0);
+  REQUIRE(c.host(0).stored().remove(c.file_in(0, "/store/2", ".flushed")));
+  REQUIRE(c.start(0));
+  c.world.run_for(2min);
+  CHECK(c.entries("segments_lost").size() == (stores == 1 ? 1 : 0));
+}
+
+}  // namespace oklog::node_test
