@@ -406,8 +406,6 @@ class store_log {
   removal_floors removed_;
   size_ledger sizes_;
   bool floors_first_ = false;
-  std::uint64_t too_old_unsaid_ = 0;  // records, since the log last said so
-  boot_time say_too_old_{};           // not before
   bool writes_columns_ = false;
   bool writes_by_service_ = false;
   bool said_by_service_ = false;  // in the log, that it has such files
