@@ -324,8 +324,10 @@ awaitable<result<>> tls_connection::shake_alone(std::shared_ptr<tls_connection> 
     const result<> done = co_await std::move(one);
     if (done) continue;
     if (done.error().code == errc::cancelled) co_return done;
-    c->lose(done.error());
-    if (c->acceptor_) c->acceptor_->note_failure(c->below_->remote(), done.error().what);
+    const error& why = done.error();
+    const bool is_refusal = c->acceptor_ && why.code == errc::invalid;
+    c->lose(is_refusal ? fail(errc::conflict, "the TLS handshake failed: " + why.what) : why);
+    if (c->acceptor_) c->acceptor_->note_failure(c->below_->remote(), why.what);
     co_return done;
   }
   co_return result<>();
@@ -381,7 +383,8 @@ void tls_connection::established() {
   if (end_asked_) end_in_order();
 }
 
-// Resets the connection, because a sender would take a normal close as proof of delivery.
+// Resets the connection, because a sender would take a normal close as proof of delivery. As after
+// a failed handshake, reads then fail with `conflict`, so that the port can report the sender.
 awaitable<void> tls_connection::turn_away(std::shared_ptr<tls_connection> c) {
   c->resets_ = true;
   c->acceptor_->note_refusal(c->below_->remote(), c->refusal_ == no_tls_here);
@@ -398,7 +401,9 @@ awaitable<void> tls_connection::turn_away(std::shared_ptr<tls_connection> c) {
     const auto got = c->below_->read_now(dropped, sizeof dropped);
     there = ready && (got ? *got > 0 : got.error().code == errc::busy);
   }
-  c->lose(fail(errc::closed, "the client was refused"));
+  c->lose(fail(errc::conflict, c->refusal_ == no_tls_here
+                                   ? "the client uses TLS, but this node has no -tls.cert"
+                                   : "this port requires TLS. Enable TLS in the client"));
 }
 
 void tls_acceptor::note_handshake(const endpoint& client, std::string_view problem) {

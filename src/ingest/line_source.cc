@@ -150,7 +150,10 @@ bool line_source::choose_topic(std::string_view& text) {
 }
 
 void line_source::take_record(std::string_view text, bool continuation, boot_time boot) {
-  if (continuation && !splitting_) into_->count_split_line();
+  if (continuation && !splitting_) {
+    into_->count_split_line();
+    if (!dropping_) ++split_;
+  }
   splitting_ = continuation;
   const bool dynamic = fixed_topic_.empty();
   if (dynamic && !continuation) {

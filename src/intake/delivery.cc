@@ -129,6 +129,7 @@ void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id,
   entry e;
   e.begin = text_.size();
   e.size = text.size();
+  if (e.size > terms_.line_bytes_max) ++split_;
   e.ms = date(ns);
   // Clamped so that later additions cannot overflow.
   e.ns = std::min<std::uint64_t>(ns, INT64_MAX);

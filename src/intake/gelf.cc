@@ -38,6 +38,8 @@ class gelf_parts {
   std::optional<std::string> add(std::string_view peer, std::string_view datagram, wall_time now);
   // Returns the number of incomplete messages that were discarded since the last call.
   std::uint64_t take_lost();
+  // Drops the expired messages of `peer`, or those of all senders if `peer` is empty.
+  void give_up_old(wall_time now, std::string_view peer = {});
 
  private:
   struct message {
@@ -46,8 +48,6 @@ class gelf_parts {
     std::size_t bytes = 0;
     wall_time begun{};
   };
-
-  void give_up_old(wall_time now);
 
   std::map<std::string, message> waiting_;  // Keyed by sender and message ID.
   std::size_t bytes_ = 0;
@@ -92,6 +92,7 @@ struct gelf_reader::memory {
   std::string peer;
   wall_time now{};
 
+  void refuse_lost();
   void read_packed(std::string_view message);
   void read_object(std::string_view text);
   void add(std::string_view text);
@@ -104,14 +105,20 @@ void gelf_reader::begin(delivery& to, std::string_view peer, wall_time now) {
   m_->to = &to;
   m_->peer = peer;
   m_->now = now;
+  m_->parts.give_up_old(now, peer);
+  m_->refuse_lost();
+}
+
+void gelf_reader::memory::refuse_lost() {
+  for (std::uint64_t lost = parts.take_lost(); lost > 0; --lost) {
+    to->refuse("some chunks of a GELF message did not arrive");
+  }
 }
 
 void gelf_reader::read(std::string_view message) {
   if (gelf_parts::is_part(message)) {
     const auto whole = m_->parts.add(m_->peer, message, m_->now);
-    for (std::uint64_t lost = m_->parts.take_lost(); lost > 0; --lost) {
-      m_->to->refuse("some chunks of a GELF message did not arrive");
-    }
+    m_->refuse_lost();
     if (whole) m_->read_packed(*whole);
     return;
   }
@@ -211,13 +218,15 @@ std::uint64_t gelf_parts::take_lost() {
 }
 
 // Drops expired messages, and then the oldest messages until memory use is within the limit.
-void gelf_parts::give_up_old(wall_time now) {
-  const auto forget = [this](auto it) {
-    bytes_ -= it->second.bytes;
+void gelf_parts::give_up_old(wall_time now, std::string_view peer) {
+  const auto forget = [this](auto at) {
+    bytes_ -= at->second.bytes;
     ++lost_;
-    return waiting_.erase(it);
+    return waiting_.erase(at);
   };
-  for (auto it = waiting_.begin(); it != waiting_.end();) {
+  const std::string prefix = peer.empty() ? "" : std::string(peer) + ' ';
+  auto it = waiting_.lower_bound(prefix);
+  while (it != waiting_.end() && it->first.starts_with(prefix)) {
     it = now - it->second.begun > patience ? forget(it) : std::next(it);
   }
   while (bytes_ > bytes_max && !waiting_.empty()) {
@@ -238,7 +247,7 @@ std::optional<std::string> gelf_parts::add(std::string_view peer, std::string_vi
     return std::nullopt;
   }
   std::string key(peer);
-  key.append(datagram.substr(part_mark.size(), number_bytes));
+  key.append(" ").append(datagram.substr(part_mark.size(), number_bytes));
   const auto [found, added] = waiting_.try_emplace(std::move(key));
   message& m = found->second;
   if (added) {

@@ -12,12 +12,73 @@ using enum effect;
 // Each row needs a scenario in tests/node/loss_kinds_test.cc and a translation in the web UI.
 constexpr auto kind_table = std::to_array<kind>({
     // Senders that are rejected
+    {"sender_rejected", rejected, origin::node,
+     "the node rejected {lines} from {sender} ({input}): {reason}",
+     "Correct the cause soon, because many senders discard rejected lines", 1min,
+     "a sender's lines are being rejected", 5min},
+    {"stranger_rejected", rejected, origin::node,
+     "the node rejected {lines} from {sender} ({input}), which had not delivered any lines to it "
+     "in the last day: {reason}",
+     "If this is one of your senders, correct its settings or its entry in the access file"},
+    {"pushed_to_store", rejected, origin::node,
+     "the node rejected {lines} from {subject}, because it runs only a store",
+     "Send logs to a node that runs `oklog ingest` or `oklog ingeststore`"},
+    {"topic_forbidden", rejected, origin::node,
+     "lines from {sender} are rejected because that sender does not have permission to write to "
+     "their topics, such as {topic}",
+     "Add the topics to the sender's line in the access file, or stop sending them", 0s,
+     "lines for some topics are rejected", 10min},
+    {"too_many_topics", rejected, origin::node,
+     "this node has reached its limit of {n} topics per hour, so {sender} must retry lines for new "
+     "topics such as {topic}",
+     "Derive topics from a label that has fewer distinct values", 0s,
+     "lines for some topics are rejected", 10min},
+    {"port_crowded", stalled, origin::node, "{detail}",
+     "Make the senders use fewer connections, or spread them over more nodes", 0s,
+     "too many senders are connected", 10min},
+    {"sender_limited", stalled, origin::node,
+     "the sender {subject} has exceeded its rate limit, so the node is slowing it down",
+     "Send less, or raise its limit in the access file"},
 
     // Lines that a node changes or discards as they arrive
     {"labels_cut", altered, origin::node,
      "lines from {sender} ({input}) have too many labels, or labels that are too long. These "
      "labels were dropped or shortened, so queries cannot filter by them: {labels}",
      "Send fewer labels, or put the values in the lines themselves"},
+    {"timestamps_replaced", altered, origin::node,
+     "the node replaced the timestamps of {lines} from {sender} ({input}) with the arrival time, "
+     "because they were too old or more than five minutes in the future",
+     "Check the sender's clock and time zone, and the retention period"},
+    {"dates_ambiguous", altered, origin::node,
+     "the node used the arrival time as the timestamp of {lines} from {sender} ({input}), because "
+     "a date such as 03/04/2026 is ambiguous",
+     "Write the year first, as in 2026-12-21T14:03:01Z"},
+    {"lines_split", altered, origin::node,
+     "the node split {lines} from {sender} ({input}) that exceeded the length limit, so a search "
+     "cannot match text that spans two pieces",
+     "Send shorter lines, or raise -ingest.max-line"},
+    {"topics_replaced", altered, origin::node,
+     "the node stored {lines} in the topic {subject} instead of a new topic, because it had "
+     "reached its limit of {n} topics per hour",
+     "Check that the first word of each line is a topic, and use fewer topics"},
+    {"line_cut_off", lost, origin::node,
+     "the node discarded an incomplete line or message from {sender} ({input}), because the "
+     "connection ended in the middle of it",
+     "Use a protocol with acknowledgements, such as that of `oklog forward`, so that the sender "
+     "sends such lines again"},
+    {"sender_disconnected", lost, origin::node,
+     "the node disconnected {sender} ({input}), which kept sending while the node was stopping, so "
+     "its last lines may be lost",
+     "Use a protocol with acknowledgements, such as that of `oklog forward`, so that the sender "
+     "sends such lines again"},
+    {"datagrams_dropped", lost, origin::node,
+     "the kernel dropped {lines} on the input {subject}, because datagrams arrived faster than the "
+     "node could read them",
+     "Use TCP or RELP, or run `sysctl -w net.core.rmem_max=8388608` and restart the node"},
+    {"audit_dropped", lost, origin::node,
+     "the node dropped {lines} of the audit log, because {reason}",
+     "Check the node's disk, and look in the topic {subject} for a client that sends many "
+     "requests"},
 
     // Stored data and retention
     {"lines_dropped_by_rule", skipped, origin::node, "the drop rule {subject} dropped {lines}",

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "oklog/access/shared_key.h"
+#include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "oklog/intake/proxy_header.h"
 #include "ports/fluent_greeting.h"
@@ -66,7 +67,7 @@ fluent_connection::fluent_connection(fluent_port_state& shared, env::stream& fro
     : shared_(shared),
       from_(from),
       env_(shared.to.environment()),
-      noted_(shared.to.book(), shared.input, from.remote().ip),
+      noted_(shared.to.book(), shared.input, {from.remote().ip}),
       end_(message_bytes_max) {}
 
 fluent_connection::~fluent_connection() {
@@ -85,9 +86,15 @@ env::awaitable<bool> fluent_connection::run() {
     (void)co_await std::move(taking);  // The client resends any unacknowledged chunk.
   }
   if (who_) put_lines(sender_.parts.take_all());
-  if (end || stopped) co_return !stopped;
-  const errc why = end.error().code;
-  if (why != errc::invalid && why != errc::no_space && why != errc::timeout) co_return false;
+  if (stopped) co_return false;
+  const auto is_fault = [](errc why) {
+    return why == errc::invalid || why == errc::no_space || why == errc::timeout;
+  };
+  if (end || !is_fault(end.error().code)) {
+    // JSON messages may be followed by white space.
+    if (who_ && trim_right(held_, " \t\r\n").size() > used_) noted_.note_cut_off();
+    co_return end.has_value();
+  }
   noted_.refuse(end.error().what);
   if (const auto times = shared_.complaints.note(env_.clock.boot())) {
     env_.log.warn(
@@ -144,7 +151,9 @@ env::awaitable<void> fluent_connection::check_for_silence() {
       co_await env::with_timeout(env_.loop, silence_reported_after, "a client", std::move(waiting));
   if (ready || ready.error().code != errc::timeout) co_return;
   // Docker opens a connection for every container, however quiet it is.
-  if (!shared_.senders.contains(from_.remote().ip)) noted_.refuse(may_await_handshake);
+  if (!shared_.senders.contains(from_.remote().ip)) {
+    noted_.refuse(may_await_handshake, rejection::unreported);
+  }
   if (const auto times = shared_.silent_clients.note(env_.clock.boot())) {
     env_.log.warn(
         "a Fluent Forward client may be waiting for a shared key handshake",
@@ -191,7 +200,7 @@ result<> fluent_connection::admit() {
   const authorizer::sender who{from_.remote().ip, from_.certified_name(), from_.secure(), {}};
   TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input));
   who_.emplace(std::move(found));
-  noted_.rename(who_->by.known_as());
+  noted_.id() = who_->by.id();
   return {};
 }
 
@@ -210,6 +219,7 @@ env::awaitable<result<bool>> fluent_connection::read_more() {
     held_.resize(at + (n ? *n : 0));
     if (n && at == 0) begun_ = env_.clock.boot();
     if (n && who_) who_->who.note(*n);
+    if (!n) shared_.to.book().note_failed_read(shared_.input, from_.remote().ip, n.error());
     const bool none = !n && n.error().code == errc::busy;
     const bool any = held_.size() > before;
     if (!n && !none && any) co_return true;  // Keep the bytes that arrived before a reset.
@@ -327,8 +337,6 @@ env::awaitable<result<>> fluent_connection::keep(messages all, std::size_t end) 
   } else {
     co_await env::offload(env_.loop, [&] { job.run(sender_); });
   }
-  const std::vector<intake::fault>& faults = job.all->faults();
-  if (!faults.empty()) noted_.refuse(faults.back().why, faults.size());
   if (job.arrival_key) co_await shared_.to.recall_first_arrival(*job.arrival_key, *job.all);
   const auto as = chunk.empty() ? session::promise::fast : session::promise::durable;
   const kept_mark mark = shared_.to.put(std::move(*job.all), who_->by, as);

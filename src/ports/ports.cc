@@ -101,7 +101,7 @@ env::awaitable<void> fluent_port::run() {
     } else if (auto slot = shared_.places->admit(**accepted)) {
       clients.spawn(serve(std::move(*accepted), std::move(slot)));
     } else {
-      shared_.to.book().note_refused(shared_.input, (*accepted)->remote().ip,
+      shared_.to.book().note_refused(shared_.input, {(*accepted)->remote().ip},
                                      "too many clients are connected");
       (*accepted)->close(true);
     }

@@ -48,7 +48,7 @@ syslog_connection::syslog_connection(syslog_port_state& shared, env::stream& fro
       from_(from),
       env_(shared.to.environment()),
       peer_(from.remote().ip),
-      noted_(shared.to.book(), shared.input, peer_),
+      noted_(shared.to.book(), shared.input, {peer_}),
       rule_(frames_of(shared)) {
   if (rule_) cutter_.emplace(*rule_);
 }
@@ -116,7 +116,7 @@ result<> syslog_connection::admit() {
   TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input));
   found.by.ip = from_.remote().ip;
   who_.emplace(std::move(found));
-  noted_.rename(who_->by.known_as());
+  noted_.id() = who_->by.id();
   return {};
 }
 
@@ -130,6 +130,7 @@ result<syslog_connection::turn> syslog_connection::read_what_is_there() {
     const auto n = from_.read_now(shared_.buffer.data(), shared_.buffer.size());
     t.all = !n && n.error().code == errc::busy;
     t.ended = !t.all && (!n || *n == 0);
+    if (!n) shared_.to.book().note_failed_read(shared_.input, who_->by.ip, n.error());
     if (t.all || t.ended) break;
     const std::string_view bytes(shared_.buffer.data(), *n);
     if (!std::exchange(has_read_, true) && !speaks_our_protocol(bytes)) {
@@ -144,9 +145,6 @@ result<syslog_connection::turn> syslog_connection::read_what_is_there() {
     understood = take(bytes);
   }
   count_held();
-  if (all && !all->faults().empty()) {
-    noted_.refuse(all->faults().back().why, all->faults().size());
-  }
   if (all && all->entries() > 0) {
     const promise as = shared_.relp ? promise::durable : promise::fast;
     t.kept = shared_.to.put(std::move(*all), who_->by, as);
@@ -161,7 +159,7 @@ result<syslog_connection::turn> syslog_connection::read_what_is_there() {
 bool syslog_connection::speaks_our_protocol(std::string_view first_bytes) {
   const std::string_view why = intake::wrong_stream_protocol(first_bytes, shared_.relp);
   if (why.empty()) return true;
-  shared_.to.note_wrong_protocol(shared_.input, from_.remote().ip, why);
+  shared_.to.book().note_refused(shared_.input, {from_.remote().ip}, why);
   if (intake::is_http_request(first_bytes)) {
     http_refusal_ =
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n"
@@ -215,7 +213,6 @@ void syslog_connection::take_rest(bool at_end) {
     syslog_.expire(env_.clock.boot(), read);
   }
   count_held();
-  if (!all.faults().empty()) noted_.refuse(all.faults().back().why, all.faults().size());
   if (all.entries() > 0) shared_.to.put(std::move(all), who_->by, promise::fast);
 }
 

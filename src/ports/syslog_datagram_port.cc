@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "oklog/intake/wrong_port.h"
+#include "oklog/loss/report.h"
 #include "ports/proxy_protocol.h"
 #include "ports/syslog_ports.h"
 
@@ -17,6 +18,8 @@ constexpr std::size_t many = 8;
 constexpr duration gather = std::chrono::milliseconds(2);
 constexpr duration receive_again = std::chrono::milliseconds(100);
 constexpr duration ask_again = std::chrono::seconds(1);
+// This is longer than the time for which the GELF reader waits for missing chunks.
+constexpr duration chunks_expire_after = std::chrono::seconds(6);
 constexpr std::string_view loopback = "127.0.0.1";
 
 }  // namespace
@@ -54,12 +57,21 @@ void syslog_datagram_port::add_addresses(named_addresses& to) const {
 }
 
 env::awaitable<void> syslog_datagram_port::run() {
+  bool may_hold_chunks = false;
   while (true) {
-    auto first = co_await socket_->receive();
+    auto receiving = may_hold_chunks
+                         ? env::with_timeout(env_.loop, chunks_expire_after, "", socket_->receive())
+                         : socket_->receive();
+    auto first = co_await std::move(receiving);
+    may_hold_chunks = at_.gelf && first;
     const bool stopped = co_await env::is_cancelled();
     std::size_t came = first ? 1 : 0;
     if (first) collect(std::move(*first));
     if (stopped) break;
+    if (!first && first.error().code == errc::timeout) {
+      expire_chunks();
+      continue;
+    }
     if (!first) {
       env_.log.warn("cannot receive datagrams", {{"err", first.error().what}});
       co_await env_.loop.sleep(receive_again);
@@ -103,7 +115,7 @@ result<std::string> syslog_datagram_port::unwrap(env::packet& p) const {
 void syslog_datagram_port::collect(env::packet p) {
   if (p.from.ip == "::1") p.from.ip = loopback;  // Use one name for both loopback addresses.
   const auto client = unwrap(p);
-  if (!client) return to_.note_wrong_protocol(input_, p.from.ip, client.error().what);
+  if (!client) return to_.book().note_refused(input_, {p.from.ip}, client.error().what);
   if (p.bytes.empty()) return;
   const std::string name = client->empty() ? p.from.ip : *client + " via " + p.from.ip;
   auto found = senders_.find(name);
@@ -154,13 +166,15 @@ void syslog_datagram_port::ask_for(sender& from) {
 void syslog_datagram_port::keep(sender& from) {
   ask_for(from);
   if (!from.who) {
-    to_.book().note_refused(input_, from.peer, from.refusal, from.messages.size());
+    const std::string& ip = from.client.empty() ? from.peer : from.client;
+    to_.book().note_refused(input_, {ip.empty() ? machine_ : ip}, from.refusal, rejection::whole,
+                            from.messages.size());
     return;
   }
   admitted_sender& a = *from.who;
   if (a.who.held_back()) {  // Datagrams have no backpressure, so they must be dropped.
-    to_.book().note_refused(input_, a.by.known_as(), "this sender is over its rate limit",
-                            from.messages.size());
+    to_.book().note_refused(input_, a.by.id(), "this sender is over its rate limit",
+                            rejection::partial, from.messages.size());
     from.who.reset();
     return;
   }
@@ -168,10 +182,14 @@ void syslog_datagram_port::keep(sender& from) {
   intake::delivery all(to_.terms_of(a.by, a.who));
   reader_->begin(all, a.by.ip, env_.clock.now());
   for (const std::string& m : from.messages) reader_->read(m);
-  if (!all.faults().empty()) {
-    to_.book().note_refused(input_, a.by.known_as(), all.faults().back().why, all.faults().size());
-  }
   to_.put(std::move(all), a.by, session::promise::fast);
+}
+
+// The reader rejects a sender's expired messages when it begins to read from that sender.
+void syslog_datagram_port::expire_chunks() {
+  for (auto& [name, from] : senders_) {
+    if (from.who && !from.who->who.held_back()) keep(from);
+  }
 }
 
 void syslog_datagram_port::count_lost() {
@@ -181,10 +199,8 @@ void syslog_datagram_port::count_lost() {
   if (more == 0) return;
   constexpr std::string_view why =
       "datagrams arrived faster than they were read, and the kernel dropped some";
-  to_.book().note_refused(input_, "kernel", why, more);
-  if (const auto times = losses_.note(env_.clock.boot())) {
-    env_.log.warn(why, {{"port", input_}, {"dropped", more}, {"times", times}});
-  }
+  to_.book().note_refused(input_, {"kernel"}, why, rejection::unreported, more);
+  loss::report(env_, "datagrams_dropped", {.subject = input_, .lines = more});
 }
 
 }  // namespace oklog::node

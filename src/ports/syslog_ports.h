@@ -7,7 +7,6 @@
 #include <memory>
 #include <string>
 
-#include "oklog/base/seldom.h"
 #include "oklog/env/task_group.h"
 #include "ports/port.h"
 #include "ports/syslog_connection.h"
@@ -70,6 +69,7 @@ class syslog_datagram_port final : public port {
   void keep(sender& from);
   void ask_for(sender& from);
   void count_lost();
+  void expire_chunks();
 
   inlet& to_;
   const env::environment& env_;
@@ -82,7 +82,6 @@ class syslog_datagram_port final : public port {
   std::map<std::string, sender> senders_;
   std::size_t collected_bytes_ = 0;
   std::uint32_t lost_ = 0;
-  seldom losses_;  // Rate-limits the warnings.
 };
 
 }  // namespace oklog::node

@@ -29,7 +29,7 @@ result<> syslog_stream_port::listen() {
   auto listening = tls_.listen_plain(at_.at);
   if (!listening) return with_context(flag_of(at_), listening.error());
   const auto refused = [this](const std::string& peer, std::string_view why) {
-    shared_.to.note_wrong_protocol(shared_.input, peer, why);
+    shared_.to.book().note_refused(shared_.input, {peer}, why);
   };
   listener_ = tls_.add_tls(proxy_protocol_listener(std::move(*listening), shared_.to, refused));
   const std::string port = std::to_string(listener_->local().port);
@@ -64,7 +64,7 @@ env::awaitable<void> syslog_stream_port::run() {
     } else if (auto slot = shared_.places->admit(**accepted)) {
       clients.spawn(serve(std::move(*accepted), std::move(slot)));
     } else {
-      shared_.to.book().note_refused(shared_.input, (*accepted)->remote().ip,
+      shared_.to.book().note_refused(shared_.input, {(*accepted)->remote().ip},
                                      "too many senders are connected");
       (*accepted)->close(true);
     }

@@ -264,7 +264,7 @@ bool data_directory::is_housekeeping(const std::string& name) {
                            "columns.json",   "keep.json",        "bucket-cache",
                            "sweep",          "erasures",         "lists",
                            "cases",          "issuer-keys.json", "dropped.json",
-                           "size-trash",     "losses.json"}) {
+                           "size-trash",     "losses.json",      "senders.json"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }

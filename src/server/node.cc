@@ -322,12 +322,10 @@ env::awaitable<result<>> process::impl::start() {
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
                                            authorizer_.guards() ? &authorizer_ : nullptr);
   if (otlp_) server_->add_port(*otlp_, otlp_routes_);
-  if (ingester_) {
-    // The authorizer has already validated these settings.
-    auto addresses = client_addresses::make(config_.access.proxies, config_.api_hosts).value();
-    server_->on_failure(
-        refused_pushes(ingester_->book(), authorizer_, std::move(addresses), env_.clock));
-  }
+  // The authorizer has already validated these settings.
+  auto addresses = client_addresses::make(config_.access.proxies, config_.api_hosts).value();
+  input_stats* const stats = ingester_ ? &ingester_->book() : nullptr;
+  server_->on_failure(refused_pushes(env_, stats, authorizer_, std::move(addresses)));
   loops_.spawn(dismissals_->run());
   serving_.spawn(server_->run());
   authorizer_.start(loops_);

@@ -8,6 +8,7 @@
 #include "oklog/access/token.h"
 #include "oklog/api/intake_service.h"
 #include "oklog/base/ascii.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -164,26 +165,31 @@ void refused_pushes::operator()(const http::failed_request& failed) const {
   if (!failed.refused && write_route_of(failed) != nullptr && failed.status != 404) return;
   const push_input* const input = intended_input(failed);
   if (input == nullptr) return;
-  stats_.note_refused(input->name, sender_of(failed.req), rejection_reason(failed, *input));
+  const sender_id from = sender_of(failed.req);
+  if (stats_ == nullptr) return loss::report(env_, "pushed_to_store", {.subject = from.key()});
+  stats_->note_refused(input->name, from, rejection_reason(failed, *input));
 }
 
 // Most requests are rejected before they are authenticated. This consults the access file directly,
 // because the authorizer would also log and count a failed attempt.
-std::string refused_pushes::sender_of(const http::request& r) const {
+sender_id refused_pushes::sender_of(const http::request& r) const {
   const client_addresses::place from = addresses_.of(r);
-  if (!authorizer_.guards()) return from.ip;
-  if (r.who->may(access::scope::write) && !r.who->name.empty()) return r.who->name;
+  if (!authorizer_.guards()) return {from.ip};
   const std::string token = access::token_of(r.header("Authorization").value_or("")).value_or("");
+  const auto id_of = [&](const access::principal* who) -> sender_id {
+    return {from.ip, credential_of(who, token), who != nullptr ? who->name : ""};
+  };
+  if (r.who->may(access::scope::write) && !r.who->name.empty()) return id_of(&*r.who);
   access::attempt attempt;
   attempt.token = token;
   if (from.proves) attempt.ip = from.ip;
   attempt.certificate = r.certified_name;
   attempt.needs = access::scope::write;
-  const auto found = authorizer_.rules().who(attempt, clock_.now());
+  const auto found = authorizer_.rules().who(attempt, env_.clock.now());
   const auto* const who = std::get_if<access::principal_ptr>(&found);
   // An `open` line that only allows reading does not identify a sender.
   const bool known = who != nullptr && ((*who)->by_token() || (*who)->may(attempt.needs));
-  return known ? (*who)->name : from.ip;
+  return id_of(known ? who->get() : nullptr);
 }
 
 }  // namespace oklog::node

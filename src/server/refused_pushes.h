@@ -14,22 +14,22 @@ namespace oklog::node {
 
 class refused_pushes {
  public:
-  // All references must outlive this object.
-  refused_pushes(input_stats& stats, const authorizer& auth, client_addresses addresses,
-                 const env::clock& clock)
-      : stats_(stats), authorizer_(auth), addresses_(std::move(addresses)), clock_(clock) {}
+  // `stats` is null if the node has no ingester. It must outlive this object, as must `auth`.
+  refused_pushes(env::environment env, input_stats* stats, const authorizer& auth,
+                 client_addresses addresses)
+      : env_(env), stats_(stats), authorizer_(auth), addresses_(std::move(addresses)) {}
 
   // Counts the request if it was meant to deliver lines and the inlet has not seen it.
   void operator()(const http::failed_request& failed) const;
 
  private:
-  // Returns the name under which the sender's lines would have been counted.
-  std::string sender_of(const http::request& r) const;
+  // Returns the identity under which the sender's lines would have been counted.
+  sender_id sender_of(const http::request& r) const;
 
-  input_stats& stats_;
+  env::environment env_;
+  input_stats* stats_;
   const authorizer& authorizer_;
   client_addresses addresses_;
-  const env::clock& clock_;
 };
 
 }  // namespace oklog::node

@@ -183,9 +183,6 @@ api::node_status status_reporter::now() const {
     s.attention.push_back(
         make_notice("segments_deleted", {{"n", std::to_string(n)}, {"path", s.disks.back().path}}));
   }
-  if (of_.in != nullptr && of_.in->refusals().empty()) {  // else it is not ready
-    add_notices(s.attention, "port_crowded", of_.in->crowds());
-  }
   add_differences(s);
   add_reports_of_parts(s);
   add_notices(s.attention, missing_member_notices(who));
@@ -282,7 +279,6 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
     auto& list = of_.in->labels().has_affected_senders() ? s.attention : s.notes;
     list.push_back(make_notice("labels_waiting", {{"detail", wait}}));
   }
-  if (of_.in != nullptr) add_notices(s.notes, of_.in->book().cut_labels());
   if (of_.columns) add_notices(s.notes, of_.columns());
   if (of_.auth != nullptr) {
     s.access = access_now(*of_.auth, env_.clock.boot());

@@ -5,6 +5,7 @@
 #include "node/memory_limits.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/log.h"
 #include "testing/sim/world.h"
 
 using namespace oklog;
@@ -51,7 +52,9 @@ class quiet_stream final : public env::stream {
 
 struct crowded_port {
   sim::world world{1};
-  env::environment env = world.add_host("port").env();
+  metrics_registry registry;
+  loss::log losses{world.add_host("port").env(), registry};
+  env::environment env = losses.environment(world.at("port").env());
   connection_slots places;
   env::task_group tasks{world.loop()};
   std::vector<std::unique_ptr<quiet_stream>> all;
@@ -96,7 +99,7 @@ TEST_CASE(
   quiet_stream* const first = p.come("a");
   quiet_stream* const second = p.come("a");
   quiet_stream* const third = p.come("a");
-  CHECK(p.places.crowd().empty());
+  CHECK(p.losses.entries().empty());
   p.speak(first);
   REQUIRE(p.come("a") != nullptr);
   CHECK(second->closed);
@@ -104,9 +107,10 @@ TEST_CASE(
   CHECK_FALSE(first->closed);
   CHECK_FALSE(third->closed);
   CHECK(p.places.refusals().empty());
-  CHECK_THAT(p.places.crowd(), Catch::Contains("all 3 connections") && Catch::Contains("by a"));
+  CHECK_THAT(loss::sentence_of(p.losses.entries().at(0)),
+             Catch::Contains("all 3 connections") && Catch::Contains("by a"));
   p.world.run_for(11min);
-  CHECK(p.places.crowd().empty());
+  CHECK(p.losses.entries().empty());
 }
 
 TEST_CASE(

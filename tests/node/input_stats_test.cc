@@ -51,10 +51,10 @@ TEST_CASE(
   noted_inputs all;
   all.book.note_open("lines :7651");
   CHECK_FALSE(all.of("lines :7651").last);
-  all.book.note("loki", "web1", 3, 30);
+  all.book.note("loki", {"web1"}, 3, 30);
   all.world.run_for(5s);
-  all.book.note("loki", "web2", 1, 10);
-  all.book.note_refused("loki", "web1", "a token is needed", 2);
+  all.book.note("loki", {"web2"}, 1, 10);
+  all.book.note_refused("loki", {"web1"}, "a token is needed", rejection::whole, 2);
   all.world.run_for(2s);
   const api::input_status loki = all.of("loki");
   CHECK(loki.lines == 4);
@@ -72,8 +72,8 @@ TEST_CASE(
 TEST_CASE("inputs: an input counts a connection only while the connection is open", "[node]") {
   noted_inputs all;
   {
-    tracked_sender one(all.book, "fluent :24224", "10.0.0.7");
-    one.rename("agents");
+    tracked_sender one(all.book, "fluent :24224", {"10.0.0.7"});
+    one.id().alias = "agents";
     one.note(1, 1);
     CHECK(all.of("fluent :24224").connected == 1);
   }
@@ -85,16 +85,16 @@ TEST_CASE("inputs: the number of sender names that are tracked is limited, and o
           "[node]") {
   noted_inputs all;
   for (std::size_t i = 0; i < input_stats::peers_max + 500; ++i) {
-    all.book.note("loki", "pod-" + std::to_string(i) + std::string(1000, 'x'), 1, 1);
+    all.book.note("loki", {"pod-" + std::to_string(i) + std::string(1000, 'x')}, 1, 1);
   }
   CHECK(all.of("loki").senders == input_stats::peers_max + 1);
   CHECK(all.of("loki").lines == input_stats::peers_max + 500);
   CHECK(all.of("loki").peers.size() == input_stats::peers_told);
   all.world.run_for(input_stats::remembered);
   CHECK(all.of("loki").senders == 0);
-  all.book.note("loki", "pod", 1, 1);
+  all.book.note("loki", {"pod"}, 1, 1);
   CHECK(all.of("loki").peers.at(0).from == "pod");
-  for (int i = 0; i < 100; ++i) all.book.note("input " + std::to_string(i), "web1", 1, 1);
+  for (int i = 0; i < 100; ++i) all.book.note("input " + std::to_string(i), {"web1"}, 1, 1);
   CHECK(all.book.now().size() == input_stats::inputs_max + 1);
   CHECK(all.of("others").lines > 0);
 }

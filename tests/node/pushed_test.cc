@@ -280,9 +280,7 @@ TEST_CASE("pushed: lines with ambiguous dates are stored, and the response has a
         "{\"lines\":2,\"warning\":\"2 lines" + why + "\"}\n");
 }
 
-TEST_CASE(
-    "pushed: the warning about ambiguous dates is logged at most once a minute for each sender",
-    "[node]") {
+TEST_CASE("pushed: the status counts the lines with ambiguous dates for every protocol", "[node]") {
   const std::string document = "{\"@timestamp\":\"03/04/2026\"}\n";
   const auto [input, url, body] = GENERATE_COPY(table<std::string, std::string, std::string>(
       {{"lines", "/ingest/lines", document},
@@ -297,10 +295,6 @@ TEST_CASE(
   r.url = url;
   r.body = body;
   for (int i = 0; i < 3; ++i) CHECK(n.world.run(n.asking(r)).status / 100 == 2);
-  CHECK(n.logged("is ambiguous\" input=" + input));
-  CHECK(n.logged("sender=" + n.client.ip() + " lines=1 advice=\"write the year first"));
-  CHECK_FALSE(n.logged("times=2"));
-  n.world.run_for(1min);
-  CHECK(n.world.run(n.asking(r)).status / 100 == 2);
-  CHECK(n.logged("14:03:01Z\" times=3"));
+  CHECK_THAT(n.get("/-/status").body,
+             Catch::Contains("timestamp of 3 lines from " + n.client.ip() + " (" + input + ")"));
 }

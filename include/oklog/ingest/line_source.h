@@ -52,6 +52,8 @@ class line_source {
   std::uint64_t lines() const { return lines_; }
   // Of them, those of topics that they may not write to.
   std::uint64_t forbidden() const { return forbidden_; }
+  // The number of lines that were split because they exceeded the length limit.
+  std::uint64_t split() const { return split_; }
   std::size_t held_bytes() const { return splitter_.held_bytes(); }
   // Where feed() has said `session`: what came before those bytes.
   std::string_view held() const { return splitter_.held(); }
@@ -83,6 +85,7 @@ class line_source {
   bool dropping_ = false;  // the line that is being split
   std::function<bool(std::string_view)> may_write_;
   std::uint64_t forbidden_ = 0;
+  std::uint64_t split_ = 0;
   std::uint64_t stream_;
   std::uint64_t ms_ = 0;
   std::uint64_t seq_ = 1;

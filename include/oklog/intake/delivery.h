@@ -136,6 +136,8 @@ class delivery {
   // Returns the number of records whose timestamps were out of range and were replaced.
   std::uint64_t redated() const { return redated_; }
   std::uint64_t ambiguous_dates() const { return ambiguous_dates_; }
+  // Returns the number of entries that are stored in pieces because they are too long.
+  std::uint64_t split() const { return split_; }
   std::uint64_t bytes() const { return bytes_; }
   const std::vector<std::string>& cut_labels() const { return cut_labels_; }
 
@@ -203,6 +205,7 @@ class delivery {
   std::uint64_t entries_ = 0;
   std::uint64_t withheld_ = 0;
   std::uint64_t redated_ = 0;
+  std::uint64_t split_ = 0;
   std::uint64_t ambiguous_dates_ = 0;
   std::uint64_t first_arrival_ms_;
   bool keeps_fine_times_ = false;

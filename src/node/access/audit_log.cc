@@ -4,11 +4,20 @@
 
 #include "oklog/base/json.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
+#include "oklog/record/topic.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr duration tidy_every = std::chrono::seconds(10);
+
+void drop_audit_line(const env::environment& env, counter& dropped, const char* why) {
+  dropped.add();
+  const std::string topic(audit_topic);
+  loss::report(env, "audit_dropped",
+               {.subject = topic, .lines = 1, .topic = topic, .values = {{"reason", why}}});
+}
 
 }  // namespace
 
@@ -37,7 +46,7 @@ void audit_log::write(const audit_event& d, std::uint64_t times) {
   if (!write_) {
     env_.log.info("audit", {{"record", line}});
   } else if (!write_(line)) {
-    dropped_.add();
+    drop_audit_line(env_, dropped_, "its queue or disk was full");
   }
 }
 
@@ -47,7 +56,7 @@ void audit_log::note(const audit_event& d) {
   if (at != recent_.end()) {
     ++at->second.again;
   } else if (recent_.size() >= events_max) {
-    dropped_.add();
+    drop_audit_line(env_, dropped_, "there were too many different requests in one minute");
   } else {
     recent_.emplace(d, recent_event{now, 0});
     write(d, 1);

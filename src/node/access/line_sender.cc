@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 #include "oklog/record/topic.h"
 
 namespace oklog::node {
@@ -55,6 +56,9 @@ bool line_sender::held_back() {
 env::awaitable<result<>> line_sender::until_allowed() {
   while (held_back()) {
     if (!may_stay_) co_return fail(errc::conflict, "your entry was removed from the access file");
+    const std::vector<std::string>& topics = who_->topics.names();
+    loss::report(env_, "sender_limited",
+                 {.subject = who_->name, .topic = topics.size() == 1 ? topics.front() : ""});
     const duration pause = std::min(pace_->wait(env_.clock.boot()), look_after);
     co_await env_.loop.sleep(pause);
     const bool stopped = co_await env::is_cancelled();

@@ -16,6 +16,7 @@ class line_sender {
   // `env` and `auth` must outlive this object. If `auth` is null, everything is allowed.
   line_sender(const env::environment& env, authorizer* auth, access::principal_ptr who);
 
+  const access::principal& client() const { return *who_; }
   bool may_write(std::string_view topic) const;
   // Returns true if there is any topic that the sender may not write to.
   bool limited_topics() const { return guarded(); }

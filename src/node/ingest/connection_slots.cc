@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/loss/report.h"
+
 namespace oklog::node {
 namespace {
 
@@ -11,7 +13,6 @@ constexpr duration eviction_grace = std::chrono::seconds(1);
 // Above this limit, evicted connections are reset immediately instead of being half-closed.
 constexpr std::size_t evicted_max = 256;
 constexpr duration refusal_counts_for = std::chrono::minutes(1);
-constexpr duration crowd_counts_for = std::chrono::minutes(10);
 
 }  // namespace
 
@@ -80,9 +81,12 @@ connection_slots::sender* connection_slots::choose_victim(const std::string& ip)
 std::unique_ptr<connection_slots::place> connection_slots::admit(env::stream& from) {
   if (all_.size() - evicted_ >= most_) {
     sender* const victim = choose_victim(from.remote().ip);
-    crowded_ = env_.clock.boot();
+    const std::string detail =
+        taken() +
+        ", so the connections that have been idle longest are being closed to admit new ones";
+    loss::report(env_, "port_crowded", {.subject = what_, .values = {{"detail", detail}}});
     if (victim == nullptr) {
-      refused_ = crowded_;
+      refused_ = env_.clock.boot();
       return nullptr;
     }
     evict(*victim);
@@ -121,14 +125,6 @@ std::string connection_slots::taken() const {
 std::string connection_slots::refusals() const {
   const bool late = refused_ && env_.clock.boot() - *refused_ < refusal_counts_for;
   return late ? "new senders are being refused because " + taken() : "";
-}
-
-std::string connection_slots::crowd() const {
-  std::string refused = refusals();
-  const bool late = crowded_ && env_.clock.boot() - *crowded_ < crowd_counts_for;
-  if (!refused.empty() || !late) return refused;
-  return taken() +
-         ", so the connections that have been idle longest are being closed to admit new ones";
 }
 
 }  // namespace oklog::node

@@ -48,8 +48,6 @@ class connection_slots {
 
   // Returns a warning if senders were rejected in the last minute, or an empty string otherwise.
   std::string refusals() const;
-  // Like refusals(), but also warns if connections were evicted recently.
-  std::string crowd() const;
 
  private:
   struct address {
@@ -78,7 +76,6 @@ class connection_slots {
   std::map<std::string, address> addresses_;
   std::size_t evicted_ = 0;  // Connections that were evicted but are still open.
   std::optional<boot_time> refused_;
-  std::optional<boot_time> crowded_;
 };
 
 }  // namespace oklog::node

@@ -12,6 +12,7 @@
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 
@@ -176,6 +177,7 @@ env::awaitable<result<>> ingester::open() {
   if (!opened) co_return with_context("-ingest.path " + options_.path, opened.error());
   log_ = std::move(*opened);
   co_await met_.open(log_->directory().path());
+  co_await book_.known().open(log_->directory().path());
   log_->inbox().on_sealed([this](const ingest::batch_ptr& b) {
     live_.publish(b, env_.clock.now(), env_.clock.boot());
     if (on_batch_) on_batch_(*b);
@@ -248,7 +250,11 @@ std::variant<line_sender, http::refusal> ingester::admit(const env::stream& from
 }
 
 bool ingester::write_audit(const std::string& line) {
-  if (!may_read() || draining_) return false;
+  if (draining_) {
+    env_.log.info("audit", {{"record", line}});
+    return true;
+  }
+  if (!may_read()) return false;
   if (!audit_) {
     ingest::line_origin from;
     from.topic = std::string(audit_topic);
@@ -273,18 +279,9 @@ std::string ingester::refusals() const {
   return all;
 }
 
-std::vector<std::string> ingester::crowds() const {
-  std::vector<std::string> all;
-  for (const connection_slots* p : watched_) {
-    std::string one = p->crowd();
-    if (!one.empty()) all.push_back(std::move(one));
-  }
-  return all;
-}
-
 void ingester::note_refused(const env::endpoint& sender, session::promise port) {
   refused_senders_.add();
-  book_.note_refused(input_name("lines", port), sender.ip, "too many senders are connected");
+  book_.note_refused(input_name("lines", port), {sender.ip}, "too many senders are connected");
   if (const auto times = refusals_.note(env_.clock.boot())) {
     env_.log.warn("refused a sender because too many are connected",
                   {{"sender", format(sender)}, {"limit", connections_max}, {"times", times}});
@@ -310,6 +307,7 @@ void ingester::received() {
 
 env::awaitable<void> ingester::drain(duration quiet, duration longest) {
   draining_ = true;
+  book_.known().stop();
   accepting_.stop();
   if (fast_) fast_->close();
   if (durable_) durable_->close();
@@ -330,6 +328,7 @@ env::awaitable<void> ingester::drain(duration quiet, duration longest) {
   }
   connections_.stop();
   co_await connections_.join();
+  if (!disk_.full()) co_await book_.known().save_if_due();
 }
 
 env::awaitable<result<>> ingester::until_may_read() {
@@ -554,12 +553,14 @@ env::awaitable<void> ingester::tidy() {
     log_->end_pack(std::move(*job), env_.clock.boot());
     flushed_.notify();
   }
-  if (!warned_of_topics_ && metrics_.surplus_topics.value() > 0) {
-    warned_of_topics_ = true;
-    env_.log.warn(
-        "too many topics were used this hour, so lines with new topics are stored in the default "
-        "topic",
-        {{"topics_an_hour", log_->inbox().options().topics_an_hour}});
+  if (may_pack) co_await book_.known().save_if_due();
+  if (const double n = metrics_.surplus_topics.value() - surplus_reported_; n > 0) {
+    surplus_reported_ += n;
+    loss::report(env_, "topics_replaced",
+                 {.subject = receive_options().topic,
+                  .lines = static_cast<std::uint64_t>(n),
+                  .from = env_.clock.now() - expire_every,
+                  .values = {{"n", std::to_string(receive_options().topics_an_hour)}}});
   }
   if (log_->lost().unsure() || env_.clock.boot() - looked_aside_at_ >= look_aside_every) {
     looked_aside_at_ = env_.clock.boot();

@@ -193,8 +193,6 @@ class ingester final : public api::ingest_service {
   void watch(connection_slots& of) { watched_.push_back(&of); }
   // Why senders are refused now, in a sentence; empty: they are not.
   std::string refusals() const;
-  // One message for each port that is full, or was recently.
-  std::vector<std::string> crowds() const;
   // A sender was refused because the ports are full.
   void note_refused(const env::endpoint& sender, session::promise port);
   std::string& read_buffer() { return read_buffer_; }
@@ -294,7 +292,7 @@ class ingester final : public api::ingest_service {
   boot_time next_turn_;  // of a consumer that waits
   std::string read_buffer_;
   bool draining_ = false;
-  bool warned_of_topics_ = false;
+  double surplus_reported_ = 0;  // The last value of metrics_.surplus_topics that was reported.
   boot_time looked_aside_at_;
   boot_time since_;
   boot_time arrived_at_;  // the last bytes of any sender

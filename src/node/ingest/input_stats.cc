@@ -1,20 +1,16 @@
 #include "node/ingest/input_stats.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
-#include "node/notices.h"
+#include "oklog/loss/report.h"
 #include "oklog/query/terminal.h"
-#include "oklog/record/labels.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr duration part_length = std::chrono::seconds(10);
 constexpr duration clean_every = std::chrono::minutes(1);
-constexpr duration cut_labels_shown_for = std::chrono::hours(1);
-constexpr std::size_t cut_senders_max = 5;
 constexpr std::string_view other_names = "others";
 
 std::int64_t part_at(boot_time t) {
@@ -93,12 +89,13 @@ void input_stats::forget_old() {
   }
 }
 
-void input_stats::note(std::string_view input, std::string_view from, std::uint64_t lines,
+void input_stats::note(std::string_view input, const sender_id& from, std::uint64_t lines,
                        std::uint64_t bytes) {
   if (lines == 0) return;
+  known_.note_delivery(from);
   const boot_time now = env_.clock.boot();
   auto& in = of(input);
-  peer& p = of(in, from);
+  peer& p = of(in, from.shown());
   in.all_lines += lines;
   in.recent.add(lines, now);
   in.last = now;
@@ -109,10 +106,12 @@ void input_stats::note(std::string_view input, std::string_view from, std::uint6
   p.last = now;
 }
 
-void input_stats::note_refused(std::string_view input, std::string_view from, std::string_view why,
-                               std::uint64_t entries) {
+void input_stats::note_refused(std::string_view input, const sender_id& from, std::string_view why,
+                               rejection how, std::uint64_t lines) {
+  known_.note_rejection(input, from, why, how, lines);
+  const std::uint64_t entries = std::max<std::uint64_t>(lines, 1);
   auto& in = of(input);
-  peer& p = of(in, from);
+  peer& p = of(in, from.shown());
   in.all_refused += entries;
   in.refused.add(static_cast<double>(entries));
   p.refused += entries;
@@ -120,37 +119,25 @@ void input_stats::note_refused(std::string_view input, std::string_view from, st
   p.error_at = p.heard;
 }
 
-void input_stats::note_cut_labels(std::string_view input, std::string_view from,
-                                  const std::vector<std::string>& names) {
-  if (names.empty()) return;
-  peer& p = of(of(input), from);
-  if (p.heard - p.cut_at >= cut_labels_shown_for) p.cut_labels.clear();
-  p.cut_at = p.heard;
-  for (const std::string& name : names) {
-    const bool is_new = std::ranges::find(p.cut_labels, name) == p.cut_labels.end();
-    if (is_new && p.cut_labels.size() < labels_max) p.cut_labels.push_back(name);
-  }
+void input_stats::note_failed_read(std::string_view input, const std::string& ip,
+                                   const error& why) {
+  if (why.code == errc::conflict) note_refused(input, {ip}, why.what, rejection::connection);
 }
 
-std::vector<api::notice> input_stats::cut_labels() const {
-  std::vector<std::tuple<const peer*, std::string_view, std::string_view>> senders;
-  for (const auto& [name, in] : inputs_) {
-    for (const auto& [from, p] : in.peers) {
-      const bool recent = env_.clock.boot() - p.cut_at < cut_labels_shown_for;
-      if (recent && !p.cut_labels.empty()) senders.emplace_back(&p, name, from);
-    }
-  }
-  std::ranges::stable_sort(senders, std::greater(),
-                           [](const auto& s) { return std::get<0>(s)->cut_at; });
-  senders.resize(std::min(senders.size(), cut_senders_max));
-  std::vector<api::notice> notices;
-  for (const auto& [p, name, from] : senders) {
-    std::string list;
-    for (const std::string& one : p->cut_labels) list.append(list.empty() ? "" : ", ").append(one);
-    notices.push_back(make_notice(
-        "labels_cut", {{"sender", excerpt(from)}, {"input", std::string(name)}, {"labels", list}}));
-  }
-  return notices;
+void input_stats::report(std::string_view code, std::string_view input, const sender_id& from,
+                         std::uint64_t lines, named_values values) {
+  loss::event e{.subject = excerpt(from.shown()), .lines = lines, .topic = from.topic};
+  values.emplace("sender", e.subject);
+  values.emplace("input", input);
+  e.values = std::move(values);
+  loss::report(env_, code, std::move(e));
+}
+
+void input_stats::note_cut_labels(std::string_view input, const sender_id& from,
+                                  const std::vector<std::string>& names) {
+  std::string list;
+  for (const std::string& one : names) list.append(list.empty() ? "" : ", ").append(one);
+  if (!list.empty()) report("labels_cut", input, from, 0, {{"labels", list}});
 }
 
 void input_stats::note_open(std::string_view input) {
@@ -189,6 +176,24 @@ std::vector<api::input_status> input_stats::now() const {
   std::vector<api::input_status> all;
   for (const auto& [name, in] : inputs_) all.push_back(status_of(name, in));
   return all;
+}
+
+void tracked_sender::note_lines(const ingest::line_source& source, std::uint64_t bytes) {
+  const auto increase = [](std::uint64_t& counted, std::uint64_t total) {
+    return total > counted ? total - std::exchange(counted, total) : 0;
+  };
+  // A long line is rejected when it begins, but `lines()` counts it only when it ends.
+  const std::uint64_t accepted =
+      increase(accepted_, source.lines() - std::min(source.lines(), source.forbidden()));
+  note(accepted, bytes);
+  if (const std::uint64_t n = increase(split_, source.split())) {
+    book_.report("lines_split", input_, from_, n);
+  }
+  if (const std::uint64_t n = increase(forbidden_, source.forbidden())) {
+    book_.note_refused(input_, from_,
+                       "you do not have permission to write to the topics of these lines",
+                       accepted > 0 ? rejection::partial : rejection::whole, n);
+  }
 }
 
 }  // namespace oklog::node

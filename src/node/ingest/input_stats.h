@@ -1,5 +1,6 @@
 // Counts the lines that each input has accepted and rejected, to help users debug missing logs. It
-// covers the ingest ports, agent sessions and shipper protocols. Use only on the event loop thread.
+// covers the ingest ports, agent sessions and shipper protocols, and passes their rejections and
+// changes to the loss log. Use only on the event loop thread.
 #pragma once
 
 #include <array>
@@ -11,9 +12,12 @@
 #include <utility>
 #include <vector>
 
+#include "node/ingest/known_senders.h"
 #include "oklog/api/status_api.h"
+#include "oklog/base/fill_in.h"
 #include "oklog/base/metrics.h"
 #include "oklog/env/env.h"
+#include "oklog/ingest/line_source.h"
 
 namespace oklog::node {
 
@@ -42,17 +46,24 @@ class input_stats {
   // The status lists this many peers per input, sorted by last rejection and then last activity.
   static constexpr std::size_t peers_told = 10;
 
-  input_stats(env::environment env, metrics_registry& registry) : env_(env), registry_(registry) {}
+  input_stats(env::environment env, metrics_registry& registry)
+      : env_(env), registry_(registry), known_(env) {}
 
   // Counts accepted lines. `input` is a name that is the same on all nodes, such as "loki" or
-  // "syslog udp :5514". `from` is a client name from the access file, a host or an address.
-  void note(std::string_view input, std::string_view from, std::uint64_t lines,
+  // "syslog udp :5514".
+  void note(std::string_view input, const sender_id& from, std::uint64_t lines,
             std::uint64_t bytes);
   // Counts a rejection. `why` should explain the fix, and must not contain data from the sender.
-  void note_refused(std::string_view input, std::string_view from, std::string_view why,
-                    std::uint64_t entries = 1);
-  // Records that a sender's labels were dropped or truncated because they exceeded a limit.
-  void note_cut_labels(std::string_view input, std::string_view from,
+  // If `lines` is 0, their number is unknown and the rejection counts once.
+  void note_refused(std::string_view input, const sender_id& from, std::string_view why,
+                    rejection how = rejection::whole, std::uint64_t lines = 0);
+  // Counts a rejection if a read from `ip` has failed because of TLS.
+  void note_failed_read(std::string_view input, const std::string& ip, const error& why);
+  // Reports something that happened to a sender's lines. `code` is a kind in the loss log.
+  void report(std::string_view code, std::string_view input, const sender_id& from,
+              std::uint64_t lines, named_values values = {});
+  // Reports that a sender's labels were dropped or truncated because they exceeded a limit.
+  void note_cut_labels(std::string_view input, const sender_id& from,
                        const std::vector<std::string>& names);
   // Makes a port appear in the status even before any lines arrive.
   void note_open(std::string_view input);
@@ -60,8 +71,7 @@ class input_stats {
   void note_connected(std::string_view input, int change);
 
   std::vector<api::input_status> now() const;
-  // Returns notices about the senders that most recently lost labels within the last hour.
-  std::vector<api::notice> cut_labels() const;
+  known_senders& known() { return known_; }
 
  private:
   struct peer {
@@ -70,8 +80,6 @@ class input_stats {
     std::string error;          // The most recent error, or empty.
     std::optional<boot_time> error_at;
     std::optional<boot_time> last;  // When lines last arrived.
-    std::vector<std::string> cut_labels;
-    boot_time cut_at{};
     boot_time heard{};
     recent_rate recent;
   };
@@ -94,6 +102,7 @@ class input_stats {
 
   env::environment env_;
   metrics_registry& registry_;
+  known_senders known_;
   std::map<std::string, input, std::less<>> inputs_;
   std::size_t peers_ = 0;
   boot_time cleaned_{};
@@ -103,7 +112,7 @@ class input_stats {
 class tracked_sender {
  public:
   // `book` must outlive this object.
-  tracked_sender(input_stats& book, std::string input, std::string from)
+  tracked_sender(input_stats& book, std::string input, sender_id from)
       : book_(book), input_(std::move(input)), from_(std::move(from)) {
     book_.note_connected(input_, 1);
   }
@@ -111,20 +120,27 @@ class tracked_sender {
   tracked_sender(const tracked_sender&) = delete;
   tracked_sender& operator=(const tracked_sender&) = delete;
 
-  // Called once the sender has identified itself.
-  void rename(std::string_view from) { from_ = from; }
+  // The caller completes this once the sender has identified itself.
+  sender_id& id() { return from_; }
   void note(std::uint64_t lines, std::uint64_t bytes) { book_.note(input_, from_, lines, bytes); }
+  // Counts the lines that `source` has accepted, rejected or split since the previous call.
+  void note_lines(const ingest::line_source& source, std::uint64_t bytes);
   void note_cut_labels(const std::vector<std::string>& names) {
     book_.note_cut_labels(input_, from_, names);
   }
-  void refuse(std::string_view why, std::uint64_t entries = 1) {
-    book_.note_refused(input_, from_, why, entries);
+  void note_cut_off() { book_.report("line_cut_off", input_, from_, 0); }
+  void refuse(std::string_view why, rejection how = rejection::whole) {
+    book_.note_refused(input_, from_, why, how);
   }
 
  private:
   input_stats& book_;
   std::string input_;
-  std::string from_;
+  sender_id from_;
+  // These are the totals that note_lines() has counted.
+  std::uint64_t accepted_ = 0;
+  std::uint64_t forbidden_ = 0;
+  std::uint64_t split_ = 0;
 };
 
 }  // namespace oklog::node

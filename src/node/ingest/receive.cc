@@ -81,31 +81,13 @@ struct read_turn {
   std::size_t bytes = 0;  // of lines
 };
 
-std::string name_of(const line_sender& who, const env::stream& from) {
-  std::string name = who.signature().value_or("");
-  return name.empty() ? from.remote().ip : name;
+// `who` is null if the sender was not admitted.
+sender_id plain_sender(const ingester& in, const env::stream& from, const line_sender* who) {
+  const ingest::receiver_options& lines = in.receive_options();
+  return {.ip = from.remote().ip,
+          .alias = who != nullptr ? who->signature().value_or("") : "",
+          .topic = lines.mode == ingest::topic_mode::dynamic ? "" : lines.topic};
 }
-
-// Counts the lines of a plain connection for the statistics of inputs.
-class line_tally {
- public:
-  line_tally(ingester& in, promise port, std::string from)
-      : sender_(in.book(), in.input_name(lines_input, port), std::move(from)) {}
-
-  void look(const ingest::line_source& lines, std::size_t bytes) {
-    const std::uint64_t forbidden = std::exchange(forbidden_, lines.forbidden());
-    const std::uint64_t all = std::exchange(lines_, lines.lines());
-    const std::uint64_t refused = forbidden_ - forbidden;
-    sender_.note(lines_ - all - refused, bytes);
-    if (refused == 0) return;
-    sender_.refuse("you do not have permission to write to the topics of these lines", refused);
-  }
-
- private:
-  tracked_sender sender_;
-  std::uint64_t lines_ = 0;
-  std::uint64_t forbidden_ = 0;
-};
 
 // What is there now, into the inbox.
 read_turn read_what_is_there(ingester& in, env::stream& from, ingest::line_source& lines) {
@@ -151,7 +133,7 @@ env::awaitable<result<>> wait_for_more(ingester& in, env::stream& from) {
 
 // What a connection begins with says what it is. It is read also while nothing is taken in: a
 // session is told so, and may leave.
-env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
+env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from, promise port) {
   read_turn turn;
   while (true) {
     auto wait = wait_for_more(in, from);
@@ -160,6 +142,9 @@ env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
     std::string& buffer = in.read_buffer();
     const auto n = from.read_now(buffer.data(), beginning_bytes_max);
     if (!n && n.error().code == errc::busy) continue;
+    if (!n) {
+      in.book().note_failed_read(in.input_name(lines_input, port), from.remote().ip, n.error());
+    }
     turn.ended = !n || *n == 0;
     turn.broken = !n;
     if (turn.ended) co_return turn;
@@ -170,18 +155,21 @@ env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
   }
 }
 
-void end_lines(ingester& in, ingest::line_source& lines, const read_turn& last) {
+void end_lines(ingester& in, ingest::line_source& lines, const read_turn& last,
+               tracked_sender& tally) {
   if (last.broken) {
+    if (lines.held_bytes() > 0) tally.note_cut_off();
     lines.abandon();
   } else {
     lines.finish(in.environment().clock.now(), in.environment().clock.boot());
   }
+  tally.note_lines(lines, 0);
   in.received();
 }
 
 // Returns what the last turn has found: the end, or something else than lines.
 env::awaitable<read_turn> read_lines(ingester& in, env::stream& from, ingest::line_source& lines,
-                                     line_sender& who, promise port, line_tally& tally) {
+                                     line_sender& who, promise port, tracked_sender& tally) {
   read_turn turn;
   while (true) {
     if (who.held_back()) {
@@ -195,7 +183,7 @@ env::awaitable<read_turn> read_lines(ingester& in, env::stream& from, ingest::li
     turn = read_what_is_there(in, from, lines);
     if (turn.request || turn.session) co_return turn;
     who.note(turn.bytes);
-    tally.look(lines, turn.bytes);
+    tally.note_lines(lines, turn.bytes);
     if (turn.any) in.received();
     if (turn.ended) break;
     if (port == promise::durable && turn.any) {
@@ -210,11 +198,9 @@ env::awaitable<read_turn> read_lines(ingester& in, env::stream& from, ingest::li
   // Stopped while bytes may still lie in the kernel: they were received, so they are ours to keep.
   if (in.draining() && !turn.ended) turn = read_what_is_there(in, from, lines);
   if (in.draining() && !turn.ended && turn.any) {
-    in.environment().log.warn(
-        "disconnected a sender that kept sending while this node was stopping",
-        {{"sender", format(from.remote())}});
+    in.book().report("sender_disconnected", in.input_name(lines_input, port), tally.id(), 0);
   }
-  end_lines(in, lines, turn);
+  end_lines(in, lines, turn, tally);
   co_return turn;
 }
 
@@ -245,17 +231,15 @@ env::awaitable<read_turn> read_lines_from(ingester& in, env::stream& from,
   first.request = what == ingest::line_source::verdict::request;
   if (first.request) co_return first;
   who.note(first.begun.size());
-  line_tally tally(in, port, name_of(who, from));
-  tally.look(lines, first.begun.size());
+  tracked_sender tally(in.book(), in.input_name(lines_input, port), plain_sender(in, from, &who));
+  tally.note_lines(lines, first.begun.size());
   in.received();
   if (first.ended) {
-    end_lines(in, lines, first);
-    tally.look(lines, 0);
+    end_lines(in, lines, first, tally);
     co_return first;
   }
   auto rest = read_lines(in, from, lines, who, port, tally);
   read_turn last = co_await std::move(rest);
-  tally.look(lines, 0);
   co_return last;
 }
 
@@ -275,22 +259,23 @@ bool may_write_here(const ingester& in, const line_sender& who) {
 
 // True: the close in order is the acknowledgement.
 env::awaitable<bool> serve_lines(ingester& in, env::stream& from, promise port) {
-  read_turn first = co_await read_beginning(in, from);
+  read_turn first = co_await read_beginning(in, from, port);
   if (first.session) {
     auto serving = serve_session(in, from, port, std::move(first.begun));
     const bool answered = co_await std::move(serving);
     co_return answered;
   }
   auto admitted = in.admit(from, {});
-  if (auto* who = std::get_if<line_sender>(&admitted);
-      who != nullptr && !may_write_here(in, *who)) {
+  const line_sender* const known = std::get_if<line_sender>(&admitted);
+  const sender_id sender = plain_sender(in, from, known);
+  if (known != nullptr && !may_write_here(in, *known)) {
     constexpr std::string_view why = "you do not have permission to write to this port's topic";
     in.note_fault(from.remote(), "refused lines from a sender", why);
     admitted = http::refusal{403, why};
   }
   if (const auto* no = std::get_if<http::refusal>(&admitted)) {
     if (first.ended && first.begun.empty()) co_return true;  // a probe
-    in.book().note_refused(in.input_name(lines_input, port), from.remote().ip, no->sentence);
+    in.book().note_refused(in.input_name(lines_input, port), sender, no->sentence);
     co_await refuse_lines(in, from, *no);
     co_return false;
   }
@@ -307,7 +292,7 @@ env::awaitable<bool> serve_lines(ingester& in, env::stream& from, promise port) 
     co_return in_order;
   }
   if (end.request) {
-    in.book().note_refused(in.input_name(lines_input, port), from.remote().ip,
+    in.book().note_refused(in.input_name(lines_input, port), sender,
                            "this is an HTTP request, which must be sent to the -api port (7650)");
     co_await graceful_close(in, from, not_for_requests);
     co_return true;

@@ -45,10 +45,10 @@ class session_sender {
   std::optional<session::refusal> greet(ingester& in, const env::stream& peer,
                                         const session::greeting& g);
   line_sender* who() { return who_ ? &*who_ : nullptr; }
-  // Adds accepted records to the input statistics.
-  void note(std::uint64_t records, std::uint64_t bytes) { noted_.note(records, bytes); }
-  // Counts an error caused by the sender, and logs it with rate limiting.
-  void note_fault(std::string_view what, std::string_view why);
+  // The sender's entry in the input statistics.
+  tracked_sender& tally() { return noted_; }
+  // Counts an error that is reported to the sender, and logs it with rate limiting.
+  void note_fault(std::string_view what, reason code, std::string_view why);
 
   // The following functions require a successful greet(). origin_of() returns the topic, labels and
   // permissions for the session's lines.
@@ -73,22 +73,27 @@ class session_sender {
 session_sender::session_sender(ingester& in, const env::stream& peer, session::promise port)
     : in_(in),
       peer_(peer),
-      noted_(in.book(), in.input_name("oklog forward", port), peer.remote().ip) {}
+      noted_(in.book(), in.input_name("oklog forward", port), {peer.remote().ip}) {}
 
 // Identifies the sender by its host label, because many machines may share a token or an address.
 void session_sender::name_by(const labels_ptr& labels) {
   const std::string* const host = labels ? labels->find(host_label) : nullptr;
-  if (host != nullptr) noted_.rename(*host);
+  if (host != nullptr) noted_.id().alias = *host;
 }
 
-void session_sender::note_fault(std::string_view what, std::string_view why) {
+void session_sender::note_fault(std::string_view what, reason code, std::string_view why) {
   in_.note_fault(peer_.remote(), what, why);
-  noted_.refuse(why);
+  // Agents handle these by themselves, and they are normal while a cluster starts or is upgraded.
+  const bool is_routine =
+      code == reason::unavailable || code == reason::not_supported || code == reason::dates;
+  noted_.refuse(why, is_routine ? rejection::unreported : rejection::whole);
 }
 
 std::optional<session::refusal> session_sender::greet(ingester& in, const env::stream& peer,
                                                       const session::greeting& g) {
   auto admitted = in.admit(peer, g.token);
+  const line_sender* const known = std::get_if<line_sender>(&admitted);
+  noted_.id().proof = credential_of(known != nullptr ? &known->client() : nullptr, g.token);
   if (const auto* no = std::get_if<http::refusal>(&admitted)) {
     const reason why = no->status == 403 ? reason::forbidden : reason::unauthorized;
     return session::refusal{static_cast<unsigned>(why), std::string(no->sentence), 0};
@@ -98,7 +103,8 @@ std::optional<session::refusal> session_sender::greet(ingester& in, const env::s
   const ingest::receiver_options& here = in.receive_options();
   const bool by_line = here.mode == ingest::topic_mode::dynamic && g.from.topic.empty();
   if (g.enc == session::encoding::blocks || by_line) return std::nullopt;
-  if (may_write(g.from.topic.empty() ? here.topic : g.from.topic)) return std::nullopt;
+  noted_.id().topic = g.from.topic.empty() ? here.topic : g.from.topic;
+  if (may_write(noted_.id().topic)) return std::nullopt;
   return session::refusal{static_cast<unsigned>(reason::forbidden),
                           "you do not have permission to write to this topic", 0};
 }
@@ -375,7 +381,7 @@ void open_session::greet(const session::greeting& g) {
 void open_session::take_lines(std::string_view text) {
   if (!lines_) return;  // The session was rejected.
   lines_->feed(text, in_.environment().clock.now(), now());
-  sender_.note(lines_->lines() - owed_lines_, text.size());
+  sender_.tally().note_lines(*lines_, text.size());
   line_bytes_ += text.size();
   refuse_lines();
   if (lines_->lines() > owed_lines_) {
@@ -389,7 +395,7 @@ void open_session::refuse_lines() {
   const auto no = sender_.refused_lines(*lines_);
   if (!no) return;
   in_.sessions().refused.add();
-  sender_.note_fault("refused lines from a sender", no->text);
+  in_.note_fault(peer_.remote(), "refused lines from a sender", no->text);
   answers_.refuse(*no);
 }
 
@@ -401,6 +407,7 @@ void open_session::end_lines() {
     return;
   }
   lines_->finish(in_.environment().clock.now(), now());
+  sender_.tally().note_lines(*lines_, 0);
   refuse_lines();
   if (lines_->lines() > owed_lines_) owe({lines_->lines(), lines_->last_serial()});
   in_.received();
@@ -470,9 +477,11 @@ bool open_session::take_or_refuse(const block& b, verdict found, const dates& ma
 }
 
 void open_session::take(const block& b, session::checked_block checked) {
+  const auto& topics = checked.records.topics();
+  sender_.tally().id().topic = topics.size() == 1 ? topics.front() : "";
   for (const session::checked_block::use& u : checked.streams) {
     const session::origin* from = parser_.find(u.stream);
-    if (from == nullptr || from->topic != checked.records.topics()[u.topic]) {
+    if (from == nullptr || from->topic != topics[u.topic]) {
       const char* why = from == nullptr
                             ? "the block uses a stream that was not announced in this session"
                             : "the topic differs from the one announced for its stream";
@@ -487,7 +496,7 @@ void open_session::take(const block& b, session::checked_block checked) {
     }
     checked.records.label(from->topic, u.stream, sender_.labels_of(u.stream, from->labels));
   }
-  sender_.note(checked.records.records(), checked.records.bytes());
+  sender_.tally().note(checked.records.records(), checked.records.bytes());
   owed what{b.n, 0, b.bytes.size(), checked.records.min().ms()};
   const auto how =
       promise_ == promise::durable ? ingest::modality::grouped : ingest::modality::fast;
@@ -500,7 +509,7 @@ void open_session::take(const block& b, session::checked_block checked) {
 void open_session::refuse(const block& b, session::date_range dates,
                           const session::block_fault& fault) {
   in_.sessions().refused.add();
-  sender_.note_fault("refused a block from a sender", fault.text);
+  sender_.note_fault("refused a block from a sender", fault.why, fault.text);
   session::nak no{b.n, static_cast<unsigned>(fault.why), fault.text};
   if (fault.why == reason::dates) {
     no.time_ms = static_cast<std::uint64_t>(unix_ms(in_.environment().clock.now()));
@@ -523,7 +532,7 @@ void open_session::end_with(reason why, std::string text, std::uint64_t of_block
   if (final_error_) return;
   if (text != session::probe_refusal) {
     in_.sessions().broken.add();
-    sender_.note_fault("closed a sender's session", text);
+    sender_.note_fault("closed a sender's session", why, text);
   }
   final_error_ = session::refusal{static_cast<unsigned>(why), std::move(text), of_block};
   final_error_since_ = now();

@@ -5,6 +5,7 @@
 
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_terms.h"
+#include "oklog/access/token.h"
 #include "oklog/intake/unpack.h"
 
 namespace oklog::node {
@@ -28,14 +29,11 @@ constexpr std::string_view no_way_in =
     "the access file does not admit this client. Clients of this port need an entry with from: or "
     "cert:";
 
-constexpr std::string_view date_advice = "write the year first, as in 2026-12-21T14:03:01Z";
-
 std::string ambiguous_date_warning(std::uint64_t lines) {
   if (lines == 0) return {};
   return std::to_string(lines) + (lines == 1 ? " line" : " lines") +
          " received the arrival time as the timestamp, because a date such as 03/04/2026 is "
-         "ambiguous. To fix this, " +
-         std::string(date_advice);
+         "ambiguous. To fix this, write the year first, as in 2026-12-21T14:03:01Z";
 }
 
 unsigned status_of(errc code) {
@@ -147,11 +145,18 @@ intake::delivery_terms inlet::terms_of(const push_source& by, const line_sender&
   return t;
 }
 
+push_source inlet::source_of(const http::request& r, std::string input) const {
+  const std::string token = access::token_of(r.header("Authorization").value_or("")).value_or("");
+  push_source by{std::move(input), r.who->name, authorizer_.ip_of(r), {}};
+  by.proof = credential_of(&*r.who, token);
+  return by;
+}
+
 std::variant<push_source, inlet::refusal> inlet::admit(const http::request& r,
                                                        const line_sender& who,
                                                        std::string input) const {
-  push_source by{std::move(input), r.who->name, authorizer_.ip_of(r),
-                 topic_for(*r.who, in_.receive_options().topic)};
+  push_source by = source_of(r, std::move(input));
+  by.topic = topic_for(*r.who, in_.receive_options().topic);
   const bool has_streams = by.input == api::loki_input || by.input == api::otlp_input;
   if (has_streams && !topics_.usual().empty()) by.topic = topics_.usual();
   const auto asked = r.param("topic");
@@ -181,7 +186,7 @@ result<admitted_sender> inlet::admit(const authorizer::sender& from, std::string
   const auto found = authorizer_.admit(from);
   if (const auto* no = std::get_if<http::refusal>(&found)) {
     const std::string_view why = no->status == 401 ? no_way_in : no->sentence;
-    book().note_refused(by.input, by.ip, why);
+    book().note_refused(by.input, by.id(), why);
     return fail(errc::conflict, std::string(why));
   }
   const access::principal_ptr& guest = std::get<access::principal_ptr>(found);
@@ -190,7 +195,7 @@ result<admitted_sender> inlet::admit(const authorizer::sender& from, std::string
   line_sender who(in_.environment(), &authorizer_, guest);
   if (who.may_write(by.topic)) return admitted_sender{std::move(by), std::move(who)};
   constexpr std::string_view why = "you do not have permission to write to this port's topic";
-  book().note_refused(by.input, by.known_as(), why);
+  book().note_refused(by.input, by.id(), why);
   return fail(errc::conflict, std::string(why));
 }
 
@@ -201,11 +206,13 @@ env::awaitable<std::optional<inlet::refusal>> inlet::until_ready(line_sender& wh
   auto allowed = who.until_allowed();
   const auto may = co_await env::with_timeout(env.loop, ready_within, "", std::move(allowed));
   if (!may && may.error().code == errc::conflict) co_return refusal{403, may.error().what};
-  if (!may)
+  if (!may) {
     co_return refusal{429,
-                      "you have exceeded the rate limit that is set for you in the access file"};
+                      "you have exceeded the rate limit that is set for you in the access file",
+                      rejection::unreported};
+  }
   const auto labelled = co_await in_.labels().until_open(labels_within);
-  if (!labelled) co_return refusal{503, labelled.error().what};
+  if (!labelled) co_return refusal{503, labelled.error().what, rejection::unreported};
   co_await until_cutoff_known();
   auto room = in_.until_may_read();
   const auto ready = co_await env::with_timeout(env.loop, ready_within, "", std::move(room));
@@ -235,7 +242,7 @@ env::awaitable<result<>> inlet::until_may_receive() {
 }
 
 api::intake_answer inlet::refuse(const push_source& by, refusal why) {
-  book().note_refused(by.input, by.known_as(), why.why);
+  book().note_refused(by.input, by.id(), why.why, why.how);
   api::intake_answer answer;
   answer.status = why.status;
   answer.received_ms = static_cast<std::uint64_t>(unix_ms(in_.environment().clock.now()));
@@ -248,8 +255,7 @@ env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::stri
   line_sender who(in_.environment(), &authorizer_, r.who);
   auto admitted = admit(r, who, input);
   if (auto* no = std::get_if<refusal>(&admitted)) {
-    const push_source by{std::move(input), r.who->name, authorizer_.ip_of(r), {}};
-    co_return refuse(by, std::move(*no));
+    co_return refuse(source_of(r, std::move(input)), std::move(*no));
   }
   const push_source& by = std::get<push_source>(admitted);
   const boot_time until = in_.environment().clock.boot() + answer_within;
@@ -293,9 +299,10 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   }
   api::intake_answer answer;
   if (by.topics) {
-    answer = topics_.screen(*body.all, who, by.known_as());
-    const std::uint64_t refused = std::max<std::uint64_t>(answer.forbidden, 1);
-    if (!answer.why.empty()) book().note_refused(by.input, by.known_as(), answer.why, refused);
+    answer = topics_.screen(*body.all, who, by.id().shown());
+    if (!answer.why.empty()) {
+      book().note_refused(by.input, by.id(), answer.why, rejection::unreported, answer.forbidden);
+    }
   }
   if (body.arrival_key) co_await recall_first_arrival(*body.arrival_key, *body.all);
   if (by.topics || body.arrival_key) co_await env::offload(env.loop, [&] { body.finish(); });
@@ -303,9 +310,6 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   answer.received_ms = body.all->now_ms();
   answer.faults = body.all->faults();
   answer.warning = ambiguous_date_warning(body.all->ambiguous_dates());
-  if (!answer.faults.empty()) {
-    book().note_refused(by.input, by.known_as(), answer.faults.back().why, answer.faults.size());
-  }
   if (env.clock.boot() >= until) co_return refuse(by, {503, std::string(busy)});
   // Write all lines at once, so that a request that is rejected for lack of space stores nothing.
   stored what{put(std::move(*body.all), by, promise_of(r)), std::move(answer)};
@@ -328,7 +332,8 @@ env::awaitable<api::intake_answer> inlet::answer_once_safe(const http::request& 
   auto writing = in_.until_kept(mark.before, mark.serial, mark.as);
   const auto written =
       co_await env::with_timeout(env.loop, duration(1), "the disk", std::move(writing));
-  co_return refuse(by, {503, std::string(written ? store_not_responding : disk_too_slow)});
+  const std::string_view why = written ? store_not_responding : disk_too_slow;
+  co_return refuse(by, {503, std::string(why), rejection::unreported});  // No line is lost.
 }
 
 kept_mark inlet::mark_now(promise as) const {
@@ -345,40 +350,20 @@ void inlet::add(batch records, kept_mark& to) {
   in_.received();
 }
 
-void inlet::log_ambiguous_dates(const push_source& by, std::uint64_t lines) {
-  const env::environment& env = in_.environment();
-  const auto times = ambiguous_dates_.note(env.clock.boot());
-  if (times == 0) return;
-  env.log.warn(
-      "lines were timestamped with their arrival time, because a date such as 03/04/2026 is "
-      "ambiguous",
-      {{"input", by.input},
-       {"sender", by.known_as()},
-       {"lines", lines},
-       {"advice", date_advice},
-       {"times", times}});
-}
-
-void inlet::log_replaced_timestamps(const push_source& by, std::uint64_t lines) {
-  const env::environment& env = in_.environment();
-  const auto times = replaced_timestamps_.note(env.clock.boot());
-  if (times == 0) return;
-  env.log.warn(
-      "lines were timestamped with their arrival time, because their own timestamps are too old or "
-      "more than five minutes in the future",
-      {{"input", by.input},
-       {"sender", by.known_as()},
-       {"lines", lines},
-       {"advice", "check the sender's clock and time zone, and the retention period"},
-       {"times", times}});
-}
-
 kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   kept_mark mark = mark_now(as);
-  book().note(by.input, by.known_as(), all.accepted(), all.bytes());
-  book().note_cut_labels(by.input, by.known_as(), all.cut_labels());
-  if (all.ambiguous_dates() > 0) log_ambiguous_dates(by, all.ambiguous_dates());
-  if (all.redated() > 0) log_replaced_timestamps(by, all.redated());
+  const sender_id from = by.id();
+  book().note(by.input, from, all.accepted(), all.bytes());
+  if (!all.faults().empty()) {
+    const rejection how = all.accepted() > 0 ? rejection::partial : rejection::whole;
+    book().note_refused(by.input, from, all.faults().back().why, how, all.faults().size());
+  }
+  book().note_cut_labels(by.input, from, all.cut_labels());
+  for (const auto& [code, lines] : {std::pair("timestamps_replaced", all.redated()),
+                                    std::pair("dates_ambiguous", all.ambiguous_dates()),
+                                    std::pair("lines_split", all.split())}) {
+    if (lines > 0) book().report(code, by.input, from, lines);
+  }
   for (batch& b : all.take_records()) add(std::move(b), mark);
   return mark;
 }
@@ -387,16 +372,6 @@ env::awaitable<result<>> inlet::until_safe(kept_mark mark) {
   if (mark.serial == mark.before) co_return result<>{};
   CO_TRY(co_await in_.until_kept(mark.before, mark.serial, mark.as));
   co_return co_await in_.until_told(mark.oldest_ms);
-}
-
-void inlet::note_wrong_protocol(std::string_view input, std::string_view from,
-                                std::string_view why) {
-  book().note_refused(input, from, why);
-  const env::environment& env = in_.environment();
-  if (const auto times = wrong_protocols_.note(env.clock.boot())) {
-    env.log.warn("refused a sender",
-                 {{"input", input}, {"sender", from}, {"reason", why}, {"times", times}});
-  }
 }
 
 }  // namespace oklog::node

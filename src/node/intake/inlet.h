@@ -18,7 +18,6 @@
 #include "node/intake/label_topics.h"
 #include "oklog/api/intake_service.h"
 #include "oklog/base/hash.h"
-#include "oklog/base/seldom.h"
 #include "oklog/base/time.h"
 
 namespace oklog::node {
@@ -70,7 +69,8 @@ struct push_source {
   std::string ip;
   std::string topic;
   std::optional<topic_template> topics = {};  // See delivery_terms for `topic` and `topics`.
-  const std::string& known_as() const { return name.empty() ? ip : name; }
+  credential proof = {};
+  sender_id id() const { return {ip, proof, name, topics ? "" : topic}; }
 };
 
 // A sender that is connected to a port and has permission to write.
@@ -118,13 +118,11 @@ class inlet final : public api::intake_service {
   // result of all.arrival_key(). Call it before put().
   env::awaitable<void> recall_first_arrival(std::uint64_t key, intake::delivery& all);
   // Writes the whole delivery to the log immediately, even during shutdown, because data that was
-  // read from a port cannot be returned to the sender.
+  // read from a port cannot be returned to the sender. Also reports rejected and changed entries.
   kept_mark put(intake::delivery all, const push_source& by, session::promise as);
   // Waits until the lines have reached the requested durability. May fail with `cancelled`.
   env::awaitable<result<>> until_safe(kept_mark mark);
   bool is_proxy(std::string_view ip) const { return authorizer_.is_proxy(ip); }
-  // Reports in the status and the log that a sender is using the wrong protocol for its port.
-  void note_wrong_protocol(std::string_view input, std::string_view from, std::string_view why);
   // Sends a final message and gives the client time to read it. `message` must outlive the call.
   env::awaitable<void> close_with(env::stream& to, std::string_view message) {
     return graceful_close(in_, to, message);
@@ -139,6 +137,7 @@ class inlet final : public api::intake_service {
   struct refusal {
     unsigned status = 0;
     std::string why;
+    rejection how = rejection::whole;
   };
   struct decoded;
   struct stored {
@@ -162,8 +161,7 @@ class inlet final : public api::intake_service {
   api::intake_answer refuse(const push_source& by, refusal why);
   kept_mark mark_now(session::promise as) const;
   void add(batch records, kept_mark& to);
-  void log_ambiguous_dates(const push_source& by, std::uint64_t lines);
-  void log_replaced_timestamps(const push_source& by, std::uint64_t lines);
+  push_source source_of(const http::request& r, std::string input) const;
 
   ingester& in_;
   authorizer& authorizer_;
@@ -175,9 +173,6 @@ class inlet final : public api::intake_service {
   first_arrivals arrivals_;
   std::optional<boot_time> cutoff_wait_ends_;
   std::size_t open_pushes_ = 0;
-  seldom wrong_protocols_;
-  seldom ambiguous_dates_{std::chrono::minutes(1)};
-  seldom replaced_timestamps_{std::chrono::minutes(1)};
   std::function<bool()> exact_;
   label_topics topics_;
 };

@@ -1,6 +1,7 @@
 #include "node/intake/label_topics.h"
 
 #include "node/notices.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -11,16 +12,18 @@ constexpr duration label_topics_reported_for = std::chrono::minutes(10);
 
 api::intake_answer label_topics::screen(intake::delivery& all, const line_sender& who,
                                         const std::string& sender) {
-  const boot_time until = in_.environment().clock.boot() + label_topics_reported_for;
-  in_use_until_ = until;
+  in_use_until_ = in_.environment().clock.boot() + label_topics_reported_for;
   api::intake_answer answer;
   const auto forbidden = all.keep_topics([&who](std::string_view t) { return who.may_write(t); });
   if (forbidden.entries > 0) {
     if (all.accepted() == 0) answer.status = 403;
     answer.forbidden = forbidden.entries;
     answer.why = "you do not have permission to write to topic " + forbidden.topic;
-    forbidden_ = {make_notice("topic_forbidden", {{"sender", sender}, {"topic", forbidden.topic}}),
-                  until};
+    loss::report(in_.environment(), "topic_forbidden",
+                 {.subject = sender,
+                  .lines = forbidden.entries,
+                  .topic = forbidden.topic,
+                  .values = {{"sender", sender}}});
   }
   const auto now_ms = static_cast<std::uint64_t>(unix_ms(in_.environment().clock.now()));
   const auto surplus = all.keep_topics(
@@ -34,18 +37,16 @@ api::intake_answer label_topics::screen(intake::delivery& all, const line_sender
   answer.why = "cannot accept topic " + surplus.topic +
                " because this node has reached its hourly topic limit of " + most +
                "; try again later";
-  surplus_ = {
-      make_notice("too_many_topics", {{"sender", sender}, {"topic", surplus.topic}, {"n", most}}),
-      until};
+  loss::report(in_.environment(), "too_many_topics",
+               {.subject = sender,
+                .lines = surplus.entries,
+                .values = {{"sender", sender}, {"topic", surplus.topic}, {"n", most}}});
   return answer;
 }
 
 std::vector<api::notice> label_topics::attention(const new_formats& formats) const {
   const boot_time now = in_.environment().clock.boot();
   std::vector<api::notice> out;
-  for (const warning* w : {&forbidden_, &surplus_}) {
-    if (now < w->until) out.push_back(w->notice);
-  }
   if (usual_.empty() && now >= in_use_until_) return out;
   std::string nodes;
   for (const ulid& id : formats.outdated(cluster::topic_templates_format)) {

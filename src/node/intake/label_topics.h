@@ -1,5 +1,5 @@
 // Decides which streams of a push request are stored when topics come from labels (rule K35), and
-// reports the rejected streams in the status. Use only on the event loop thread.
+// reports the rejected streams to the loss log. Use only on the event loop thread.
 #pragma once
 
 #include <string>
@@ -25,16 +25,9 @@ class label_topics {
   std::vector<api::notice> attention(const new_formats& formats) const;
 
  private:
-  struct warning {
-    api::notice notice;
-    boot_time until{};
-  };
-
   ingester& in_;
   std::string usual_;
   boot_time in_use_until_{};
-  warning forbidden_;
-  warning surplus_;
 };
 
 }  // namespace oklog::node
