@@ -98,13 +98,13 @@ class DroppedLabels(oklog.Case):
         attributes = [{"key": f"key{i:02}", "value": {"stringValue": "x" * (9000 if i > 25 else 1)}} for i in range(28)]
         scope = {"logRecords": [{"body": {"stringValue": "hello"}}]}
         post(self.n, "/v1/logs", {"resourceLogs": [{"resource": {"attributes": attributes}, "scopeLogs": [scope]}]})
-        self.assertIn(": key26, key27.", self.note("otlp"))
+        self.assertIn(": key26, key27 (at ", self.note("otlp"))
 
     def test_the_status_lists_the_labels_that_an_agent_dropped(self):
         labels = [word for i in range(32) for word in ("-label", f"key{i:02}=x")]
         done = oklog.run("forward", "-label", "host=web1", *labels, self.n.durable, stdin=b"hello\n")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn(": key31.", self.note("web1"))
+        self.assertRegex(self.note("web1"), r": key31 \((most recently )?at ")
 
 
 if __name__ == "__main__":
