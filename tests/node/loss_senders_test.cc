@@ -368,6 +368,18 @@ TEST_CASE_METHOD(receiving_node, "senders: incomplete GELF and Fluent messages a
   }
 }
 
+TEST_CASE_METHOD(receiving_node, "senders: giving an agent another topic leaves no entry",
+                 "[node]") {
+  start_with_shop();
+  session_peer agent(world, client.env(), durable());
+  REQUIRE(agent.say("OKLOG/2 topic=shop token=" + token_of(shop) + "\none\n"));
+  REQUIRE(agent.hears("ACK 1\n"));
+  allow(by_token("shop write shop,bank", shop));
+  REQUIRE(agent.say("two\n"));
+  REQUIRE(agent.hears("ERR 401 "));
+  CHECK(entries().empty());
+}
+
 TEST_CASE_METHOD(receiving_node, "senders: health checks and a clean restart leave no entry",
                  "[node]") {
   allow("old write * from:" + client.ip() + "\n");

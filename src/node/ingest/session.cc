@@ -86,7 +86,9 @@ void session_sender::note_fault(std::string_view what, reason code, std::string_
   // Agents handle these by themselves, and they are normal while a cluster starts or is upgraded.
   const bool is_routine =
       code == reason::unavailable || code == reason::not_supported || code == reason::dates;
-  noted_.refuse(why, is_routine ? rejection::unreported : rejection::whole);
+  // Any edit of a sender's entry ends its sessions. If it has lost access, its next greeting fails.
+  const bool must_reconnect = who_ && code == reason::unauthorized;
+  noted_.refuse(why, is_routine || must_reconnect ? rejection::unreported : rejection::whole);
 }
 
 std::optional<session::refusal> session_sender::greet(ingester& in, const env::stream& peer,
