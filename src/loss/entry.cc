@@ -39,8 +39,10 @@ std::string lines_in_words(const entry& e) {
          (e.lines == 1 ? " line" : " lines");
 }
 
+// The topic of an agent's entry can change, so its ID distinguishes it instead.
 auto subject_key(const entry& e) {
-  return std::tie(e.code, e.overflow, e.agent, e.subject, e.topic);
+  return std::tuple_cat(std::tie(e.code, e.overflow, e.agent, e.subject),
+                        std::tuple(e.agent.empty() ? std::string_view(e.topic) : ""));
 }
 
 }  // namespace

@@ -256,7 +256,9 @@ void log::accept(const std::string& agent, const std::string& host, std::vector<
         return d.covers(e) && env_.clock.now() - e.lasted <= d.at;
       });
       const auto known = std::ranges::find_if(s.slots, [&](const slot& one) {
-        return has_same_subject(one.e, added.e) && (one.e.id == e.id || one.e.held);
+        return std::tie(one.e.code, one.e.agent, one.e.subject, one.e.overflow) ==
+                   std::tie(e.code, e.agent, e.subject, e.overflow) &&
+               (one.e.id == e.id || one.e.held);
       });
       s.changed |= is_remembered(e) && (known == s.slots.end() || known->e.times != e.times);
       if (known != s.slots.end()) {
